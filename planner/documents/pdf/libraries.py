@@ -1,0 +1,18 @@
+"""The system libraries that WeasyPrint needs, and what to tell somebody who lacks them."""
+
+from ctypes import CDLL
+
+PACKAGES = "libpango-1.0-0 libpangoft2-1.0-0 libharfbuzz-subset0"
+PANGO_MISSING = (
+    "PDF and Word files need Pango, which is not installed. On Debian or Ubuntu, install it with "
+    f"'sudo apt-get install {PACKAGES}'."
+)
+
+
+def has_pango() -> bool:
+    """Return whether Pango can be loaded on this Linux system."""
+    try:
+        CDLL("libpangoft2-1.0.so.0")
+    except OSError:
+        return False
+    return True

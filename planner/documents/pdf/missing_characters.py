@@ -1,0 +1,65 @@
+"""The warning about characters that no installed font has, and which therefore print as boxes."""
+
+import unicodedata
+import warnings
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+MAX_LISTED = 8
+# The Debian package with a font for a character, by the first word of its Unicode name.
+CJK_SCRIPTS = ("CJK", "HIRAGANA", "KATAKANA", "HANGUL", "IDEOGRAPHIC", "FULLWIDTH", "HALFWIDTH")
+CJK_FONTS, SYMBOL_FONTS, OTHER_FONTS = "fonts-noto-cjk", "fonts-symbola", "fonts-noto-core"
+
+
+class MissingCharactersWarning(UserWarning):
+    """A document was created, but some of its ``characters`` appear as boxes."""
+
+    def __init__(self, characters: str) -> None:
+        self.characters = characters
+        super().__init__(describe_missing(characters))
+
+
+def describe_missing(characters: str, *, on_server: bool = False) -> str:
+    """Say which characters print as boxes, and which fonts to install."""
+    listed = ", ".join(map(_label, characters[:MAX_LISTED]))
+    if len(characters) > MAX_LISTED:
+        listed += f" and {len(characters) - MAX_LISTED} more"
+    problem = (
+        f"Some characters print as boxes because no installed font has them: {listed}. "
+        "A PDF with such boxes does not conform to the PDF/UA accessibility standard."
+    )
+    packages = " and ".join(sorted({font for each in characters if (font := _package(each))}))
+    if not packages:
+        return f"{problem} Replace these characters."
+    install = f"install a suitable font ({packages} on Debian and Ubuntu)"
+    if on_server:
+        return f"{problem} Ask your administrator to {install} and restart Clusterwright."
+    return f"{problem} To print them, {install}."
+
+
+def _label(character: str) -> str:
+    return character if character.isprintable() else f"U+{ord(character):04X}"
+
+
+def _package(character: str) -> str:
+    """The package to install; "" for an unassigned or private character, which no font has."""
+    name = unicodedata.name(character, "")
+    if not name:
+        return ""
+    if name.startswith(CJK_SCRIPTS):
+        return CJK_FONTS
+    return SYMBOL_FONTS if unicodedata.category(character) == "So" else OTHER_FONTS
+
+
+@contextmanager
+def collect_missing() -> Iterator[set[str]]:
+    """Collect the missing characters of all documents created in the block, instead of warning."""
+    missing: set[str] = set()
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always", MissingCharactersWarning)
+        yield missing
+    for each in caught:
+        if isinstance(each.message, MissingCharactersWarning):
+            missing.update(each.message.characters)
+        else:
+            warnings.warn_explicit(each.message, each.category, each.filename, each.lineno)

@@ -1,0 +1,118 @@
+"""Characters that no font has: the user is warned, and the PDF does not claim PDF/UA."""
+
+import io
+import warnings
+from dataclasses import replace
+
+import pikepdf
+import pytest
+from django.core.management import call_command
+
+from planner import plan_json
+from planner.cli import main
+from planner.documents.pdf.missing_characters import (
+    MissingCharactersWarning,
+    collect_missing,
+    describe_missing,
+)
+from planner.documents.pdf.typesetter import Typesetter
+from planner.models import Export
+from planner.services import jobs
+from planner.services.documents import exports, production
+from planner.services.documents.exports import ExportOptions
+from planner.services.plans.saving import create_plan
+from planner.services.releases import release_plan
+from planner.services.worker import Worker
+from tests.documents.test_content import a_document
+from tests.support.builders import a_plan
+
+IN_NO_FONT = "\U0010fffd"  # the last private character, so the result is the same on every computer
+
+
+@pytest.mark.parametrize(
+    ("title", "missing", "claimed"),
+    [("Ωμέγα и Омега", set(), "1"), (f"Omega {IN_NO_FONT}", {IN_NO_FONT}, None)],
+    ids=["Greek and Cyrillic", "character in no font"],
+)
+def test_pdf_claims_pdf_ua_only_without_missing_characters(title, missing, claimed):
+    typesetter = Typesetter()
+
+    pdf = typesetter.document(replace(a_document(), title=title), plan="{}")
+
+    assert typesetter.missing_characters == missing
+    with pikepdf.open(io.BytesIO(pdf)) as document:
+        assert document.open_metadata().get("pdfuaid:part") == claimed
+        assert "/StructTreeRoot" in document.Root
+        assert document.attachments["plan.json"].get_file().read_bytes() == b"{}"
+
+
+@pytest.mark.parametrize(
+    ("characters", "remedy"),
+    [
+        ("山田", "To print them, install a suitable font (fonts-noto-cjk on Debian and Ubuntu)."),
+        ("ไท", "To print them, install a suitable font (fonts-noto-core on Debian and Ubuntu)."),
+        ("한🚀", "(fonts-noto-cjk and fonts-symbola on Debian and Ubuntu)."),
+        (IN_NO_FONT, "Replace these characters."),
+    ],
+)
+def test_warning_names_the_font_to_install(characters, remedy):
+    assert describe_missing(characters).endswith(remedy)
+
+
+def test_warning_lists_only_the_first_characters():
+    assert ": 一, 二, 三, 四, 五, 六, 七, 八 and 2 more. " in describe_missing(
+        "一二三四五六七八九十"
+    )
+
+
+def test_collecting_missing_characters_passes_other_warnings_on():
+    with pytest.warns(DeprecationWarning, match="other"), collect_missing():
+        warnings.warn("other", DeprecationWarning, stacklevel=1)
+
+
+@pytest.mark.slow
+def test_command_writes_the_pdf_and_warns(tmp_path, capsys):
+    plan, pdf = tmp_path / "plan.json", tmp_path / "plan.pdf"
+    plan.write_text(plan_json.dumps(a_plan(title=f"Osaka {IN_NO_FONT}")), "utf-8")
+
+    assert main(["pdf", str(plan), "-o", str(pdf)]) == 0
+
+    assert pdf.read_bytes().startswith(b"%PDF-")
+    assert capsys.readouterr().err == f"warning: {describe_missing(IN_NO_FONT)}\n"
+
+
+@pytest.fixture
+def row(team, alice):
+    return create_plan(team=team, plan=a_plan(), by=alice)
+
+
+def test_worker_stores_the_warning_with_the_document(row, alice, monkeypatch):
+    def render(*arguments):
+        warnings.warn(MissingCharactersWarning("山田"), stacklevel=1)
+        return b"%PDF-"
+
+    monkeypatch.setattr(production.printer, "render", render)
+    exports.request_document(row=row, by=alice)
+
+    call_command("worker", "--batch")
+
+    warning = exports.document_warning(Export.objects.get(state="done"))
+    assert "山, 田" in warning
+    assert "(fonts-noto-cjk on Debian and Ubuntu) and restart Clusterwright." in warning
+
+
+def test_restart_discards_drafts_with_missing_characters(row, alice, monkeypatch):
+    monkeypatch.setattr("planner.services.worker.close_old_connections", lambda: None)
+    release = release_plan(row=row, by=alice, status="construction")
+    stored = {}
+    for name, options, missing in (
+        ("draft", ExportOptions(), "山"),
+        ("release", ExportOptions(issue=release), "山"),
+        ("complete", ExportOptions(kind=exports.ANNEX), ""),
+    ):
+        stored[name] = exports.request_document(row=row, by=alice, options=options)
+        exports.store_document(jobs.claim_job(stored[name]), b"%PDF-", missing_characters=missing)
+
+    Worker().register()
+
+    assert set(Export.objects.all()) == {stored["release"], stored["complete"]}

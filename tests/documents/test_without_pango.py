@@ -1,0 +1,34 @@
+"""Without Pango, documents are refused in one sentence that names the packages to install."""
+
+import subprocess
+import sys
+
+from planner import sandbox
+
+# Makes every attempt to load a Pango library fail, as on a computer that has none.
+WITHOUT_PANGO = """
+import ctypes, runpy, sys, cffi
+
+def without_pango(load, position):
+    def load_other(*arguments, **options):
+        if "pango" in str(arguments[position]):
+            raise OSError("cannot open shared object file")
+        return load(*arguments, **options)
+    return load_other
+
+ctypes.CDLL.__init__ = without_pango(ctypes.CDLL.__init__, 1)
+cffi.FFI.dlopen = without_pango(cffi.FFI.dlopen, 1)
+sys.argv = ["child", "2048", "60"]
+runpy.run_module("planner.documents.pdf.child", run_name="__main__")
+"""
+
+
+def test_printing_without_pango_names_the_packages():
+    child = subprocess.run(
+        [sys.executable, "-c", WITHOUT_PANGO], input="", capture_output=True, text=True, check=False
+    )
+
+    assert (child.returncode, child.stderr) == (sandbox.REFUSED, "")
+    assert child.stdout.endswith(
+        "'sudo apt-get install libpango-1.0-0 libpangoft2-1.0-0 libharfbuzz-subset0'."
+    )
