@@ -1,4 +1,4 @@
-"""The choice of chapters beside the button that creates a document, which the plan remembers."""
+"""The choice of chapters beside the button that downloads a document, which the plan remembers."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -21,6 +21,10 @@ class ChapterChoice:
     @property
     def left_out(self) -> list[str]:
         return [each for each in self.chapters if each in (self.row.left_out or ())]
+
+    @property
+    def summary(self) -> str:
+        return f"Chapters: {len(self.left_out)} left out" if self.left_out else "Chapters: all"
 
     def take(self, sent: QueryDict) -> bool:
         """Remember the sent choice, if there is one; return whether it is another than before."""

@@ -43,6 +43,14 @@
     });
   });
 
+  // <a data-start-download>: the file that the user has asked for is ready.
+  document.addEventListener("htmx:load", ({ target }) => {
+    target.querySelectorAll("a[data-start-download]").forEach((link) => {
+      link.removeAttribute("data-start-download");
+      link.click();
+    });
+  });
+
   // <form data-passkey data-module>: the module that asks the browser for a passkey.
   if (window.PublicKeyCredential) {
     document.querySelectorAll("form[data-passkey]").forEach((form) => {
@@ -152,7 +160,7 @@
   });
   document.addEventListener("htmx:responseError", (event) => {
     const { xhr } = event.detail;
-    say([401, 503].includes(xhr.status) ? xhr.responseText : "The server could not answer. What you typed is still here; save the page to try again.");
+    say([401, 429, 503].includes(xhr.status) ? xhr.responseText : "The server could not answer. What you typed is still here; save the page to try again.");
   });
   document.addEventListener("htmx:afterOnLoad", (event) => {
     if (event.detail.xhr.status < 400) {

@@ -147,7 +147,7 @@ COPY_NOTHING = {  # within one plan, or without data of a plan
         "plan-findings",
     ),
     *("plan-proposal", "plan-proposal-preview"),  # options are for the same client
-    "plan-proposal-files",
+    *("plan-proposal-files", "plan-proposal-prepare", "plan-documents-prepare"),
     *("plan-proposal-send-release", "plan-proposal-send-withdraw"),
     *(
         "plan-quick-start",

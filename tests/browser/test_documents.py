@@ -1,45 +1,79 @@
-"""The build plan on its page, in every state: no barriers, and it moves by itself."""
+"""The build plan in the browser: downloaded with one click, or viewed and printed."""
 
+import io
+
+import pypdf
 import pytest
 from playwright.sync_api import expect
 
+from planner.models import Export
 from planner.services import jobs
 from planner.services.documents import exports
 from planner.services.plans.saving import create_plan
-from tests.browser.conftest import sign_in, violations
-from tests.support.builders import a_plan
+from tests.browser.conftest import barriers, sign_in, violations
+from tests.support.builders import a_plan, example
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
+WAIT_MS = 15_000
 
-def test_the_page_follows_the_document_without_being_loaded_again(page, request, team, alice):
-    scripted = request.node.callspec.params["page"] == "script"
+
+def test_one_click_shows_progress_and_saves_the_file(page, request, team, alice):
+    is_scripted = request.node.callspec.params["page"] == "script"
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
-    shown = page.locator("#build-plan")
-    found = {}
+    downloads, found = [], {}
+    page.on("download", lambda download: downloads.append(download))
 
-    def see(words, state):
-        if not scripted:
-            page.reload()
-        expect(shown).to_contain_text(words)
-        if scripted:
-            found[state] = violations(page)
+    def see(text):
+        expect(page.locator(".download-status").first).to_contain_text(text, timeout=WAIT_MS)
+        if is_scripted:
+            found[text] = violations(page)
 
-    page.goto(f"/plans/{row.code}/documents/")
-    see("Not created yet", "none")
-    exports.request_document(row=row, by=alice)
-    page.reload()
-    see("the document service does not respond", "no worker")
+    def press_download():
+        page.goto(f"/plans/{row.code}/documents/")
+        page.get_by_role("button", name="Download PDF").press("Enter")
+
+    press_download()
+    see("The document service is not responding.")
+    jobs.claim_job(exports.current_export(row)).fail("It was stopped after 120 seconds.")
+    see("It was stopped after 120 seconds.")
     jobs.register_worker("here")
-    claim = jobs.claim_job(exports.current_export(row))
-    claim.store_progress(3, 12, "Setting the pages")
-    see("Step 3 of 12: Setting the pages", "running")
-    claim.fail("It was stopped after 300 seconds.")
-    see("It was stopped after 300 seconds.", "failed")
-    exports.request_document(row=row, by=alice)
-    exports.store_document(jobs.claim_job(claim.job), b"%PDF-")
-    page.reload()
-    see("Download PDF", "done")
+    press_download()
+    see("The download starts when it is ready.")
+    with page.expect_download():
+        exports.store_document(jobs.claim_job(exports.current_export(row)), b"%PDF-")
+    see("a-plan-revision-1.pdf")
 
-    assert {state: each for state, each in found.items() if each} == {}
+    assert [each.path().read_bytes() for each in downloads] == [b"%PDF-"]
+    assert {text: each for text, each in found.items() if each} == {}
+    if is_scripted:
+        expect(page.get_by_role("button", name="Download PDF")).to_be_focused()
+
+
+def test_opening_the_page_starts_printing(scripted, team, alice):
+    row = create_plan(team=team, plan=a_plan(), by=alice)
+    sign_in(scripted, "alice@example.org")
+
+    with scripted.expect_response("**/prepare/"):
+        scripted.goto(f"/plans/{row.code}/documents/")
+
+    assert list(Export.objects.values_list("kind", "is_requested")) == [("build_plan", False)]
+
+
+def test_build_plan_is_readable_and_prints_with_its_footer(scripted, team, alice):
+    row = create_plan(team=team, plan=example("article-3nic-iscsi"), by=alice)
+    sign_in(scripted, "alice@example.org")
+    scripted.goto(f"/plans/{row.code}/documents/")
+
+    scripted.get_by_role("link", name="View and print").click()
+
+    expect(scripted.get_by_role("button", name="Print")).to_be_visible(timeout=WAIT_MS)
+    assert barriers(scripted) == {}
+    printed = pypdf.PdfReader(io.BytesIO(scripted.pdf(prefer_css_page_size=True)))
+    cover, *pages = (" ".join(each.extract_text().split()) for each in printed.pages)
+    assert row.title in cover
+    assert "Back to documents" not in cover
+    for number, text in enumerate(pages, start=2):
+        assert f"{number} / {len(pages) + 1}" in text
+        assert "Confidential." in text

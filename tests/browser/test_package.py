@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 from time import monotonic, sleep
 
+import pypdf
 import pytest
 
 from planner import __version__
@@ -52,7 +53,7 @@ def test_an_installed_package_leads_to_a_first_plan(packages, suffix, tmp_path, 
     script = "import clusterwright as c, sys; print(c.check(c.read(sys.argv[1])).verdict)"
     assert run(programs / "python", "-c", script, plan, **outside) == "supported\n"
     run(command, "pdf", plan, "-o", "plan.pdf", **outside)
-    assert (tmp_path / "plan.pdf").read_bytes().startswith(b"%PDF")
+    assert pypdf.PdfReader(tmp_path / "plan.pdf").metadata.producer.startswith("WeasyPrint")
 
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
@@ -67,6 +68,8 @@ def test_an_installed_package_leads_to_a_first_plan(packages, suffix, tmp_path, 
         page = browser.new_context(base_url=f"http://127.0.0.1:{port}").new_page()
         first_plan(page, code)
         assert page.locator("h1").inner_text() == "First cluster"
+        assert "First cluster" in view_and_download(page, tmp_path / "served.pdf")
+        assert pypdf.PdfReader(tmp_path / "served.pdf").metadata.producer.startswith("WeasyPrint")
         assert (tmp_path / ".local/share/clusterwright/clusterwright.sqlite3").exists()
     finally:
         server.terminate()
@@ -107,3 +110,13 @@ def first_plan(page, code):
     page.select_option("[name=windows_server]", "2025")
     page.locator("form:has([name=title]) button[type=submit]").click()
     page.wait_for_url(re.compile(r"/plans/[0-9a-f-]{36}/"))
+
+
+def view_and_download(page, file):
+    """Return the heading of the build plan as a web page, and save its PDF from there."""
+    page.goto(re.search(r"/plans/[0-9a-f-]{36}/", page.url)[0] + "documents/build-plan/")
+    heading = page.locator("h1").inner_text()
+    with page.expect_download(timeout=START_S * 1000) as download:
+        page.get_by_role("button", name="Download PDF").click()
+    download.value.save_as(file)
+    return heading

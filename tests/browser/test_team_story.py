@@ -102,7 +102,7 @@ def issue(newcomer, row):
     newcomer.reload()
     assert row.issues.get().standing == "valid"
     with newcomer.expect_download() as found:
-        newcomer.get_by_role("link", name="Download PDF of Release 1").click()
+        newcomer.get_by_role("button", name="Download PDF of Release 1").click()
     return found.value.path()
 
 

@@ -23,8 +23,8 @@ def test_processes_started_ahead_and_killed_ones_make_the_same_bytes(tmp_path, m
     with Printer(ahead=True) as printer:
         first = printer.render(plan_json.dumps(PLAN), INFO)
         second = printer.render(plan_json.dumps(PLAN), INFO)
-        os.kill(printer._next._process.pid, signal.SIGKILL)
-        printer._next._process.wait()
+        os.kill(printer._ready[0]._process.pid, signal.SIGKILL)
+        printer._ready[0]._process.wait()
 
         assert {first, second, printer.render(plan_json.dumps(PLAN), INFO)} == {render(PLAN, INFO)}
         assert list(tmp_path.iterdir()) != []

@@ -31,7 +31,7 @@ BODIES = {
 def run(tmp_path, monkeypatch):
     """Run one of the bodies above as a child."""
 
-    def start(name, request=b"", **limits):
+    def start(name, request=b"", check=None, **limits):
         module = tmp_path / f"body_{name}.py"
         module.write_text(
             f"import sys; sys.path.insert(0, {str(sandbox.ROOT)!r})\n"
@@ -39,13 +39,32 @@ def run(tmp_path, monkeypatch):
             "child.serve(work)\n"
         )
         monkeypatch.setattr(sandbox, "ROOT", tmp_path)
-        return sandbox.run(f"body_{name}", request, sandbox.Limits(**{"seconds": 20, **limits}))
+        limits = sandbox.Limits(**{"seconds": 20, **limits})
+        if check is None:
+            return sandbox.run(f"body_{name}", request, limits)
+        with sandbox.Child(f"body_{name}", limits) as child:
+            return child.ask(request, check)
 
     return start
 
 
 def test_a_child_answers(run):
     assert run("echo", b"hello") == b"HELLO"
+
+
+def test_watched_child_answers_a_request_larger_than_a_pipe(run):
+    assert run("echo", b"x" * 1_000_000, check=lambda: None) == b"X" * 1_000_000
+
+
+def test_exception_of_the_check_kills_the_child(run):
+    def give_up():
+        raise InterruptedError
+
+    begun = time.monotonic()
+    with pytest.raises(InterruptedError):
+        run("sleeps", check=give_up, seconds=50)
+
+    assert time.monotonic() - begun < 40
 
 
 def test_what_libraries_print_is_not_the_answer(run):

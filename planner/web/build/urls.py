@@ -2,11 +2,13 @@
 
 from django.urls import path
 
+from planner.web import downloads
 from planner.web.build import (
     as_built,
     assumptions,
     documents,
     move,
+    print_view,
     progress,
     question_links,
     questions,
@@ -50,7 +52,10 @@ urlpatterns = [
         documents.create_document,
         name="plan-documents-make-release",
     ),
-    path("documents/<uuid:export>.pdf", documents.download_document, name="plan-export"),
+    path("documents/prepare/", documents.prepare, name="plan-documents-prepare"),
+    path("documents/build-plan/", print_view.page, name="plan-documents-print"),
+    path("documents/<uuid:export>/", downloads.status, name="plan-documents-download"),
+    path("documents/<uuid:export>.pdf", downloads.file, name="plan-export"),
     path("validation/", validation.page, name="plan-validation"),
     path(f"{REPORT}/", validation.page, name="plan-validation-report"),
     path(f"{REPORT}/file/", uploaded_reports.download, name="plan-validation-file"),

@@ -251,17 +251,8 @@ def whose_turn(row: Plan, deal: Deal) -> str:
     return "Vendor\u2019s turn" if row.counts["due"]["build"] else "Engineer\u2019s turn"
 
 
-def build_plan(code: UUID, pdf: str) -> NextStep:
-    """For whoever may only read the plan: read the build plan, once it was created."""
+def build_plan(code: UUID) -> NextStep:
+    """For whoever may only read the plan: download the build plan."""
     text = "Diagrams, tables and build steps in one document."
-    if pdf == "done":
-        url = reverse("plan-pdf", args=[code])
-        return NextStep("Read the build plan", text, "Download PDF", url)
-    documents = reverse("plan-documents", args=[code])
-    if pdf == "failed":
-        return NextStep("The PDF was not created", "See why, and try again.", "Show why", documents)
-    if pdf:
-        text = "You can leave the page and come back."
-        return NextStep("The PDF is being created", text, "Show progress", documents)
     url = reverse("plan-documents-make", args=[code])
-    return NextStep("Create the build plan", text, "Create PDF", url, posts=True)
+    return NextStep("Read the build plan", text, "Download PDF", url, posts=True)

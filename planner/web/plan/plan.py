@@ -91,7 +91,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         value = offer_value(first, deal, request.user)
         step = next_step(row, deal, value.open_prices if value else 0)
     else:  # guests see nothing of the proposal
-        step = (opened.editable and design_step(row, deal)) or build_plan(code, pdf)
+        step = (opened.editable and design_step(row, deal)) or build_plan(code)
     texts = {
         "Requirements": requirements_text(plan),
         "Design": design_text(plan),

@@ -204,7 +204,7 @@ def _page(
         **_state(editor, offer, shown, editable=opened.editable),
     }
     if found.is_complete and sent is None:
-        context |= files_context(opened, stored, found)
+        context |= files_context(request, opened, found)
     return render(request, "proposal/proposal.html", context)
 
 

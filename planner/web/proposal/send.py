@@ -32,6 +32,7 @@ from planner.services.releases import (
     visible_releases,
     withdraw_release,
 )
+from planner.web.document_response import file_title
 from planner.web.http import PageRequest, public_url, wants_fragment
 from planner.web.plan_access import (
     OpenedPlan,
@@ -41,7 +42,7 @@ from planner.web.plan_access import (
     read_version,
     recoverable_text_page,
 )
-from planner.web.proposal.downloads import file_response, file_title
+from planner.web.proposal.downloads import file_response
 from planner.web.proposal.obstacles import Hurdle, hurdles
 from planner.web.proposal.preview import preview_pages
 from planner.web.proposal.review_forms import ReviewForm, ReviewRequestForm, WithdrawReleaseForm

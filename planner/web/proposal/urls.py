@@ -8,6 +8,7 @@ from planner.web.proposal import downloads, proposal, send
 urlpatterns = [
     path("proposal/", proposal.page, name="plan-proposal"),
     path("proposal/preview/", proposal.preview, name="plan-proposal-preview"),
+    path("proposal/prepare/", downloads.prepare, name="plan-proposal-prepare"),
     path("proposal/files/", downloads.files, name="plan-proposal-files"),
     path(
         "proposal/proposal.pdf",

@@ -1,8 +1,10 @@
 """Documents: created on request, awaited, downloaded, tried again; who may."""
 
 import io
+import re
 from dataclasses import replace
 from datetime import timedelta
+from html import unescape
 
 import pypdf
 import pytest
@@ -21,6 +23,7 @@ from planner.services.documents.production import revision_content
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan
+from planner.web.rate_limits import TOO_MANY
 from tests.conftest import PASSWORD
 from tests.support.builders import a_plan
 
@@ -66,22 +69,95 @@ def shown(web, row, **options):
     return html[start : html.find("</tr>", start)]
 
 
-def test_a_plan_without_a_document_offers_to_make_it(web, row):
+def click(web, row, **data):
+    """Press Download PDF with JavaScript."""
+    return web.post(url("plan-documents-make", row), data, headers=FRAGMENT)
+
+
+def poll(web, status):
+    """Send the request with which a status asks for its next state."""
+    address = unescape(re.search(r'hx-get="([^"]+)"', status.text)[1])
+    return web.get(address, headers=FRAGMENT)
+
+
+def test_page_offers_the_download_before_the_file_exists(web, row):
     page = shown(web, row)
 
     assert f'action="{url("plan-documents-make", row)}"' in page
-    assert "Not created yet" in page
-    assert "Create PDF" in page
+    assert "Created when you download it" in page
+    assert "Download PDF" in page
     assert "hx-get" not in web.get(url("plan-documents", row)).text
 
 
-def test_asking_for_it_leads_back_to_the_page(web, row, alice):
-    answer = web.post(url("plan-documents-make", row))
+def test_one_click_follows_the_job_and_starts_the_download(web, row, alice):
+    jobs.register_worker("here")
 
-    assert answer.url == url("plan-documents", row)
+    status = click(web, row)
+
     export = Export.objects.get()
     assert (export.plan, export.revision, export.requested_by) == (row, 1, alice)
-    assert export.state == "waiting"
+    assert "The download starts when it is ready." in status.text
+    assert poll(web, status).status_code == 204
+    exports.store_document(jobs.claim_job(export), b"%PDF-")
+    finished = poll(web, status).text
+    assert f'href="{url("plan-export", row, export.code)}" download data-start-download' in finished
+    assert "hx-get" not in finished
+
+
+def test_opening_the_page_follows_a_job_without_downloading_it(web, row, alice):
+    export = ask(row, alice)
+    page = web.get(url("plan-documents", row))
+
+    exports.store_document(jobs.claim_job(export), b"%PDF-")
+
+    finished = poll(web, page).text
+    assert url("plan-export", row, export.code) in finished
+    assert "data-start-download" not in finished + shown(web, row)
+
+
+def test_click_without_javascript_waits_on_a_page_that_reloads(web, row):
+    waiting = web.post(url("plan-documents-make", row), follow=True)
+
+    export = Export.objects.get()
+    file = url("plan-export", row, export.code)
+    assert '<noscript><meta http-equiv="refresh" content="1">' in waiting.text
+    exports.store_document(jobs.claim_job(export), b"%PDF-")
+    assert f'content="0; url={file}"' in web.get(waiting.request["PATH_INFO"]).text
+    assert web.post(url("plan-documents-make", row)).url == file
+
+
+def test_status_of_a_deleted_job_asks_for_another_click(web, row):
+    status = click(web, row)
+
+    Export.objects.all().delete()
+
+    assert "Download it again." in poll(web, status).text
+
+
+def test_missing_characters_are_named_beside_the_file(web, row, alice):
+    claim = jobs.claim_job(ask(row, alice))
+    exports.store_document(claim, b"%PDF-", missing_characters="山田")
+
+    without_javascript = web.post(url("plan-documents-make", row), follow=True)
+
+    for text in (click(web, row).text, shown(web, row), without_javascript.text):
+        assert "no installed font has them: 山, 田." in text
+        assert "fonts-noto-cjk" in text
+
+
+def test_click_beyond_the_rate_limit_gets_a_sentence(web, row, settings):
+    settings.ACCOUNT_RATE_LIMITS = {**settings.ACCOUNT_RATE_LIMITS, "document": "1/m/user"}
+    click(web, row)
+
+    refused = click(web, row)
+
+    assert (refused.status_code, refused.text) == (429, TOO_MANY)
+
+
+def test_changed_chapters_update_their_summary(web, row):
+    chosen = ["", *(each for each in CHAPTERS if each != "storage")]
+
+    assert 'hx-swap-oob="innerHTML">Chapters: 1 left out<' in click(web, row, chapters=chosen).text
 
 
 def test_asking_twice_makes_one(web, row):
@@ -149,6 +225,7 @@ def test_a_stranger_neither_asks_nor_downloads(client, row, alice, mallory):
 
     assert client.post(url("plan-documents-make", row)).status_code == 404
     assert client.get(url("plan-export", row, export.code)).status_code == 404
+    assert client.get(url("plan-documents-download", row, export.code)).status_code == 404
     assert client.get(url("plan-pdf", row)).status_code == 404
 
 
@@ -166,10 +243,8 @@ def test_a_waiting_job_is_looked_at_again(web, row, alice):
 
     page = web.get(url("plan-documents", row)).text
 
-    assert f'hx-get="{url("plan-documents", row)}" hx-trigger="every 150ms"' in page
-    assert "document service does not respond" not in page
-    assert "Queued" in shown(web, row)
-    assert "Next in the queue." in shown(web, row)
+    assert 'hx-trigger="every 150ms"' in page
+    assert "Creating the file." in shown(web, row)
 
     Export.objects.filter(pk=export.pk).update(asked_at=timezone.now() - timedelta(minutes=1))
     assert 'hx-trigger="every 2s"' in web.get(url("plan-documents", row)).text
@@ -181,21 +256,17 @@ def test_the_queue_before_a_job_is_counted(web, row, alice, team):
         export = ask(other, alice, "running" if title == "First" else "waiting")
         Export.objects.filter(pk=export.pk).update(asked_at=timezone.now() - timedelta(hours=1))
     ask(row, alice)
-
-    assert "2 documents ahead." in shown(web, row)
-
-
-def test_how_far_it_is(web, row, alice):
     jobs.register_worker("here")
-    export = exports.request_document(row=row, by=alice)
-    claim = jobs.claim_job(export)
-    assert "Just started." in shown(web, row)
 
-    claim.store_progress(3, 12, "Inventory")
+    assert "Waiting for 2 other documents." in shown(web, row)
 
-    page = shown(web, row)
-    assert "Step 3 of 12: Inventory." in page
-    assert 'max="12" value="3"' in page
+
+def test_postponed_job_says_why(web, row, alice):
+    jobs.register_worker("here")
+
+    jobs.claim_job(ask(row, alice)).postpone("The disk is full.")
+
+    assert "The disk is full. It will be retried automatically." in shown(web, row)
 
 
 def test_where_no_worker_runs_the_page_says_so(web, row, alice):
@@ -203,9 +274,9 @@ def test_where_no_worker_runs_the_page_says_so(web, row, alice):
     ask(row, alice)
     jobs.register_worker("gone", now=now - jobs.lease())
 
-    assert "the document service does not respond" in web.get(url("plan-documents", row)).text
+    assert "The document service is not responding" in web.get(url("plan-documents", row)).text
     jobs.register_worker("here", now=now)
-    assert "the document service does not respond" not in web.get(url("plan-documents", row)).text
+    assert "The document service is not responding" not in web.get(url("plan-documents", row)).text
 
 
 def test_a_finished_document_is_offered(web, row, alice):
@@ -214,7 +285,7 @@ def test_a_finished_document_is_offered(web, row, alice):
     page = shown(web, row)
 
     assert f'href="{url("plan-export", row, export.code)}"' in page
-    assert "Revision 1, created" in page
+    assert ">branch-office-revision-1.pdf</a>" in page
 
 
 def test_the_file_is_what_was_made(web, row, alice):
@@ -242,7 +313,7 @@ def test_a_failure_is_explained_and_can_be_tried_again(web, row, alice):
 
     page = shown(web, row)
     assert "It was stopped after 120 seconds." in page
-    assert "Try again" in page
+    assert "view and print the build plan" in page
 
     web.post(url("plan-documents-make", row))
     export.refresh_from_db()
@@ -255,7 +326,7 @@ def test_a_lost_file_is_told_and_can_be_made_again(web, row, alice):
 
     assert web.get(url("plan-pdf", row)).url == url("plan-documents", row)
     assert web.get(url("plan-export", row, export.code)).status_code == 404
-    assert "Its file is no longer in the document store" in shown(web, row)
+    assert "The file is no longer in the document store" in shown(web, row)
     web.post(url("plan-documents-make", row))
     export.refresh_from_db()
     assert export.state == "waiting"
@@ -267,8 +338,7 @@ def test_a_changed_plan_offers_to_make_it_anew(web, row, alice):
 
     page = shown(web, row)
 
-    assert "Out of date: the last one shows revision 1." in page
-    assert "Update PDF" in page
+    assert "Last downloaded at revision 1" in page
     assert url("plan-export", row, old.code) in web.get(url("plan-documents", row)).text
     assert web.get(url("plan-pdf", row)).url == url("plan-documents", row)
     answer = web.get(url("plan-export", row, old.code))
@@ -280,7 +350,7 @@ def test_another_edition_offers_to_make_it_anew(web, row, alice, monkeypatch):
     ask(row, alice, "done")
     monkeypatch.setattr(exports, "document_format", lambda: "next")
 
-    assert "Clusterwright has changed." in shown(web, row)
+    assert "Changed since the last download" in shown(web, row)
 
 
 def test_documents_of_earlier_revisions_are_listed(web, row, alice):
@@ -291,38 +361,21 @@ def test_documents_of_earlier_revisions_are_listed(web, row, alice):
     page = web.get(url("plan-documents", row)).text
 
     assert "Build plan of revision 1: being created" in page
-    assert "Queued" in shown(web, row)
+    assert "hx-get" in shown(web, row)
 
 
-@pytest.mark.parametrize(
-    ("state", "words"),
-    [
-        ("done", "Build plan of revision 1 is ready to download."),
-        ("failed", "Build plan of revision 1 could not be created."),
-    ],
-)
-def test_a_look_again_brings_the_state_alone_and_says_the_end(web, row, alice, state, words):
-    said = f'<p id="findings-said" hx-swap-oob="innerHTML">{words}</p>'
-    export = ask(row, alice)
-    waits = web.get(url("plan-documents", row), headers=FRAGMENT).text
-    claim = jobs.claim_job(export)
-    exports.store_document(claim, b"%PDF-") if state == "done" else claim.fail("Too large.")
+def test_click_and_status_after_the_session_ended_replace_nothing(client, row, alice):
+    status = url("plan-documents-download", row, ask(row, alice).code)
 
-    assert waits.lstrip().startswith('<tbody id="created" hx-get')
-    assert "hx-swap-oob" not in waits
-    assert said in web.get(url("plan-documents", row), headers=FRAGMENT).text
-    assert said not in web.get(url("plan-documents", row)).text
-
-
-def test_a_look_again_after_the_session_ended_replaces_nothing(client, row):
-    assert client.get(url("plan-documents", row), headers=FRAGMENT).status_code == 401
-    assert client.get(url("plan-documents", row)).status_code == 302
+    assert click(client, row).status_code == 401
+    assert client.get(status, headers=FRAGMENT).status_code == 401
+    assert client.get(status).status_code == 302
 
 
 def test_more_documents_do_not_cost_more_queries(web, row, alice):
     def queries():
         with CaptureQueriesContext(connection) as found:
-            web.get(url("plan-documents", row), headers=FRAGMENT)
+            web.get(url("plan-documents", row))
         return len(found)
 
     ask(row, alice, "done")
@@ -341,7 +394,7 @@ def test_annex_and_build_kit_are_documents_of_their_own(web, row):
         web.post(url("plan-documents-make", row), {"kind": kind})
 
     assert {each.kind for each in row.exports.all()} == {"annex", "build_kit"}
-    assert "Not created yet" in shown(web, row)
+    assert "Created when you download it" in shown(web, row)
 
 
 def test_the_worker_creates_the_annex(web, row):

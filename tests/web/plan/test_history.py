@@ -177,28 +177,25 @@ def test_a_copy_of_an_old_revision(row, sign_in, alice):
 def test_a_comparison_is_made_as_pdf(row, sign_in, alice):
     web = sign_in(alice)
     here = address("plan-history-comparison", row, **{"from": 2, "to": 4})
-    assert "Create PDF of these changes" in web.get(here).text
+    assert "Download PDF of these changes" in web.get(here).text
 
     asked = web.post(address("plan-history-make-annex", row, **{"from": 2, "to": 4}))
-    waits = web.get(here).text
     export = Export.objects.get()
     exports.store_document(jobs.claim_job(export), b"%PDF-")
 
-    assert asked["Location"] == here
-    assert "The PDF is being created." in waits
     assert (export.kind, export.since, export.revision) == ("changes", 2, 4)
     file = reverse("plan-export", args=[row.code, export.code])
-    assert f'href="{file}"' in web.get(here).text
+    assert f'href="{file}"' in web.get(asked["Location"]).text
     answer = web.get(file)
     assert 'filename="fourth-changes-2-to-4.pdf"' in answer["Content-Disposition"]
-    assert "Create PDF" in web.get(address("plan-documents", row)).text
+    assert file not in web.get(address("plan-documents", row)).text
 
 
 def test_changes_are_told_forwards_only(row, sign_in, alice):
     web = sign_in(alice)
     back = {"from": 4, "to": 2}
 
-    assert "Make a PDF" not in web.get(address("plan-history-comparison", row, **back)).text
+    assert "Download PDF" not in web.get(address("plan-history-comparison", row, **back)).text
     assert web.post(address("plan-history-make-annex", row, **back)).status_code == 400
     assert not Export.objects.exists()
 

@@ -202,7 +202,7 @@ def test_a_reader_gets_no_button_for_editors(team, alice, mallory, bob, sign_in,
     answer = web.get(reverse("plan", args=[row.code]))
 
     step = answer.context["next"]
-    assert (step.title, step.posts) == ("Create the build plan", True)
+    assert (step.title, step.posts) == ("Read the build plan", True)
     assert web.post(step.url).status_code == 302
     assert next_title(web, row) == "The PDF is being created"
     assert answer.text.count("btn-primary") == 1

@@ -5,6 +5,7 @@ from tests.support.policy_row import APPROVE, EDIT, ISSUE, READ, plan
 ROUTES = {
     "plan-proposal": plan(READ, EDIT, guests=False),
     "plan-proposal-preview": plan(None, EDIT, posted=200, guests=False),
+    "plan-proposal-prepare": plan(None, READ, posted=204, guests=False),
     "plan-proposal-files": plan(READ, READ, shown=302, guests=False),
     "plan-proposal-pdf": plan(READ, shown=302, guests=False),  # prices are missing
     "plan-proposal-word": plan(READ, shown=302, guests=False),

@@ -219,7 +219,8 @@ def test_a_chapter_is_left_out_of_files_preview_and_releases(row, at, alice, sig
 
     row.refresh_from_db()
     assert row.left_out == ["resilience"]
-    assert (answer["HX-Refresh"], "HX-Refresh" in same) == ("true", False)
+    assert "chapters-changed" in answer["HX-Trigger"]
+    assert "HX-Trigger" not in same
     pages = web.get(at).context["pages"]
     assert "What it withstands</h2>" not in pages
     assert "Left out of this proposal: What it withstands." in pages
@@ -462,7 +463,7 @@ def test_release_is_frozen_approved_and_superseded(row, at, alice, bob, sign_in)
     for _ in range(2):
         waiting = web.post(f"{releases}new/", seen, follow=True)
         worker.run_batch()
-    web.post(f"{at}files/")
+    web.post(f"{at}files/", {"kind": "proposal_word"})
     worker.run_batch()
 
     assert "a colleague has to approve it first" in refused.text

@@ -1,0 +1,27 @@
+"""The build plan as a web page, to read and to print without waiting for a PDF."""
+
+from uuid import UUID
+
+from django.http import HttpResponse
+from django.shortcuts import render
+from django.views.decorators.http import require_safe
+
+from planner.documents.content.document_info import DocumentInfo
+from planner.documents.html import document_context
+from planner.documents.printing import build_plan_document
+from planner.services.documents.metadata import document_info
+from planner.web.document_style import style_address
+from planner.web.http import PageRequest
+from planner.web.plan_access import open_plan, plan_page
+
+
+@plan_page
+@require_safe
+def page(request: PageRequest, code: UUID) -> HttpResponse:
+    """Show the build plan of the current revision, from the same templates as its PDF."""
+    opened = open_plan(request, code)
+    row = opened.row
+    info = DocumentInfo(**document_info(row, row.revisions.get(number=row.version)))
+    document = build_plan_document(opened.plan, info)
+    context = document_context(document, style=style_address(document.accent))
+    return render(request, "build/print_view.html", {**context, "row": row})

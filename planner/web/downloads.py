@@ -1,0 +1,159 @@
+"""One-click downloads: the button requests a document, and its status follows it to the file.
+
+With htmx, the status replaces the content of an element beside the button. Without JavaScript, a
+page of its own reloads until the file is ready.
+"""
+
+from dataclasses import dataclass
+from functools import cached_property
+from uuid import UUID
+from zlib import crc32
+
+from django.db.models import Q, QuerySet
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.http import require_safe
+
+from planner.models import Document, Export, OfferDocument, Plan
+from planner.services import jobs
+from planner.services.clients.client_change import since_client_change
+from planner.services.documents import exports
+from planner.web.document_response import document_name, document_response
+from planner.web.http import PageRequest, wants_fragment
+from planner.web.plan_access import OpenedPlan, open_plan, plan_page
+
+State = Document.State
+
+
+@dataclass(frozen=True)
+class Download:
+    """The status of a requested document, for ``_download_status.html``.
+
+    If it ``starts``, the browser saves the file as soon as it is ready. A list of many documents
+    turns ``checks_file`` off, because each check may be a request to the document store.
+    """
+
+    row: Plan
+    document: Export | OfferDocument
+    starts: bool = False
+    checks_file: bool = True
+
+    @cached_property
+    def state(self) -> str:
+        """The state of the job, or "gone" or "away" if its finished file cannot be read."""
+        if self.document.state == State.DONE and self.checks_file:
+            file = exports.file_state(self.document)
+            if file != "there":
+                return file
+        return self.document.state
+
+    @cached_property
+    def ahead(self) -> int:
+        """The number of documents that are created before this one."""
+        if self.state != State.WAITING:
+            return 0
+        before = Q(state=State.WAITING, asked_at__lt=self.document.asked_at)
+        return type(self.document).requested().filter(before | Q(state=State.RUNNING)).count()
+
+    @cached_property
+    def has_worker(self) -> bool:
+        return not self.document.is_open or jobs.live_workers().exists()
+
+    @property
+    def refresh(self) -> str:
+        return jobs.refresh_interval([self.document])
+
+    @property
+    def signature(self) -> str:
+        """A checksum of what the status shows, so that only a change is sent and announced."""
+        progress = self.document.progress_words
+        shown = (self.state, self.ahead, self.has_worker, self.refresh, progress)
+        return str(crc32(" ".join(map(str, shown)).encode()))
+
+    @property
+    def status_url(self) -> str:
+        return reverse("plan-documents-download", args=[self.row.code, self.document.code])
+
+    @property
+    def file_url(self) -> str:
+        return reverse("plan-export", args=[self.row.code, self.document.code])
+
+    @property
+    def file_name(self) -> str:
+        return document_name(self.row, self.document)
+
+    @property
+    def warning(self) -> str:
+        return exports.document_warning(self.document)
+
+    @property
+    def is_proposal(self) -> bool:
+        return isinstance(self.document, OfferDocument)
+
+    @property
+    def has_print_view(self) -> bool:
+        """Whether the browser can print the same content instead."""
+        document = self.document
+        return (
+            isinstance(document, Export)
+            and (document.kind, document.issued) == (exports.BUILD_PLAN, False)
+            and document.revision == self.row.version
+        )
+
+
+def visible_documents(opened: OpenedPlan) -> tuple[QuerySet[Export], QuerySet[OfferDocument]]:
+    """Return the documents of a plan and of its proposal that this user may see.
+
+    Guests see neither prices nor the documents of a former client.
+    """
+    row = opened.row
+    of_plan = Export.requested().filter(plan=row)
+    if opened.is_guest:
+        return since_client_change(of_plan, row), OfferDocument.objects.none()
+    return of_plan, OfferDocument.requested().filter(offer__plan=row.first_of_deal)
+
+
+def find_document(opened: OpenedPlan, code: UUID) -> Export | OfferDocument | None:
+    of_plan, of_proposal = visible_documents(opened)
+    return of_plan.filter(code=code).first() or of_proposal.filter(code=code).first()
+
+
+def start_download(
+    request: PageRequest, row: Plan, document: Export | OfferDocument, **context: object
+) -> HttpResponse:
+    """Respond to the click that has requested a document."""
+    download = Download(row, document, starts=True)
+    if wants_fragment(request):
+        return render(request, "_download_status.html", {"download": download, **context})
+    is_ready = download.state == State.DONE and not download.warning
+    return redirect(download.file_url if is_ready else download.status_url)
+
+
+@plan_page
+@require_safe
+def status(request: PageRequest, code: UUID, export: UUID) -> HttpResponse:
+    """Show the status of a document; htmx gets no content while it has not changed."""
+    opened = open_plan(request, code)
+    document = find_document(opened, export)
+    starts = "watch" not in request.GET
+    download = Download(opened.row, document, starts) if document else None
+    if wants_fragment(request):
+        if download and download.signature == request.GET.get("seen"):
+            return HttpResponse(status=204)
+        return render(request, "_download_status.html", {"download": download})
+    if download is None:
+        raise Http404("There is no such document.")
+    return render(request, "download.html", {"row": opened.row, "download": download})
+
+
+@plan_page
+@require_safe
+def file(request: PageRequest, code: UUID, export: UUID) -> HttpResponse:
+    """Download a finished document of any revision."""
+    opened = open_plan(request, code)
+    document = find_document(opened, export)
+    response = document_response(opened.row, document) if document else None
+    if response is None:
+        raise Http404("There is no such document.")
+    return response

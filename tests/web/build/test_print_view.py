@@ -1,0 +1,45 @@
+"""The build plan as a web page."""
+
+import re
+
+import pytest
+from django.urls import reverse
+
+from planner.documents.html import document_html
+from planner.documents.printing import build_plan_document
+from planner.models import Export
+from planner.services.documents.exports import leave_out
+from planner.services.documents.production import revision_content
+from planner.services.plans.saving import create_plan
+from tests.support.builders import example
+
+pytestmark = pytest.mark.django_db
+
+PLAN = example("article-3nic-iscsi")
+
+
+@pytest.fixture
+def row(team, alice):
+    return create_plan(team=team, plan=PLAN, by=alice)
+
+
+def content(html):
+    return re.search("<main>.*</main>", html, re.DOTALL)[0]
+
+
+def test_page_has_the_content_of_the_pdf_without_a_worker(web, row):
+    response = web.get(reverse("plan-documents-print", args=[row.code]))
+
+    printed = document_html(build_plan_document(PLAN, revision_content(row, 1)[1]))
+    assert content(response.text) == content(printed)
+    assert "no-store" in response["Cache-Control"]
+    assert not Export.objects.exists()
+
+
+def test_page_follows_the_choice_of_chapters(web, row):
+    address = reverse("plan-documents-print", args=[row.code])
+    assert "</span> Storage</h2>" in web.get(address).text
+
+    leave_out(row, ["storage"], [])
+
+    assert "</span> Storage</h2>" not in web.get(address).text
