@@ -2,7 +2,7 @@
 
 from ctypes import CDLL
 
-PACKAGES = "libpango-1.0-0 libpangoft2-1.0-0 libharfbuzz-subset0"
+PACKAGES = "libpango-1.0-0 libpangoft2-1.0-0 libharfbuzz-subset0 fonts-dejavu-core"
 PANGO_MISSING = (
     "PDF and Word files need Pango, which is not installed. On Debian or Ubuntu, install it with "
     f"'sudo apt-get install {PACKAGES}'."
