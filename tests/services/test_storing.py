@@ -33,8 +33,10 @@ def team():
 
 
 @pytest.fixture
-def user():
-    return models.User.objects.create(email="alice@example.com", name="Alice")
+def user(team):
+    user = models.User.objects.create(email="alice@example.com", name="Alice")
+    models.Membership.objects.create(team=team, user=user)
+    return user
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)

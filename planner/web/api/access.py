@@ -5,13 +5,13 @@ from uuid import UUID
 
 from django.forms import BaseForm
 from django.http import Http404, HttpRequest
-from django.shortcuts import get_object_or_404
 from django.urls import reverse
 from ninja.errors import Throttled, ValidationError
 
 from planner.models import Action, ApiToken, Plan, Team, User
-from planner.models.access import allowed_to
 from planner.services.api_tokens import record_token_download
+from planner.services.permissions import NotAllowedError, allowed_actions, authorize
+from planner.services.permissions import is_member as is_member
 from planner.services.plans.stored_plan import kept_snapshot
 from planner.web.http import PageRequest, public_url
 from planner.web.plan_access import OpenedPlan
@@ -29,32 +29,28 @@ def check_limit(request: HttpRequest, action: str) -> None:
         raise Throttled(wait=longest_wait(action))
 
 
-def find_plan(request: HttpRequest, code: UUID, action: Action = Action.READ) -> Plan:
-    """The plan, if the owner of the token may do this with it; else 404."""
-    related = ("team", "changed_by", "option_of")
-    rows = Plan.objects.allowed(user_of(request), action).select_related(*related)
-    row: Plan = get_object_or_404(rows.with_roles_of(user_of(request)), code=code)
-    return row
+def find_plan(
+    request: HttpRequest, code: UUID, action: Action = Action.READ, *, for_team: bool = False
+) -> Plan:
+    """The plan, if the owner of the token may do this with it; else 404. See ``authorize``."""
+    try:
+        return authorize(user_of(request), code, action, for_team=for_team)
+    except (Plan.DoesNotExist, NotAllowedError):
+        raise Http404 from None
 
 
-def open_plan(request: HttpRequest, code: UUID, action: Action = Action.READ) -> OpenedPlan:
+def open_plan(
+    request: HttpRequest, code: UUID, action: Action = Action.READ, *, for_team: bool = False
+) -> OpenedPlan:
     """The same with its content, as pages have it."""
-    row = find_plan(request, code, action)
-    roles = vars(row)["member_role"], vars(row)["guest_role"]
-    return OpenedPlan(row, kept_snapshot(row), allowed_to(*roles), is_closed=row.is_closed)
+    row = find_plan(request, code, action, for_team=for_team)
+    may = allowed_actions(row, for_team=for_team)
+    return OpenedPlan(row, kept_snapshot(row), may, is_closed=row.is_closed)
 
 
 def deal_of_team(request: HttpRequest, code: UUID, action: Action = Action.READ) -> Plan:
     """The plan that has the offer: the first of its deal. Guests see no prices."""
-    row = find_plan(request, code, action)
-    if not is_member(row):
-        raise Http404("Offers are for members of the team.")
-    return row.first_of_deal
-
-
-def is_member(row: Plan) -> bool:
-    """Whether the person is in the team of a plan that ``find_plan`` returned, and no guest."""
-    return vars(row)["member_role"] is not None
+    return find_plan(request, code, action, for_team=True).first_of_deal
 
 
 def tell_download(request: HttpRequest, name: str, team: Team, plan: Plan | None = None) -> None:

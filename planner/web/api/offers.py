@@ -117,9 +117,7 @@ def list_options(request: HttpRequest, code: UUID) -> list[OptionSummary]:
 @router.post("plans/{uuid:code}/options/", response={201: PlanSummary}, openapi_extra=CONFLICT)
 def create_option(request: HttpRequest, response: HttpResponse, code: UUID) -> Status[PlanSummary]:
     """Copy a plan as another option of its deal; then change what is different in it."""
-    row = find_plan(request, code, Action.EDIT)
-    if not is_member(row):
-        raise Http404("Options are added by members of the team.")
+    row = find_plan(request, code, Action.EDIT, for_team=True)
     try:
         option = add_option(row=row, by=user_of(request))
     except TooManyOptionsError:

@@ -176,6 +176,8 @@ def withdraw_release(
     """Withdraw a release with a reason; it stays in the list."""
     row = find_plan(request, code, Action.ISSUE)
     found = _release(row, release)
+    if found.has_prices:
+        find_plan(request, code, Action.ISSUE, for_team=True)
     try:
         releases.withdraw_release(
             issue=found,

@@ -11,7 +11,7 @@ from planner.web.middleware import PROBLEM_TYPES
 REFUSALS = {
     400: "The body is no JSON, or no upload of a form.",
     401: "The token is missing, unknown or expired.",
-    403: "The token may only read, or came unencrypted.",
+    403: "The token may only read or came unencrypted, or you may not make this change.",
     404: "There is none that you may see.",
     412: "Somebody saved meanwhile: read it again.",
     413: "The request is too large.",

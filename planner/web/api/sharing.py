@@ -6,7 +6,7 @@ from typing import Annotated, Any, Literal
 from uuid import UUID
 
 from django.db.models import QuerySet
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404
 from ninja import Query, Router, Schema, Status
 from ninja.errors import HttpError
@@ -21,7 +21,6 @@ from planner.services.releases import visible_releases
 from planner.web.api.access import (
     as_page,
     find_plan,
-    is_member,
     may_write,
     open_plan,
     refuse,
@@ -161,7 +160,7 @@ def create_share_link(
     if new.shows == "proposal":
         if opened.is_guest:
             raise refuse("shows", "Client proposals are for members of the team.")
-        opened = open_plan(request, opened.row.first_of_deal.code, Action.SHARE)
+        opened = open_plan(request, opened.row.first_of_deal.code, Action.SHARE, for_team=True)
     shown = _shown(opened, new)
     try:
         link, _ = sharing.create_link(
@@ -261,9 +260,7 @@ def answer_client_reply(
 
 
 def _replies(request: HttpRequest, code: UUID, action: Action) -> QuerySet[models.ClientReply]:
-    row = find_plan(request, code, action)
-    if not is_member(row):
-        raise Http404("Replies are for members of the team.")
+    row = find_plan(request, code, action, for_team=True)
     first = row.first_of_deal  # which has the client proposal
     replies = client_replies.all_replies(row)
     return replies if first == row else replies | client_replies.all_replies(first)

@@ -5,7 +5,7 @@ from uuid import UUID
 
 from django import forms
 from django.contrib import messages
-from django.http import Http404, HttpResponse, QueryDict
+from django.http import HttpResponse, QueryDict
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
@@ -84,9 +84,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 @require_POST
 def create(request: PageRequest, code: UUID) -> HttpResponse:
     """Create a plan for each cluster."""
-    opened = open_plan(request, code)
-    if opened.is_guest:
-        raise Http404
+    opened = open_plan(request, code, for_team=True)
     overview, _ = overview_of(opened)
     if not 1 < len(overview.parts) <= MOST_CLUSTERS:
         messages.error(request, "No plans created: the VMs are not split into several clusters.")

@@ -114,8 +114,8 @@ def _pieces(opened: OpenedPlan) -> QuerySet[LibraryEntry]:
 
 def _opened_or_404(request: PageRequest, code: UUID) -> OpenedPlan:
     """The plan, for users who may edit it and see the library; guests do not."""
-    opened = open_plan(request, code)
-    if not opened.editable or opened.is_guest:
+    opened = open_plan(request, code, for_team=True)
+    if not opened.editable:
         raise Http404
     return opened
 

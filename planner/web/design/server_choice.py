@@ -19,6 +19,7 @@ from planner.core.fields import Edition
 from planner.core.formatting import growth_text, join_names, pluralize
 from planner.core.plan import Plan
 from planner.core.schema import Drive
+from planner.models import Action
 from planner.services.clusters import other_clusters
 from planner.services.moves import change_settings
 from planner.services.plans.revisions import plan_as_of
@@ -106,7 +107,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     sent = request.POST if posted else take_input(request)
     sizes = sent if sent is not None and "growth" in sent else None
     listed = sent if sent is not None and "growth" not in sent else None
-    if opened.is_guest:
+    if Action.EDIT not in opened.team_may:
         listed = None  # prices are those of the team
     sizing = SizingForm(
         sizes,
@@ -133,7 +134,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         **page_context(opened, overview),
         "sizing": sizing,
         "form": servers,
-        "may_price": opened.editable and not opened.is_guest,
+        "may_price": opened.edits_for_team,
         "wrong": sizing if sizing.errors else servers,
         "unsized": join_names([vm.name for vm in opened.plan.vms if not is_sized(vm)]),
         "is_bare": is_bare(opened.plan),

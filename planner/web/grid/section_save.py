@@ -13,6 +13,7 @@ from planner.services.plans.saving import (
     StaleSaveError,
     save_with_others,
 )
+from planner.services.plans.shared_changes import SharedChangeError
 from planner.web.grid.assumed import confirmed_summary
 from planner.web.grid.merge_conflicts import chosen_sides
 from planner.web.grid.page_form import PageForm
@@ -82,6 +83,9 @@ def save_section(
         )
     except StaleSaveError as error:
         sent.conflict = error
+        return False
+    except SharedChangeError as error:
+        form.add_error(str(error))
         return False
     except FaultyPlanError as error:
         for fault in error.references:

@@ -16,6 +16,7 @@ from planner.models import Plan as PlanRow
 from planner.models import User
 from planner.services.clients.client_change import excludes_guest
 from planner.services.plans.saving import FaultyPlanError, Saved, StaleSaveError
+from planner.services.plans.shared_changes import SharedChangeError
 from planner.services.plans.stored_plan import kept_snapshot
 from planner.services.plans.undo import CannotUndoError, undo_save
 from planner.web.grid.sections import list_on_page
@@ -70,7 +71,7 @@ def undo(request: PageRequest, code: UUID) -> HttpResponse:
         if version == first_revision(row):
             raise CannotUndoError("There is nothing before it that could be brought back.")
         undone = undo_save(row=row, by=request.user, number=version)
-    except CannotUndoError as error:
+    except (CannotUndoError, SharedChangeError) as error:
         messages.error(request, f"Not undone. {error}")
     except StaleSaveError as error:
         who = "You" if error.by == request.user else error.by or "Somebody"

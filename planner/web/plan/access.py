@@ -38,7 +38,9 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if invited:
         form = InvitationForm(initial=AS_VIEWER, roles=teams.GUEST_ROLES)
     shown = request.GET.get("shown", "")
-    link_form = ShareLinkForm(row=opened.row, is_guest=opened.is_guest, shown=shown)
+    link_form = ShareLinkForm(
+        row=opened.row, with_proposals=Action.SHARE in opened.team_may, shown=shown
+    )
     return _access_page(request, opened, form, link_form, invited)
 
 
@@ -50,7 +52,9 @@ def create_link(request: PageRequest, code: UUID) -> HttpResponse:
         open_plan(request, code)
         return redirect(reverse("plan-access", args=[code], query=request.GET))
     opened = open_plan(request, code, Action.SHARE)
-    link_form = ShareLinkForm(request.POST, row=opened.row, is_guest=opened.is_guest)
+    link_form = ShareLinkForm(
+        request.POST, row=opened.row, with_proposals=Action.SHARE in opened.team_may
+    )
     if link_form.is_valid():
         try:
             link, _ = sharing.create_link(row=opened.row, by=request.user, **link_form.chosen)

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from uuid import UUID
 
 from django.contrib import messages
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
@@ -47,7 +47,7 @@ def options_context(
 ) -> dict[str, object]:
     """The options or clusters for ``plan/_options.html``; none while there is a single one."""
     first = opened.row.option_of or opened.row
-    edits_deal = Action.EDIT in opened.may and not opened.is_guest
+    edits_deal = Action.EDIT in opened.team_may
     can_have_more = bool(opened.plan.nodes) and not (first.accepted_id or first.cluster)
     context: dict[str, object] = {
         "may_add_option": edits_deal and can_have_more,
@@ -120,9 +120,7 @@ def _differences(plans: Mapping[str, Plan]) -> dict[str, str]:
 @require_POST
 def add(request: PageRequest, code: UUID) -> HttpResponse:
     """Copy a plan as another option, and open it; guests cannot."""
-    opened = open_plan(request, code)
-    if opened.is_guest:
-        raise Http404
+    opened = open_plan(request, code, for_team=True)
     try:
         option = add_option(row=opened.row, by=request.user)
     except TooManyOptionsError:

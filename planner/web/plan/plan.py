@@ -87,7 +87,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         url = reverse("plan-proposal-send", args=[code])
         title = f"Approve revision {row.version}"
         step = NextStep(title, "Your approval was requested.", "Review and approve", url)
-    elif opened.editable and not opened.is_guest:
+    elif opened.edits_for_team:
         value = offer_value(first, deal, request.user)
         step = next_step(row, deal, value.open_prices if value else 0)
     else:  # guests see nothing of the proposal
@@ -102,9 +102,9 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         f"Validation: {report_state(newest_counts(row))}.{running_cluster_text(row)}",
     }
     step = with_details(step, report, stages)
-    if deal.stage in ("accepted", "ordered") and opened.editable and not opened.is_guest:
+    if deal.stage in ("accepted", "ordered") and opened.edits_for_team:
         step = with_dates(step, deal, released_calendar(first))
-    if deal.stage == "ordered" and opened.editable and not opened.is_guest:
+    if deal.stage == "ordered" and opened.edits_for_team:
         phases = step_progress(plan, attempts(row), moves=planned_moves(row, plan))
         step = with_progress(step, row, build_state(phases))
     context = {
@@ -143,7 +143,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 def _deal_context(opened: OpenedPlan, deal: Deal, *, is_own_step: bool) -> dict[str, object]:
     """The stages with their dates, whose turn it is, and what people may enter."""
     context: dict[str, object] = {"deal": deal, "track": _track(deal)}
-    if opened.editable and is_own_step:
+    if opened.edits_for_team and is_own_step:
         shown = deal.stage in ("asked", "accepted") or deal.questions or deal.is_declined
         first = opened.row.option_of or opened.row
         replies = ClientReply.objects.filter(link__plan=first, pk=deal.reply).defer("page")
@@ -172,10 +172,10 @@ def _track(deal: Deal) -> list[tuple[str, datetime.datetime | None, str]]:
 @require_POST
 def mark_stage(request: PageRequest, code: UUID) -> HttpResponse:
     """Set the date of a stage that nothing else tells, or remove it again."""
-    opened = open_plan(request, code)
+    opened = open_plan(request, code, for_team=True)
     undo = request.POST.get("undo", "")
     stage = undo or request.POST.get("stage", "")
-    if opened.is_guest or stage not in ENTERED:
+    if stage not in ENTERED:
         raise Http404
     row, option = opened.row, request.POST.get("option", "")
     try:

@@ -5,7 +5,7 @@ from uuid import UUID
 from django.conf import settings
 from django.contrib import messages
 from django.db.models import QuerySet
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
@@ -68,9 +68,7 @@ def shared_address(request: PageRequest, link: ShareLink) -> str:
 @require_POST
 def settle_reply(request: PageRequest, code: UUID, clientreply: int) -> HttpResponse:
     """Mark a client's reply as read, with an answer to a question."""
-    opened = open_plan(request, code, Action.SHARE)
-    if opened.is_guest:
-        raise Http404
+    opened = open_plan(request, code, Action.SHARE, for_team=True)
     reply = get_object_or_404(unread_replies(opened.row), pk=clientreply)
     answer = "" if "read" in request.POST else request.POST.get("answer", "").strip()[:LONGEST]
     if reply.kind == reply.Kind.QUESTION and not answer and "read" not in request.POST:

@@ -139,7 +139,7 @@ def _page(
         "approved": bool(approval.approvals(*about)),
         "needed": approval.needs_approval(row, user, with_prices=proposal is not None),
         "may_ask": Action.EDIT in opened.may and colleagues.exists(),
-        "may_release": Action.ISSUE in opened.may,
+        "may_release": Action.ISSUE in (opened.team_may if proposal else opened.may),
         "open": list(hurdles(proposal.draft) if proposal else _open_points(opened)),
         "job": job,
         "worker": not job or not job.is_open or live_workers().exists(),
@@ -211,7 +211,7 @@ def answer(request: PageRequest, code: UUID) -> HttpResponse:
 @limits_documents
 def release(request: PageRequest, code: UUID) -> HttpResponse:
     """Release the proposal, unless something is missing or it was changed meanwhile."""
-    opened = open_plan(request, code, Action.ISSUE)
+    opened = open_plan(request, code, Action.ISSUE, for_team=True)
     proposal = _proposal_or_404(request, opened)
     note, site = request.POST.get("note", "").strip()[:500], public_url(request, "/").rstrip("/")
     try:
@@ -248,7 +248,7 @@ def withdraw(
     request: PageRequest, code: UUID, number: int, *, with_prices: bool = False
 ) -> HttpResponse:
     """Withdraw a release, with a reason; it stays in the list."""
-    opened = open_plan(request, code, Action.ISSUE)
+    opened = open_plan(request, code, Action.ISSUE, for_team=with_prices)
     if with_prices:
         releases = _proposal_or_404(request, opened).stored.releases.all()
     else:

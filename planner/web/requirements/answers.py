@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django import forms
 from django.contrib import messages
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
@@ -268,7 +268,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "told": tell_change(form.in_words(), opened.row, preview, with_price=with_price),
         "differences": changed_values(plan, replace(changed, assumed=plan.assumed)),
         "options": [(each, each.effect(with_price=with_price)) for each in options],
-        "letter": "" if opened.is_guest or not opened.editable else letter_to_add(opened.row),
+        "letter": letter_to_add(opened.row) if opened.edits_for_team else "",
     }
     return render(request, name, context)
 
@@ -296,8 +296,8 @@ def _saved(
     None where one of them cannot have them: then nothing is saved.
     """
     as_option = "as_option" in request.POST
-    if as_option and opened.is_guest:
-        raise Http404
+    if as_option:
+        open_plan(request, opened.row.code, for_team=True)
     ticked = set(request.POST.getlist("also"))
     wanted = [each for each in options if each.code in ticked and (as_option or not each.is_opened)]
     if refused := [each for each in wanted if each.plan is None]:

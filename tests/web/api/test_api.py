@@ -121,7 +121,7 @@ def test_a_token_may_do_what_its_owner_may(ask):
             ("POST", "comments/", "write"): 201 if Action.COMMENT in may else 404,
             ("POST", "share-links/", "write"): 201 if Action.SHARE in may else 404,
             ("GET", "replies/", "read"): 404 if not reads or actor.guest else 200,
-            ("DELETE", "", "write"): 204 if edits else 404,
+            ("DELETE", "", "write"): 204 if edits and not actor.guest else 404,
         }
         offer = row.offers.get()
         for (method, each, scope), status in expected.items():

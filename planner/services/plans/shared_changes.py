@@ -1,0 +1,73 @@
+"""Changes that reach beyond one plan: all plans of a deal share the client and the requirements."""
+
+from dataclasses import dataclass, replace
+
+from planner.core.plan import Plan
+from planner.core.shared_requirements import follow_requirements
+from planner.models import Action, User
+from planner.models import Plan as PlanRow
+from planner.services.permissions import NotAllowedError, authorize
+from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.stored_plan import kept_snapshot
+
+
+class SharedChangeError(Exception):
+    """A save would change more than the person may edit, so nothing was written.
+
+    The text is for the user. It names no other plan, because they may not be allowed to see it.
+    """
+
+    def __init__(self, subject: str) -> None:
+        super().__init__(
+            f"The {subject} apply to the whole project, and you may edit only part of it. "
+            "Leave them as they were, or ask an editor in the team to change them."
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class PlanChange:
+    """A locked plan with its content before and after a save."""
+
+    row: PlanRow
+    old: Plan
+    new: Plan
+
+
+def shared_changes(change: PlanChange, *, is_undo: bool) -> list[PlanChange]:
+    """Lock the other plans of the deal, and return what a save changes in them."""
+    old, new = change.old, change.new
+    new_client, new_list = old.client != new.client, old.requirements != new.requirements
+    if not (new_client or new_list):
+        return []
+    changes = []
+    others = PlanRow.objects.of_deal(change.row).exclude(pk=change.row.pk).order_by("pk")
+    for other in others.select_related("team").select_for_update(of=("self",)):
+        plan = kept_snapshot(other)
+        changed = replace(plan, client=new.client) if new_client else plan
+        if new_list:
+            last = max(other.history_from, other.version - 1)
+            before = plan_as_of(other, last, plan).requirements if is_undo else ()
+            changed = follow_requirements(changed, old, new, before)
+        if changed != plan:
+            changes.append(PlanChange(other, plan, changed))
+    return changes
+
+
+def authorize_shared(
+    change: PlanChange, others: list[PlanChange], by: User, *, for_team: bool
+) -> None:
+    """Raise SharedChangeError unless the person may edit everything that a save reaches.
+
+    ``for_team`` is set if the save names another client, which affects the team's proposal.
+    """
+    if not (others or for_team):
+        return
+    rows = [each.row for each in others]
+    try:
+        authorize(by, change.row.code, Action.EDIT, for_team=for_team, others=rows)
+    except NotAllowedError:
+        parts = {
+            "client details": change.old.client != change.new.client,
+            "client requirements": any(e.old.requirements != e.new.requirements for e in others),
+        }
+        raise SharedChangeError(" and ".join(name for name in parts if parts[name])) from None

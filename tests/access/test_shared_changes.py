@@ -1,0 +1,165 @@
+"""A person changes only the plans that they may edit, even if a save reaches others of the deal."""
+
+import json
+from dataclasses import replace
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
+
+from planner import plan_json
+from planner.core.schema import Client, Requirement
+from planner.models import Guest, Membership, Plan
+from planner.services.api_tokens import create_token
+from planner.services.offers.storing import current_offer
+from planner.services.plans.saving import create_plan, save_plan
+from planner.services.plans.stored_plan import snapshot
+from tests.support.builders import a_plan
+from tests.support.deals import a_deal, accept, plans_of, release
+from tests.support.pages import form_data
+
+pytestmark = pytest.mark.django_db
+
+CLIENT = Client(name="Nordsee Logistics", contact="Jane Doe")
+NIGHT = Requirement(name="It runs at night", met=True, evidence="Tested")
+REFUSED = "apply to the whole project"
+
+
+@pytest.fixture
+def deal(team, alice, mallory):
+    """Two options; Mallory is a guest editor of option B."""
+    deal = a_deal(team, alice, client=CLIENT, requirements=(NIGHT,))
+    Guest.objects.create(plan=deal["B"], user=mallory, role="editor")
+    return deal
+
+
+@pytest.fixture
+def rest(client):
+    def send(user, method, row, body=None, path=""):
+        _, token = create_token(user=user, name="Test", scope="write", days=1)
+        headers = {"Authorization": f"Bearer {token}", "If-Match": f'"{row.version}"'}
+        address = f"/api/plans/{row.code}/{path}"
+        return client.generic(
+            method, address, json.dumps(body), content_type="application/json", headers=headers
+        )
+
+    return send
+
+
+def stored():
+    return list(Plan.objects.order_by("pk").values_list("version", "accepted", "deleted_at"))
+
+
+def change(row, by, **values):
+    return save_plan(row=row, plan=replace(snapshot(row), **values), version=row.version, by=by)
+
+
+def test_guest_of_a_rejected_option_cannot_change_the_client(deal, alice, mallory, rest):
+    accept(release(deal["A"], alice), alice, "A")
+    before = stored()
+
+    answer = rest(mallory, "PATCH", deal["B"], {"client": {"name": "Globex"}})
+
+    assert (answer.status_code, stored()) == (403, before)
+    assert current_offer(plans_of(deal["A"])["A"]) is not None
+
+
+@pytest.mark.parametrize("patch", [{"requirements": []}, {"client": {"contact": "Me"}}])
+def test_guest_cannot_change_other_options_over_rest(deal, mallory, rest, patch):
+    before = stored()
+
+    answer = rest(mallory, "PATCH", deal["B"], {**patch, "notes": "Mine"})
+
+    assert (answer.status_code, stored()) == (403, before)
+    assert REFUSED in answer.json()["detail"]
+    assert str(deal["A"].code) not in answer.text
+
+
+def test_guest_cannot_change_an_option_in_the_recycle_bin(deal, mallory, rest):
+    Plan.objects.filter(pk=deal["A"].pk).update(deleted_at=deal["A"].created_at)
+
+    assert rest(mallory, "PATCH", deal["B"], {"requirements": []}).status_code == 403
+
+
+def test_refused_page_keeps_what_was_typed(deal, mallory, sign_in):
+    web, before = sign_in(mallory), stored()
+    address = reverse("plan-requirements-tab", args=[deal["B"].code, "engagement"])
+    data = form_data(web.get(address))
+    contact = next(name for name in data if name.endswith("contact"))
+
+    page = web.post(address, {**data, contact: "Hank Scorpio"})
+
+    assert stored() == before
+    assert REFUSED in page.text
+    assert 'value="Hank Scorpio"' in page.text
+
+
+@pytest.mark.parametrize("way", ["undo", "restore", "file"])
+def test_guest_cannot_change_other_options_through_the_history(deal, alice, mallory, sign_in, way):
+    row = change(deal["B"], alice, requirements=(NIGHT, Requirement(name="It is quiet")))
+    web, before, version = sign_in(mallory), stored(), {"version": row.version}
+
+    if way == "undo":
+        page = web.post(reverse("plan-undo", args=[row.code]), version, follow=True)
+    elif way == "restore":
+        page = web.post(reverse("plan-history-restore", args=[row.code, 1]), version)
+    else:
+        address = reverse("plan-history-document", args=[row.code])
+        text = plan_json.dumps(replace(snapshot(row), requirements=()))
+        held = web.post(address, {"file": SimpleUploadedFile("plan.json", text.encode())})
+        page = web.post(address, {**version, "held": held.context["held"]})
+
+    assert stored() == before
+    assert REFUSED in page.text
+
+
+def test_guest_can_change_the_design_and_evidence_of_their_option(deal, mallory):
+    change(deal["B"], mallory, notes="Mine", requirements=(replace(NIGHT, evidence="Seen"),))
+
+    assert {key: row.version for key, row in plans_of(deal["A"]).items()} == {"A": 1, "B": 2}
+
+
+def test_guest_editor_of_every_option_can_change_the_requirements(deal, mallory):
+    Guest.objects.create(plan=deal["A"], user=mallory, role="editor")
+
+    change(deal["B"], mallory, requirements=())
+
+    assert snapshot(plans_of(deal["A"])["A"]).requirements == ()
+
+
+def test_guest_cannot_give_a_single_plan_to_another_client(team, alice, mallory, rest):
+    row = create_plan(team=team, plan=a_plan(client=CLIENT), by=alice)
+    Guest.objects.create(plan=row, user=mallory, role="editor")
+
+    refused = rest(mallory, "PATCH", row, {"client": {"name": "Globex"}})
+    corrected = rest(mallory, "PATCH", row, {"client": {"name": "Nordsee Logistics Ltd"}})
+
+    assert (refused.status_code, corrected.status_code) == (403, 200)
+
+
+def test_guest_cannot_delete_a_plan_over_rest(deal, mallory, rest):
+    before = stored()
+
+    assert (rest(mallory, "DELETE", deal["B"]).status_code, stored()) == (404, before)
+
+
+def test_guest_role_gives_a_viewer_of_the_team_no_say_in_the_deal(
+    deal, team, alice, mallory, rest, sign_in
+):
+    Membership.objects.create(team=team, user=mallory, role="viewer")
+    released, row, before = release(deal["A"], alice), deal["B"], stored()
+    withdrawal = {"withdrawn_because": "No"}
+
+    answers = [
+        rest(mallory, "DELETE", row),
+        rest(mallory, "POST", row, path="options/"),
+        rest(mallory, "PATCH", row, {"title": "Mine"}, "offer/"),
+        rest(mallory, "PATCH", row, withdrawal, f"releases/{released.code}/"),
+        *(
+            sign_in(mallory).post(reverse(name, args=[row.code]), {"stage": "accepted"})
+            for name in ("plan-stage", "plan-option-add", "plan-delete", "plan-duplicate")
+        ),
+    ]
+
+    assert [each.status_code for each in answers] == [404] * 8
+    assert stored() == before
