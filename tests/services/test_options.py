@@ -12,7 +12,7 @@ from planner.offers.schema import Offer, Option
 from planner.services.audit_verification import first_broken_revision
 from planner.services.clients import clients, retention
 from planner.services.clients.archive import client_archive
-from planner.services.clients.client_change import confirm_same_client
+from planner.services.clients.client_periods import confirm_same_client
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import TooManyOptionsError, add_option, without_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from planner.models import Issue, Offer, Plan, User
+from planner.models import Offer, Plan, User
 from planner.offers import offer_json
 from planner.offers.prices import total
 from planner.plan_json import adapter
@@ -37,15 +37,15 @@ def offer_value(row: Plan, deal: Deal, user: User) -> OfferValue | None:
     if row.offer_value and row.offer_value["of"] == of:
         kept: OfferValue = adapter(OfferValue).validate_python(row.offer_value)
         return kept
-    value = _released(of, deal) if is_released else _drafted(of, row, user)
+    value = _released(of, row, deal) if is_released else _drafted(of, row, user)
     row.offer_value = adapter(OfferValue).dump_python(value)
     with if_possible():
         Plan.objects.filter(pk=row.pk).update(offer_value=row.offer_value)
     return value
 
 
-def _released(of: str, deal: Deal) -> OfferValue:
-    release = Issue.objects.only("document").get(pk=int(deal.offer.split()[1]))
+def _released(of: str, row: Plan, deal: Deal) -> OfferValue:
+    release = row.issues.only("document").get(pk=int(deal.offer.split()[1]))
     try:
         offer = offer_json.loads(release.document)
     except offer_json.InvalidOfferError:  # one broken document must not hide the list of plans

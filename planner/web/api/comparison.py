@@ -13,7 +13,7 @@ from planner.core.plan import Plan
 from planner.services.plans.comparison import compare_revisions
 from planner.web.api.access import find_plan, refuse, tell_download
 from planner.web.api.revisions import complete_document
-from planner.web.plan_access import first_revision
+from planner.web.plan_access import first_revision, may_see_revision, nearest_revision
 
 router = Router(tags=["Plans"])
 
@@ -70,10 +70,12 @@ def compare_plan_revisions(
     row = find_plan(request, code)
     first = first_revision(row)
     later = row.version if after is None else after
-    earlier = max(first, later - 1) if before is None else before
+    earlier = nearest_revision(row, later - 1, or_earlier=True) if before is None else before
     for name, number in (("before", earlier), ("after", later)):
         if not first <= number <= row.version:
             raise refuse(name, f"There are revisions {first} to {row.version}.")
+        if not may_see_revision(row, number):
+            raise refuse(name, "The plan was for another client then.")
     found = compare_revisions(row, earlier, later)
     was, now = found.finding_changes.before, found.finding_changes.after
     tell_download(request, f"revision-{earlier}-to-{later}.json", row.team, row)

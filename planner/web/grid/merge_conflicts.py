@@ -58,6 +58,12 @@ def chosen_sides(data: QueryDict) -> ConflictChoices:
     return ConflictChoices(int(seen) if re.fullmatch(r"[0-9]{1,9}", seen, re.ASCII) else 0, sides)
 
 
+def choice_fields(choices: ConflictChoices) -> list[tuple[str, str]]:
+    """The choices as hidden fields, so that they last while the page asks something else."""
+    sides = [(f"{PREFIX}{key}", str(side)) for key, side in choices.sides.items()]
+    return [("seen", str(choices.seen)), *sides] if sides else []
+
+
 def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -> ConflictForm:
     """The conflicts for the page; a missing choice is marked once the choices were sent."""
     at = timezone.localtime(error.at)

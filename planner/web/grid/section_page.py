@@ -26,7 +26,7 @@ from planner.web.grid.empty_addresses import show_free_addresses
 from planner.web.grid.grid import MAX_ROWS
 from planner.web.grid.list_pages import Pager
 from planner.web.grid.memory_chart import chart_memory
-from planner.web.grid.merge_conflicts import conflict_form
+from planner.web.grid.merge_conflicts import choice_fields, conflict_form
 from planner.web.grid.network_matrix import NetworkMatrix
 from planner.web.grid.page_form import PageForm
 from planner.web.grid.page_grid import PageGrid
@@ -161,6 +161,9 @@ def _context(
         context["recommended"] = with_recommendation(questions)
     if sent.conflict:
         context["chooser"] = conflict_form(sent.conflict, sent.choices, request.user)
+    if sent.client_question:
+        context["unanswered"] = request.POST.get("client-asked") == sent.client_question.name
+        context["carried"] = choice_fields(sent.choices)
     return context
 
 

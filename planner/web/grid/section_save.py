@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from django.http import QueryDict
 
 from planner.core.positions import position_text
+from planner.services.clients.client_choice import CHOICES, ClientChange, ClientQuestionError
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import (
     ConflictChoices,
@@ -19,7 +20,7 @@ from planner.web.grid.merge_conflicts import chosen_sides
 from planner.web.grid.page_form import PageForm
 from planner.web.grid.undo import message_saved
 from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, first_revision, read_version
+from planner.web.plan_access import OpenedPlan, may_see_revision, read_version
 from planner.web.recovered_input import take_input
 
 
@@ -32,6 +33,7 @@ class Submission:
     restored: bool = False
     choices: ConflictChoices = field(default_factory=ConflictChoices)
     conflict: StaleSaveError | None = None
+    client_question: ClientQuestionError | None = None
     saved: Saved | None = None
 
 
@@ -59,7 +61,7 @@ def posted_or_recovered(request: PageRequest, opened: OpenedPlan) -> Submission:
     text = kept.get("version", "")
     known = int(text) if text.isascii() and text.isdigit() and len(text) < 10 else 0
     return Submission(
-        kept, known if first_revision(opened.row) <= known <= version else version, restored=True
+        kept, known if may_see_revision(opened.row, known) else version, restored=True
     )
 
 
@@ -80,7 +82,11 @@ def save_section(
             summary=confirmed_summary(opened.plan, plan) if only_confirmed else "",
             choices=sent.choices,
             is_checked=True,
+            client_change=_stated_change(request.POST, plan.client.name),
         )
+    except ClientQuestionError as error:
+        sent.client_question = error
+        return False
     except StaleSaveError as error:
         sent.conflict = error
         return False
@@ -93,3 +99,9 @@ def save_section(
         return False
     message_saved(request, sent.saved)
     return True
+
+
+def _stated_change(data: QueryDict, name: str | None) -> ClientChange:
+    """What the user chose for a new client name; it counts only for the name that was shown."""
+    chosen = CHOICES.get(data.get("client-change", ""))
+    return chosen if chosen and data.get("client-asked") == name else ClientChange.ASK

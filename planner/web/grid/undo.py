@@ -14,14 +14,14 @@ from planner.core.plan import Plan
 from planner.core.positions import position_text
 from planner.models import Plan as PlanRow
 from planner.models import User
-from planner.services.clients.client_change import excludes_guest
+from planner.services.clients.client_choice import ClientChange
 from planner.services.plans.saving import FaultyPlanError, Saved, StaleSaveError
 from planner.services.plans.shared_changes import SharedChangeError
 from planner.services.plans.stored_plan import kept_snapshot
 from planner.services.plans.undo import CannotUndoError, undo_save
 from planner.web.grid.sections import list_on_page
 from planner.web.http import PageRequest
-from planner.web.plan_access import first_revision, open_plan, plan_page, read_version
+from planner.web.plan_access import may_see_revision, open_plan, plan_page, read_version
 
 PAGES = frozenset(
     {
@@ -31,10 +31,13 @@ PAGES = frozenset(
         *("plan-history", "plan-history-comparison"),
     }
 )
-NEW_CLIENT = (
-    "This plan is for {client} now. Guests and links of the former client have no access. "
-    "If only the name changed, choose Restore access under Access."
-)
+CLIENT_CHANGED = {
+    ClientChange.RENAME: "The client is now called {client}. Everything else stays as it was.",
+    ClientChange.DIFFERENT: "This plan is now for {client}. Any proposal for the former client is "
+    "hidden, and their guests and share links have no access. Before you share the plan, "
+    "replace the former client\u2019s contact, notes and addresses.",
+    ClientChange.RETURN: "This plan is for {client} again, with their proposal, guests and links.",
+}
 NAMED = 3  # reasons against an undo that are listed; the rest is counted
 
 
@@ -45,8 +48,10 @@ def message_saved(request: PageRequest, saved: Saved) -> None:
         message_done(request, saved.row, words)
     else:
         messages.success(request, words)
-    if saved.new_client and excludes_guest(saved.row):
-        messages.warning(request, NEW_CLIENT.format(client=saved.plan.client.name))
+    if saved.client_change:
+        text = CLIENT_CHANGED[saved.client_change].format(client=saved.plan.client.name)
+        is_different = saved.client_change is ClientChange.DIFFERENT
+        messages.add_message(request, messages.WARNING if is_different else messages.SUCCESS, text)
 
 
 def message_done(request: PageRequest, row: PlanRow, words: str, undo: str = "Undo") -> None:
@@ -68,7 +73,7 @@ def undo(request: PageRequest, code: UUID) -> HttpResponse:
     row = open_plan(request, code).row
     version = read_version(request, row)
     try:
-        if version == first_revision(row):
+        if not may_see_revision(row, version - 1):
             raise CannotUndoError("There is nothing before it that could be brought back.")
         undone = undo_save(row=row, by=request.user, number=version)
     except (CannotUndoError, SharedChangeError) as error:

@@ -13,6 +13,7 @@ from planner.models.releases import LARGE_OF_ISSUE
 from planner.services import sharing
 from planner.services.clients import client_change
 from planner.services.clients.clients import client_named
+from planner.services.offers.recovery import recover_renamed_client
 from planner.services.plans.split import split_plan
 from planner.services.teams import teams
 from planner.web.http import PageRequest
@@ -107,6 +108,7 @@ def _as_member(opened: OpenedPlan) -> dict[str, object]:
     return {
         "client": client_named(row.client_name),
         "was_for": _was_for(row),
+        "former_client": client_change.former_name(row),
         "members": row.team.memberships.select_related("user"),
         "guests": [
             (each, GuestRoleForm(initial={"role": each.role}, auto_id=f"guest-{each.pk}-%s"))
@@ -154,16 +156,22 @@ def remove_guest(request: PageRequest, code: UUID, guest: int) -> HttpResponse:
 @plan_page
 @require_POST
 def same_client(request: PageRequest, code: UUID) -> HttpResponse:
-    """Undo that the plan changed to another client; or split off its earlier history."""
+    """Confirm that the client was only renamed, or split off the former client's history."""
     row = open_plan(request, code, Action.MANAGE).row
     if request.POST.get("do") == "split":
         former = split_plan(row=row, by=request.user)
         if former is not None:
             messages.success(request, f"Earlier history moved to the plan “{former.title}”.")
         return redirect("plan-access", code)
-    client_change.confirm_same_client(row=row, by=request.user)
-    messages.success(request, "Access restored. Guests and links show the whole history.")
-    return redirect("plan-access", code)
+    shown = request.POST.get("since")  # a repeated request must not reach an even earlier client
+    if row.client_since_at and shown in (None, str(row.client_since)):
+        recover_renamed_client(row=row, by=request.user)
+        messages.success(request, "The earlier proposal, history, guests and links are restored.")
+    else:
+        messages.warning(request, "Nothing was changed, because the client has changed since.")
+    return redirect(
+        "plan-proposal" if request.POST.get("back") == "proposal" else "plan-access", code
+    )
 
 
 @plan_page

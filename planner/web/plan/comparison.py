@@ -48,7 +48,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 def _asked(request: PageRequest, row: Plan) -> tuple[int, int]:
     """The two revisions in the address; by default the last save."""
     after = revision_asked(request, "to", row, row.version)
-    return revision_asked(request, "from", row, max(1, after - 1)), after
+    return revision_asked(request, "from", row, max(1, after - 1), or_earlier=True), after
 
 
 @plan_page

@@ -14,14 +14,21 @@ from django.views.decorators.http import require_http_methods, require_safe
 
 from planner.models import Action, Issue, Plan, Review, Revision
 from planner.services import approval
-from planner.services.clients.client_change import change_text
+from planner.services.clients.client_change import change_text, present_revisions
 from planner.services.plans.comparison import last_release
 from planner.services.plans.undo import MovedOnError, restore_revision
 from planner.web.findings.plan_pages import plan_page_context
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
 from planner.web.plan.comparison import comparison_context
-from planner.web.plan_access import first_revision, open_plan, plan_page, read_version, reopen_plan
+from planner.web.plan_access import (
+    first_revision,
+    may_see_revision,
+    open_plan,
+    plan_page,
+    read_version,
+    reopen_plan,
+)
 
 PER_PAGE = 50
 
@@ -53,7 +60,12 @@ class HistoryDay:
 
 
 def page_of_history(
-    row: Plan, number: str | None, first: int = 1, reviews: Iterable[Review] = ()
+    row: Plan,
+    number: str | None,
+    first: int = 1,
+    reviews: Iterable[Review] = (),
+    *,
+    for_guest: bool = False,
 ) -> tuple[Page[int], tuple[HistoryDay, ...]]:
     """One page of revisions. Numbers have no gaps, so that no page counts or skips rows.
 
@@ -66,7 +78,11 @@ def page_of_history(
     revisions = list(found.defer("digests").select_related("author"))
     verdicts = {each.number - 1: (each.verdict_before, each.stage_before) for each in revisions}
     verdicts[row.version] = (row.verdict, row.stage)
-    shown = [each for each in revisions if each.number <= numbers[0]]
+    shown = [
+        each
+        for each in revisions
+        if each.number <= numbers[0] and not (for_guest and each.is_withheld)
+    ]
     for each in shown:
         each.summary = change_text(each, first)
     issues = _issues(row, shown)
@@ -107,7 +123,9 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context = plan_page_context(opened, opened.report)
     first = first_revision(opened.row)
     answers = approval.all_reviews(opened.row, guest=request.user if opened.is_guest else None)
-    page, days = page_of_history(opened.row, request.GET.get("page"), first, answers)
+    page, days = page_of_history(
+        opened.row, request.GET.get("page"), first, answers, for_guest=opened.is_guest
+    )
     context |= {"page": page, "days": days, "first": first}
     context["before"] = max(first, opened.row.version - 1)
     context["issue"] = last_release(opened.row, since=first)
@@ -120,7 +138,7 @@ def restore(request: PageRequest, code: UUID, number: int) -> HttpResponse:
     """Show what restoring an old revision would change, and restore it."""
     opened = open_plan(request, code, Action.EDIT)
     row = opened.row
-    if not first_revision(row) <= number < row.version:
+    if number == row.version or not may_see_revision(row, number):
         raise Http404("There is no such revision to bring back.")
     if request.method == "POST":
         version = read_version(request, row)
@@ -133,4 +151,5 @@ def restore(request: PageRequest, code: UUID, number: int) -> HttpResponse:
             return redirect("plan-history", code)
         opened = reopen_plan(request, opened)
     context = comparison_context(opened, request, opened.row.version, number)
+    context["other_client"] = not present_revisions(row).filter(number=number).exists()
     return render(request, "plan/restore.html", context)

@@ -13,7 +13,7 @@ from planner.services.clients.client_change import change_text, since_client_cha
 from planner.services.comments import comments_on
 from planner.services.sharing import proposals_of
 from planner.web.grid.comment_targets import CommentTarget
-from planner.web.plan_access import OpenedPlan, first_revision
+from planner.web.plan_access import OpenedPlan, first_revision, visible_revisions
 
 SHOWN = 5
 
@@ -43,7 +43,7 @@ def recent_events(opened: OpenedPlan, options: Sequence[Plan]) -> list[Event]:
 def _revisions(opened: OpenedPlan) -> Iterator[Event]:
     first = first_revision(opened.row)
     url = reverse("plan-history-comparison", args=[opened.row.code])
-    revisions = opened.row.revisions.filter(number__gte=first).defer("digests")
+    revisions = visible_revisions(opened.row).defer("digests")
     for each in revisions.select_related("author")[:SHOWN]:
         title = f"Revision {each.number}"
         yield Event(

@@ -16,6 +16,7 @@ from planner.core.plan import Plan
 from planner.importers.plan_pdf import NotAPlanFile, plan_from_pdf
 from planner.models import Action
 from planner.services.clients.client_change import without_former_client
+from planner.services.clients.client_choice import CHOICES
 from planner.services.plans.undo import MovedOnError, restore_plan, revision_like
 from planner.web.findings.plan_pages import plan_page_context
 from planner.web.forms.plan_file import PlanFileForm
@@ -89,7 +90,9 @@ def _shown(request: PageRequest, opened: OpenedPlan, held: str) -> HttpResponse:
         "name": name,
         "held": held,
         "differences": changed_values(opened.plan, taken),
-        "other_client": taken is not plan,
+        "other_client": plan.client.name if taken is not plan else None,
+        "client_differences": changed_values(taken, plan),
+        "may_change_client": opened.edits_for_team,
     }
     return render(request, "plan/restore_document.html", context)
 
@@ -99,7 +102,14 @@ def _restored(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     name, plan = _held(held)
     version = read_version(request, opened.row)
     try:
-        row = restore_plan(row=opened.row, plan=plan, version=version, by=request.user, source=name)
+        row = restore_plan(
+            row=opened.row,
+            plan=plan,
+            version=version,
+            by=request.user,
+            source=name,
+            client_change=CHOICES.get(request.POST.get("client-change", "")),
+        )
     except MovedOnError as error:
         messages.error(request, f"Not restored. {error} Check the changes again.")
         return _shown(request, reopen_plan(request, opened), held)

@@ -11,10 +11,11 @@ from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.core.formatting import and_list, join_names
 from planner.documents.proposal.preparation import remarks
+from planner.models import Action, Plan
 from planner.models import Offer as StoredOffer
-from planner.models import Plan
 from planner.offers.offer_json import InvalidOfferError
 from planner.offers.schema import Offer, Option
+from planner.services.clients.client_change import former_name
 from planner.services.move_overview import offered_migration
 from planner.services.offer_defaults import standard_parts
 from planner.services.offers.drafts import Draft, draft
@@ -25,6 +26,7 @@ from planner.services.offers.options import (
     without_option,
 )
 from planner.services.offers.quantities import with_option
+from planner.services.offers.recovery import has_hidden_proposal
 from planner.services.offers.storing import (
     PARTS,
     OfferConflictError,
@@ -69,6 +71,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         context = {
             "row": opened.row,
             "editable": opened.editable,
+            "hidden": _hidden_proposal(opened),
             "has_nodes": bool(opened.plan.nodes),
             "costs": comparison(request, opened),
         }
@@ -76,6 +79,13 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     sent = None if about_costs else take_input(request)
     seen = _seen(sent, stored)
     return _page(request, opened, stored, sent, seen=seen, restored=sent is not None)
+
+
+def _hidden_proposal(opened: OpenedPlan) -> dict[str, object] | None:
+    """What the page says about a proposal from before the plan changed its client."""
+    if not has_hidden_proposal(opened.row):
+        return None
+    return {"former": former_name(opened.row), "may_restore": Action.MANAGE in opened.may}
 
 
 def _create(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
@@ -180,6 +190,7 @@ def _page(
     context = {
         "row": row,
         "stored": stored,
+        "hidden": _hidden_proposal(opened),
         "seen": seen,
         "editable": opened.editable,
         "editor": editor,

@@ -1,0 +1,140 @@
+"""Records that a plan changes to another client, and takes such a change back.
+
+The guests and links of the former client are suspended rather than removed, so that they work again
+when the change is undone or turns out to be a rename. ``client_change`` says who sees what.
+"""
+
+from itertools import pairwise
+
+from django.db import transaction
+from django.utils.crypto import salted_hmac
+
+from planner.core import sections
+from planner.core.client_names import same_client, without_legal_form
+from planner.core.plan import Plan
+from planner.core.plan_templates import all_texts, client_name_pattern, client_texts
+from planner.models import Guest, QuestionLink, Revision, ShareLink, User
+from planner.models import Plan as PlanRow
+from planner.services import audit
+from planner.services.clients.client_change import (
+    client_names,
+    client_start,
+    former_name,
+    last_client,
+    present_name,
+)
+from planner.services.clients.client_choice import ClientChange
+from planner.services.plans.linked_options import update_accepted
+from planner.services.plans.stored_plan import plan_with
+
+WITH_CLIENT = ("engagement", "platform", "accepted")  # sections with text of the client
+RETURNED = "Undone: Change of client"  # names no client, because guests read it
+OLDER = "older revision"  # replaces the former client on a link that shows its name
+ADMITTED = (Guest, ShareLink, QuestionLink)  # models that grant access from outside
+
+
+def note_client_change(
+    row: PlanRow, old: Plan, new: Plan, revision: Revision, change: ClientChange | None
+) -> None:
+    """Record what ``revision`` does to the client; the caller saves it and the row.
+
+    If text of the former client is replaced only later, everything before that stays hidden, too.
+    """
+    before = present_name(row, old) if change else None
+    if change is ClientChange.DIFFERENT and before and new.client.name:
+        revision.starts_client = True
+        row.client_since, row.client_since_at = revision.number, revision.made_at
+        PlanRow.objects.filter(pk=row.pk).update(turn=None)  # it is another deal
+        _suspend(row, before)
+        if _key(before) != _key(new.client.name):
+            _readmit(row, new.client.name)
+    elif change is ClientChange.RETURN:
+        revision.summary = RETURNED
+        row.revisions.filter(made_at__gte=row.client_since_at).update(is_withheld=True)
+        _step_back(row)
+    elif row.client_since_at and _takes_out(row, old, new):
+        row.client_since = revision.number
+        older = ShareLink.objects.filter(plan=row, revision__lt=revision.number)
+        older.filter(former_client="").update(former_client=OLDER)
+
+
+@transaction.atomic
+def confirm_same_client(*, row: PlanRow, by: User) -> None:
+    """Record that the last change of client in a deal was only a rename.
+
+    Clients from before that change stay apart, unless the plan had one of the two names then too.
+    """
+    deal = PlanRow.objects.of_deal(row).select_related("team").select_for_update(of=("self",))
+    for option in deal.exclude(client_since_at=None).order_by("pk"):
+        names = (last_client(option.revisions.all()), former_name(option))
+        _step_back(option)
+        while option.client_since_at and any(same_client(former_name(option), e) for e in names):
+            _step_back(option)
+        words = "confirmed that the client was renamed, not replaced"
+        audit.record(team=option.team, kind="client.same", words=words, by=by, plan=option)
+    update_accepted(row)
+
+
+def find_client_start(row: PlanRow) -> None:
+    """Store since when a plan has been for its client, according to its revisions."""
+    start = row.revisions.filter(starts_client=True).first()
+    row.client_since = start.number if start else row.history_from
+    row.client_since_at, row.turn = start.made_at if start else None, None
+    if start is not None:
+        later = row.revisions.filter(number__gte=start.number).order_by("number")
+        for old, new in pairwise(later.iterator()):
+            if old.is_withheld or new.is_withheld:
+                continue
+            if _takes_out(row, plan_with(old.digests), plan_with(new.digests)):
+                row.client_since = new.number
+    row.save(update_fields=["client_since", "client_since_at", "turn"])
+
+
+def _step_back(row: PlanRow) -> None:
+    """Remove the last change of client, and readmit the guests and links from before it."""
+    name, start = former_name(row), client_start(row)
+    if start is not None:
+        row.revisions.filter(pk=start.pk).update(starts_client=False)
+    find_client_start(row)
+    if row.client_since_at is None:
+        for model in ADMITTED:
+            model._default_manager.filter(plan=row).update(former_client="")
+    elif name:
+        _readmit(row, name)
+        older = ShareLink.objects.filter(plan=row, former_client=OLDER)
+        older.filter(revision__gte=row.client_since).update(former_client="")
+
+
+def _takes_out(row: PlanRow, old: Plan, new: Plan) -> bool:
+    """Whether a save removes text of the former client: its name, or all its VMs."""
+    before = row.revisions.filter(made_at__lt=row.client_since_at)
+    last = before.first()
+    if last is None:
+        return False
+    former = plan_with(last.digests)
+    if any(sections.section_differs(old, new, each) for each in WITH_CLIENT):
+        words = client_texts(former) & client_texts(old)
+        if words - client_texts(new):
+            return True
+    earlier = (each for each in client_names(before) if not same_client(each, new.client.name))
+    name = client_name_pattern(last_client(before), *earlier)
+    if name and any(map(name.search, set(all_texts(old)) - set(all_texts(new)))):
+        return True
+    vms = {each.name for each in former.vms}
+    return not vms.isdisjoint(e.name for e in old.vms) and vms.isdisjoint(e.name for e in new.vms)
+
+
+def _suspend(row: PlanRow, client: str) -> None:
+    for model in ADMITTED:
+        model._default_manager.filter(plan=row, former_client="").update(former_client=_key(client))
+
+
+def _readmit(row: PlanRow, client: str) -> None:
+    for model in ADMITTED:
+        model._default_manager.filter(plan=row, former_client=_key(client)).update(former_client="")
+
+
+def _key(name: str) -> str:
+    """A digest of a client's name, so that nothing has to be erased with the client."""
+    digest = salted_hmac("former client", without_legal_form(name), algorithm="sha256")
+    return digest.hexdigest()[:20]

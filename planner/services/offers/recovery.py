@@ -1,0 +1,54 @@
+"""Brings back a proposal that was hidden because a renamed client counted as a different one."""
+
+from django.db import transaction
+from django.db.models import F
+from django.utils import timezone
+
+from planner.models import Offer, Plan, User
+from planner.services.clients.client_change import since_client_change
+from planner.services.clients.client_periods import confirm_same_client
+
+RECOVERED = "Restored after the client was renamed"
+
+
+def has_hidden_proposal(row: Plan) -> bool:
+    """Whether the plan has a proposal from before it changed to its present client."""
+    at = row.client_since_at
+    return at is not None and row.offers.filter(made_at__lt=at).exists()
+
+
+@transaction.atomic
+def recover_renamed_client(*, row: Plan, by: User) -> None:
+    """Confirm that the client was only renamed, and bring back the proposal from before.
+
+    Somebody may have started the proposal again in the meantime. The one that was released last
+    goes on then, or the original if none was, and the other appears among its revisions.
+    """
+    confirm_same_client(row=row, by=by)
+    first = Plan.objects.get(pk=row.option_of_id or row.pk)
+    offers = list(since_client_change(first.offers.select_for_update(), first))
+    if len(offers) < 2:
+        return
+    kept = next((each for each in offers if each.releases.exists()), offers[-1])
+    for other in reversed(offers):
+        if other == kept:
+            continue
+        if other.releases.exists():  # releases never change, so they keep their revisions
+            _add_revision(kept, other.document, "Proposal from before the client was renamed", by)
+        else:
+            other.revisions.update(offer=kept, number=F("number") + kept.version)
+            kept.version += other.version
+            other.delete()
+    _add_revision(kept, kept.document, RECOVERED, by)
+
+
+def _add_revision(offer: Offer, document: str, summary: str, by: User) -> None:
+    offer.version, offer.changed_at, offer.changed_by = offer.version + 1, timezone.now(), by
+    offer.save(update_fields=["version", "changed_at", "changed_by"])
+    offer.revisions.create(
+        number=offer.version,
+        author=by,
+        made_at=offer.changed_at,
+        summary=summary,
+        document=document,
+    )

@@ -1,0 +1,329 @@
+"""A new client name is a rename or a different client, and either can be taken back."""
+
+import datetime
+import json
+from dataclasses import replace
+from importlib import import_module
+
+import pytest
+from django.apps import apps
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.test import Client as Web
+from django.urls import reverse
+
+from planner import plan_json
+from planner.core.schema import Client
+from planner.models import Folder, Guest, Invitation, Plan, Revision
+from planner.offers.schema import Offer
+from planner.services import comments, sharing
+from planner.services.api_tokens import create_token
+from planner.services.audit_verification import first_broken_revision
+from planner.services.clients.client_change import former_clients
+from planner.services.clients.client_choice import ClientChange
+from planner.services.clients.clients import client_named
+from planner.services.clients.retention import erase_client
+from planner.services.deals import deal_of
+from planner.services.offers.storing import create_offer, current_offer
+from planner.services.plans.revisions import revision_text
+from planner.services.plans.saving import save_plan
+from planner.services.plans.stored_plan import snapshot
+from planner.services.releases import release_plan, visible_releases
+from tests.access.test_clients_apart import as_archive
+from tests.support.deals import a_deal, accept, plans_of, release
+from tests.support.pages import form_data
+
+pytestmark = pytest.mark.django_db
+
+OLD, NEW = "Nordsee Logistics", "Baltic Freight AG"
+QUESTION = "Is this a new name or a different client?"
+
+
+@pytest.fixture
+def row(team, alice, mallory):
+    """Option A of an accepted deal, with a release, a link, a guest and an open invitation."""
+    first = a_deal(team, alice, client=Client(name=OLD))["A"]
+    release_plan(row=first, by=alice, status="discussion")
+    accept(release(first, alice), alice, "A")
+    Guest.objects.create(plan=first, user=mallory, role="editor")
+    Invitation.objects.create(
+        team=team,
+        plan=first,
+        email="jane@example.org",
+        invited_by=alice,
+        expires_at=first.created_at + datetime.timedelta(days=7),
+    )
+    return fresh(first)
+
+
+def fresh(row):
+    return Plan.objects.select_related("team").get(pk=row.pk)
+
+
+def everything(row):
+    """What a deal has for its client."""
+    row = fresh(row)
+    return {
+        "offer": current_offer(row),
+        "stage": deal_of(row).stage,
+        "accepted": row.accepted_id,
+        "releases": visible_releases(row, for_guest=True).count(),
+        "links": row.links.open().count(),
+        "guests": row.guests.filter(former_client="").count(),
+        "invitations": Invitation.objects.open().count(),
+    }
+
+
+NOTHING = {"offer": None, "stage": "draft", "accepted": None} | dict.fromkeys(
+    ("releases", "links", "guests", "invitations"), 0
+)
+
+
+def names(row):
+    return {each.client_name for each in plans_of(row).values()}
+
+
+def at(name, row, *more, **query):
+    return reverse(name, args=[row.code, *more], query=query)
+
+
+def enter(web, row, name):
+    """Type a client name on the Project tab, and save."""
+    address = at("plan-requirements-tab", row, "engagement")
+    data = form_data(web.get(address))
+    field = next(key for key in data if "client" in key and key.endswith("name"))
+    return web.post(address, {**data, field: name}), {**data, field: name}
+
+
+def choose(web, row, name, choice):
+    _, data = enter(web, row, name)
+    sent = {**data, "client-asked": name, "client-change": choice}
+    return web.post(at("plan-requirements-tab", row, "engagement"), sent, follow=True)
+
+
+def undo(web, row, number=None):
+    return web.post(at("plan-undo", row), {"version": number or fresh(row).version}, follow=True)
+
+
+def save_name(row, by, name, change=None, **values):
+    row = fresh(row)
+    plan = replace(snapshot(row), client=Client(name=name), **values)
+    return save_plan(row=row, plan=plan, version=row.version, by=by, client_change=change)
+
+
+def test_new_name_asks_before_anything_is_saved(row, web):
+    page, _ = enter(web, row, NEW)
+
+    assert QUESTION in page.text
+    assert f'value="{NEW}"' in page.text
+    assert names(row) == {OLD}
+
+
+def test_corrected_name_is_saved_without_a_question(row, web):
+    before = everything(row)
+
+    enter(web, row, f"{OLD} Ltd")
+
+    assert (names(row), everything(row)) == ({f"{OLD} Ltd"}, before)
+
+
+def test_choice_for_another_name_asks_again(row, web):
+    _, data = enter(web, row, NEW)
+    sent = {**data, "client-asked": "Globex", "client-change": "rename"}
+
+    page = web.post(at("plan-requirements-tab", row, "engagement"), sent)
+
+    assert (QUESTION in page.text, names(row)) == (True, {OLD})
+
+
+def test_question_keeps_the_choice_of_a_conflict(row, web, bob):
+    address = at("plan-requirements-tab", row, "engagement")
+    _, data = enter(web, row, NEW)
+    save_name(row, bob, f"{OLD} Ltd")
+    conflict = web.post(address, data).context["chooser"]
+    mine = {"seen": conflict.version, conflict.questions[0].name: "mine"}
+
+    carried = dict(web.post(address, {**data, **mine}).context["carried"])
+    web.post(address, {**data, **carried, "client-asked": NEW, "client-change": "rename"})
+
+    assert names(row) == {NEW}
+
+
+def test_rename_keeps_everything(row, web, team):
+    before = everything(row)
+    Folder.objects.create(team=team, client=OLD.casefold(), note="Keep for ten years")
+
+    choose(web, row, NEW, "rename")
+
+    assert all(before.values())
+    assert (names(row), everything(row)) == ({NEW}, before)
+    assert team.folders.get(client=NEW.casefold()).note == "Keep for ten years"
+
+
+@pytest.mark.parametrize("choice", ["rename", "different"])
+def test_undo_restores_everything_and_redo_repeats_the_choice(row, web, choice):
+    before = everything(row)
+    choose(web, row, NEW, choice)
+    after = everything(row)
+
+    undo(web, row)
+    assert (names(row), everything(row)) == ({OLD}, before)
+
+    undo(web, row)
+    assert (names(row), everything(row)) == ({NEW}, after)
+    assert after == (before if choice == "rename" else NOTHING)
+    assert first_broken_revision(fresh(row)) is None
+
+
+def test_former_name_brings_everything_back(row, web):
+    before = everything(row)
+    choose(web, row, NEW, "different")
+
+    asked, _ = enter(web, row, OLD)
+    choose(web, row, OLD, "different")
+
+    assert "Back to the former client" in asked.text
+    assert everything(row) == before
+
+
+def test_restoring_a_revision_from_before_a_rename_keeps_everything(row, web, alice):
+    before, plan = everything(row), snapshot(row)
+    save_name(row, alice, NEW, ClientChange.RENAME)
+
+    web.post(at("plan-history-restore", row, 1), {"version": 2})
+
+    assert (snapshot(fresh(row)), everything(row)) == (plan, before)
+
+
+def test_undo_is_refused_once_there_is_work_for_the_new_client(row, web, alice):
+    changed = save_name(row, alice, NEW)
+    comments.start_thread(row=changed, text="Their budget", by=alice, for_guests=True)
+
+    page = undo(web, row)
+
+    assert "Work has been added for the new client" in page.text
+    assert (names(row), everything(row)) == ({NEW}, NOTHING)
+
+
+def test_undone_client_stays_hidden_from_guests_links_and_exports(row, web, alice, mallory):
+    save_name(row, alice, NEW, title="Baltic cluster")
+    undo(web, row)
+    guest = Web()
+    guest.force_login(mallory)
+    _, token = create_token(user=mallory, name="Test", scope="write", days=1)
+    bearer = {"Authorization": f"Bearer {token}"}
+    paths = ("revisions/", "revisions/2/", "comparison/", "comparison/?before=1&after=2")
+
+    answers = [
+        *(guest.get(at(name, row)) for name in ("plan", "plan-history", "plan-access")),
+        *(guest.get(at("plan-history-comparison", row, to=number)) for number in (2, 3)),
+        *(
+            guest.get(at(name, row, 2))
+            for name in ("plan-history-restore", "plan-documents-release")
+        ),
+        guest.post(at("plan-requirements-tab", row, "engagement"), {"version": 2}),
+        undo(guest, row),
+        *(Web().get(f"/api/plans/{row.code}/{path}", headers=bearer) for path in paths),
+    ]
+
+    assert [each.request["PATH_INFO"] for each in answers if "Baltic" in each.text] == []
+    assert "Revision 1" in answers[1].text
+    assert "Baltic" in web.get(at("plan-history", row)).text
+    assert "Baltic" not in as_archive(row, web, OLD)
+    with pytest.raises(sharing.NotOfThisClientError):
+        sharing.create_link(row=fresh(row), by=alice, label="Jane", days=3, revision=2)
+
+
+def test_erasing_an_undone_client_removes_its_revisions(row, web, alice, team):
+    before = everything(row)
+    save_name(row, alice, NEW, notes="Kaulquappe")
+    undo(web, row)
+    assert [each.name for each in former_clients(team).values()] == [NEW]
+
+    erase_client(team=team, client=client_named(NEW), by=alice, keep_mentions=True)
+
+    assert not any("Kaulquappe" in revision_text(each) for each in Revision.objects.all())
+    assert (everything(row), first_broken_revision(fresh(row))) == (before, None)
+
+
+@pytest.mark.parametrize(
+    ("query", "name", "keeps"),
+    [
+        ("", NEW, False),
+        ("?client_change=rename", NEW, True),
+        ("", f"{OLD} AG", True),
+        ("?client_change=different", f"{OLD} AG", False),
+    ],
+)
+def test_rest_follows_the_stated_choice_and_is_cautious_without(row, alice, query, name, keeps):
+    before = everything(row)
+    _, token = create_token(user=alice, name="Test", scope="write", days=1)
+
+    Web().patch(
+        f"/api/plans/{row.code}/{query}",
+        json.dumps({"client": {"name": name}}),
+        content_type="application/json",
+        headers={"Authorization": f"Bearer {token}", "If-Match": '"1"'},
+    )
+
+    assert (names(row), everything(row)) == ({name}, before if keeps else NOTHING)
+
+
+@pytest.mark.parametrize(
+    ("choice", "name", "keeps"), [("", OLD, True), ("rename", NEW, True), ("different", NEW, False)]
+)
+def test_import_follows_the_stated_choice(row, web, choice, name, keeps):
+    before, address = everything(row), at("plan-history-document", row)
+    text = plan_json.dumps(replace(snapshot(row), client=Client(name=NEW)))
+    page = web.post(address, {"file": SimpleUploadedFile("plan.json", text.encode())})
+
+    web.post(address, {"version": 1, "held": page.context["held"], "client-change": choice})
+
+    assert f'name="client-change" value="{choice}"' in page.text
+    assert (names(row), everything(row)) == ({name}, before if keeps else NOTHING)
+
+
+def restore_proposal(web, row):
+    sent = {"back": "proposal", "since": fresh(row).client_since}
+    return web.post(at("plan-access-same-client", row), sent, follow=True)
+
+
+def test_proposal_page_restores_a_proposal_that_an_earlier_version_hid(row, alice, bob, sign_in):
+    before = everything(row)
+    for name in (NEW, "Globex", NEW):
+        save_name(row, alice, name)
+        comments.start_thread(row=fresh(row), text="Where is the proposal?", by=alice)
+    Revision.objects.update(starts_client=False)
+    migration = import_module("planner.migrations.0062_client_changes_of_revisions")
+    migration.mark_client_changes(apps, None)
+    for_editor = sign_in(bob).get(at("plan-proposal", row)).text
+    web = sign_in(alice)
+    assert "Restore proposal" in web.get(at("plan-proposal", row)).text
+
+    restore_proposal(web, row)
+    page = restore_proposal(web, row)
+
+    assert "ask an owner of Platform" in for_editor
+    assert "An earlier proposal is hidden" not in page.text
+    assert everything(row) == before
+
+
+def test_restoring_keeps_a_proposal_that_was_started_again_as_a_revision(row, web, alice):
+    before = everything(row)
+    create_offer(row=save_name(row, alice, NEW), offer=Offer(title="Second try"), by=alice)
+
+    restore_proposal(web, row)
+
+    assert everything(row) == before
+    documents = current_offer(fresh(row)).revisions.values_list("document", flat=True)
+    assert ["Second try" in each for each in documents] == [False, True, False]
+
+
+def test_restoring_reveals_nothing_of_an_even_earlier_client(row, web, alice):
+    offer = create_offer(row=save_name(row, alice, "Globex"), offer=Offer(title="Theirs"), by=alice)
+    sent = {"since": save_name(row, alice, NEW).client_since}
+
+    for _ in range(2):  # as a double click sends it
+        web.post(at("plan-access-same-client", row), sent)
+
+    assert everything(row) == NOTHING | {"offer": offer}
+    assert fresh(row).client_since == 2
