@@ -10,7 +10,8 @@ from planner.offers.schema import Price
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.options import first_option
 from planner.services.offers.storing import create_offer, current_offer
-from planner.services.plans.saving import create_plan, duplicate_plan
+from planner.services.plans.copying import duplicate_plan
+from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import kept_snapshot
 from tests.access.test_clients_apart import (
     GLOBEX,

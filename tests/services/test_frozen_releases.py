@@ -15,8 +15,9 @@ from planner.services.audit_verification import (
     first_broken_revision,
 )
 from planner.services.documents.verification import VerificationResult, verify_signed
+from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.revisions import revision_text
-from planner.services.plans.saving import create_plan, delete_plans, duplicate_plan, save_plan
+from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.undo import restore_plan, restore_revision, undo_save
 from planner.services.releases import release_plan, withdraw_release

@@ -11,12 +11,12 @@ from planner.core import schema, sections
 from planner.core.plan import Plan
 from planner.core.sections import TOP_KEYS, join_documents, section_content
 from planner.services.plans import stored_plan
+from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.revisions import revision_plan, section_document
 from planner.services.plans.saving import (
     StaleSaveError,
     create_plan,
     delete_plans,
-    duplicate_plan,
     save_plan,
 )
 from planner.services.plans.stored_plan import kept_snapshot, snapshot

@@ -21,6 +21,7 @@ from planner.core.plan_templates import add_items, apply_network_template
 from planner.importers.hardware_list import SLUGS
 from planner.models import LibraryEntry
 from planner.services import library
+from planner.services.clients.client_change import client_names, present_revisions
 from planner.services.library import LibraryItem, Wanted
 from planner.services.plans.revisions import plan_as_of
 from planner.web.grid.items import save_from_button
@@ -124,7 +125,8 @@ def _opened_or_404(request: PageRequest, code: UUID) -> OpenedPlan:
 @require_POST
 def save_template(request: PageRequest, code: UUID) -> HttpResponse:
     opened = _opened_or_404(request, code)
-    form = TemplateForm(request.POST, plan=opened.plan)
+    names = client_names(present_revisions(opened.row))
+    form = TemplateForm(request.POST, plan=opened.plan, client_names=names)
     if form.is_valid():
         kind, part = form.piece()
         name = form.cleaned_data["name"]

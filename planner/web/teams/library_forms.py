@@ -1,6 +1,6 @@
 """Forms of a team's library: certifications of a model, an import, and the look-up interval."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Any, cast
 
@@ -129,11 +129,17 @@ class TemplateForm(forms.Form):
     what = forms.ChoiceField(label="Content")
     name = forms.CharField(label="Template name", max_length=200)
 
-    def __init__(self, data: Any = None, *, plan: Plan, first: str = "") -> None:
-        """``first`` is the default choice, such as ``node/HV01``."""
+    def __init__(
+        self, data: Any = None, *, plan: Plan, first: str = "", client_names: Collection[str] = ()
+    ) -> None:
+        """``first`` is the default choice, such as ``node/HV01``.
+
+        ``client_names`` are all names that the client has had; the template contains none of them.
+        """
         super().__init__(data, initial={"what": first})
         chosen = self.data.get("what", first)
         self.plan = plan
+        self.client_names = client_names
         items = [
             *((f"node/{each.name}", f"Node {each.name}") for each in plan.nodes),
             *(
@@ -151,14 +157,14 @@ class TemplateForm(forms.Form):
     def piece(self) -> tuple[str, Any]:
         """The kind of the template, and its content; only after ``is_valid()``."""
         kind, _, name = self.cleaned_data["what"].partition("/")
-        client = self.plan.client.name
+        names = (self.plan.client.name, *self.client_names)
         if kind in ("plan", "networks"):
             whole = self.plan if kind == "plan" else network_template(self.plan)
-            part = for_other_clients(whole, client)
+            part = for_other_clients(whole, *names)
             return kind, replace(part, title=self.cleaned_data["name"])
         items = self.plan.nodes if kind == "node" else self.plan.vms
         item = item_template(next(each for each in items if each.name == name))
-        return kind, for_other_clients(item, client)
+        return kind, for_other_clients(item, *names)
 
 
 class AddTemplateForm(forms.Form):

@@ -16,7 +16,8 @@ from planner.services.clients import clients, retention
 from planner.services.documents import exports
 from planner.services.encryption import decrypt, encrypt
 from planner.services.plans import searchable
-from planner.services.plans.saving import create_plan, duplicate_plan, save_plan
+from planner.services.plans.copying import duplicate_plan
+from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import kept_snapshot, snapshot
 from planner.services.releases import release_plan
 from tests.access.test_clients_apart import FIRST, WORDS, as_archive, first, for_globex  # noqa: F401  # a fixture

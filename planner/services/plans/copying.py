@@ -1,0 +1,66 @@
+"""Copies a plan, for the same client or for another one."""
+
+from dataclasses import replace
+
+from planner.core.plan import Plan
+from planner.core.plan_templates import client_name_pattern, for_other_clients, without_vms
+from planner.core.schema import Client
+from planner.models import Plan as PlanRow
+from planner.models import User
+from planner.services.clients.client_change import (
+    client_names,
+    present_revisions,
+    revision_to_reuse,
+)
+from planner.services.plans.revisions import digests_of
+from planner.services.plans.saving import create_plan
+from planner.services.plans.stored_plan import kept_snapshot, plan_with
+
+
+def duplicate_plan(
+    *,
+    row: PlanRow,
+    by: User,
+    revision: int | None = None,
+    client: Client | None = None,
+    title: str = "",
+    notes: str | None = None,
+    same_client: bool | None = None,
+    with_vms: bool = False,
+) -> PlanRow:
+    """Copy a plan, or an earlier revision of it, in the same team.
+
+    The copy has its own history. Unless it is for the ``same_client`` it has no data of that
+    client, VMs only ``with_vms``, and a new ``client`` and new ``notes``. A plan without client and
+    notes is copied unchanged where no client is given.
+    """
+    current = kept_snapshot(row)
+    plan = plan_with(digests_of(row, revision)) if revision else current
+    names = (current.client.name, plan.client.name, *client_names(present_revisions(row)))
+    if same_client is None:
+        known = names_client(plan) or names_client(current)
+        same_client = not (known or client not in (None, Client()) or notes)
+    if same_client and revision:
+        plan = revision_to_reuse(row, row.revisions.get(number=revision), current)
+    new_title = plan.title if same_client else title_without(plan.title, *names) or "a plan"
+    of = f"revision {revision} of " if revision else ""
+    summary = (
+        f"Copied from {of}{new_title}" if same_client or not title else "Copied from another plan"
+    )
+    if not same_client:
+        plan = for_other_clients(plan if with_vms else without_vms(plan), *names)
+        plan = replace(plan, client=client or Client(), notes=notes)
+    copy = replace(plan, title=title or f"{new_title[:190]} (copy)")
+    return create_plan(team=row.team, plan=copy, by=by, summary=summary)
+
+
+def names_client(plan: Plan) -> bool:
+    """Whether a plan has data about its client."""
+    return plan.client != Client() or bool(plan.notes or plan.requirements)
+
+
+def title_without(title: str, *clients: str | None) -> str:
+    """A title without the names of clients."""
+    word = client_name_pattern(*clients)
+    left = " ".join((word.sub(" ", title) if word else title).split()).strip(" ,:;-")
+    return left[:1].upper() + left[1:]

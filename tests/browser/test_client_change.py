@@ -1,0 +1,43 @@
+"""The question about a new client name, answered with the keyboard."""
+
+import pytest
+from playwright.sync_api import expect
+
+from planner.core.schema import Client
+from tests.browser.conftest import barriers, sign_in
+from tests.support.deals import a_deal
+
+pytestmark = pytest.mark.browser
+
+
+def ask(page, team, alice):
+    row = a_deal(team, alice, client=Client(name="Nordsee Logistics"))["A"]
+    sign_in(page, alice.email)
+    page.goto(f"/plans/{row.code}/requirements/engagement/")
+    name = page.locator('input[value="Nordsee Logistics"]')
+    name.fill("Nordsee Logistik AG")
+    name.press("Enter")
+    expect(page.locator("#client-question")).to_be_focused()
+    return row
+
+
+def test_rename_is_chosen_with_the_keyboard(page, team, alice):
+    ask(page, team, alice)
+
+    for key in ("Tab", "Space", "Tab", "Enter"):
+        page.keyboard.press(key)
+
+    expect(page.get_by_text("The client is now called Nordsee Logistik AG.")).to_be_visible()
+
+
+def test_question_and_hidden_proposal_have_no_barriers(scripted, team, alice):
+    row = ask(scripted, team, alice)
+    assert barriers(scripted) == {}
+
+    scripted.get_by_role("radio", name="A different client").check()
+    scripted.get_by_role("button", name="Save changes").click()
+    expect(scripted.get_by_text("This plan is now for Nordsee Logistik AG.")).to_be_visible()
+    scripted.goto(f"/plans/{row.code}/proposal/")
+
+    expect(scripted.get_by_role("button", name="Restore proposal")).to_be_visible()
+    assert barriers(scripted) == {}

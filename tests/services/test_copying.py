@@ -1,0 +1,58 @@
+"""A copy for another client refers to nothing that it leaves out."""
+
+from dataclasses import replace
+
+import pytest
+from django.urls import reverse
+
+from planner import plan_json
+from planner.core.schema import Assumption, Client, RecoveryGroup
+from planner.models import LibraryEntry, Plan
+from planner.services.clients.client_choice import ClientChange
+from planner.services.plans.copying import duplicate_plan
+from planner.services.plans.saving import create_plan, save_plan
+from planner.services.plans.stored_plan import snapshot
+from tests.support.builders import a_node, a_plan, a_vm
+
+pytestmark = pytest.mark.django_db
+
+GROUPS = (RecoveryGroup(name="Critical", vms=("PAYROLL",)), RecoveryGroup(name="All others"))
+ASSUMED = Assumption(field="vms/*/memory_gib", sort="client", settled=("vms/PAYROLL/memory_gib",))
+PLAN = a_plan(
+    a_node("NORDSEE-HV01"),
+    client=Client(name="Nordsee Logistics"),
+    vms=(a_vm("PAYROLL", memory_gib=8), a_vm("WEB", memory_gib=4, depends_on=("PAYROLL",))),
+    recovery=GROUPS,
+    assumed=(ASSUMED,),
+)
+
+
+@pytest.fixture
+def row(team, alice):
+    return create_plan(team=team, plan=PLAN, by=alice)
+
+
+def test_copy_without_vms_drops_every_reference_to_them(row, web):
+    web.post(reverse("plan-duplicate", args=[row.code]), {"whom": "other", "name": "Globex"})
+
+    copy = snapshot(Plan.objects.exclude(pk=row.pk).get())
+    assert copy.recovery == GROUPS[1:]
+    assert "PAYROLL" not in plan_json.dumps(copy)
+
+
+def test_copy_with_vms_keeps_their_recovery_groups(row, alice):
+    copy = duplicate_plan(row=row, by=alice, client=Client(name="Globex"), with_vms=True)
+
+    assert snapshot(copy).recovery == GROUPS
+
+
+def test_copy_and_template_lose_an_earlier_name_of_the_client(row, alice, web):
+    renamed = replace(PLAN, client=Client(name="Baltic Freight"))
+    row = save_plan(row=row, plan=renamed, version=1, by=alice, client_change=ClientChange.RENAME)
+
+    copy = duplicate_plan(row=row, by=alice, client=Client(name="Globex"))
+    address = reverse("plan-servers-library-save", args=[row.code])
+    web.post(address, {"what": "plan", "name": "Small office"})
+
+    assert [node.name for node in snapshot(copy).nodes] == ["NEW-HV01"]
+    assert "NORDSEE" not in str(LibraryEntry.objects.get().content)
