@@ -18,7 +18,7 @@ from planner.plan_json import fingerprint_of
 from planner.services.clients.client_change import since_client_change
 from planner.services.plans.revisions import plan_as_of
 
-MOST_LINES = 20_000  # of one plan
+MOST_LINES = 20_000  # of one plan, for its current client
 FULL = (
     f"a plan can have up to {MOST_LINES:,} lines. Remove the record of a node that was built "
     "again, then upload this one."
@@ -89,7 +89,7 @@ def keep_record(
     built = {
         number: _BuiltPlan(plan_as_of(row, number, plan)) for number in set(revisions.values())
     }
-    stored = Counter(map(_identity, StepRecord.objects.filter(plan=row)))
+    stored = Counter(map(_identity, records_of(row)))
     room, now = MOST_LINES - stored.total(), timezone.now()
     refused: dict[str, list[int]] = {}
     new, known = [], 0
@@ -205,9 +205,9 @@ def ticks_of(row: Plan, tasks: Iterable[Task]) -> dict[str, list[int]]:
 
 
 def remove_ticks(*, row: Plan, keys: Iterable[int]) -> None:
-    StepRecord.objects.filter(plan=row, file_name="", pk__in=keys).delete()
+    records_of(row).filter(file_name="", pk__in=keys).delete()
 
 
 def remove_record(*, row: Plan, file_name: str) -> int:
     """Remove the lines of an uploaded file; return how many."""
-    return StepRecord.objects.filter(plan=row, file_name=file_name).delete()[0]
+    return records_of(row).filter(file_name=file_name).delete()[0]

@@ -19,13 +19,14 @@ from planner.models import ClusterReport, CommentLetters, Issue, Membership, Use
 from planner.models import Plan as PlanRow
 from planner.rules import Level, pack_version
 from planner.services import mail, webhooks
-from planner.services.clients.client_change import since_client_change
+from planner.services.clients.client_change import of_present_client, since_client_change
 from planner.services.comment_notifications import absolute_url
 from planner.services.jobs import Claim, JobError, claim_job, run_job
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.validation import check_visible
 
-KEPT = 60  # reports of a plan: those of five years, if one comes every month
+KEPT = 60  # reports for the current client of a plan: five years of monthly reports
 AT_ONCE_BYTES = 100 * 1024  # compressed; up to this size, a report is compared at once
 FOR_BUILD = (Issue.Status.CONSTRUCTION, Issue.Status.AS_BUILT)
 RECENT = datetime.timedelta(days=14)  # how old a report may be for a release as built
@@ -50,7 +51,7 @@ def keep_report(
     """Store a report, and compare it; return it, and whether it is new: a file is stored once.
 
     A large one waits for the worker. Raises NotAClusterReportError for a file that cannot be read,
-    or is about other servers.
+    or is about other servers, and HiddenReportError.
     """
     check_size_and_format(data)
     digest, now = hashlib.sha256(data).hexdigest(), timezone.now()
@@ -73,7 +74,9 @@ def keep_report(
         if report.state == report.State.FAILED:
             report.delete()
             raise NotAClusterReportError(report.reason)
-    _delete_old(row)
+        _delete_old(row, report)
+    else:
+        check_visible(report, row, by)
     return report, is_new
 
 
@@ -86,8 +89,10 @@ def _compare_at_once(report: ClusterReport) -> None:
         report.refresh_from_db()
 
 
-def _delete_old(row: PlanRow) -> None:
-    for old in reports_of(row)[KEPT:]:
+def _delete_old(row: PlanRow, new: ClusterReport) -> None:
+    """Make room for a new report; the reports of a former client are never displaced."""
+    others = since_client_change(reports_of(row), row).exclude(pk=new.pk)
+    for old in others[KEPT - 1 :]:
         old.delete()
 
 
@@ -217,9 +222,10 @@ def _announce(row: PlanRow, job: ClusterReport, result: AsBuilt) -> None:
 
 
 def newest_reports(rows: Iterable[PlanRow]) -> dict[int, ClusterReport]:
-    """The newest report of each plan, for lists."""
+    """The newest report for the current client of each plan, for lists."""
     found: dict[int, ClusterReport] = {}
     done = ClusterReport.objects.filter(plan__in=list(rows), state=ClusterReport.State.DONE)
+    done = of_present_client(done, "plan")
     for report in done.defer("original", "result").order_by("read_at", "pk"):
         found[report.plan_id] = report
     return found

@@ -15,6 +15,7 @@ from planner.importers.cluster_report import NotAClusterReportError
 from planner.models import Action, ClusterReport
 from planner.services import cluster_reports
 from planner.services.clients.client_change import since_client_change
+from planner.services.validation import HiddenReportError
 from planner.web.api.access import check_limit, find_plan, is_member, tell_download, user_of
 from planner.web.api.lists import OptionalPaging, part_of, tell_location
 from planner.web.api.plans import GIVES_PLAN
@@ -74,7 +75,7 @@ def send_cluster_report(
         report, _ = cluster_reports.keep_report(
             row=row, data=request.body, file_name=file_name, by=user_of(request)
         )
-    except NotAClusterReportError as error:
+    except (NotAClusterReportError, HiddenReportError) as error:
         raise HttpError(422, str(error)) from None
     tell_location(request, response, "plans", code, "cluster-reports", report.code)
     return Status(201, ClusterReportState.of(report))

@@ -78,10 +78,9 @@ def request_reviews(
     asked = [known[each.strip().casefold()] for each in wanted.reviewers]
     form = ReviewRequestForm({**wanted.dict(), "reviewers": asked}, reviewers=able)
     check_form(form)
-    made = approval.request_review(
-        row=row,
-        by=user,
-        address=approval_page(request, code),
-        **form.cleaned_data,
-    )
+    address = approval_page(request, code)
+    try:
+        made = approval.request_review(row=row, by=user, address=address, **form.cleaned_data)
+    except approval.HiddenRequestError as error:
+        raise refuse("reviewers", str(error)) from None
     return Status(201, [Review.of(each) for each in made])

@@ -23,6 +23,7 @@ from planner.models import Action, ClusterReport
 from planner.services import cluster_reports
 from planner.services.jobs import live_workers
 from planner.services.plans.revisions import plan_as_of
+from planner.services.validation import HiddenReportError
 from planner.web.findings.plan_pages import plan_page_context
 from planner.web.forms.upload_form import UploadForm
 from planner.web.grid.items import save_from_button
@@ -109,13 +110,13 @@ def page(request: PageRequest, code: UUID, cluster_report: UUID | None = None) -
 def _stored(
     request: PageRequest, opened: OpenedPlan, form: ClusterReportForm
 ) -> ClusterReport | None:
-    """Store the upload; None where it cannot be read, with an error in the form."""
+    """Store the upload; None where it is refused, with an error in the form."""
     file = form.cleaned_data["file"]
     try:
         stored, is_new = cluster_reports.keep_report(
             row=opened.row, data=file.read(), file_name=file.name, by=request.user
         )
-    except NotAClusterReportError as error:
+    except (NotAClusterReportError, HiddenReportError) as error:
         form.add_error("file", str(error))
         return None
     if not is_new:

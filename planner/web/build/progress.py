@@ -255,11 +255,11 @@ def tick(request: PageRequest, code: UUID) -> HttpResponse:
         raise Http404
     row, plan = opened.row, opened.plan
     if file_name := request.POST.get("remove_file"):
-        count = build_records.remove_record(row=row, file_name=file_name)
-        words = (
-            f"{pluralize(count, 'line')} of {file_name} removed. Upload it again to restore them."
-        )
-        messages.success(request, words)
+        if count := build_records.remove_record(row=row, file_name=file_name):
+            removed = f"{pluralize(count, 'line')} of {file_name} removed."
+            messages.success(request, f"{removed} Upload it again to restore them.")
+        else:
+            messages.info(request, "Nothing was removed, because that file is not in the list.")
         return redirect("plan-documents-progress", code)
     attempts = build_records.attempts(row)
     phases = step_progress(plan, attempts, moves=planned_moves(row, plan))

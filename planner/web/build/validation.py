@@ -229,7 +229,7 @@ def _doubts(opened: OpenedPlan, file: ValidationFile, results: ValidationReport)
 def _stored(
     request: PageRequest, opened: OpenedPlan, form: ValidationForm
 ) -> ValidationFile | None:
-    """Store the upload; None where there is no room, with an error in the form."""
+    """Store the upload; None where it is refused, with an error in the form."""
     try:
         stored, is_new = validation.keep_report(
             row=opened.row,
@@ -238,7 +238,7 @@ def _stored(
             report=form.cleaned_data["file"],
             by=request.user,
         )
-    except validation.NoRoomError as error:
+    except (validation.NoRoomError, validation.HiddenReportError) as error:
         form.add_error("file", str(error))
         return None
     messages.success(request, "Report uploaded." if is_new else "This report was already uploaded.")

@@ -86,9 +86,14 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code)
     form = _request_form(request, opened)
     if form.is_valid():
-        approval.request_review(
-            row=opened.row, by=request.user, address=_address(request, code), **form.cleaned_data
-        )
+        address = _address(request, code)
+        try:
+            approval.request_review(
+                row=opened.row, by=request.user, address=address, **form.cleaned_data
+            )
+        except approval.HiddenRequestError as error:
+            form.add_error("reviewers", str(error))
+            return _page(request, opened, form)
         notice = (
             "are notified by e-mail"
             if settings.MAIL_LEAVES
@@ -174,7 +179,7 @@ def answer(request: PageRequest, code: UUID) -> HttpResponse:
     """Approve what was shown, or request changes."""
     opened = open_plan(request, code, Action.APPROVE)
     row = opened.row
-    review = row.reviews.filter(reviewer=request.user, answer="").first()
+    review = opened.seen(row.reviews.filter(reviewer=request.user, answer="")).first()
     if review is None:
         raise Http404("Nobody asks for this approval.")
     form, seen = ReviewForm(request.POST), request.POST.get("seen")

@@ -1,0 +1,191 @@
+"""After a plan changes to another client, its guests cannot change the former client's data."""
+
+from dataclasses import replace
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
+
+from planner import plan_json
+from planner.core.schema import Client
+from planner.models import Guest, Role
+from planner.services import approval, build_records, cluster_reports, validation
+from planner.services.plans.saving import create_plan, save_plan
+from planner.services.plans.stored_plan import kept_snapshot
+from planner.validation.report_files.reader import report_from_file
+from tests.services.test_validation_files import DATA, REPORT
+from tests.support.cluster_reports import report_bytes
+from tests.web.build.test_progress import NODE, PLAN, a_line, a_record, a_step, upload
+
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cluster_reports_here")]
+
+
+@pytest.fixture
+def row(team, alice):
+    return create_plan(team=team, plan=replace(PLAN, client=Client(name="Contoso")), by=alice)
+
+
+@pytest.fixture
+def change_client(row, alice, mallory):
+    """Give the plan to another client, whose guest is Mallory."""
+
+    def change(role=Role.EDITOR):
+        plan = replace(kept_snapshot(row), client=Client(name="Globex"))
+        save_plan(row=row, plan=plan, version=row.version, by=alice)
+        row.refresh_from_db()
+        Guest.objects.create(plan=row, user=mallory, role=role)
+
+    return change
+
+
+def at(name, row):
+    return reverse(name, args=[row.code])
+
+
+def upload_log(web, row):
+    """Upload a build log of the current revision; it always has the same name and step."""
+    line = a_line(row, a_step(), Plan=plan_json.fingerprint_of(row.digests))
+    return upload(web, row, a_record(line))
+
+
+def logged_revisions(row):
+    return sorted(row.step_records.values_list("plan_version", flat=True))
+
+
+def test_removing_a_build_log_keeps_the_former_clients_log(
+    row, change_client, sign_in, alice, mallory
+):
+    upload_log(sign_in(alice), row)
+    change_client()
+
+    sent = {"remove_file": f"record-{NODE}.csv"}
+    page = sign_in(mallory).post(at("plan-documents-tick", row), sent, follow=True)
+
+    assert logged_revisions(row) == [1]
+    assert "Nothing was removed" in page.text
+
+
+def test_build_log_of_the_new_client_is_stored_and_removed_separately(
+    row, change_client, sign_in, alice, mallory, monkeypatch
+):
+    monkeypatch.setattr(build_records, "MOST_LINES", 1)
+    upload_log(sign_in(alice), row)
+    change_client()
+    web = sign_in(mallory)
+
+    upload_log(web, row)
+    assert logged_revisions(row) == [1, 2]
+
+    web.post(at("plan-documents-tick", row), {"remove_file": f"record-{NODE}.csv"})
+    assert logged_revisions(row) == [1]
+
+
+def test_new_cluster_reports_do_not_displace_those_of_the_former_client(
+    row, change_client, alice, mallory, monkeypatch
+):
+    monkeypatch.setattr(cluster_reports, "KEPT", 1)
+
+    def send(month, by):
+        data = report_bytes(PLAN, at=f"2026-{month}-01T12:00:00Z")
+        cluster_reports.keep_report(row=row, data=data, file_name=month, by=by)
+
+    send("01", alice)
+    change_client()
+    send("02", mallory)
+    send("03", mallory)
+
+    assert [each.file_name for each in row.cluster_reports.all()] == ["03", "01"]
+
+
+def test_cluster_report_of_the_former_client_is_not_returned_to_a_guest(
+    row,
+    change_client,
+    alice,
+    mallory,
+    ask,
+):
+    data = report_bytes(PLAN)
+    former, _ = cluster_reports.keep_report(row=row, data=data, file_name="a.json", by=alice)
+    change_client()
+    address = f"plans/{row.code}/cluster-reports/"
+
+    refused = ask(mallory, "POST", address, data.decode())
+
+    assert (refused.status_code, refused.json()["detail"]) == (422, validation.ONLY_FOR_TEAM)
+    assert ask(alice, "POST", address, data.decode()).json()["code"] == str(former.code)
+
+
+def test_validation_report_of_the_former_client_is_not_returned_to_a_guest(
+    row, change_client, sign_in, alice, mallory
+):
+    report = report_from_file(DATA)
+    validation.keep_report(row=row, data=DATA, file_name="a.htm", report=report, by=alice)
+    change_client()
+
+    sent = {"file": SimpleUploadedFile("b.htm", DATA)}
+    page = sign_in(mallory).post(at("plan-validation", row), sent)
+
+    assert validation.ONLY_FOR_TEAM in page.text
+
+
+def test_validation_reports_of_the_former_client_do_not_count_toward_the_limit(
+    row, change_client, alice, mallory, monkeypatch
+):
+    monkeypatch.setattr(validation, "MOST_FILES", 1)
+    validation.keep_report(row=row, data=b"1", file_name="a.htm", report=REPORT, by=alice)
+    change_client()
+
+    validation.keep_report(row=row, data=b"2", file_name="b.htm", report=REPORT, by=mallory)
+
+    assert row.validation_files.count() == 2
+
+
+def test_overview_omits_the_results_of_the_former_clients_reports(
+    row, change_client, sign_in, alice, mallory
+):
+    validation.keep_report(row=row, data=b"1", file_name="a.htm", report=REPORT, by=alice)
+    cluster_reports.keep_report(row=row, data=report_bytes(PLAN), file_name="a.json", by=alice)
+    results = ("Validation: 1 failed", "Running cluster:")
+    before = sign_in(alice).get(at("plan", row)).text
+    change_client()
+
+    after = sign_in(mallory).get(at("plan", row)).text
+
+    assert [each in before for each in results] == [True, True]
+    assert [each in after for each in results] == [False, False]
+
+
+def test_approval_request_for_the_former_client_is_hidden_from_its_guest_reviewer(
+    row, change_client, sign_in, alice, mallory
+):
+    approval.request_review(row=row, by=alice, reviewers=[mallory], note="For Contoso")
+    change_client(Role.REVIEWER)
+
+    sent = {"answer": "approved", "version": row.version}
+    answer = sign_in(mallory).post(at("plan-proposal-send-answer", row), sent)
+
+    assert (answer.status_code, row.reviews.get().answer) == (404, "")
+    assert not approval.reviews_waiting_for(mallory).exists()
+
+
+def test_approval_request_for_the_former_client_is_replaced_only_by_the_team(
+    row,
+    change_client,
+    sign_in,
+    alice,
+    bob,
+    mallory,
+    ask,
+):
+    approval.request_review(row=row, by=bob, reviewers=[alice], note="For Contoso")
+    change_client()
+    request = ("POST", f"plans/{row.code}/reviews/", {"reviewers": [alice.email]})
+
+    page = sign_in(mallory).post(at("plan-proposal-send", row), {"reviewers": [alice.pk]})
+    refused = ask(mallory, *request)
+
+    assert row.reviews.get().note == "For Contoso"
+    assert "Alice already has an open request" in page.text
+    assert "Alice already has an open request" in refused.json()["faults"][0]["message"]
+    assert ask(bob, *request).status_code == 201
+    assert row.reviews.get().revision.number == 2
