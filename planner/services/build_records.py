@@ -9,12 +9,14 @@ from django.db import transaction
 from django.db.models import Count, Max, QuerySet
 from django.utils import timezone
 
+from planner.core.formatting import pluralize
 from planner.core.plan import Plan as PlanContent
 from planner.documents.build_progress import Task, TaskIndex, all_tasks, plain_title
 from planner.documents.content.document_info import Attempt
 from planner.importers.build_record import BuildRecord, StepLine, lines_text
 from planner.models import Plan, StepRecord, User
 from planner.plan_json import fingerprint_of
+from planner.services.audit import record_removed_evidence
 from planner.services.clients.client_change import since_client_change
 from planner.services.plans.revisions import plan_as_of
 
@@ -204,10 +206,20 @@ def ticks_of(row: Plan, tasks: Iterable[Task]) -> dict[str, list[int]]:
     return ticks
 
 
-def remove_ticks(*, row: Plan, keys: Iterable[int]) -> None:
-    records_of(row).filter(file_name="", pk__in=keys).delete()
+@transaction.atomic
+def remove_ticks(*, row: Plan, task: Task, keys: Iterable[int], by: User) -> None:
+    """Remove the marks that people set on a task by hand; ``keys`` come from ``ticks_of``."""
+    count, _ = records_of(row).filter(file_name="", pk__in=keys).delete()
+    if count:
+        what = f"the completion mark from {task.number} \u201c{task.title}\u201d"
+        record_removed_evidence(plan=row, what=what, by=by)
 
 
-def remove_record(*, row: Plan, file_name: str) -> int:
+@transaction.atomic
+def remove_record(*, row: Plan, file_name: str, by: User) -> int:
     """Remove the lines of an uploaded file; return how many."""
-    return records_of(row).filter(file_name=file_name).delete()[0]
+    count, _ = records_of(row).filter(file_name=file_name).delete()
+    if count:
+        what = f"the build log \u201c{file_name}\u201d ({pluralize(count, 'line')})"
+        record_removed_evidence(plan=row, what=what, by=by)
+    return count

@@ -24,7 +24,7 @@ from planner.services.comment_notifications import absolute_url
 from planner.services.jobs import Claim, JobError, claim_job, run_job
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import kept_snapshot
-from planner.services.validation import check_visible
+from planner.services.validation import check_visible, remove_report
 
 KEPT = 60  # reports for the current client of a plan: five years of monthly reports
 AT_ONCE_BYTES = 100 * 1024  # compressed; up to this size, a report is compared at once
@@ -74,7 +74,7 @@ def keep_report(
         if report.state == report.State.FAILED:
             report.delete()
             raise NotAClusterReportError(report.reason)
-        _delete_old(row, report)
+        _delete_old(row, report, by)
     else:
         check_visible(report, row, by)
     return report, is_new
@@ -89,11 +89,11 @@ def _compare_at_once(report: ClusterReport) -> None:
         report.refresh_from_db()
 
 
-def _delete_old(row: PlanRow, new: ClusterReport) -> None:
+def _delete_old(row: PlanRow, new: ClusterReport, by: User) -> None:
     """Make room for a new report; the reports of a former client are never displaced."""
     others = since_client_change(reports_of(row), row).exclude(pk=new.pk)
     for old in others[KEPT - 1 :]:
-        old.delete()
+        remove_report(file=old, by=by, reason="by uploading one over the limit")
 
 
 def compare_report(claim: Claim[ClusterReport]) -> None:

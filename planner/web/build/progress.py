@@ -255,7 +255,7 @@ def tick(request: PageRequest, code: UUID) -> HttpResponse:
         raise Http404
     row, plan = opened.row, opened.plan
     if file_name := request.POST.get("remove_file"):
-        if count := build_records.remove_record(row=row, file_name=file_name):
+        if count := build_records.remove_record(row=row, file_name=file_name, by=request.user):
             removed = f"{pluralize(count, 'line')} of {file_name} removed."
             messages.success(request, f"{removed} Upload it again to restore them.")
         else:
@@ -277,7 +277,8 @@ def tick(request: PageRequest, code: UUID) -> HttpResponse:
         steps = {task.number for task, _ in found}
         messages.success(request, f"{pluralize(len(steps), 'step')} ticked.")
         anchor = f"#{found[-1][0].anchor}"
-    if keys := build_records.ticks_of(row, tasks.values()).get(request.POST.get("remove", "")):
-        build_records.remove_ticks(row=row, keys=keys)
+    number = request.POST.get("remove", "")
+    if keys := build_records.ticks_of(row, tasks.values()).get(number):
+        build_records.remove_ticks(row=row, task=tasks[number], keys=keys, by=request.user)
         messages.success(request, "Tick removed.")
     return redirect(f"{reverse('plan-documents-progress', args=[code])}{anchor}")

@@ -43,7 +43,7 @@ def remove(request: PageRequest, /, code: UUID, **report: UUID) -> HttpResponse:
     file = _find(opened, **report)
     page = "plan-validation" if "report" in report else "plan-validation-as-built"
     if request.method == "POST":
-        validation.remove_report(file=file)
+        validation.remove_report(file=file, by=request.user)
         messages.success(request, f"{file.file_name} removed.")
         return redirect(page, code)
     context = {"row": opened.row, "file": file, "page": page}

@@ -1,0 +1,83 @@
+"""The activity log records who removed evidence from a plan."""
+
+import pytest
+from django.urls import reverse
+
+from planner.models import Event
+from planner.services import cluster_reports, validation
+from planner.services.api_tokens import create_token
+from planner.services.plans.saving import create_plan
+from tests.services.test_validation_files import REPORT
+from tests.support.cluster_reports import report_bytes
+from tests.web.build.test_progress import NODE, PLAN, a_line, a_record, a_step, upload
+
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cluster_reports_here")]
+
+
+@pytest.fixture
+def row(team, alice):
+    return create_plan(team=team, plan=PLAN, by=alice)
+
+
+def removals(row):
+    return Event.objects.filter(plan_code=row.code, kind="evidence.removed")
+
+
+def test_removed_build_log_is_logged_once(web, alice, row):
+    upload(web, row, a_record(a_line(row, a_step())))
+
+    for _ in range(2):
+        sent = {"remove_file": f"record-{NODE}.csv"}
+        web.post(reverse("plan-documents-tick", args=[row.code]), sent)
+
+    event = removals(row).get()
+    assert (event.by, event.words) == (alice, f"removed the build log “record-{NODE}.csv” (1 line)")
+    assert event.words in web.get(reverse("team-activity", args=[row.team_id])).text
+
+
+def test_removed_completion_mark_is_logged(web, alice, row):
+    address, step = reverse("plan-documents-tick", args=[row.code]), a_step()
+    web.post(address, {"done": f"{step.number} *"})
+
+    web.post(address, {"remove": step.number})
+
+    event = removals(row).get()
+    assert event.by == alice
+    assert event.words == f"removed the completion mark from {step.number} “{step.title}”"
+
+
+def test_removed_validation_report_is_logged_with_its_digest(web, alice, bob, row):
+    file, _ = validation.keep_report(row=row, data=b"x", file_name="a.htm", report=REPORT, by=bob)
+
+    web.post(reverse("plan-validation-remove", args=[row.code, file.code]))
+
+    event = removals(row).get()
+    assert (event.by, event.words) == (alice, "removed the validation report “a.htm”")
+    assert event.detail == {"sha256": file.sha256}
+
+
+def test_removed_cluster_report_is_logged(web, alice, bob, row):
+    data = report_bytes(PLAN)
+    file, _ = cluster_reports.keep_report(row=row, data=data, file_name="a.json", by=bob)
+
+    web.post(reverse("plan-validation-as-built-remove", args=[row.code, file.code]))
+
+    event = removals(row).get()
+    assert (event.by, event.words) == (alice, "removed the cluster report “a.json”")
+
+
+def test_cluster_report_displaced_over_rest_is_logged(client, alice, row, monkeypatch):
+    monkeypatch.setattr(cluster_reports, "KEPT", 1)
+    _, token = create_token(user=alice, name="Scheduled task", scope="write", days=1)
+
+    for month in ("01", "02"):
+        client.post(
+            f"/api/plans/{row.code}/cluster-reports/?file_name={month}.json",
+            report_bytes(PLAN, at=f"2026-{month}-01T12:00:00Z"),
+            content_type="application/json",
+            headers={"Authorization": f"Bearer {token}"},
+        )
+
+    event = removals(row).get()
+    assert event.by == alice
+    assert event.words == "removed the cluster report “01.json” by uploading one over the limit"
