@@ -1,21 +1,80 @@
-"""Registers that were filled in on site: what they change in a plan."""
+"""Registers that were filled in on site: whose they are, and what they change in a plan."""
 
+from planner.core.client_names import same_client
 from planner.core.plan import Plan
 from planner.documents.register_sheets import filled_on_site
-from planner.importers.registers import Filled, fill_in, labels_of, made_from, read_workbook
+from planner.importers.registers import (
+    Filled,
+    Origin,
+    fill_in,
+    labels_of,
+    read_origin,
+    read_workbook,
+)
 from planner.models import Plan as PlanRow
-from planner.services.plans.revisions import plan_as_of
+from planner.models import Revision
+from planner.services.clients.client_change import client_at, present_revisions
+from planner.services.plans.revisions import revision_plan
 from planner.services.teams.teams import cable_pattern
 
 
-def read_registers(row: PlanRow, plan: Plan, data: bytes) -> Filled:
-    """The new values, compared with the revision that the workbook was made from.
+def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[Filled, str]:
+    """The new values, compared with the revision that the workbook was made from, and a warning.
 
-    ``plan`` is the content of the row. Raises NoRegisterError.
+    The warning is empty unless the workbook was made for another plan or client. ``plan`` is the
+    content of the row. Raises NoRegisterError.
     """
     sheets = read_workbook(data)
-    made = made_from(sheets, plan.title)
-    known = made is not None and 0 < made < row.version
-    before = plan_as_of(row, made, plan) if known and made else plan
+    before, warning = plan, ""
+    if origin := read_origin(sheets):
+        source = _source_revision(row, origin)
+        if source is None or _is_for_former_client(source, row, plan):
+            warning = _warning(origin)
+        elif origin.revision is not None:
+            before = revision_plan(source)
     registers = filled_on_site(plan, cable_pattern(row.team))
-    return fill_in(plan, registers, sheets, filled_on_site(before, labels_of(sheets)))
+    return fill_in(plan, registers, sheets, filled_on_site(before, labels_of(sheets))), warning
+
+
+def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
+    """The newest revision of this plan that the workbook can have been made from.
+
+    Names are compared with those of that revision, because the plan may have been renamed since.
+    """
+    revisions = row.revisions.order_by("-number")
+    if origin.revision is not None:
+        revisions = revisions.filter(number=origin.revision)
+    if origin.code == str(row.code):
+        return revisions.first()
+    if origin.code and not _was_split_off(row, origin):
+        return None
+    checked = set()
+    for revision in revisions:
+        names = revision.digests["engagement"]  # the section with the title and the client
+        if names not in checked and origin.names(revision_plan(revision)):
+            return revision
+        checked.add(names)
+    return None
+
+
+def _was_split_off(row: PlanRow, origin: Origin) -> bool:
+    """Whether the workbook's revision has since moved to a plan with another code."""
+    split = PlanRow.objects.filter(team=row.team, history_from__gt=origin.revision or 1)
+    return origin.code in map(str, split.values_list("code", flat=True))
+
+
+def _is_for_former_client(revision: Revision, row: PlanRow, plan: Plan) -> bool:
+    if present_revisions(row).filter(pk=revision.pk).exists():
+        return False
+    return not same_client(client_at(revision.digests).name, plan.client.name)
+
+
+def _warning(origin: Origin) -> str:
+    """Quote only the workbook, so that a guest learns nothing about a former client."""
+    revision = "" if origin.revision is None else f"revision {origin.revision} of "
+    client = f" for {origin.client.removesuffix('.')}" if origin.client else ""
+    return (
+        "This workbook was made for another plan or client. "
+        f"It names {revision}\u201c{origin.title}\u201d{client}. "
+        "Its serial numbers and addresses may belong to other hardware."
+    )

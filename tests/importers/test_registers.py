@@ -13,10 +13,11 @@ from planner.documents.registers import register_workbook
 from planner.importers.registers import (
     NO_REGISTER,
     NoRegisterError,
+    Origin,
     fill_in,
     labels_of,
-    made_from,
     put_values,
+    read_origin,
     read_workbook,
 )
 from tests.designs.windows_2022 import switchless_2022
@@ -351,8 +352,7 @@ def test_the_same_field_with_two_values_is_told(plan):
 def test_the_workbook_says_from_which_revision_it_is(plan):
     sheets = read_workbook(register_workbook(plan, "2026-12-23", 14))
 
-    assert made_from(sheets, plan.title) == 14
-    assert made_from(sheets, "Another plan") is None
+    assert read_origin(sheets) == Origin(plan.title, plan.client.name or "", "", 14)
 
 
 def test_other_files_are_refused_with_what_to_do():

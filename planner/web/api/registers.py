@@ -39,6 +39,9 @@ class ImportedRegisters(Schema):
     version: int = Field(description="Number of the newest revision.")
     changes: list[ValueChange]
     notes: list[CellNote] = Field(description="Cells that were not read.")
+    warning: str = Field(
+        description="Empty unless the workbook was made for another plan or client."
+    )
 
 
 @router.get("plans/{uuid:code}/registers.xlsx", openapi_extra=GIVES_EXCEL)
@@ -57,6 +60,9 @@ def import_registers(
     preview: Annotated[
         bool, Query(description="Say what it would change, and save nothing.")
     ] = False,
+    confirmed: Annotated[
+        bool, Query(description="Import it even if it was made for another plan or client.")
+    ] = False,
 ) -> ImportedRegisters:
     """Import a workbook that was filled in on site, or see first what it changes."""
     opened = open_plan(request, code, Action.EDIT)
@@ -64,9 +70,11 @@ def import_registers(
     if (file.size or 0) > MOST_BYTES:
         raise refuse("file", TOO_LARGE)
     try:
-        filled = read_registers(opened.row, opened.plan, file.read())
+        filled, warning = read_registers(opened.row, opened.plan, file.read())
     except NoRegisterError as error:
         raise refuse("file", str(error)) from None
+    if warning and not (preview or confirmed):
+        raise refuse("confirmed", f"{warning} To import it anyway, add ?confirmed=true.")
     row, plan = opened.row, put_values(opened.plan, filled.values)
     if not preview and filled.values:
         summary = f"Registers imported from {file.name}"
@@ -79,6 +87,7 @@ def import_registers(
     return ImportedRegisters(
         saved=not preview,
         version=row.version,
+        warning=warning,
         changes=[ValueChange.of(each) for each in changed_values(opened.plan, plan)],
         notes=[
             CellNote(sheet=each.sheet, cell=each.cell, message=each.message)

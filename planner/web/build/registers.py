@@ -66,7 +66,7 @@ def register_response(row: PlanRow, plan: Plan) -> HttpResponse:
     name = file_name(row, row.version, "xlsx")
     day, moves = timezone.localdate().isoformat(), planned_moves(row, plan)
     labels = cable_pattern(row.team)
-    data = register_workbook(plan, day, row.version, labels=labels, moves=moves)
+    data = register_workbook(plan, day, row.version, labels=labels, moves=moves, code=str(row.code))
     return HttpResponse(data, content_type=CONTENT_TYPES["xlsx"], headers=file_headers(name))
 
 
@@ -82,12 +82,13 @@ def import_page(request: PageRequest, code: UUID) -> HttpResponse:
     if form.is_valid():
         file = form.cleaned_data["file"]
         try:
-            filled = read_registers(opened.row, opened.plan, file.read())
+            filled, warning = read_registers(opened.row, opened.plan, file.read())
         except NoRegisterError as error:
             form.add_error("file", str(error))
         else:
             context |= {
                 "name": file.name,
+                "warning": warning,
                 "notes": filled.notes,
                 "differences": changed_values(opened.plan, put_values(opened.plan, filled.values)),
                 "held": signing.dumps(

@@ -8,7 +8,12 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
+from planner.core.schema import Client
+from planner.documents.registers import register_workbook
+from planner.services.api_tokens import create_token
+from planner.services.clients.client_periods import confirm_same_client
 from planner.services.plans.saving import create_plan, save_plan
+from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import example
 
@@ -77,3 +82,152 @@ def test_values_that_were_not_shown_are_not_saved(row, web):
     address = reverse("plan-documents-import", args=[row.code])
 
     assert web.post(address, {"version": row.version, "held": "forged"}).status_code == 400
+
+
+def a_plan_for(client, row, **changes):
+    """Another plan of the team with the same design and, by default, the same title."""
+    plan = replace(snapshot(row), client=Client(name=client), **changes)
+    return create_plan(team=row.team, plan=plan, by=row.changed_by)
+
+
+def changed(row, **changes):
+    plan = replace(snapshot(row), **changes)
+    return save_plan(row=row, plan=plan, version=row.version, by=row.changed_by)
+
+
+def kit_workbook(row):
+    """The workbook as the build kit has it: it does not know the plan's ID."""
+    return register_workbook(snapshot(row), "2026-12-23", row.version)
+
+
+def edited(data, edit):
+    book = openpyxl.load_workbook(io.BytesIO(data))
+    edit(book)
+    result = io.BytesIO()
+    book.save(result)
+    return result.getvalue()
+
+
+def as_released(data):
+    """The workbook as version 1.0.0 wrote it, with only the title and the revision."""
+
+    def remove_new_rows(book):
+        for cell in reversed(book["About"]["A"]):
+            if cell.value in ("Client", "Plan ID"):
+                book["About"].delete_rows(cell.row)
+
+    return edited(data, remove_new_rows)
+
+
+def warns(web, row, data):
+    page = upload(web, row, data)
+    assert page.context["held"]
+    return "This workbook was made for another plan or client." in page.text
+
+
+def test_workbook_of_another_client_is_imported_only_after_a_warning(row, web):
+    other = a_plan_for("Globex", row, title="Globex cluster")
+
+    shown = upload(web, row, filled_in(web, other, "Serial number", "7XK2"))
+
+    assert "It names revision 1 of “Globex cluster” for Globex." in shown.text
+    assert "Import changes anyway" in shown.text
+    assert snapshot(row).nodes[0].serial is None
+    address = reverse("plan-documents-import", args=[row.code])
+    web.post(address, {"version": row.version, "held": shown.context["held"]})
+    assert snapshot(row).nodes[0].serial == "7XK2"
+
+
+def test_workbook_of_another_plan_with_the_same_title_and_client_warns(row, web):
+    twin = a_plan_for(snapshot(row).client.name, row)
+
+    assert warns(web, row, filled_in(web, twin, "Serial number", "7XK2"))
+
+
+def test_build_kit_workbook_of_another_client_with_the_same_title_warns(row, web):
+    assert warns(web, row, kit_workbook(a_plan_for("Globex", row)))
+
+
+def test_released_workbook_of_another_plan_warns(row, web):
+    other = a_plan_for("Globex", row, title="Globex cluster")
+
+    assert warns(web, row, as_released(kit_workbook(other)))
+
+
+def test_workbook_of_the_former_client_warns_until_the_client_is_confirmed(row, web, alice):
+    row = a_plan_for("Contoso", row)
+    workbooks = (filled_in(web, row, "Serial number", "7XK2"), as_released(kit_workbook(row)))
+    row = changed(row, client=Client(name="Globex"))
+
+    assert [warns(web, row, data) for data in workbooks] == [True, True]
+    confirm_same_client(row=row, by=alice)
+    assert [warns(web, row, data) for data in workbooks] == [False, False]
+
+
+def test_workbook_of_a_client_whose_change_was_undone_warns(row, web):
+    row = a_plan_for("Contoso", row)
+    own = kit_workbook(row)
+    row = changed(row, client=Client(name="Globex"))
+    other = filled_in(web, row, "Serial number", "7XK2")
+
+    web.post(reverse("plan-undo", args=[row.code]), {"version": row.version})
+
+    assert (warns(web, row, own), warns(web, row, other)) == (False, True)
+
+
+def test_workbook_belongs_to_the_former_clients_plan_after_a_split(row, web, alice):
+    row = a_plan_for("Contoso", row)
+    data = filled_in(web, row, "Serial number", "7XK2")
+    row = changed(row, client=Client(name="Globex"))
+
+    former = split_plan(row=row, by=alice)
+
+    assert (warns(web, row, data), warns(web, former, data)) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("title", "name"), [("Main cluster", None), ("'=1+1 " + "long " * 38 + "name", "Contoso")]
+)
+def test_own_workbook_does_not_warn_after_the_plan_was_renamed(row, web, title, name):
+    row = a_plan_for(name, row, title=title)
+    workbooks = {
+        "download": filled_in(web, row, "Serial number", "7XK2"),
+        "build kit": kit_workbook(row),
+        "released": as_released(kit_workbook(row)),
+        "without a revision": register_workbook(snapshot(row), "2026-12-23"),
+        "without About": edited(kit_workbook(row), lambda book: book.remove(book["About"])),
+    }
+
+    row = changed(row, title="Another title", client=Client(name="Contoso Ltd"))
+
+    assert [kind for kind, data in workbooks.items() if warns(web, row, data)] == []
+
+
+def test_newer_value_is_kept_after_the_plan_was_renamed(row, web):
+    data = filled_in(web, row, "Serial number", "on site")
+    first, *others = snapshot(row).nodes
+    row = changed(row, title="Another title", nodes=(replace(first, serial="ordered"), *others))
+
+    assert "the plan has ordered since then. It is kept." in upload(web, row, data).text
+
+
+def test_workbook_of_another_plan_needs_a_confirmation_over_rest(row, web, alice):
+    data = filled_in(web, a_plan_for("Globex", row), "Serial number", "7XK2")
+    _, token = create_token(user=alice, name="Test", scope="write", days=1)
+
+    def send(query):
+        return web.post(
+            f"/api/plans/{row.code}/registers/{query}",
+            {"file": SimpleUploadedFile("registers.xlsx", data)},
+            headers={"Authorization": f"Bearer {token}"},
+        )
+
+    preview, refused = send("?preview=true"), send("")
+
+    assert "for Globex" in preview.json()["warning"]
+    (fault,) = refused.json()["faults"]
+    assert (refused.status_code, fault["place"]) == (422, "confirmed")
+    assert "for Globex" in fault["message"]
+    assert snapshot(row).nodes[0].serial is None
+    assert send("?confirmed=true").json()["saved"]
+    assert snapshot(row).nodes[0].serial == "7XK2"
