@@ -4,7 +4,7 @@ import datetime
 from typing import Annotated, Any, Literal
 from uuid import UUID
 
-from django.http import Http404, HttpRequest, HttpResponse, QueryDict
+from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import get_object_or_404
 from ninja import Query, Router, Schema, Status
 from ninja.errors import HttpError
@@ -195,11 +195,9 @@ def _thread(row: Plan, pk: int) -> models.Comment:
 
 
 def _comment(row: Plan, pk: int) -> models.Comment:
-    """A comment or reply that this person sees."""
+    """A comment or reply that this person sees, or a thread in which they see a reply."""
     found = comments.comments_on([row], for_guest=not is_member(row)).filter(pk=pk).first()
-    if found is None:
-        raise Http404
-    return found
+    return found or _thread(row, pk)
 
 
 def _described(row: Plan, threads: list[models.Comment]) -> list[Comment]:
