@@ -1,0 +1,256 @@
+"""People of every role, plans in every situation, and a way to see what a request stores."""
+
+import io
+import json
+from dataclasses import dataclass, replace
+from functools import cache, cached_property
+from typing import NamedTuple
+
+import openpyxl
+from django.conf import settings
+from django.core.cache import cache as rate_limits
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connection
+from django.test import Client
+from django.test.client import MULTIPART_CONTENT
+from django.urls import reverse
+from django.utils import timezone
+
+from planner import models, plan_json
+from planner.core import schema
+from planner.documents.registers import register_workbook
+from planner.models import Guest, Membership, Plan, Role, Team
+from planner.services import comments
+from planner.services.api_tokens import create_token
+from planner.services.client_replies import NewReply, save_reply
+from planner.services.offers.options import add_option, options_of
+from planner.services.offers.storing import create_offer, current_offer, save_offer
+from planner.services.plans.saving import create_plan
+from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.releases import release_plan
+from planner.services.sharing import create_link
+from tests.designs.windows_2025 import converged_direct_2025
+from tests.support import deals
+from tests.support.offers import offer_for
+from tests.support.pages import form_data
+from tests.support.tenancy import tenant_models
+from tests.support.world import a_person, undone
+
+ROLES = {  # the role in the team, and the role as a guest of the plan
+    "owner": (Role.OWNER, None),
+    "editor": (Role.EDITOR, None),
+    "reviewer": (Role.REVIEWER, None),
+    "viewer": (Role.VIEWER, None),
+    "guest editor": (None, Role.EDITOR),
+    "guest reviewer": (None, Role.REVIEWER),
+    "guest viewer": (None, Role.VIEWER),
+    "viewer invited as editor": (Role.VIEWER, Role.EDITOR),
+    "stranger": (None, None),
+}
+SINGLE, OPTION, CLOSED, ACCEPTED = "single plan", "open option", "closed option", "accepted option"
+# Merely opening a plan may refresh these columns, which only cache what follows from other data.
+CACHED_COLUMNS = {
+    *("verdict", "acceptable", "counts", "rule_pack", "grounds", "judged_anew"),
+    *("deal", "turn", "turn_until", "offer_value"),
+}
+
+
+class Request(NamedTuple):
+    method: str
+    path: str
+    data: object
+    content_type: str = MULTIPART_CONTENT
+    version: int = 0
+
+
+class Outcome(NamedTuple):
+    """The status of a response, and the names of the models whose rows changed."""
+
+    status: int
+    changed: set[str]
+
+
+class Person:
+    """A user with one client for pages and another one for REST."""
+
+    def __init__(self, name):
+        self.user = a_person(name)
+        _, token = create_token(user=self.user, name="Test", scope="write", days=1)
+        self.program = Client(headers={"Authorization": f"Bearer {token}"})
+        self.browser = Client()
+        self.browser.force_login(self.user)
+
+    def send(self, request):
+        client = self.program if request.path.startswith("/api/") else self.browser
+        rate_limits.clear()
+        return getattr(client, request.method.lower())(
+            request.path,
+            request.data,
+            content_type=request.content_type,
+            headers={"If-Match": f'"{request.version}"'},
+        )
+
+    def attempt(self, request, before):
+        """Send a request, compare the stored rows with those ``before`` it, and roll it back."""
+        with undone():
+            status, after = self.send(request).status_code, stored_rows()
+        for name in set(self.browser.cookies) - {settings.SESSION_COOKIE_NAME}:
+            del self.browser.cookies[name]  # Messages would otherwise pile up.
+        return Outcome(status, {name for name in before if before[name] != after[name]})
+
+
+def stored_rows():
+    """Every row that belongs to a team, by model. Plain SQL keeps this quick."""
+    with connection.cursor() as cursor:
+        rows = {}
+        for name, query in _queries().items():
+            cursor.execute(query)
+            rows[name] = cursor.fetchall()
+    return rows
+
+
+@cache
+def _queries():
+    quote, queries = connection.ops.quote_name, {}
+    for model in (Team, Plan, *tenant_models()):
+        ignored = CACHED_COLUMNS if model is Plan else ()
+        columns = [quote(each.column) for each in model._meta.fields if each.name not in ignored]
+        table = quote(model._meta.db_table)
+        queries[model.__name__] = f"SELECT {', '.join(columns)} FROM {table} ORDER BY 1"  # noqa: S608
+    return queries
+
+
+@dataclass
+class Scene:
+    """A plan with something for every write to change. A colleague who owns the team made it."""
+
+    row: Plan
+    colleague: Person
+    people: dict[str, Person]
+
+    def __post_init__(self):
+        row, by = self.row, self.colleague.user
+        self.plan = kept_snapshot(row)
+        self.release = release_plan(row=row, by=by, status="discussion")
+        self.link, _ = create_link(row=row, by=by, label="Client", days=9)
+        self.comment = comments.start_thread(row=row, text="Hello", by=by, for_guests=True)
+        self.team_comment = comments.start_thread(row=row, text="Internal", by=by)
+        self.partly_shared_comment = comments.start_thread(row=row, text="Internal", by=by)
+        comments.reply(thread=self.partly_shared_comment, text="Hello", by=by, for_guests=True)
+        self.own_comments, self.own_links = {}, {}
+        for role, person in self.people.items():
+            user = person.user
+            if guest_role := ROLES[role][1]:
+                Guest.objects.create(plan=row, user=user, role=guest_role)
+            self.own_comments[role] = models.Comment.objects.create(
+                plan=row, text="Mine", by=user, made_at=timezone.now(), for_guests=True
+            )
+            self.own_links[role], _ = create_link(row=row, by=user, label=role, days=9)
+        self.offer = current_offer(row.first_of_deal)
+        if self.offer:
+            self.proposal = self.offer.releases.get()
+            self.question = _ask_question(self.proposal, by)
+            self.seen = f"{self.offer.version} A1 B1"  # the revisions of the offer and its options
+        self._previews = {}
+
+    @cached_property
+    def details_form(self):
+        """The form with the title and the client, as it was before any option was accepted."""
+        with undone():
+            Plan.objects.update(accepted=None)
+            return self._form("plan-requirements-tab", "engagement")
+
+    @cached_property
+    def offer_form(self):
+        return self._form("plan-proposal")
+
+    @cached_property
+    def workbook(self):
+        """The plan's own workbook with a serial number filled in."""
+        book = openpyxl.load_workbook(io.BytesIO(register_workbook(self.plan, "2026-12-23")))
+        sheet, data = book["Nodes"], io.BytesIO()
+        sheet.cell(2, [each.value for each in sheet[1]].index("Serial number") + 1).value = "7XK2"
+        book.save(data)
+        return data.getvalue()
+
+    def _form(self, route, *args):
+        with undone():
+            return form_data(self.colleague.browser.get(self.page(route, *args).path))
+
+    def page(self, route, /, *args, **data):
+        """A form that is posted to a page of this plan."""
+        path = reverse(route, args=[self.row.code, *args])
+        return Request("POST", path, {"version": self.row.version, **data})
+
+    def confirmation(self, route, content):
+        """The form that confirms an upload. The colleague previews it, so anyone can send it."""
+        if (route, content) not in self._previews:
+            preview = self.colleague.send(self.page(route, file=a_file(content)))
+            self._previews[route, content] = preview.context["held"]
+        return self.page(route, held=self._previews[route, content])
+
+    def rest(self, method, path="", body=None, /, **fields):
+        """A REST request below this plan: with a text, an uploaded ``file`` or JSON fields."""
+        version = self.offer.version if self.offer and "offer/" in path else self.row.version
+        path = f"/api/plans/{self.row.code}/{path}"
+        if "file" in fields:
+            return Request(method, path, fields)
+        return Request(method, path, body or json.dumps(fields), "application/json", version)
+
+    def document(self, **changes):
+        return plan_json.dumps(replace(self.plan, **changes)).encode()
+
+
+def a_file(content):
+    return SimpleUploadedFile("upload", content)
+
+
+def _ask_question(proposal, by):
+    link, _ = create_link(
+        row=proposal.plan, by=by, label="Buyer", days=9, shows="proposal", issue=proposal
+    )
+    new = NewReply(kind="question", name="Jane Doe", text="When?")
+    return save_reply(link=link, release=proposal, new=new, page="")
+
+
+def build_scenes():
+    """A scene for each situation, all in one team that needs no approval for releases."""
+    team = Team.objects.create(name="Platform", unapproved_since=timezone.now())
+    colleague, people = Person("colleague"), {role: Person(role) for role in ROLES}
+    Membership.objects.create(team=team, user=colleague.user, role=Role.OWNER)
+    for role, (team_role, _) in ROLES.items():
+        # Outsiders own a team of their own, which gives them no rights in this one.
+        home = team if team_role else Team.objects.create(name=f"Team of {role}")
+        Membership.objects.create(team=home, user=people[role].user, role=team_role or Role.OWNER)
+    by = colleague.user
+    rows = {
+        SINGLE: _create_plan(team, by),
+        OPTION: _create_deal(team, by)["B"],
+        CLOSED: _create_deal(team, by, accepted="A")["B"],
+        ACCEPTED: _create_deal(team, by, accepted="A")["A"],
+    }
+    return {situation: Scene(row, colleague, people) for situation, row in rows.items()}
+
+
+def _create_plan(team, by):
+    plan = replace(
+        converged_direct_2025(),
+        client=schema.Client(name="Contoso"),
+        requirements=(schema.Requirement(name="It runs at night", met=True),),
+    )
+    return create_plan(team=team, plan=plan, by=by)
+
+
+def _create_deal(team, by, accepted=""):
+    """Two options with a released proposal that has two revisions."""
+    first = _create_plan(team, by)
+    add_option(row=first, by=by)
+    first.refresh_from_db()
+    plans = {key: kept_snapshot(each) for key, each in deals.plans_of(first).items()}
+    offer = replace(offer_for(plans), options=options_of(first), valid_until="2099-12-31")
+    stored = create_offer(row=first, offer=offer, by=by)
+    save_offer(stored=stored, offer=replace(offer, reference="Q-2"), version=1, by=by)
+    proposal = deals.release(first, by)
+    if accepted:
+        deals.accept(proposal, by, accepted)
+    return deals.plans_of(first)
