@@ -149,7 +149,7 @@ def test_all_options_move_to_another_team(deal, alice, bob):
 def test_all_options_change_to_another_client_and_back(deal, alice):
     first = change(deal["A"], alice, client=Client(name="Contoso"))
     accept(release(first, alice), alice, "B")
-    change(plans_of(first)["A"], alice, client=Client(name="Fabrikam"))
+    change(plans_of(first)["B"], alice, client=Client(name="Fabrikam"))
     deal = plans_of(first)
 
     assert {snapshot(each).client.name for each in deal.values()} == {"Fabrikam"}
@@ -189,7 +189,7 @@ def test_what_the_client_demands_is_one_list_with_evidence_of_each_option(deal, 
 def test_the_part_for_a_former_client_is_a_deal_with_its_proposal(team, deal, alice):
     first = change(deal["A"], alice, client=Client(name="Contoso"))
     accept(release(first, alice), alice, "B")
-    change(plans_of(first)["A"], alice, client=Client(name="Fabrikam"))
+    change(plans_of(first)["B"], alice, client=Client(name="Fabrikam"))
 
     former = plans_of(split_plan(row=first, by=alice))
 

@@ -138,8 +138,8 @@ def test_an_acceptance_on_paper_names_its_option(sign_in, alice, deal):
     assert page.context["row"] == deal["B"]
     first = plans_of(deal["A"])["A"]
     assert (first.accepted, deal_of(first).option) == (deal["B"], "B")
-    plan = replace(snapshot(first), client=Client(reference="7"))
-    save_plan(row=first, plan=plan, version=first.version, by=alice)  # still the same client
+    plan = replace(snapshot(first.accepted), client=Client(reference="7"))
+    save_plan(row=first.accepted, plan=plan, version=1, by=alice)  # still the same client
     assert plans_of(first)["A"].accepted == deal["B"]
 
     web.post(mark, {"undo": "accepted"})
