@@ -233,6 +233,22 @@ def test_undone_client_stays_hidden_from_guests_links_and_exports(row, web, alic
         sharing.create_link(row=fresh(row), by=alice, label="Jane", days=3, revision=2)
 
 
+def test_guest_cannot_request_a_document_of_an_undone_client(row, web, alice, mallory):
+    save_name(row, alice, NEW)
+    undo(web, row)
+    _, token = create_token(user=mallory, name="Test", scope="write", days=1)
+
+    response = Web().post(
+        f"/api/plans/{row.code}/documents/",
+        {"revision": 2},
+        content_type="application/json",
+        headers={"Authorization": f"Bearer {token}"},
+    )
+
+    assert response.status_code == 422
+    assert not row.exports.exists()
+
+
 def test_erasing_an_undone_client_removes_its_revisions(row, web, alice, team):
     before = everything(row)
     save_name(row, alice, NEW, notes="Kaulquappe")
