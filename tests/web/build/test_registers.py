@@ -1,6 +1,7 @@
 """Registers are downloaded, filled in on site, and imported after a preview."""
 
 import io
+import zipfile
 from dataclasses import replace
 
 import openpyxl
@@ -12,6 +13,9 @@ from planner.core.schema import Client
 from planner.documents.registers import register_workbook
 from planner.services.api_tokens import create_token
 from planner.services.clients.client_periods import confirm_same_client
+from planner.services.documents import production
+from planner.services.documents.exports import BUILD_KIT, ExportOptions, request_document
+from planner.services.jobs import claim_job
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import snapshot
@@ -96,7 +100,7 @@ def changed(row, **changes):
 
 
 def kit_workbook(row):
-    """The workbook as the build kit has it: it does not know the plan's ID."""
+    """The workbook without the plan's ID, as build kits of earlier releases have it."""
     return register_workbook(snapshot(row), "2026-12-23", row.version)
 
 
@@ -146,6 +150,17 @@ def test_workbook_of_another_plan_with_the_same_title_and_client_warns(row, web)
 
 def test_build_kit_workbook_of_another_client_with_the_same_title_warns(row, web):
     assert warns(web, row, kit_workbook(a_plan_for("Globex", row)))
+
+
+def test_build_kit_workbook_of_another_option_warns(row, web, alice, monkeypatch):
+    monkeypatch.setattr(production, "build_plan", lambda claim: b"%PDF-")
+    twin = a_plan_for(snapshot(row).client.name, row)
+    job = request_document(row=twin, by=alice, options=ExportOptions(kind=BUILD_KIT))
+
+    with zipfile.ZipFile(io.BytesIO(production.build_kit(claim_job(job)))) as kit:
+        data = kit.read("registers.xlsx")
+
+    assert (warns(web, row, data), warns(web, twin, data)) == (True, False)
 
 
 def test_released_workbook_of_another_plan_warns(row, web):
