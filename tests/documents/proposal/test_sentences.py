@@ -203,6 +203,16 @@ def test_growth_and_storage_are_as_entered(assumed):
     assert "TiB" not in found
 
 
+@pytest.mark.parametrize("percent_per_year", [5e-324, 1e-310, 1e-300, 1e-20])
+def test_growth_has_no_period_when_yearly_growth_is_negligible(assumed, percent_per_year):
+    capacity = replace(assumed.capacity, growth_percent_per_year=percent_per_year)
+
+    found = text(replace(assumed, capacity=capacity))
+
+    assert "33 %" in found
+    assert "33 % in " not in found
+
+
 def test_systems_that_cannot_move_are_named():
     waves = (MoveWave(name="Pilot", day="2027-01-21", systems=4, downtime="up to 33 h"),)
     move = Migration(waves=waves, blocked=("XP01: Windows XP",))
