@@ -16,7 +16,7 @@ from planner.core.amounts import (
     unambiguous_text,
 )
 
-SETTINGS = settings(max_examples=150, deadline=None, derandomize=True)
+SETTINGS = settings(max_examples=150)
 UNITS = {"KB": 1 / 1024**2, "MiB": 1 / 1024, "Mo": 1 / 1024, "GB": 1, "gib": 1, "T": 1024}
 
 

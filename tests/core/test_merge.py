@@ -413,7 +413,7 @@ def three(case):
     return base, edited(base, case[1]), edited(base, case[2])
 
 
-many = settings(max_examples=150, deadline=None)
+many = settings(max_examples=150)
 
 
 @many

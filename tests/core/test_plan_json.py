@@ -181,7 +181,7 @@ def leaves(value, place=()):
 PLACES = [p for p in leaves(json.loads((EXAMPLES / "broken-everything.json").read_text())) if p]
 
 
-@settings(max_examples=120, deadline=None)
+@settings(max_examples=120)
 @given(
     place=st.sampled_from(PLACES),
     value=st.one_of(
@@ -208,7 +208,7 @@ def test_any_wrong_value_is_an_error_of_the_format_or_a_plan(place, value):
     assert plan_json.loads(plan_json.dumps(plan)) == plan
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=300)
 @given(
     st.recursive(
         st.none()

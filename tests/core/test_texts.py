@@ -1,7 +1,7 @@
 """Texts as people paste them: what is invisible makes no second name."""
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 
 from planner.core.fields import normalize_line, normalize_text, one_line
 from tests.support.strategies import any_text
@@ -58,7 +58,6 @@ def test_lines_stay_where_there_may_be_several():
     assert normalize_text("one\r\ntwo\u2028  three\vfour") == "one\ntwo\n  three\nfour"
 
 
-@settings(derandomize=True)
 @given(any_text)
 def test_kept_text_is_kept_again(text):
     assert normalize_line(one_line(text)) == one_line(text)

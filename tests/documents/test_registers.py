@@ -33,7 +33,7 @@ def column(sheet, head):
     return found[1:]
 
 
-@settings(derandomize=True, max_examples=15, deadline=None)
+@settings(max_examples=15)
 @given(st.lists(st.text(min_size=1), min_size=1, max_size=20))
 @example(["=1+1", "+1", "-1", "@SUM(A1)", "0012", "1e5", "TRUE", "https://example.com", "{=1}"])
 @example(["a\r\nb", " a ", "_x0041_", "mailto:a@example.com", "22/12", "\u2610"])

@@ -50,7 +50,7 @@ DISK = ["VM", "Disk", "Capacity MiB", "Thin", "Path"]
 LIST = [heads.split(",")[0] for heads in SPELLINGS["Vm"].values()]
 
 
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=60)
 @given(st.one_of(st.tuples(table(INFO), table(DISK)), st.tuples(table(LIST))))
 def test_any_cells_make_a_sound_plan(files):
     try:
@@ -81,7 +81,7 @@ VMS = st.builds(
 )
 
 
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=60)
 @given(st.lists(VMS, min_size=1, max_size=4, unique_by=lambda vm: vm.name.casefold()))
 def test_the_list_of_a_plan_changes_nothing_when_it_comes_back(vms):
     plan = storage(a_plan(vms=tuple(vms)), volumes=(a_volume("CSV01"),))

@@ -19,7 +19,7 @@ FORMS = (
 )
 
 
-@settings(max_examples=80, deadline=None, derandomize=True)
+@settings(max_examples=80)
 @given(st.dates(datetime.date(2000, 1, 1), datetime.date(2099, 12, 31)), st.sampled_from(FORMS))
 def test_a_date_comes_back_from_every_clear_form(date, form):
     assert read_date(date.strftime(form)) == date.isoformat()

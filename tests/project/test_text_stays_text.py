@@ -66,10 +66,8 @@ texts = st.lists(st.sampled_from(PIECES), min_size=1, max_size=6).map("".join) |
 )
 visible = texts.filter(one_line)
 quick = settings(
-    derandomize=True,
-    deadline=None,
     max_examples=100,
-    suppress_health_check=[HealthCheck.function_scoped_fixture],
+    suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow],
 )
 
 

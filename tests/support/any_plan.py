@@ -34,9 +34,6 @@ def for_any(strategy, few, many):
         def tried(examples):
             limits = settings(
                 max_examples=examples,
-                derandomize=True,
-                database=None,
-                deadline=None,
                 phases=[Phase.generate],  # making a whole plan smaller takes minutes
                 suppress_health_check=list(HealthCheck),
             )

@@ -86,7 +86,7 @@ def test_nodes_are_licensed_for_many_small_vms_beside_few_large_ones():
     assert all(node.guests >= most for node in licences(plan, 1).nodes)
 
 
-@settings(derandomize=True, max_examples=60, deadline=None)
+@settings(max_examples=60)
 @given(seed=st.integers(0, 10_000), failures=st.integers(0, 2), linux=st.integers(0, 3))
 def test_nodes_are_licensed_for_what_the_placement_gives_them(seed, failures, linux):
     case = a_case(seed)

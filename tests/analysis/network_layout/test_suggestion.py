@@ -707,9 +707,6 @@ def test_addresses_in_place_decide_the_number_of_a_host_elsewhere():
 
 @settings(
     max_examples=25,
-    derandomize=True,
-    database=None,
-    deadline=None,
     phases=[Phase.generate],
     suppress_health_check=list(HealthCheck),
 )

@@ -6,7 +6,7 @@ import typing
 
 import pytest
 import tree_sitter_powershell
-from hypothesis import HealthCheck, given, settings
+from hypothesis import given, settings
 from hypothesis import strategies as st
 from tree_sitter import Language, Parser
 
@@ -110,12 +110,7 @@ HOSTILE = (
 )
 
 
-@settings(
-    max_examples=25,
-    deadline=None,
-    derandomize=True,
-    suppress_health_check=[HealthCheck.too_slow],
-)
+@settings(max_examples=25)
 @given(st.text(SIGNS, min_size=1, max_size=12))
 def test_any_text_leaves_the_tokens(text):
     assert_same("article-3nic-iscsi", "2012r2", text)

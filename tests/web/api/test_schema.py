@@ -53,9 +53,6 @@ def test_no_answer_is_unknown_to_the_description(alice, team):
 
         @hypothesis.settings(
             max_examples=4,
-            deadline=None,
-            derandomize=True,
-            database=None,
             suppress_health_check=list(hypothesis.HealthCheck),
         )
         @hypothesis.given(case=operation.as_strategy())
