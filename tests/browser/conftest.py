@@ -73,6 +73,11 @@ def sign_in(page, email):
     page.goto("/plans/")
 
 
+def find_message(page, text, **options):
+    """Locate a message in the content. After half a second, a live region repeats it elsewhere."""
+    return page.get_by_role("main").get_by_text(text, **options)
+
+
 def barriers(page):
     """What keeps people from using the open page: in light and dark, in its window and on a phone.
 
@@ -98,6 +103,7 @@ def sideways_px(page):
 
 def violations(page, *only):
     """What axe finds, of all its rules or of some: rule, how bad, and where."""
+    page.wait_for_load_state()  # A click returns before the next page has its styles and scripts.
     options = {"resultTypes": ["violations"], **({"runOnly": list(only)} if only else {})}
     axe = Axe()
     if page.evaluate("window.axe === undefined"):

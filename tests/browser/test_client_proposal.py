@@ -10,6 +10,7 @@ from planner.models import Plan
 from planner.services import worker
 from tests.browser.conftest import sign_in, violations
 from tests.browser.test_quick_start import CHOSEN, TYPED
+from tests.browser.walk import press
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
@@ -21,8 +22,11 @@ def download(page, name):
 
 
 def enter_prices(page):
-    """Fill what the price table lacks, and return how many fields that took."""
-    filled = {"[name=currency]": "EUR", "[name=day_rate]": "1,000", "[name='days-2-A']": "4"}
+    """Fill what the price table lacks, and return how many fields that took.
+
+    The day rate comes last, so that the first complete total in the preview is the final one.
+    """
+    filled = {"[name=currency]": "EUR", "[name='days-2-A']": "4", "[name=day_rate]": "1,000"}
     empty = page.locator("tr.is-open input:not([name^=owned])").all()
     for field in empty:
         field.fill("1,000")
@@ -40,27 +44,27 @@ def test_from_the_quick_start_to_a_superseded_release(scripted, alice, team):
         page.fill(f"[name={name}]", text)
     for name, value in CHOSEN.items():
         page.select_option(f"[name={name}]", value)
-    page.get_by_role("button", name="Create plan").click()
-    page.get_by_role("link", name="Proposal", exact=True).first.click()
-    page.get_by_role("button", name="Create proposal").click()
+    press(page, page.get_by_role("button", name="Create plan"))
+    press(page, page.get_by_role("link", name="Proposal", exact=True).first)
+    press(page, page.get_by_role("button", name="Create proposal"))
 
     assert len(typed) + len(CHOSEN) + enter_prices(page) <= 30
     page.locator("#total-A .sum:not(.open)").wait_for()  # sums and preview follow
     total = page.locator("#total-A .sum").inner_text()
     pages = page.frame_locator("#pages")
     pages.get_by_text("fixed price without VAT").wait_for()
-    page.get_by_role("button", name="Save and preview").click()
+    press(page, page.get_by_role("button", name="Save and preview"))
     assert page.locator("#total-A .sum").inner_text() == total
     assert violations(page) == []
 
     page.get_by_text("Edit", exact=True).click()
-    page.get_by_role("link", name="Add an option").click()
-    page.get_by_role("button", name="Add an option").click()
-    page.get_by_role("link", name="Proposal", exact=True).first.click()
+    press(page, page.get_by_role("link", name="Add an option"))
+    press(page, page.get_by_role("button", name="Add an option"))
+    press(page, page.get_by_role("link", name="Proposal", exact=True).first)
     page.get_by_text("Edit option B").click()
     page.fill("#id_name_B", "Second way")
     pages.get_by_text("Second way").first.wait_for()
-    page.get_by_role("button", name="Save and preview").click()
+    press(page, page.get_by_role("button", name="Save and preview"))
     assert violations(page) == []
 
     page.get_by_role("button", name="Create PDF and Word file").click()
@@ -72,11 +76,11 @@ def test_from_the_quick_start_to_a_superseded_release(scripted, alice, team):
     assert 6 <= len(pdf.pages) <= 10
     assert "Second way" in "".join(node.text or "" for node in word.element.body.iter())
 
-    page.get_by_role("main").get_by_role("link", name="Send", exact=True).click()
+    press(page, page.get_by_role("main").get_by_role("link", name="Send", exact=True))
     for number in (1, 2):
         if number == 2:
             page.get_by_text("Release it again").click()
-        page.get_by_role("button", name="Create release").click()
+        press(page, page.get_by_role("button", name="Create release"))
         page.get_by_role("progressbar").wait_for()
         worker.run_batch()
         page.get_by_role("link", name=f"Client proposal, release {number}").wait_for()

@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from bench.entry import FIRST, Hand, create_plan, enter_prices, release, share
 from planner.services import worker
 from tests.browser.conftest import barriers, sign_in
+from tests.browser.walk import press
 from tests.services.test_validation_files import DATA
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
@@ -56,7 +57,7 @@ def accept_option_b(phone):
     accepting = phone.locator("form", has=phone.get_by_role("button", name="Accept proposal"))
     accepting.get_by_label("Your name").fill("Jane Doe")
     accepting.get_by_label("I order this").check()
-    accepting.get_by_role("button").click()
+    press(phone, accepting.get_by_role("button"))
     expect(phone.get_by_role("link", name="Your role: Enter your role")).to_be_visible()
     phone.get_by_role("link", name="Option: Select an option").click()
     expect(accepting.get_by_role("radio", name=re.compile("^A"))).to_be_focused()

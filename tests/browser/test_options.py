@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from planner.services.plans.saving import create_plan
 from planner.sizing.derivation import derive
-from tests.browser.conftest import sign_in, violations
+from tests.browser.conftest import find_message, sign_in, violations
 from tests.browser.walk import press
 from tests.sizing.answer_sets import THREE_NODES
 
@@ -35,7 +35,7 @@ def test_other_storage_and_more_vms_are_two_fields_and_two_pages(page, team, ali
     assert not (is_scripted and violations(page))
     press(page, page.get_by_role("button", name="Save as option B"))
 
-    expect(page.get_by_text("Saved as option B.", exact=True)).to_be_visible()
+    expect(find_message(page, "Saved as option B.", exact=True)).to_be_visible()
     expect(page.get_by_role("region", name="Options").get_by_role("row")).to_have_count(1 + 2)
     assert len(set(pages)) == 2
     assert re.search(r"/plans/[0-9a-f-]{36}/$", page.url)

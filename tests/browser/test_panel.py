@@ -136,11 +136,19 @@ def test_what_is_typed_is_not_left_behind_without_a_word(scripted, plan):
     assert asked == ["beforeunload"] * 2
 
 
+def is_check(request):
+    return request.method == "POST"
+
+
 def test_a_save_without_a_connection_leaves_the_page_as_it_is(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
     scripted.context.set_offline(True)
-    scripted.fill("[name=cluster-name]", "CLUSTER01")
+    # Typing and leaving the field each start a check, which writes its own failure message.
+    with scripted.expect_event("requestfailed", is_check):
+        scripted.fill("[name=cluster-name]", "CLUSTER01")
+    with scripted.expect_event("requestfailed", is_check):
+        scripted.locator("[name=cluster-name]").blur()
     save = scripted.locator("button[name=stay]:not([aria-hidden])")
 
     save.click()

@@ -3,6 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
+from tests.browser.conftest import find_message
+
 PASSWORD = "a sturdy fence 42"
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
@@ -46,5 +48,5 @@ def test_passkey_is_added_and_signs_in_without_a_password(scripted, authenticato
 
     page.get_by_role("button", name="Sign in with a passkey").click()
 
-    expect(page.get_by_text("You are signed in as Alice.")).to_be_visible()
+    expect(find_message(page, "You are signed in as Alice.")).to_be_visible()
     expect(page).to_have_url("http://" + page.url.split("/")[2] + "/plans/")

@@ -4,6 +4,7 @@ import pytest
 
 from planner.models import Plan
 from tests.browser.conftest import sign_in, violations
+from tests.browser.walk import press
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
@@ -33,7 +34,7 @@ def test_a_first_visit_leads_to_a_plan(page, alice, team):
         page.select_option(f"[name={name}]", value)
     page.get_by_text("I know the servers").click()
     page.locator("[name=processors]").fill("2 x 16 cores")
-    page.get_by_role("button", name="Create plan").click()
+    press(page, page.get_by_role("button", name="Create plan"))
 
     page.get_by_role("link", name="Subnet: enter a prefix").click()
     assert page.evaluate("document.activeElement.name") == "subnet"

@@ -8,7 +8,7 @@ from planner.models import ListPrice, Plan
 from planner.rules import check
 from planner.services.plans.stored_plan import snapshot
 from planner.services.worker import run_batch
-from tests.browser.conftest import sign_in, violations
+from tests.browser.conftest import find_message, sign_in, violations
 from tests.sizing.worked_examples import LARGE, LARGE_OFF, sizes_of
 from tests.support.exports import OLD, rvtools, vm_row
 
@@ -25,7 +25,8 @@ def upload(page, rows, hosts=2):
         "[name=file]", {"name": "rvtools.xlsx", "mimeType": "application/xlsx", "buffer": data}
     )
     page.get_by_role("button", name="Read export").click()
-    page.get_by_text("The result opens by itself").wait_for()
+    find_message(page, "The result opens by itself").wait_for()
+    page.wait_for_load_state()
 
 
 @pytest.mark.parametrize(
@@ -48,7 +49,7 @@ def test_an_export_leads_to_servers_costs_and_waves(page, alice, team):
     page.get_by_role("button", name="Compare servers").click()
     check_page(page, "2 servers run all 21 VMs")
     page.get_by_role("button", name="Create 2 nodes").click()
-    page.get_by_text("missing in the proposal").wait_for()
+    find_message(page, "missing in the proposal").wait_for()
     check_page(page, "Moving or staying on VMware")
     page.get_by_role("link", name="Plan the waves").click()
     check_page(page, "21 VMs move in")
@@ -61,6 +62,7 @@ def test_an_export_leads_to_servers_costs_and_waves(page, alice, team):
 def check_page(page, answer):
     """The page has its answer, is accessible, and fits a phone."""
     page.get_by_role("heading", name=answer).wait_for()
+    page.wait_for_load_state()
     if page.evaluate(HAS_SCRIPT):  # axe needs timers
         assert violations(page) == []
     page.set_viewport_size({"width": 390, "height": 900})

@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.web.accounts import single_sign_on
-from tests.browser.conftest import violations
+from tests.browser.conftest import find_message, violations
 from tests.support.identity_provider import Provider, provider, use_provider
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
@@ -59,7 +59,7 @@ def test_person_signs_in_changes_the_account_and_is_confirmed_later(scripted, co
     expect(page.get_by_label("Your name")).to_have_value("Carol")
     page.get_by_label("Your name").fill("Caroline")
     page.get_by_role("button", name="Save").click()
-    expect(page.get_by_text("Name changed to Caroline.")).to_be_visible()
+    expect(find_message(page, "Name changed to Caroline.")).to_be_visible()
     assert len(Provider.asked) == asked + 1
 
 
@@ -75,5 +75,5 @@ def test_save_ends_on_a_page_by_way_of_the_provider(page, company, monkeypatch):
 
     page.get_by_role("button", name="Save").click()
 
-    expect(page.get_by_text("Name changed to Caroline.")).to_be_visible()
+    expect(find_message(page, "Name changed to Caroline.")).to_be_visible()
     assert len(Provider.asked) == asked + 1
