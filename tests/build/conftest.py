@@ -15,6 +15,12 @@ def simulation():
 
 
 @pytest.fixture
-def delivered(simulation, tmp_path):
-    """Gives the servers of a plan as they are delivered, with the scripts beside them."""
-    return lambda plan: Cluster(simulation, plan, tmp_path)
+def delivered(simulation, tmp_path_factory):
+    """Gives the servers of a plan as they are delivered, with the scripts beside them.
+
+    All tests use the same path, because PowerShell caches compiled scripts by path and content.
+    """
+    folder = tmp_path_factory.getbasetemp() / "delivered"
+    folder.mkdir()
+    yield lambda plan: Cluster(simulation, plan, folder)
+    shutil.rmtree(folder)
