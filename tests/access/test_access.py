@@ -10,7 +10,7 @@ from planner import models
 from planner.services.plans.saving import create_plan
 from tests.support import world
 from tests.support.builders import a_node, a_plan
-from tests.support.matrix import cells, other_rights, other_standing, sample, wrong_among
+from tests.support.matrix import other_rights, other_standing, sample, select_cells, wrong_among
 from tests.support.policy import DOORS, ROUTES
 
 pytestmark = pytest.mark.django_db
@@ -40,7 +40,7 @@ def test_sample_of_the_matrix():
 @pytest.mark.slow
 @pytest.mark.parametrize("part", range(4))
 def test_whole_matrix(part):
-    picked = [cell for route in list(ROUTES)[part::4] for cell in cells(route)]
+    picked = [cell for route in list(ROUTES)[part::4] for cell in select_cells(route)]
 
     assert "\n".join(wrong_among(world.build(), picked)) == ""
 

@@ -6,6 +6,7 @@ from hypothesis import HealthCheck, Phase, given, settings
 from planner import plan_json
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES
+from tests.support.generated import count_cases
 from tests.support.strategies import bent_plans, plans
 
 SOUND = tuple(build() for build in DESIGNS.values())
@@ -25,12 +26,13 @@ BENT = bent_plans(handy(REAL))
 
 
 def for_any(strategy, few, many):
-    """Try the test with some plans, the same ones every time; with many more where slow."""
+    """Run a test with a few cases, and as a slow test with more: ``many`` in an exhaustive run."""
+    more = max(count_cases(many), 2 * few)
 
     def decorate(test):
         # A whole plan is long to print; the warning about it would hide what is wrong.
         @pytest.mark.filterwarnings("ignore::hypothesis.errors.HypothesisWarning")
-        @pytest.mark.parametrize("examples", [few, pytest.param(many, marks=pytest.mark.slow)])
+        @pytest.mark.parametrize("examples", [few, pytest.param(more, marks=pytest.mark.slow)])
         def tried(examples):
             limits = settings(
                 max_examples=examples,

@@ -7,11 +7,11 @@ from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
 EXHAUSTIVE = os.environ.get("TEST_EXHAUSTIVE") == "1"
-REDUCTION_FACTOR = 5
+REDUCTION_FACTOR = 10
 
 
 def count_cases(exhaustive):
-    """Return how many cases a slow test tries: all with TEST_EXHAUSTIVE=1, otherwise a fifth."""
+    """Return how many cases a slow test tries: all with TEST_EXHAUSTIVE=1, otherwise a tenth."""
     return exhaustive if EXHAUSTIVE else exhaustive // REDUCTION_FACTOR
 
 

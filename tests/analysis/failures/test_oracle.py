@@ -40,6 +40,7 @@ from tests.support.builders import (
     an_array,
     an_hba,
 )
+from tests.support.generated import count_cases
 
 
 def random_plan(chance):
@@ -197,7 +198,7 @@ def test_the_matrix_leaves_out_no_kind_of_pair():
 
 @pytest.mark.slow
 def test_the_matrix_leaves_out_no_kind_of_pair_of_many_plans():
-    compare_pairs(range(4, 40))
+    compare_pairs(range(4, 4 + count_cases(36)))
 
 
 def test_failures_of_random_plans_are_those_of_a_plain_search():
@@ -206,4 +207,4 @@ def test_failures_of_random_plans_are_those_of_a_plain_search():
 
 @pytest.mark.slow
 def test_failures_of_many_random_plans_are_those_of_a_plain_search():
-    compare(range(300, 4_000))
+    compare(range(300, 300 + count_cases(3_700)))

@@ -9,6 +9,7 @@ from planner.analysis.placement import place_after_failure, place_all
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.core.schema import Storage
 from tests.analysis.placement.cases import a_case, fits
+from tests.support.generated import count_cases
 from tests.support.placement_faults import placement_faults
 
 
@@ -54,4 +55,4 @@ def test_the_solver_agrees():
 
 @pytest.mark.slow
 def test_the_solver_agrees_on_many_plans():
-    check(range(1000, 3000))
+    check(range(1000, 1000 + count_cases(2000)))
