@@ -6,6 +6,7 @@ import shutil
 import pytest
 from axe_playwright_python.sync_playwright import Axe
 from django.test import Client
+from django.urls import reverse
 
 from planner.models import User
 
@@ -29,6 +30,12 @@ def browser_type_launch_args():
     names = ("chromium-headless-shell", "chromium", "chromium-browser")  # the quickest first
     path = next(filter(None, map(shutil.which, names)), None)
     return {"executable_path": path, "args": ARGUMENTS, "headless": True}
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _import_views():
+    """Import all views now, so that the first page does not spend its timeout on that."""
+    reverse("account_login")
 
 
 @pytest.fixture(params=["script", pytest.param("no script", marks=pytest.mark.slow)])
