@@ -3,6 +3,7 @@
 import errno
 import json
 import os
+import shutil
 import subprocess
 import sys
 from collections import Counter
@@ -170,10 +171,11 @@ def test_a_torn_plan_is_told(row):
     "command", ["backup", pytest.param("verify_activity", marks=pytest.mark.slow)]
 )
 @pytest.mark.parametrize("prepared", [False, pytest.param(True, marks=pytest.mark.slow)])
-def test_an_installation_that_nobody_uses_is_refused_by_name(tmp_path, command, prepared):
+def test_an_installation_that_nobody_uses_is_refused_by_name(request, tmp_path, command, prepared):
     folder, file = tmp_path / "var", tmp_path / "one.zip"
     if prepared:
-        in_sqlite(folder, "migrate")
+        folder.mkdir()
+        shutil.copy(request.getfixturevalue("empty_database"), folder)
 
     answer = in_sqlite(folder, command, *[file] * (command == "backup"), check=False)
 
