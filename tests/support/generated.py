@@ -1,13 +1,17 @@
 """Settings for all generated tests: how many cases they try, and that the cases never vary."""
 
 import os
-from unittest import mock
+import pkgutil
+from importlib import import_module
 
 from hypothesis import HealthCheck, settings
-from hypothesis.internal.conjecture import providers
+
+import clusterwright
+import planner
 
 EXHAUSTIVE = os.environ.get("TEST_EXHAUSTIVE") == "1"
 REDUCTION_FACTOR = 10
+ENTRY_POINTS = {"planner.cli.__main__", "planner.wsgi"}  # Importing these starts a program.
 
 
 def count_cases(exhaustive):
@@ -19,8 +23,7 @@ def make_hypothesis_deterministic():
     """Make Hypothesis try the same cases in every run, however busy the machine is.
 
     A fixed seed is not enough. Hypothesis also draws from the constants in those of our modules
-    that the process has imported so far, which depends on the tests that ran before. It has no
-    setting for this, so the function that collects the constants is replaced.
+    that the process has imported, which would depend on the tests that ran before.
     """
     settings.register_profile(
         "deterministic",
@@ -30,4 +33,7 @@ def make_hypothesis_deterministic():
         suppress_health_check=[HealthCheck.too_slow],
     )
     settings.load_profile("deterministic")
-    mock.patch.object(providers, "_get_local_constants", providers.Constants).start()
+    for package in (planner, clusterwright):
+        for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
+            if module.name not in ENTRY_POINTS:
+                import_module(module.name)
