@@ -15,9 +15,12 @@ from tests.browser.walk import press
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 
-def download(page, name):
-    with page.expect_download() as caught:
-        page.get_by_role("link", name=name, exact=True).click()
+def create_and_download(page, button):
+    """One click creates the file and saves it."""
+    with page.expect_download(timeout=120_000) as caught:
+        page.get_by_role("button", name=button).click()
+        page.get_by_text("The document service is not responding.").wait_for()
+        worker.run_batch()
     return io.BytesIO(caught.value.path().read_bytes())
 
 
@@ -67,11 +70,8 @@ def test_from_the_quick_start_to_a_superseded_release(scripted, alice, team):
     press(page, page.get_by_role("button", name="Save and preview"))
     assert violations(page) == []
 
-    page.get_by_role("button", name="Create PDF and Word file").click()
-    page.get_by_role("progressbar").wait_for()
-    worker.run_batch()
-    pdf = pypdf.PdfReader(download(page, "PDF"))
-    word = docx.Document(download(page, "Word"))
+    pdf = pypdf.PdfReader(create_and_download(page, "Download PDF"))
+    word = docx.Document(create_and_download(page, "Download Word file"))
     assert f"EUR {total}" in pdf.pages[0].extract_text().replace("\u00a0", " ")
     assert 6 <= len(pdf.pages) <= 10
     assert "Second way" in "".join(node.text or "" for node in word.element.body.iter())
