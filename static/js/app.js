@@ -153,10 +153,14 @@
     }
   };
   const LOST = "The server cannot be reached. What you typed is still here; it is judged again when the connection returns.";
+  const NOT_SAVED = "Not saved: the server cannot be reached. What you typed is still here; save again when the connection returns.";
   let lost = false;
   document.addEventListener("htmx:sendError", () => {
     lost = true;
-    say(LOST);
+    // A check that fails after a failed save must not hide that nothing was saved.
+    if (connection?.textContent !== NOT_SAVED) {
+      say(LOST);
+    }
   });
   document.addEventListener("htmx:responseError", (event) => {
     const { xhr } = event.detail;
@@ -224,7 +228,7 @@
       try {
         await fetch(window.location.href, { method: "HEAD" });
       } catch {
-        say("Not saved: the server cannot be reached. What you typed is still here; save again when the connection returns.");
+        say(NOT_SAVED);
         return;
       }
       reached = true;

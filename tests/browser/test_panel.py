@@ -160,6 +160,22 @@ def test_a_save_without_a_connection_leaves_the_page_as_it_is(scripted, plan):
     assert snapshot(Plan.objects.get()).cluster.name == "CLUSTER01"
 
 
+def test_failed_check_does_not_replace_the_not_saved_message(scripted, plan):
+    sign_in(scripted, "alice@example.org")
+    scripted.goto(f"/plans/{plan.code}/cluster/")
+    scripted.context.set_offline(True)
+    scripted.locator("button[name=stay]:not([aria-hidden])").click()
+    message = scripted.locator("#connection")
+    expect(message).to_contain_text("Not saved")
+
+    with scripted.expect_event("requestfailed", is_check):
+        scripted.fill("[name=cluster-name]", "CLUSTER01")
+    with scripted.expect_event("requestfailed", is_check):
+        scripted.locator("[name=cluster-name]").blur()
+
+    expect(message).to_contain_text("Not saved")
+
+
 def test_who_signed_in_anew_in_another_tab_saves_here(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
