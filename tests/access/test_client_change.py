@@ -204,6 +204,40 @@ def test_undo_is_refused_once_there_is_work_for_the_new_client(row, web, alice):
     assert (names(row), everything(row)) == ({NEW}, NOTHING)
 
 
+def test_undo_is_refused_until_the_edits_for_the_new_client_are_undone(row, web, alice):
+    before = everything(row)
+    changed = save_name(row, alice, NEW).version
+    save_name(row, alice, NEW, notes="Merger in March")
+
+    assert "Undo any later edits first." in undo(web, row, changed).text
+    assert everything(row) == NOTHING
+
+    undo(web, row)
+    undo(web, row, changed)
+    assert everything(row) == before
+    assert "Merger" not in plan_json.dumps(snapshot(fresh(row)))
+
+
+def test_sister_company_of_the_former_client_gets_nothing_back(row, alice):
+    save_name(row, alice, NEW)
+
+    save_name(row, alice, f"{OLD} GmbH", ClientChange.DIFFERENT)
+
+    assert everything(row) == NOTHING
+
+
+def test_added_words_ask_whether_it_is_the_same_client(row, web):
+    before = everything(row)
+
+    page, _ = enter(web, row, f"{OLD} Polska")
+    assert (QUESTION in page.text, names(row)) == (True, {OLD})
+
+    choose(web, row, f"{OLD} Polska", "different")
+    assert everything(row) == NOTHING
+    undo(web, row)
+    assert everything(row) == before
+
+
 def test_undone_client_stays_hidden_from_guests_links_and_exports(row, web, alice, mallory):
     save_name(row, alice, NEW, title="Baltic cluster")
     undo(web, row)

@@ -41,15 +41,19 @@ class CannotReturnError(Exception):
 
     def __init__(self) -> None:
         super().__init__(
-            "Work has been added for the new client since, such as a proposal, a comment or a "
-            "link, and the former client must not see it. On the Access page, an owner can split "
-            "off the former client\u2019s part as a separate plan, or confirm that both are the "
-            "same client."
+            "Work has been added for the new client since, such as an edit, a proposal, a comment "
+            "or a link, and the former client must not see it. Undo any later edits first. "
+            "Alternatively, an owner can split off the former client\u2019s part as a separate "
+            "plan on the Access page, or confirm there that both are the same client."
         )
 
 
 def names_other_client(row: PlanRow, old: Plan, new: Plan, stated: ClientChange | None) -> bool:
-    """Whether a save does more to the client's name than correct or complete it."""
+    """Whether a save may name another client.
+
+    A person is asked about everything but the legal form, so that the rule is easy to predict.
+    Without one to ask, a name that only corrects or completes the old one is the same client.
+    """
     name = normalized_name(new.client.name)
     if name == normalized_name(old.client.name):
         return False
@@ -58,6 +62,8 @@ def names_other_client(row: PlanRow, old: Plan, new: Plan, stated: ClientChange 
     before = client_change.present_name(row, old)
     if not (name and before) or name == normalized_name(before):
         return False
+    if stated is ClientChange.ASK and without_legal_form(before) != without_legal_form(name):
+        return True
     return stated is ClientChange.DIFFERENT or not same_client(before, new.client.name)
 
 
@@ -76,8 +82,7 @@ def decide_client_change(
             raise CannotReturnError
         return stated
     former, name = client_change.former_name(row), new.client.name or ""
-    is_former = without_legal_form(former) == without_legal_form(name)
-    returns = is_former and _can_return(row)
+    returns = normalized_name(former) == normalized_name(name) and _can_return(row)
     if stated is ClientChange.ASK:
         before = client_change.present_name(row, old) or ""
         raise ClientQuestionError(before, name, returns=returns)
@@ -93,15 +98,17 @@ def choice_for_undo(row: PlanRow, undone: Revision) -> ClientChange:
 
 
 def _can_return(row: PlanRow) -> bool:
-    """Whether the deal has nothing but revisions for its present client.
+    """Whether nothing that was entered for the present client would reach the former one.
 
-    Revisions can be withheld from the former client. Anything else would become visible to them.
+    Revisions can be withheld, but what they changed lives on in the plan until it is undone.
     """
     kinds: set[type[Model]] = {*client_change.BY_REVISION, *client_change.BY_TIME}
     work = [kind for kind in kinds - {Revision, Export} if hasattr(kind, "plan")]
     for option in PlanRow.objects.of_deal(row):
         start = client_change.client_start(option)
         if start is None:  # this option was added for the present client
+            return False
+        if option.digests != start.digests:
             return False
         for kind in work:
             since = client_change.since_revision(kind, start.number, start.made_at)

@@ -10,7 +10,7 @@ from django.db import transaction
 from django.utils.crypto import salted_hmac
 
 from planner.core import sections
-from planner.core.client_names import same_client, without_legal_form
+from planner.core.client_names import normalized_name, same_client, without_legal_form
 from planner.core.plan import Plan
 from planner.core.plan_templates import all_texts, client_name_pattern, client_texts
 from planner.models import Guest, QuestionLink, Revision, ShareLink, User
@@ -46,7 +46,7 @@ def note_client_change(
         row.client_since, row.client_since_at = revision.number, revision.made_at
         PlanRow.objects.filter(pk=row.pk).update(turn=None)  # it is another deal
         _suspend(row, before)
-        if _key(before) != _key(new.client.name):
+        if _key(before) != _key(new.client.name) and _had_name(row, new.client.name):
             _readmit(row, new.client.name)
     elif change is ClientChange.RETURN:
         revision.summary = RETURNED
@@ -122,6 +122,11 @@ def _takes_out(row: PlanRow, old: Plan, new: Plan) -> bool:
         return True
     vms = {each.name for each in former.vms}
     return not vms.isdisjoint(e.name for e in old.vms) and vms.isdisjoint(e.name for e in new.vms)
+
+
+def _had_name(row: PlanRow, name: str) -> bool:
+    """Whether the plan had exactly this client before; another legal form is another company."""
+    return normalized_name(name) in map(normalized_name, client_names(row.revisions.all()))
 
 
 def _suspend(row: PlanRow, client: str) -> None:
