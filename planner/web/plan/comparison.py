@@ -41,6 +41,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     heading = f"Revision {after}" if one_save else f"Revision {before} to {after}"
     first = first_revision(opened.row)
     context |= {"one_save": one_save, "heading": heading, "first": first}
+    context["may_duplicate"] = Action.EDIT in opened.team_may
     context["summary"] = change_text(context["found"].after, first)
     return render(request, "plan/comparison.html", context)
 
