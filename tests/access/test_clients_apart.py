@@ -148,6 +148,7 @@ COPY_NOTHING = {  # within one plan, or without data of a plan
     ),
     *("plan-proposal", "plan-proposal-preview"),  # options are for the same client
     *("plan-proposal-files", "plan-proposal-prepare", "plan-documents-prepare"),
+    "plan-documents-print",
     *("plan-proposal-send-release", "plan-proposal-send-withdraw"),
     *(
         "plan-quick-start",

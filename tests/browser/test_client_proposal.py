@@ -67,6 +67,8 @@ def test_from_the_quick_start_to_a_superseded_release(scripted, alice, team):
     page.get_by_text("Edit option B").click()
     page.fill("#id_name_B", "Second way")
     pages.get_by_text("Second way").first.wait_for()
+    page.get_by_role("button", name="Download PDF").click()
+    page.get_by_text("Your changes are not saved yet.").wait_for()
     press(page, page.get_by_role("button", name="Save and preview"))
     assert violations(page) == []
 

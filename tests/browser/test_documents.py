@@ -51,6 +51,21 @@ def test_one_click_shows_progress_and_saves_the_file(page, request, team, alice)
         expect(page.get_by_role("button", name="Download PDF")).to_be_focused()
 
 
+def test_every_button_sends_the_choice_of_chapters(page, team, alice):
+    row = create_plan(team=team, plan=a_plan(), by=alice)
+    sign_in(page, "alice@example.org")
+    page.goto(f"/plans/{row.code}/documents/")
+    page.get_by_text("Chapters: all").click()
+    page.get_by_label("Storage", exact=True).uncheck()
+
+    page.get_by_role("button", name="Download Word file").click()
+
+    page.get_by_text("The document service is not responding.").wait_for()
+    row.refresh_from_db()
+    assert row.left_out == ["storage"]
+    assert [each.kind for each in Export.requested()] == ["build_plan_word"]
+
+
 def test_opening_the_page_starts_printing(scripted, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(scripted, "alice@example.org")
@@ -66,9 +81,9 @@ def test_build_plan_is_readable_and_prints_with_its_footer(scripted, team, alice
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{row.code}/documents/")
 
-    scripted.get_by_role("link", name="View and print").click()
+    scripted.get_by_role("button", name="View and print").click()
 
-    expect(scripted.get_by_role("button", name="Print")).to_be_visible(timeout=WAIT_MS)
+    expect(scripted.get_by_role("button", name="Print", exact=True)).to_be_visible(timeout=WAIT_MS)
     assert barriers(scripted) == {}
     printed = pypdf.PdfReader(io.BytesIO(scripted.pdf(prefer_css_page_size=True)))
     cover, *pages = (" ".join(each.extract_text().split()) for each in printed.pages)

@@ -58,6 +58,7 @@ CREATED = {
         "For the engineer on site: build plan, a script for each build step, and registers.",
     ),
 }
+WITH_CHAPTERS = (exports.BUILD_PLAN, exports.BUILD_PLAN_WORD, exports.BUILD_KIT)
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +78,11 @@ class DocumentRow:
 
     @property
     def anchor(self) -> str:
-        return f"release-{self.release.number}" if self.release else self.kind.replace("_", "-")
+        return f"release-{self.release.number}" if self.release else _anchor(self.kind)
+
+
+def _anchor(kind: str) -> str:
+    return kind.replace("_", "-")
 
 
 def _document_rows(opened: OpenedPlan, stored: Sequence[Export]) -> Iterator[DocumentRow]:
@@ -116,7 +121,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         **plan_page_context(opened, opened.report),
         "documents": documents,
         "choice": ChapterChoice(row, CHAPTERS) if opened.editable else None,
-        "note": "For the PDF, the Word file and the build kit. All others are always in them.",
+        "note": "Applies to every format of the build plan. Other chapters are always included.",
         "others": [each for each in stored if each not in shown and each.state != State.FAILED],
         "progress": build_state(step_progress(opened.plan, attempts(row), moves=moves)),
         "release": last_release(row, since=first_revision(row)),
@@ -151,7 +156,9 @@ def create_document(request: PageRequest, code: UUID, number: int | str = "") ->
         raise Http404("There is no such release.")
     options = ExportOptions(kind=kind if kind in CREATED else exports.BUILD_PLAN, issue=release)
     export = exports.request_document(row=opened.row, by=request.user, options=options)
-    return start_download(request, opened.row, export, new_choice=new_choice)
+    others = (each for each in WITH_CHAPTERS if release or each != export.kind)
+    outdated = [_anchor(each) for each in others] if new_choice else []
+    return start_download(request, opened.row, export, new_choice=new_choice, outdated=outdated)
 
 
 @plan_page

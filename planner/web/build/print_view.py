@@ -3,24 +3,32 @@
 from uuid import UUID
 
 from django.http import HttpResponse
-from django.shortcuts import render
-from django.views.decorators.http import require_safe
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_http_methods
 
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_context
+from planner.documents.optional_chapters import CHAPTERS
 from planner.documents.printing import build_plan_document
 from planner.services.documents.metadata import document_info
+from planner.web.chapters import ChapterChoice
 from planner.web.document_style import style_address
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan, plan_page
 
 
 @plan_page
-@require_safe
+@require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show the build plan of the current revision, from the same templates as its PDF."""
+    """Show the build plan of the current revision, from the same templates as its PDF.
+
+    A POST first saves the choice of chapters.
+    """
     opened = open_plan(request, code)
     row = opened.row
+    if request.method == "POST":
+        ChapterChoice(row, CHAPTERS).take(request.POST)
+        return redirect(request.path)
     info = DocumentInfo(**document_info(row, row.revisions.get(number=row.version)))
     document = build_plan_document(opened.plan, info)
     context = document_context(document, style=style_address(document.accent))

@@ -22,7 +22,7 @@ ROUTES = {
     "plan-pdf": plan(READ),
     "plan-documents-make": plan(None, READ),
     "plan-documents-prepare": plan(None, READ, posted=204),
-    "plan-documents-print": plan(READ),
+    "plan-documents-print": plan(READ, EDIT),
     "plan-documents-download": plan(READ),
     "plan-documents-make-release": plan(None, READ),
     "plan-documents-release": plan(ISSUE, ISSUE, posted=200),

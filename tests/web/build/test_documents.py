@@ -83,7 +83,7 @@ def poll(web, status):
 def test_page_offers_the_download_before_the_file_exists(web, row):
     page = shown(web, row)
 
-    assert f'action="{url("plan-documents-make", row)}"' in page
+    assert f'hx-post="{url("plan-documents-make", row)}"' in page
     assert "Created when you download it" in page
     assert "Download PDF" in page
     assert "hx-get" not in web.get(url("plan-documents", row)).text
@@ -154,10 +154,14 @@ def test_click_beyond_the_rate_limit_gets_a_sentence(web, row, settings):
     assert (refused.status_code, refused.text) == (429, TOO_MANY)
 
 
-def test_changed_chapters_update_their_summary(web, row):
+def test_changed_chapters_update_their_summary_and_the_other_files(web, row):
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
 
-    assert 'hx-swap-oob="innerHTML">Chapters: 1 left out<' in click(web, row, chapters=chosen).text
+    status = click(web, row, kind="build_plan_word", chapters=chosen).text
+
+    assert ">Chapters: 1 left out<" in status
+    replaced = re.findall(r'id="([\w-]+)" hx-swap-oob', status)
+    assert replaced == ["chapters-summary", "build-plan-status", "build-kit-status"]
 
 
 def test_asking_twice_makes_one(web, row):

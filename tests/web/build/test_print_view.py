@@ -6,9 +6,9 @@ import pytest
 from django.urls import reverse
 
 from planner.documents.html import document_html
+from planner.documents.optional_chapters import CHAPTERS
 from planner.documents.printing import build_plan_document
 from planner.models import Export
-from planner.services.documents.exports import leave_out
 from planner.services.documents.production import revision_content
 from planner.services.plans.saving import create_plan
 from tests.support.builders import example
@@ -40,6 +40,7 @@ def test_page_follows_the_choice_of_chapters(web, row):
     address = reverse("plan-documents-print", args=[row.code])
     assert "</span> Storage</h2>" in web.get(address).text
 
-    leave_out(row, ["storage"], [])
+    chosen = [each for each in CHAPTERS if each != "storage"]
 
+    assert "</span> Storage</h2>" not in web.post(address, {"chapters": chosen}, follow=True).text
     assert "</span> Storage</h2>" not in web.get(address).text
