@@ -129,6 +129,7 @@ def create(job):
 @pytest.mark.django_db
 def test_document_is_made_once_the_bucket_is_back(store, job, sign_in, alice, monkeypatch):
     page = f"/plans/{job.plan.code}/documents/"
+    jobs.register_worker("here")
 
     monkeypatch.setattr(Store, "away", True)
     first = create(job)
@@ -153,7 +154,7 @@ def test_pages_say_that_the_bucket_is_away(job, sign_in, alice, monkeypatch):
     file = client.get(f"/plans/{job.plan.code}/documents/plan.pdf")
 
     assert (page.status_code, file.status_code) == (200, 503)
-    assert "PDFs cannot be downloaded:" in page.text
+    assert "The document store is not responding." in page.text
     assert "The document store is not responding." in file.text
 
 

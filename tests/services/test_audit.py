@@ -195,7 +195,9 @@ def test_every_column_of_a_revision_is_covered():
     known = {field.attname for field in Revision._meta.fields}
 
     told_by_the_summary = {"undoes", "restores"}
-    assert known - set(FORGED) == {"id", "plan_id", "number", *told_by_the_summary}
+    # These say who may see a revision, and change when a change of client is taken back.
+    visibility = {"starts_client", "is_withheld"}
+    assert known - set(FORGED) == {"id", "plan_id", "number", *told_by_the_summary, *visibility}
 
 
 @pytest.mark.parametrize("number", [1, 3, 4])

@@ -203,8 +203,8 @@ def test_a_reader_gets_no_button_for_editors(team, alice, mallory, bob, sign_in,
 
     step = answer.context["next"]
     assert (step.title, step.posts) == ("Read the build plan", True)
-    assert web.post(step.url).status_code == 302
-    assert next_title(web, row) == "The PDF is being created"
+    waiting = web.post(step.url, follow=True)
+    assert waiting.context["download"].document.kind == "build_plan"
     assert answer.text.count("btn-primary") == 1
     assert reverse("plan-delete", args=[row.code]) not in answer.text
 
