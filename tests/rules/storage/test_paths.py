@@ -245,3 +245,11 @@ def test_two_types_of_storage_are_checked_apart():
     assert list(single_path(plan)) == [
         Problem("storage", "HV01 has only one path to the SAS storage: SAS1.")
     ]
+
+
+@pytest.mark.parametrize("step", [1, -1])
+def test_mpio_off_does_not_depend_on_the_order_of_hbas(step):
+    hbas = (an_hba("HBA1", direct_cable=True), an_hba("HBA2", network="A"))
+    plan = on_fc(a_node(hbas=hbas[::step]), ports=TWO_PORTS, mpio=Mpio(enabled=False))
+
+    assert list(mpio_off(plan)) == []
