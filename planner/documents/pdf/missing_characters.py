@@ -42,9 +42,9 @@ def _label(character: str) -> str:
 
 
 def _package(character: str) -> str:
-    """The package to install; "" for an unassigned or private character, which no font has."""
+    """The package to install; "" for an unassigned, private or invisible character."""
     name = unicodedata.name(character, "")
-    if not name:
+    if not name or not character.isprintable():
         return ""
     if name.startswith(CJK_SCRIPTS):
         return CJK_FONTS
