@@ -20,7 +20,8 @@ PLAN = a_plan(a_node("HV01"), a_node("HV02"), vms=(a_vm("VM01"),))
 @pytest.mark.slow
 def test_processes_started_ahead_and_killed_ones_make_the_same_bytes(tmp_path, monkeypatch):
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
-    with Printer(ahead=True) as printer:
+    with Printer() as printer:
+        printer.keep_ready(1)
         first = printer.render(plan_json.dumps(PLAN), INFO)
         second = printer.render(plan_json.dumps(PLAN), INFO)
         os.kill(printer._ready[0]._process.pid, signal.SIGKILL)
