@@ -57,7 +57,7 @@ def while_printing(monkeypatch):
 
 
 def print_next():
-    return printing_ahead.print_next(worker.is_needed)
+    return printing_ahead.print_next(worker.JOBS, worker.is_needed)
 
 
 def url(name, row, *more):

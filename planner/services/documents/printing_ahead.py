@@ -6,25 +6,22 @@ content turns it into an ordinary document, in whatever state it is.
 """
 
 import datetime
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any
 
 from django.db.models import Manager, QuerySet
 from django.utils import timezone
 
-from planner.models import Document, Export, Offer, OfferDocument, Plan, User
+from planner.models import Document, Export, Job, Offer, OfferDocument, Plan, User
 from planner.services import jobs
-from planner.services.documents import exports, kinds, production
+from planner.services.documents import exports, production
 from planner.services.documents.exports import ExportOptions
 from planner.services.jobs import Claim, LostClaimError
 from planner.services.offers import documents as offer_documents
 from planner.services.offers.drafts import Draft
 
-MODELS: dict[type[Document], Callable[[Claim[Any]], None]] = {
-    OfferDocument: kinds.make_document,
-    Export: kinds.make_export,
-}
+MODELS: tuple[type[Document], ...] = (OfferDocument, Export)
 KEPT_FOR = datetime.timedelta(days=1)
 
 State = Document.State
@@ -53,13 +50,16 @@ def _prepare(documents: Manager[Any], by: User, values: dict[str, Any]) -> None:
     documents.get_or_create(key=key, defaults={**values, **request})
 
 
-def print_next(is_worker_needed: Callable[[], bool]) -> bool:
+def print_next(
+    work_by_model: Mapping[type[Job], Callable[[Claim[Any]], None]],
+    is_worker_needed: Callable[[], bool],
+) -> bool:
     """Print one document that nobody has requested yet; return False if there is none."""
-    for model, work in MODELS.items():
+    for model in MODELS:
         document = _unrequested(model).filter(state=State.WAITING).order_by("asked_at").first()
         if document and (claim := jobs.claim_job(document)):
             with production.printer.interruptible(partial(_give_way, claim, is_worker_needed)):
-                jobs.run_job(claim, work)
+                jobs.run_job(claim, work_by_model[model])
             return True
     return False
 
