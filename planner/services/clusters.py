@@ -46,7 +46,7 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
         )
         names = {vm.name.casefold() for vm in part.vms}
         own = [each for each in given if each.name.casefold() in names]
-        finish_import(row=new, intake=None, given=own)
+        finish_import(row=new, vm_import=None, given=own)
         copy_move(new, replace(stored, inventory=export, settings=settings))
         rows.append(new)
         new.cluster, new.option_of = part.name, rows[0] if len(rows) > 1 else None

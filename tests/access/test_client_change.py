@@ -13,7 +13,7 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.core.schema import Client
-from planner.models import Folder, Guest, Invitation, Plan, Revision
+from planner.models import ClientRetention, Guest, Invitation, Plan, Revision
 from planner.offers.schema import Offer
 from planner.services import comments, sharing
 from planner.services.api_tokens import create_token
@@ -150,13 +150,13 @@ def test_question_keeps_the_choice_of_a_conflict(row, web, bob):
 
 def test_rename_keeps_everything(row, web, team):
     before = everything(row)
-    Folder.objects.create(team=team, client=OLD.casefold(), note="Keep for ten years")
+    ClientRetention.objects.create(team=team, client=OLD.casefold(), note="Keep for ten years")
 
     choose(web, row, NEW, "rename")
 
     assert all(before.values())
     assert (names(row), everything(row)) == ({NEW}, before)
-    assert team.folders.get(client=NEW.casefold()).note == "Keep for ten years"
+    assert team.client_retentions.get(client=NEW.casefold()).note == "Keep for ten years"
 
 
 @pytest.mark.parametrize("choice", ["rename", "different"])

@@ -101,7 +101,7 @@ def test_a_document_names_no_release_of_another_plan(there):
 
     with pytest.raises(ValueError, match="not of this plan"):
         exports.request_document(
-            row=ours, by=there.ours.owner, options=ExportOptions(issue=theirs.issues.first())
+            row=ours, by=there.ours.owner, options=ExportOptions(release=theirs.releases.first())
         )
 
 

@@ -184,7 +184,7 @@ WRITES = (
     ),
     Write(
         "withdraw the proposal",
-        "Issue",
+        "Release",
         {OPTION: TEAM_EDITORS},
         lambda s, _: s.page("plan-proposal-send-withdraw", s.proposal.number, because="Wrong"),
         lambda s, _: s.rest("PATCH", f"releases/{s.proposal.code}/", withdrawn_because="Wrong"),
@@ -198,14 +198,14 @@ WRITES = (
     ),
     Write(
         "release the plan",
-        "Issue",
+        "Release",
         in_any_option(EDITORS),
         lambda s, _: s.page("plan-documents-release", 1, status="approval", confirmed="on"),
         lambda s, _: s.rest("POST", "releases/", status="approval", confirmed=True),
     ),
     Write(
         "withdraw a release",
-        "Issue",
+        "Release",
         {OPTION: EDITORS},
         lambda s, _: s.page("plan-proposal-send-withdraw-plan", s.release.number, because="Wrong"),
         lambda s, _: s.rest("PATCH", f"releases/{s.release.code}/", withdrawn_because="Wrong"),

@@ -25,14 +25,14 @@ def test_no_page_about_releases_has_barriers(scripted, team, alice, bob, carol):
     team.unapproved_since = row.created_at
     team.save()
     request_review(row=row, by=bob, reviewers=[alice, carol])
-    issue = release_plan(row=row, by=bob, status="approval")
+    release = release_plan(row=row, by=bob, status="approval")
     start = f"/plans/{row.code}"
     pages = ["proposal/send/", "documents/release/1/", "issues/1/withdraw/", "history/document/"]
     scripted.set_viewport_size({"width": 390, "height": 800})
     sign_in(scripted, alice.email)
 
     found = {}
-    for address in (*(f"{start}/{each}" for each in pages), f"/verify/{issue.code}/"):
+    for address in (*(f"{start}/{each}" for each in pages), f"/verify/{release.code}/"):
         assert scripted.goto(address).status == 200
         found[address] = barriers(scripted)
 

@@ -91,7 +91,7 @@ def approve(page, newcomer, row):
     assert "is approved" in page.locator(".lede").inner_text()
 
 
-def issue(newcomer, row):
+def release(newcomer, row):
     """Carol freezes the approved revision, and its document is made."""
     newcomer.goto(reverse("plan-proposal-send", args=[row.code]))
     press(newcomer, newcomer.get_by_role("link", name="Create release"))
@@ -100,7 +100,7 @@ def issue(newcomer, row):
     press(newcomer, newcomer.get_by_role("button", name="Create release"))
     call_command("worker", "--batch")
     newcomer.reload()
-    assert row.issues.get().standing == "valid"
+    assert row.releases.get().standing == "valid"
     with newcomer.expect_download() as found:
         newcomer.get_by_role("button", name="Download PDF of Release 1").click()
     return found.value.path()
@@ -124,7 +124,7 @@ def share(page, stranger, row):
 
 def verify(stranger, row, pdf):
     """The client compares the document with what was released, as the code on its cover leads."""
-    stranger.goto(reverse("verify-release", args=[row.issues.get().code]))
+    stranger.goto(reverse("verify-release", args=[row.releases.get().code]))
     stranger.set_input_files("[name=file]", pdf)
     press(stranger, stranger.get_by_role("button", name="Verify document"))
     assert stranger.locator("h1").inner_text() == "Genuine and unchanged"
@@ -158,7 +158,7 @@ def test_plan_goes_through_a_team_and_out_to_the_client(page, others, team, alic
     clash(page, newcomer, row)
     ask(page, stranger, row)
     approve(page, newcomer, row)
-    pdf = issue(newcomer, row)
+    pdf = release(newcomer, row)
     share(page, stranger, row)
     verify(stranger, row, pdf)
     restore(page, row, pdf)

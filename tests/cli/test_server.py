@@ -56,7 +56,7 @@ def test_refusals_are_told(run, team, monkeypatch):
 @pytest.fixture
 def refused(team, alice):
     """A plan with a risk that the policy of its team does not accept."""
-    team.house = {"refused": ["hardware.no-error-correction"]}
+    team.policy = {"refused": ["hardware.no-error-correction"]}
     team.save()
     plan = example("article-2nic-lab")
     assert check(plan).acceptable

@@ -94,7 +94,7 @@ def checked_with_a_policy(plan, policy):
     )
     lost = {each for each in found - kept if each[2] not in (Level.ADVICE, Level.UNKNOWN)}
     assert lost == set()
-    refused = any(each.house == "refused" for each in strict.findings)
+    refused = any(each.policy == "refused" for each in strict.findings)
     assert not (refused and strict.acceptable)
     assert sum(strict.counts.values()) == len(strict.findings)
 

@@ -107,7 +107,7 @@ def test_restart_discards_drafts_with_missing_characters(row, alice, monkeypatch
     stored = {}
     for name, options, missing in (
         ("draft", ExportOptions(), "山"),
-        ("release", ExportOptions(issue=release), "山"),
+        ("release", ExportOptions(release=release), "山"),
         ("complete", ExportOptions(kind=exports.ANNEX), ""),
     ):
         stored[name] = exports.request_document(row=row, by=alice, options=options)

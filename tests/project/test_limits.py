@@ -127,5 +127,5 @@ def test_nobody_floods_strangers_with_emails(sign_in, alice, team, settings, cap
 
     assert ["You sent many e-mails." in page for page in pages] == [False, False, True, True]
     assert [e.getMessage() for e in caplog.records] == ["Refused after too many: email"] * 2
-    assert models.Letter.objects.count() == 2
+    assert models.OutgoingEmail.objects.count() == 2
     assert team.invitations.count() == 1

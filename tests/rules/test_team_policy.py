@@ -13,7 +13,7 @@ def plan_with_both():
 
 
 def levels(report, rule_id):
-    return {(f.level, f.house) for f in report.findings if f.rule.id == rule_id}
+    return {(f.level, f.policy) for f in report.findings if f.rule.id == rule_id}
 
 
 def test_without_team_policy_every_rule_counts_as_it_is():

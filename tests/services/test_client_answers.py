@@ -23,18 +23,18 @@ TEXTS = dict.fromkeys(("title", "release", "name", "role", "option", "reason", "
 
 def test_the_decision_is_the_last_page_of_a_genuine_document(team, alice):
     row = create_plan(team=team, plan=a_plan(a_node("HV01"), title="Harbour"), by=alice)
-    issue = release_plan(row=row, by=alice, status="approval")
-    link, _ = sharing.create_link(row=row, by=alice, label="Client", days=30, issue=issue)
+    release = release_plan(row=row, by=alice, status="approval")
+    link, _ = sharing.create_link(row=row, by=alice, label="Client", days=30, release=release)
     about = {"accepted": True, "on": "2026-12-23", "address": "", "accent": "#0e5a60", "logo": ""}
     with Printer() as printer:
-        released = sign_pdf(printer.render_answer(ClientAnswer(**TEXTS, **about)), issue)
-    assert with_answer(issue, released) == released
+        released = sign_pdf(printer.render_answer(ClientAnswer(**TEXTS, **about)), release)
+    assert with_answer(release, released) == released
 
     new = NewReply(kind="accepted", name="Jane Doe", role="CFO", text="Two power circuits: No")
-    save_reply(link=link, release=issue, new=new, page="")
+    save_reply(link=link, release=release, new=new, page="")
     assert print_next_answer()
     assert not print_next_answer()
-    found = with_answer(issue, released)
+    found = with_answer(release, released)
 
     pages = PdfReader(BytesIO(found)).pages
     assert len(pages) == 2

@@ -94,8 +94,8 @@ def test_the_same_is_never_made_twice(row, alice, bob, asked):
 
 
 def test_another_revision_option_or_look_is_another_document(row, alice, asked):
-    issue = release_plan(row=row, by=alice, status="approval")
-    issued = exports.request_document(row=row, by=alice, options=ExportOptions(issue=issue))
+    release = release_plan(row=row, by=alice, status="approval")
+    issued = exports.request_document(row=row, by=alice, options=ExportOptions(release=release))
     teams.save_branding(team=row.team, name="Platform", accent="#084b49")
     look = exports.request_document(row=row, by=alice)
     revision = exports.request_document(row=changed(row, alice, "Other"), by=alice)
@@ -111,13 +111,13 @@ def test_a_validation_report_makes_it_another_document(row, alice, asked):
 
 
 def test_a_release_has_one_document_permanently(row, alice, monkeypatch):
-    issue = release_plan(row=row, by=alice, status="approval")
-    first = made(row, alice, issue=issue)
+    release = release_plan(row=row, by=alice, status="approval")
+    first = made(row, alice, release=release)
     teams.save_branding(team=row.team, name="Platform", accent="#084b49")
     monkeypatch.setattr(exports, "document_format", lambda: "next")
     changed(row, alice, "Other")
 
-    again = exports.request_document(row=row, by=alice, options=ExportOptions(issue=issue))
+    again = exports.request_document(row=row, by=alice, options=ExportOptions(release=release))
     assert (again, again.state) == (first, "done")
 
 
@@ -243,7 +243,7 @@ def test_a_job_whose_new_look_was_asked_for_as_well_goes(asked, row, alice):
 
 
 def test_the_newest_few_are_kept_and_all_that_are_released(row, alice, committed):
-    issued = made(row, alice, issue=release_plan(row=row, by=alice, status="approval"))
+    issued = made(row, alice, release=release_plan(row=row, by=alice, status="approval"))
     numbers = range(exports.KEPT + 1)
     with committed():
         done = []
@@ -276,7 +276,7 @@ def test_files_go_with_their_plan(row, alice, committed):
 
 def test_a_job_takes_no_release_of_another_plan(row, team, alice):
     other = create_plan(team=team, plan=a_plan(), by=alice)
-    issue = release_plan(row=other, by=alice, status="approval")
+    release = release_plan(row=other, by=alice, status="approval")
 
     with pytest.raises(ValueError, match="not of this plan"):
-        exports.request_document(row=row, by=alice, options=ExportOptions(issue=issue))
+        exports.request_document(row=row, by=alice, options=ExportOptions(release=release))

@@ -93,7 +93,7 @@ def test_the_accepted_option_goes_on_and_the_others_can_only_be_read(deal, alice
         add_option(row=deal["B"], by=alice)
     assert snapshot(deal["A"]).windows_server == "2019"
 
-    withdraw_release(issue=released, by=alice, because="Wrong price")
+    withdraw_release(release=released, by=alice, because="Wrong price")
     assert change(plans_of(deal["A"])["A"], alice, windows_server="2022").version == 2
 
 

@@ -101,9 +101,9 @@ def test_a_plan_is_checked_for_the_stage_of_its_newest_release(to_certify, alice
 
     release_plan(row=to_certify, by=alice, status="approval")
     assert checked(to_certify) == ("proposal", "supported", 0, 1)
-    issue = release_plan(row=to_certify, by=alice, status="construction")
+    release = release_plan(row=to_certify, by=alice, status="construction")
     assert checked(to_certify) == ("build", "incomplete", 1, 0)
-    withdraw_release(issue=issue, by=alice, because="Not looked up")
+    withdraw_release(release=release, by=alice, because="Not looked up")
     assert checked(to_certify) == ("proposal", "supported", 0, 1)
 
 
@@ -123,8 +123,8 @@ def test_plans_of_the_last_release_get_their_stage_and_no_remark_on_newer_rules(
     built = create_plan(team=team, plan=kept_snapshot(to_certify), by=alice)
     release_plan(row=built, by=alice, status="construction")
     withdrawn = create_plan(team=team, plan=kept_snapshot(to_certify), by=alice)
-    issue = release_plan(row=withdrawn, by=alice, status="as_built")
-    withdraw_release(issue=issue, by=alice, because="A mistake")
+    release = release_plan(row=withdrawn, by=alice, status="as_built")
+    withdraw_release(release=release, by=alice, because="A mistake")
     stored = {"verdict": "incomplete", "acceptable": False, "rule_pack": "older"}
     Plan.objects.update(**stored, stage="proposal", grounds=["certification.not-looked-up"])
 

@@ -30,7 +30,7 @@ PARTS = {  # what else an address names: the rows of a plan
     "number": lambda plan: range(1, plan.version + 1),
     "document": lambda plan: plan.exports.values_list("code", flat=True),
     "report": lambda plan: plan.cluster_reports.values_list("code", flat=True),
-    "release": lambda plan: plan.issues.values_list("code", flat=True),
+    "release": lambda plan: plan.releases.values_list("code", flat=True),
     "link": lambda plan: plan.links.values_list("pk", flat=True),
     "comment": lambda plan: plan.comments.values_list("pk", flat=True),
 }

@@ -17,13 +17,13 @@ from planner.models.access import Role
 
 OWNER, EDITOR, REVIEWER, VIEWER = Role.OWNER, Role.EDITOR, Role.REVIEWER, Role.VIEWER
 READ, COMMENT, APPROVE, EDIT = Action.READ, Action.COMMENT, Action.APPROVE, Action.EDIT
-SHARE, ISSUE, MANAGE = Action.SHARE, Action.ISSUE, Action.MANAGE
+SHARE, RELEASE, MANAGE = Action.SHARE, Action.RELEASE, Action.MANAGE
 
 # Permissions of roles on a plan: repeated here, so that a mistake in ``planner.models.access``
 # shows.
 MAY = {
-    OWNER: {READ, COMMENT, APPROVE, EDIT, SHARE, ISSUE, MANAGE},
-    EDITOR: {READ, COMMENT, EDIT, SHARE, ISSUE},
+    OWNER: {READ, COMMENT, APPROVE, EDIT, SHARE, RELEASE, MANAGE},
+    EDITOR: {READ, COMMENT, EDIT, SHARE, RELEASE},
     REVIEWER: {READ, COMMENT, APPROVE},
     VIEWER: {READ},
 }

@@ -207,7 +207,7 @@ def a_file(content):
 
 def _ask_question(proposal, by):
     link, _ = create_link(
-        row=proposal.plan, by=by, label="Buyer", days=9, shows="proposal", issue=proposal
+        row=proposal.plan, by=by, label="Buyer", days=9, shows="proposal", release=proposal
     )
     new = NewReply(kind="question", name="Jane Doe", text="When?")
     return save_reply(link=link, release=proposal, new=new, page="")

@@ -37,4 +37,4 @@ def test_an_open_form_is_sent_on_as_it_is(sign_in, alice):
 
     alice.refresh_from_db()
     assert answer.status_code == 200
-    assert alice.comment_letters == "never"
+    assert alice.comment_emails == "never"

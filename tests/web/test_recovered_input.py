@@ -172,7 +172,7 @@ def test_words_of_a_team_fill_the_form_again_and_are_not_saved_yet(
     for word in (*sent.values(), "then"):
         assert f'value="{word}"' in shown or f">\n{word}</textarea>" in shown
     team.refresh_from_db()
-    assert (team.name != "Harbour", team.house) == (True, None)
+    assert (team.name != "Harbour", team.policy) == (True, None)
 
 
 def test_nothing_waits_to_be_sent_without_its_key(alice, sign_in):

@@ -17,12 +17,12 @@ from planner.web.plan.comment_forms import NotificationForm
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest) -> HttpResponse:
     """Choose when notifications about comments are sent."""
-    form = NotificationForm(request.POST or None, chosen=request.user.comment_letters)
+    form = NotificationForm(request.POST or None, chosen=request.user.comment_emails)
     if form.is_valid():
         comment_notifications.choose_frequency(
             user=request.user, choice=form.cleaned_data["choice"]
         )
-        chosen = request.user.get_comment_letters_display()
+        chosen = request.user.get_comment_emails_display()
         messages.success(request, f"E-mail notifications: {chosen.lower()}.")
         return redirect("account")
-    return render(request, "account/comment_letters.html", {"form": form})
+    return render(request, "account/comment_emails.html", {"form": form})

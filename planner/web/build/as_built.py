@@ -142,7 +142,7 @@ def _comparison(opened: OpenedPlan, shown: ClusterReport) -> dict[str, Any]:
         "compared_with": number,
         "equal": sum(result.equal.values()),
         "not_visible": NOT_VISIBLE,
-        "may_release": Action.ISSUE in opened.may,
+        "may_release": Action.RELEASE in opened.may,
     }
 
 

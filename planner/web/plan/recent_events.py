@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from django.urls import reverse
 
 from planner.models import Action, ClientReply, Plan, User
-from planner.models.releases import LARGE_OF_ISSUE
+from planner.models.releases import LARGE_OF_RELEASE
 from planner.services.client_replies import words
 from planner.services.clients.client_change import change_text, since_client_change
 from planner.services.comments import comments_on
@@ -63,7 +63,7 @@ def _comments(opened: OpenedPlan, options: Sequence[Plan]) -> Iterator[Event]:
 
 def _releases(opened: OpenedPlan) -> Iterator[Event]:
     url = reverse("plan-proposal-send", args=[opened.row.code])
-    releases = opened.seen(opened.row.issues.without_prices().select_related("issued_by"))
+    releases = opened.seen(opened.row.releases.without_prices().select_related("issued_by"))
     for each in releases[:SHOWN]:
         yield Event(each.issued_at, each.issued_by, str(each), url, each.get_status_display())
 
@@ -80,11 +80,11 @@ def _proposals(opened: OpenedPlan) -> Iterator[Event]:
 def _replies(opened: OpenedPlan) -> Iterator[Event]:
     """Replies of clients; whoever may answer a question has it as the next step."""
     row = opened.row.option_of or opened.row
-    replies = ClientReply.objects.filter(link__plan=row).select_related("issue")
+    replies = ClientReply.objects.filter(link__plan=row).select_related("release")
     if Action.SHARE in opened.may:
         replies = replies.exclude(read_at=None, kind=ClientReply.Kind.QUESTION)
-    for each in since_client_change(replies.defer("page", *LARGE_OF_ISSUE), row)[:SHOWN]:
-        page = "plan-proposal" if each.issue.has_prices else "plan-proposal-send"
+    for each in since_client_change(replies.defer("page", *LARGE_OF_RELEASE), row)[:SHOWN]:
+        page = "plan-proposal" if each.release.has_prices else "plan-proposal-send"
         title = words(each)
         title = title[:1].upper() + title[1:]
         yield Event(each.at, str(each), title, reverse(page, args=[row.code]), each.text)

@@ -113,5 +113,5 @@ def _shared_link(request: PageRequest, code: UUID, pk: int) -> ShareLink:
 
 
 def _link_or_404(opened: OpenedPlan, user: User, pk: int) -> ShareLink:
-    links = links_of(opened, user).select_related("plan__team", "issue")
+    links = links_of(opened, user).select_related("plan__team", "release")
     return get_object_or_404(links, pk=pk)

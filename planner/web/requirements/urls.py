@@ -4,7 +4,7 @@ from django.urls import path
 
 from planner.web.requirements import answers, existing, import_vms, requirements
 
-INTAKE = "requirements/import-vms/<uuid:intake>/"
+VM_IMPORT = "requirements/import-vms/<uuid:vm_import>/"
 
 urlpatterns = [
     path("requirements/", requirements.page, name="plan-requirements"),
@@ -22,7 +22,7 @@ urlpatterns = [
         import_vms.reading,
         name="plan-requirements-reading",
     ),
-    path(INTAKE, import_vms.choose, name="plan-requirements-import-review"),
-    path(f"{INTAKE}give-up/", import_vms.discard, name="plan-requirements-import-discard"),
+    path(VM_IMPORT, import_vms.choose, name="plan-requirements-import-review"),
+    path(f"{VM_IMPORT}give-up/", import_vms.discard, name="plan-requirements-import-discard"),
     path("requirements/<slug:tab>/", requirements.page, name="plan-requirements-tab"),
 ]

@@ -42,5 +42,5 @@ def test_examples_of_the_documentation_work(examples, alice, team, monkeypatch, 
     assert "512" in summary
     assert "/s/" in address
     assert replies == "[]"
-    assert [each.number for each in row.issues.all()] == [1]
-    assert row.links.get().issue == row.issues.get()
+    assert [each.number for each in row.releases.all()] == [1]
+    assert row.links.get().release == row.releases.get()

@@ -1,6 +1,6 @@
 """Who may open the pages of Build; see ``support.policy_row``."""
 
-from tests.support.policy_row import EDIT, ISSUE, READ, SHARE, plan
+from tests.support.policy_row import EDIT, READ, RELEASE, SHARE, plan
 
 ROUTES = {
     "plan-questions": plan(READ, EDIT),
@@ -25,7 +25,7 @@ ROUTES = {
     "plan-documents-print": plan(READ, EDIT),
     "plan-documents-download": plan(READ),
     "plan-documents-make-release": plan(None, READ),
-    "plan-documents-release": plan(ISSUE, ISSUE, posted=200),
+    "plan-documents-release": plan(RELEASE, RELEASE, posted=200),
     "plan-export": plan(READ),
     "plan-validation": plan(READ, EDIT, posted=200),
     "plan-validation-report": plan(READ, EDIT, posted=200),

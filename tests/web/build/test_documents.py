@@ -422,7 +422,7 @@ def test_the_document_of_a_release_is_created_and_downloaded_here(web, row, alic
     export = row.exports.get()
     exports.store_document(jobs.claim_job(export), b"%PDF-")
 
-    assert export.issue == release
+    assert export.release == release
     assert url("plan-export", row, export.code) in web.get(url("plan-documents", row)).text
     for number in ("2", "no"):
         answer = web.post(url("plan-documents-make", row), {"release": number})

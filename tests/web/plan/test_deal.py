@@ -201,10 +201,10 @@ def test_an_offer_that_ended_or_was_declined_is_our_turn(web, client, complete, 
 
 
 def test_a_release_that_was_withdrawn_is_a_draft_again(web, complete, alice):
-    issue = release_plan(row=complete, by=alice, status="approval")
+    release = release_plan(row=complete, by=alice, status="approval")
     assert state(web, complete)[1] == "Sent"
 
-    withdraw_release(issue=issue, by=alice, because="Wrong")
+    withdraw_release(release=release, by=alice, because="Wrong")
 
     assert state(web, complete)[1] == "Draft"
 

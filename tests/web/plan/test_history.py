@@ -46,7 +46,7 @@ def test_every_save_is_told(row, sign_in, alice):
         (2, "Bob", "Title changed"),  # the first one is too long for the summary
         (1, "Alice", "Created"),
     ]
-    assert [issue.number for entry in day.entries for issue in entry.issues] == [1]
+    assert [release.number for entry in day.entries for release in entry.releases] == [1]
 
 
 def test_a_verdict_is_told_where_somebody_had_asked_for_it(row, sign_in, alice):

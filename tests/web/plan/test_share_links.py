@@ -145,8 +145,8 @@ def test_a_link_shows_the_newest_revision_or_always_the_same(client, share, row,
 
 
 def test_a_link_to_a_release_says_when_it_no_longer_holds(client, share, row, alice):
-    issue = release_plan(row=row, by=alice, status="construction")
-    _, address = share(issue=issue)
+    release = release_plan(row=row, by=alice, status="construction")
+    _, address = share(release=release)
 
     before = client.get(address).text
     release_plan(row=row, by=alice, status="construction")
@@ -161,7 +161,7 @@ def test_a_link_to_a_release_says_when_it_no_longer_holds(client, share, row, al
 def test_the_page_of_a_release_says_when_its_rules_are_newer(
     client, share, row, alice, monkeypatch
 ):
-    _, address = share(issue=release_plan(row=row, by=alice, status="construction"))
+    _, address = share(release=release_plan(row=row, by=alice, status="construction"))
 
     before = client.get(address).text
     monkeypatch.setattr(rules, "pack_version", lambda: "newer")

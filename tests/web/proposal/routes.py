@@ -1,6 +1,6 @@
 """Who may open the pages of Proposal; see ``support.policy_row``."""
 
-from tests.support.policy_row import APPROVE, EDIT, ISSUE, READ, plan
+from tests.support.policy_row import APPROVE, EDIT, READ, RELEASE, plan
 
 ROUTES = {
     "plan-proposal": plan(READ, EDIT, guests=False),
@@ -12,8 +12,8 @@ ROUTES = {
     "plan-proposal-prices": plan(READ, shown=302, guests=False),
     "plan-proposal-send": plan(READ, EDIT, posted=200),
     "plan-proposal-send-answer": plan(None, APPROVE, posted=200, mine=True),
-    "plan-proposal-send-release": plan(None, ISSUE, guests=False),
+    "plan-proposal-send-release": plan(None, RELEASE, guests=False),
     "plan-proposal-send-pdf": plan(READ, guests=False),
-    "plan-proposal-send-withdraw": plan(ISSUE, ISSUE, posted=200, guests=False),
-    "plan-proposal-send-withdraw-plan": plan(ISSUE, ISSUE, posted=200),
+    "plan-proposal-send-withdraw": plan(RELEASE, RELEASE, posted=200, guests=False),
+    "plan-proposal-send-withdraw-plan": plan(RELEASE, RELEASE, posted=200),
 }

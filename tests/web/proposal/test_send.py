@@ -126,8 +126,8 @@ def test_issuing_needs_the_approval_of_another(row, alice, carol):
 
     answered(row, alice, carol)
 
-    issue = release_plan(row=row, by=alice, status="approval")
-    assert issue.frozen["approvals"][0][0] == "Carol"
+    release = release_plan(row=row, by=alice, status="approval")
+    assert release.frozen["approvals"][0][0] == "Carol"
 
 
 def test_who_is_alone_or_whose_team_chose_so_needs_no_approval(row, alice, team, sign_in):
@@ -148,14 +148,14 @@ def test_a_wrong_design_is_released_once_that_is_confirmed(team, alice, sign_in)
     sent = {"status": "discussion"}
 
     assert "Resolve the open points first" in web.post(page(row, "documents-release", 1), sent).text
-    assert not row.issues.exists()
+    assert not row.releases.exists()
     assert (
         web.post(page(row, "documents-release", 1), {**sent, "confirmed": "on"}).status_code == 302
     )
 
-    issue = row.issues.get()
-    assert issue.exports.get().state == "waiting"
-    assert issue.frozen["stamp"][2] == f"http://testserver/verify/{issue.code}/"
+    release = row.releases.get()
+    assert release.exports.get().state == "waiting"
+    assert release.frozen["stamp"][2] == f"http://testserver/verify/{release.code}/"
 
 
 def test_who_releases_hears_of_a_newer_revision_first(row, alice, bob, team, sign_in):
@@ -170,9 +170,9 @@ def test_who_releases_hears_of_a_newer_revision_first(row, alice, bob, team, sig
 
     assert "Revision 2 was saved meanwhile." in told.text
     assert "what changed since revision 1" in told.text
-    assert not row.issues.exists()
+    assert not row.releases.exists()
     web.post(address, {"status": "construction", "newest": "2"})
-    assert row.issues.get().revision.number == 1
+    assert row.releases.get().revision.number == 1
 
 
 def test_questions_of_the_build_are_told_before_a_release_for_it(team, alice, sign_in):
@@ -189,14 +189,14 @@ def test_questions_of_the_build_are_told_before_a_release_for_it(team, alice, si
     assert "For approval</option>" in first
     assert "Release with open points" not in first
     told = web.post(address, {"status": "construction"}).text
-    assert not row.issues.exists()
+    assert not row.releases.exists()
     questions = f"{page(row, 'findings')}?level=unknown#findings"
     assert re.search(rf'<a href="{re.escape(questions)}">{asked} questions? ha', told)
     assert "Resolve the open points first, or confirm the release." in told
 
     web.post(address, {"status": "approval"})
     web.post(address, {"status": "construction", "confirmed": "on"})
-    assert [each.status for each in row.issues.all()] == ["construction", "approval"]
+    assert [each.status for each in row.releases.all()] == ["construction", "approval"]
 
 
 def test_who_approves_hears_how_many_questions_the_build_needs(team, alice, carol, sign_in):
@@ -209,8 +209,8 @@ def test_who_approves_hears_how_many_questions_the_build_needs(team, alice, caro
 
 
 def test_a_withdrawn_release_stays_and_says_so(row, alice, sign_in, client):
-    issue = release_plan(row=row, by=alice, status="approval")
-    verify = reverse("verify-release", args=[issue.code])
+    release = release_plan(row=row, by=alice, status="approval")
+    verify = reverse("verify-release", args=[release.code])
     assert "Release 1 is valid" in client.get(verify).text
 
     sign_in(alice).post(page(row, "proposal-send-withdraw-plan", 1), {"because": "Wrong subnet"})
@@ -226,10 +226,10 @@ def test_who_released_or_approved_hears_of_a_withdrawal(
     row, alice, bob, carol, mailoutbox, django_capture_on_commit_callbacks
 ):
     answered(row, bob, carol)
-    issue = release_plan(row=row, by=bob, status="approval")
+    release = release_plan(row=row, by=bob, status="approval")
 
     with django_capture_on_commit_callbacks(execute=True):
-        releases.withdraw_release(issue=issue, by=alice, because="Wrong subnet")
+        releases.withdraw_release(release=release, by=alice, because="Wrong subnet")
 
     told = [each for each in mailoutbox if "withdrawn" in each.subject]
     assert sorted(letter.to for letter in told) == [[bob.email], [carol.email]]
@@ -240,13 +240,13 @@ def test_who_has_left_is_told_nothing_more(
     row, alice, bob, carol, mailoutbox, django_capture_on_commit_callbacks
 ):
     answered(row, bob, carol)
-    issue = release_plan(row=row, by=bob, status="approval")
+    release = release_plan(row=row, by=bob, status="approval")
     (review,) = approval.request_review(row=row, by=bob, reviewers=[carol])
     Membership.objects.filter(user=bob).delete()
 
     with django_capture_on_commit_callbacks(execute=True):
         approval.answer_review(review=review, answer="returned", comment="Secret", version=1)
-        releases.withdraw_release(issue=issue, by=alice, because="Secret")
+        releases.withdraw_release(release=release, by=alice, because="Secret")
 
     assert not any("Secret" in letter.body for letter in mailoutbox)
 
@@ -358,7 +358,7 @@ def test_a_release_to_build_from_supersedes_no_proposal(team, alice, sign_in):
     proposal = release(row, alice)
 
     built = [release_plan(row=row, by=alice, status="construction") for _ in range(2)]
-    releases.withdraw_release(issue=built[1], by=alice, because="Wrong subnet")
+    releases.withdraw_release(release=built[1], by=alice, because="Wrong subnet")
 
     listed = list(sign_in(alice).get(page(row)).context["releases"])
     assert [(str(each), each.has_prices, each.standing) for each in listed] == [

@@ -55,8 +55,8 @@ def held(row, user, *machines):
     return hold_inventory(row=row, by=user, inventory=inventory, file_name="vms.xlsx")
 
 
-def page_of(web, intake, query=""):
-    return web.get(f"/plans/{intake.plan.code}/requirements/import-vms/{intake.code}/{query}")
+def page_of(web, vm_import, query=""):
+    return web.get(f"/plans/{vm_import.plan.code}/requirements/import-vms/{vm_import.code}/{query}")
 
 
 def test_vms_of_a_workbook_come_into_the_plan(web, row):
@@ -71,7 +71,7 @@ def test_vms_of_a_workbook_come_into_the_plan(web, row):
         ("sample-db-01", 4, 16),
         ("sample-archive-01", 2, 4),
     ]
-    assert not models.Intake.objects.exists()
+    assert not models.VmImport.objects.exists()
 
 
 def test_pasted_rows_go_before_what_the_plan_has(web, row, alice):
@@ -97,13 +97,13 @@ def test_what_cannot_be_read_is_said(web, row, sent, words):
 
     assert "<title>Error: " in page.text
     assert words in page.text
-    assert not models.Intake.objects.exists()
+    assert not models.VmImport.objects.exists()
 
 
 def test_choices_are_kept_from_page_to_button(web, row, alice):
-    intake = held(row, alice, SourceVm(2, "A", cluster="X"), SourceVm(3, "B", cluster="Y"))
+    vm_import = held(row, alice, SourceVm(2, "A", cluster="X"), SourceVm(3, "B", cluster="Y"))
 
-    page = page_of(web, intake, "?chosen=1&clusters=1&leave_out=")
+    page = page_of(web, vm_import, "?chosen=1&clusters=1&leave_out=")
     bring_in(web, page)
 
     assert "Cluster not selected: X" in page.text
@@ -140,21 +140,21 @@ def test_an_import_can_be_undone_and_made_again(web, row, alice):
 
 
 def test_a_colleague_does_not_see_what_was_read(row, alice, bob, sign_in):
-    intake = held(row, alice, SourceVm(2, "A"))
+    vm_import = held(row, alice, SourceVm(2, "A"))
 
-    assert page_of(sign_in(bob), intake).status_code == 404
+    assert page_of(sign_in(bob), vm_import).status_code == 404
 
 
 def test_what_was_read_goes_after_a_day(web, row, alice):
-    intake = held(row, alice, SourceVm(2, "A"))
+    vm_import = held(row, alice, SourceVm(2, "A"))
     old = timezone.now() - datetime.timedelta(days=1, minutes=1)
-    models.Intake.objects.update(read_at=old)
+    models.VmImport.objects.update(read_at=old)
 
-    gone = page_of(web, intake).status_code
+    gone = page_of(web, vm_import).status_code
     hold_inventory(row=row, by=alice, inventory=Inventory("RVTools"), file_name="other.xlsx")
 
     assert gone == 404
-    assert [each.file_name for each in models.Intake.objects.all()] == ["other.xlsx"]
+    assert [each.file_name for each in models.VmImport.objects.all()] == ["other.xlsx"]
 
 
 def test_eight_thousand_vms_make_a_light_page(web, row, alice):
@@ -197,8 +197,8 @@ def test_a_button_pressed_twice_changes_nothing_more(web, row, alice):
 
 
 def test_disks_whose_sum_alone_is_known_come_as_one(web, row, alice):
-    intake = held(row, alice, SourceVm(2, "A", together_gib=120.0))
+    vm_import = held(row, alice, SourceVm(2, "A", together_gib=120.0))
 
-    bring_in(web, page_of(web, intake))
+    bring_in(web, page_of(web, vm_import))
 
     assert [disk.size_gib for disk in stored().vms[0].disks] == [120]

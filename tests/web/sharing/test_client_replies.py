@@ -62,14 +62,14 @@ def test_only_a_valid_release_can_be_accepted(client, share, row, alice):
     assert "Your answer" not in client.get(draft).text
 
     first = release_plan(row=row, by=alice, status="approval")
-    fixed, newest = share(issue=first, follows_releases=False), share()
+    fixed, newest = share(release=first, follows_releases=False), share()
     release_plan(row=row, by=alice, status="approval")
 
     refused = client.post(fixed, {"reply": "accepted", **JANE})
     assert "Release 1 is no longer valid. Ask for the current one." in refused.text
     assert ClientReply.objects.count() == 0
     client.post(newest, {"reply": "accepted", **JANE})
-    assert ClientReply.objects.get().issue.number == 2
+    assert ClientReply.objects.get().release.number == 2
 
 
 def test_a_reply_lacks_nothing_and_guests_do_not_see_it(client, sign_in, share, row, alice, bob):

@@ -31,16 +31,16 @@ def row(team, alice):
 
 def issued(row, by):
     """A release with its document: three pages, the plan attached, the seal."""
-    issue = release_plan(row=row, by=by, status="approval")
+    release = release_plan(row=row, by=by, status="approval")
     pdf = pikepdf.new()
     for number in range(3):
         pdf.add_blank_page()
-        pdf.pages[number].contents_add(f"% issue {issue.number}, page {number}".encode())
-    attach(pdf, revision_text(issue.revision))
-    data = sign_pdf(written(pdf), issue)
-    export = exports.request_document(row=row, by=by, options=ExportOptions(issue=issue))
+        pdf.pages[number].contents_add(f"% issue {release.number}, page {number}".encode())
+    attach(pdf, revision_text(release.revision))
+    data = sign_pdf(written(pdf), release)
+    export = exports.request_document(row=row, by=by, options=ExportOptions(release=release))
     exports.store_document(jobs.claim_job(export), data)
-    return issue, data
+    return release, data
 
 
 def attach(pdf, text):
@@ -64,27 +64,27 @@ def changed(data, change=lambda pdf: None, **options):
 def told(client):
     """The result of the verification page for a file."""
 
-    def text(issue, data):
+    def text(release, data):
         file = SimpleUploadedFile("plan.pdf", data)
-        return client.post(reverse("verify-release", args=[issue.code]), {"file": file}).text
+        return client.post(reverse("verify-release", args=[release.code]), {"file": file}).text
 
     return text
 
 
 def test_a_stranger_hears_that_a_document_is_genuine(row, alice, told):
-    issue, data = issued(row, alice)
+    release, data = issued(row, alice)
 
-    text = told(issue, data)
+    text = told(release, data)
 
     assert "Genuine and unchanged</h1>" in text
     assert "Release 1 is valid" in text
 
 
 def test_a_genuine_document_that_was_withdrawn_says_so(row, alice, told):
-    issue, data = issued(row, alice)
-    withdraw_release(issue=issue, by=alice, because="Wrong subnet")
+    release, data = issued(row, alice)
+    withdraw_release(release=release, by=alice, because="Wrong subnet")
 
-    text = told(issue, data)
+    text = told(release, data)
 
     assert "Genuine and unchanged, but no longer valid</h1>" in text
     assert "Wrong subnet" not in text
@@ -138,42 +138,44 @@ def turn(pdf):
     ids=["saved anew", "painted over", "with a note", "page removed", "reversed"],
 )
 def test_who_has_the_plan_hears_which_pages_differ(row, alice, told, change, words):
-    issue, data = issued(row, alice)
+    release, data = issued(row, alice)
 
-    assert words in told(issue, changed(data, change))
+    assert words in told(release, changed(data, change))
 
 
 def test_bytes_after_the_seal_break_it(row, alice, told):
-    issue, data = issued(row, alice)
+    release, data = issued(row, alice)
 
-    assert "Content unchanged, file re-saved</h1>" in told(issue, data + b"\n")
+    assert "Content unchanged, file re-saved</h1>" in told(release, data + b"\n")
 
 
 def test_only_who_may_read_the_plan_hears_which_values_differ(row, alice, mallory, client, told):
-    issue, data = issued(row, alice)
-    wrong = revision_text(issue.revision).replace("Fabrikam", "Contoso")
+    release, data = issued(row, alice)
+    wrong = revision_text(release.revision).replace("Fabrikam", "Contoso")
     data = changed(data, lambda pdf: attach(pdf, wrong))
 
     for user in (None, mallory):
         if user:
             client.force_login(user)
-        text = told(issue, data)
+        text = told(release, data)
         assert "Not the released plan</h1>" in text
         assert "Fabrikam" not in text
 
     client.force_login(alice)
-    text = told(issue, data)
+    text = told(release, data)
     assert "Fabrikam" in text
     assert "Contoso" in text
 
 
 def test_a_later_revision_is_not_taken_for_the_release(row, alice, told):
-    issue, data = issued(row, alice)
+    release, data = issued(row, alice)
     plan = replace(snapshot(row), title="Another title")
     row = save_plan(row=row, plan=plan, version=1, by=alice)
     text = revision_text(row.revisions.get(number=2))
 
-    assert "Not the released plan</h1>" in told(issue, changed(data, lambda pdf: attach(pdf, text)))
+    assert "Not the released plan</h1>" in told(
+        release, changed(data, lambda pdf: attach(pdf, text))
+    )
 
 
 def bare(data):
@@ -206,32 +208,32 @@ def bomb(data):
     ids=["no plan", "encrypted", "bomb", "cut off", "no PDF", "too large", "empty"],
 )
 def test_every_hostile_file_gets_a_clear_answer(row, alice, told, spoil, words):
-    issue, data = issued(row, alice)
+    release, data = issued(row, alice)
 
-    assert words in told(issue, spoil(data))
+    assert words in told(release, spoil(data))
 
 
 def test_a_stranger_has_only_so_many_files_read(row, alice, told, settings):
     settings.ACCOUNT_RATE_LIMITS = {"verify": "1/5m/ip"}
-    issue, data = issued(row, alice)
+    release, data = issued(row, alice)
 
-    assert "The file is not a PDF." in told(issue, b"x")
-    assert "Try again in a few minutes." in told(issue, b"x")
-    assert "Genuine and unchanged" in told(issue, data)
+    assert "The file is not a PDF." in told(release, b"x")
+    assert "Try again in a few minutes." in told(release, b"x")
+    assert "Genuine and unchanged" in told(release, data)
 
 
 def test_a_file_waits_for_no_other_for_long(row, alice, told, monkeypatch):
     monkeypatch.setattr(verification, "WAIT_S", 0)
-    issue, _ = issued(row, alice)
+    release, _ = issued(row, alice)
 
     with verification._reading:
-        assert "Try again in a minute." in told(issue, b"x")
-    assert "The file is not a PDF." in told(issue, b"x")
+        assert "Try again in a minute." in told(release, b"x")
+    assert "The file is not a PDF." in told(release, b"x")
 
 
 def test_the_address_on_a_document_checks_it_after_its_plan_was_deleted(row, alice, client):
-    issue, data = issued(row, alice)
-    address = reverse("verify-release", args=[issue.code])
+    release, data = issued(row, alice)
+    address = reverse("verify-release", args=[release.code])
     delete_plans(rows=[row])
 
     gone = client.get(address)

@@ -39,7 +39,7 @@ def test_owner_sets_team_policy_and_the_list_says_what_they_changed(sign_in, ali
 
     assert answer.headers["Location"] == address
     team.refresh_from_db()
-    assert team.house == {"refused": [RULE], "volume_free_percent": 20}
+    assert team.policy == {"refused": [RULE], "volume_free_percent": 20}
     listed = web.get(reverse("plans"), {"verdict": "changed"}).content.decode()
     assert "Verdict changed after a rule update" in listed
     assert reverse("rule", args=[RULE]) in listed
@@ -64,7 +64,7 @@ def test_a_line_that_makes_no_sense_is_told_and_kept(sign_in, alice, team, lines
     assert error in " ".join(page.context["form"].non_field_errors())
     assert page.context["form"].lines == lines
     team.refresh_from_db()
-    assert team.house is None
+    assert team.policy is None
 
 
 def test_the_second_of_two_owners_does_not_undo_the_first(sign_in, alice, team):
@@ -116,7 +116,7 @@ def test_a_verdict_that_stays_is_not_called_changed(row):
 
 
 def test_downloaded_policy_is_one_for_the_command_line(sign_in, alice, team):
-    team.house = {"refused": [RULE], "vcpus_per_core_limit": 4.5}
+    team.policy = {"refused": [RULE], "vcpus_per_core_limit": 4.5}
     team.save()
 
     answer = sign_in(alice).get(reverse("team-policy-file", args=[team.pk]))
