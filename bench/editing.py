@@ -162,7 +162,7 @@ def editors(port: int, count: int, plans: int, chance: random.Random) -> list[Ed
 
 def faults_of_edits(edits: Iterable[Edit]) -> Iterator[str]:
     """Compare all edits with the history of their plans, and check the plans."""
-    from planner.models import Plan
+    from planner.models import Plan as PlanRow
     from planner.services.audit_verification import first_broken_revision
     from planner.services.backup.integrity_check import broken_plans
 
@@ -171,7 +171,7 @@ def faults_of_edits(edits: Iterable[Edit]) -> Iterator[str]:
     for edit in edits:
         by_plan.setdefault(edit.plan, []).append(edit)
     for code, mine in by_plan.items():
-        row = Plan.objects.get(code=code)
+        row = PlanRow.objects.get(code=code)
         broken = first_broken_revision(row)
         if broken:
             yield f"plan {code}: revision {broken.number} {broken.reason}"

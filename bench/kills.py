@@ -221,11 +221,11 @@ class Run:
 
     def ask_for_a_document(self) -> None:
         """Ensure that a document is being created."""
-        from planner.models import Plan
+        from planner.models import Plan as PlanRow
         from planner.services.documents import exports
 
         if self.no_document_waits():
-            row = Plan.objects.filter(title__startswith="Import").exclude(
+            row = PlanRow.objects.filter(title__startswith="Import").exclude(
                 pk__in=[each.pk for each in self.documents]
             )
             wait_until(row.exists)
@@ -254,9 +254,9 @@ class Run:
 
     def lost_imports(self) -> list[str]:
         """Confirmed imports that are not there exactly once; ``broken_plans`` are incomplete."""
-        from planner.models import Plan
+        from planner.models import Plan as PlanRow
 
-        there = list(Plan.objects.values_list("title", flat=True))
+        there = list(PlanRow.objects.values_list("title", flat=True))
         return [
             f"{title} is there {there.count(title)} times; answered: {answered}"
             for title, answered in self.importer.made.items()

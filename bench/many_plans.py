@@ -35,10 +35,10 @@ def copied(row: Any, **changes: Any) -> Any:
 
 def fill(template: Any) -> None:
     """Copy a plan with its revision, hardware and search terms into 200 other teams."""
-    from planner.models import Node, Plan, Revision, SearchTerm, Team
+    from planner.models import Node, Plan as PlanRow, Revision, SearchTerm, Team
 
     teams = Team.objects.bulk_create([Team(name=f"Team {at}") for at in range(TEAMS)])
-    plans = Plan.objects.bulk_create(
+    plans = PlanRow.objects.bulk_create(
         [
             copied(template, team=teams[at % TEAMS], code=uuid.uuid4(), title=f"Cluster {at}")
             for at in range(PLANS)

@@ -18,8 +18,7 @@ from pathlib import Path
 from random import Random
 from statistics import median
 
-from bench.vm_import import exported, own_server
-from bench.vm_import import seconds as cpu_seconds
+from bench.vm_import import exported, own_server, seconds as cpu_seconds
 from planner.core.plan import Plan
 from planner.core.schema import CapacityPolicy, Storage
 from planner.importers.server_list import ServerOffer

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from html import escape
-from xml.etree import ElementTree as ET  # it only writes here
+from xml.etree import ElementTree  # it only writes here
 
 from planner.diagrams.shapes import Box, Diagram, Dot, Label, Line, ShapeGroup
 from planner.diagrams.svg import COLOURS, DASHED, EDGE, EDGES, INK
@@ -57,14 +57,14 @@ class Anchor:
 
 @dataclass(slots=True)
 class _Page:
-    root: ET.Element
+    root: ElementTree.Element
     anchors: list[Anchor] = field(default_factory=list)
     count: int = 1
 
-    def cell(self, **attributes: str) -> ET.Element:
+    def cell(self, **attributes: str) -> ElementTree.Element:
         self.count += 1
         own = {"id": f"c{self.count}", "parent": "1"}
-        return ET.SubElement(self.root, "mxCell", {**own, **attributes})
+        return ElementTree.SubElement(self.root, "mxCell", {**own, **attributes})
 
     def vertex(
         self, frame: tuple[float, float, float, float], style: str, value: str = ""
@@ -77,16 +77,16 @@ class _Page:
 
 def drawio_file(diagrams: Iterable[tuple[str, Diagram]]) -> bytes:
     """The file with a page for each diagram, which has its title."""
-    file = ET.Element("mxfile", host="Clusterwright")
+    file = ElementTree.Element("mxfile", host="Clusterwright")
     for number, (title, diagram) in enumerate(diagrams, start=1):
-        page = ET.SubElement(file, "diagram", id=f"page-{number}", name=title)
+        page = ElementTree.SubElement(file, "diagram", id=f"page-{number}", name=title)
         size = {"pageWidth": str(diagram.width), "pageHeight": str(diagram.height)}
-        model = ET.SubElement(page, "mxGraphModel", {"grid": "1", "page": "1", **size})
-        root = ET.SubElement(model, "root")
-        ET.SubElement(root, "mxCell", id="0")
-        ET.SubElement(root, "mxCell", {"id": "1", "parent": "0"})
+        model = ElementTree.SubElement(page, "mxGraphModel", {"grid": "1", "page": "1", **size})
+        root = ElementTree.SubElement(model, "root")
+        ElementTree.SubElement(root, "mxCell", id="0")
+        ElementTree.SubElement(root, "mxCell", {"id": "1", "parent": "0"})
         _draw(_Page(root), diagram)
-    text: bytes = ET.tostring(file, encoding="utf-8", xml_declaration=True)
+    text: bytes = ElementTree.tostring(file, encoding="utf-8", xml_declaration=True)
     return text
 
 
@@ -232,13 +232,13 @@ def _draw_line(page: _Page, drawn: tuple[Line, list[Point]], dots: dict[Point, D
         if dot is not None:
             style += f";{mark}Arrow=oval;{mark}Size={DOT};{mark}Fill={int(not dot.hollow)}"
     cell = page.cell(style=style, edge="1", **ends)
-    geometry = ET.SubElement(cell, "mxGeometry", {"relative": "1", "as": "geometry"})
+    geometry = ElementTree.SubElement(cell, "mxGeometry", {"relative": "1", "as": "geometry"})
     for (x, y), name in ((path[0], "sourcePoint"), (path[-1], "targetPoint")):
-        ET.SubElement(geometry, "mxPoint", {"x": f"{x:g}", "y": f"{y:g}", "as": name})
+        ElementTree.SubElement(geometry, "mxPoint", {"x": f"{x:g}", "y": f"{y:g}", "as": name})
     if len(path) > 2:
-        corners = ET.SubElement(geometry, "Array", {"as": "points"})
+        corners = ElementTree.SubElement(geometry, "Array", {"as": "points"})
         for x, y in path[1:-1]:
-            ET.SubElement(corners, "mxPoint", x=f"{x:g}", y=f"{y:g}")
+            ElementTree.SubElement(corners, "mxPoint", x=f"{x:g}", y=f"{y:g}")
 
 
 def _anchor_at(page: _Page, point: Point) -> Anchor | None:
@@ -247,6 +247,6 @@ def _anchor_at(page: _Page, point: Point) -> Anchor | None:
     return min(found, key=lambda each: each.width * each.height, default=None)
 
 
-def _geometry(cell: ET.Element, **frame: float) -> None:
+def _geometry(cell: ElementTree.Element, **frame: float) -> None:
     values = {name: f"{value:g}" for name, value in frame.items()}
-    ET.SubElement(cell, "mxGeometry", {**values, "as": "geometry"})
+    ElementTree.SubElement(cell, "mxGeometry", {**values, "as": "geometry"})

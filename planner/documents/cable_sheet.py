@@ -4,8 +4,7 @@ from typing import NamedTuple
 
 from planner.analysis.connections.cable_labels import DEFAULT_PATTERN
 from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
-from planner.analysis.connections.cables import cables as cables_by_port
-from planner.analysis.connections.cables import device_at_other_end
+from planner.analysis.connections.cables import cables as cables_by_port, device_at_other_end
 from planner.analysis.connections.direct_cables import direct_partners, second_ends
 from planner.analysis.connections.racks import Device, in_rack_order
 from planner.analysis.connections.subnets import network_with

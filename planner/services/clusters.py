@@ -5,8 +5,7 @@ from dataclasses import replace
 from django.db import transaction
 
 from planner.core.plan import Plan
-from planner.models import Plan as PlanRow
-from planner.models import User
+from planner.models import Plan as PlanRow, User
 from planner.services.import_vms import finish_import, imported_vms
 from planner.services.move_overview import move_overview
 from planner.services.moves import copy_move

@@ -11,8 +11,7 @@ from planner.core.hardware import HardwareModel, LikeParts, model_name, model_of
 from planner.core.labels import version_name
 from planner.core.schema import Certification, Node
 from planner.importers.hardware_list import SLUGS
-from planner.models import Node as NodeRow
-from planner.models import Plan as PlanRow
+from planner.models import Node as NodeRow, Plan as PlanRow
 from planner.services.library import LibraryItem, Wanted, offer_hardware
 from planner.services.plans.stored_plan import kept_snapshot, stored_servers
 

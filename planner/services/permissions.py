@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from uuid import UUID
 
-from planner.models import Action, Plan, User
+from planner.models import Action, Plan as PlanRow, User
 from planner.models.access import allowed_to
 
 
@@ -16,8 +16,13 @@ class NotAllowedError(Exception):
 
 
 def authorize(
-    user: User, code: UUID, action: Action, *, for_team: bool = False, others: Collection[Plan] = ()
-) -> Plan:
+    user: User,
+    code: UUID,
+    action: Action,
+    *,
+    for_team: bool = False,
+    others: Collection[PlanRow] = (),
+) -> PlanRow:
     """Return the plan with this code if the user may perform the action on it.
 
     ``others`` are the other plans that the change writes to; each of them has to allow it too.
@@ -27,7 +32,7 @@ def authorize(
 
     Raises Plan.DoesNotExist if the user may not read the plan, and NotAllowedError if they may.
     """
-    rows = Plan.objects.with_roles_of(user)
+    rows = PlanRow.objects.with_roles_of(user)
     row = rows.visible_to(user).select_related("team", "changed_by", "option_of").get(code=code)
     reached = [row, *rows.filter(pk__in=[each.pk for each in others])]
     if not all(action in allowed_actions(each, for_team=for_team) for each in reached):
@@ -35,12 +40,12 @@ def authorize(
     return row
 
 
-def allowed_actions(row: Plan, *, for_team: bool = False) -> frozenset[Action]:
+def allowed_actions(row: PlanRow, *, for_team: bool = False) -> frozenset[Action]:
     """Everything that the person may do with a plan that ``authorize`` returned for them."""
     roles = vars(row)
     return allowed_to(roles["member_role"], None if for_team else roles["guest_role"])
 
 
-def is_member(row: Plan) -> bool:
+def is_member(row: PlanRow) -> bool:
     """Whether the person is in the team of a plan that ``authorize`` returned for them."""
     return vars(row)["member_role"] is not None

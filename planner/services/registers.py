@@ -11,8 +11,7 @@ from planner.importers.registers import (
     read_origin,
     read_workbook,
 )
-from planner.models import Plan as PlanRow
-from planner.models import Revision
+from planner.models import Plan as PlanRow, Revision
 from planner.services.clients.client_change import client_at, present_revisions
 from planner.services.plans.revisions import revision_plan
 from planner.services.teams.teams import cable_pattern

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from django.http import QueryDict
 
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.documents.exports import leave_out
 
 FIELD = "chapters"  # also sent without a selected chapter
@@ -15,7 +15,7 @@ FIELD = "chapters"  # also sent without a selected chapter
 class ChapterChoice:
     """The chapters that documents of a plan may do without, by key, for ``_chapters.html``."""
 
-    row: Plan
+    row: PlanRow
     chapters: Mapping[str, str]
 
     @property

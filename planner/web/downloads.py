@@ -15,7 +15,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from planner.models import Document, Export, OfferDocument, Plan
+from planner.models import Document, Export, OfferDocument, Plan as PlanRow
 from planner.services import jobs
 from planner.services.clients.client_change import since_client_change
 from planner.services.documents import exports
@@ -34,7 +34,7 @@ class Download:
     turns ``checks_file`` off, because each check may be a request to the document store.
     """
 
-    row: Plan
+    row: PlanRow
     document: Export | OfferDocument
     starts: bool = False
     checks_file: bool = True
@@ -120,7 +120,7 @@ def find_document(opened: OpenedPlan, code: UUID) -> Export | OfferDocument | No
 
 
 def start_download(
-    request: PageRequest, row: Plan, document: Export | OfferDocument, **context: object
+    request: PageRequest, row: PlanRow, document: Export | OfferDocument, **context: object
 ) -> HttpResponse:
     """Respond to the click that has requested a document."""
     download = Download(row, document, starts=True)

@@ -11,7 +11,7 @@ from django.conf import settings
 from django.db.models import QuerySet
 from django.urls import reverse
 
-from planner.models import Invitation, Plan, Role, Team
+from planner.models import Invitation, Plan as PlanRow, Role, Team
 from planner.services.accounts import invitation_mark
 from planner.services.teams import teams
 from planner.services.teams.teams import ROLE_WORDS
@@ -29,7 +29,7 @@ class Invited:
 
 
 def invite(
-    request: PageRequest, form: InvitationForm, *, team: Team, plan: Plan | None = None
+    request: PageRequest, form: InvitationForm, *, team: Team, plan: PlanRow | None = None
 ) -> Invited | None:
     """Create the requested invitation; None where there is none, or the form has errors."""
     if not form.is_valid():

@@ -13,7 +13,7 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.core.schema import Client
-from planner.models import ClientRetention, Guest, Invitation, Plan, Revision
+from planner.models import ClientRetention, Guest, Invitation, Plan as PlanRow, Revision
 from planner.offers.schema import Offer
 from planner.services import comments, sharing
 from planner.services.api_tokens import create_token
@@ -56,7 +56,7 @@ def row(team, alice, mallory):
 
 
 def fresh(row):
-    return Plan.objects.select_related("team").get(pk=row.pk)
+    return PlanRow.objects.select_related("team").get(pk=row.pk)
 
 
 def everything(row):

@@ -13,7 +13,7 @@ from django.db import connection
 from django.http import QueryDict
 from django.urls import resolve
 
-from planner.models import Plan, Team, User
+from planner.models import Plan as PlanRow, Team, User
 from planner.services.documents import exports
 from planner.services.documents.exports import ExportOptions
 from tests.support import world
@@ -36,7 +36,7 @@ PAGES = [
     and not name.startswith(ACCOUNTS)
     and name not in PAGES_OF_WIZARD
 ]
-TENANTS = (Team, Plan, *tenant_models())
+TENANTS = (Team, PlanRow, *tenant_models())
 TABLES = {each._meta.db_table: each for each in TENANTS}
 WRITES = re.compile(r'(?:INSERT INTO|UPDATE|DELETE FROM) "(\w+)"')
 AN_ID = re.compile(r"\b\d+\b|[0-9a-f]{8}-")
@@ -147,7 +147,7 @@ def post(there, at, data):
         for model in changed:
             assert digest(model, there.theirs.team) == before[model], f"{at} changed it: {data}"
             assert not mixed_up(there, model), f"{at} leads to another team: {data}"
-        return bool(set(changed) - {Plan})  # which keeps who is in it
+        return bool(set(changed) - {PlanRow})  # which keeps who is in it
 
 
 @cache

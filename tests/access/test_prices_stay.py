@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner import plan_json
-from planner.models import LibraryEntry, Plan
+from planner.models import LibraryEntry, Plan as PlanRow
 from planner.offers.schema import Price
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.options import first_option
@@ -49,7 +49,7 @@ def test_prices_stay_in_the_team(team, alice, sign_in):
         "build plan": as_document(row),
         "plan as JSON": plan_json.dumps(kept_snapshot(row)),
         "template": str(list(LibraryEntry.objects.values())),
-        "copy": str(list(Plan.objects.filter(pk=copy.pk).values())),
+        "copy": str(list(PlanRow.objects.filter(pk=copy.pk).values())),
     }
 
     assert current_offer(copy) is None

@@ -9,7 +9,7 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.core.schema import Client, Requirement
-from planner.models import Guest, Membership, Plan
+from planner.models import Guest, Membership, Plan as PlanRow
 from planner.services.api_tokens import create_token
 from planner.services.offers.storing import current_offer
 from planner.services.plans.saving import create_plan, save_plan
@@ -47,7 +47,7 @@ def rest(client):
 
 
 def stored():
-    return list(Plan.objects.order_by("pk").values_list("version", "accepted", "deleted_at"))
+    return list(PlanRow.objects.order_by("pk").values_list("version", "accepted", "deleted_at"))
 
 
 def change(row, by, **values):
@@ -76,7 +76,7 @@ def test_guest_cannot_change_other_options_over_rest(deal, mallory, rest, patch)
 
 
 def test_guest_cannot_change_an_option_in_the_recycle_bin(deal, mallory, rest):
-    Plan.objects.filter(pk=deal["A"].pk).update(deleted_at=deal["A"].created_at)
+    PlanRow.objects.filter(pk=deal["A"].pk).update(deleted_at=deal["A"].created_at)
 
     assert rest(mallory, "PATCH", deal["B"], {"requirements": []}).status_code == 403
 

@@ -6,7 +6,7 @@ import docx
 import pypdf
 import pytest
 
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services import worker
 from tests.browser.conftest import sign_in, violations
 from tests.browser.test_quick_start import CHOSEN, TYPED
@@ -89,4 +89,4 @@ def test_from_the_quick_start_to_a_superseded_release(scripted, alice, team):
     rows = page.get_by_role("row").all_inner_texts()
     assert "Valid until" in rows[1]
     assert "Superseded" in rows[2]
-    assert Plan.objects.count() == 2
+    assert PlanRow.objects.count() == 2

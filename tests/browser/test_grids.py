@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from planner.core.assumptions import assumed_places
 from planner.core.schema import Vm
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.sizing.derivation import derive
 from tests.browser.conftest import sign_in
@@ -291,7 +291,7 @@ def test_a_finding_comes_and_goes_as_the_form_is_typed_and_nothing_is_stored(scr
     page.select_option("[name='all-nodes-processor_hardware_virtualization']", "yes")
     expect(panel).not_to_contain_text(words)
 
-    assert Plan.objects.get(pk=row.pk).version == 1
+    assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
 def test_a_phone_shows_the_grid_without_pushing_the_page_sideways(scripted, stored, at):

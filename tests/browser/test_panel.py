@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import sign_in
@@ -41,14 +41,14 @@ def test_accepting_keeps_what_is_typed_and_checks_it_anew(scripted, plan):
     expect(accepted.locator("p[tabindex]")).to_be_focused()
     assert scripted.input_value("[name=cluster-name]") == "CLUSTER01"
     assert panel.get_by_text("CLUSTER_PRODUCTION_1 has").count() == 0
-    stored = snapshot(Plan.objects.get())
+    stored = snapshot(PlanRow.objects.get())
     assert [each.by for each in stored.accepted] == ["Alice"]
     assert stored.cluster.name == "CLUSTER_PRODUCTION_1"
 
     press(scripted, scripted.locator("button[name=stay]:not([aria-hidden])"))
 
     assert not scripted.title().startswith("Error")
-    assert snapshot(Plan.objects.get()).cluster.name == "CLUSTER01"
+    assert snapshot(PlanRow.objects.get()).cluster.name == "CLUSTER01"
 
 
 def test_a_reason_that_is_being_written_outlasts_a_new_check(scripted, plan):
@@ -157,7 +157,7 @@ def test_a_save_without_a_connection_leaves_the_page_as_it_is(scripted, plan):
     assert scripted.input_value("[name=cluster-name]") == "CLUSTER01"
     scripted.context.set_offline(False)
     press(scripted, save)
-    assert snapshot(Plan.objects.get()).cluster.name == "CLUSTER01"
+    assert snapshot(PlanRow.objects.get()).cluster.name == "CLUSTER01"
 
 
 def test_failed_check_does_not_replace_the_not_saved_message(scripted, plan):
@@ -190,7 +190,7 @@ def test_who_signed_in_anew_in_another_tab_saves_here(scripted, plan):
 
     press(scripted, scripted.locator("button[name=stay]:not([aria-hidden])"))
 
-    assert snapshot(Plan.objects.get()).cluster.name == "CLUSTER01"
+    assert snapshot(PlanRow.objects.get()).cluster.name == "CLUSTER01"
 
 
 def test_a_link_to_a_question_leads_into_its_field(scripted, plan):

@@ -2,7 +2,7 @@ import re
 
 import pytest
 
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from tests.browser.conftest import sign_in, violations
 from tests.browser.walk import press
 
@@ -43,7 +43,7 @@ def test_a_first_visit_leads_to_a_plan(page, alice, team):
     page.keyboard.press("Enter")
 
     page.wait_for_url(re.compile(r"/plans/[0-9a-f-]{36}/"))
-    assert Plan.objects.get().client_name == "Contoso"
+    assert PlanRow.objects.get().client_name == "Contoso"
 
 
 def test_answers_are_sent_once_and_the_status_says_what_is_done(scripted, alice, team):

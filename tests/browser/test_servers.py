@@ -4,7 +4,7 @@ from time import process_time
 
 import pytest
 
-from planner.models import ListPrice, Plan
+from planner.models import ListPrice, Plan as PlanRow
 from planner.rules import check
 from planner.services.plans.stored_plan import snapshot
 from planner.services.worker import run_batch
@@ -54,7 +54,7 @@ def test_an_export_leads_to_servers_costs_and_waves(page, alice, team):
     page.get_by_role("link", name="Plan the waves").click()
     check_page(page, "21 VMs move in")
 
-    plan = snapshot(Plan.objects.get())
+    plan = snapshot(PlanRow.objects.get())
     assert len(plan.nodes) == 2
     assert check(plan, stage="proposal").verdict != "not_buildable"
 

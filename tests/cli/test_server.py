@@ -5,7 +5,7 @@ import json
 import pytest
 
 from planner import cli
-from planner.models import ApiToken, Plan
+from planner.models import ApiToken, Plan as PlanRow
 from planner.rules import check
 from planner.services import jobs
 from planner.services.api_tokens import create_token
@@ -38,7 +38,7 @@ def test_a_plan_is_stored_checked_and_read_over_the_api(run, team):
     _, document = run("export", stored)
 
     assert (code, checked) == (0, 0)
-    assert str(Plan.objects.get().code) == stored
+    assert str(PlanRow.objects.get().code) == stored
     assert json.loads(findings.out)["verdict"] == "supported"
     assert json.loads(document.out) == json.loads((EXAMPLES / FILE).read_text("utf-8"))
 

@@ -1,8 +1,7 @@
 """Amounts in every form that people and programs write them in."""
 
 import pytest
-from hypothesis import given, settings
-from hypothesis import strategies as st
+from hypothesis import given, settings, strategies as st
 
 from planner.core.amounts import (
     APOSTROPHES,

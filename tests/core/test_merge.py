@@ -5,8 +5,7 @@ import random
 from dataclasses import fields, is_dataclass, replace
 
 import pytest
-from hypothesis import assume, given, settings
-from hypothesis import strategies as st
+from hypothesis import assume, given, settings, strategies as st
 
 from planner.core import rename_detection
 from planner.core.accepted_findings import move_accepted

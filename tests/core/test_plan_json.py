@@ -3,8 +3,7 @@ import json
 
 import jsonschema
 import pytest
-from hypothesis import given, settings
-from hypothesis import strategies as st
+from hypothesis import given, settings, strategies as st
 
 from planner import plan_json
 from planner.core.labels import FIELDS, choices

@@ -1,8 +1,7 @@
 """A sound design for a branch office on Windows Server 2019."""
 
 from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Witness
-from tests.designs import converged, workload
-from tests.designs import parts as p
+from tests.designs import converged, parts as p, workload
 
 V = "2019"
 

@@ -3,8 +3,7 @@
 from dataclasses import replace
 
 from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Witness
-from tests.designs import converged, workload
-from tests.designs import parts as p
+from tests.designs import converged, parts as p, workload
 
 
 def direct_fibre_2022():

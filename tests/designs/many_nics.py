@@ -1,8 +1,7 @@
 """A sound design with a NIC for every purpose, SR-IOV and guest clusters."""
 
 from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
-from tests.designs import parts as p
-from tests.designs import workload
+from tests.designs import parts as p, workload
 
 
 def many_nics_2019():

@@ -1,8 +1,7 @@
 """Sound designs of many nodes on older versions, with Fibre Channel and a NIC for each purpose."""
 
 from planner.core.schema import Interface, Node, Team, VirtualSwitch
-from tests.designs import fabrics, workload
-from tests.designs import parts as p
+from tests.designs import fabrics, parts as p, workload
 
 
 def a_vm_switch(name, via):

@@ -1,8 +1,7 @@
 """A sound design for an array that wants all iSCSI NICs in one subnet."""
 
 from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
-from tests.designs import parts as p
-from tests.designs import workload
+from tests.designs import parts as p, workload
 
 
 def one_iscsi_subnet_2012r2():

@@ -3,8 +3,7 @@
 from dataclasses import replace
 
 from planner.core.schema import Interface
-from tests.designs import converged
-from tests.designs import parts as p
+from tests.designs import converged, parts as p
 from tests.designs.windows_2022 import switchless_2022
 
 CABLES = ((1, 2), (1, 3), (2, 3))

@@ -11,8 +11,7 @@ from planner.core.schema import (
     Storage,
     Witness,
 )
-from tests.designs import converged, workload
-from tests.designs import parts as p
+from tests.designs import converged, parts as p, workload
 
 SMB = ("smb", "cluster", "live_migration")
 CLOUD = Witness(type="cloud", on_cluster=False, uses_dfs=False)

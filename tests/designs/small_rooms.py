@@ -3,8 +3,7 @@
 from dataclasses import replace
 
 from planner.core.schema import DomainController, Interface, Node
-from tests.designs import converged, fabrics, pools, workload
-from tests.designs import parts as p
+from tests.designs import converged, fabrics, parts as p, pools, workload
 
 
 def direct_iscsi_2022():

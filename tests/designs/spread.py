@@ -11,8 +11,7 @@ from planner.core.schema import (
     Storage,
     Witness,
 )
-from tests.designs import converged, workload
-from tests.designs import parts as p
+from tests.designs import converged, parts as p, workload
 
 SITES = ("North", "South")
 

@@ -3,8 +3,7 @@
 from dataclasses import replace
 
 from planner.core.schema import Node, Quorum, Storage, Volume, Witness
-from tests.designs import converged, fabrics, pools, workload
-from tests.designs import parts as p
+from tests.designs import converged, fabrics, parts as p, pools, workload
 
 
 def upgrading_2019():

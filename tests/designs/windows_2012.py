@@ -1,8 +1,7 @@
 """A sound design on Windows Server 2012: two nodes on shared SAS."""
 
 from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
-from tests.designs import parts as p
-from tests.designs import workload
+from tests.designs import parts as p, workload
 
 
 def shared_sas_2012():

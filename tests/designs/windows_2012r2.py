@@ -1,8 +1,7 @@
 """Sound designs on Windows Server 2012 R2: blades with cut adapters, and a converged LAN."""
 
 from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
-from tests.designs import parts as p
-from tests.designs import workload
+from tests.designs import parts as p, workload
 
 
 def blades_2012r2():

@@ -11,8 +11,7 @@ from planner.core.schema import (
     Volume,
     Witness,
 )
-from tests.designs import parts as p
-from tests.designs import workload
+from tests.designs import parts as p, workload
 
 
 def fibre_channel_2016():

@@ -1,7 +1,7 @@
 """Diagrams for draw.io: every line ends at a shape, and text of a plan stays text."""
 
 from dataclasses import replace
-from xml.etree import ElementTree as ET
+from xml.etree import ElementTree
 
 import pytest
 from django.urls import reverse
@@ -19,7 +19,7 @@ from tests.designs.windows_2019 import set_with_iscsi
 
 
 def pages(diagrams):
-    file = ET.fromstring(drawio_file(diagrams))  # noqa: S314 - our own
+    file = ElementTree.fromstring(drawio_file(diagrams))  # noqa: S314 - our own
     return {page.get("name"): list(page.iter("mxCell")) for page in file.iter("diagram")}
 
 
@@ -54,7 +54,7 @@ def test_the_file_has_a_page_for_each_diagram(sign_in, alice, team):
     web = sign_in(alice)
     answer = web.get(reverse("plan-diagrams-drawio", args=[row.code]))
     titles = [title for _, title in web.get(reverse("plan", args=[row.code])).context["diagrams"]]
-    file = ET.fromstring(answer.content)  # noqa: S314 - our own
+    file = ElementTree.fromstring(answer.content)  # noqa: S314 - our own
     assert [page.get("name") for page in file.iter("diagram")] == titles
     assert "diagrams-revision-1.drawio" in answer["Content-Disposition"]
 

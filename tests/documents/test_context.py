@@ -10,8 +10,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_engine
 from planner.rules import check
 from tests.documents.conftest import example
-from tests.support.builders import a_node, a_plan, a_vm, a_volume
-from tests.support.builders import storage as with_storage
+from tests.support.builders import a_node, a_plan, a_vm, a_volume, storage as with_storage
 
 
 def texts(table):

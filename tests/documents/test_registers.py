@@ -6,8 +6,7 @@ from dataclasses import replace
 
 import openpyxl
 import pytest
-from hypothesis import example, given, settings
-from hypothesis import strategies as st
+from hypothesis import example, given, settings, strategies as st
 
 from planner.core.fields import printable_text
 from planner.documents.registers import register_workbook

@@ -4,8 +4,7 @@ import csv
 import io
 import json
 
-from hypothesis import given, settings
-from hypothesis import strategies as st
+from hypothesis import given, settings, strategies as st
 
 from planner import plan_json, sandbox
 from planner.core.renaming import canonical

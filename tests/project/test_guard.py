@@ -3,7 +3,7 @@
 import pytest
 from django.test import RequestFactory
 
-from planner.models import Export, Plan, Revision, Team
+from planner.models import Export, Plan as PlanRow, Revision, Team
 from planner.services.plans.saving import create_plan
 from tests.support import guard
 from tests.support.builders import a_node, a_plan
@@ -26,14 +26,14 @@ def test_a_query_has_to_say_whose_rows_it_means(asked, row, bob, alice):
     def passes(rows):
         return guard.scoped(rows.query, asked)
 
-    assert passes(Plan.objects.visible_to(bob))
+    assert passes(PlanRow.objects.visible_to(bob))
     assert passes(Team.objects.of(bob))
-    assert not passes(Plan.objects.visible_to(alice))  # another user
-    assert not passes(Plan.objects.filter(code=row.code))
-    assert not passes(Plan.objects.exclude(pk=row.pk))
+    assert not passes(PlanRow.objects.visible_to(alice))  # another user
+    assert not passes(PlanRow.objects.filter(code=row.code))
+    assert not passes(PlanRow.objects.exclude(pk=row.pk))
     assert not passes(Revision.objects.filter(plan=row))  # not found by a query with that condition
 
-    asked.learn(Plan._meta.pk, row.pk)
+    asked.learn(PlanRow._meta.pk, row.pk)
 
     assert passes(Revision.objects.filter(plan=row))
     assert passes(Export.objects.filter(plan=row, state="done"))
@@ -42,7 +42,7 @@ def test_a_query_has_to_say_whose_rows_it_means(asked, row, bob, alice):
 
 
 def test_a_page_that_does_not_say_it_fails(monkeypatch, sign_in, alice, row):
-    monkeypatch.setattr(type(Plan.objects.all()), "visible_to", lambda self, user: self.all())
+    monkeypatch.setattr(type(PlanRow.objects.all()), "visible_to", lambda self, user: self.all())
 
     with pytest.raises(guard.UnscopedError):
         sign_in(alice).get("/plans/")

@@ -9,10 +9,9 @@ from django.db import connection
 from django.utils import timezone
 
 from planner.core.schema import Client
-from planner.models import Guest, Offer, Plan
+from planner.models import Guest, Offer, Plan as PlanRow
 from planner.offers import offer_json
-from planner.offers.schema import Offer as Document
-from planner.offers.schema import Option
+from planner.offers.schema import Offer as Document, Option
 from planner.services.audit_verification import first_broken_revision
 from planner.services.backup.integrity_check import broken_plans
 from planner.services.offers.drafts import draft
@@ -34,7 +33,7 @@ def _without_releases(monkeypatch):
 
 
 def migrate():
-    Plan.objects.update(option_of=None, letter="", accepted=None)
+    PlanRow.objects.update(option_of=None, letter="", accepted=None)
     migration.fill(apps, SimpleNamespace(connection=connection))
 
 
@@ -70,7 +69,7 @@ def test_plans_of_a_proposal_become_options_of_the_first(plan, alice, mallory):
 
     assert plans_of(one) == {"A": one, "C": two}
     assert plans_of(three) == {"": three}
-    assert Plan.objects.visible_to(mallory).get() == two
+    assert PlanRow.objects.visible_to(mallory).get() == two
     assert current_offer(one).version == 1
 
 
@@ -84,15 +83,15 @@ def test_a_plan_that_belongs_elsewhere_too_is_copied(plan, alice):
     migrate()
 
     assert (designs(one, alice), designs(two, alice)) == before
-    assert Plan.objects.count() == 6  # shared twice, and two once
-    assert plans_of(shared) == {"": Plan.objects.get(pk=shared.pk)}
+    assert PlanRow.objects.count() == 6  # shared twice, and two once
+    assert plans_of(shared) == {"": PlanRow.objects.get(pk=shared.pk)}
     copy = plans_of(one)["B"]
     assert (copy.version, copy.guests.count()) == (2, 0)
     stored = current_offer(one)
     assert stored.revisions.get().document == stored.document
     assert offer_json.dumps(read_offer(stored)) == stored.document
     assert not list(broken_plans())
-    assert not any(map(first_broken_revision, Plan.objects.all()))
+    assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 
 def test_a_copy_of_a_plan_whose_history_was_split_can_be_verified(plan, alice):
@@ -100,14 +99,14 @@ def test_a_copy_of_a_plan_whose_history_was_split_can_be_verified(plan, alice):
     other = a_plan(a_node("split1"), client=Client(name="Fabrikam"))
     split = save_plan(row=split, plan=other, version=1, by=alice)
     split_plan(row=split, by=alice)
-    Plan.objects.update(client_name="Fabrikam")
+    PlanRow.objects.update(client_name="Fabrikam")
     propose(one, A=one, B=split)
     propose(two, A=two, B=split)
 
     migrate()
 
     assert plans_of(one)["B"].history_from == 2
-    assert not any(map(first_broken_revision, Plan.objects.all()))
+    assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 
 def test_a_plan_named_twice_is_two_options(plan, alice):
@@ -131,15 +130,15 @@ def test_options_of_a_proposal_in_the_recycle_bin_stay_outside(plan, alice):
 
     migrate()
 
-    assert Plan.objects.visible_to(alice).get() == two
+    assert PlanRow.objects.visible_to(alice).get() == two
     assert {each.deleted_at for each in plans_of(one).values()} == {
-        Plan.objects.get(pk=one.pk).deleted_at
+        PlanRow.objects.get(pk=one.pk).deleted_at
     }
 
 
 def test_a_proposal_without_its_own_plan_and_plans_of_another_client(plan, alice):
     one, two, foreign = plan("one"), plan("two"), plan("foreign", client=Client(name="Contoso"))
-    Plan.objects.exclude(pk=foreign.pk).update(client_name="Fabrikam")
+    PlanRow.objects.exclude(pk=foreign.pk).update(client_name="Fabrikam")
     propose(one, A=two, B=foreign)
 
     migrate()

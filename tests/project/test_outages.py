@@ -13,7 +13,7 @@ from django.db import DatabaseError, connection
 from django.test import Client
 from psycopg import OperationalError, errors
 
-from planner.models import Plan, SectionDocument
+from planner.models import Plan as PlanRow, SectionDocument
 from planner.services import outages
 from planner.services.plans.saving import create_plan
 from planner.services.worker import Worker
@@ -48,7 +48,7 @@ def read_only():
 @pytest.mark.slow
 def test_every_page_can_be_read_from_a_read_only_database():
     there = world.build()
-    Plan.objects.update(rule_pack="")  # not checked yet
+    PlanRow.objects.update(rule_pack="")  # not checked yet
     usual = {}
     for route in ROUTES:
         cell = next((e for e in cells(route) if e.method == "GET" and e.needs and e.allowed), None)
@@ -59,7 +59,7 @@ def test_every_page_can_be_read_from_a_read_only_database():
     refused = []
     with read_only():
         with pytest.raises(DatabaseError):
-            Plan.objects.update(title="Written")
+            PlanRow.objects.update(title="Written")
         for route, (asked, status) in usual.items():
             try:
                 readable = there.send(*asked).status_code == status

@@ -21,8 +21,7 @@ import pypdf
 import pytest
 import tree_sitter_powershell
 from django.http import HttpResponse
-from hypothesis import HealthCheck, example, given, settings
-from hypothesis import strategies as st
+from hypothesis import HealthCheck, example, given, settings, strategies as st
 from tree_sitter import Language, Parser
 
 from planner import plan_json

@@ -8,7 +8,7 @@ from django.test.utils import CaptureQueriesContext
 
 from planner.core.renaming import rename_references
 from planner.core.schema import LiveMigration, Quorum
-from planner.models import Plan, SectionDocument
+from planner.models import Plan as PlanRow, SectionDocument
 from planner.plan_json import InvalidPlanError
 from planner.services.plans.revisions import Meanwhile, plan_as_of, revision_plan
 from planner.services.plans.saving import (
@@ -44,7 +44,7 @@ def row(team, alice, bob):
 
 
 def stored():
-    return snapshot(Plan.objects.get())
+    return snapshot(PlanRow.objects.get())
 
 
 def test_different_fields_of_one_section_are_both_kept(row, alice, bob):

@@ -7,7 +7,7 @@ import pytest
 from django.utils import timezone
 
 from planner.core.schema import Client, Requirement
-from planner.models import Event, Guest, Plan
+from planner.models import Event, Guest, Plan as PlanRow
 from planner.offers.schema import Offer, Option
 from planner.services.audit_verification import first_broken_revision
 from planner.services.clients import clients, retention
@@ -62,7 +62,7 @@ def test_a_letter_is_never_given_again(deal, alice):
     assert list(letters_offered(first)) == ["A", "C", "D"]  # there is room for three
     assert plans_of(first)["B"] == deal["B"]
 
-    Plan.objects.filter(pk=deal["B"].pk).update(letter="Z")
+    PlanRow.objects.filter(pk=deal["B"].pk).update(letter="Z")
     with pytest.raises(TooManyOptionsError):
         add_option(row=first, by=alice)
 
@@ -111,26 +111,26 @@ def test_a_guest_keeps_the_hardware_of_the_option_that_they_see(deal, alice, mal
     accept(release(deal["A"], alice), alice, "B")
 
     assert {each.plan for each in find_hardware(mallory, HardwareFilter())} == {deal["A"]}
-    (line,) = Plan.objects.visible_to(mallory).one_per_deal()
+    (line,) = PlanRow.objects.visible_to(mallory).one_per_deal()
     assert line.decided == deal["A"]
 
 
 def test_all_options_go_to_the_recycle_bin_and_come_back(deal, alice):
     recycle_bin.move_to_recycle_bin(row=deal["B"], by=alice)
-    assert not Plan.objects.filter(deleted_at=None).exists()
+    assert not PlanRow.objects.filter(deleted_at=None).exists()
     assert Event.objects.filter(kind="plan.binned").count() == 2
 
     recycle_bin.restore_plan(row=deal["A"], by=alice)
-    assert Plan.objects.filter(deleted_at=None).count() == 2
+    assert PlanRow.objects.filter(deleted_at=None).count() == 2
 
 
 def test_nothing_is_deleted_that_was_not_in_the_recycle_bin_for_its_time(deal, alice):
     recycle_bin.move_to_recycle_bin(row=deal["A"], by=alice)
-    Plan.objects.filter(pk=deal["B"].pk).update(deleted_at=None)
+    PlanRow.objects.filter(pk=deal["B"].pk).update(deleted_at=None)
     month = timezone.now() + timedelta(days=31)
 
     assert recycle_bin.delete_expired(now=month) == 1
-    assert Plan.objects.get() == deal["B"]
+    assert PlanRow.objects.get() == deal["B"]
 
     recycle_bin.move_to_recycle_bin(row=deal["B"], by=alice)
     recycle_bin.delete_expired(now=month)
@@ -142,8 +142,8 @@ def test_all_options_move_to_another_team(deal, alice, bob):
 
     move_plan(row=deal["B"], to=to, by=alice)
 
-    assert {each.team for each in Plan.objects.all()} == {to}
-    assert not Plan.objects.visible_to(bob).exists()
+    assert {each.team for each in PlanRow.objects.all()} == {to}
+    assert not PlanRow.objects.visible_to(bob).exists()
 
 
 def test_all_options_change_to_another_client_and_back(deal, alice):
@@ -198,23 +198,23 @@ def test_the_part_for_a_former_client_is_a_deal_with_its_proposal(team, deal, al
     offer = read_offer(current_offer(former["A"]))
     assert draft(former["A"], offer, alice).rows == former
     assert plans_of(first).keys() == {"A", "B"}
-    assert not any(map(first_broken_revision, Plan.objects.all()))
+    assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 
 def test_a_client_is_erased_with_all_options(team, deal, alice):
     change(deal["A"], alice, client=Client(name="Contoso"))
-    Plan.objects.filter(pk=deal["B"].pk).update(client_name="Contoso Ltd")  # by an older version
+    PlanRow.objects.filter(pk=deal["B"].pk).update(client_name="Contoso Ltd")  # by an older version
     client = clients.client_named("Contoso")
 
     assert b"records/revision.json" in b"".join(client_archive(team, client, day="2026-12-23"))
     assert retention.erase_client(team=team, client=client, by=alice) == 1
-    assert not Plan.objects.exists()
+    assert not PlanRow.objects.exists()
 
 
 def test_counts_have_a_deal_once(team, deal, alice):
     change(deal["A"], alice, client=Client(name="Contoso"))
     create_plan(team=team, plan=a_plan(a_node(), client=Client(name="Contoso")), by=alice)
 
-    (folder,) = clients.clients_with_plans(Plan.objects.visible_to(alice))
+    (folder,) = clients.clients_with_plans(PlanRow.objects.visible_to(alice))
 
     assert folder.plans == 2

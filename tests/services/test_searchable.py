@@ -4,8 +4,7 @@ import pytest
 from django.core.management import call_command
 
 from planner.core.schema import Certification, Hba, Storage, StorageArray
-from planner.models import Hba as HbaRow
-from planner.models import Nic, Node
+from planner.models import Hba as HbaRow, Nic, Node
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import a_nic, a_node, a_plan
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from django.db import transaction
 
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans import stored_plan
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.plans.stored_plan import KEPT, kept_snapshot, snapshot
@@ -38,7 +38,7 @@ def test_after_a_save_the_new_version_is_read(row, alice):
     old = kept_snapshot(row)
     save_plan(row=row, plan=replace(old, title="Another title"), version=1, by=alice)
 
-    now = kept_snapshot(Plan.objects.get())
+    now = kept_snapshot(PlanRow.objects.get())
 
     assert (old.title, now.title) == ("A plan", "Another title")
 
@@ -75,7 +75,7 @@ def test_a_save_that_came_to_nothing_leaves_no_other_plan_behind(row, alice):
         save_plan(row=row, plan=replace(old, title="Never"), version=1, by=alice)
         transaction.set_rollback(True)
 
-    assert kept_snapshot(Plan.objects.get()).title == "A plan"
+    assert kept_snapshot(PlanRow.objects.get()).title == "A plan"
 
 
 def test_sections_that_did_not_change_are_not_parsed_again(row, alice):
@@ -89,9 +89,9 @@ def test_sections_that_did_not_change_are_not_parsed_again(row, alice):
 
 
 def test_a_plan_deleted_at_this_moment_is_not_there(row):
-    stale = Plan.objects.get()
+    stale = PlanRow.objects.get()
     delete_plans(rows=[row])
     stored_plan.plan_of.cache_clear()
 
-    with pytest.raises(Plan.DoesNotExist):
+    with pytest.raises(PlanRow.DoesNotExist):
         kept_snapshot(stale)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.models import Event, Guest, Membership, Plan, Team
+from planner.models import Event, Guest, Membership, Plan as PlanRow, Team
 from planner.services.plans.saving import create_plan
 from planner.services.sharing import create_link
 from planner.services.teams import teams
@@ -22,7 +22,7 @@ def hers(alice):
 def test_a_plan_moves_with_its_history_and_authors(sign_in, alice, bob, row, hers):
     answer = sign_in(alice).post(f"/plans/{row.code}/access/move/", {"to": hers.pk})
 
-    moved = Plan.objects.get()
+    moved = PlanRow.objects.get()
     assert answer.headers["Location"] == f"/plans/{row.code}/"
     assert (moved.team, moved.revisions.get().author) == (hers, bob)
     assert sign_in(bob).get(f"/plans/{row.code}/").status_code == 404
@@ -67,7 +67,7 @@ def test_a_plan_moves_only_between_teams_of_its_owner(sign_in, alice, mallory, r
     answer = sign_in(alice).post(f"/plans/{row.code}/access/move/", {"to": theirs.pk})
 
     assert answer.status_code == 200
-    assert Plan.objects.get().team == row.team
+    assert PlanRow.objects.get().team == row.team
 
 
 def test_who_does_not_own_the_team_cannot_move_its_plans(sign_in, bob, row):

@@ -9,7 +9,7 @@ from django.apps import apps
 from django.urls import reverse
 
 from planner import rules
-from planner.models import Plan, SectionDocument
+from planner.models import Plan as PlanRow, SectionDocument
 from planner.rules import check, pack_version
 from planner.services.plans import stored_plan, verdicts
 from planner.services.plans.saving import create_plan, save_plan
@@ -36,11 +36,11 @@ def row(team, alice):
 
 def test_a_list_checks_what_was_saved_since(row, alice, sign_in):
     save_plan(row=row, plan=OTHER, version=1, by=alice)
-    assert Plan.objects.get().rule_pack == verdicts.OPEN
+    assert PlanRow.objects.get().rule_pack == verdicts.OPEN
 
     sign_in(alice).get(reverse("plans"))
 
-    report, now = check(OTHER, stage="proposal"), Plan.objects.get()
+    report, now = check(OTHER, stage="proposal"), PlanRow.objects.get()
     counts = {**report.points, "later": report.later_count}
     assert (now.verdict, {**now.counts, **counts}) == (report.verdict, now.counts)
     assert now.counts["nodes"] == len(OTHER.nodes)
@@ -48,18 +48,18 @@ def test_a_list_checks_what_was_saved_since(row, alice, sign_in):
 
 
 def test_a_verdict_on_an_older_version_is_not_stored_on_a_newer_one(row, alice):
-    Plan.objects.update(rule_pack="older")
-    stale = Plan.objects.get()
+    PlanRow.objects.update(rule_pack="older")
+    stale = PlanRow.objects.get()
     save_plan(row=row, plan=OTHER, version=1, by=alice)
 
     verdicts.settle_verdicts([stale])
 
-    assert Plan.objects.get().rule_pack == verdicts.OPEN
+    assert PlanRow.objects.get().rule_pack == verdicts.OPEN
     assert stale.counts["unknown"] == check(PLAN, stage="proposal").question_count
 
 
 def test_a_plan_that_is_deleted_at_this_moment_does_not_take_the_list_along(row, alice, sign_in):
-    Plan.objects.update(rule_pack="older")
+    PlanRow.objects.update(rule_pack="older")
     SectionDocument.objects.all().delete()
     stored_plan.plan_of.cache_clear()
     verdicts.report_on.cache_clear()
@@ -69,14 +69,14 @@ def test_a_plan_that_is_deleted_at_this_moment_does_not_take_the_list_along(row,
 
 def test_a_stored_verdict_is_checked_anew_when_support_ends(row, monkeypatch):
     verdicts.settle_verdicts([row])
-    before = Plan.objects.get()
+    before = PlanRow.objects.get()
     turned = f"{pack_version('2034-11-15')}"
     monkeypatch.setattr(rules, "pack_version", lambda: turned)
     monkeypatch.setattr(verdicts.timezone, "localdate", lambda: datetime.date(2034, 11, 15))
 
     assert verdicts.check_waiting_plans(10) == 1
 
-    now = Plan.objects.get()
+    now = PlanRow.objects.get()
     assert (now.rule_pack, before.rule_pack != turned) == (turned, True)
     points = check(PLAN, today="2034-11-15", stage="proposal").points
     assert {**now.counts, **points} == now.counts != before.counts
@@ -91,7 +91,7 @@ def to_certify(team, alice):
 
 
 def checked(row):
-    row = Plan.objects.get(pk=row.pk)
+    row = PlanRow.objects.get(pk=row.pk)
     verdicts.settle_verdicts([row])
     return row.stage, row.verdict, row.counts["unknown"], row.counts["later"]
 
@@ -108,13 +108,13 @@ def test_a_plan_is_checked_for_the_stage_of_its_newest_release(to_certify, alice
 
 
 def test_a_verdict_for_an_earlier_stage_is_not_stored_after_a_release(to_certify, alice):
-    Plan.objects.update(rule_pack="older")
-    stale = Plan.objects.get()
+    PlanRow.objects.update(rule_pack="older")
+    stale = PlanRow.objects.get()
     release_plan(row=to_certify, by=alice, status="construction")
 
     verdicts.settle_verdicts([stale])
 
-    assert (stale.verdict, Plan.objects.get().rule_pack) == ("supported", verdicts.OPEN)
+    assert (stale.verdict, PlanRow.objects.get().rule_pack) == ("supported", verdicts.OPEN)
 
 
 def test_plans_of_the_last_release_get_their_stage_and_no_remark_on_newer_rules(
@@ -126,7 +126,7 @@ def test_plans_of_the_last_release_get_their_stage_and_no_remark_on_newer_rules(
     release = release_plan(row=withdrawn, by=alice, status="as_built")
     withdraw_release(release=release, by=alice, because="A mistake")
     stored = {"verdict": "incomplete", "acceptable": False, "rule_pack": "older"}
-    Plan.objects.update(**stored, stage="proposal", grounds=["certification.not-looked-up"])
+    PlanRow.objects.update(**stored, stage="proposal", grounds=["certification.not-looked-up"])
 
     import_module("planner.migrations.0038_fill_stages_of_plans").fill(apps, None)
 
@@ -136,4 +136,4 @@ def test_plans_of_the_last_release_get_their_stage_and_no_remark_on_newer_rules(
         ("build", "incomplete", 1, 0),
         ("proposal", "supported", 0, 1),
     ]
-    assert not Plan.objects.exclude(judged_anew=None).exists()
+    assert not PlanRow.objects.exclude(judged_anew=None).exists()

@@ -27,8 +27,13 @@ from planner.sizing.costs import (
 )
 from planner.sizing.licences import LicencePrices
 from planner.sizing.move_settings import CostSettings
-from planner.sizing.prices import CLOUD_FOUNDATION, DATACENTER, STANDARD, VSPHERE_FOUNDATION
-from planner.sizing.prices import Price as CostPrice
+from planner.sizing.prices import (
+    CLOUD_FOUNDATION,
+    DATACENTER,
+    STANDARD,
+    VSPHERE_FOUNDATION,
+    Price as CostPrice,
+)
 from planner.sizing.server_choice import compare_servers
 from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
 from tests.sizing.worked_examples import LARGE as LARGE_VMS

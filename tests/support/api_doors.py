@@ -7,12 +7,12 @@ from itertools import product
 from django.http import HttpResponse
 from django.test import Client
 
-from planner.models import Plan, Team, User
+from planner.models import Plan as PlanRow, Team, User
 from planner.services.api_tokens import create_token
 
 
 def api_answers(
-    user: User, plans: Iterable[Plan], *, scope: str = "read", queries: Iterable[str] = ()
+    user: User, plans: Iterable[PlanRow], *, scope: str = "read", queries: Iterable[str] = ()
 ) -> Iterator[tuple[str, HttpResponse]]:
     """The answer to every GET about these plans, their teams, and words to search for."""
     _, token = create_token(user=user, name="Test", scope=scope, days=1)
@@ -36,7 +36,7 @@ PARTS = {  # what else an address names: the rows of a plan
 }
 
 
-def _addresses(path: str, plans: list[Plan]) -> set[str]:
+def _addresses(path: str, plans: list[PlanRow]) -> set[str]:
     if "{code}" not in path:
         teams = Team.objects.filter(plans__in=plans)
         return {path.format(team=each.pk) for each in teams} if "{team}" in path else {path}
@@ -50,7 +50,7 @@ def _addresses(path: str, plans: list[Plan]) -> set[str]:
 
 
 def api_refusals(
-    user: User, plans: Iterable[Plan], *, scope: str
+    user: User, plans: Iterable[PlanRow], *, scope: str
 ) -> Iterator[tuple[str, HttpResponse]]:
     """The answers to changes that are not possible: nothing is sent that could be stored."""
     _, token = create_token(user=user, name="Test", scope=scope, days=1)

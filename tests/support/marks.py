@@ -11,7 +11,7 @@ from django.test import override_settings
 from planner import plan_json
 from planner.core.price_list import ListedPrice
 from planner.core.schema import Client
-from planner.models import Plan, User
+from planner.models import Plan as PlanRow, User
 from planner.offers.schema import Price
 from planner.services import sharing
 from planner.services.api_tokens import create_token
@@ -52,7 +52,7 @@ def marked(there: World) -> dict[str, tuple[str, ...]]:
     for side, client in ((there.ours, CLIENT), (there.theirs, FOREIGN_CLIENT)):
         row = _plan_for(side, client[0].title())
         secrets += _secrets(side, row)
-    for row in Plan.objects.filter(team=there.ours.team):
+    for row in PlanRow.objects.filter(team=there.ours.team):
         _price(row, there.ours.owner)
     listed = ListedPrice(kind="server", name="Schneeglocke", cents=765_432_100, currency="EUR")
     seen = list_digest(price_list(there.ours.team))
@@ -66,13 +66,13 @@ def marked(there: World) -> dict[str, tuple[str, ...]]:
     }
 
 
-def _plan_for(side: Side, client: str) -> Plan:
+def _plan_for(side: Side, client: str) -> PlanRow:
     example = plan_json.loads((EXAMPLES / "article-2nic-lab.json").read_bytes())
     plan = replace(example, title=f"{client} cluster", client=Client(name=client))
     return create_plan(team=side.team, plan=plan, by=side.owner)
 
 
-def _secrets(side: Side, row: Plan) -> list[str]:
+def _secrets(side: Side, row: PlanRow) -> list[str]:
     with override_settings(**SETTINGS):
         for path in ("geheim-1", "geheim-2"):
             webhook, key = create_webhook(
@@ -84,7 +84,7 @@ def _secrets(side: Side, row: Plan) -> list[str]:
     return [key, link, token]
 
 
-def _price(row: Plan, by: User) -> None:
+def _price(row: PlanRow, by: User) -> None:
     stored = current_offer(row)
     if stored is None:
         return

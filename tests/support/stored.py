@@ -1,8 +1,8 @@
 """Plans as they are stored."""
 
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
 
 
 def now(row):
-    return snapshot(Plan.objects.get(pk=row.pk))
+    return snapshot(PlanRow.objects.get(pk=row.pk))

@@ -19,7 +19,7 @@ from django.utils import timezone
 from planner import models, plan_json
 from planner.core import schema
 from planner.documents.registers import register_workbook
-from planner.models import Guest, Membership, Plan, Role, Team
+from planner.models import Guest, Membership, Plan as PlanRow, Role, Team
 from planner.services import comments
 from planner.services.api_tokens import create_token
 from planner.services.client_replies import NewReply, save_reply
@@ -112,8 +112,8 @@ def stored_rows():
 @cache
 def _queries():
     quote, queries = connection.ops.quote_name, {}
-    for model in (Team, Plan, *tenant_models()):
-        ignored = CACHED_COLUMNS if model is Plan else ()
+    for model in (Team, PlanRow, *tenant_models()):
+        ignored = CACHED_COLUMNS if model is PlanRow else ()
         columns = [quote(each.column) for each in model._meta.fields if each.name not in ignored]
         table = quote(model._meta.db_table)
         queries[model.__name__] = f"SELECT {', '.join(columns)} FROM {table} ORDER BY 1"  # noqa: S608
@@ -124,7 +124,7 @@ def _queries():
 class Scene:
     """A plan with something for every write to change. A colleague who owns the team made it."""
 
-    row: Plan
+    row: PlanRow
     colleague: Person
     people: dict[str, Person]
 
@@ -157,7 +157,7 @@ class Scene:
     def details_form(self):
         """The form with the title and the client, as it was before any option was accepted."""
         with undone():
-            Plan.objects.update(accepted=None)
+            PlanRow.objects.update(accepted=None)
             return self._form("plan-requirements-tab", "engagement")
 
     @cached_property

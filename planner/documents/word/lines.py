@@ -4,8 +4,7 @@ from collections.abc import Iterator, Sequence
 from typing import TypeVar
 
 from docx.document import Document as WordDocument
-from docx.table import Table as WordTable
-from docx.table import _Cell
+from docx.table import Table as WordTable, _Cell
 from docx.text.paragraph import Paragraph
 
 from planner.documents.content.blocks import Line, runs

@@ -6,8 +6,7 @@ from django.db.models import Model
 
 from planner.core.client_names import normalized_name, same_client, without_legal_form
 from planner.core.plan import Plan
-from planner.models import Export, Revision
-from planner.models import Plan as PlanRow
+from planner.models import Export, Plan as PlanRow, Revision
 from planner.services.clients import client_change
 
 

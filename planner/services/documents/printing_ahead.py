@@ -13,7 +13,7 @@ from typing import Any
 from django.db.models import Manager, QuerySet
 from django.utils import timezone
 
-from planner.models import Document, Export, Job, Offer, OfferDocument, Plan, User
+from planner.models import Document, Export, Job, Offer, OfferDocument, Plan as PlanRow, User
 from planner.services import jobs
 from planner.services.documents import exports, production
 from planner.services.documents.exports import ExportOptions
@@ -27,7 +27,7 @@ KEPT_FOR = datetime.timedelta(days=1)
 State = Document.State
 
 
-def prepare_build_plan(row: Plan, by: User) -> None:
+def prepare_build_plan(row: PlanRow, by: User) -> None:
     """Start printing the build plan of the current revision, unless it exists."""
     _prepare(row.exports, by, exports.export_values(row, ExportOptions()))
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from planner.models import Plan, User
+from planner.models import Plan as PlanRow, User
 from planner.offers.prices import total
 from planner.offers.schema import Offer
 from planner.services.offers.drafts import draft
@@ -10,7 +10,7 @@ from planner.services.offers.released import released_offer
 from planner.services.offers.storing import current_offer, read_offer
 
 
-def option_prices(first: Plan, user: User) -> tuple[Offer | None, Mapping[str, int | None]]:
+def option_prices(first: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, int | None]]:
     """The offer, and the total of each option in cents without VAT; None while a price is open."""
     stored = current_offer(first)
     if stored is None:

@@ -4,28 +4,28 @@ from django.db import transaction
 from django.db.models import F
 from django.utils import timezone
 
-from planner.models import Offer, Plan, User
+from planner.models import Offer, Plan as PlanRow, User
 from planner.services.clients.client_change import since_client_change
 from planner.services.clients.client_periods import confirm_same_client
 
 RECOVERED = "Restored after the client was renamed"
 
 
-def has_hidden_proposal(row: Plan) -> bool:
+def has_hidden_proposal(row: PlanRow) -> bool:
     """Whether the plan has a proposal from before it changed to its present client."""
     at = row.client_since_at
     return at is not None and row.offers.filter(made_at__lt=at).exists()
 
 
 @transaction.atomic
-def recover_renamed_client(*, row: Plan, by: User) -> None:
+def recover_renamed_client(*, row: PlanRow, by: User) -> None:
     """Confirm that the client was only renamed, and bring back the proposal from before.
 
     Somebody may have started the proposal again in the meantime. The one that was released last
     goes on then, or the original if none was, and the other appears among its revisions.
     """
     confirm_same_client(row=row, by=by)
-    first = Plan.objects.get(pk=row.option_of_id or row.pk)
+    first = PlanRow.objects.get(pk=row.option_of_id or row.pk)
     offers = list(since_client_change(first.offers.select_for_update(), first))
     if len(offers) < 2:
         return

@@ -4,8 +4,7 @@ from dataclasses import dataclass, replace
 
 from planner.core.plan import Plan
 from planner.core.shared_requirements import follow_requirements
-from planner.models import Action, User
-from planner.models import Plan as PlanRow
+from planner.models import Action, Plan as PlanRow, User
 from planner.services.permissions import NotAllowedError, authorize
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import kept_snapshot

@@ -8,10 +8,14 @@ from django.http import Http404, HttpRequest
 from django.urls import reverse
 from ninja.errors import Throttled, ValidationError
 
-from planner.models import Action, ApiToken, Plan, Team, User
+from planner.models import Action, ApiToken, Plan as PlanRow, Team, User
 from planner.services.api_tokens import record_token_download
-from planner.services.permissions import NotAllowedError, allowed_actions, authorize
-from planner.services.permissions import is_member as is_member
+from planner.services.permissions import (
+    NotAllowedError,
+    allowed_actions,
+    authorize,
+    is_member as is_member,
+)
 from planner.services.plans.stored_plan import kept_snapshot
 from planner.web.http import PageRequest, public_url
 from planner.web.plan_access import OpenedPlan
@@ -31,11 +35,11 @@ def check_limit(request: HttpRequest, action: str) -> None:
 
 def find_plan(
     request: HttpRequest, code: UUID, action: Action = Action.READ, *, for_team: bool = False
-) -> Plan:
+) -> PlanRow:
     """The plan, if the owner of the token may do this with it; else 404. See ``authorize``."""
     try:
         return authorize(user_of(request), code, action, for_team=for_team)
-    except (Plan.DoesNotExist, NotAllowedError):
+    except (PlanRow.DoesNotExist, NotAllowedError):
         raise Http404 from None
 
 
@@ -48,12 +52,12 @@ def open_plan(
     return OpenedPlan(row, kept_snapshot(row), may, is_closed=row.is_closed)
 
 
-def deal_of_team(request: HttpRequest, code: UUID, action: Action = Action.READ) -> Plan:
+def deal_of_team(request: HttpRequest, code: UUID, action: Action = Action.READ) -> PlanRow:
     """The plan that has the offer: the first of its deal. Guests see no prices."""
     return find_plan(request, code, action, for_team=True).first_of_deal
 
 
-def tell_download(request: HttpRequest, name: str, team: Team, plan: Plan | None = None) -> None:
+def tell_download(request: HttpRequest, name: str, team: Team, plan: PlanRow | None = None) -> None:
     """Record in the activity what a program got."""
     token: ApiToken = vars(request)["auth"]
     record_token_download(token=token, team=team, name=name, plan=plan)

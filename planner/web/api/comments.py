@@ -12,7 +12,7 @@ from pydantic import AfterValidator, ConfigDict, Field
 
 from planner import models
 from planner.core.fields import normalize_text
-from planner.models import Action, Plan
+from planner.models import Action, Plan as PlanRow
 from planner.services import comments
 from planner.web.api.access import find_plan, is_member, open_plan, refuse, user_of
 from planner.web.api.lists import Page, Paging, part_of, tell_location
@@ -188,19 +188,19 @@ def delete_comment(request: HttpRequest, code: UUID, comment: int) -> Status[Non
     return Status(204, None)
 
 
-def _thread(row: Plan, pk: int) -> models.Comment:
+def _thread(row: PlanRow, pk: int) -> models.Comment:
     threads = comments.threads_on([row], for_guest=not is_member(row))
     found: models.Comment = get_object_or_404(threads.select_related("by", "resolved_by"), pk=pk)
     return found
 
 
-def _comment(row: Plan, pk: int) -> models.Comment:
+def _comment(row: PlanRow, pk: int) -> models.Comment:
     """A comment or reply that this person sees, or a thread in which they see a reply."""
     found = comments.comments_on([row], for_guest=not is_member(row)).filter(pk=pk).first()
     return found or _thread(row, pk)
 
 
-def _described(row: Plan, threads: list[models.Comment]) -> list[Comment]:
+def _described(row: PlanRow, threads: list[models.Comment]) -> list[Comment]:
     is_guest = not is_member(row)
 
     def said(comment: models.Comment) -> dict[str, Any]:

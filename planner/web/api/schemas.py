@@ -13,7 +13,7 @@ from pydantic.config import JsonDict
 
 from planner.core.fields import normalize_text
 from planner.core.price_list import ListedPrice
-from planner.models import Plan, Revision, SearchTerm, User
+from planner.models import Plan as PlanRow, Revision, SearchTerm, User
 from planner.services.clients.client_change import change_text
 from planner.services.search import Hardware
 from planner.web.api.lists import Page
@@ -85,11 +85,11 @@ class PlanSummary(Schema):
     cluster: str | None = Field(None, description="Its name, if a proposal has several clusters.")
 
     @classmethod
-    def of_rows(cls, rows: Iterable[Plan], user: User) -> list[PlanSummary]:
+    def of_rows(cls, rows: Iterable[PlanRow], user: User) -> list[PlanSummary]:
         """Describe rows; other plans of their deals are named where the person may read them."""
         rows = list(rows)
         named = {pk for row in rows for pk in (row.option_of_id, row.accepted_id) if pk}
-        visible = Plan.objects.visible_to(user).filter(pk__in=named)
+        visible = PlanRow.objects.visible_to(user).filter(pk__in=named)
         codes: dict[int | None, uuid.UUID] = dict(visible.values_list("pk", "code"))
         same = cls.model_fields.keys() - {"client", "team", "option_of", "accepted"}
         return [
@@ -104,7 +104,7 @@ class PlanSummary(Schema):
         ]
 
     @classmethod
-    def of(cls, row: Plan, user: User) -> PlanSummary:
+    def of(cls, row: PlanRow, user: User) -> PlanSummary:
         """Describe a row."""
         return cls.of_rows([row], user)[0]
 

@@ -20,8 +20,7 @@ from planner.services.client_questions import MOST_VALUES, Answer, value_key
 from planner.web.build.question_list import OpenQuestion, place_text
 from planner.web.forms.field_factory import NO_PLAN, FieldFactory
 from planner.web.forms.fields import ParsedField, read_list
-from planner.web.grid.empty_addresses import FIELDS as ADDRESSES
-from planner.web.grid.empty_addresses import FILL
+from planner.web.grid.empty_addresses import FIELDS as ADDRESSES, FILL
 from planner.web.public_links import PublicLinkForm
 
 LONGEST_QUESTION = 300

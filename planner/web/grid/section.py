@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
 from planner.core.fields import same_name
-from planner.core.plan import Plan as CorePlan
+from planner.core.plan import Plan
 from planner.web.grid.assumed import confirm_pressed
 from planner.web.grid.blocks import Block
 from planner.web.grid.empty_addresses import FILL, fill_empty_addresses
@@ -34,8 +34,8 @@ ALL_COLUMNS = "all-columns"  # session key: names of the grids that show every c
 def tab_view(
     page: str,
     template: str,
-    facts: Callable[[CorePlan], dict[str, Any]] = lambda plan: {},
-    follow: Callable[[CorePlan], ExtraAction] | None = None,
+    facts: Callable[[Plan], dict[str, Any]] = lambda plan: {},
+    follow: Callable[[Plan], ExtraAction] | None = None,
 ) -> Callable[..., HttpResponse]:
     """The view of a page: one of its tabs, by default the first; ``facts`` are for its template.
 
@@ -56,8 +56,8 @@ def tab_page(
     page: str,
     slug: str | None,
     template: str,
-    facts: Callable[[CorePlan], dict[str, Any]],
-    follow: Callable[[CorePlan], ExtraAction] | None,
+    facts: Callable[[Plan], dict[str, Any]],
+    follow: Callable[[Plan], ExtraAction] | None,
 ) -> HttpResponse:
     """Show a tab, check it with the posted values (htmx, nothing stored), or save it."""
     opened = open_plan(request, code)
@@ -93,7 +93,7 @@ def tab_page(
     return render_tab(request, opened, at, form, sent, template, pager, all_columns, extra)
 
 
-def confirmed(request: PageRequest, opened: OpenedPlan, section: PlanSection) -> CorePlan:
+def confirmed(request: PageRequest, opened: OpenedPlan, section: PlanSection) -> Plan:
     """The plan for the values of a form: with those confirmed by its button."""
     if "confirm" not in request.POST:
         return opened.plan

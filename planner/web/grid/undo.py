@@ -12,8 +12,7 @@ from django.views.decorators.http import require_POST
 
 from planner.core.plan import Plan
 from planner.core.positions import position_text
-from planner.models import Plan as PlanRow
-from planner.models import User
+from planner.models import Plan as PlanRow, User
 from planner.services.clients.client_choice import ClientChange
 from planner.services.plans.saving import FaultyPlanError, Saved, StaleSaveError
 from planner.services.plans.shared_changes import SharedChangeError

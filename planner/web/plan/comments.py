@@ -13,8 +13,7 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.models import Action, Comment, Guest, User
-from planner.models import Plan as PlanRow
+from planner.models import Action, Comment, Guest, Plan as PlanRow, User
 from planner.services import comments
 from planner.services.comments import may_edit, mention_handles, plan_readers, text_with_mentions
 from planner.services.plans.stored_plan import kept_snapshot

@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
 from planner.comparison import lines_by_section
-from planner.models import Action, Plan
+from planner.models import Action, Plan as PlanRow
 from planner.services.clients.client_change import change_text
 from planner.services.documents import exports
 from planner.services.documents.exports import ExportOptions
@@ -46,7 +46,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     return render(request, "plan/comparison.html", context)
 
 
-def _asked(request: PageRequest, row: Plan) -> tuple[int, int]:
+def _asked(request: PageRequest, row: PlanRow) -> tuple[int, int]:
     """The two revisions in the address; by default the last save."""
     after = revision_asked(request, "to", row, row.version)
     return revision_asked(request, "from", row, max(1, after - 1), or_earlier=True), after

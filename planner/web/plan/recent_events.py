@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from django.urls import reverse
 
-from planner.models import Action, ClientReply, Plan, User
+from planner.models import Action, ClientReply, Plan as PlanRow, User
 from planner.models.releases import LARGE_OF_RELEASE
 from planner.services.client_replies import words
 from planner.services.clients.client_change import change_text, since_client_change
@@ -29,7 +29,7 @@ class Event:
     text: str
 
 
-def recent_events(opened: OpenedPlan, options: Sequence[Plan]) -> list[Event]:
+def recent_events(opened: OpenedPlan, options: Sequence[PlanRow]) -> list[Event]:
     """The newest events that this user may see, the newest first.
 
     Comments are those on all ``options``, which the user may read.
@@ -51,7 +51,7 @@ def _revisions(opened: OpenedPlan) -> Iterator[Event]:
         )
 
 
-def _comments(opened: OpenedPlan, options: Sequence[Plan]) -> Iterator[Event]:
+def _comments(opened: OpenedPlan, options: Sequence[PlanRow]) -> Iterator[Event]:
     comments = comments_on(options, for_guest=opened.is_guest).filter(deleted_at=None)
     url = reverse("plan-comments", args=[opened.row.code])
     written = comments.select_related("by", "thread", "plan").order_by("-made_at")

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from planner.core.formatting import TIMES, and_list, pluralize
-from planner.core.plan import Plan as CorePlan
+from planner.core.plan import Plan
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.languages import LANGUAGES
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.offers.pieces import pieces
 from planner.offers.schema import Offer, Piece
 from planner.services.deals import deal_of
@@ -83,7 +83,7 @@ class ToldChange:
 
 
 def tell_change(
-    answers: Sequence[str], row: Plan, preview: ChangePreview, *, with_price: bool
+    answers: Sequence[str], row: PlanRow, preview: ChangePreview, *, with_price: bool
 ) -> ToldChange:
     """``answers`` are the changed ones in words; prices and dates are for members of the team."""
     before, after = (Counter(pieces(each.plan)) for each in (preview.before, preview.after))
@@ -103,7 +103,7 @@ def tell_change(
     )
 
 
-def _date_change(first: Plan) -> DateChange | None:
+def _date_change(first: PlanRow) -> DateChange | None:
     """What becomes of the dates that the client has, as a change needs a new release."""
     if deal_of(first).stage not in ("sent", "asked"):
         return None
@@ -126,14 +126,14 @@ def _counted(counts: Counter[Piece], names: Mapping[Piece, str]) -> list[str]:
     return [f"{count} {TIMES} {names[piece]}" for piece, count in counts.items()]
 
 
-def _prices(row: Plan, plan: CorePlan) -> Offer:
+def _prices(row: PlanRow, plan: Plan) -> Offer:
     """The proposal of the deal, whose prices are for pieces of the plan; an empty one for none."""
     stored = current_offer(row.option_of or row)
     return with_pieces(read_offer(stored) if stored else Offer(), {"": plan}, TEXTS)
 
 
 def _price_change(
-    row: Plan,
+    row: PlanRow,
     offer: Offer,
     before: Counter[Piece],
     after: Counter[Piece],

@@ -4,8 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from planner.core.plan import Plan
-from planner.models import Action
-from planner.models import Plan as PlanRow
+from planner.models import Action, Plan as PlanRow
 from planner.rules import check
 from planner.services.plans.stored_plan import kept_snapshot
 from planner.services.plans.verdicts import verdict_terms

@@ -13,8 +13,7 @@ from django.utils.text import slugify
 from django.views.decorators.http import require_http_methods, require_safe
 
 from planner.core.amounts import AmbiguousError, AmountReader
-from planner.core.formatting import date as written_date
-from planner.core.formatting import pluralize
+from planner.core.formatting import date as written_date, pluralize
 from planner.core.money import cents_text, currency_in, read_cents, read_currency
 from planner.core.price_list import KINDS, ListedPrice
 from planner.importers.dates import read_date

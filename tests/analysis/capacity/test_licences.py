@@ -3,8 +3,7 @@ from dataclasses import replace
 from itertools import combinations
 
 import pytest
-from hypothesis import given, settings
-from hypothesis import strategies as st
+from hypothesis import given, settings, strategies as st
 
 from planner.analysis.capacity.licences import licences, most_by_node, needs_rights
 from planner.analysis.placement import place_after_failure

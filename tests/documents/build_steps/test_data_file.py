@@ -6,8 +6,7 @@ import typing
 
 import pytest
 import tree_sitter_powershell
-from hypothesis import given, settings
-from hypothesis import strategies as st
+from hypothesis import given, settings, strategies as st
 from tree_sitter import Language, Parser
 
 from planner.core.plan import VERSIONS

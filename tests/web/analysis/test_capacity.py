@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan, a_vm, example
 
@@ -67,7 +67,7 @@ def test_what_if_stands_beside_the_plan_and_is_not_stored(page_of):
     assert rows["Nodes"] == ["8", "7"]
     assert rows["VMs"] == ["150", "152"]
     assert rows["Free memory with 1 node down"] == ["3,071.2\u202fGiB", "2,116.8\u202fGiB"]
-    assert Plan.objects.get().version == 1
+    assert PlanRow.objects.get().version == 1
 
 
 def test_prices_are_the_readers_own(page_of):

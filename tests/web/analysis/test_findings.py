@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from planner import rules
 from planner.core.schema import AcceptedFinding
-from planner.models import Membership, Plan
+from planner.models import Membership, Plan as PlanRow
 from planner.rules import Level
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
@@ -132,10 +132,10 @@ def test_findings_of_one_rule_are_accepted_together(web, alike):
     answer = accept(web, alike, fold, [first, third])
 
     assert answer.url == url("plan-findings", alike)
-    accepted = snapshot(Plan.objects.get()).accepted
+    accepted = snapshot(PlanRow.objects.get()).accepted
     assert [each.subject for each in accepted] == [first, third]
     assert {(each.reason, each.by) for each in accepted} == {("Known.", "Eve")}
-    left = a_fold(Plan.objects.get(), str(fold.level), 1)
+    left = a_fold(PlanRow.objects.get(), str(fold.level), 1)
     assert second in [each.finding.subject for each in left.to_accept]
 
 
@@ -149,7 +149,7 @@ def test_a_blocker_cannot_be_accepted(web, stored):
     )
 
     assert "Blockers cannot be accepted" in answer.content.decode()
-    assert snapshot(Plan.objects.get()).accepted == ()
+    assert snapshot(PlanRow.objects.get()).accepted == ()
 
 
 def test_no_form_offers_to_accept_a_blocker_or_a_question(web, stored):

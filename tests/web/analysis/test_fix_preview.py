@@ -6,7 +6,7 @@ from html import unescape
 import pytest
 from django.urls import reverse
 
-from planner.models import Membership, Plan
+from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import example
 from tests.support.edits import edited
@@ -79,7 +79,7 @@ def test_applies_what_was_shown_and_can_be_undone(web, row, faulty):
     assert [n.dns_registration for n in now(row).networks_for("cluster", "iscsi")] == [False, False]
     said = web.get(answer["Location"])
     assert "Done: Set the power plan to High performance; Disable DNS registration." in text(said)
-    assert Plan.objects.get().revisions.first().summary.startswith("Set the power plan")
+    assert PlanRow.objects.get().revisions.first().summary.startswith("Set the power plan")
     web.post(reverse("plan-undo", args=[row.code]), {"version": "2"})
     assert now(row) == faulty
 
@@ -106,7 +106,7 @@ def test_what_is_no_fix_here_changes_nothing(web, row, fix):
 
     assert 'id="apply"' not in text(page)
     assert "Nothing to fix" in text(answer)
-    assert Plan.objects.get().version == 1
+    assert PlanRow.objects.get().version == 1
 
 
 def test_a_colleagues_change_of_the_same_field_is_not_overwritten(web, row, bob, faulty):

@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.core.plan import Plan as CorePlan
+from planner.core.plan import Plan
 from planner.core.schema import Client
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.import_vms import add_export, count_vms
 from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan
@@ -37,7 +37,7 @@ EXPORT = Inventory(
 
 @pytest.fixture
 def row(team, alice):
-    plan = CorePlan(
+    plan = Plan(
         title="Cluster for Contoso",
         client=Client(name="Contoso"),
         environment="production",
@@ -63,13 +63,13 @@ def test_groups_share_a_cluster_where_they_have_one_name(sign_in, alice, row):
     assert "All VMs are in one cluster" in page.text
     page = web.post(address(row, "plan-servers-clusters-create"), follow=True)
     assert "No plans created" in page.text
-    assert Plan.objects.count() == 1
+    assert PlanRow.objects.count() == 1
 
 
 def test_each_cluster_gets_a_plan_with_its_part_of_the_export(sign_in, alice, row):
     sign_in(alice).post(address(row, "plan-servers-clusters-create"))
 
-    production, dmz = Plan.objects.exclude(pk=row.pk).order_by("pk")
+    production, dmz = PlanRow.objects.exclude(pk=row.pk).order_by("pk")
     assert (dmz.title, dmz.client_name) == ("Cluster for Contoso, DMZ", "Contoso")
     assert len(snapshot(row).vms) == 6
     assert [vm.name for vm in snapshot(dmz).vms] == ["web6", "web7"]
@@ -77,4 +77,4 @@ def test_each_cluster_gets_a_plan_with_its_part_of_the_export(sign_in, alice, ro
     assert [each.name for each in move.inventory.hosts] == ["esx2"]
     assert move.settings.servers == stored_move(production).settings.servers == (SERVER,)
     count_vms(row=dmz, plan=snapshot(dmz), version=1, by=alice, rules=CountRules(with_off=True))
-    assert len(snapshot(Plan.objects.get(pk=dmz.pk)).vms) == 3
+    assert len(snapshot(PlanRow.objects.get(pk=dmz.pk)).vms) == 3

@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from planner.core.price_list import ListedPrice
 from planner.importers.vms.inventory import Inventory, SourceUse, SourceVm
-from planner.models import ListPrice, Plan
+from planner.models import ListPrice, Plan as PlanRow
 from planner.rules import check
 from planner.services.import_vms import add_export
 from planner.services.moves import stored_move
@@ -37,7 +37,7 @@ def address(row, name="plan-servers-choice"):
 
 
 def stored(row):
-    return snapshot(Plan.objects.get(pk=row.pk))
+    return snapshot(PlanRow.objects.get(pk=row.pk))
 
 
 def test_the_cheapest_servers_with_what_limits_them_and_where_vms_restart(web, row):
@@ -55,7 +55,7 @@ def test_the_cheapest_servers_with_what_limits_them_and_where_vms_restart(web, r
     assert sum(len(each.found.restarted) for each in best.failures) == 40
     assert "5 servers run all 40 VMs, even if one fails" in page.text
     assert "not set: Unsized" in page.text
-    assert Plan.objects.get(pk=row.pk).version == 1
+    assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
 def test_a_price_list_is_read_and_stays_in_the_form(web, row):
@@ -169,7 +169,7 @@ def test_impossible_assumptions_are_refused(web, row, typed, message):
 
     (field,) = typed
     assert message in str(page.context["sizing"].errors[field])
-    assert Plan.objects.get(pk=row.pk).version == 1
+    assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
 def test_one_press_creates_a_whole_plan_that_is_not_blocked(web, row):
@@ -191,8 +191,8 @@ def test_one_press_creates_a_whole_plan_that_is_not_blocked(web, row):
 
 def test_the_next_cluster_of_a_deal_continues_names_and_addresses(web, row, team, alice):
     other = create_plan(team=team, plan=stored(row), by=alice)
-    Plan.objects.filter(pk=row.pk).update(cluster="Production")
-    Plan.objects.filter(pk=other.pk).update(cluster="DMZ", option_of=row)
+    PlanRow.objects.filter(pk=row.pk).update(cluster="Production")
+    PlanRow.objects.filter(pk=other.pk).update(cluster="DMZ", option_of=row)
     for each in (row, other):
         web.post(address(each), SMALL)
         web.post(address(each, "plan-servers-create"), {"version": "1", "server": "Small"})
@@ -269,7 +269,7 @@ def test_processors_may_be_sized_by_measured_use(web, team, alice):
     add_export(row=row, by=alice, inventory=Inventory("List", (app, other)), file_name="a")
 
     def sized_by(basis):
-        version = Plan.objects.get(pk=row.pk).version
+        version = PlanRow.objects.get(pk=row.pk).version
         sent = {**USUAL, "growth": "0", "storage": "iscsi", "basis": basis, "version": version}
         return web.post(address(row), sent, follow=True)
 
@@ -287,7 +287,7 @@ def test_processors_may_be_sized_by_measured_use(web, team, alice):
     assert by_peak.context["overview"].work.memory_gib == 640
 
     more = Inventory("List", (app, other, replace(app, row=4, name="NEW")))
-    add_export(row=Plan.objects.get(pk=row.pk), by=alice, inventory=more, file_name="b")
+    add_export(row=PlanRow.objects.get(pk=row.pk), by=alice, inventory=more, file_name="b")
     assert web.get(address(row)).context["sizing"]["basis"].value() == "peak"
 
 

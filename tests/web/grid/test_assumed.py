@@ -9,7 +9,7 @@ from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
 from planner.core.schema import Assumption
-from planner.models import Membership, Plan
+from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing.derivation import derive
@@ -32,7 +32,7 @@ def step(row, slug):
 
 
 def assumed(row):
-    return assumed_places(snapshot(Plan.objects.get(pk=row.pk)))
+    return assumed_places(snapshot(PlanRow.objects.get(pk=row.pk)))
 
 
 def press(web, url, place, **typed):
@@ -152,7 +152,7 @@ def test_what_was_typed_is_saved_with_a_confirmed_field(web, row):
 
     press(web, url, place, **{"item-name": "HOST-B"})
 
-    assert snapshot(Plan.objects.get(pk=row.pk)).nodes[1].name == "HOST-B"
+    assert snapshot(PlanRow.objects.get(pk=row.pk)).nodes[1].name == "HOST-B"
     assert "nodes/HOST-B/memory_gib" not in assumed(row)
     assert "nodes/HOST-B/processor/sockets" in assumed(row)
 

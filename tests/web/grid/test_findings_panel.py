@@ -9,7 +9,7 @@ from django.utils.html import escape
 
 from planner import rules
 from planner.core.schema import AcceptedFinding, CapacityPolicy
-from planner.models import Membership, Plan
+from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.grid.section_page import PICTURED_NODES, QUESTIONS_SHOWN
@@ -36,7 +36,7 @@ def step_url(row, slug):
 
 
 def now():
-    return snapshot(Plan.objects.get())
+    return snapshot(PlanRow.objects.get())
 
 
 def panel_of(web, row, slug):

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from planner.core.schema import Processor
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.grid.sections import PLAN_SECTIONS
@@ -37,7 +37,7 @@ def test_a_grid_begins_with_seven_columns_at_most(spec):
 
 
 def nodes(row):
-    return snapshot(Plan.objects.get(pk=row.pk)).nodes
+    return snapshot(PlanRow.objects.get(pk=row.pk)).nodes
 
 
 def test_what_all_rows_share_is_shown_and_changed_once(web, row):

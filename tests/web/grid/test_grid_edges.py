@@ -20,12 +20,11 @@ from planner.core.schema import (
     VmNic,
     Volume,
 )
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.web.grid import grid, page_grid
 from planner.web.grid.list_actions import copy_network_layout, fill_down, with_copies
-from planner.web.grid.lists import NICS, VMS
-from planner.web.grid.lists import VMS as VM_GRID
+from planner.web.grid.lists import NICS, VMS, VMS as VM_GRID
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, an_interface
 from tests.support.pages import form_data, tab_url
 from tests.support.stored import now
@@ -270,7 +269,7 @@ def test_saving_a_page_of_odd_names_untouched_changes_nothing(web, stored, slug,
 
     assert answer.status_code == 302
     assert now(row) == before
-    assert Plan.objects.get(pk=row.pk).version == 1
+    assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
 @pytest.fixture

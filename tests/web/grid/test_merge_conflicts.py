@@ -8,7 +8,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.grid.page_form import PageForm
@@ -42,7 +42,7 @@ def lan(**values):
 
 
 def stored():
-    return snapshot(Plan.objects.get())
+    return snapshot(PlanRow.objects.get())
 
 
 def plain(answer):
@@ -62,7 +62,7 @@ def test_the_chooser_shows_both_values_and_what_was_before(web, row, network, bo
     answer = web.post(network, {**mine, "stay": "1"})
 
     words = plain(answer)
-    saved = Plan.objects.get().revisions.first().made_at
+    saved = PlanRow.objects.get().revisions.first().made_at
     assert "Bob changed this while you were writing" in words
     assert (
         "Network LAN: VLAN Yours: 12 "
@@ -342,7 +342,7 @@ def test_a_save_into_a_plan_that_was_just_deleted_is_not_found(web, row, network
     applied = PageForm.applied
 
     def deleted_first(form):
-        Plan.objects.all().delete()
+        PlanRow.objects.all().delete()
         return applied(form)
 
     monkeypatch.setattr(PageForm, "applied", deleted_first)

@@ -4,7 +4,7 @@ import pytest
 from django.http import QueryDict
 
 from planner.core.schema import Storage, VmDisk, Volume
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.grid import lists, storage_lists
@@ -239,7 +239,7 @@ def test_several_disks_in_a_row_become_several_disks(sign_in, alice, row, text, 
     saved = web.post(address, {**form_data(shown), "stay": "1"})
 
     assert saved.status_code == 302
-    old, new = snapshot(Plan.objects.get(pk=row.pk)).vms
+    old, new = snapshot(PlanRow.objects.get(pk=row.pk)).vms
     assert old.disks == ()
     assert new.disks == tuple(VmDisk(name=name, size_gib=size) for name, size in sizes)
 

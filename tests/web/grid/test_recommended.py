@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import example
@@ -31,7 +31,7 @@ def test_one_press_answers_what_has_a_recommended_value(web, row):
 
     answer = web.post(url, typed, follow=True)
 
-    host = snapshot(Plan.objects.get(pk=row.pk)).host
+    host = snapshot(PlanRow.objects.get(pk=row.pk)).host
     assert (host.system_drive, host.firewall) == ("C:", "windows")
     assert host.power_plan == "balanced"
     assert "Done: " in answer.content.decode()

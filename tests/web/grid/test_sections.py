@@ -11,7 +11,7 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.core.schema import AcceptedFinding, ClusterAddress, Network
-from planner.models import Membership, Plan, User
+from planner.models import Membership, Plan as PlanRow, User
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import plan_of, snapshot
 from planner.web.grid.sections import PLAN_SECTIONS
@@ -73,7 +73,7 @@ def test_saving_every_page_unchanged_changes_nothing(web, stored, name):
         assert answer.status_code == 302, url
         assert now(row) == before, url
 
-    assert Plan.objects.get(pk=row.pk).version == 1
+    assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -119,7 +119,7 @@ def test_wrong_values_come_back_with_a_summary(web, stored):
     assert 'href="#div_id_item-memory_gib">Memory has to be a number' in page
     assert "BMC address (iDRAC, iLO) is not an IPv4 or IPv6 address." in page
     assert form_data(answer)["item-memory_gib"] == ["a lot"]
-    assert Plan.objects.get(pk=row.pk).version == 1
+    assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
 def test_a_new_item_is_added_at_the_end(web, stored):
@@ -235,7 +235,7 @@ def table_post(web, row, slug, kind, number, action, **extra):
     for step in ("nodes" if kind == "nodes" else kind,):
         names = [each.name for each in getattr(item, step.replace("-", "_"))]
     url = reverse(f"plan-item-{action}", args=[row.code, slug, kind, number])
-    version = Plan.objects.get(pk=row.pk).version
+    version = PlanRow.objects.get(pk=row.pk).version
     return web.post(url, {"version": version, "was": names[number - 1], **extra})
 
 

@@ -10,7 +10,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.models import Comment, CommentNotice, Event, Guest, Membership, Plan, User
+from planner.models import Comment, CommentNotice, Event, Guest, Membership, Plan as PlanRow, User
 from planner.services import comment_notifications, comments
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import a_network, a_nic, a_node, a_plan
@@ -82,7 +82,7 @@ def test_a_comment_stands_at_its_place_and_is_counted(row, bob, alice):
     made = Comment.objects.get()
     assert answer["Location"] == f"{address(row)}#c-{made.pk}"
     assert (made.section, made.subject, made.field) == ("networks", "networks/LAN", "vlan")
-    assert Plan.objects.get().open_comments == {"networks": 1}
+    assert PlanRow.objects.get().open_comments == {"networks": 1}
     web = web_of(alice)
     assert "1 open comment" in web.get(tab_url(row.code, "nodes")).text
     assert "Comments (1 open)</a>" in web.get(reverse("plan", args=[row.code])).text
@@ -133,11 +133,11 @@ def test_a_thread_is_answered_resolved_and_reopened(row, alice, bob):
 
     change(bob, thread, "answer", "Because.")
     change(bob, thread, "resolve")
-    assert Plan.objects.get().open_comments == {}
+    assert PlanRow.objects.get().open_comments == {}
     change(alice, thread, "answer", "Too late")
     change(alice, thread, "reopen")
 
-    assert Plan.objects.get().open_comments == {"nodes": 1}
+    assert PlanRow.objects.get().open_comments == {"nodes": 1}
     assert [each.text for each in thread.answers.all()] == ["Because."]
     assert [each.kind for each in Event.objects.order_by("number")] == [
         "comment.made",
@@ -168,10 +168,10 @@ def test_a_deleted_comment_keeps_its_place_and_loses_its_words(row, alice, bob):
     change(bob, mine, "delete")
     assert Comment.objects.get(pk=mine.pk).text == "A secret"
     change(alice, mine, "delete")
-    assert Plan.objects.get().open_comments == {"": 1}
+    assert PlanRow.objects.get().open_comments == {"": 1}
     change(bob, mine.answers.get(), "delete")
 
-    assert Plan.objects.get().open_comments == {}
+    assert PlanRow.objects.get().open_comments == {}
     assert "Deleted." in web_of(bob).get(address(row)).text
     assert set(Comment.objects.values_list("text", flat=True)) == {""}
 

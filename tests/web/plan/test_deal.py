@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.documents.build_progress import ONCE, step_progress
-from planner.models import ClientReply, Plan
+from planner.models import ClientReply, Plan as PlanRow
 from planner.services import releases, sharing
 from planner.services.build_records import tick
 from planner.services.deals import deal_changed, deal_of
@@ -88,7 +88,7 @@ def report_of(outcome):
 
 def test_at_no_point_of_a_deal_is_the_next_step_wrong(web, client, team, alice, release):
     web.post(reverse("plan-quick-start"), {**SENT, "team": team.pk})
-    row = Plan.objects.get()
+    row = PlanRow.objects.get()
     assert state(web, row) == ("Your turn", "Draft", "Send the proposal to Contoso")
 
     at = reverse("plan-proposal", args=[row.code])
@@ -221,7 +221,7 @@ def test_the_deal_of_a_former_client_is_over(web, complete, alice):
     assert state(web, complete)[1] == "Draft"
     former = split_plan(row=complete, by=alice)
     assert deal_of(former).stage == "ordered"
-    assert deal_of(Plan.objects.get(pk=complete.pk)).stage == "draft"
+    assert deal_of(PlanRow.objects.get(pk=complete.pk)).stage == "draft"
 
 
 def test_only_the_next_stage_can_be_entered(web, complete):

@@ -7,7 +7,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
-from planner.models import Export, Membership, Plan
+from planner.models import Export, Membership, Plan as PlanRow
 from planner.services import jobs
 from planner.services.documents import exports
 from planner.services.plans.saving import create_plan, save_plan
@@ -56,7 +56,7 @@ def test_a_verdict_is_told_where_somebody_had_asked_for_it(row, sign_in, alice):
     page = sign_in(alice).get(address("plan-history", row))
 
     (day,) = page.context["days"]
-    verdict = Plan.objects.get().verdict
+    verdict = PlanRow.objects.get().verdict
     assert [entry.verdict for entry in day.entries] == [verdict, verdict, None, None, verdict]
 
 
@@ -116,7 +116,7 @@ def test_a_save_is_undone_from_the_history(row, sign_in, alice):
     page = web.post(reverse("plan-undo", args=[row.code]), {"version": 4, "back": history})
 
     assert page["Location"] == history
-    assert Plan.objects.get().title == "Third"
+    assert PlanRow.objects.get().title == "Third"
     assert "Undone: Title: Third \u2192 Fourth" in web.get(history).text
 
 
@@ -144,11 +144,11 @@ def test_an_old_revision_comes_back_as_a_new_one(row, sign_in, alice):
 
     web.post(address("plan-history-restore", row, 2), {"version": 4})
 
-    now = Plan.objects.get()
+    now = PlanRow.objects.get()
     assert (now.version, now.title) == (5, "Second")
     assert now.revisions.first().summary == "Restored revision 2"
     web.post(reverse("plan-undo", args=[row.code]), {"version": 5})
-    assert Plan.objects.get().title == "Fourth"
+    assert PlanRow.objects.get().title == "Fourth"
 
 
 def test_nothing_is_restored_over_a_save_that_was_not_seen(row, sign_in, alice, bob):
@@ -157,7 +157,7 @@ def test_nothing_is_restored_over_a_save_that_was_not_seen(row, sign_in, alice, 
     page = sign_in(alice).post(address("plan-history-restore", row, 2), {"version": 4})
 
     assert "Bob has since saved revision 5." in page.text
-    assert Plan.objects.get().title == "Fifth"
+    assert PlanRow.objects.get().title == "Fifth"
     assert page.context["found"].before.number == 5
 
 
@@ -169,7 +169,7 @@ def test_the_current_revision_and_none_cannot_be_restored(row, sign_in, alice, n
 def test_a_copy_of_an_old_revision(row, sign_in, alice):
     sign_in(alice).post(address("plan-duplicate", row, revision=2))
 
-    made = Plan.objects.exclude(pk=row.pk).get()
+    made = PlanRow.objects.exclude(pk=row.pk).get()
     assert made.title == "Second (copy)"
     assert made.revisions.get().summary == "Copied from revision 2 of Second"
 

@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.core.schema import Client
-from planner.models import Guest, Plan
+from planner.models import Guest, Plan as PlanRow
 from planner.offers.schema import Price
 from planner.rules import pack_version
 from planner.services.api_tokens import create_token
@@ -166,7 +166,7 @@ def test_an_acceptance_without_its_option_is_completed(sign_in, alice, deal):
     web, mark = sign_in(alice), reverse("plan-stage", args=[deal["A"].code])
     release(deal["A"], alice)
     at = timezone.now()
-    Plan.objects.filter(pk=deal["A"].pk).update(accepted_at=at, turn=None)
+    PlanRow.objects.filter(pk=deal["A"].pk).update(accepted_at=at, turn=None)
 
     step = web.get(page_of(deal["A"])).context["next"]
     assert step.title == "Tell which option the client accepted"
@@ -205,8 +205,8 @@ def test_a_deal_is_one_line_with_the_accepted_option(sign_in, alice, deal):
     assert listed() == [deal["A"]]
     assert listed(q="option B") == [deal["A"]]
     accept(release(deal["A"], alice), alice, "B")
-    Plan.objects.update(verdict="supported", rule_pack=pack_version())
-    Plan.objects.filter(pk=deal["A"].pk).update(verdict="unsupported")
+    PlanRow.objects.update(verdict="supported", rule_pack=pack_version())
+    PlanRow.objects.filter(pk=deal["A"].pk).update(verdict="unsupported")
     assert listed(verdict="supported") == [deal["A"]]
     assert web.get("/plans/", {"verdict": "unsupported"}).context["page"].paginator.count == 0
 
@@ -216,7 +216,7 @@ def test_the_next_step_is_that_of_the_accepted_option_after_an_update_of_the_rul
 ):
     web = sign_in(alice)
     accept(release(deal["A"], alice), alice, "B")
-    Plan.objects.update(rule_pack="", counts={})
+    PlanRow.objects.update(rule_pack="", counts={})
 
     pages = [web.get(url) for url in ("/plans/", f"/plans/{deal['A'].code}/")]
 
@@ -243,4 +243,4 @@ def test_the_recycle_bin_has_a_deal_once_and_gives_it_back(sign_in, alice, team,
 
     web.post(reverse("team-recycle-bin-restore", args=[team.pk, row.code]))
     assert web.get(reverse("team", args=[team.pk])).context["plan_count"] == 1
-    assert Plan.objects.filter(deleted_at=None).count() == 2
+    assert PlanRow.objects.filter(deleted_at=None).count() == 2

@@ -10,7 +10,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner import rules
-from planner.models import Guest, Membership, Plan, Team, User
+from planner.models import Guest, Membership, Plan as PlanRow, Team, User
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.validation.draft_plan import MISSING
@@ -139,7 +139,7 @@ def test_a_plan_is_made_from_nothing(web, team):
 
     answer = web.post(reverse("plan-new"), data)
 
-    row = Plan.objects.get()
+    row = PlanRow.objects.get()
     assert answer.url == url("plan", row)
     assert snapshot(row) == a_plan(title="New", environment="lab", windows_server="2022")
 
@@ -149,7 +149,7 @@ def test_a_plan_needs_a_title(web, team):
 
     assert "<title>Error: New plan" in text(answer)
     assert '<a href="#id_title">Title: This field is required.</a>' in text(answer)
-    assert not Plan.objects.exists()
+    assert not PlanRow.objects.exists()
 
 
 def test_a_form_without_a_file_leads_to_where_it_is_chosen(web, team):
@@ -164,7 +164,7 @@ def test_a_plan_is_made_from_an_example(web, team, name):
     web.post(reverse("plan-from-example", args=[name]), {"team": team.pk})
 
     plan = example(name)
-    assert snapshot(Plan.objects.get()) == plan
+    assert snapshot(PlanRow.objects.get()) == plan
 
 
 def test_no_example_of_that_name(web, team):
@@ -181,7 +181,7 @@ def test_nobody_makes_plans_in_a_team_of_others(web, mallory):
     web.post(reverse("plan-from-example", args=[NAMES[0]]), {"team": hers.pk})
     upload(web, hers, (EXAMPLES / "article-fc.json").read_bytes())
 
-    assert not Plan.objects.exists()
+    assert not PlanRow.objects.exists()
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -193,7 +193,7 @@ def test_a_plan_downloaded_as_json_is_read_back(web, team, stored, name):
 
     assert answer["Content-Disposition"].startswith('attachment; filename="')
     assert made.status_code == 302
-    copies = [snapshot(each) for each in Plan.objects.all()]
+    copies = [snapshot(each) for each in PlanRow.objects.all()]
     assert len(copies) == 2
     assert copies[0] == copies[1]
 
@@ -214,7 +214,7 @@ def test_a_file_that_is_no_plan_is_explained(web, team, data, name, said):
 
     assert "<title>Error: New plan" in text(answer)
     assert said in text(answer)
-    assert not Plan.objects.exists()
+    assert not PlanRow.objects.exists()
 
 
 def test_every_fault_of_a_file_is_listed_with_its_path(web, team):
@@ -228,7 +228,7 @@ def test_every_fault_of_a_file_is_listed_with_its_path(web, team):
     assert "3 errors in the file" in page
     for place in ("nodes[0].memory_gib", "networks[1].vlan", "colour"):
         assert f"<code>{place}</code>" in page
-    assert not Plan.objects.exists()
+    assert not PlanRow.objects.exists()
 
 
 def test_a_file_that_is_too_large_is_not_read(web, team, monkeypatch):
@@ -242,13 +242,13 @@ def test_a_list_of_vms_is_no_plan_and_has_its_place(web, team):
     page = text(upload(web, team, b"Name,vCPUs,Memory GB\nWEB01,2,8\n", "vms.csv"))
 
     assert "This is a list of 1 VM, not a plan." in page
-    assert not Plan.objects.exists()
+    assert not PlanRow.objects.exists()
 
 
 def test_a_validation_report_starts_a_draft_that_says_what_is_missing(web, team):
     made = upload(web, team, VALIDATION_REPORT.read_bytes(), "Validation Report.htm")
 
-    row = Plan.objects.get()
+    row = PlanRow.objects.get()
     assert made.url == url("plan", row)
     assert row.title == (
         "Compute1, Compute2 and 2 more: draft from the validation report of 2017-11-19"
@@ -261,7 +261,7 @@ def test_half_a_validation_report_is_refused_with_the_cure(web, team):
     page = text(upload(web, team, VALIDATION_REPORT.read_bytes()[:100_000], "Report.htm"))
 
     assert "The report is incomplete, so tests may be missing. Copy the file again." in page
-    assert not Plan.objects.exists()
+    assert not PlanRow.objects.exists()
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -304,12 +304,12 @@ def test_a_finding_is_accepted_and_taken_back(web, stored):
 
     web.post(url("plan-findings-accept", row), acceptance(row))
 
-    (accepted,) = snapshot(Plan.objects.get()).accepted
+    (accepted,) = snapshot(PlanRow.objects.get()).accepted
     assert (accepted.reason, accepted.by) == ("Known.\nAgreed.", "Alice")
     assert "Accepted by Alice" in text(web.get(url("plan-findings", row)))
     data = {"rule": accepted.rule, "subject": accepted.subject, "version": "2"}
     web.post(url("plan-findings-withdraw", row), data)
-    assert snapshot(Plan.objects.get()).accepted == ()
+    assert snapshot(PlanRow.objects.get()).accepted == ()
 
 
 @pytest.mark.parametrize("missing", ["reason", "by"])
@@ -319,7 +319,7 @@ def test_accepting_needs_a_reason_and_a_name(web, stored, missing):
     answer = web.post(url("plan-findings-accept", row), acceptance(row, **{missing: " "}))
 
     assert "<title>Error: Findings" in text(answer)
-    assert snapshot(Plan.objects.get()).accepted == ()
+    assert snapshot(PlanRow.objects.get()).accepted == ()
 
 
 def test_only_what_is_found_can_be_accepted(web, stored):
@@ -327,7 +327,7 @@ def test_only_what_is_found_can_be_accepted(web, stored):
 
     web.post(url("plan-findings-accept", row), acceptance(row, rule="nodes.nothing-such"))
 
-    assert snapshot(Plan.objects.get()).accepted == ()
+    assert snapshot(PlanRow.objects.get()).accepted == ()
 
 
 def test_taking_back_what_was_not_accepted(web, stored):
@@ -350,10 +350,10 @@ def test_a_plan_is_duplicated_after_asking(web, stored):
     row = stored()
 
     assert web.get(url("plan-duplicate", row)).status_code == 200
-    assert Plan.objects.count() == 1
+    assert PlanRow.objects.count() == 1
     web.post(url("plan-duplicate", row))
 
-    titles = sorted(Plan.objects.values_list("title", flat=True))
+    titles = sorted(PlanRow.objects.values_list("title", flat=True))
     assert titles == [row.title, f"{row.title} (copy)"]
 
 
@@ -361,10 +361,10 @@ def test_a_plan_is_deleted_after_asking(web, stored):
     row = stored()
 
     assert web.get(url("plan-delete", row)).status_code == 200
-    assert Plan.objects.count() == 1
+    assert PlanRow.objects.count() == 1
     web.post(url("plan-delete", row))
 
-    assert Plan.objects.get().deleted_at
+    assert PlanRow.objects.get().deleted_at
     assert web.get(url("plan", row)).status_code == 404
 
 
@@ -403,7 +403,7 @@ def test_a_stranger_finds_nothing(client, stored, mallory):
     }
 
     assert {key: each.status_code for key, each in answers.items()} == dict.fromkeys(answers, 404)
-    assert snapshot(Plan.objects.get()) == snapshot(row)
+    assert snapshot(PlanRow.objects.get()) == snapshot(row)
 
 
 def test_a_viewer_changes_nothing(client, stored, team):
@@ -419,7 +419,7 @@ def test_a_viewer_changes_nothing(client, stored, team):
     }
 
     assert {name: each.status_code for name, each in answers.items()} == dict.fromkeys(answers, 404)
-    assert snapshot(Plan.objects.get()) == snapshot(row)
+    assert snapshot(PlanRow.objects.get()) == snapshot(row)
 
 
 def test_without_a_session_every_page_asks_to_sign_in(client, stored):
@@ -460,7 +460,7 @@ def test_a_colleague_was_faster(web, stored, bob):
     answer = web.post(url("plan-item-remove", row, "requirements", "vms", 2), data, follow=True)
 
     assert "Bob changed this meanwhile." in text(answer)
-    assert snapshot(Plan.objects.get()).vms == theirs.vms
+    assert snapshot(PlanRow.objects.get()).vms == theirs.vms
 
 
 def test_a_copy_goes_together_with_what_a_colleague_removed(web, stored, bob):
@@ -471,7 +471,7 @@ def test_a_copy_goes_together_with_what_a_colleague_removed(web, stored, bob):
 
     web.post(url("plan-item-copy", row, "requirements", "vms", 1), data)
 
-    now = snapshot(Plan.objects.get()).vms
+    now = snapshot(PlanRow.objects.get()).vms
     assert (now[:-1], len(now)) == (plan.vms[1:], len(plan.vms))
 
 

@@ -10,7 +10,7 @@ from django.urls import reverse
 
 from planner.core.hardware import model_of
 from planner.core.schema import Certification, Node, StorageArray
-from planner.models import Membership, Plan, Team
+from planner.models import Membership, Plan as PlanRow, Team
 from planner.services.library import keep_hardware
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
@@ -90,7 +90,7 @@ def errors(response):
 def test_twelve_answers_become_a_plan(send, team):
     page = send()
 
-    row = Plan.objects.get()
+    row = PlanRow.objects.get()
     plan = snapshot(row)
     assert page.url == reverse("plan", args=[row.code])
     assert (row.team, plan.client.name, len(plan.nodes)) == (team, "Contoso", 3)
@@ -204,7 +204,7 @@ def test_wrong_answers_are_told_at_their_field_and_on_top(send, changes, field, 
     assert errors(page)[field] == [said]
     assert f'<a href="#id_{field}' in page.text
     assert page.text.count(f'id="id_{field}_error"') == 1
-    assert not Plan.objects.exists()
+    assert not PlanRow.objects.exists()
 
 
 def test_nothing_typed_is_lost(send):
@@ -246,7 +246,7 @@ def test_answers_that_do_not_go_together_are_told(send, changes, field):
 def test_vms_come_from_an_export(send, web):
     page = send(**ROW, export=a_file())
 
-    plan = snapshot(Plan.objects.get())
+    plan = snapshot(PlanRow.objects.get())
     assert {vm.name for vm in plan.vms} == {"SQL01", "WEB01"}
     told = web.get(page.url).text
     assert "2 VMs imported from vms.csv. 1 row left out: powered off, or no VM." in told
@@ -255,7 +255,7 @@ def test_vms_come_from_an_export(send, web):
 def test_an_export_with_a_gap_comes_in_and_the_gap_is_told(send, web):
     page = send(**ROW, export=a_file(EXPORT.replace(b"SQL01,8,64", b"SQL01,8,lots")))
 
-    vms = {vm.name: vm.memory_gib for vm in snapshot(Plan.objects.get()).vms}
+    vms = {vm.name: vm.memory_gib for vm in snapshot(PlanRow.objects.get()).vms}
     assert vms == {"SQL01": None, "WEB01": 8}
     assert "memory of SQL01 (&quot;lots&quot; in the file)" in web.get(page.url).text
 
@@ -266,7 +266,7 @@ def test_an_export_is_kept_while_other_fields_are_wrong(send):
 
     send(**ROW, held=page.context["form"].imported.as_text(), use_held="on")
 
-    assert {vm.name for vm in snapshot(Plan.objects.get()).vms} == {"SQL01", "WEB01"}
+    assert {vm.name for vm in snapshot(PlanRow.objects.get()).vms} == {"SQL01", "WEB01"}
 
 
 def test_an_export_that_was_kept_can_be_dropped(send, answers):
@@ -309,7 +309,7 @@ def test_certifications_of_typed_models_come_from_the_library(send, team, alice)
 
     send(servers="known", server="Dell PowerEdge R660")
 
-    plan = snapshot(Plan.objects.get())
+    plan = snapshot(PlanRow.objects.get())
     assert {node.certification for node in plan.nodes} == {known}
     assert plan.storage.arrays[0].certification is None
 
@@ -322,7 +322,7 @@ def test_typed_answers_survive_the_end_of_a_session(client, alice, team):
     again = client.get(back)
 
     assert 'value="Kept"' in again.text
-    assert not Plan.objects.exists()
+    assert not PlanRow.objects.exists()
 
 
 def test_the_plan_goes_to_the_chosen_team(send, alice):
@@ -331,7 +331,7 @@ def test_the_plan_goes_to_the_chosen_team(send, alice):
 
     send(team=other.pk)
 
-    assert Plan.objects.get().team == other
+    assert PlanRow.objects.get().team == other
 
 
 def test_only_who_may_write_gets_the_questions(web, alice):

@@ -5,7 +5,16 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from planner.models import Event, Export, Guest, Membership, Plan, Revision, SectionDocument, Team
+from planner.models import (
+    Event,
+    Export,
+    Guest,
+    Membership,
+    Plan as PlanRow,
+    Revision,
+    SectionDocument,
+    Team,
+)
 from planner.services import jobs, worker
 from planner.services.documents import exports
 from planner.services.plans import recycle_bin
@@ -66,7 +75,7 @@ def test_a_recycle_bin_deletes_nothing_of_another_team(sign_in, alice, binned):
     answer = sign_in(alice).post(f"/teams/{other.pk}/recycle-bin/{binned.code}/delete/")
 
     assert answer.status_code == 404
-    assert Plan.objects.filter(pk=binned.pk).exists()
+    assert PlanRow.objects.filter(pk=binned.pk).exists()
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -79,7 +88,7 @@ def test_who_takes_out_and_who_deletes_permanently(sign_in, team, bob, alice, bi
     deleted = web.post(f"{place}/delete/").status_code
 
     assert (taken_out, deleted) == ROLES[role]
-    assert Plan.objects.exists() is (role != "owner")
+    assert PlanRow.objects.exists() is (role != "owner")
 
 
 def test_guests_find_no_bin_and_cannot_delete(sign_in, team, row, mallory):
@@ -88,7 +97,7 @@ def test_guests_find_no_bin_and_cannot_delete(sign_in, team, row, mallory):
 
     assert web.post(f"/plans/{row.code}/delete/").status_code == 404
     assert web.get(f"/teams/{team.pk}/recycle-bin/").status_code == 404
-    assert not Plan.objects.get().deleted_at
+    assert not PlanRow.objects.get().deleted_at
 
 
 def test_a_plan_that_is_not_in_the_recycle_bin_is_not_deleted_permanently(
@@ -102,11 +111,11 @@ def test_a_plan_that_is_not_in_the_recycle_bin_is_not_deleted_permanently(
 @pytest.mark.parametrize(("minutes", "left"), [(1, 1), (0, 0)])
 def test_the_worker_empties_the_bin_after_a_month(binned, minutes, left):
     since = timezone.now() - timedelta(days=30) + timedelta(minutes=minutes)
-    Plan.objects.update(deleted_at=since)
+    PlanRow.objects.update(deleted_at=since)
 
     worker.delete_old_data()
 
-    assert Plan.objects.count() == left
+    assert PlanRow.objects.count() == left
 
 
 def test_what_is_deleted_permanently_takes_its_history_and_files_along(

@@ -8,7 +8,7 @@ import pytest
 from django.urls import reverse
 
 from planner import plan_json
-from planner.models import Plan
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing.derivation import derive
@@ -58,7 +58,7 @@ def test_a_derived_plan_is_the_same_as_one_typed_page_by_page(web, alice, team, 
     wanted = create_plan(team=team, plan=derived, by=alice)
     new = {"title": "New", "environment": "lab", "windows_server": "2025", "team": team.pk}
     web.post(reverse("plan-new"), new)
-    row = Plan.objects.exclude(pk=wanted.pk).get()
+    row = PlanRow.objects.exclude(pk=wanted.pk).get()
 
     # Everything names networks, and VMs name volumes and virtual switches.
     for section in sorted(PLAN_SECTIONS, key=lambda e: (e.slug == "vms", e.slug != "networks")):
@@ -68,4 +68,4 @@ def test_a_derived_plan_is_the_same_as_one_typed_page_by_page(web, alice, team, 
             for number in range(1, len(table.items(derived)) + 1):
                 fill(web, partial(item_url, section, table, number), wanted, row)
 
-    assert plan_json.dumps(snapshot(Plan.objects.get(pk=row.pk))) == plan_json.dumps(derived)
+    assert plan_json.dumps(snapshot(PlanRow.objects.get(pk=row.pk))) == plan_json.dumps(derived)

@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from planner import cli, plan_json
 from planner.core.schema import Processor
-from planner.models import Membership, Plan
+from planner.models import Membership, Plan as PlanRow
 from planner.offers import offer_json
 from planner.services.offers.storing import current_offer, save_offer
 from planner.services.plans.saving import save_plan
@@ -119,7 +119,7 @@ def test_option_with_larger_and_fewer_servers_has_them_in_its_price(row, at, ali
     web = sign_in(alice)
     priced(web, at)
     web.post(reverse("plan-option-add", args=[row.code]))
-    copy = Plan.objects.exclude(pk=row.pk).get()
+    copy = PlanRow.objects.exclude(pk=row.pk).get()
     save_nodes(copy, alice, number=5, memory_gib=1024)
 
     page = web.get(at)

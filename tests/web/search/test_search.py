@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from planner.core.schema import Client, Vm
-from planner.models import Plan, SearchTerm
+from planner.models import Plan as PlanRow, SearchTerm
 from planner.services.plans import searchable
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.searchable import write_missing_terms
@@ -67,7 +67,7 @@ def test_terms_follow_a_save_and_are_written_for_older_plans(row, alice):
     assert ("name", "newname", "NEWNAME") in after
     assert kept & set(SearchTerm.objects.values_list("pk", flat=True))
     SearchTerm.objects.all().delete()
-    Plan.objects.update(has_search_terms=False)
+    PlanRow.objects.update(has_search_terms=False)
     assert (write_missing_terms(5), write_missing_terms(5)) == (1, 0)
     assert set(saved.search_terms.values_list("kind", "term", "label")) == after
 

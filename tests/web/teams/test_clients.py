@@ -4,7 +4,7 @@ import pytest
 
 from planner.core.client_names import normalized_name
 from planner.core.schema import Client
-from planner.models import Guest, Plan
+from planner.models import Guest, Plan as PlanRow
 from planner.services.clients import clients
 from planner.services.plans import recycle_bin
 from planner.services.plans.saving import create_plan
@@ -33,7 +33,7 @@ def test_one_client_written_in_several_ways(other):
 
 
 def test_clients_of_a_team_with_their_worst_verdict(sign_in, team, bob, acme):
-    Plan.objects.filter(title="Heart").update(verdict="not_buildable")
+    PlanRow.objects.filter(title="Heart").update(verdict="not_buildable")
 
     page = sign_in(bob).get(f"/teams/{team.pk}/clients/")
 

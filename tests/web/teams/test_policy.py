@@ -4,7 +4,7 @@ import pytest
 from django.core.management import call_command
 from django.urls import reverse
 
-from planner.models import Membership, Plan
+from planner.models import Membership, Plan as PlanRow
 from planner.rules.policy_file import read_policy
 from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import settle_verdicts
@@ -43,7 +43,7 @@ def test_owner_sets_team_policy_and_the_list_says_what_they_changed(sign_in, ali
     listed = web.get(reverse("plans"), {"verdict": "changed"}).content.decode()
     assert "Verdict changed after a rule update" in listed
     assert reverse("rule", args=[RULE]) in listed
-    assert not Plan.objects.get().acceptable
+    assert not PlanRow.objects.get().acceptable
 
 
 @pytest.mark.parametrize(
@@ -95,7 +95,9 @@ def test_members_read_the_team_policy_and_only_owners_change_them(sign_in, alice
 
 
 def test_the_command_checks_every_plan_that_older_rules_checked(row, capsys):
-    Plan.objects.update(rule_pack="2020-01-01-0000000000", verdict="unsupported", grounds=["a.b"])
+    PlanRow.objects.update(
+        rule_pack="2020-01-01-0000000000", verdict="unsupported", grounds=["a.b"]
+    )
 
     call_command("judge_plans")
 
@@ -106,7 +108,7 @@ def test_the_command_checks_every_plan_that_older_rules_checked(row, capsys):
 
 
 def test_a_verdict_that_stays_is_not_called_changed(row):
-    Plan.objects.update(rule_pack="2020-01-01-0000000000")
+    PlanRow.objects.update(rule_pack="2020-01-01-0000000000")
     row.refresh_from_db()
 
     settle_verdicts([row])

@@ -9,7 +9,7 @@ from django.urls import reverse
 from planner import plan_json
 from planner.core.plan_templates import remove_client
 from planner.core.schema import Cable, Cluster, Interface, Team, Vm, VmNic
-from planner.models import LibraryEntry, Membership, Plan
+from planner.models import LibraryEntry, Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import kept_snapshot
 from tests.support.builders import EXAMPLES, a_network, a_nic, a_node, a_plan
@@ -53,7 +53,7 @@ def add(user, row, entry, count=1):
 
 
 def plan_of(row):
-    return kept_snapshot(Plan.objects.get(pk=row.pk))
+    return kept_snapshot(PlanRow.objects.get(pk=row.pk))
 
 
 @pytest.fixture
@@ -72,7 +72,7 @@ def test_a_template_carries_the_design_and_nothing_of_the_client(team, alice, ro
 
     made = web_of(alice).post(reverse("team-library-plan", args=[team.pk, entry.pk]), follow=True)
 
-    new = plan_of(Plan.objects.exclude(pk=row.pk).get())
+    new = plan_of(PlanRow.objects.exclude(pk=row.pk).get())
     assert made.context["row"].title == new.title == "Small office"
     assert (new.networks[0].vlan, new.networks[0].subnet) == (10, None)
     assert new.nodes[0].interfaces == (Interface(network="LAN", via="Uplink"),)
