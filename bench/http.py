@@ -36,7 +36,7 @@ from tests.support.pages import form_data
 
 SIZES = ((2, 12), (16, 200), (64, 8000))
 PAIRS = 60
-LEAST_PAIRS = 20
+MIN_PAIRS = 20
 WARM_UP = 4
 PLANS_LISTED = 25  # a full page of the list
 START_S = 60.0
@@ -124,10 +124,10 @@ class NetworksStep:
 def main() -> None:
     """Print one table; a line a size and page."""
     parser = argparse.ArgumentParser(description="Measure the server against bare views.")
-    parser.add_argument("--pairs", type=int, default=PAIRS, help=f"at least {LEAST_PAIRS}")
+    parser.add_argument("--pairs", type=int, default=PAIRS, help=f"at least {MIN_PAIRS}")
     parser.add_argument("--size", type=int, help="only this many nodes")
     options = parser.parse_args()
-    pairs = max(LEAST_PAIRS, options.pairs)
+    pairs = max(MIN_PAIRS, options.pairs)
     os.environ["DJANGO_SETTINGS_MODULE"] = "bench.http_settings"
     with tempfile.TemporaryDirectory() as folder:
         os.environ["VAR_DIR"] = folder

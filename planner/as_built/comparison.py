@@ -38,8 +38,8 @@ from planner.importers.cluster_report.hardware import hardware_register
 from planner.importers.cluster_report.reading import Remark
 from planner.rules import Finding, Level, Report, check
 
-MOST_CHECKS = 50  # of one comparison, each for a deviation that may have caused a finding
-MOST_CHECKS_OF_MANY = 6  # where a check takes long
+MAX_CHECKS = 50  # of one comparison, each for a deviation that may have caused a finding
+MAX_CHECKS_OF_MANY = 6  # where a check takes long
 MANY_VMS = 1000
 OF_PLAN = ("windows_server", "edition", "installation")
 GENERAL = (CHANGED, UNEVEN, RESIZED)  # consequences: that of a finding says more
@@ -179,7 +179,7 @@ def _causes(
         if draft.values and not any(value.new_name for value in draft.values)
     ]
     candidates.sort(key=lambda at: not _is_near(drafts[at], came))
-    most = MOST_CHECKS_OF_MANY if len(plan.vms) > MANY_VMS else MOST_CHECKS
+    most = MAX_CHECKS_OF_MANY if len(plan.vms) > MANY_VMS else MAX_CHECKS
     for at in candidates[:most]:
         if not left:
             break

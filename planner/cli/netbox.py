@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from planner.documents.netbox.comparison import Change, Result
 
 TOKEN = "NETBOX_TOKEN"  # noqa: S105 - its name in the environment
-MOST_LINES, MOST_NAMES = 20, 4  # the rest is counted
+MAX_LINES, MAX_NAMES = 20, 4  # the rest is counted
 
 
 def add_netbox_options(adding: argparse.ArgumentParser) -> None:
@@ -135,15 +135,15 @@ def _section(title: str, lines: Iterable[str]) -> Iterator[str]:
     lines = list(lines)
     if lines:
         yield f"{title}:"
-        yield from (f"  {line}" for line in lines[:MOST_LINES])
-        if len(lines) > MOST_LINES:
-            yield f"  {len(lines) - MOST_LINES} more"
+        yield from (f"  {line}" for line in lines[:MAX_LINES])
+        if len(lines) > MAX_LINES:
+            yield f"  {len(lines) - MAX_LINES} more"
 
 
 def _names(names: Iterable[str]) -> str:
     from planner.core.name_ranges import shortened_names
 
-    return shortened_names(names, MOST_NAMES)
+    return shortened_names(names, MAX_NAMES)
 
 
 def _change(change: "Change") -> str:

@@ -10,7 +10,7 @@ from planner.documents.prerequisites.openings import openings
 from planner.importers.registers import Cell, Register
 from planner.rules.queries.network import served_by_roce
 
-MOST_RANGES = 6  # free ranges of a subnet; the rest is counted
+MAX_RANGES = 6  # free ranges of a subnet; the rest is counted
 
 
 def network_sheets(plan: Plan) -> tuple[Register, ...]:
@@ -23,8 +23,8 @@ def subnets(plan: Plan) -> Register:
     rows = []
     for use in subnet_uses(plan):
         network, ranges = use.network, [str(each) for each in use.free]
-        more = len(ranges) - MOST_RANGES
-        shown = ranges[:MOST_RANGES] + ([f"and {more} more ranges"] if more > 0 else [])
+        more = len(ranges) - MAX_RANGES
+        shown = ranges[:MAX_RANGES] + ([f"and {more} more ranges"] if more > 0 else [])
         rows.append(
             (
                 Cell(network.name),

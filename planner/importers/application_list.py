@@ -14,7 +14,7 @@ from planner.importers.vms.workbook import Sheet
 COLUMNS = {"name": "VM", "application": "Application"}
 CRITICALITY = "Criticality"
 LEVELS = ("low", "medium", "high")
-MOST_ROWS = 20_000
+MAX_ROWS = 20_000
 
 
 class ListedVm(NamedTuple):
@@ -42,8 +42,8 @@ def read_applications(data: bytes) -> tuple[ListedVm, ...]:
         are = "is" if len(missing) == 1 else "are"
         fault = f"{and_list(missing)} {are} missing. Name the columns VM and Application."
         raise FaultyListError([ListFault(table.first - 1, "", fault)])
-    if len(table.rows) > MOST_ROWS:
-        raise FaultyListError([ListFault(MOST_ROWS, "", f"a list has at most {MOST_ROWS:,} rows.")])
+    if len(table.rows) > MAX_ROWS:
+        raise FaultyListError([ListFault(MAX_ROWS, "", f"a list has at most {MAX_ROWS:,} rows.")])
     heads = [plain_header(each) for each in table.heads]
     level_at = (
         heads.index(plain_header(CRITICALITY)) if plain_header(CRITICALITY) in heads else None

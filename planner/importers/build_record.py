@@ -20,7 +20,7 @@ from planner.importers.dates import day_comes_first, read_date
 from planner.importers.sheets import read_tables
 
 MAX_BYTES = 5 * 1024 * 1024
-MOST_LINES = 10_000
+MAX_LINES = 10_000
 LONGEST_NAME = 200  # characters of everything but messages
 COLUMNS = (
     *("Plan", "Node", "Step", "Title", "Script"),
@@ -34,7 +34,7 @@ TOO_LARGE = (
     "as Build-node.ps1 wrote it."
 )
 OTHER_FILE = "it is not a record of Build-node.ps1, whose name is record-NODE.csv."
-TOO_LONG = f"it has more than {MOST_LINES:,} lines. Keep only the lines since the last upload."
+TOO_LONG = f"it has more than {MAX_LINES:,} lines. Keep only the lines since the last upload."
 UNCHANGED = "Upload the file as Build-node.ps1 wrote it."
 TIME = re.compile(
     r"(?P<day>.*?)[T ,]+(?P<hour>\d{1,2})[:.](?P<minute>\d{2})(?:[:.](?P<second>\d{2}))?[.\d]*"
@@ -98,7 +98,7 @@ def read_record(data: bytes) -> BuildRecord:
     if missing:
         columns = "the column {} is" if len(missing) == 1 else "the columns {} are"
         raise NoRecordError(f"line 1: {columns.format(and_list(missing))} missing. {UNCHANGED}")
-    if len(rows) > MOST_LINES + 1:
+    if len(rows) > MAX_LINES + 1:
         raise NoRecordError(TOO_LONG)
     return _read_lines([_Line(number, row, places_by_head) for number, row in _numbered(rows)][1:])
 

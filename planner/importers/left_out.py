@@ -15,7 +15,7 @@ TOTALS = re.compile(
 IS_TOTAL = "Row of totals"
 IS_HEADS = "Repeated header row"
 IS_ONLY_A_NAME = "Only a name and no values, like a note or heading"
-LEAST_HEADS = 2  # equal to their headers; a VM may be called "Name"
+MIN_HEADS = 2  # equal to their headers; a VM may be called "Name"
 
 
 def reason_left_out(row: Row, heads: Row, at: int | None) -> str:
@@ -25,7 +25,7 @@ def reason_left_out(row: Row, heads: Row, at: int | None) -> str:
     """
     name = text_at(row, at)
     if name and name.casefold() == text_at(heads, at).casefold():
-        return IS_HEADS if _equal_heads(texts_of(row), texts_of(heads)) >= LEAST_HEADS else ""
+        return IS_HEADS if _equal_heads(texts_of(row), texts_of(heads)) >= MIN_HEADS else ""
     if TOTALS.fullmatch(name):
         return IS_TOTAL
     if not name or name[0].isdigit():

@@ -13,7 +13,7 @@ from planner.offers.schema import Piece
 
 CORES_IN_A_PACK = 16  # cores in a licence pack of Windows Server from 2016 on
 # Sets of Standard for the VMs of a node: more cost more than Datacenter, at list prices of 2026.
-MOST_STANDARD_SETS = 5
+MAX_STANDARD_SETS = 5
 # Stored with each price: another text would open the prices of stored offers.
 EDITIONS: dict[Edition | None, str] = {
     "enterprise": "Windows Server Enterprise",
@@ -38,7 +38,7 @@ def licence_pieces(plan: Plan) -> dict[Piece, int]:
         if edition == "hyper_v_server":
             if not high.guests:
                 continue  # the host is free, and no VM runs Windows
-            many = low.sets > MOST_STANDARD_SETS and version != "2008r2"
+            many = low.sets > MAX_STANDARD_SETS and version != "2008r2"
             edition = "datacenter" if many else _smaller_edition(version)
             if not low.guests:
                 counts[_piece(version, edition, "guest_os")] += 1

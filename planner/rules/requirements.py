@@ -8,7 +8,7 @@ from planner.core.schema import Requirement
 from planner.rules.base import RULES, Level
 from planner.rules.engine import GRAVE, Report
 
-MOST_TITLES = 2
+MAX_TITLES = 2
 
 
 def answered_requirements(
@@ -27,8 +27,8 @@ def support_answer(report: Report) -> Answer:
     """Whether vendors support everything; questions that may wait until later count as open."""
     titles = list(dict.fromkeys(f.rule.title for f in report.findings if f.level in GRAVE))
     if titles:
-        rest = f" and {len(titles) - MOST_TITLES} more" if len(titles) > MOST_TITLES else ""
-        return Answer(False, f"{'; '.join(titles[:MOST_TITLES])}{rest}.")
+        rest = f" and {len(titles) - MAX_TITLES} more" if len(titles) > MAX_TITLES else ""
+        return Answer(False, f"{'; '.join(titles[:MAX_TITLES])}{rest}.")
     open_rules = {
         f.rule.id for f in report.all_findings if f.level is Level.UNKNOWN and f.rule.worst in GRAVE
     }

@@ -15,7 +15,7 @@ from planner.models import Node as NodeRow, Plan as PlanRow
 from planner.services.library import LibraryItem, Wanted, offer_hardware
 from planner.services.plans.stored_plan import kept_snapshot, stored_servers
 
-MOST_SERVERS = 5  # of other plans that a page lists, the most common ones
+MAX_SERVERS = 5  # of other plans that a page lists, the most common ones
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +70,7 @@ def known_models(
         others = others.exclude(plan__in=PlanRow.objects.of_deal(row)).exclude(model=None)
         deals = Count(Coalesce("plan__option_of", "plan"), distinct=True)
         servers = others.values("vendor", "model").annotate(plans=deals, latest=Max("plan"))
-        common = servers.order_by("-plans", "vendor", "model")[:MOST_SERVERS]
+        common = servers.order_by("-plans", "vendor", "model")[:MAX_SERVERS]
         latest = row.team.plans.in_bulk([each["latest"] for each in common])
         nodes = stored_servers(latest.values())
         for each in common:

@@ -21,10 +21,10 @@ FIGURES: Mapping[Basis, tuple[str, str]] = {  # of ``SourceUse``, for processors
     "peak": ("peak_cpu_percent", "peak_memory_gib"),
 }
 # Rules of thumb: how busy the new cores may be, and the most vCPUs that share one.
-TARGET_LOAD, MOST_PER_CORE = 0.7, 8
+TARGET_LOAD, MAX_PER_CORE = 0.7, 8
 USE_NOTE = (
     f"By measured use, the new cores are at most {TARGET_LOAD:.0%} busy, and one runs at most "
-    f"{MOST_PER_CORE} vCPUs; the peak counts as if all VMs had it at once. Memory counts as "
+    f"{MAX_PER_CORE} vCPUs; the peak counts as if all VMs had it at once. Memory counts as "
     "allocated on every basis: Hyper-V gives static memory in full, and a VM with Dynamic Memory "
     "needs its startup memory to restart."
 ).replace("%", " %")
@@ -71,7 +71,7 @@ def _use(vms: Sequence[SourceVm], basis: Basis, usual_ratio: float) -> MeasuredU
             cores += own * min(100, percent) / 100 / TARGET_LOAD
         else:  # 0 is what programs write of a VM that was off
             cores += own / usual_ratio
-    most = max(MOST_PER_CORE, usual_ratio)
+    most = max(MAX_PER_CORE, usual_ratio)
     fitting = math.floor(round(100 * vcpus / cores, 6)) / 100 if cores else usual_ratio
     return MeasuredUse(basis, sum(vm.count for vm in vms), measured, min(most, fitting), memory_gib)
 

@@ -38,9 +38,9 @@ NO_VERSION = (
     "The report names no version of Windows Server from 2008 R2 on. Run Test-Cluster again with "
     "the System Configuration tests, and upload that report."
 )
-MOST_NODES = 64
-MOST_FOUND = 5000  # adapters, interfaces or shared disks of one cluster
-TOO_MANY_NODES = f"The report has {{}} nodes; a cluster has up to {MOST_NODES}."
+MAX_NODES = 64
+MAX_FOUND = 5000  # adapters, interfaces or shared disks of one cluster
+TOO_MANY_NODES = f"The report has {{}} nodes; a cluster has up to {MAX_NODES}."
 
 NETWORKS = "Validate Cluster Network Configuration"
 SWITCHES = "Validate Hyper-V Network Resource Pool And Virtual Switch Compatibility"
@@ -90,7 +90,7 @@ class _Draft:
         machines = {key: each for each in report.machines if (key := server_key(each.name))}
         if not machines:
             raise sandbox.Refusal(NO_NODES)
-        if len(machines) > MOST_NODES:
+        if len(machines) > MAX_NODES:
             raise sandbox.Refusal(TOO_MANY_NODES.format(len(machines)))
         self.report, self.tables, self.machines = report, tables, machines
         self.nodes: dict[str, Part] = {
@@ -385,7 +385,7 @@ def _version(machine: ReportedNode, system: str) -> Version | None:
 
 def _few(found: list[V]) -> list[V]:
     """What was found, if a cluster can have as much: comparing all names takes time."""
-    if len(found) > MOST_FOUND:
+    if len(found) > MAX_FOUND:
         raise sandbox.Refusal(TOO_MUCH)
     return found
 

@@ -10,8 +10,8 @@ from planner.web.http import PageRequest
 SHOWN = 100
 TOO_MANY = "This plan already has {most} active links. Revoke one first."
 DAYS = 30
-MOST_DAYS = 365
-LEAST_PASSWORD = 8
+MAX_DAYS = 365
+MIN_PASSWORD = 8
 LONGEST_PASSWORD = 128  # every try costs a password hash
 
 
@@ -27,7 +27,7 @@ class PublicLinkForm(forms.Form):
     days = forms.IntegerField(
         label="Valid for (days)",
         min_value=1,
-        max_value=MOST_DAYS,
+        max_value=MAX_DAYS,
         initial=DAYS,
         widget=forms.TextInput(attrs={"inputmode": "numeric", "autocomplete": "off"}),
     )
@@ -35,7 +35,7 @@ class PublicLinkForm(forms.Form):
         label="Password",
         required=False,
         strip=False,
-        min_length=LEAST_PASSWORD,
+        min_length=MIN_PASSWORD,
         max_length=LONGEST_PASSWORD,
         help_text="Optional. Send it separately from the link.",
         widget=forms.TextInput(attrs={"autocomplete": "off", "spellcheck": "false"}),
@@ -47,7 +47,7 @@ def extend_any_link(request: PageRequest, link: ShareLink | QuestionLink) -> Non
     try:
         until = sharing.extend_link(link=link, by=request.user)
     except sharing.TooManyLinksError:
-        messages.error(request, TOO_MANY.format(most=sharing.MOST_OPEN))
+        messages.error(request, TOO_MANY.format(most=sharing.MAX_OPEN))
         return
     if until:
         message = f"Link \u201c{link}\u201d extended until {sharing.date_text(until)}."

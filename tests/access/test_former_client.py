@@ -68,7 +68,7 @@ def test_removing_a_build_log_keeps_the_former_clients_log(
 def test_build_log_of_the_new_client_is_stored_and_removed_separately(
     row, change_client, sign_in, alice, mallory, monkeypatch
 ):
-    monkeypatch.setattr(build_records, "MOST_LINES", 1)
+    monkeypatch.setattr(build_records, "MAX_LINES", 1)
     upload_log(sign_in(alice), row)
     change_client()
     web = sign_in(mallory)
@@ -131,7 +131,7 @@ def test_validation_report_of_the_former_client_is_not_returned_to_a_guest(
 def test_validation_reports_of_the_former_client_do_not_count_toward_the_limit(
     row, change_client, alice, mallory, monkeypatch
 ):
-    monkeypatch.setattr(validation, "MOST_FILES", 1)
+    monkeypatch.setattr(validation, "MAX_FILES", 1)
     validation.keep_report(row=row, data=b"1", file_name="a.htm", report=REPORT, by=alice)
     change_client()
 

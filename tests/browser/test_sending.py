@@ -11,12 +11,12 @@ from tests.support.builders import example
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
-MOST_STOPS = 80  # of the Tab key on a page
+MAX_STOPS = 80  # of the Tab key on a page
 
 
 def tab_to(page, wanted):
     """Press Tab until an element has the focus, as somebody without a mouse does."""
-    for _ in range(MOST_STOPS):
+    for _ in range(MAX_STOPS):
         if wanted.evaluate("each => each === document.activeElement"):
             return
         page.keyboard.press("Tab")

@@ -14,7 +14,7 @@ from tests.support.exports import OLD, rvtools, vm_row
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 SERVER = {"name": "R760", "cores": "32", "memory": "256", "price": "9000"}
-MOST_CLICKS, MOST_SECONDS = 8, 5
+MAX_CLICKS, MAX_SECONDS = 8, 5
 HAS_SCRIPT = "typeof htmx !== 'undefined'"
 
 
@@ -111,8 +111,8 @@ def test_805_rows_become_a_client_proposal_in_eight_clicks(scripted, alice, team
     press("button", "Create proposal", "Preview")
 
     assert page.url.endswith("/proposal/")
-    assert len(steps) <= MOST_CLICKS
-    assert [step for step in steps if step[0] > MOST_SECONDS] == []
+    assert len(steps) <= MAX_CLICKS
+    assert [step for step in steps if step[0] > MAX_SECONDS] == []
 
 
 def large_environment():

@@ -9,7 +9,7 @@ from bench.browser import served, set_up
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db]
 
-MOST_MOVED = 0.01  # share of the window, times the distance: below 0.1 counts as good
+MAX_MOVED = 0.01  # share of the window, times the distance: below 0.1 counts as good
 MOVED = """() => new Promise(found => {
   let sum = 0;
   new PerformanceObserver(list => list.getEntries().forEach(each => { sum += each.value; }))
@@ -83,7 +83,7 @@ def test_nothing_moves_while_a_step_comes(scale, server, step):
 
     scale.weigh(f"{plan}{step}/")
 
-    assert scale.page.evaluate(MOVED) < MOST_MOVED
+    assert scale.page.evaluate(MOVED) < MAX_MOVED
 
 
 def test_what_is_named_by_its_content_is_kept_for_ever(scale, server):

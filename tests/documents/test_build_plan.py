@@ -27,7 +27,7 @@ from tests.documents.proposal.reading import Html
 from tests.documents.proposal.test_sentences import ANSWERS
 from tests.support.builders import EXAMPLES, a_node, a_plan
 
-LEAST_FILLED = 0.55  # of a page; a large picture may have to go to the next one
+MIN_FILLED = 0.55  # of a page; a large picture may have to go to the next one
 # Two nodes, and a plan with open questions; the others are slow.
 QUICK = ("article-3nic-iscsi", "half-done-2019")
 NAMES = sorted(file.stem for folder in (EXAMPLES, DESIGNS) for file in folder.glob("*.json"))
@@ -54,7 +54,7 @@ def test_a_build_plan_is_short_and_says_only_once_what_is_open(drawn, name):
     starts = {each.title[2:]: reader.get_destination_page_number(each) for each in reader.outline}
 
     assert len(texts) <= (25 if nodes <= 2 else 30)
-    assert min(filled(drawn(name))) > LEAST_FILLED
+    assert min(filled(drawn(name))) > MIN_FILLED
     assert starts["The plan on a page"] == 1
     assert "Contents" in texts[1] + texts[2][:100]  # what follows the one page
     assert ["Handover" in each for each in texts if "Place and date" in each] == [True]

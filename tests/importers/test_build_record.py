@@ -98,7 +98,7 @@ def test_a_missing_column_is_named():
 
 
 def test_a_record_has_a_bounded_size(monkeypatch):
-    monkeypatch.setattr(build_record, "MOST_LINES", 2)
+    monkeypatch.setattr(build_record, "MAX_LINES", 2)
     assert len(read_record(as_csv({}, {}).encode()).lines) == 2
     with pytest.raises(NoRecordError, match="it has more than"):
         read_record(as_csv({}, {}, {}).encode())

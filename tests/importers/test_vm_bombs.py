@@ -12,8 +12,8 @@ from planner.sandbox import ROOT
 from tests.support.workbooks import HEAD, MAIN, packed, sheet, workbook
 
 ROWS = [["VM", "Powerstate", "CPUs", "Memory"], ["WEB01", "poweredOn", 4, 8192]]
-MOST_MIB = 100
-MOST_SECONDS = 3  # on an idle computer all stay below 0.5
+MAX_MIB = 100
+MAX_SECONDS = 3  # on an idle computer all stay below 0.5
 
 
 def with_rows(raw):
@@ -103,8 +103,8 @@ def test_harmful_files_are_refused_at_once(tmp_path):
     assert {name: words in answers[name][0] for name, (_, words) in BOMBS.items()} == dict.fromkeys(
         BOMBS, True
     )
-    assert max(seconds for _, seconds, _ in answers.values()) < MOST_SECONDS
-    assert max(mib for _, _, mib in answers.values()) < MOST_MIB
+    assert max(seconds for _, seconds, _ in answers.values()) < MAX_SECONDS
+    assert max(mib for _, _, mib in answers.values()) < MAX_MIB
 
 
 def test_empty_rows_and_styled_corners_do_no_harm():

@@ -59,7 +59,7 @@ def test_the_same_file_is_kept_once(row, alice, bob):
 
 
 def test_a_plan_keeps_a_bounded_number(row, alice, monkeypatch):
-    monkeypatch.setattr(validation, "MOST_FILES", 2)
+    monkeypatch.setattr(validation, "MAX_FILES", 2)
     other = create_plan(team=row.team, plan=a_plan(), by=alice)
     for data in (b"1", b"2"):
         keep(row, alice, data)
@@ -73,7 +73,7 @@ def test_a_plan_keeps_a_bounded_number(row, alice, monkeypatch):
 
 @pytest.mark.parametrize(("room", "fits"), [(18, True), (17, False)])
 def test_a_plan_keeps_a_bounded_size(row, alice, monkeypatch, room, fits):
-    monkeypatch.setattr(validation, "MOST_BYTES", room)  # a byte takes nine when it is compressed
+    monkeypatch.setattr(validation, "MAX_BYTES", room)  # a byte takes nine when it is compressed
     keep(row, alice, b"1")
 
     if fits:

@@ -160,10 +160,10 @@ def test_only_hosts_of_the_settings_are_called(program, settings, team, alice, b
 
 
 def test_a_team_has_so_many_webhooks(program, team, alice, sign_in):
-    for _ in range(webhooks.MOST):
+    for _ in range(webhooks.MAX_WEBHOOKS):
         webhooks.create_webhook(team=team, url=program[0], by=alice)
 
     page = sign_in(alice).post(f"/teams/{team.pk}/webhooks/", {"url": program[0]})
 
     assert "A team can have up to 10 webhooks." in page.text
-    assert team.webhooks.count() == webhooks.MOST
+    assert team.webhooks.count() == webhooks.MAX_WEBHOOKS

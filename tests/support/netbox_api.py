@@ -10,7 +10,7 @@ from planner.documents.netbox.removal import COMPONENTS
 
 TOKEN = "nbt_key.secret"
 NOW, LATER = "2026-08-01T10:00:00Z", "2026-08-02T10:00:00Z"
-MOST = 40  # objects on a page: NetBox has a limit of its own
+MAX_PAGE_SIZE = 40  # objects on a page: NetBox has a limit of its own
 LINKS = {
     "manufacturer": "dcim/manufacturers",
     "device_type": "dcim/device-types",
@@ -193,7 +193,7 @@ class Handler(BaseHTTPRequestHandler):
         try:
             if self.command == "GET":
                 rows, at = server.found(path, terms), int(dict(terms)["offset"])
-                page = [server.shown(path, row) for row in rows[at : at + MOST]]
+                page = [server.shown(path, row) for row in rows[at : at + MAX_PAGE_SIZE]]
                 return self.send(200, {"count": len(rows), "next": "http://x/", "results": page})
             if self.command == "POST":
                 return self.send(201, server.create(path, sent))

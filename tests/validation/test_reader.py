@@ -17,7 +17,7 @@ from planner.validation.report import (
 )
 from planner.validation.report_files import html_report, reader
 from planner.validation.report_files.reader import NotAReportError, report_from_file
-from planner.validation.report_files.terms import CUT_OFF, MOST_INFO, MOST_MARKED, NOT_A_REPORT
+from planner.validation.report_files.terms import CUT_OFF, MAX_INFO, MAX_MARKED, NOT_A_REPORT
 
 SAMPLE = Path(__file__).parent.parent / "data" / "validation-report" / "windows-2016.htm"
 DATA = SAMPLE.read_bytes()
@@ -137,10 +137,10 @@ def test_marked_lines_go_before_any_number_of_plain_ones():
 
     weights = [each.weight for each in found.messages]
     assert (weights.count(MessageLevel.INFO), weights.count(MessageLevel.WARNING)) == (
-        MOST_INFO,
-        MOST_MARKED,
+        MAX_INFO,
+        MAX_MARKED,
     )
-    assert found.left_out == 2 + 30 - MOST_INFO + 1
+    assert found.left_out == 2 + 30 - MAX_INFO + 1
 
 
 def test_text_within_a_line_is_joined_and_nothing_is_run():
@@ -296,10 +296,10 @@ def test_more_tests_than_there_can_be_are_refused():
 def test_more_text_than_can_be_kept_is_refused(monkeypatch):
     size = len(reader.report_as_json(DATA))
 
-    monkeypatch.setattr(reader, "MOST_KEPT", size)
+    monkeypatch.setattr(reader, "MAX_KEPT", size)
     assert len(reader.report_as_json(DATA)) == size
 
-    monkeypatch.setattr(reader, "MOST_KEPT", size - 1)
+    monkeypatch.setattr(reader, "MAX_KEPT", size - 1)
     with pytest.raises(sandbox.Refusal, match="too many tests or messages"):
         reader.report_as_json(DATA)
 

@@ -4,7 +4,7 @@ import re
 from typing import NamedTuple
 
 DEFAULT_PATTERN = "{device} {port} > {other} {other_port}"
-MOST_CHARACTERS = 100
+MAX_CHARACTERS = 100
 PLACEHOLDER = re.compile(r"\{([^{}]*)\}")
 # Each stands for a field of the labelled end, or of the other one.
 PLACEHOLDERS = {

@@ -11,7 +11,7 @@ from planner.core.plan import Plan
 from planner.documents.proposal.hardware_prices import plan_prices
 from planner.documents.proposal.languages import LANGUAGES
 from planner.offers import prices
-from planner.offers.schema import MOST_CENTS, Offer, Price
+from planner.offers.schema import MAX_CENTS, Offer, Price
 
 ONLY = "A"  # the key of the only option
 
@@ -71,7 +71,7 @@ def _cents(name: str, amount: float | str) -> int:
         cents = round(Decimal(str(amount)) * 100)
     except (ArithmeticError, ValueError):
         cents = -1
-    if not 0 <= cents <= MOST_CENTS:
+    if not 0 <= cents <= MAX_CENTS:
         message = f'"{amount}" is no price. Write it as 14000 or 14000.50'
         raise ArgumentError(f"prices[{name}]", message)
     return cents

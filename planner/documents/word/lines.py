@@ -13,7 +13,7 @@ from planner.documents.word.markup import keep_whole, set_widths
 from planner.documents.word.styles import TINT
 
 GAP_MM = 5  # between columns
-LEAST_LETTERS = 12  # width of a column for short texts
+MIN_LETTERS = 12  # width of a column for short texts
 
 T = TypeVar("T")
 Place = WordDocument | _Cell
@@ -72,7 +72,7 @@ class Lines:
 
         ``scale`` is how much larger the first text is.
         """
-        needs = [max(LEAST_LETTERS, scale * len(one), len(other)) for one, other in items]
+        needs = [max(MIN_LETTERS, scale * len(one), len(other)) for one, other in items]
         return self._shared(place, items, [width * need / sum(needs) for need in needs], GAP_MM)
 
     def _shared(

@@ -18,7 +18,7 @@ T = TypeVar("T")
 
 FORMAT = "cluster-report/1"
 MAX_BYTES = 50 * 1024 * 1024  # 64 nodes with 8,000 VMs have some 20 MiB
-MOST_NODES = 64
+MAX_NODES = 64
 LONGEST_TEXT = 1000
 LARGEST = 1 << 62
 OLDEST_BUILD = 9600  # Windows Server 2012 R2
@@ -167,9 +167,9 @@ def read_cluster_report(data: bytes) -> ClusterReport:
     )
     if not report.name or not report.node_names:
         raise NotAClusterReportError(f"The report names no cluster, or no nodes. {CHANGED}")
-    if len(report.node_names) > MOST_NODES:
+    if len(report.node_names) > MAX_NODES:
         raise NotAClusterReportError(
-            f"The report has {len(report.node_names)} nodes; a cluster has up to {MOST_NODES}."
+            f"The report has {len(report.node_names)} nodes; a cluster has up to {MAX_NODES}."
         )
     builds = [each.whole("BuildNumber") for each in cluster.rows("Get-ClusterNode") or ()]
     if any(build and build < OLDEST_BUILD for build in builds):

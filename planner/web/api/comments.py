@@ -17,11 +17,11 @@ from planner.services import comments
 from planner.web.api.access import find_plan, is_member, open_plan, refuse, user_of
 from planner.web.api.lists import Page, Paging, part_of, tell_location
 from planner.web.grid.comment_targets import requested_target
-from planner.web.plan.comment_forms import MOST_CHARACTERS
+from planner.web.plan.comment_forms import MAX_CHARACTERS
 
 router = Router(tags=["Comments"])
 Text = Annotated[
-    str, Field(min_length=1, max_length=MOST_CHARACTERS), AfterValidator(normalize_text)
+    str, Field(min_length=1, max_length=MAX_CHARACTERS), AfterValidator(normalize_text)
 ]
 ForGuests = Annotated[bool, Field(description="Whether guests of the plan may read it.")]
 NOT_NOW: dict[str, Any] = {

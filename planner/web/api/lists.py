@@ -12,7 +12,7 @@ from pydantic import Field
 
 from planner.web.http import public_url
 
-MOST = 100  # rows in one answer
+MAX_PAGE_SIZE = 100  # rows in one answer
 UNKNOWN = "There is no such filter. Remove it, or correct its name."
 
 
@@ -23,7 +23,9 @@ class Paging(Schema):
     """
 
     offset: int = Field(0, ge=0, le=10**9, description="Rows to leave out at the beginning.")
-    limit: int = Field(MOST, ge=1, le=MOST, description="Most rows in the answer.")
+    limit: int = Field(
+        MAX_PAGE_SIZE, ge=1, le=MAX_PAGE_SIZE, description="Most rows in the answer."
+    )
 
 
 class OptionalPaging(Schema):

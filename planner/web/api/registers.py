@@ -17,7 +17,7 @@ from planner.services.registers import read_registers
 from planner.web.api.access import check_limit, open_plan, refuse, tell_download, user_of
 from planner.web.api.comparison import ValueChange
 from planner.web.api.schemas import gives_file
-from planner.web.build.registers import MOST_BYTES, TOO_LARGE, register_response
+from planner.web.build.registers import MAX_BYTES, TOO_LARGE, register_response
 
 router = Router(tags=["Registers"])
 GIVES_EXCEL = gives_file(CONTENT_TYPES["xlsx"])
@@ -67,7 +67,7 @@ def import_registers(
     """Import a workbook that was filled in on site, or see first what it changes."""
     opened = open_plan(request, code, Action.EDIT)
     check_limit(request, "import")
-    if (file.size or 0) > MOST_BYTES:
+    if (file.size or 0) > MAX_BYTES:
         raise refuse("file", TOO_LARGE)
     try:
         filled, warning = read_registers(opened.row, opened.plan, file.read())

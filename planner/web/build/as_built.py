@@ -31,7 +31,7 @@ from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
-MOST_SHOWN = 200  # deviations on the page; the rest is counted
+MAX_SHOWN = 200  # deviations on the page; the rest is counted
 OLD = datetime.timedelta(days=45)  # from here on, the page tells the age of a report
 
 
@@ -136,7 +136,7 @@ def _comparison(opened: OpenedPlan, shown: ClusterReport) -> dict[str, Any]:
         "is_old": datetime.datetime.now(datetime.UTC) - read_at > OLD,
         "summary": summary(result),
         "groups": list(_groups(opened, result, built)),
-        "more": max(0, len(result.deviations) - MOST_SHOWN),
+        "more": max(0, len(result.deviations) - MAX_SHOWN),
         "new": sum(map(result.is_new, result.deviations)),
         "release": release if release and release.revision.number == number else None,
         "compared_with": number,
@@ -157,7 +157,7 @@ def _groups(opened: OpenedPlan, result: AsBuilt, built: Plan) -> Iterator[Deviat
             scripts.get(each.script, ""),
             bool(each.values) and all(differs(built, opened.plan, value) for value in each.values),
         )
-        for number, each in enumerate(result.deviations[:MOST_SHOWN])
+        for number, each in enumerate(result.deviations[:MAX_SHOWN])
     ]
     for key, title, meaning in (
         ("action", "Needs action", ""),

@@ -16,9 +16,9 @@ from planner.sizing.move_settings import WaveSettings
 from planner.sizing.waves import MoveRules
 from planner.web.forms.fields import DayField, ParsedField, show_number, whole_field
 from planner.web.forms.upload_form import UploadForm
-from planner.web.move.forms import MOST_FAULTS, MOST_MIB, above_zero
+from planner.web.move.forms import MAX_FAULTS, MAX_MIB, above_zero
 
-MOST_APPLICATIONS = 5000
+MAX_APPLICATIONS = 5000
 
 
 class WaveForm(forms.Form):
@@ -88,7 +88,7 @@ class ApplicationForm(forms.Form):
             *without_application(now, values["name"]),
             Application(**{**values, "vms": vms}),
         )
-        return replace(now, applications=applications[-MOST_APPLICATIONS:])
+        return replace(now, applications=applications[-MAX_APPLICATIONS:])
 
 
 class ListForm(UploadForm):
@@ -114,13 +114,13 @@ class ListForm(UploadForm):
         """Read the list; each fault stands at the field that it is in."""
         file: UploadedFile[Any] | None = self.cleaned_data.get("file")
         rows = self.cleaned_data.get("rows", "").strip()
-        if file and (file.size or 0) > MOST_MIB * 2**20:
-            self.add_error("file", f"The file is larger than {MOST_MIB} MiB.")
+        if file and (file.size or 0) > MAX_MIB * 2**20:
+            self.add_error("file", f"The file is larger than {MAX_MIB} MiB.")
         elif file or rows:
             try:
                 self.listed = read_applications(file.read() if file else rows.encode())
             except FaultyListError as error:
-                for fault in error.faults[:MOST_FAULTS]:
+                for fault in error.faults[:MAX_FAULTS]:
                     self.add_error("file" if file else "rows", str(fault))
         elif not self.errors:
             self.add_error("file", "Select a list, or paste rows below.")

@@ -16,7 +16,7 @@ from planner.core.subject_labels import field_at
 from planner.models import Question
 from planner.rules.fixes.edits import change_part, part_at
 from planner.services.client_question_answers import answer_text, class_at, note_text
-from planner.services.client_questions import MOST_VALUES, Answer, value_key
+from planner.services.client_questions import MAX_VALUES, Answer, value_key
 from planner.web.build.question_list import OpenQuestion, place_text
 from planner.web.forms.field_factory import NO_PLAN, FieldFactory
 from planner.web.forms.fields import ParsedField, read_list
@@ -248,9 +248,9 @@ class QuestionLinkForm(PublicLinkForm):
             count = len(self.chosen)
             if not count:
                 raise forms.ValidationError("Select a question, or write your own.")
-            if count > MOST_VALUES:
+            if count > MAX_VALUES:
                 raise forms.ValidationError(
-                    f"These questions have {count} fields. A link can have up to {MOST_VALUES}."
+                    f"These questions have {count} fields. A link can have up to {MAX_VALUES}."
                 )
         return values
 

@@ -15,7 +15,7 @@ from planner.rules import Finding
 from planner.rules.fixes.edits import part_at
 from planner.rules.stages import STAGE_TITLES, STAGES, Stage, stage_of
 from planner.services.client_question_answers import answered_by, class_at
-from planner.services.client_questions import MOST_VALUES
+from planner.services.client_questions import MAX_VALUES
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import QuestionPlace, questions_of
 from planner.web.findings.suggested_owner import TEXTS, QuestionText, question_text
@@ -149,7 +149,7 @@ def grouped(values: Iterable[Question]) -> list[OpenQuestion]:
         if value.places:
             text = question_text(*field_at(value.places[0], value.field))
         groups.setdefault(text, []).append(value)
-    return [OpenQuestion(e.slug, e, tuple(groups[e][:MOST_VALUES])) for e in groups]
+    return [OpenQuestion(e.slug, e, tuple(groups[e][:MAX_VALUES])) for e in groups]
 
 
 def hardware_questions(plan: Plan) -> Iterator[OpenQuestion]:

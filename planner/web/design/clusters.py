@@ -25,8 +25,8 @@ SPLITS: dict[SplitBy, str] = {
     "site": "Datacenter",
     "purpose": "Databases apart",
 }
-MOST_GROUPS = 30  # with a field each; more of them are hardly clusters
-MOST_CLUSTERS = 20  # for which plans are created at once
+MAX_GROUPS = 30  # with a field each; more of them are hardly clusters
+MAX_CLUSTERS = 20  # for which plans are created at once
 
 
 class SplitForm(forms.Form):
@@ -39,7 +39,7 @@ class SplitForm(forms.Form):
             label="Split by", choices=[(each, SPLITS[each]) for each in overview.splits]
         )
         groups = [(group, vms, part.name) for part in overview.parts for group, vms in part.groups]
-        self.groups = {f"name_{at}": each[0] for at, each in enumerate(groups[:MOST_GROUPS])}
+        self.groups = {f"name_{at}": each[0] for at, each in enumerate(groups[:MAX_GROUPS])}
         for (group, vms, name), field in zip(groups, self.groups, strict=False):
             self.fields[field] = forms.CharField(
                 label=f"{group} ({pluralize(vms, 'VM')})",
@@ -75,7 +75,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "form": form,
         "currency": overview.settings.costs.currency,
         "databases": next((e for e in overview.clusters.apart if DATABASES in e.groups), None),
-        "can_create": opened.editable and 1 < len(overview.parts) <= MOST_CLUSTERS,
+        "can_create": opened.editable and 1 < len(overview.parts) <= MAX_CLUSTERS,
     }
     return render(request, "design/clusters.html", context)
 
@@ -86,7 +86,7 @@ def create(request: PageRequest, code: UUID) -> HttpResponse:
     """Create a plan for each cluster."""
     opened = open_plan(request, code, for_team=True)
     overview, _ = overview_of(opened)
-    if not 1 < len(overview.parts) <= MOST_CLUSTERS:
+    if not 1 < len(overview.parts) <= MAX_CLUSTERS:
         messages.error(request, "No plans created: the VMs are not split into several clusters.")
         return redirect("plan-servers-clusters", code)
     rows = create_clusters(row=opened.row, plan=opened.plan, by=request.user)

@@ -49,8 +49,8 @@ class Drawing:
         )
 
 
-MOST_NAMED = 16  # nodes whose names and percentages fit below and in their bars
-MOST_NARROW = 8
+MAX_NAMED = 16  # nodes whose names and percentages fit below and in their bars
+MAX_NARROW = 8
 NOTE = Face("note", 12)
 TOP, HEIGHT, LEFT, RIGHT = 40.0, 160.0, 84.0, 128.0
 
@@ -74,7 +74,7 @@ def _drawn(
     is_wide = chart.size[0] > 500
     left, right_margin = (LEFT, RIGHT) if is_wide else (0.0, 0.0)
     pitch = (chart.size[0] - left - right_margin) / len(names)
-    has_names = len(names) <= (MOST_NAMED if is_wide else MOST_NARROW)
+    has_names = len(names) <= (MAX_NAMED if is_wide else MAX_NARROW)
     labels = fitting_names(names, pitch)
     bottom = TOP + HEIGHT
     fullest = 0.0

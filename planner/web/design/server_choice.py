@@ -35,7 +35,7 @@ from planner.web.design.failure_chart import failure_chart
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
-from planner.web.move.forms import MOST_FAULTS, ServersForm, SizingForm
+from planner.web.move.forms import MAX_FAULTS, ServersForm, SizingForm
 from planner.web.move.overview import overview_of, page_context
 from planner.web.plan_access import (
     OpenedPlan,
@@ -48,7 +48,7 @@ from planner.web.recovered_input import take_input
 
 RANKS = ("Best", "Second", "Third")
 EDITIONS: tuple[Edition, ...] = ("standard", "datacenter")
-MOST_NAMED = 2000  # VMs whose new nodes are listed by name
+MAX_NAMED = 2000  # VMs whose new nodes are listed by name
 LIMITS = {
     "memory": "Memory",
     "vcpus": "vCPUs per core",
@@ -127,7 +127,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if posted and listed is not None and servers.is_valid():
         today = timezone.localdate()
         change_settings(opened.row, lambda now: servers.settings(now, today))
-        for note in servers.notes[:MOST_FAULTS]:
+        for note in servers.notes[:MAX_FAULTS]:
             messages.info(request, note)
         return redirect(request.path)
     context = {
@@ -188,7 +188,7 @@ def _proven(
     *,
     with_names: bool,
 ) -> ShownChoice:
-    is_short = with_names and len(plan.vms) <= MOST_NAMED
+    is_short = with_names and len(plan.vms) <= MAX_NAMED
     chart = SafeString("")
     if failures:
         room_gib = min(node_memory(plan, node).usable_gib or 0 for node in plan.nodes)

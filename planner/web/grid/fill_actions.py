@@ -12,7 +12,7 @@ from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.page_form import ExtraActionError
 
 BUTTONS = frozenset({"like", "fill", "alike"})  # their names in a form
-MOST_AT_ONCE = 63
+MAX_AT_ONCE = 63
 
 
 @dataclass(slots=True)
@@ -47,8 +47,8 @@ def pressed_action(data: QueryDict, spec: ListSpec | None) -> FillAction | None:
 def _like(spec: ListSpec, of: str, text: str) -> FillAction:
     def act(plan: Plan) -> Plan:
         number = int(text) if text.isascii() and text.isdigit() and len(text) < 4 else 0
-        if not 1 <= number <= MOST_AT_ONCE:
-            raise ExtraActionError(f"Say how many to add: a number from 1 to {MOST_AT_ONCE}.")
+        if not 1 <= number <= MAX_AT_ONCE:
+            raise ExtraActionError(f"Say how many to add: a number from 1 to {MAX_AT_ONCE}.")
         names = [item.name for item in spec.items(plan)]
         if of not in names:
             raise ExtraActionError(f'There is no {spec.one} "{of}" any more to take as a pattern.')

@@ -10,7 +10,7 @@ from planner.core.labels import lower_first
 from planner.core.plan import Plan
 from planner.web.grid.list_spec import ListSpec
 
-MOST_CELLS = 600  # of the matrix of nodes and networks
+MAX_CELLS = 600  # of the matrix of nodes and networks
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +47,7 @@ class Pager:
 def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
     """The requested page of a list; of the matrix, its nodes."""
     if spec.matrix:
-        size = max(1, MOST_CELLS // max(1, 2 * len(plan.networks)))
+        size = max(1, MAX_CELLS // max(1, 2 * len(plan.networks)))
         return _pager(spec, query, range(len(plan.nodes)), size, "nodes")
     entries = spec.entries(plan)
     find = query.get(f"find-{spec.name}", "").strip()[:200]

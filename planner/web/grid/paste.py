@@ -15,7 +15,7 @@ from planner.web.grid.grid import MAX_ROWS, Grid, GridRow
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.pasted_rows import OWNER, read_pasted
 
-MOST_SAID = 5  # remarks on single cells; the rest is counted
+MAX_SAID = 5  # remarks on single cells; the rest is counted
 
 
 def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryDict, list[str]]:
@@ -52,8 +52,8 @@ def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryD
 
 
 def _in_short(remarks: list[str]) -> list[str]:
-    rest = len(remarks) - MOST_SAID
-    return [*remarks[:MOST_SAID], f"And {rest} more like these."] if rest > 0 else remarks
+    rest = len(remarks) - MAX_SAID
+    return [*remarks[:MAX_SAID], f"And {rest} more like these."] if rest > 0 else remarks
 
 
 class _Page:
@@ -142,8 +142,8 @@ class _Page:
                 "them with the heads of their columns and their names to reach other pages."
             )
         if self.several:
-            more_words = " and others" if len(self.several) > MOST_SAID else ""
-            names = ", ".join(self.several[:MOST_SAID]) + more_words
+            more_words = " and others" if len(self.several) > MAX_SAID else ""
+            names = ", ".join(self.several[:MAX_SAID]) + more_words
             messages.append(
                 f"Not taken where there are several of a kind, on pages of their own: {names}."
             )

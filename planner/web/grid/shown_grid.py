@@ -21,8 +21,8 @@ from planner.web.grid.page_grid import PageGrid
 from planner.web.grid.sections import PlanSection
 
 ITEMS_PER_PAGE = 50
-MOST_COLUMNS = 9  # with that of the owner: what a laptop shows without scrolling
-MOST_NAMES = 400  # suggested in a cell
+MAX_COLUMNS = 9  # with that of the owner: what a laptop shows without scrolling
+MAX_NAMES = 400  # suggested in a cell
 
 
 @dataclass(slots=True)
@@ -132,14 +132,14 @@ def _columns(
     # Boxes that are not ticked are not sent, so they have to be on the page.
     urgent = {at for at in wanted if at == 0 or model.cells[at].kind in ("check", "picks")}
     urgent |= {at for at in wanted if any(e.errors or e.differs or e.changed for e in cells[at])}
-    most = max(MOST_COLUMNS - bool(spec.inner), len(urgent))
+    most = max(MAX_COLUMNS - bool(spec.inner), len(urgent))
     usual = [at for at in wanted if at in urgent or not spec.columns[at].rare]
     return sorted(sorted(usual, key=lambda at: (at not in urgent, spec.columns[at].more))[:most])
 
 
 def _names(plan: Plan, kinds: tuple[str, ...]) -> list[str]:
     names = [name for kind in kinds for name in referenced_names(plan, kind, ())]
-    return list(dict.fromkeys(names))[:MOST_NAMES]
+    return list(dict.fromkeys(names))[:MAX_NAMES]
 
 
 @dataclass(frozen=True, slots=True)

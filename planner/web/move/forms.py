@@ -27,9 +27,9 @@ from planner.web.forms.upload_form import UploadForm
 TYPED_SERVERS = (1, 2, 3)
 TYPED = {"name": "Name", "cores": "Cores", "memory": "Memory GB", "price": "Price"}
 LABELS = {"name": "Name", "cores": "Cores", "memory": "Memory (GiB)", "price": "Price"}
-MOST_FAILURES = 62
-MOST_FAULTS = 5  # that are listed of a price list
-MOST_MIB = 5  # of a price list
+MAX_FAILURES = 62
+MAX_FAULTS = 5  # that are listed of a price list
+MAX_MIB = 5  # of a price list
 WHERE = "Select a price list, or enter a server."
 OWN_GROWTH = {  # what may grow differently, and its field in the plan
     "vCPUs": "vcpu_growth_percent",
@@ -75,7 +75,7 @@ class SizingForm(forms.Form):
                 for what, field in OWN_GROWTH.items()
             },
             "failures": whole_field(
-                "Node failures to tolerate", policy.node_failures_to_tolerate, most=MOST_FAILURES
+                "Node failures to tolerate", policy.node_failures_to_tolerate, most=MAX_FAILURES
             ),
             "ratio": ParsedField(
                 read=above_zero,
@@ -293,8 +293,8 @@ class ServersForm(UploadForm):
         file: UploadedFile[Any] | None = self.cleaned_data.get("file")
         rows = self.cleaned_data.get("rows", "")
         field = "file" if file else "rows"
-        if file and (file.size or 0) > MOST_MIB * 2**20:
-            self.add_error(field, f"The file is larger than {MOST_MIB} MiB.")
+        if file and (file.size or 0) > MAX_MIB * 2**20:
+            self.add_error(field, f"The file is larger than {MAX_MIB} MiB.")
             return ()
         if not (file or rows):
             return ()
@@ -302,9 +302,9 @@ class ServersForm(UploadForm):
             servers, self.notes = read_servers(file.read() if file else rows.encode())
             return servers
         except FaultyListError as error:
-            for fault in error.faults[:MOST_FAULTS]:
+            for fault in error.faults[:MAX_FAULTS]:
                 self.add_error(field, str(fault))
-            if (more := len(error.faults) - MOST_FAULTS) > 0:
+            if (more := len(error.faults) - MAX_FAULTS) > 0:
                 self.add_error(field, f"{more:,} more cells need correction.")
             return ()
 

@@ -21,9 +21,9 @@ from planner.services.offers.options import offered_plan, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
 from planner.sizing.costs import (
     ITEMS,
-    LEAST_CORES_PER_ORDER,
-    LEAST_CORES_PER_PROCESSOR,
     LINES,
+    MIN_CORES_PER_ORDER,
+    MIN_CORES_PER_PROCESSOR,
     OPTIONAL,
     TERMS,
     RunningCosts,
@@ -32,7 +32,7 @@ from planner.sizing.costs import (
 )
 from planner.sizing.move_overview import MoveOverview
 from planner.sizing.move_settings import MoveSettings
-from planner.sizing.prices import LEAST_ORDER_PAGE, Price
+from planner.sizing.prices import MIN_ORDER_PAGE, Price
 from planner.sizing.restarts import with_servers
 from planner.sizing.team_prices import listed_prices
 from planner.web.forms.fields import amount_field, whole_field
@@ -46,7 +46,7 @@ ASSUMPTIONS = (
     *("renewal", "term", "vmware_cores", "months_until_moved", "old_watts", "new_watts"),
     *("least_order", "replaces_hosts"),
 )
-MOST_WATTS = 10_000_000
+MAX_WATTS = 10_000_000
 
 
 class CostForm(forms.Form):
@@ -67,10 +67,10 @@ class CostForm(forms.Form):
         help_text="One year is renewed at today\u2019s price for three and five years.",
     )
     least_order = forms.BooleanField(
-        label=f"VMware bills at least {LEAST_CORES_PER_ORDER} cores for an order",
+        label=f"VMware bills at least {MIN_CORES_PER_ORDER} cores for an order",
         required=False,
         help_text="Not confirmed by VMware: reported by an adviser "
-        f"({LEAST_ORDER_PAGE.partition('/')[0]}), and as withdrawn for Europe. Ask your reseller.",
+        f"({MIN_ORDER_PAGE.partition('/')[0]}), and as withdrawn for Europe. Ask your reseller.",
     )
     replaces_hosts = forms.BooleanField(label="Old hosts are replaced anyway", required=False)
 
@@ -88,7 +88,7 @@ class CostForm(forms.Form):
                 help_text=f"Empty: {cores:,}, from the old hosts."
                 if cores
                 else "The export does not have them. "
-                f"Count at least {LEAST_CORES_PER_PROCESSOR} for each processor.",
+                f"Count at least {MIN_CORES_PER_PROCESSOR} for each processor.",
             ),
             "months_until_moved": amount_field(
                 "Months to renew VMware for if you move",
@@ -100,12 +100,12 @@ class CostForm(forms.Form):
                 "wave.",
             ),
             "old_watts": amount_field(
-                "Old hosts, watts in all", settings.old_watts, most=MOST_WATTS, required=False
+                "Old hosts, watts in all", settings.old_watts, most=MAX_WATTS, required=False
             ),
             "new_watts": amount_field(
                 "New hosts, watts in all",
                 settings.new_watts,
-                most=MOST_WATTS,
+                most=MAX_WATTS,
                 required=False,
                 help_text=f"Empty: {costs.facts.watts:,g}, from the nodes."
                 if costs.facts.watts

@@ -44,7 +44,7 @@ FIELD_OF = {  # answers with another name on the page
     "growth_percent": "growth",
 }
 SIZED = "Empty: sized from your VMs"
-MOST_KINDS = 12  # of VMs with fields here; a longer list is changed as such
+MAX_KINDS = 12  # of VMs with fields here; a longer list is changed as such
 SIZES = {"vcpus": "vCPUs", "memory_gib": "Memory", "disk_gib": "Disk space"}  # of each VM
 WORDS = {  # a changed answer in the sentence about it; {} is the new value, {was} the former one
     "nodes": "{} nodes instead of {was}",
@@ -108,7 +108,7 @@ class AnswersForm(forms.Form):
             "failures": answers.failures,
             "growth": answers.growth_percent,
         }
-        self.kinds = answers.vms if len(answers.vms) <= MOST_KINDS and not has_own_vms(plan) else ()
+        self.kinds = answers.vms if len(answers.vms) <= MAX_KINDS and not has_own_vms(plan) else ()
         for at, kind in enumerate(self.kinds):
             usual[f"vms_{at}"] = kind.count
             for size, value in _sizes(kind).items():

@@ -40,7 +40,7 @@ from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_versi
 from planner.web.requirements.import_forms import PhysicalServersForm, may_import
 from planner.web.requirements.totals import TotalsForm
 
-MOST_OWNER = 80
+MAX_OWNER = 80
 ALL = "All"
 LEVELS = {  # the sign of a level, and its words
     ObstacleLevel.BLOCKED: ("blocker", "Blocked"),
@@ -58,7 +58,7 @@ STANDING = {  # how an obstacle counts for its VM
 PITCH = 14  # from one square to the next
 SIDE = 11
 WIDE = 1.5  # width of the drawing in relation to its height
-LEAST_COLUMNS = 24  # so that a few squares are not huge
+MIN_COLUMNS = 24  # so that a few squares are not huge
 
 
 @dataclass(frozen=True, slots=True)
@@ -229,7 +229,7 @@ def _changed(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     """Store an owner, or count again."""
     slug = request.POST.get("obstacle", "")
     if slug:
-        owner = " ".join(request.POST.get("owner", "").split())[:MOST_OWNER]
+        owner = " ".join(request.POST.get("owner", "").split())[:MAX_OWNER]
         if slug.partition("-")[0] in OBSTACLES:
             change_settings(
                 opened.row,
@@ -265,14 +265,14 @@ def squares(kinds: Iterable[tuple[str, int]]) -> Squares:
     """Draw so many squares of each kind, column by column."""
     kinds = [(kind, number) for kind, number in kinds if number]
     total = sum(number for _, number in kinds)
-    columns = max(LEAST_COLUMNS, math.ceil(math.sqrt(total * WIDE)))
+    columns = max(MIN_COLUMNS, math.ceil(math.sqrt(total * WIDE)))
     rows = max(1, math.ceil(total / columns))
     lines, first = [], 0
     for kind, number in kinds:
         lines.append((kind, "".join(_columns(first, first + number, rows))))
         first += number
     last = math.ceil(total / rows)
-    size = PITCH * max(last, LEAST_COLUMNS) - PITCH + SIDE, PITCH * rows - PITCH + SIDE
+    size = PITCH * max(last, MIN_COLUMNS) - PITCH + SIDE, PITCH * rows - PITCH + SIDE
     return Squares(*size, tuple(lines))
 
 

@@ -21,9 +21,9 @@ from planner.importers.vms.selection import LEFT_OUT, POWER, ImportChoices
 from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm
 from planner.web.rate_limits import within_limit
 
-MOST_RULES = 60  # that are listed
-MOST_CLUSTERS = 60  # more of them are no clusters, so there is no choice
-MOST_DATASTORES = 12
+MAX_RULES = 60  # that are listed
+MAX_CLUSTERS = 60  # more of them are no clusters, so there is no choice
+MAX_DATASTORES = 12
 ONLY_VHD = "2008r2"
 TICKS = ("templates", "placeholders", "one_disk", "prefer_source", "again")
 
@@ -163,7 +163,7 @@ class ImportChoicesForm(forms.Form):
         has_disks = any(vm.disks or vm.together_gib for vm in vms)
         choices = {
             **counts,
-            "clusters": 1 < len(lists["clusters"]) <= MOST_CLUSTERS,
+            "clusters": 1 < len(lists["clusters"]) <= MAX_CLUSTERS,
             "power": len(lists["power"]) > 1,
             "apart": bool(inventory.rules),
             "format": has_disks and plan.oldest_version != ONLY_VHD,
@@ -189,7 +189,7 @@ class ImportChoicesForm(forms.Form):
                 sizes[disk.datastore] += round(disk.size_gib or 0)
         del sizes[""]
         self.datastores = sorted(sizes)
-        if not (volumes and 1 < len(sizes) <= MOST_DATASTORES):
+        if not (volumes and 1 < len(sizes) <= MAX_DATASTORES):
             self.datastores = []
         for at, name in enumerate(self.datastores):
             self.fields[f"on_{at}"] = forms.ChoiceField(
@@ -252,7 +252,7 @@ def _lists(inventory: Inventory) -> Lists:
 def _rules(inventory: Inventory) -> list[SourceRule]:
     """Affinity rules to choose from, those that certainly separate VMs first."""
     rules = sorted(inventory.rules, key=lambda rule: (not rule.apart, rule.name.casefold()))
-    return rules[:MOST_RULES]
+    return rules[:MAX_RULES]
 
 
 def _usual(inventory: Inventory, plan: Plan, lists: Lists) -> QueryDict:

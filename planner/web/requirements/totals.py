@@ -8,8 +8,8 @@ from planner.core.amounts import AmountReader
 from planner.sizing.totals import Totals
 from planner.web.forms.fields import ParsedField, read_whole
 
-MOST_VMS, MOST = 100_000, 10_000_000
-MOST_VCPUS = 2048  # of a VM
+MAX_VMS, MAX_AMOUNT = 100_000, 10_000_000
+MAX_VCPUS = 2048  # of a VM
 
 
 class TotalsForm(forms.Form):
@@ -17,9 +17,9 @@ class TotalsForm(forms.Form):
 
     def __init__(self, sent: Any = None) -> None:
         super().__init__(sent)
-        vms, any_number = (AmountReader(whole=True, most=most) for most in (MOST_VMS, MOST))
-        gib = AmountReader("GiB", most=MOST)
-        largest = AmountReader(whole=True, most=MOST_VCPUS)
+        vms, any_number = (AmountReader(whole=True, most=most) for most in (MAX_VMS, MAX_AMOUNT))
+        gib = AmountReader("GiB", most=MAX_AMOUNT)
+        largest = AmountReader(whole=True, most=MAX_VCPUS)
 
         def field(label: str, read: Any, *, required: bool = True, help_text: str = "") -> Any:
             return ParsedField(

@@ -17,7 +17,7 @@ from tests.documents.conftest import example
 from tests.support.builders import a_node, a_plan
 from tests.support.edits import edited
 
-MOST_STEPS = 75
+MAX_STEPS = 75
 
 
 def listed(plan):
@@ -34,7 +34,7 @@ def test_a_step_is_there_once_for_all_nodes(version):
         found = listed(plan)
         names = {node.name for node in plan.nodes}
 
-        assert len(found) <= MOST_STEPS, plan.title
+        assert len(found) <= MAX_STEPS, plan.title
         assert all(step.title and step.expected and step.where for step in found)
         assert {name for step in found for name in step.nodes} <= names
         for phase in steps(plan):

@@ -6,7 +6,7 @@ import pypdfium2
 import pytest
 
 from planner.documents.content.document_info import DocumentInfo
-from planner.documents.pdf.child import MOST_PAGES
+from planner.documents.pdf.child import MAX_PAGES
 from planner.documents.proposal.preparation import document, prepare
 from planner.rules import check
 from tests.documents.proposal.reading import plain
@@ -42,7 +42,7 @@ def pages(pdf):
 )
 @pytest.mark.parametrize("name", BUILDABLE)
 def test_a_proposal_has_6_pages_and_one_for_its_options(setter, name, keys, count):
-    printed = pages(setter.document(document(prepared(keys, name), INFO), most_pages=MOST_PAGES))
+    printed = pages(setter.document(document(prepared(keys, name), INFO), most_pages=MAX_PAGES))
 
     assert len(printed) == count
     assert all(len(page) > 300 for page in printed)

@@ -6,7 +6,7 @@ import pikepdf
 import pytest
 
 from planner.documents.content.document_info import DocumentInfo
-from planner.documents.pdf.child import MOST_PAGES
+from planner.documents.pdf.child import MAX_PAGES
 from planner.documents.proposal.preparation import document, prepare
 from tests.documents import ua
 from tests.documents.tagged import Tagged
@@ -23,7 +23,7 @@ def tagged(setter):
     info = DocumentInfo(made_on="2026-12-22", header="Hamburg office", footer="HRB 12345")
     prepared = prepare(offer_for({"A": plan, "B": plan}), {"A": plan, "B": plan}, info)
     return Tagged(
-        pikepdf.open(io.BytesIO(setter.document(document(prepared, info), most_pages=MOST_PAGES)))
+        pikepdf.open(io.BytesIO(setter.document(document(prepared, info), most_pages=MAX_PAGES)))
     )
 
 

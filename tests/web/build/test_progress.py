@@ -142,7 +142,7 @@ def test_a_bad_file_is_refused_on_the_page(sign_in, alice, row, files, words):
 
 
 def test_a_plan_has_a_bounded_record(sign_in, alice, row, monkeypatch):
-    monkeypatch.setattr(build_records, "MOST_LINES", 1)
+    monkeypatch.setattr(build_records, "MAX_LINES", 1)
     line = a_line(row, a_step())
 
     page = upload(sign_in(alice), row, a_record(line, line))

@@ -143,7 +143,7 @@ def test_a_bad_file_is_refused_on_the_page(sign_in, alice, row, data, words):
 
 
 def test_a_full_plan_says_what_to_do(sign_in, alice, row, monkeypatch):
-    monkeypatch.setattr(validation, "MOST_FILES", 0)
+    monkeypatch.setattr(validation, "MAX_FILES", 0)
 
     page = upload(sign_in(alice), row, DATA)
 

@@ -414,7 +414,7 @@ def test_who_extends_a_link_vouches_for_it_where_its_creator_cannot(
 
 
 def test_an_expired_link_counts_again_once_it_works(sign_in, share, row, alice, monkeypatch):
-    monkeypatch.setattr(sharing, "MOST_OPEN", 1)
+    monkeypatch.setattr(sharing, "MAX_OPEN", 1)
     link, _ = share()
     ShareLink.objects.update(expires_at=timezone.now())
     share()

@@ -74,7 +74,7 @@ def test_terms_follow_a_save_and_are_written_for_older_plans(row, alice):
 
 def test_many_terms_are_left_to_the_worker(row, alice, monkeypatch):
     """A save of thousands of VMs would keep others waiting."""
-    monkeypatch.setattr(searchable, "MOST_AT_ONCE", 3)
+    monkeypatch.setattr(searchable, "MAX_AT_ONCE", 3)
     monkeypatch.setattr(searchable, "STEP", 2)
     names = [f"VM-{at}" for at in range(9)]
     more = replace(PLAN, vms=(*PLAN.vms, *(Vm(name=name) for name in names)))

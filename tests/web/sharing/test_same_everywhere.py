@@ -17,7 +17,7 @@ from docx.table import Table
 from lxml import html
 
 from planner.documents.content.document_info import DocumentInfo
-from planner.documents.pdf.child import MOST_PAGES
+from planner.documents.pdf.child import MAX_PAGES
 from planner.documents.pdf.typesetter import Typesetter
 from planner.documents.proposal.preparation import document, prepare, price_workbook
 from planner.documents.word.writer import write_word
@@ -126,7 +126,7 @@ def files(client, team, alice):
     address = f"/s/{sharing.create_link(row=rows['A'], by=alice, **options)[1]}/"
     made = document(found, INFO)
     return (
-        read_pdf(Typesetter().document(made, most_pages=MOST_PAGES)),
+        read_pdf(Typesetter().document(made, most_pages=MAX_PAGES)),
         read_word(write_word(made, no_pictures)),
         openpyxl.load_workbook(io.BytesIO(price_workbook(found)), data_only=True),
         read_page(client.get(address).text),
