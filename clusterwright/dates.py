@@ -3,7 +3,7 @@
 import datetime
 
 from planner.core.faults import ArgumentError
-from planner.core.fields import normalize_date
+from planner.schema.fields import normalize_date
 
 
 def day_of(date: str | None) -> str:

@@ -8,7 +8,7 @@ from planner.core.accepted_findings import move_accepted
 from planner.core.caching import once_per_plan
 from planner.core.plan import Connection, Plan, at_least, path
 from planner.core.renaming import rename_all_references
-from planner.core.schema import Network, Nic, Node, VirtualSwitch
+from planner.schema import Network, Nic, Node, VirtualSwitch
 
 NAMED_BY_INTENT = re.compile(r"(?:Converged|Compute)Switch\((?P<intent>.+)\)", re.IGNORECASE)
 STORAGE = {"smb", "cluster", "live_migration"}  # what an intent of this type carries

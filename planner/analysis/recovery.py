@@ -8,10 +8,10 @@ from dataclasses import dataclass
 
 from planner.core.applications import applications_of
 from planner.core.caching import once_per_plan
-from planner.core.fields import Version, same_name
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan, at_least
-from planner.core.schema import RecoveryGroup, Vm
+from planner.schema import RecoveryGroup, Vm
+from planner.schema.fields import Version, same_name
 
 HOUR, DAY, YEAR = 60, 24 * 60, 365 * 24 * 60  # in minutes
 GB_PER_GIB = 1024**3 / 1e9

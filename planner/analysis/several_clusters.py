@@ -6,7 +6,7 @@ from ipaddress import ip_address
 
 from planner.analysis.connections.subnets import Address
 from planner.core.plan import PlacedAddress, Plan
-from planner.core.schema import Network
+from planner.schema import Network
 
 
 def computer_names(plan: Plan) -> tuple[str, ...]:

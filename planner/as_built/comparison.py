@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from planner import schema
 from planner.as_built.copied_values import copy_values
 from planner.as_built.deviations import (
     CHANGED,
@@ -23,7 +24,6 @@ from planner.as_built.results import AsBuilt, ChangedValue, Deviation, Note
 from planner.comparison import Change, changes, compare_findings, new_names
 from planner.comparison.change_lines import section_of_change
 from planner.comparison.changes import ORDER
-from planner.core import schema
 from planner.core.formatting import join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.plan import Plan

@@ -13,9 +13,9 @@ from planner.core.field_paths import empty_meaning, leaves
 from planner.core.formatting import join_names, labelled_values, pluralize, value_text
 from planner.core.plan import Plan, path
 from planner.core.references import member_name, part_of
-from planner.core.schema import Interface, Nic, Node, Vm
 from planner.importers.cluster_report import Remark, RemarkKind, UnevenValue
 from planner.rules import Level
+from planner.schema import Interface, Nic, Node, Vm
 
 MISSING = "The planned redundancy or capacity is not there."
 UNEVEN = "VMs behave differently there, or cannot move there."

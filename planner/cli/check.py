@@ -11,7 +11,6 @@ from planner.cli import server
 from planner.cli.files import UnusableError, is_stored, read_bytes, read_plan
 from planner.cli.sarif import CheckedFile, sarif_log
 from planner.core.faults import ClusterwrightError
-from planner.core.fields import normalize_date
 from planner.core.formatting import VERDICT_WORDS, pluralize
 from planner.core.grouping import by_key
 from planner.core.name_ranges import shortened_names
@@ -19,6 +18,7 @@ from planner.core.subject_labels import subject_label
 from planner.rules import RULES, Level, TeamPolicy
 from planner.rules.policy_file import read_policy
 from planner.rules.stages import STAGES
+from planner.schema.fields import normalize_date
 
 OK, NOT_ACCEPTABLE, UNUSABLE = 0, 1, 2
 PLACES_SHOWN = 12  # names and ranges in the line of a finding; the rest is counted

@@ -7,7 +7,7 @@ import re
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan, at_least
-from planner.core.schema import Node, Vm
+from planner.schema import Node, Vm
 
 _GPU = re.compile(r"\b(?:v?gpus?|gpu-p|graphics|nvidia|tesla|quadro|rtx|radeon)\b", re.IGNORECASE)
 _PARTITION = re.compile(r"\bgpu-?p\b|\bvgpu|partition", re.IGNORECASE)

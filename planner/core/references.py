@@ -9,8 +9,8 @@ from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
 
 from planner.core.caching import cached_for_process
-from planner.core.fields import Ref
 from planner.core.plan import Plan
+from planner.schema.fields import Ref
 
 # Lists whose members have no name of their own, and the keys that identify them.
 KEYS: dict[str, tuple[str, ...]] = {

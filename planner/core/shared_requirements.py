@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from planner.core.plan import Plan, names_in, path
 from planner.core.rename_detection import apply_renames, follow_path, moved_paths
-from planner.core.schema import Requirement
+from planner.schema import Requirement
 
 
 def with_own_evidence(

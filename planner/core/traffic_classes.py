@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from planner.core.grouping import by_key
 from planner.core.name_ranges import name_ranges
 from planner.core.plan import Plan
-from planner.core.schema import Nic, Node
+from planner.schema import Nic, Node
 
 ROCE = ("roce", "roce_v2")
 SMB_PRIORITY, SMB_PERCENT, HEARTBEAT_PRIORITY = 3, 50, 7  # RDMA-03, RDMA-04

@@ -13,9 +13,9 @@ from planner.core.host_ports import card_text, is_direct
 from planner.core.labels import choices
 from planner.core.plan import Plan
 from planner.core.positions import part_at
-from planner.core.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 from planner.documents.build_steps.switch_ports import carried_networks, vlan_and_name
 from planner.importers.registers import Cell, Register, cells_to_fill
+from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 
 CABLE_HEADS = {
     "Colour": "colour",

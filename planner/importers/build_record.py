@@ -12,12 +12,12 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from planner import sandbox
-from planner.core.fields import printable_text
 from planner.core.formatting import and_list, pluralize
 from planner.importers.column_headers import plain_header
 from planner.importers.columns import LONGEST, Row
 from planner.importers.dates import day_comes_first, read_date
 from planner.importers.sheets import read_tables
+from planner.schema.fields import printable_text
 
 MAX_BYTES = 5 * 1024 * 1024
 MAX_LINES = 10_000

@@ -5,11 +5,11 @@ from collections import Counter
 from dataclasses import replace
 
 from planner.analysis.capacity.licences import NodeLicences, desktops, licences
-from planner.core.fields import Edition, Version
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan, at_least
 from planner.core.vms import vms_by_guest
 from planner.offers.schema import Piece
+from planner.schema.fields import Edition, Version
 
 CORES_IN_A_PACK = 16  # cores in a licence pack of Windows Server from 2016 on
 # Sets of Standard for the VMs of a node: more cost more than Datacenter, at list prices of 2026.

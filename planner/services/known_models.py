@@ -5,13 +5,13 @@ from dataclasses import dataclass, replace
 from django.db.models import Count, Max
 from django.db.models.functions import Coalesce
 
-from planner.core.fields import Version, same_name
 from planner.core.formatting import pluralize, value_text
 from planner.core.hardware import HardwareModel, LikeParts, model_name, model_of
 from planner.core.labels import version_name
-from planner.core.schema import Certification, Node
 from planner.importers.hardware_list import SLUGS
 from planner.models import Node as NodeRow, Plan as PlanRow
+from planner.schema import Certification, Node
+from planner.schema.fields import Version, same_name
 from planner.services.library import LibraryItem, Wanted, offer_hardware
 from planner.services.plans.stored_plan import kept_snapshot, stored_servers
 

@@ -10,9 +10,9 @@ from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
 from planner.core.renaming import remove_references
-from planner.core.schema import Directory, Storage, Vm
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceVm
+from planner.schema import Directory, Storage, Vm
 from planner.sizing.licences import LicencePrices
 from planner.sizing.move_settings import ClusterSplit, Pools, SplitBy
 from planner.sizing.node_count import Workload

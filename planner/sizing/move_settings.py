@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from typing import Literal, get_args
 
-from planner.core.schema import Vm
 from planner.importers.server_list import ServerOffer
+from planner.schema import Vm
 from planner.sizing.existing_vms import CountRules
 from planner.sizing.measured_use import Basis
 from planner.sizing.move_groups import Application

@@ -12,13 +12,13 @@ from contextlib import suppress
 from typing import TypeVar
 
 from planner import plan_json, sandbox
-from planner.core.fields import Version, one_line
 from planner.core.formatting import join_names
 from planner.core.labels import VERSION_WORDS
 from planner.core.plan import VERSIONS, Plan
 from planner.importers.cluster_report.nodes import DISK_BUSES, MEDIA, PROCESSORS
 from planner.importers.cluster_report.platform import version_of_build
 from planner.importers.cluster_report.reading import Part, free_name, named, plain_model
+from planner.schema.fields import Version, one_line
 from planner.validation.report import ReportedNode, ValidationReport
 from planner.validation.report_files.reader import TOO_MUCH, read_in_child, report_and_sections
 from planner.validation.report_files.tables import Record, Tables, server_key

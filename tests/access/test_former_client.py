@@ -7,8 +7,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner import plan_json
-from planner.core.schema import Client
 from planner.models import Guest, Role
+from planner.schema import Client
 from planner.services import approval, build_records, cluster_reports, validation
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import kept_snapshot

@@ -12,7 +12,7 @@ from planner.analysis.connections.fibre_channel_zones import (
     zoned_fabrics,
 )
 from planner.analysis.connections.storage_paths import paths_to
-from planner.core.schema import ArrayPort
+from planner.schema import ArrayPort
 from tests.support.builders import (
     a_node,
     a_plan,

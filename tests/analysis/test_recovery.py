@@ -9,7 +9,7 @@ from planner.analysis.recovery import (
     recovery_groups,
     vms_without_group,
 )
-from planner.core.schema import Operations, RecoveryGroup, SiteLink
+from planner.schema import Operations, RecoveryGroup, SiteLink
 from tests.support.builders import a_plan, a_vm, a_vm_disk
 
 GB = 1e9 / 1024**3  # in GiB

@@ -11,7 +11,7 @@ from planner.analysis.connections.storage_paths import (
     paths_to,
     storage_ports,
 )
-from planner.core.schema import ArrayPort, Team
+from planner.schema import ArrayPort, Team
 from tests.support.builders import (
     EXAMPLES,
     a_network,

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from planner.core.schema import Client
+from planner.schema import Client
 from tests.browser.conftest import barriers, sign_in
 from tests.support.deals import a_deal
 

@@ -6,8 +6,8 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.core.assumptions import assumed_places
-from planner.core.schema import Vm
 from planner.models import Plan as PlanRow
+from planner.schema import Vm
 from planner.services.plans.saving import create_plan
 from planner.sizing.derivation import derive
 from tests.browser.conftest import sign_in

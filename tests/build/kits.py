@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.analysis.network_atc import with_network_atc
-from planner.core.schema import Interface
+from planner.schema import Interface
 from planner.sizing import quick_start
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import read

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from planner.core.plan import VERSIONS
-from planner.core.schema import RecoveryGroup
 from planner.documents.build_steps.data_file import data_file
 from planner.documents.build_steps.script_files import COMMON
+from planner.schema import RecoveryGroup
 from tests.build.kits import KITS, small
 from tests.build.planned import planned
 from tests.designs import DESIGNS

@@ -7,8 +7,8 @@ import jsonschema
 import pytest
 
 from planner import cli, plan_json
-from planner.core.schema import AcceptedFinding
 from planner.rules import check
+from planner.schema import AcceptedFinding
 from tests.support.builders import EXAMPLES, example
 
 FILE = str(EXAMPLES / "article-fc.json")  # with risks

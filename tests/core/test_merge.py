@@ -13,7 +13,7 @@ from planner.core.merge import Conflict, merge
 from planner.core.plan import Plan
 from planner.core.references import KEYS, reference_faults, references_to
 from planner.core.renaming import canonical, remove_references, rename_references
-from planner.core.schema import (
+from planner.schema import (
     AcceptedFinding,
     Certification,
     Cluster,

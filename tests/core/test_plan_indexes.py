@@ -4,7 +4,7 @@ import pytest
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import VERSIONS, PlacedAddress, at_least, path
-from planner.core.schema import Interface, Team, VirtualSwitch
+from planner.schema import Interface, Team, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, a_vm_nic
 
 

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.core.schema import Interface, Node, Team, VirtualSan, VmHba
+from planner.schema import Interface, Node, Team, VirtualSan, VmHba
 from tests.designs import converged, fabrics, parts as p, workload
 from tests.designs.old_racks import a_vm_switch
 

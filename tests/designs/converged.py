@@ -1,6 +1,6 @@
 """Parts of designs whose host adapters sit on one virtual switch over a SET team."""
 
-from planner.core.schema import Interface, Team, VirtualSwitch, Volume
+from planner.schema import Interface, Team, VirtualSwitch, Volume
 from tests.designs import parts as p
 
 

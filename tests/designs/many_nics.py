@@ -1,6 +1,6 @@
 """A sound design with a NIC for every purpose, SR-IOV and guest clusters."""
 
-from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 

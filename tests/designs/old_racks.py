@@ -1,6 +1,6 @@
 """Sound designs of many nodes on older versions, with Fibre Channel and a NIC for each purpose."""
 
-from planner.core.schema import Interface, Node, Team, VirtualSwitch
+from planner.schema import Interface, Node, Team, VirtualSwitch
 from tests.designs import fabrics, parts as p, workload
 
 

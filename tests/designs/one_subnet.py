@@ -1,6 +1,6 @@
 """A sound design for an array that wants all iSCSI NICs in one subnet."""
 
-from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 

@@ -1,6 +1,6 @@
 """Sound designs with Storage Spaces Direct: nested mirrors, RoCE on three nodes, two rooms."""
 
-from planner.core.schema import (
+from planner.schema import (
     Drive,
     Interface,
     Mpio,

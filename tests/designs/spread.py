@@ -1,6 +1,6 @@
 """Sound designs that spread: over subnets of two sites, and over two kinds of drive."""
 
-from planner.core.schema import (
+from planner.schema import (
     Drive,
     Interface,
     Mpio,

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.core.schema import Node, Quorum, Storage, Volume, Witness
+from planner.schema import Node, Quorum, Storage, Volume, Witness
 from tests.designs import converged, fabrics, parts as p, pools, workload
 
 

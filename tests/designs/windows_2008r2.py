@@ -1,6 +1,6 @@
 """Sound designs on Windows Server 2008 R2: a vendor's team, and nodes without a witness."""
 
-from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 

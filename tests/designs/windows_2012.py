@@ -1,6 +1,6 @@
 """A sound design on Windows Server 2012: two nodes on shared SAS."""
 
-from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 

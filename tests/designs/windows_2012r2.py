@@ -1,6 +1,6 @@
 """Sound designs on Windows Server 2012 R2: blades with cut adapters, and a converged LAN."""
 
-from planner.core.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 

@@ -1,6 +1,6 @@
 """Sound designs on Windows Server 2016: Fibre Channel, and shares of a file server."""
 
-from planner.core.schema import (
+from planner.schema import (
     Interface,
     Mpio,
     Node,

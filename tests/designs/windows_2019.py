@@ -1,6 +1,6 @@
 """Sound designs on Windows Server 2019: converged SET, and two sites."""
 
-from planner.core.schema import Interface, Mpio, Node, Quorum, Site, SiteLink, Storage, Witness
+from planner.schema import Interface, Mpio, Node, Quorum, Site, SiteLink, Storage, Witness
 from tests.designs import converged, parts as p, workload
 
 V = "2019"

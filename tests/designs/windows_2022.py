@@ -1,6 +1,6 @@
 """Sound designs on Windows Server 2022: no storage switches, and sixteen nodes."""
 
-from planner.core.schema import Drive, Interface, Mpio, Node, Quorum, Storage, Witness
+from planner.schema import Drive, Interface, Mpio, Node, Quorum, Storage, Witness
 from tests.designs import converged, parts as p, workload
 
 CLOUD = Witness(type="cloud", on_cluster=False, uses_dfs=False)

@@ -1,6 +1,6 @@
 """Storage and VMs of the sound designs."""
 
-from planner.core.schema import ArrayPort, DynamicMemory, StorageArray, Vm, VmDisk, VmNic, Volume
+from planner.schema import ArrayPort, DynamicMemory, StorageArray, Vm, VmDisk, VmNic, Volume
 from tests.designs.parts import certified
 
 

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.schema import CapacityPolicy
 from planner.diagrams.capacity import capacity_diagram
+from planner.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm
 
 

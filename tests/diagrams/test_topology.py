@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.schema import ArrayPort, Drive, Storage
 from planner.diagrams.ethernet import ethernet_diagram, ethernet_topology
 from planner.diagrams.storage import storage_diagram, storage_topology
+from planner.schema import ArrayPort, Drive, Storage
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -7,9 +7,9 @@ from typing import Annotated, Union, get_args, get_origin
 from zlib import crc32
 
 from planner.core.branding import LOGO_START
-from planner.core.fields import FreeText, Normalized
 from planner.core.references import field_annotations, ref_of
 from planner.documents.content.document_info import DocumentInfo
+from planner.schema.fields import FreeText, Normalized
 
 # Text that appears unchanged in a document, without effect.
 MARKUP = (

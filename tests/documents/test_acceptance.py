@@ -4,9 +4,9 @@ import re
 import pytest
 
 from planner.core.plan import VERSIONS, at_least
-from planner.core.schema import Quorum, Team, Witness
 from planner.documents.acceptance import GROUPS, checklist
 from planner.rules.facts import facts
+from planner.schema import Quorum, Team, Witness
 from tests.support.builders import a_network, a_node, a_plan, a_volume, example, storage
 
 ALL = [line for group in GROUPS for line in group.lines]

@@ -6,8 +6,8 @@ import pytest
 
 from planner import plan_json
 from planner.analysis.failures import parse_components, simulate_failure
-from planner.core.schema import Quorum, Witness
 from planner.documents.acceptance.test_cases import choose_failover_tests
+from planner.schema import Quorum, Witness
 from tests.support.builders import EXAMPLES, a_plan, example
 
 

@@ -7,11 +7,11 @@ import pytest
 from planner.core.assumptions import assumed_places, confirm
 from planner.core.field_paths import leaves
 from planner.core.plan import Plan
-from planner.core.schema import Assumption, Client, Node
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.assumptions import LONG_ROWS, tables_to_confirm
 from planner.documents.content.blocks import Table
 from planner.rules import check
+from planner.schema import Assumption, Client, Node
 from planner.sizing.derivation import derive
 from tests.documents.conftest import INFO, ISSUED, example, html_of
 from tests.sizing.answer_sets import THREE_NODES

@@ -10,7 +10,6 @@ import pytest
 from PIL import ImageChops
 
 from bench.plans import plan_of
-from planner.core.schema import Operations, Requirement
 from planner.documents.build_plan import annex, build_plan
 from planner.documents.build_steps import steps
 from planner.documents.chapters.acceptance import acceptance_tests
@@ -21,6 +20,7 @@ from planner.documents.html import document_html
 from planner.documents.optional_chapters import CHAPTERS
 from planner.documents.prerequisites import prerequisites
 from planner.rules import check
+from planner.schema import Operations, Requirement
 from planner.sizing import quick_start
 from tests.documents.conftest import DESIGNS, INFO, ISSUED, draw_quietly, example, html_of
 from tests.documents.proposal.reading import Html

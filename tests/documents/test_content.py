@@ -6,12 +6,12 @@ from typing import get_args
 import pytest
 from django.utils.safestring import SafeString
 
-from planner.core.fields import printable_text
 from planner.documents.content import blocks
 from planner.documents.content.blocks import Heading, Section, Strong, TableCell
 from planner.documents.content.document import Document, change_texts, tint
 from planner.documents.html import document_html
 from planner.documents.word.writer import write_word
+from planner.schema.fields import printable_text
 from tests.documents.proposal.reading import Html, no_pictures, word_text
 
 SVG = SafeString('<svg width="10" height="5"><title>Drawn</title></svg>')

@@ -8,8 +8,8 @@ from zipfile import ZipFile
 import pytest
 
 from planner import plan_json
-from planner.core.schema import Cable
 from planner.documents.netbox.files import FILES, few_netbox_files, netbox_files, netbox_zip
+from planner.schema import Cable
 from tests.support.builders import EXAMPLES, example
 
 DEVICE, VM = "device.description", "virtual_machine.description"

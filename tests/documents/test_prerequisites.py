@@ -3,7 +3,10 @@ from typing import get_args
 
 import pytest
 
-from planner.core.schema import (
+from planner.documents.prerequisites import Owner, prerequisites
+from planner.offers.licences import licence_pieces
+from planner.rules.facts import facts
+from planner.schema import (
     ArrayPort,
     Cluster,
     ClusterAddress,
@@ -17,9 +20,6 @@ from planner.core.schema import (
     Vm,
     Witness,
 )
-from planner.documents.prerequisites import Owner, prerequisites
-from planner.offers.licences import licence_pieces
-from planner.rules.facts import facts
 from tests.designs import DESIGNS
 from tests.documents.conftest import example
 from tests.support.builders import (

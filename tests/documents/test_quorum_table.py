@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.core.schema import Quorum, Witness
 from planner.documents.chapters.quorum import quorum_outcomes
+from planner.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan
 
 

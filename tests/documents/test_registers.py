@@ -8,9 +8,9 @@ import openpyxl
 import pytest
 from hypothesis import example, given, settings, strategies as st
 
-from planner.core.fields import printable_text
 from planner.documents.registers import register_workbook
 from planner.plan_json import loads
+from planner.schema.fields import printable_text
 from tests.support.builders import EXAMPLES
 
 DAY = "2026-12-22"

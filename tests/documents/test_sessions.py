@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.core.schema import ArrayPort, Mpio
 from planner.documents.chapters.iscsi_sessions import expected_paths
+from planner.schema import ArrayPort, Mpio
 from tests.support.builders import (
     a_network,
     a_nic,

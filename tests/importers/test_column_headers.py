@@ -3,7 +3,6 @@
 import pytest
 
 from planner.core.field_paths import leaves
-from planner.core.schema import Vm
 from planner.importers.column_headers import (
     join_second_row,
     matching_option,
@@ -12,6 +11,7 @@ from planner.importers.column_headers import (
     split_unit,
 )
 from planner.importers.known_headers import SPELLINGS
+from planner.schema import Vm
 
 
 def asked(line, part="Vm"):

@@ -8,7 +8,6 @@ from hypothesis import given, settings, strategies as st
 
 from planner import plan_json, sandbox
 from planner.core.renaming import canonical
-from planner.core.schema import Vm, VmDisk, VmNic
 from planner.importers import table_export
 from planner.importers.known_headers import SPELLINGS
 from planner.importers.left_out import TOTALS
@@ -17,6 +16,7 @@ from planner.importers.vms.inventory import Inventory
 from planner.importers.vms.merge import RowOutcome, merge_inventory
 from planner.importers.vms.own_list import vm_table
 from planner.importers.vms.selection import ImportChoices
+from planner.schema import Vm, VmDisk, VmNic
 from tests.support.builders import a_plan, a_volume, storage
 
 HOSTILE = (

@@ -7,7 +7,6 @@ import openpyxl
 import pytest
 
 from planner.comparison import changes
-from planner.core.schema import Cable
 from planner.documents.register_sheets import filled_on_site
 from planner.documents.registers import register_workbook
 from planner.importers.registers import (
@@ -20,6 +19,7 @@ from planner.importers.registers import (
     read_origin,
     read_workbook,
 )
+from planner.schema import Cable
 from tests.designs.windows_2022 import switchless_2022
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
 

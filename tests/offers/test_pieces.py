@@ -2,11 +2,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.schema import ArrayPort, Drive, Storage, StorageArray, Switch, Vm
 from planner.documents.proposal.english.pieces import price_name
 from planner.offers.open_prices import changed_quantities
 from planner.offers.pieces import count_of, counted_as, pieces
 from planner.offers.schema import Offer, Price
+from planner.schema import ArrayPort, Drive, Storage, StorageArray, Switch, Vm
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
 
 

@@ -25,8 +25,6 @@ from hypothesis import HealthCheck, example, given, settings, strategies as st
 from tree_sitter import Language, Parser
 
 from planner import plan_json
-from planner.core.fields import one_line, printable_text
-from planner.core.schema import Client
 from planner.diagrams.svg import render_diagram
 from planner.diagrams.text import clean_text
 from planner.documents.build_steps.psd1 import Shown, is_unprintable, write
@@ -40,6 +38,8 @@ from planner.documents.word.writer import write_word
 from planner.importers.table_export import ExportTable, write_table
 from planner.importers.text_tables import unescape_formula
 from planner.paths import PACKAGE
+from planner.schema import Client
+from planner.schema.fields import one_line, printable_text
 from planner.services import mail
 from planner.services.plans.saving import create_plan
 from planner.sizing.schedule import ScheduledWave

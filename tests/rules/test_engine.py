@@ -11,12 +11,12 @@ import pytest
 from planner import plan_json, rules
 from planner.core.accepted_findings import move_accepted, subject_state
 from planner.core.plan import VERSIONS
-from planner.core.schema import AcceptedFinding
 from planner.core.subject_labels import field_at, subject_label
 from planner.rules import RULES, Level, check, pack_version
 from planner.rules.base import Rule
 from planner.rules.engine import PACK_FOLDERS, PLANNER, _digest
 from planner.rules.facts import facts
+from planner.schema import AcceptedFinding
 from planner.validation.forecast import TESTS
 from tests.support.builders import EXAMPLES, a_plan, example
 

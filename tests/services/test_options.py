@@ -6,9 +6,9 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from planner.core.schema import Client, Requirement
 from planner.models import Event, Guest, Plan as PlanRow
 from planner.offers.schema import Offer, Option
+from planner.schema import Client, Requirement
 from planner.services.audit_verification import first_broken_revision
 from planner.services.clients import clients, retention
 from planner.services.clients.archive import client_archive

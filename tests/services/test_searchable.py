@@ -3,8 +3,8 @@ from dataclasses import replace
 import pytest
 from django.core.management import call_command
 
-from planner.core.schema import Certification, Hba, Storage, StorageArray
 from planner.models import Hba as HbaRow, Nic, Node
+from planner.schema import Certification, Hba, Storage, StorageArray
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import a_nic, a_node, a_plan
 

@@ -9,8 +9,8 @@ from planner import plan_json
 from planner.core.assumptions import assumed_places, confirm, confirm_edited
 from planner.core.references import reference_faults
 from planner.core.renaming import rename_own_nics, rename_references
-from planner.core.schema import Certification
 from planner.rules import Level, check
+from planner.schema import Certification
 from planner.sizing import changed_answers
 from planner.sizing.answers import AnswersError, Server, VmKind
 from planner.sizing.changed_answers import (

@@ -10,8 +10,8 @@ from time import process_time
 import pytest
 
 from planner.core.plan import Plan
-from planner.core.schema import CapacityPolicy, Storage
 from planner.importers.server_list import ServerOffer
+from planner.schema import CapacityPolicy, Storage
 from planner.sizing.licences import LicencePrices, placed_licences
 from planner.sizing.node_count import (
     USUAL_RATIOS,

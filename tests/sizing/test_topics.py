@@ -6,7 +6,7 @@ import pytest
 
 from planner import plan_json
 from planner.core.assumptions import assumed_places, confirm
-from planner.core.schema import Assumption, Cluster, Mpio, Quorum, Storage, Witness
+from planner.schema import Assumption, Cluster, Mpio, Quorum, Storage, Witness
 from planner.sizing import topic_values as values
 from planner.sizing.reasons import REASONS
 from planner.sizing.topics import TOPICS, assumed_topics, topic_of

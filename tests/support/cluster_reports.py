@@ -6,9 +6,9 @@ import ipaddress
 import json
 import uuid
 
-from planner.core.fields import normalize_wwn
 from planner.core.plan import at_least
 from planner.documents.build_steps.vm_data import PRIORITIES, vm_names
+from planner.schema.fields import normalize_wwn
 
 GIB = 1 << 30
 BUILDS = {"2012r2": 9600, "2016": 14393, "2019": 17763, "2022": 20348, "2025": 26100}

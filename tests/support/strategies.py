@@ -14,12 +14,12 @@ from zlib import crc32
 from hypothesis import strategies as st
 
 from planner.core.caching import cached_for_process
-from planner.core.fields import Amount, FreeText, Normalized, Ref, WholeNumber
 from planner.core.plan import Plan
 from planner.core.references import KEYS, field_annotations, ref_of
 from planner.core.renaming import canonical
 from planner.rules import RULES, Level
 from planner.rules.team_policy import TeamPolicy
+from planner.schema.fields import Amount, FreeText, Normalized, Ref, WholeNumber
 
 LARGEST = 2**53
 # Names that clash, differ in case only, fold oddly, or hold what paths and patterns use.

@@ -16,8 +16,7 @@ from django.test.client import MULTIPART_CONTENT
 from django.urls import reverse
 from django.utils import timezone
 
-from planner import models, plan_json
-from planner.core import schema
+from planner import models, plan_json, schema
 from planner.documents.registers import register_workbook
 from planner.models import Guest, Membership, Plan as PlanRow, Role, Team
 from planner.services import comments

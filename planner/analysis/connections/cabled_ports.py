@@ -9,7 +9,7 @@ from planner.core.caching import once_per_plan
 from planner.core.host_ports import is_direct, physical_port, ports
 from planner.core.plan import Plan, path
 from planner.core.positions import Place
-from planner.core.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
+from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 
 Use = tuple[str, str]  # what a cable is for: "network" and its name, for example
 BMC = "BMC"  # the name of its port

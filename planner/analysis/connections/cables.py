@@ -10,7 +10,7 @@ from planner.analysis.connections.racks import Device
 from planner.core.grouping import by_key
 from planner.core.labels import choices
 from planner.core.plan import Plan
-from planner.core.schema import Cable, CableColour, Node, StorageArray
+from planner.schema import Cable, CableColour, Node, StorageArray
 
 # Lengths in metres that are sold, for copper and for fibre.
 IN_ONE_RACK = (1.0, 1.5, 2.0, 3.0)  # the last reaches from the top to the bottom

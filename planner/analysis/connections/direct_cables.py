@@ -6,7 +6,7 @@ from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
-from planner.core.schema import Node, StorageArray
+from planner.schema import Node, StorageArray
 
 
 @once_per_plan

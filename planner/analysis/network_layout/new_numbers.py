@@ -9,7 +9,7 @@ from planner.analysis.network_layout.free_ranges import FreeRanges, default_supe
 from planner.analysis.network_layout.model import FIRST_VLAN, LayoutOptions
 from planner.analysis.network_layout.networks import NetworkDefaults
 from planner.core.plan import Plan
-from planner.core.schema import ArrayPort, Interface, Node
+from planner.schema import ArrayPort, Interface, Node
 
 End = TypeVar("End", Interface, ArrayPort)
 

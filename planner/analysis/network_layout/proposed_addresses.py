@@ -15,7 +15,7 @@ from planner.analysis.network_layout.free_ranges import CLUSTER_AT, NODES_AT, SM
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
 from planner.core.positions import Place, part_at
-from planner.core.schema import Hba, Interface
+from planner.schema import Hba, Interface
 
 ROUTER_AT = 1
 ROUND_STEP = 10

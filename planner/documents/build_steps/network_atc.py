@@ -6,7 +6,6 @@ from dataclasses import replace
 from planner.analysis.network_atc import Intent, intents, typical_node, uses_network_atc
 from planner.core.formatting import and_list
 from planner.core.plan import Plan
-from planner.core.schema import Host
 from planner.core.traffic_classes import roce_nics, traffic_classes
 from planner.documents.build_steps.model import Step, each_node, once
 from planner.documents.build_steps.network import after_switches, check_rdma
@@ -17,6 +16,7 @@ from planner.documents.build_steps.node_data import (
 )
 from planner.documents.build_steps.plan_terms import behind_switch_or_team, jumbo_mtu
 from planner.documents.build_steps.psd1 import Data, given
+from planner.schema import Host
 
 ETHERNET_HEADER = 14  # drivers count it as part of the frame
 BALANCING = {"dynamic": "Dynamic", "hyper_v_port": "HyperVPort"}

@@ -9,7 +9,6 @@ from itertools import zip_longest
 
 from planner.core.host_ports import is_direct, ports
 from planner.core.plan import Connection, Plan
-from planner.core.schema import Hba, Network, Nic, Node
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.connections import temporary_interface
 from planner.documents.build_steps.model import NodeValues, Step
@@ -27,6 +26,7 @@ from planner.documents.content.blocks import (
     table,
 )
 from planner.documents.content.lean import lean
+from planner.schema import Hba, Network, Nic, Node
 
 CABLES_BESIDE, ADDRESSES_BESIDE = 7, 6  # columns that fit on a page
 FEW_NODES = 3  # more are in several columns, where there is room

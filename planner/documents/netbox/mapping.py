@@ -9,7 +9,6 @@ from planner.analysis.connections.racks import Device, racks
 from planner.analysis.connections.subnets import network_with
 from planner.analysis.placement.model import instance_names
 from planner.core.plan import Plan
-from planner.core.schema import Cable, Hba, Network, Nic, Node, Vm
 from planner.documents.build_steps.plan_terms import interface_alias
 from planner.documents.build_steps.switch_ports import port_networks
 from planner.documents.netbox.objects import (
@@ -24,6 +23,7 @@ from planner.documents.netbox.objects import (
     fitted,
     slug,
 )
+from planner.schema import Cable, Hba, Network, Nic, Node, Vm
 
 ROLES = {"Server": "2196f3", "Switch": "4caf50", "Storage": "ff9800"}  # and their colours
 COLOURS = {  # in NetBox's notation

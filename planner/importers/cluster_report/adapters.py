@@ -4,7 +4,6 @@ import re
 from collections.abc import Iterable
 from typing import Any
 
-from planner.core.fields import normalize_address, normalize_wwn
 from planner.importers.cluster_report.platform import cluster_addresses, network_of
 from planner.importers.cluster_report.reading import (
     Part,
@@ -17,6 +16,7 @@ from planner.importers.cluster_report.reading import (
     same_model,
 )
 from planner.importers.cluster_report.report import Answers, Values
+from planner.schema.fields import normalize_address, normalize_wwn
 
 RDMA = {"1": "iwarp", "2": "infiniband", "3": "roce", "4": "roce_v2"}
 PORTS: dict[str | int, str] = {

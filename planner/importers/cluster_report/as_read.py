@@ -9,7 +9,6 @@ from planner import plan_json
 from planner.core.formatting import date
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
-from planner.core.schema import Vm
 from planner.importers.cluster_report.adapters import read_hbas, read_interfaces, read_nics
 from planner.importers.cluster_report.host import read_host
 from planner.importers.cluster_report.networks import (
@@ -35,6 +34,7 @@ from planner.importers.cluster_report.report import (
 )
 from planner.importers.cluster_report.storage import read_storage, read_volumes
 from planner.importers.cluster_report.vms import read_vms
+from planner.schema import Vm
 
 STEPS = (
     *(read_nodes, read_windows, read_networks, read_cluster, read_hardware, read_nics),

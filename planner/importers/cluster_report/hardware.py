@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from planner.core.fields import normalize_wwn
 from planner.importers.cluster_report.adapters import PORTS, is_port
 from planner.importers.cluster_report.reading import plain_model
 from planner.importers.cluster_report.report import Answers, ClusterReport, Values
+from planner.schema.fields import normalize_wwn
 
 
 @dataclass(frozen=True, slots=True)

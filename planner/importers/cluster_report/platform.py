@@ -5,10 +5,10 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any
 
-from planner.core.fields import Version
 from planner.core.plan import VERSIONS
 from planner.importers.cluster_report.reading import Part, Reading, RemarkKind, identifier, named
 from planner.importers.cluster_report.report import Answers, Values
+from planner.schema.fields import Version
 
 # The first build of each version.
 BUILDS: dict[int, Version] = {

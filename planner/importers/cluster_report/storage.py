@@ -5,7 +5,6 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Any
 
-from planner.core.fields import normalize_address
 from planner.importers.cluster_report.platform import network_of, resource_values, resources
 from planner.importers.cluster_report.reading import (
     GIB,
@@ -18,6 +17,7 @@ from planner.importers.cluster_report.reading import (
     named,
 )
 from planner.importers.cluster_report.report import Answers, Values
+from planner.schema.fields import normalize_address
 
 BUSES: dict[str | int, str] = {
     6: "fibre_channel",

@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from planner.core.fields import normalize_wwn
 from planner.core.formatting import join_names
 from planner.core.guest_os import parse_guest_os
 from planner.importers.cluster_report.adapters import vlan_of
@@ -27,6 +26,7 @@ from planner.importers.cluster_report.reading import (
 )
 from planner.importers.cluster_report.report import Answers, Values
 from planner.importers.cluster_report.storage import is_local, raw_disk, volume_of_path
+from planner.schema.fields import normalize_wwn
 
 PRIORITIES = {3000: "high", 2000: "medium", 1000: "low", 0: "no_auto_start"}
 FORMATS: dict[str | int, str] = {

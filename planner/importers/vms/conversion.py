@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 from planner.core.formatting import number
 from planner.core.plan import Plan
-from planner.core.schema import Vm, VmDisk, VmNic
 from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.selection import ImportChoices
+from planner.schema import Vm, VmDisk, VmNic
 
 WITHOUT_GENERATIONS = ("2008r2", "2012")
 BOOT_DISK_GIB = 100.0

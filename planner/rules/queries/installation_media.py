@@ -4,11 +4,11 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from planner.core.fields import Version
 from planner.core.plan import Plan
-from planner.core.schema import Node
 from planner.core.update_level import BUILDS, Update
 from planner.rules.queries.storage import uses_s2d
+from planner.schema import Node
+from planner.schema.fields import Version
 
 EPYC_7002_7003 = re.compile(r"\b7\w\w[23]\w?\b", re.IGNORECASE)
 EPYC_9004_9005 = re.compile(r"\b9\w\w[45]\w?\b", re.IGNORECASE)

@@ -11,9 +11,9 @@ from ninja import Schema
 from pydantic import AfterValidator, ConfigDict, Field
 from pydantic.config import JsonDict
 
-from planner.core.fields import normalize_text
 from planner.core.price_list import ListedPrice
 from planner.models import Plan as PlanRow, Revision, SearchTerm, User
+from planner.schema.fields import normalize_text
 from planner.services.clients.client_change import change_text
 from planner.services.search import Hardware
 from planner.web.api.lists import Page

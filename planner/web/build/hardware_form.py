@@ -10,7 +10,7 @@ from django.utils import timezone
 from planner.core.hardware import LikeParts, Place, change_parts, with_model
 from planner.core.labels import FieldInfo, version_name
 from planner.core.plan import Plan
-from planner.core.schema import Certification, Nic, Node
+from planner.schema import Certification, Nic, Node
 from planner.services.known_models import KnownModel
 from planner.web.build.question_forms import QuestionForm, ValueInput, wizard_field
 from planner.web.build.question_list import OpenQuestion

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from itertools import groupby
 
-from planner.core import schema
+from planner import schema
 from planner.core.field_paths import leaves
 from planner.core.hardware import LikeParts, like_parts, like_subjects
 from planner.core.plan import Plan, names_in, path

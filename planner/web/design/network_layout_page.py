@@ -11,7 +11,7 @@ from planner.core.formatting import join_names
 from planner.core.grouping import by_key
 from planner.core.labels import choices
 from planner.core.plan import Plan, path
-from planner.core.schema import Network, Nic, Node
+from planner.schema import Network, Nic, Node
 
 NODES_APART = 8  # above this, identical nodes share a row
 

@@ -15,11 +15,11 @@ from django.utils.safestring import SafeString
 from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.analysis.capacity.memory import node_memory
-from planner.core.fields import Edition
 from planner.core.formatting import growth_text, join_names, pluralize
 from planner.core.plan import Plan
-from planner.core.schema import Drive
 from planner.models import Action
+from planner.schema import Drive
+from planner.schema.fields import Edition
 from planner.services.clusters import other_clusters
 from planner.services.moves import change_settings
 from planner.services.plans.revisions import plan_as_of

@@ -3,8 +3,8 @@
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
+from planner import schema
 from planner.comparison.changed_values import WHOLE_PLAN
-from planner.core import schema
 from planner.core.hardware import like_subjects
 from planner.core.labels import label
 from planner.core.plan import Plan

@@ -12,7 +12,7 @@ from planner.core.formatting import join_names
 from planner.core.labels import label
 from planner.core.plan import Plan, path
 from planner.core.references import member_name
-from planner.core.schema import Assumption
+from planner.schema import Assumption
 from planner.web.findings.fix_links import section_of
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.grid import GridRow

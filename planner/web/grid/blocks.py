@@ -16,7 +16,7 @@ from planner.core.name_series import next_name
 from planner.core.plan import Plan, path
 from planner.core.positions import Place, part_at, replace_at
 from planner.core.renaming import rename_nics, rename_references
-from planner.core.schema import Node
+from planner.schema import Node
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.grid import MAX_ROWS, Grid
 from planner.web.grid.list_spec import ListSpec, When

@@ -14,7 +14,7 @@ from planner.core.plan import Plan, path
 from planner.core.positions import Place, part_at, replace_at
 from planner.core.references import field_annotations, part_of, references_to
 from planner.core.renaming import remove_references
-from planner.core.schema import DynamicMemory, Hba, Interface, Nic, Node
+from planner.schema import DynamicMemory, Hba, Interface, Nic, Node
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.lists import HBAS, NICS
 

@@ -13,7 +13,6 @@ from planner.core.amounts import (
     Values,
     unambiguous_text,
 )
-from planner.core.schema import Vm
 from planner.core.units import conversion_factor
 from planner.importers.column_headers import ColumnHeader, join_second_row, read_headers, split_unit
 from planner.importers.columns import SourceTable
@@ -21,6 +20,7 @@ from planner.importers.left_out import reason_left_out
 from planner.importers.text_tables import parse_pasted_cells
 from planner.importers.vms import platform_values
 from planner.importers.vms.list_columns import DISK_COUNT, SIZES, TOGETHER, ListColumns
+from planner.schema import Vm
 from planner.web.grid.list_spec import ListSpec
 
 OWNER = "owner"

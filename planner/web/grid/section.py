@@ -10,8 +10,8 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
-from planner.core.fields import same_name
 from planner.core.plan import Plan
+from planner.schema.fields import same_name
 from planner.web.grid.assumed import confirm_pressed
 from planner.web.grid.blocks import Block
 from planner.web.grid.empty_addresses import FILL, fill_empty_addresses

@@ -11,9 +11,9 @@ from planner import rules
 from planner.analysis.connections.cables import cables
 from planner.core.labels import choices
 from planner.core.plan import Plan
-from planner.core.schema import AcceptedFinding
 from planner.models import Action, Team
 from planner.rules import Level, Report
+from planner.schema import AcceptedFinding
 from planner.services.teams.teams import cable_pattern
 from planner.web.findings.change_preview import preview_changes
 from planner.web.findings.findings import fold_findings, level_counts

@@ -8,7 +8,8 @@ from django.urls import reverse
 
 from planner.core.labels import label
 from planner.core.plan import Plan, at_least
-from planner.core.schema import (
+from planner.core.traffic_classes import has_roce
+from planner.schema import (
     CapacityPolicy,
     Cluster,
     Directory,
@@ -18,7 +19,6 @@ from planner.core.schema import (
     Quorum,
     Storage,
 )
-from planner.core.traffic_classes import has_roce
 from planner.web.grid import lists, storage_lists
 from planner.web.grid.blocks import Block
 from planner.web.grid.list_spec import ListSpec, When

@@ -12,11 +12,11 @@ from django.http import QueryDict
 from planner.core.amounts import AmountReader
 from planner.core.labels import choices
 from planner.core.plan import Plan
-from planner.core.schema import CapacityPolicy
 from planner.importers.hardware_list import FaultyListError
 from planner.importers.server_list import COLUMNS, ServerOffer, read_servers
 from planner.importers.table_export import csv_text
 from planner.importers.vms.inventory import SourceVm
+from planner.schema import CapacityPolicy
 from planner.sizing.measured_use import BASES, measured_uses
 from planner.sizing.move_settings import CostSettings, MoveSettings, Pools
 from planner.sizing.node_count import USUAL_RATIOS

@@ -16,8 +16,8 @@ from planner.comparison.changed_values import changed_values
 from planner.core.formatting import and_list, gib, join_names, plain_text, pluralize
 from planner.core.labels import choices
 from planner.core.plan import Plan
-from planner.core.schema import Vm
 from planner.rules import check
+from planner.schema import Vm
 from planner.services.clusters import other_clusters
 from planner.services.offers.options import (
     TooManyOptionsError,

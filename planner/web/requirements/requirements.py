@@ -5,8 +5,8 @@ from typing import Any
 
 from planner.core.formatting import gib, join_names
 from planner.core.plan import Plan
-from planner.core.schema import Vm
 from planner.documents.chapters.recovery import recovery_table
+from planner.schema import Vm
 from planner.sizing.answers_in_plan import answers_of
 from planner.web.grid.section import tab_view
 

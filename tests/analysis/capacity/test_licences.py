@@ -7,7 +7,7 @@ from hypothesis import given, settings, strategies as st
 
 from planner.analysis.capacity.licences import licences, most_by_node, needs_rights
 from planner.analysis.placement import place_after_failure
-from planner.core.schema import CapacityPolicy, Host
+from planner.schema import CapacityPolicy, Host
 from tests.analysis.placement.cases import a_case
 from tests.support.builders import a_node, a_plan, a_vm
 

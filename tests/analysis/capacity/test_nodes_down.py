@@ -1,7 +1,7 @@
 from planner.analysis.capacity.nodes_down import capacity_by_nodes_down
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.placement.tolerance import placement_tolerance
-from planner.core.schema import CapacityPolicy
+from planner.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_volume, storage
 
 

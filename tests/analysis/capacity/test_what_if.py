@@ -1,6 +1,6 @@
 from planner.analysis.capacity.memory import guest_overhead_gib
 from planner.analysis.capacity.what_if import WhatIf, apply_what_if
-from planner.core.schema import Quorum
+from planner.schema import Quorum
 from tests.support.builders import a_node, a_plan, a_vm, a_volume, storage
 
 

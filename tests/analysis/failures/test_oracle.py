@@ -14,7 +14,7 @@ from planner.analysis.failures import (
 )
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.placement import place_all
-from planner.core.schema import (
+from planner.schema import (
     ArrayPort,
     Interface,
     Mpio,

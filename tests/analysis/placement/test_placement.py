@@ -1,7 +1,7 @@
 """Placement of VMs: worked examples that a reader can repeat."""
 
 from planner.analysis.placement import place_after_failure, place_all
-from planner.core.schema import CapacityPolicy
+from planner.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm
 
 

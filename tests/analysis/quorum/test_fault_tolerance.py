@@ -10,7 +10,7 @@ from planner.analysis.quorum.fault_tolerance import (
     simultaneous_failures,
     successive_failures,
 )
-from planner.core.schema import Quorum, Witness
+from planner.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan
 from tests.support.fates import fate_of_each_set
 

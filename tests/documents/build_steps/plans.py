@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.analysis.network_atc import with_network_atc
-from planner.core.schema import Interface, RecoveryGroup, Team, VirtualSan, VmHba
+from planner.schema import Interface, RecoveryGroup, Team, VirtualSan, VmHba
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES, example
 

@@ -2,10 +2,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.schema import RecoveryGroup
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.recovery import replica_data
 from planner.documents.chapters.operation import duties
+from planner.schema import RecoveryGroup
 from tests.documents.build_steps.plans import read
 
 PHASE = "Copy VMs to the other site"

@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from planner.core.plan import VERSIONS
-from planner.core.schema import Drive, Processor
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.data_file import plan_data
 from planner.documents.build_steps.model import PlannedWave
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.prerequisites import prerequisites
+from planner.schema import Drive, Processor
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import NAMES, all_plans, of_version, read
 from tests.documents.conftest import example

@@ -5,12 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.schema import Certification, Requirement
 from planner.documents.content.blocks import Table
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html
 from planner.documents.proposal.preparation import document, prepare, remarks
 from planner.offers.schema import Buyer, Goal, Migration, MoveCost, MoveWave, Option, Price
+from planner.schema import Certification, Requirement
 from planner.sizing import quick_start
 from tests.designs import DESIGNS
 from tests.documents.conftest import example

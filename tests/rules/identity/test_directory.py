@@ -1,6 +1,5 @@
 import pytest
 
-from planner.core.schema import Cluster, Directory, DomainController, Host
 from planner.rules import RULES, Problem
 from planner.rules.checks.identity.directory import (
     cold_start_without_domain_controller,
@@ -9,6 +8,7 @@ from planner.rules.checks.identity.directory import (
     no_such_functional_level,
     prestaged_without_domain,
 )
+from planner.schema import Cluster, Directory, DomainController, Host
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_vm_nic
 
 

@@ -1,6 +1,5 @@
 import pytest
 
-from planner.core.schema import Cluster, ClusterAddress, Directory
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.identity.identity import (
     client_network_without_cluster_address,
@@ -8,6 +7,7 @@ from planner.rules.checks.identity.identity import (
     name_refused,
     single_label_domain,
 )
+from planner.schema import Cluster, ClusterAddress, Directory
 from tests.support.builders import a_network, a_node, a_plan, a_vm
 
 

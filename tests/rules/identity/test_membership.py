@@ -1,7 +1,7 @@
 import pytest
 
-from planner.core.schema import Directory, LiveMigration
 from planner.rules import RULES
+from planner.schema import Directory, LiveMigration
 from tests.support.builders import a_network, a_node, a_plan
 
 

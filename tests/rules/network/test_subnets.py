@@ -2,7 +2,6 @@ from ipaddress import ip_network
 
 import pytest
 
-from planner.core.schema import ArrayPort, Cluster, ClusterAddress, Storage, StorageArray
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.network.subnets import (
     cluster_address_outside,
@@ -11,6 +10,7 @@ from planner.rules.checks.network.subnets import (
     too_few_addresses,
     usable_addresses,
 )
+from planner.schema import ArrayPort, Cluster, ClusterAddress, Storage, StorageArray
 from tests.support.builders import a_network, a_node, a_plan, an_interface
 
 

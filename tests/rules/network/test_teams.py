@@ -2,7 +2,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.schema import Team, VirtualSwitch
 from planner.rules import Problem, Unknown
 from planner.rules.checks.network.teams import (
     lbfo_below_virtual_switch,
@@ -10,6 +9,7 @@ from planner.rules.checks.network.teams import (
     unlike_lbfo_members,
     unlike_set_members,
 )
+from planner.schema import Team, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
 
 T1 = "teams/T1"

@@ -1,11 +1,11 @@
 import pytest
 
-from planner.core.schema import Host
 from planner.rules import Problem
 from planner.rules.checks.nodes.host import (
     complete_memory_dump,
     own_clocks,
 )
+from planner.schema import Host
 from tests.support.builders import a_node, a_plan
 
 

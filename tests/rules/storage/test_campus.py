@@ -1,8 +1,8 @@
 import pytest
 
-from planner.core.schema import Drive, Site
 from planner.rules import Problem, Unknown, check
 from planner.rules.checks.storage.campus import unlike_rooms
+from planner.schema import Drive, Site
 from tests.support.builders import a_node, a_plan, example, storage
 from tests.support.edits import edited
 

@@ -2,7 +2,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.schema import Drive, Operations
 from planner.rules import RULES, Level, Problem, Unknown
 from planner.rules.checks.storage.pool import (
     beyond_2016,
@@ -10,6 +9,7 @@ from planner.rules.checks.storage.pool import (
     too_small,
     two_way_mirror,
 )
+from planner.schema import Drive, Operations
 from tests.support.builders import a_node, a_plan, a_volume, storage
 
 V = "storage/volumes/V"

@@ -1,7 +1,7 @@
 import pytest
 
-from planner.core.schema import DynamicMemory, Storage
 from planner.rules.checks.vms.applications import copied_storage, disk_type, dynamic_memory
+from planner.schema import DynamicMemory, Storage
 from tests.support.builders import a_plan, a_vm, a_vm_disk, a_volume, an_array
 
 EXCHANGE = "Windows Server 2022 with Exchange Server 2019"

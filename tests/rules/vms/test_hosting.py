@@ -1,8 +1,8 @@
 import pytest
 
-from planner.core.schema import CapacityPolicy, Host
 from planner.rules import RULES, Unknown
 from planner.rules.checks.vms.hosting import vm_spans_numa_nodes
+from planner.schema import CapacityPolicy, Host
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_nic
 
 

@@ -1,6 +1,5 @@
 import pytest
 
-from planner.core.schema import DynamicMemory
 from planner.rules import RULES, Problem, Unknown, check
 from planner.rules.checks.vms.vms import (
     guest_too_old_for_generation_2,
@@ -10,6 +9,7 @@ from planner.rules.checks.vms.vms import (
     too_much_memory,
     wait_for_each_other,
 )
+from planner.schema import DynamicMemory
 from tests.support.builders import a_node, a_plan, a_vm
 
 VM01 = "vms/VM01"

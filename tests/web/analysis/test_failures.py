@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.core.schema import LiveMigration, Quorum, RecoveryGroup, Site, Witness
+from planner.schema import LiveMigration, Quorum, RecoveryGroup, Site, Witness
 from planner.services.plans.saving import create_plan
 from tests.support.builders import (
     a_network,

@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.core.schema import CapacityPolicy
+from planner.schema import CapacityPolicy
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan, a_vm
 

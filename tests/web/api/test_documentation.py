@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from planner import plan_json
-from planner.core.schema import Client
+from planner.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.plans.saving import create_plan
 from tests.support.builders import EXAMPLES

@@ -6,8 +6,8 @@ import pytest
 from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
-from planner.core.schema import Assumption, Client
 from planner.models import Membership
+from planner.schema import Assumption, Client
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import kept_snapshot
 from planner.sizing.derivation import derive

@@ -7,7 +7,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.core.hardware import model_of
-from planner.core.schema import Certification, Processor
+from planner.schema import Certification, Processor
 from planner.services import library
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import kept_snapshot

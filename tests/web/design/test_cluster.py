@@ -3,7 +3,7 @@ import re
 import pytest
 from django.urls import reverse
 
-from planner.core.schema import Host
+from planner.schema import Host
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import kept_snapshot
 from tests.support.builders import a_nic, a_node, a_plan, example

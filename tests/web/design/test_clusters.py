@@ -6,10 +6,10 @@ import pytest
 from django.urls import reverse
 
 from planner.core.plan import Plan
-from planner.core.schema import Client
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.models import Plan as PlanRow
+from planner.schema import Client
 from planner.services.import_vms import add_export, count_vms
 from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan

@@ -1,7 +1,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.core.schema import Switch
+from planner.schema import Switch
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import kept_snapshot
 from tests.designs.windows_2025 import converged_direct_2025

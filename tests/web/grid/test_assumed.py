@@ -8,8 +8,8 @@ import pytest
 from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
-from planner.core.schema import Assumption
 from planner.models import Membership, Plan as PlanRow
+from planner.schema import Assumption
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing.derivation import derive

@@ -8,12 +8,11 @@ from django.http import QueryDict
 
 from planner.core.amounts import AmountReader
 from planner.core.field_paths import leaves
-from planner.core.fields import normalize_address, normalize_subnet
 from planner.core.name_series import next_name
 from planner.core.plan import Plan
 from planner.core.positions import position_text
 from planner.core.references import field_annotations, part_of
-from planner.core.schema import (
+from planner.schema import (
     AcceptedFinding,
     Assumption,
     Certification,
@@ -29,6 +28,7 @@ from planner.core.schema import (
     VmDisk,
     Volume,
 )
+from planner.schema.fields import normalize_address, normalize_subnet
 from planner.web.forms.field_factory import LONGEST_LINE
 from planner.web.forms.fields import (
     read_list,

@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.schema import (
+from planner.models import Plan as PlanRow
+from planner.schema import (
     AcceptedFinding,
     ArrayPort,
     Certification,
@@ -20,7 +21,6 @@ from planner.core.schema import (
     VmNic,
     Volume,
 )
-from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.web.grid import grid, page_grid
 from planner.web.grid.list_actions import copy_network_layout, fill_down, with_copies

@@ -7,8 +7,8 @@ import pytest
 from django.conf import settings
 from django.urls import reverse
 
-from planner.core.schema import Nic, Site, Storage, Vm, VmDisk, Volume
 from planner.importers.text_tables import parse_pasted_cells
+from planner.schema import Nic, Site, Storage, Vm, VmDisk, Volume
 from planner.services.plans.saving import create_plan
 from planner.web.grid.grid import MAX_ROWS
 from planner.web.grid.grid_cells import most_common

@@ -7,10 +7,10 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.core.schema import Client
 from planner.models import Guest, Plan as PlanRow
 from planner.offers.schema import Price
 from planner.rules import pack_version
+from planner.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.deals import deal_changed, deal_of
 from planner.services.offers.storing import current_offer, read_offer, save_offer

@@ -11,8 +11,8 @@ from django.urls import reverse
 
 from planner import rules
 from planner.core.formatting import TIMES, pluralize
-from planner.core.schema import CapacityPolicy
 from planner.models import Guest, Membership
+from planner.schema import CapacityPolicy
 from planner.services.approval import request_review
 from planner.services.comments import start_thread
 from planner.services.plans.saving import create_plan

@@ -9,8 +9,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner.core.hardware import model_of
-from planner.core.schema import Certification, Node, StorageArray
 from planner.models import Membership, Plan as PlanRow, Team
+from planner.schema import Certification, Node, StorageArray
 from planner.services.library import keep_hardware
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot

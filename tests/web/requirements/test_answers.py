@@ -10,13 +10,13 @@ from django.utils import timezone
 from planner import plan_json
 from planner.core.assumptions import assumed_places
 from planner.core.formatting import TIMES, gib
-from planner.core.schema import Vm, VmDisk
 from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Guest, Membership
 from planner.offers.open_prices import group_of
 from planner.offers.pieces import pieces
 from planner.offers.schedule import with_dates
 from planner.offers.schema import Offer, Option, Price
+from planner.schema import Vm, VmDisk
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.storing import create_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan

@@ -3,8 +3,8 @@
 import pytest
 
 from planner.core.client_names import normalized_name
-from planner.core.schema import Client
 from planner.models import Guest, Plan as PlanRow
+from planner.schema import Client
 from planner.services.clients import clients
 from planner.services.plans import recycle_bin
 from planner.services.plans.saving import create_plan

@@ -7,8 +7,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.urls import reverse
 
-from planner.core.schema import Processor, Storage, StorageArray
 from planner.models import CompanyDetails
+from planner.schema import Processor, Storage, StorageArray
 from planner.services.offer_defaults import new_offer
 from planner.services.prices import price_list
 from tests.support.builders import a_node, a_plan

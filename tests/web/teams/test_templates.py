@@ -8,8 +8,8 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.core.plan_templates import remove_client
-from planner.core.schema import Cable, Cluster, Interface, Team, Vm, VmNic
 from planner.models import LibraryEntry, Membership, Plan as PlanRow
+from planner.schema import Cable, Cluster, Interface, Team, Vm, VmNic
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import kept_snapshot
 from tests.support.builders import EXAMPLES, a_network, a_nic, a_node, a_plan

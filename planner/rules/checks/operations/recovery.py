@@ -4,14 +4,14 @@ from collections.abc import Iterator
 
 from planner.analysis.recovery import GroupRecovery, duration, recovery_groups
 from planner.core.applications import Application, applications_of
-from planner.core.fields import same_name
 from planner.core.formatting import join_names, pluralize, rounded
 from planner.core.labels import choices, version_name
 from planner.core.plan import Plan, at_least, path
-from planner.core.schema import Vm
 from planner.rules.base import Level, Problem, Unknown, rule, until
 from planner.rules.facts import source
 from planner.rules.queries.nodes import node_sites
+from planner.schema import Vm
+from planner.schema.fields import same_name
 
 STANDARD_GIB = 2048  # OS-09
 LONG_COPY_HOURS = 7 * 24  # REC-12

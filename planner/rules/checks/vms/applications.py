@@ -8,12 +8,12 @@ from planner.core.applications import APPLICATIONS, applications, vms_by_applica
 from planner.core.formatting import join_names, pluralize
 from planner.core.host_devices import has_assigned_device, uses_gpu_partition
 from planner.core.plan import Plan
-from planner.core.schema import VmDisk
 from planner.core.vms import clustered_load, vms_with_dynamic_memory
 from planner.rules.base import Level, Problem, Unknown, rule, vm_subject
 from planner.rules.checks.vms.owners import kept_apart
 from planner.rules.facts import source
 from planner.rules.node_differences import several_nodes
+from planner.schema import VmDisk
 
 
 def has_applications(plan: Plan) -> bool:

@@ -8,9 +8,9 @@ from planner.core.guest_os import WINDOWS_10, WINDOWS_2019, Family, Numbers, par
 from planner.core.host_devices import has_gpu, uses_gpu_partition, vms_with_gpu
 from planner.core.labels import system_name
 from planner.core.plan import Plan, at_least, path
-from planner.core.schema import Node, Vm
 from planner.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.rules.facts import source
+from planner.schema import Node, Vm
 
 # Microsoft's list; models of NVIDIA.
 PARTITIONABLE = re.compile(r"\b(?:A2|A10|A16|A40|L2|L4|L40|L40S)\b", re.IGNORECASE)

@@ -1,0 +1,38 @@
+"""Certification status and cables, which nodes, adapters and storage arrays have in common."""
+
+from typing import Literal
+
+from planner.schema.field_info import optional, plan_model
+from planner.schema.fields import CertifiedVersion, Date, Number, Text
+
+CableColour = Literal[
+    "blue", "yellow", "red", "green", "orange", "violet", "white", "grey", "aqua", "black"
+]
+
+
+@plan_model
+class Certification:
+    """The result of a look-up in the Windows Server Catalog, and for which version."""
+
+    status: Literal["certified", "not_certified", "unknown"] | None = optional(
+        "Certification", "As listed in the Windows Server Catalog."
+    )
+    windows_server: CertifiedVersion | None = optional(
+        "Certified for", "Each Windows Server version is certified separately."
+    )
+    catalog_url: Text | None = optional("Catalog address", empty="")
+    checked_on: Date | None = optional("Checked on")
+    note: Text | None = optional("Certification note", empty="")
+
+
+@plan_model
+class Cable:
+    """The cable of a port; ``far_label`` is that of its other end.
+
+    ``analysis.connections.cables`` proposes what is not set.
+    """
+
+    colour: CableColour | None = optional("Cable colour", "Of the cable, or of its marker.")
+    length_metres: Number | None = optional("Cable length", unit="m")
+    label: Text | None = optional("Cable label", "On the end at this port.")
+    far_label: Text | None = optional("Label at the other end")

@@ -1,0 +1,148 @@
+"""Sites, physical switches, networks, NIC teams, virtual switches and virtual SANs."""
+
+from typing import Literal
+
+from planner.schema.field_info import optional, plan_model, required
+from planner.schema.fields import (
+    Address,
+    Count,
+    Name,
+    Number,
+    Purpose,
+    SiteRef,
+    Subnet,
+    SwitchRef,
+    Text,
+    UplinkRef,
+    VlanId,
+    Weight,
+)
+
+
+@plan_model
+class Site:
+    """A room or data centre."""
+
+    name: Name = required("Site")
+    witness_only: bool = optional("Witness-only site", default=False)
+
+
+@plan_model
+class SiteLink:
+    """The site link between two sites."""
+
+    name: Name = required("Site link")
+    a: SiteRef | None = optional("From site")
+    b: SiteRef | None = optional("To site")
+    round_trip_ms: Number | None = optional("Round-trip time", unit="ms")
+    bandwidth_mbps: Number | None = optional("Bandwidth", unit="Mbit/s")
+
+
+@plan_model
+class Switch:
+    """A physical switch, Ethernet or Fibre Channel.
+
+    ``connected_to`` are linked switches; a link named on one side counts for both.
+    """
+
+    name: Name = required("Switch")
+    kind: Literal["ethernet", "fibre_channel"] | None = optional("Type")
+    site: SiteRef | None = optional("Site")
+    rack: Text | None = optional("Rack")
+    model: Text | None = optional("Model")
+    fabric: Text | None = optional("SAN fabric", "For Fibre Channel: A or B.")
+    max_mtu: Count | None = optional("Maximum MTU", unit="bytes")
+    dcb: bool | None = optional("Data Center Bridging (DCB)", "RDMA with RoCE needs it.")
+    stacked_with: SwitchRef | None = optional(
+        "Stacked with", "Switches of one stack fail and restart together.", empty="None"
+    )
+    connected_to: tuple[SwitchRef, ...] = optional(
+        "Connected switches",
+        "Leave empty if all switches of its networks are connected.",
+        default=(),
+    )
+    power_feeds: tuple[Text, ...] = optional(
+        "Power feeds", "One per line, or separated by commas.", default=()
+    )
+    rack_unit: Number | None = optional(
+        "Rack unit", "Counted from the bottom of the rack.", unit="U", added=True
+    )
+    height_units: Number | None = optional("Height", unit="U", added=True)
+    power_watts: Number | None = optional("Power", unit="W", added=True)
+
+
+@plan_model
+class Network:
+    """A network with its purposes; ``mtu`` is in bytes, ``vlan`` 0 means untagged."""
+
+    name: Name = required("Network")
+    purposes: tuple[Purpose, ...] = optional("Traffic types", default=())
+    vlan: VlanId | None = optional("VLAN", "0 for untagged.")
+    subnet: Subnet | None = optional("Subnet", "Such as 192.168.10.0/24.")
+    gateway: Address | None = optional(
+        "Default gateway", "Usually on the management network only.", empty="None"
+    )
+    dns_servers: tuple[Address, ...] = optional(
+        "DNS servers", "One IP address per line, or separated by commas.", default=()
+    )
+    dns_registration: bool | None = optional(
+        "Register in DNS", "Usually on the management network only."
+    )
+    dhcp: bool | None = optional("Addresses from DHCP")
+    metric: Count | None = optional(
+        "Interface metric", "Leave empty for automatic.", empty="Automatic"
+    )
+    mtu: Count | None = optional(
+        "MTU", "1500 is the default; jumbo frames use 9000 or more.", unit="bytes"
+    )
+    cluster_use: Literal["none", "cluster_only", "cluster_and_client"] | None = optional(
+        "Cluster use", "As under Networks in Failover Cluster Manager."
+    )
+    site: SiteRef | None = optional(
+        "Site", "Only in a stretched cluster with a subnet per site.", empty="None"
+    )
+    bandwidth_weight: Weight | None = optional(
+        "Bandwidth weight", "0 to 100, for virtual NICs that share a virtual switch."
+    )
+
+
+@plan_model
+class Team:
+    """A NIC team, the same on every node; NICs refer to it."""
+
+    name: Name = required("Team")
+    kind: Literal["lbfo", "set", "vendor"] | None = optional("Type")
+    mode: Literal["switch_independent", "static", "lacp"] | None = optional("Teaming mode")
+
+
+@plan_model
+class VirtualSwitch:
+    """A Hyper-V virtual switch, the same on every node."""
+
+    name: Name = required("Virtual switch", "Same name on every node.")
+    via: UplinkRef | None = optional(
+        "Uplink", "Its team or NIC, the same on every node.", empty="None or not set"
+    )
+    uplink_vlan: VlanId | None = optional(
+        "Uplink VLAN",
+        "Only if it uses a VLAN interface of a vendor team.",
+        empty="None: the uplink itself",
+    )
+    type: Literal["external", "internal", "private"] | None = optional("Type")
+    allow_management_os: bool | None = optional(
+        "Shared with the management OS", "Yes if the host itself uses this switch."
+    )
+    bandwidth_mode: Literal["none", "weight", "absolute", "default"] | None = optional(
+        "Bandwidth mode", "It cannot be changed after the switch is created."
+    )
+    sr_iov: bool | None = optional("SR-IOV", "It cannot be enabled after the switch is created.")
+    load_balancing: Literal["dynamic", "hyper_v_port"] | None = optional(
+        "Load balancing", "For a SET or LBFO team."
+    )
+
+
+@plan_model
+class VirtualSan:
+    """A Hyper-V virtual SAN, the same on every node; HBAs refer to it."""
+
+    name: Name = required("Virtual SAN", "Same name on every node.")

@@ -1,0 +1,209 @@
+"""The nodes of a cluster, with their processors, NICs, HBAs, drives and IP addresses."""
+
+from typing import Literal
+
+from planner.schema.field_info import optional, plan_model, required
+from planner.schema.fields import (
+    Address,
+    Count,
+    Edition,
+    Installation,
+    InterfaceRef,
+    Name,
+    NetworkRef,
+    Number,
+    SiteRef,
+    SwitchRef,
+    TeamRef,
+    Text,
+    Version,
+    VirtualSanRef,
+    Wwn,
+)
+from planner.schema.hardware import Cable, Certification
+
+
+@plan_model
+class Processor:
+    vendor: Literal["intel", "amd"] | None = optional("Processor vendor")
+    model: Text | None = optional("Processor model")
+    sockets: Count | None = optional("Sockets")
+    cores_per_socket: Count | None = optional("Cores per socket")
+    threads_per_core: Count | None = optional("Threads per core")
+    x64: bool | None = optional("64-bit (x64)")
+    hardware_virtualization: bool | None = optional(
+        "Hardware virtualization enabled", "Intel VT or AMD-V, a firmware setting."
+    )
+    slat: bool | None = optional("SLAT", "Intel EPT or AMD RVI.")
+    dep: bool | None = optional("DEP enabled", "Intel XD or AMD NX, a firmware setting.")
+
+    @property
+    def cores(self) -> int | None:
+        """Physical cores of the node, or None where not set."""
+        if self.sockets is None or self.cores_per_socket is None:
+            return None
+        return self.sockets * self.cores_per_socket
+
+    @property
+    def logical_processors(self) -> int | None:
+        """Hardware threads of the node, or None where not set."""
+        if self.cores is None or self.threads_per_core is None:
+            return None
+        return self.cores * self.threads_per_core
+
+
+@plan_model
+class Nic:
+    """One port of a network adapter; ``card`` groups the ports that fail together.
+
+    Devices of one ``card`` and ``port`` share one physical port (a converged adapter). With
+    ``direct_cable`` the ``switch_port`` is the port at the other end.
+    """
+
+    name: Name = required("NIC")
+    card: Text | None = optional("Card", "All ports of a card fail together.")
+    port: Text | None = optional(
+        "Card port", "NICs and HBAs with the same card and port share a physical port."
+    )
+    slot: Text | None = optional("Slot")
+    model: Text | None = optional("Model", in_library=True)
+    speed_gbps: Number | None = optional("Speed", unit="Gbit/s", in_library=True)
+    sr_iov: bool | None = optional("SR-IOV", in_library=True)
+    rdma: Literal["none", "roce", "roce_v2", "iwarp", "infiniband"] | None = optional(
+        "RDMA", "SMB Direct needs it. The data sheet names the protocol.", in_library=True
+    )
+    certification: Certification | None = optional("Certification")
+    switch: SwitchRef | None = optional("Switch")
+    switch_port: Text | None = optional("Switch port")
+    direct_cable: bool | None = optional("Direct cable", "Connected without a switch.")
+    team: TeamRef | None = optional("Team", empty="None")
+    driver: Text | None = optional("Driver")
+    firmware: Text | None = optional("Firmware")
+    mtu: Count | None = optional(
+        "MTU of the NIC", "Its setting for jumbo frames, such as 9000.", unit="bytes", added=True
+    )
+    cable: Cable | None = optional("Cable", client_data=True, added=True)
+
+
+@plan_model
+class Hba:
+    """One port of an HBA; ``card``, ``port`` and ``direct_cable`` as in ``Nic``."""
+
+    name: Name = required("HBA port")
+    kind: Literal["fibre_channel", "fcoe", "sas", "iscsi"] | None = optional(
+        "Type", in_library=True
+    )
+    card: Text | None = optional("Card", "All ports of a card fail together.")
+    port: Text | None = optional(
+        "Card port", "NICs and HBAs with the same card and port share a physical port."
+    )
+    model: Text | None = optional("Model", in_library=True)
+    speed_gbps: Number | None = optional("Speed", unit="Gbit/s", in_library=True)
+    certification: Certification | None = optional("Certification")
+    switch: SwitchRef | None = optional("Switch")
+    switch_port: Text | None = optional("Switch port")
+    direct_cable: bool | None = optional("Direct cable", "Connected without a switch.")
+    network: NetworkRef | None = optional("iSCSI network", "For an iSCSI HBA.")
+    address: Address | None = optional("iSCSI address", "For an iSCSI HBA.")
+    wwpn: Wwn | None = optional("WWPN", "16 hexadecimal digits, shown by Get-InitiatorPort.")
+    wwnn: Wwn | None = optional("WWNN")
+    npiv: bool | None = optional("NPIV", "Virtual Fibre Channel needs it.", in_library=True)
+    virtual_san: VirtualSanRef | None = optional(
+        "Virtual SAN", "For virtual Fibre Channel.", empty="None"
+    )
+    driver: Text | None = optional("Driver")
+    firmware: Text | None = optional("Firmware")
+    cable: Cable | None = optional("Cable", client_data=True, added=True)
+
+
+@plan_model
+class Interface:
+    """A host's interface on a network: over a virtual switch, a team or a NIC, in this order."""
+
+    network: NetworkRef = required("Network")
+    via: InterfaceRef = required("Adapter", "NIC, team or virtual switch of this node.")
+    address: Address | None = optional("IP address")
+
+
+@plan_model
+class Drive:
+    """A model of local drive for Storage Spaces Direct; ``size_gib`` is that of one drive."""
+
+    name: Name = required("Drives")
+    model: Text | None = optional("Model", "As printed on the drive, such as PM9A3.", added=True)
+    media: Literal["pmem", "nvme", "ssd", "hdd"] | None = optional("Media type")
+    bus: Literal["nvme", "sas", "sata", "pmem", "raid", "usb"] | None = optional("Bus type")
+    count: Count | None = optional("Quantity")
+    size_gib: Number | None = optional("Size each", unit="GiB")
+    role: Literal["cache", "capacity"] | None = optional("Role", empty="Automatic")
+    firmware: Text | None = optional("Firmware", added=True)
+
+
+@plan_model
+class Node:
+    """One server of the cluster. ``windows_server`` to ``domain`` override the plan's."""
+
+    name: Name = required("Node", "Computer name: up to 15 letters, digits and hyphens.")
+    site: SiteRef | None = optional("Site")
+    rack: Text | None = optional("Rack")
+    vendor: Text | None = optional("Vendor", in_library=True)
+    model: Text | None = optional("Model", in_library=True)
+    certification: Certification | None = optional("Certification")
+    windows_server: Version | None = optional(
+        "Windows Server version", "Only if different from the plan's.", empty="Same as plan"
+    )
+    edition: Edition | None = optional(
+        "Edition", "Only if different from the plan's.", empty="Same as plan"
+    )
+    installation: Installation | None = optional(
+        "Installation option", "Only if different from the plan's.", empty="Same as plan"
+    )
+    domain: Text | None = optional(
+        "Domain", "Only if different from the plan's.", empty="Same as plan", client_data=True
+    )
+    update_level: Text | None = optional(
+        "Update level",
+        "A cumulative update, or the build number that winver shows. Name older installation media too.",
+    )
+    processor: Processor = optional("Processor", factory=Processor, in_library=True)
+    memory_gib: Number | None = optional("Memory", unit="GiB")
+    numa_nodes: Count | None = optional("NUMA nodes")
+    ecc_memory: bool | None = optional("ECC memory", in_library=True)
+    secure_boot: bool | None = optional("Secure Boot")
+    tpm: Literal["none", "1.2", "2.0"] | None = optional("TPM", in_library=True)
+    firmware: Text | None = optional("Firmware (BIOS or UEFI)")
+    serial: Text | None = optional("Serial or asset number", client_data=True)
+    rack_unit: Number | None = optional(
+        "Rack unit", "Counted from the bottom of the rack.", unit="U"
+    )
+    height_units: Number | None = optional("Height", unit="U", in_library=True)
+    power_watts: Number | None = optional("Power", unit="W", in_library=True)
+    nics: tuple[Nic, ...] = optional("NICs", default=())
+    hbas: tuple[Hba, ...] = optional("HBAs", default=())
+    interfaces: tuple[Interface, ...] = optional("Host IP addresses", default=())
+    drives: tuple[Drive, ...] = optional("Local drives", default=())
+    controller_mode: Literal["pass_through", "raid"] | None = optional(
+        "Storage controller mode", "Storage Spaces Direct needs pass-through."
+    )
+    iscsi_initiator: Text | None = optional(
+        "iSCSI initiator (IQN)",
+        "Shown in iSCSI Initiator, on the Configuration tab.",
+        client_data=True,
+    )
+    management_address: Address | None = optional("BMC address (iDRAC, iLO)")
+    power_feeds: tuple[Text, ...] = optional(
+        "Power feeds", "One per line, or separated by commas.", default=()
+    )
+    gpu_model: Text | None = optional("GPU model", "For VMs, such as NVIDIA L4.", added=True)
+    gpu_count: Count | None = optional("GPUs for VMs", added=True)
+    gpu_partitions: Count | None = optional(
+        "Partitions per GPU", "For GPU partitioning.", added=True
+    )
+    chassis: Text | None = optional(
+        "Chassis",
+        "Of blades or a multi-node server. Its nodes share power and backplane.",
+        added=True,
+    )
+    management_switch: SwitchRef | None = optional("BMC switch", added=True)
+    management_switch_port: Text | None = optional("BMC switch port", added=True)
+    management_cable: Cable | None = optional("BMC cable", client_data=True, added=True)

@@ -1,0 +1,138 @@
+"""Shared storage: its type, the arrays and their ports, MPIO and volumes."""
+
+from typing import Literal
+
+from planner.schema.field_info import optional, plan_model, required
+from planner.schema.fields import (
+    Address,
+    ArrayRef,
+    Count,
+    Name,
+    NetworkRef,
+    NodeRef,
+    Number,
+    PartPercent,
+    SiteRef,
+    SwitchRef,
+    Text,
+    Wwn,
+)
+from planner.schema.hardware import Cable, Certification
+
+
+@plan_model
+class Mpio:
+    """Multipath I/O, the same on every node."""
+
+    enabled: bool | None = optional("MPIO installed on all nodes")
+    dsm: Literal["microsoft", "vendor"] | None = optional("Device-specific module (DSM)")
+    policy: Text | None = optional("Load-balance policy", "As recommended by the array vendor.")
+
+
+@plan_model
+class ArrayPort:
+    """One front-end port of a storage array."""
+
+    name: Name = required("Port")
+    controller: Text | None = optional("Controller")
+    switch: SwitchRef | None = optional("Switch")
+    address: Address | None = optional("IP address")
+    wwpn: Wwn | None = optional("WWPN")
+    network: NetworkRef | None = optional("Network")
+    switch_port: Text | None = optional("Switch port", added=True)
+    cable: Cable | None = optional("Cable", client_data=True, added=True)
+
+
+@plan_model
+class StorageArray:
+    """A storage array or file server; ``type`` None means that of the plan's storage."""
+
+    name: Name = required("Array")
+    type: Literal["iscsi", "fibre_channel", "sas", "smb"] | None = optional(
+        "Storage type", "Only if different from the plan's.", empty="Same as plan"
+    )
+    site: SiteRef | None = optional("Site")
+    rack: Text | None = optional("Rack")
+    vendor: Text | None = optional("Vendor", in_library=True)
+    model: Text | None = optional("Model", in_library=True)
+    certification: Certification | None = optional("Certification")
+    persistent_reservations: bool | None = optional(
+        "SCSI-3 persistent reservations", "Shared cluster disks need them.", in_library=True
+    )
+    chap: Literal["none", "one_way", "mutual"] | None = optional("CHAP")
+    target: Text | None = optional("iSCSI target (IQN)", client_data=True)
+    ports: tuple[ArrayPort, ...] = optional("Ports", default=())
+    firmware: Text | None = optional("Firmware")
+    usable_gib: Number | None = optional("Usable capacity", unit="GiB")
+    registration_limit: Count | None = optional(
+        "Maximum SCSI-3 registrations",
+        "From the array vendor. Each node needs one per path and LUN.",
+        in_library=True,
+    )
+    replicates_to: ArrayRef | None = optional("Replicates to", empty="None")
+    replicated_by: Literal["array", "storage_replica"] | None = optional(
+        "Replicated by", "Storage Replica of Windows Server works with any array.", added=True
+    )
+    power_feeds: tuple[Text, ...] = optional(
+        "Power feeds", "One per line, or separated by commas.", default=()
+    )
+    rack_unit: Number | None = optional(
+        "Rack unit", "Counted from the bottom of the rack.", unit="U", added=True
+    )
+    height_units: Number | None = optional("Height", unit="U", added=True)
+    power_watts: Number | None = optional("Power", unit="W", added=True)
+
+
+@plan_model
+class Volume:
+    """A LUN, share or Storage Spaces Direct volume. ``presented_to`` None means every node."""
+
+    name: Name = required("Volume")
+    array: ArrayRef | None = optional("Array")
+    size_gib: Number | None = optional("Size", unit="GiB")
+    purpose: Literal["witness", "csv", "disk", "pass_through"] | None = optional("Purpose")
+    file_system: Literal["ntfs", "refs"] | None = optional("File system")
+    partition_style: Literal["gpt", "mbr"] | None = optional("Partition style")
+    dynamic_disk: bool | None = optional("Dynamic disk", "Clusters need basic disks.")
+    presented_to: tuple[NodeRef, ...] | None = optional(
+        "Presented to", "Leave empty for all nodes."
+    )
+    resiliency: (
+        Literal[
+            "two_way_mirror",
+            "three_way_mirror",
+            "dual_parity",
+            "mirror_accelerated_parity",
+            "nested_two_way_mirror",
+            "nested_mirror_accelerated_parity",
+            "rack_level_nested_mirror",
+        ]
+        | None
+    ) = optional("Resiliency")
+    mirror_percent: PartPercent | None = optional(
+        "Mirror portion", "For mirror-accelerated parity, such as 20.", unit="%", added=True
+    )
+    bitlocker: bool | None = optional("BitLocker")
+    lun_id: Count | None = optional("LUN ID")
+    allocation_unit_kib: Count | None = optional("Allocation unit size", unit="KiB")
+    thin: bool | None = optional("Thin provisioning")
+    snapshot_reserve_percent: Number | None = optional("Snapshot reserve", unit="%")
+    mount_point: Text | None = optional(
+        "Drive letter or folder", "For a cluster disk, such as S: or S:\\Logs.", empty="Automatic"
+    )
+    continuously_available: bool | None = optional("Continuously available", "For an SMB share.")
+    full_control: bool | None = optional(
+        "Full control for nodes", "For an SMB share: all nodes and the CNO, on share and folder."
+    )
+
+
+@plan_model
+class Storage:
+    """The shared storage of the nodes."""
+
+    type: Literal["iscsi", "fibre_channel", "sas", "smb", "storage_spaces_direct"] | None = (
+        optional("Storage type")
+    )
+    mpio: Mpio = optional("Multipath I/O (MPIO)", factory=Mpio)
+    arrays: tuple[StorageArray, ...] = optional("Storage arrays", default=())
+    volumes: tuple[Volume, ...] = optional("Volumes", default=())
