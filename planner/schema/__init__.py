@@ -17,7 +17,15 @@ from planner.schema.cluster import (
     Witness,
 )
 from planner.schema.hardware import Cable, CableColour, Certification
-from planner.schema.networks import Network, Site, SiteLink, Switch, Team, VirtualSan, VirtualSwitch
+from planner.schema.networks import (
+    Network,
+    NicTeam,
+    Site,
+    SiteLink,
+    Switch,
+    VirtualSan,
+    VirtualSwitch,
+)
 from planner.schema.nodes import Drive, Hba, Interface, Nic, Node, Processor
 from planner.schema.project import AcceptedFinding, Assumption, Client, Requirement
 from planner.schema.storage import ArrayPort, Mpio, Storage, StorageArray, Volume
@@ -56,6 +64,7 @@ __all__ = [
     "Mpio",
     "Network",
     "Nic",
+    "NicTeam",
     "Node",
     "Operations",
     "Processor",
@@ -67,7 +76,6 @@ __all__ = [
     "Storage",
     "StorageArray",
     "Switch",
-    "Team",
     "VirtualSan",
     "VirtualSwitch",
     "Vm",

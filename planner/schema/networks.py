@@ -1,6 +1,6 @@
 """Sites, physical switches, networks, NIC teams, virtual switches and virtual SANs."""
 
-from typing import Literal
+from typing import Any, Literal
 
 from planner.schema.field_info import optional, plan_model, required
 from planner.schema.fields import (
@@ -9,6 +9,7 @@ from planner.schema.fields import (
     Name,
     Number,
     Purpose,
+    Schema,
     SiteRef,
     Subnet,
     SwitchRef,
@@ -107,12 +108,24 @@ class Network:
 
 
 @plan_model
-class Team:
+class NicTeam:
     """A NIC team, the same on every node; NICs refer to it."""
 
     name: Name = required("Team")
     kind: Literal["lbfo", "set", "vendor"] | None = optional("Type")
     mode: Literal["switch_independent", "static", "lacp"] | None = optional("Teaming mode")
+
+    @classmethod
+    def __get_pydantic_core_schema__(cls, source: type, handler: Any) -> Schema:
+        """Keep the name ``Team``, under which the JSON Schema and OpenAPI publish this class."""
+        schema: Schema = handler.resolve_ref_schema(handler(source))
+        return {**schema, "ref": f"{__name__}.Team"}
+
+    @classmethod
+    def __get_pydantic_json_schema__(cls, schema: Schema, handler: Any) -> Schema:
+        published: Schema = handler.resolve_ref_schema(handler(schema))
+        published["title"] = "Team"
+        return published
 
 
 @plan_model

@@ -11,7 +11,7 @@ from planner.analysis.connections.storage_paths import (
     paths_to,
     storage_ports,
 )
-from planner.schema import ArrayPort, Team
+from planner.schema import ArrayPort, NicTeam
 from tests.support.builders import (
     EXAMPLES,
     a_network,
@@ -87,7 +87,7 @@ def test_a_port_of_no_known_network_is_met_by_every_nic():
 def test_the_nics_of_a_team_are_one_end():
     nics = (a_nic("N1", team="T"), a_nic("N2", team="T"))
     node = a_node(nics=nics, interfaces=(an_interface("A", "T", "10.0.1.1"),))
-    plan = on_iscsi(node, ArrayPort(name="P1", network="A"), teams=(Team(name="T"),))
+    plan = on_iscsi(node, ArrayPort(name="P1", network="A"), teams=(NicTeam(name="T"),))
 
     found = paths(plan, node, plan.storage.arrays[0])
 

@@ -4,7 +4,7 @@ import pytest
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import VERSIONS, PlacedAddress, at_least, path
-from planner.schema import Interface, Team, VirtualSwitch
+from planner.schema import Interface, NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, a_vm_nic
 
 
@@ -52,7 +52,7 @@ def test_networks_are_found_by_any_of_the_purposes():
 def test_nics_below_are_those_of_the_team_or_of_the_name():
     nics = (a_nic("A", team="t1"), a_nic("B"), a_nic("C", team="T1"))
     node = a_node(nics=nics, interfaces=(Interface(network="LAN", via="V1"),))
-    team, switch = Team(name="T1"), VirtualSwitch(name="V1", via="T1")
+    team, switch = NicTeam(name="T1"), VirtualSwitch(name="V1", via="T1")
     plan = a_plan(node, teams=(team,), virtual_switches=(switch,))
 
     assert plan.nics_below(node, "v1") == ((nics[0], nics[2]), team, switch)

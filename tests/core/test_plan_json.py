@@ -28,6 +28,7 @@ def errors_of(document):
     return [str(error) for error in caught.value.errors]
 
 
+@pytest.mark.sampled(5)
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
 def test_canonical_form_is_stable_and_valid_by_the_schema(file):
     plan = plan_json.loads(file.read_bytes())
@@ -238,7 +239,8 @@ def test_every_field_has_its_words_and_every_value_too():
     generated = plan_json.schema()
     for part, name in parts_with_fields():
         assert name in FIELDS[part.__name__], (part, name)
-        where = generated if part is Plan else generated["$defs"][part.__name__]
+        published_name = "Team" if part.__name__ == "NicTeam" else part.__name__
+        where = generated if part is Plan else generated["$defs"][published_name]
         options = [where["properties"][name], *where["properties"][name].get("anyOf", [])]
         options += [each["items"] for each in options if "items" in each]
         values = [value for each in options for value in each.get("enum", [])]

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.schema import Interface, Node, Team, VirtualSan, VmHba
+from planner.schema import Interface, NicTeam, Node, VirtualSan, VmHba
 from tests.designs import converged, fabrics, parts as p, workload
 from tests.designs.old_racks import a_vm_switch
 
@@ -93,8 +93,8 @@ def iscsi_hbas_2012():
             *converged.iscsi_networks(23, 250),
         ),
         teams=(
-            Team(name="Host", kind="lbfo", mode="switch_independent"),
-            Team(name="VMs", kind="lbfo", mode="switch_independent"),
+            NicTeam(name="Host", kind="lbfo", mode="switch_independent"),
+            NicTeam(name="VMs", kind="lbfo", mode="switch_independent"),
         ),
         virtual_switches=(a_vm_switch("VM switch", "VMs"),),
         nodes=nodes,
@@ -182,7 +182,7 @@ def converged_adapters_2012r2():
             *fabrics.two_fabrics("Cisco Nexus 5548UP"),
         ),
         networks=converged.converged_networks(24, 241, "10.24.4.1", "10.24.4.2"),
-        teams=(Team(name="LAN", kind="lbfo", mode="switch_independent"),),
+        teams=(NicTeam(name="LAN", kind="lbfo", mode="switch_independent"),),
         virtual_switches=converged.a_set_switch(team="LAN", load_balancing=None)[
             "virtual_switches"
         ],

@@ -1,6 +1,6 @@
 """Parts of designs whose host adapters sit on one virtual switch over a SET team."""
 
-from planner.schema import Interface, Team, VirtualSwitch, Volume
+from planner.schema import Interface, NicTeam, VirtualSwitch, Volume
 from tests.designs import parts as p
 
 
@@ -8,7 +8,7 @@ def a_set_switch(name="VM switch", team="SET", **values):
     """A SET team below a virtual switch that gives the host adapters of its own."""
     usual = {"bandwidth_mode": "weight", "sr_iov": False, "load_balancing": "hyper_v_port"}
     return {
-        "teams": (Team(name=team, kind="set", mode="switch_independent"),),
+        "teams": (NicTeam(name=team, kind="set", mode="switch_independent"),),
         "virtual_switches": (
             VirtualSwitch(
                 name=name,

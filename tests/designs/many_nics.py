@@ -1,6 +1,6 @@
 """A sound design with a NIC for every purpose, SR-IOV and guest clusters."""
 
-from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
@@ -87,8 +87,8 @@ def many_nics_2019():
             p.for_vms("Core", 180, "10.17.64.0/20"),
         ),
         teams=(
-            Team(name="Host", kind="lbfo", mode="switch_independent"),
-            Team(name="SET", kind="set", mode="switch_independent"),
+            NicTeam(name="Host", kind="lbfo", mode="switch_independent"),
+            NicTeam(name="SET", kind="set", mode="switch_independent"),
         ),
         virtual_switches=(
             VirtualSwitch(

@@ -1,6 +1,6 @@
 """Sound designs of many nodes on older versions, with Fibre Channel and a NIC for each purpose."""
 
-from planner.schema import Interface, Node, Team, VirtualSwitch
+from planner.schema import Interface, NicTeam, Node, VirtualSwitch
 from tests.designs import fabrics, parts as p, workload
 
 
@@ -161,8 +161,8 @@ def eight_nodes_2012():
             p.for_vms("Wards", 230, "10.22.64.0/20"),
         ),
         teams=(
-            Team(name="Host", kind="lbfo", mode="switch_independent"),
-            Team(name="VMs", kind="lbfo", mode="switch_independent"),
+            NicTeam(name="Host", kind="lbfo", mode="switch_independent"),
+            NicTeam(name="VMs", kind="lbfo", mode="switch_independent"),
         ),
         virtual_switches=(a_vm_switch("VM switch", "VMs"),),
         nodes=nodes,

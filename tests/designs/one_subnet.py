@@ -1,6 +1,6 @@
 """A sound design for an array that wants all iSCSI NICs in one subnet."""
 
-from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
@@ -96,7 +96,7 @@ def one_iscsi_subnet_2012r2():
             p.private("Migration", ("live_migration",), 133, "10.13.3.0/24", metric=50),
             p.private("SAN", ("iscsi",), 134, "10.13.20.0/24", mtu=9000),
         ),
-        teams=(Team(name="LAN", kind="lbfo", mode="switch_independent"),),
+        teams=(NicTeam(name="LAN", kind="lbfo", mode="switch_independent"),),
         virtual_switches=(
             VirtualSwitch(
                 name="LAN switch",

@@ -1,6 +1,6 @@
 """Sound designs on Windows Server 2008 R2: a vendor's team, and nodes without a witness."""
 
-from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
@@ -90,7 +90,7 @@ def vendor_team_2008r2():
             p.private("iSCSI-A", ("iscsi",), 121, "10.31.21.0/24", mtu=9000),
             p.private("iSCSI-B", ("iscsi",), 122, "10.31.22.0/24", mtu=9000),
         ),
-        teams=(Team(name="Team LAN", kind="vendor", mode="switch_independent"),),
+        teams=(NicTeam(name="Team LAN", kind="vendor", mode="switch_independent"),),
         virtual_switches=(
             VirtualSwitch(
                 name="VM Network",

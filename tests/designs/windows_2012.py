@@ -1,6 +1,6 @@
 """A sound design on Windows Server 2012: two nodes on shared SAS."""
 
-from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
@@ -84,8 +84,8 @@ def shared_sas_2012():
             p.for_vms("Servers", 4, "10.5.4.0/24"),
         ),
         teams=(
-            Team(name="Host", kind="lbfo", mode="switch_independent"),
-            Team(name="VMs", kind="lbfo", mode="switch_independent"),
+            NicTeam(name="Host", kind="lbfo", mode="switch_independent"),
+            NicTeam(name="VMs", kind="lbfo", mode="switch_independent"),
         ),
         virtual_switches=(
             VirtualSwitch(

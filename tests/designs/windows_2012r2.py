@@ -1,6 +1,6 @@
 """Sound designs on Windows Server 2012 R2: blades with cut adapters, and a converged LAN."""
 
-from planner.schema import Interface, Mpio, Node, Quorum, Storage, Team, VirtualSwitch, Witness
+from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
@@ -100,8 +100,8 @@ def blades_2012r2():
             p.private("Live Migration", ("live_migration",), 40, "172.20.4.0/24", metric=50),
         ),
         teams=(
-            Team(name="Team-MGMT", kind="lbfo", mode="switch_independent"),
-            Team(name="Team-VM", kind="lbfo", mode="switch_independent"),
+            NicTeam(name="Team-MGMT", kind="lbfo", mode="switch_independent"),
+            NicTeam(name="Team-VM", kind="lbfo", mode="switch_independent"),
         ),
         virtual_switches=(
             VirtualSwitch(
@@ -242,7 +242,7 @@ def converged_2012r2():
             p.private("iSCSI 1", ("iscsi",), 821, "10.8.21.0/24", mtu=9000),
             p.private("iSCSI 2", ("iscsi",), 822, "10.8.22.0/24", mtu=9000),
         ),
-        teams=(Team(name="LAN", kind="lbfo", mode="switch_independent"),),
+        teams=(NicTeam(name="LAN", kind="lbfo", mode="switch_independent"),),
         virtual_switches=(
             VirtualSwitch(
                 name="Converged",

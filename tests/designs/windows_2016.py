@@ -3,10 +3,10 @@
 from planner.schema import (
     Interface,
     Mpio,
+    NicTeam,
     Node,
     Quorum,
     Storage,
-    Team,
     VirtualSwitch,
     Volume,
     Witness,
@@ -114,7 +114,7 @@ def fibre_channel_2016():
             ),
             p.for_vms("Plant", 710, "10.70.32.0/20", bandwidth_weight=50),
         ),
-        teams=(Team(name="SET", kind="set", mode="switch_independent"),),
+        teams=(NicTeam(name="SET", kind="set", mode="switch_independent"),),
         virtual_switches=(
             VirtualSwitch(
                 name="SET switch",
@@ -265,7 +265,7 @@ def file_server_2016():
                 "SMB 2", ("smb", "cluster", "live_migration"), 172, "10.16.12.0/24", mtu=9000
             ),
         ),
-        teams=(Team(name="SET", kind="set", mode="switch_independent"),),
+        teams=(NicTeam(name="SET", kind="set", mode="switch_independent"),),
         virtual_switches=(
             VirtualSwitch(
                 name="VM switch",

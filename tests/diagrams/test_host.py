@@ -7,7 +7,7 @@ import pytest
 from planner.core.similar_nodes import group_similar_nodes
 from planner.diagrams.host import host_diagram
 from planner.diagrams.text import width_of
-from planner.schema import ArrayPort, Mpio, Team, VirtualSwitch
+from planner.schema import ArrayPort, Mpio, NicTeam, VirtualSwitch
 from tests.diagrams.test_diagrams import PLANS, overlapping
 from tests.support.builders import (
     a_network,
@@ -46,7 +46,7 @@ def many_nics(count, teamed=0, long=""):
         a_node(nics=nics, interfaces=meets),
         networks=networks,
         switches=tuple(a_switch(f"{long}SW{at}") for at in range(3)),
-        teams=(Team(name=f"{long}T", kind="set"),),
+        teams=(NicTeam(name=f"{long}T", kind="set"),),
         virtual_switches=(
             VirtualSwitch(
                 name=f"{long}VSW", via=f"{long}T" if teamed else f"{long}NIC0", type="external"
@@ -79,7 +79,7 @@ def tangled():
     plan = a_plan(
         a_node(nics=nics, hbas=hbas, interfaces=meets),
         networks=tuple(a_network(f"N{at}", "vm") for at in range(8)),
-        teams=(Team(name="T"), Team(name="Nobody's")),
+        teams=(NicTeam(name="T"), NicTeam(name="Nobody's")),
         virtual_switches=switches,
         switches=(a_switch("FC", kind="fibre_channel", fabric="A"),),
     )

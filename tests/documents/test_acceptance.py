@@ -6,7 +6,7 @@ import pytest
 from planner.core.plan import VERSIONS, at_least
 from planner.documents.acceptance import GROUPS, checklist
 from planner.rules.facts import facts
-from planner.schema import Quorum, Team, Witness
+from planner.schema import NicTeam, Quorum, Witness
 from tests.support.builders import a_network, a_node, a_plan, a_volume, example, storage
 
 ALL = [line for group in GROUPS for line in group.lines]
@@ -86,7 +86,7 @@ def test_full_frames_are_tried_where_they_are_large(mtu, count):
 
 
 def test_teams_are_pulled_apart():
-    plan = a_plan(teams=(Team(name="T"),))
+    plan = a_plan(teams=(NicTeam(name="T"),))
     line = "Unplug one cable of each team while a ping runs, reconnect it, then unplug the next."
 
     assert line in lines(plan)

@@ -11,11 +11,11 @@ from planner.schema import (
     Cluster,
     ClusterAddress,
     Directory,
+    NicTeam,
     Operations,
     Processor,
     Quorum,
     Storage,
-    Team,
     VirtualSwitch,
     Vm,
     Witness,
@@ -222,7 +222,7 @@ def test_large_frames_are_asked_for_above_the_ordinary_size(mtu, count):
     ],
 )
 def test_port_channels_follow_the_mode_of_the_team(mode, expected):
-    plan = a_plan(teams=(Team(name="T", kind="lbfo", mode=mode),))
+    plan = a_plan(teams=(NicTeam(name="T", kind="lbfo", mode=mode),))
 
     assert expected in asked(plan, "network")
 

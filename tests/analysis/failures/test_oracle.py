@@ -18,11 +18,11 @@ from planner.schema import (
     ArrayPort,
     Interface,
     Mpio,
+    NicTeam,
     Quorum,
     Site,
     SiteLink,
     Storage,
-    Team,
     VirtualSwitch,
     Witness,
 )
@@ -85,7 +85,7 @@ def random_plan(chance):
             a_network("Beat", "cluster", cluster_use="cluster_only"),
             a_network("iSCSI", "iscsi", cluster_use="none"),
         ),
-        teams=(Team(name="T"),),
+        teams=(NicTeam(name="T"),),
         virtual_switches=(VirtualSwitch(name="VS", via="T", type="external"),),
         storage=Storage(
             type="fibre_channel" if fibre else "iscsi",

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.analysis.network_atc import with_network_atc
-from planner.schema import Interface, RecoveryGroup, Team, VirtualSan, VmHba
+from planner.schema import Interface, NicTeam, RecoveryGroup, VirtualSan, VmHba
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES, example
 
@@ -25,7 +25,7 @@ def all_plans(version):
         yield of_version(plan, version)
     small = of_version(read("s2d-4node-2022"), version)
     yield replace(small, directory=replace(small.directory, mode="workgroup"))
-    yield replace(small, teams=tuple(Team(name=t.name, kind="lbfo") for t in small.teams))
+    yield replace(small, teams=tuple(NicTeam(name=t.name, kind="lbfo") for t in small.teams))
     yield replace(small, cluster=replace(small.cluster, upgrade_from="2012r2"))
     yield with_network_atc(small)
     yield replace(small, network_setup="vmm")

@@ -10,7 +10,7 @@ from planner.rules.checks.network.adapters import (
     slow_live_migration_link,
     unlike_links,
 )
-from planner.schema import LiveMigration, Team, VirtualSwitch
+from planner.schema import LiveMigration, NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
 
 HV01 = "nodes/HV01"
@@ -44,7 +44,7 @@ def test_no_uplink_looks_below_external_switches(plan, expected):
 
 def over_team(team_of_nic, via="T1", *switches):
     node = a_node(nics=(a_nic("NIC1", team=team_of_nic),), interfaces=(an_interface("LAN", via),))
-    teams = (Team(name="T1", kind="lbfo"),)
+    teams = (NicTeam(name="T1", kind="lbfo"),)
     return a_plan(node, networks=(a_network("LAN"),), teams=teams, virtual_switches=switches)
 
 
@@ -103,7 +103,7 @@ def two_nodes(first, second):
         )
         for name, speeds in (("HV01", first), ("HV02", second))
     ]
-    return a_plan(*nodes, networks=(a_network("N", "smb"),), teams=(Team(name="T1"),))
+    return a_plan(*nodes, networks=(a_network("N", "smb"),), teams=(NicTeam(name="T1"),))
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from planner.rules.checks.network.aggregation import (
     one_card,
     split_port_channel,
 )
-from planner.schema import Team
+from planner.schema import NicTeam
 from tests.support.builders import a_nic, a_node, a_plan, a_switch
 
 T1 = "teams/T1"
@@ -16,7 +16,7 @@ def teamed(*nics, kind="lbfo", mode="lacp", stacked=None, **values):
     """HV01 with these values for NIC1, NIC2 and so on, all in T1."""
     members = tuple(a_nic(f"NIC{at}", team="t1", **nic) for at, nic in enumerate(nics, 1))
     switches = (a_switch("SW1", stacked_with=stacked), a_switch("SW2"))
-    teams = (Team(name="T1", kind=kind, mode=mode),)
+    teams = (NicTeam(name="T1", kind=kind, mode=mode),)
     return a_plan(a_node(nics=members), teams=teams, switches=switches, **values)
 
 

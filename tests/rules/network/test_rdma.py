@@ -8,7 +8,7 @@ from planner.rules.checks.network.rdma import (
     taken_nic,
     untagged_roce,
 )
-from planner.schema import Team, VirtualSwitch
+from planner.schema import NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_switch, an_interface
 
 NIC1 = "nodes/HV01/nics/NIC1"
@@ -96,7 +96,7 @@ def test_rules_about_virtual_switches_do_not_apply_without_one(name):
 def with_rdma(rdma, version="2012r2", team=None, via="NIC1"):
     node = a_node(nics=(a_nic("NIC1", rdma=rdma, team=team),))
     switch = VirtualSwitch(name="V1", via=via, type="external")
-    teams = (Team(name="T1", kind="lbfo"),)
+    teams = (NicTeam(name="T1", kind="lbfo"),)
     return a_plan(node, windows_server=version, teams=teams, virtual_switches=(switch,))
 
 
@@ -128,7 +128,7 @@ def in_team(kind, rdma="iwarp", purpose="smb"):
     return a_plan(
         a_node(nics=nics, interfaces=interfaces),
         networks=(a_network("N", purpose), a_network("M", "smb")),
-        teams=(Team(name="T1", kind=kind),),
+        teams=(NicTeam(name="T1", kind=kind),),
     )
 
 

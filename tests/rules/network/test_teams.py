@@ -9,7 +9,7 @@ from planner.rules.checks.network.teams import (
     unlike_lbfo_members,
     unlike_set_members,
 )
-from planner.schema import Team, VirtualSwitch
+from planner.schema import NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
 
 T1 = "teams/T1"
@@ -18,7 +18,7 @@ SAME = {"model": "E810", "speed_gbps": 25, "driver": "1.0", "firmware": "2.0"}
 
 
 def a_team(kind, mode=None):
-    return Team(name="T1", kind=kind, mode=mode)
+    return NicTeam(name="T1", kind=kind, mode=mode)
 
 
 def with_members(kind, *nics, **values):

@@ -6,11 +6,11 @@ from planner.rules.checks.network.uplinks import (
     shared_uplink,
     vlan_out_of_reach,
 )
-from planner.schema import Team, VirtualSwitch
+from planner.schema import NicTeam, VirtualSwitch
 from tests.support.builders import a_nic, a_node, a_plan, a_vm, a_vm_nic
 
 V1 = "virtual_switches/V1"
-T1 = (Team(name="T1", kind="set"),)
+T1 = (NicTeam(name="T1", kind="set"),)
 
 
 def external(name="V1", via="NIC1", **values):
@@ -51,7 +51,7 @@ def test_bound_to_a_team_member_needs_a_switch_and_a_team(plan):
 
 
 def two_on(via, kind="set"):
-    teams = (Team(name="T1", kind=kind),)
+    teams = (NicTeam(name="T1", kind=kind),)
     return a_plan(teams=teams, virtual_switches=(external("V1", via), external("V2", via.lower())))
 
 

@@ -2,7 +2,7 @@ import pytest
 
 from planner.rules import Problem, Unknown
 from planner.rules.checks.vms.sr_iov import over_an_lbfo_team
-from planner.schema import Team, VirtualSwitch
+from planner.schema import NicTeam, VirtualSwitch
 from tests.support.builders import a_nic, a_node, a_plan, a_vm, a_vm_nic
 
 V1 = "virtual_switches/V1"
@@ -12,7 +12,7 @@ def with_switch(sr_iov, via="NIC1", kind="lbfo", nic=None, vm=None):
     node = a_node(nics=(a_nic("NIC1", sr_iov=nic),))
     return a_plan(
         node,
-        teams=(Team(name="T1", kind=kind),),
+        teams=(NicTeam(name="T1", kind=kind),),
         virtual_switches=(VirtualSwitch(name="V1", type="external", via=via, sr_iov=sr_iov),),
         vms=(a_vm(nics=(a_vm_nic(virtual_switch="v1", sr_iov=vm),)),),
     )

@@ -9,7 +9,7 @@ from django.urls import reverse
 from planner import plan_json
 from planner.core.plan_templates import remove_client
 from planner.models import LibraryEntry, Membership, Plan as PlanRow
-from planner.schema import Cable, Cluster, Interface, Team, Vm, VmNic
+from planner.schema import Cable, Cluster, Interface, NicTeam, Vm, VmNic
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import kept_snapshot
 from tests.support.builders import EXAMPLES, a_network, a_nic, a_node, a_plan
@@ -29,7 +29,7 @@ PLAN = a_plan(
     NODE,
     title="Cluster of ACME",
     networks=(LAN,),
-    teams=(Team(name="Uplink", kind="set"),),
+    teams=(NicTeam(name="Uplink", kind="set"),),
     vms=(VM,),
     cluster=Cluster(name="ACME-CL1"),
 )
