@@ -5,7 +5,13 @@ import pytest
 from planner import plan_json
 from planner.rules import RULES, Problem, Unknown, check
 from planner.rules.base import always
-from planner.web.rules.examples import DESIGNS, apply_edits, examples
+from planner.web.rules.examples import (
+    DESIGNS,
+    InvalidExampleError,
+    apply_edits,
+    examples,
+    read_example,
+)
 
 MODULES = sorted({rule_id.partition(".")[0] for rule_id in examples()})
 
@@ -129,3 +135,24 @@ def test_edits_of_a_member_that_is_not_there_are_refused():
 @pytest.mark.parametrize("file", sorted(DESIGNS.glob("*.json")), ids=lambda file: file.stem)
 def test_examples_start_from_sound_designs(file):
     assert check(plan_json.loads(file.read_bytes())).verdict == "supported"
+
+
+COMPLETE = {"fails": {"teams/VMs/kind": "set"}, "finds": ["teams/VMs: Wrong."], "unknown": "Never."}
+
+
+@pytest.mark.parametrize("missing", COMPLETE)
+def test_example_with_a_missing_key_gets_an_error_that_names_it(missing):
+    content = {key: value for key, value in COMPLETE.items() if key != missing}
+
+    with pytest.raises(InvalidExampleError, match=f'in teams.json lacks the key "{missing}"'):
+        read_example("teams.set-before-2016", content)
+
+
+def test_example_with_a_misspelled_key_gets_an_error_that_names_it():
+    with pytest.raises(InvalidExampleError, match='has the key "form"'):
+        read_example("teams.set-before-2016", {"form": "shared-sas-2012", **COMPLETE})
+
+
+def test_example_of_an_unknown_rule_gets_an_error_that_names_the_rule():
+    with pytest.raises(InvalidExampleError, match=r"teams\.nope in teams\.json belongs to no rule"):
+        read_example("teams.nope", COMPLETE)
