@@ -16,7 +16,9 @@ class FieldInfo:
     help: str = ""
     unit: str = ""
     empty: str | None = None  # what an empty input means, where that is not "not set"
-    client_data: bool = False  # removed from a copy for another client
+    # A test requires text fields and cables to state these two, so None means "not decided".
+    client_data: bool | None = None  # removed from a copy for another client
+    unique: bool | None = None  # left empty in a copy of the node, NIC or other list item
     in_library: bool = False  # part of a hardware model in the team's library
     added: bool = False  # newer than the format: written only where set, to keep fingerprints
 

@@ -20,9 +20,9 @@ class Certification:
     windows_server: CertifiedVersion | None = optional(
         "Certified for", "Each Windows Server version is certified separately."
     )
-    catalog_url: Text | None = optional("Catalog address", empty="")
-    checked_on: Date | None = optional("Checked on")
-    note: Text | None = optional("Certification note", empty="")
+    catalog_url: Text | None = optional("Catalog address", empty="", client_data=False)
+    checked_on: Date | None = optional("Checked on", client_data=False)
+    note: Text | None = optional("Certification note", empty="", client_data=False)
 
 
 @plan_model

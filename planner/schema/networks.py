@@ -49,24 +49,34 @@ class Switch:
     name: Name = required("Switch")
     kind: Literal["ethernet", "fibre_channel"] | None = optional("Type")
     site: SiteRef | None = optional("Site")
-    rack: Text | None = optional("Rack")
-    model: Text | None = optional("Model")
-    fabric: Text | None = optional("SAN fabric", "For Fibre Channel: A or B.")
+    rack: Text | None = optional("Rack", client_data=False, unique=False)
+    model: Text | None = optional("Model", client_data=False, unique=False)
+    fabric: Text | None = optional(
+        "SAN fabric", "For Fibre Channel: A or B.", client_data=False, unique=False
+    )
     max_mtu: Count | None = optional("Maximum MTU", unit="bytes")
     dcb: bool | None = optional("Data Center Bridging (DCB)", "RDMA with RoCE needs it.")
     stacked_with: SwitchRef | None = optional(
-        "Stacked with", "Switches of one stack fail and restart together.", empty="None"
+        "Stacked with",
+        "Switches of one stack fail and restart together.",
+        empty="None",
+        unique=True,
     )
     connected_to: tuple[SwitchRef, ...] = optional(
         "Connected switches",
         "Leave empty if all switches of its networks are connected.",
         default=(),
+        unique=True,
     )
     power_feeds: tuple[Text, ...] = optional(
-        "Power feeds", "One per line, or separated by commas.", default=()
+        "Power feeds",
+        "One per line, or separated by commas.",
+        default=(),
+        client_data=False,
+        unique=False,
     )
     rack_unit: Number | None = optional(
-        "Rack unit", "Counted from the bottom of the rack.", unit="U", added=True
+        "Rack unit", "Counted from the bottom of the rack.", unit="U", unique=True, added=True
     )
     height_units: Number | None = optional("Height", unit="U", added=True)
     power_watts: Number | None = optional("Power", unit="W", added=True)
@@ -78,13 +88,23 @@ class Network:
 
     name: Name = required("Network")
     purposes: tuple[Purpose, ...] = optional("Traffic types", default=())
-    vlan: VlanId | None = optional("VLAN", "0 for untagged.")
-    subnet: Subnet | None = optional("Subnet", "Such as 192.168.10.0/24.")
+    vlan: VlanId | None = optional("VLAN", "0 for untagged.", unique=True)
+    subnet: Subnet | None = optional(
+        "Subnet", "Such as 192.168.10.0/24.", client_data=True, unique=True
+    )
     gateway: Address | None = optional(
-        "Default gateway", "Usually on the management network only.", empty="None"
+        "Default gateway",
+        "Usually on the management network only.",
+        empty="None",
+        client_data=True,
+        unique=True,
     )
     dns_servers: tuple[Address, ...] = optional(
-        "DNS servers", "One IP address per line, or separated by commas.", default=()
+        "DNS servers",
+        "One IP address per line, or separated by commas.",
+        default=(),
+        client_data=True,
+        unique=False,
     )
     dns_registration: bool | None = optional(
         "Register in DNS", "Usually on the management network only."

@@ -61,11 +61,16 @@ class Nic:
     """
 
     name: Name = required("NIC")
-    card: Text | None = optional("Card", "All ports of a card fail together.")
-    port: Text | None = optional(
-        "Card port", "NICs and HBAs with the same card and port share a physical port."
+    card: Text | None = optional(
+        "Card", "All ports of a card fail together.", client_data=False, unique=False
     )
-    slot: Text | None = optional("Slot")
+    port: Text | None = optional(
+        "Card port",
+        "NICs and HBAs with the same card and port share a physical port.",
+        client_data=False,
+        unique=False,
+    )
+    slot: Text | None = optional("Slot", client_data=False, unique=False)
     model: Text | None = optional("Model", in_library=True)
     speed_gbps: Number | None = optional("Speed", unit="Gbit/s", in_library=True)
     sr_iov: bool | None = optional("SR-IOV", in_library=True)
@@ -74,15 +79,15 @@ class Nic:
     )
     certification: Certification | None = optional("Certification")
     switch: SwitchRef | None = optional("Switch")
-    switch_port: Text | None = optional("Switch port")
+    switch_port: Text | None = optional("Switch port", client_data=False, unique=True)
     direct_cable: bool | None = optional("Direct cable", "Connected without a switch.")
     team: TeamRef | None = optional("Team", empty="None")
-    driver: Text | None = optional("Driver")
-    firmware: Text | None = optional("Firmware")
+    driver: Text | None = optional("Driver", client_data=False, unique=False)
+    firmware: Text | None = optional("Firmware", client_data=False, unique=False)
     mtu: Count | None = optional(
         "MTU of the NIC", "Its setting for jumbo frames, such as 9000.", unit="bytes", added=True
     )
-    cable: Cable | None = optional("Cable", client_data=True, added=True)
+    cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
 
 
 @plan_model
@@ -93,36 +98,45 @@ class Hba:
     kind: Literal["fibre_channel", "fcoe", "sas", "iscsi"] | None = optional(
         "Type", in_library=True
     )
-    card: Text | None = optional("Card", "All ports of a card fail together.")
+    card: Text | None = optional(
+        "Card", "All ports of a card fail together.", client_data=False, unique=False
+    )
     port: Text | None = optional(
-        "Card port", "NICs and HBAs with the same card and port share a physical port."
+        "Card port",
+        "NICs and HBAs with the same card and port share a physical port.",
+        client_data=False,
+        unique=False,
     )
     model: Text | None = optional("Model", in_library=True)
     speed_gbps: Number | None = optional("Speed", unit="Gbit/s", in_library=True)
     certification: Certification | None = optional("Certification")
     switch: SwitchRef | None = optional("Switch")
-    switch_port: Text | None = optional("Switch port")
+    switch_port: Text | None = optional("Switch port", client_data=False, unique=True)
     direct_cable: bool | None = optional("Direct cable", "Connected without a switch.")
     network: NetworkRef | None = optional("iSCSI network", "For an iSCSI HBA.")
-    address: Address | None = optional("iSCSI address", "For an iSCSI HBA.")
-    wwpn: Wwn | None = optional("WWPN", "16 hexadecimal digits, shown by Get-InitiatorPort.")
-    wwnn: Wwn | None = optional("WWNN")
+    address: Address | None = optional(
+        "iSCSI address", "For an iSCSI HBA.", client_data=True, unique=True
+    )
+    wwpn: Wwn | None = optional(
+        "WWPN", "16 hexadecimal digits, shown by Get-InitiatorPort.", client_data=True, unique=True
+    )
+    wwnn: Wwn | None = optional("WWNN", client_data=True, unique=True)
     npiv: bool | None = optional("NPIV", "Virtual Fibre Channel needs it.", in_library=True)
     virtual_san: VirtualSanRef | None = optional(
         "Virtual SAN", "For virtual Fibre Channel.", empty="None"
     )
-    driver: Text | None = optional("Driver")
-    firmware: Text | None = optional("Firmware")
-    cable: Cable | None = optional("Cable", client_data=True, added=True)
+    driver: Text | None = optional("Driver", client_data=False, unique=False)
+    firmware: Text | None = optional("Firmware", client_data=False, unique=False)
+    cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
 
 
 @plan_model
 class Interface:
     """A host's interface on a network: over a virtual switch, a team or a NIC, in this order."""
 
-    network: NetworkRef = required("Network")
+    network: NetworkRef = required("Network", unique=True)
     via: InterfaceRef = required("Adapter", "NIC, team or virtual switch of this node.")
-    address: Address | None = optional("IP address")
+    address: Address | None = optional("IP address", client_data=True, unique=True)
 
 
 @plan_model
@@ -130,13 +144,19 @@ class Drive:
     """A model of local drive for Storage Spaces Direct; ``size_gib`` is that of one drive."""
 
     name: Name = required("Drives")
-    model: Text | None = optional("Model", "As printed on the drive, such as PM9A3.", added=True)
+    model: Text | None = optional(
+        "Model",
+        "As printed on the drive, such as PM9A3.",
+        client_data=False,
+        unique=False,
+        added=True,
+    )
     media: Literal["pmem", "nvme", "ssd", "hdd"] | None = optional("Media type")
     bus: Literal["nvme", "sas", "sata", "pmem", "raid", "usb"] | None = optional("Bus type")
     count: Count | None = optional("Quantity")
     size_gib: Number | None = optional("Size each", unit="GiB")
     role: Literal["cache", "capacity"] | None = optional("Role", empty="Automatic")
-    firmware: Text | None = optional("Firmware", added=True)
+    firmware: Text | None = optional("Firmware", client_data=False, unique=False, added=True)
 
 
 @plan_model
@@ -145,7 +165,7 @@ class Node:
 
     name: Name = required("Node", "Computer name: up to 15 letters, digits and hyphens.")
     site: SiteRef | None = optional("Site")
-    rack: Text | None = optional("Rack")
+    rack: Text | None = optional("Rack", client_data=False, unique=False)
     vendor: Text | None = optional("Vendor", in_library=True)
     model: Text | None = optional("Model", in_library=True)
     certification: Certification | None = optional("Certification")
@@ -159,11 +179,17 @@ class Node:
         "Installation option", "Only if different from the plan's.", empty="Same as plan"
     )
     domain: Text | None = optional(
-        "Domain", "Only if different from the plan's.", empty="Same as plan", client_data=True
+        "Domain",
+        "Only if different from the plan's.",
+        empty="Same as plan",
+        client_data=True,
+        unique=False,
     )
     update_level: Text | None = optional(
         "Update level",
         "A cumulative update, or the build number that winver shows. Name older installation media too.",
+        client_data=False,
+        unique=False,
     )
     processor: Processor = optional("Processor", factory=Processor, in_library=True)
     memory_gib: Number | None = optional("Memory", unit="GiB")
@@ -171,10 +197,10 @@ class Node:
     ecc_memory: bool | None = optional("ECC memory", in_library=True)
     secure_boot: bool | None = optional("Secure Boot")
     tpm: Literal["none", "1.2", "2.0"] | None = optional("TPM", in_library=True)
-    firmware: Text | None = optional("Firmware (BIOS or UEFI)")
-    serial: Text | None = optional("Serial or asset number", client_data=True)
+    firmware: Text | None = optional("Firmware (BIOS or UEFI)", client_data=False, unique=False)
+    serial: Text | None = optional("Serial or asset number", client_data=True, unique=True)
     rack_unit: Number | None = optional(
-        "Rack unit", "Counted from the bottom of the rack.", unit="U"
+        "Rack unit", "Counted from the bottom of the rack.", unit="U", unique=True
     )
     height_units: Number | None = optional("Height", unit="U", in_library=True)
     power_watts: Number | None = optional("Power", unit="W", in_library=True)
@@ -189,12 +215,21 @@ class Node:
         "iSCSI initiator (IQN)",
         "Shown in iSCSI Initiator, on the Configuration tab.",
         client_data=True,
+        unique=True,
     )
-    management_address: Address | None = optional("BMC address (iDRAC, iLO)")
+    management_address: Address | None = optional(
+        "BMC address (iDRAC, iLO)", client_data=True, unique=True
+    )
     power_feeds: tuple[Text, ...] = optional(
-        "Power feeds", "One per line, or separated by commas.", default=()
+        "Power feeds",
+        "One per line, or separated by commas.",
+        default=(),
+        client_data=False,
+        unique=False,
     )
-    gpu_model: Text | None = optional("GPU model", "For VMs, such as NVIDIA L4.", added=True)
+    gpu_model: Text | None = optional(
+        "GPU model", "For VMs, such as NVIDIA L4.", client_data=False, unique=False, added=True
+    )
     gpu_count: Count | None = optional("GPUs for VMs", added=True)
     gpu_partitions: Count | None = optional(
         "Partitions per GPU", "For GPU partitioning.", added=True
@@ -202,8 +237,14 @@ class Node:
     chassis: Text | None = optional(
         "Chassis",
         "Of blades or a multi-node server. Its nodes share power and backplane.",
+        client_data=False,
+        unique=False,
         added=True,
     )
     management_switch: SwitchRef | None = optional("BMC switch", added=True)
-    management_switch_port: Text | None = optional("BMC switch port", added=True)
-    management_cable: Cable | None = optional("BMC cable", client_data=True, added=True)
+    management_switch_port: Text | None = optional(
+        "BMC switch port", client_data=False, unique=True, added=True
+    )
+    management_cable: Cable | None = optional(
+        "BMC cable", client_data=True, unique=True, added=True
+    )

@@ -10,9 +10,11 @@ from planner.schema.fields import Date, Name, Text
 class Client:
     """Client and project of the plan."""
 
-    name: Text | None = optional("Client", empty="")
-    contact: Text | None = optional("Contact", empty="")
-    reference: Text | None = optional("Reference", "Order or project number.", empty="")
+    name: Text | None = optional("Client", empty="", client_data=True)
+    contact: Text | None = optional("Contact", empty="", client_data=True)
+    reference: Text | None = optional(
+        "Reference", "Order or project number.", empty="", client_data=True
+    )
 
 
 @plan_model
@@ -68,7 +70,9 @@ class Assumption:
     are the places that were edited or confirmed since, as paths by names.
     """
 
-    field: Name = required("Value")
-    reason: Text | None = optional("Reason")
+    field: Name = required("Value", client_data=False, unique=False)
+    reason: Text | None = optional("Reason", client_data=False, unique=False)
     sort: Literal["design", "order", "client"] = required("To be confirmed by")
-    settled: tuple[Text, ...] = optional("Edited or confirmed", default=())
+    settled: tuple[Text, ...] = optional(
+        "Edited or confirmed", default=(), client_data=False, unique=False
+    )

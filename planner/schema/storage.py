@@ -26,7 +26,9 @@ class Mpio:
 
     enabled: bool | None = optional("MPIO installed on all nodes")
     dsm: Literal["microsoft", "vendor"] | None = optional("Device-specific module (DSM)")
-    policy: Text | None = optional("Load-balance policy", "As recommended by the array vendor.")
+    policy: Text | None = optional(
+        "Load-balance policy", "As recommended by the array vendor.", client_data=False
+    )
 
 
 @plan_model
@@ -34,13 +36,13 @@ class ArrayPort:
     """One front-end port of a storage array."""
 
     name: Name = required("Port")
-    controller: Text | None = optional("Controller")
+    controller: Text | None = optional("Controller", client_data=False, unique=False)
     switch: SwitchRef | None = optional("Switch")
-    address: Address | None = optional("IP address")
-    wwpn: Wwn | None = optional("WWPN")
+    address: Address | None = optional("IP address", client_data=True, unique=True)
+    wwpn: Wwn | None = optional("WWPN", client_data=True, unique=True)
     network: NetworkRef | None = optional("Network")
-    switch_port: Text | None = optional("Switch port", added=True)
-    cable: Cable | None = optional("Cable", client_data=True, added=True)
+    switch_port: Text | None = optional("Switch port", client_data=False, unique=True, added=True)
+    cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
 
 
 @plan_model
@@ -52,7 +54,7 @@ class StorageArray:
         "Storage type", "Only if different from the plan's.", empty="Same as plan"
     )
     site: SiteRef | None = optional("Site")
-    rack: Text | None = optional("Rack")
+    rack: Text | None = optional("Rack", client_data=False, unique=False)
     vendor: Text | None = optional("Vendor", in_library=True)
     model: Text | None = optional("Model", in_library=True)
     certification: Certification | None = optional("Certification")
@@ -60,9 +62,9 @@ class StorageArray:
         "SCSI-3 persistent reservations", "Shared cluster disks need them.", in_library=True
     )
     chap: Literal["none", "one_way", "mutual"] | None = optional("CHAP")
-    target: Text | None = optional("iSCSI target (IQN)", client_data=True)
+    target: Text | None = optional("iSCSI target (IQN)", client_data=True, unique=True)
     ports: tuple[ArrayPort, ...] = optional("Ports", default=())
-    firmware: Text | None = optional("Firmware")
+    firmware: Text | None = optional("Firmware", client_data=False, unique=False)
     usable_gib: Number | None = optional("Usable capacity", unit="GiB")
     registration_limit: Count | None = optional(
         "Maximum SCSI-3 registrations",
@@ -74,10 +76,14 @@ class StorageArray:
         "Replicated by", "Storage Replica of Windows Server works with any array.", added=True
     )
     power_feeds: tuple[Text, ...] = optional(
-        "Power feeds", "One per line, or separated by commas.", default=()
+        "Power feeds",
+        "One per line, or separated by commas.",
+        default=(),
+        client_data=False,
+        unique=False,
     )
     rack_unit: Number | None = optional(
-        "Rack unit", "Counted from the bottom of the rack.", unit="U", added=True
+        "Rack unit", "Counted from the bottom of the rack.", unit="U", unique=True, added=True
     )
     height_units: Number | None = optional("Height", unit="U", added=True)
     power_watts: Number | None = optional("Power", unit="W", added=True)
@@ -113,12 +119,16 @@ class Volume:
         "Mirror portion", "For mirror-accelerated parity, such as 20.", unit="%", added=True
     )
     bitlocker: bool | None = optional("BitLocker")
-    lun_id: Count | None = optional("LUN ID")
+    lun_id: Count | None = optional("LUN ID", unique=True)
     allocation_unit_kib: Count | None = optional("Allocation unit size", unit="KiB")
     thin: bool | None = optional("Thin provisioning")
     snapshot_reserve_percent: Number | None = optional("Snapshot reserve", unit="%")
     mount_point: Text | None = optional(
-        "Drive letter or folder", "For a cluster disk, such as S: or S:\\Logs.", empty="Automatic"
+        "Drive letter or folder",
+        "For a cluster disk, such as S: or S:\\Logs.",
+        empty="Automatic",
+        client_data=False,
+        unique=True,
     )
     continuously_available: bool | None = optional("Continuously available", "For an SMB share.")
     full_control: bool | None = optional(

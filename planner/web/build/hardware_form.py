@@ -8,9 +8,10 @@ from django import forms
 from django.utils import timezone
 
 from planner.core.hardware import LikeParts, Place, change_parts, with_model
-from planner.core.labels import FieldInfo, version_name
+from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.schema import Certification, Nic, Node
+from planner.schema.field_info import FieldInfo
 from planner.services.known_models import KnownModel
 from planner.web.build.question_forms import QuestionForm, ValueInput, wizard_field
 from planner.web.build.question_list import OpenQuestion

@@ -9,12 +9,13 @@ from django import forms
 from planner import plan_json
 from planner.analysis.network_layout.proposed_addresses import free_address_by_part
 from planner.core.field_paths import leaves
-from planner.core.labels import FieldInfo, field_info
+from planner.core.labels import field_info
 from planner.core.plan import Plan
 from planner.core.references import field_annotations
 from planner.core.subject_labels import field_at
 from planner.models import Question
 from planner.rules.fixes.edits import change_part, part_at
+from planner.schema.field_info import FieldInfo
 from planner.services.client_question_answers import answer_text, class_at, note_text
 from planner.services.client_questions import MAX_VALUES, Answer, value_key
 from planner.web.build.question_list import OpenQuestion, place_text

@@ -17,6 +17,7 @@ from planner.core.plan import Plan, path
 from planner.core.positions import Place, part_at, replace_at
 from planner.core.renaming import rename_nics, rename_references
 from planner.schema import Node
+from planner.schema.field_info import fields_with
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.grid import MAX_ROWS, Grid
 from planner.web.grid.list_spec import ListSpec, When
@@ -165,7 +166,8 @@ def _with_row(data: QueryDict, spec: ListSpec, model: str | None) -> QueryDict:
         return new
     new[f"{name}-total"] = str(total + 1)
     start = f"{name}-{model}-"
-    unique = {leaf.key for leaf in leaves(spec.kind) if leaf.path[0] in spec.unique}
+    unique_fields = fields_with(spec.kind, "unique")
+    unique = {leaf.key for leaf in leaves(spec.kind) if leaf.path[0] in unique_fields}
     for key in [key for key in data if key.startswith(start)]:
         field = key.removeprefix(start)
         if field not in ("was", "gone", *unique):

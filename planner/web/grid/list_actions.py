@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from dataclasses import fields, replace
+from dataclasses import MISSING, fields, replace
 from itertools import islice
 from typing import Any, TypeVar, get_args
 
@@ -15,8 +15,8 @@ from planner.core.positions import Place, part_at, replace_at
 from planner.core.references import field_annotations, part_of, references_to
 from planner.core.renaming import remove_references
 from planner.schema import DynamicMemory, Hba, Interface, Nic, Node
+from planner.schema.field_info import fields_with
 from planner.web.grid.list_spec import ListSpec
-from planner.web.grid.lists import HBAS, NICS
 
 Port = TypeVar("Port", Nic, Hba)
 
@@ -33,8 +33,10 @@ def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
     for _ in range(count):
         items = spec.items(plan)
         name = next_name(item.name, [each.name for each in items])
-        new = replace(_without_unique(spec, item), name=name)
-        item = _as_new_host(item, new) if isinstance(new, Node) else new
+        new = replace(_without_unique(item), name=name)
+        if isinstance(item, Node):
+            new = replace(new, iscsi_initiator=_initiator(item.iscsi_initiator, item.name, name))
+        item = new
         plan = spec.with_items(plan, (*items, item))
     if isinstance(model, Node):
         plan = _with_addresses(plan, model, range(before, before + count))
@@ -139,8 +141,8 @@ def _with_adapters_of(node: Node, model: Node) -> Node:
     addresses = _addresses(node, model)
     return replace(
         node,
-        nics=tuple(_its_own(NICS, nic, nics.get(nic.name.casefold())) for nic in model.nics),
-        hbas=tuple(_its_own(HBAS, hba, hbas.get(hba.name.casefold())) for hba in model.hbas),
+        nics=tuple(_its_own(nic, nics.get(nic.name.casefold())) for nic in model.nics),
+        hbas=tuple(_its_own(hba, hbas.get(hba.name.casefold())) for hba in model.hbas),
         interfaces=tuple(
             replace(each, address=addresses.get(_over(each))) for each in model.interfaces
         ),
@@ -167,32 +169,24 @@ def _over(each: Interface) -> tuple[str, str]:
     return each.network.casefold(), each.via.casefold()
 
 
-def _its_own(spec: ListSpec, port: Port, before: Port | None) -> Port:
+def _its_own(port: Port, before: Port | None) -> Port:
     """A port with the unique values of the one before, or none."""
     before = before or type(port)(name=port.name)
-    return replace(port, **{key: getattr(before, key) for key in spec.unique})
+    unique = fields_with(type(port), "unique")
+    return replace(port, **{key: getattr(before, key) for key in unique})
 
 
-def _without_unique(spec: ListSpec, item: Any) -> Any:
+def _without_unique(item: Any) -> Any:
     """A copy of an item without the values that only one can have, inside its lists too."""
-    empty = {each.name: each.default for each in fields(item) if each.name in spec.unique}
-    lists = {
-        inner.name: tuple(_without_unique(inner, each) for each in getattr(item, inner.name))
-        for inner in spec.rows
-    }
-    return replace(item, **empty, **lists)
-
-
-def _as_new_host(node: Node, new: Node) -> Node:
-    """The copy of a node with its own adapters, which have no address yet."""
-    return replace(
-        new,
-        management_address=None,
-        iscsi_initiator=_initiator(node.iscsi_initiator, node.name, new.name),
-        interfaces=tuple(replace(each, address=None) for each in node.interfaces),
-        nics=tuple(_without_unique(NICS, nic) for nic in node.nics),
-        hbas=tuple(_without_unique(HBAS, hba) for hba in node.hbas),
-    )
+    unique = fields_with(type(item), "unique")
+    changes = {}
+    for each in fields(item):
+        inner = part_of(type(item), each.name)
+        if each.name in unique and each.default is not MISSING:
+            changes[each.name] = each.default
+        elif inner and inner[1]:
+            changes[each.name] = tuple(map(_without_unique, getattr(item, each.name)))
+    return replace(item, **changes)
 
 
 def _initiator(iqn: str | None, old: str, new: str) -> str | None:

@@ -71,7 +71,7 @@ class ListSpec:
     """The list at ``at`` in the plan: ``networks``, or ``nodes/nics`` for the NICs of every node.
 
     Its items have a page with their ``fields`` (all by default), those of the columns first, and
-    with ``rows``, the lists inside them. ``unique`` fields are empty in a copy. Without ``grows``,
+    with ``rows``, the lists inside them. Without ``grows``,
     items cannot be added or removed here. ``starters`` are the names of members that a cell of a
     column ``list.key`` creates, ``spare`` is the number of empty rows in an empty grid, ``like``
     offers copies of an item. Instead of a grid, a ``matrix`` has a row per node and a column per
@@ -84,7 +84,6 @@ class ListSpec:
     columns: tuple[Column, ...] = ()
     rows: tuple[ListSpec, ...] = ()
     fields: tuple[str, ...] = ()
-    unique: tuple[str, ...] = ()
     lead: str = ""
     when: When | None = None
     grows: bool = True

@@ -24,7 +24,6 @@ PORTS = ListSpec(
         Column("switch_port", more=True, rare=True),
         *CABLE,
     ),
-    unique=("address", "wwpn", "switch_port", "cable"),
     when=SHARED,
 )
 ARRAYS = ListSpec(
@@ -49,7 +48,6 @@ ARRAYS = ListSpec(
         Column("certification_windows_server", "m", more=True),
     ),
     rows=(PORTS,),
-    unique=("target", "rack_unit"),
     like=True,
 )
 VOLUMES = ListSpec(
@@ -75,7 +73,6 @@ VOLUMES = ListSpec(
         Column("continuously_available", when=FILE_SERVER, more=True),
         Column("full_control", when=FILE_SERVER, more=True),
     ),
-    unique=("lun_id", "mount_point"),
     like=True,
 )
 DRIVES = ListSpec(
