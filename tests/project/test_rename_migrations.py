@@ -1,0 +1,59 @@
+"""The migrations that rename models and fields keep every row, in both directions."""
+
+import pytest
+from django.apps import apps
+from django.db import connection
+
+from planner.models import OutgoingEmail
+from tests.support import world
+from tests.support.migrating import migrate
+
+BEFORE = ("planner", "0062_client_changes_of_revisions")
+OLD_MODELS = {
+    "Release": "Issue",
+    "OutgoingEmail": "Letter",
+    "TeamBranding": "TeamLook",
+    "ClientRetention": "Folder",
+    "VmImport": "Intake",
+    "VmImportJob": "VmReading",
+    "ImportedVmValues": "GivenVms",
+}
+OLD_FIELDS = {
+    "Export": {"release_id": "issue_id", "branding": "look"},
+    "ShareLink": {"release_id": "issue_id"},
+    "ClientReply": {"release_id": "issue_id"},
+    "VmImportJob": {"vm_import_id": "intake_id"},
+    "Team": {"policy": "house"},
+    "User": {"comment_emails": "comment_letters"},
+}
+
+
+def read_rows(registry, *, old=False):
+    """Return the rows of every affected model, by the model's current name."""
+    rows = {}
+    for name in OLD_MODELS | OLD_FIELDS:
+        columns = [each.attname for each in apps.get_model("planner", name)._meta.concrete_fields]
+        if old:
+            columns = [OLD_FIELDS.get(name, {}).get(each, each) for each in columns]
+        model = registry.get_model("planner", OLD_MODELS.get(name, name) if old else name)
+        rows[name] = list(model._base_manager.order_by("pk").values_list(*columns))
+    return rows
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_renames_keep_every_row_when_migrated_back_and_forward(latest):
+    world.build([each for each in world.ACTORS if each.name == "owner"])
+    OutgoingEmail.objects.create(to="jo@example.org", sealed="An email")
+    before = read_rows(apps)
+
+    try:
+        reverted = read_rows(migrate(BEFORE), old=True)
+        tables = connection.introspection.table_names()
+    finally:
+        migrate(*latest)
+
+    assert [name for name, rows in before.items() if not rows] == []
+    assert ("planner_issue" in tables, "planner_release" in tables) == (True, False)
+    assert reverted == before
+    assert read_rows(apps) == before
