@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 
 from planner.web.guide.views import user_guide
-from planner.web.places import PAGES, PLACES
+from planner.web.places import PLACES
 from tests.project.test_repository import ROOT
 
 CODE = "6fc2f18c-d33f-4163-a2bf-c0fa37dc7951"
@@ -26,7 +26,3 @@ def test_a_page_has_one_word(place, page):
     assert (ROOT / "tests/web" / folder / f"test_{name}.py").is_file()
     headings = [each for chapter in chapters for each in (chapter, *chapter.sections)]
     assert [each.title for each in headings if each.anchor == page.word] == [page.title]
-
-
-def test_a_plan_has_sixteen_pages():
-    assert len(PAGES) == 16

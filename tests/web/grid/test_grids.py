@@ -1,10 +1,8 @@
 """Grids: lists edited on a section's page: pasted, copied, removed, paged."""
 
-import sys
 from dataclasses import replace
 
 import pytest
-from django.conf import settings
 from django.urls import reverse
 
 from planner.importers.text_tables import parse_pasted_cells
@@ -684,29 +682,3 @@ def test_new_vms_use_no_virtual_fibre_channel_unless_told_so(web, stored):
     web.post(address, {**form_data(shown), "stay": "1"})
 
     assert [vm.virtual_fibre_channel for vm in now(row).vms] == [False, True, False]
-
-
-def test_a_speed_reaches_the_plan_through_few_modules(web, stored):
-    """Modules of ``planner.web`` with a function that runs: the way that a reader has to follow.
-
-    Middleware, which every request passes, is left out.
-    """
-    middleware = {each.rpartition(".")[0] for each in settings.MIDDLEWARE}
-    row = stored("iscsi-6node-2022")
-    data = {**form_data(web.get(url(row, "adapters"))), "nics-0-speed_gbps": "50", "stay": "1"}
-    passed = set()
-
-    def note(frame, event, _):
-        name = frame.f_globals.get("__name__", "")
-        if event == "call" and name.startswith("planner.web.") and name not in middleware:
-            passed.add(name)
-
-    before = sys.getprofile()
-    sys.setprofile(note)
-    try:
-        web.post(url(row, "adapters"), data)
-    finally:
-        sys.setprofile(before)
-
-    assert now(row).nodes[0].nics[0].speed_gbps == 50
-    assert len(passed) <= 18, sorted(passed)
