@@ -26,8 +26,10 @@ def test_roles_may_do_what_the_policy_says():
     assert other_rights() == {}
 
 
-def test_sample_of_the_matrix():
-    picked = [cell for turn, route in enumerate(ROUTES) for cell in sample(route, turn)]
+@pytest.mark.parametrize("step", [6, pytest.param(1, marks=pytest.mark.slow)])
+def test_sample_of_the_matrix(step):
+    routes = list(ROUTES)[::step]
+    picked = [cell for turn, route in enumerate(routes) for cell in sample(route, turn)]
 
     there = world.build()
 
@@ -37,7 +39,7 @@ def test_sample_of_the_matrix():
     assert {cell.ownership for cell in picked} == set(world.OWNERSHIPS)
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 @pytest.mark.parametrize("part", range(4))
 def test_whole_matrix(part):
     picked = [cell for route in list(ROUTES)[part::4] for cell in select_cells(route)]

@@ -126,6 +126,7 @@ def test_corrected_name_is_saved_without_a_question(row, web):
     assert (names(row), everything(row)) == ({f"{OLD} Ltd"}, before)
 
 
+@pytest.mark.slow
 def test_choice_for_another_name_asks_again(row, web):
     _, data = enter(web, row, NEW)
     sent = {**data, "client-asked": "Globex", "client-change": "rename"}
@@ -135,6 +136,7 @@ def test_choice_for_another_name_asks_again(row, web):
     assert (QUESTION in page.text, names(row)) == (True, {OLD})
 
 
+@pytest.mark.slow
 def test_question_keeps_the_choice_of_a_conflict(row, web, bob):
     address = at("plan-requirements-tab", row, "engagement")
     _, data = enter(web, row, NEW)
@@ -148,6 +150,7 @@ def test_question_keeps_the_choice_of_a_conflict(row, web, bob):
     assert names(row) == {NEW}
 
 
+@pytest.mark.slow
 def test_rename_keeps_everything(row, web, team):
     before = everything(row)
     ClientRetention.objects.create(team=team, client=OLD.casefold(), note="Keep for ten years")
@@ -159,6 +162,7 @@ def test_rename_keeps_everything(row, web, team):
     assert team.client_retentions.get(client=NEW.casefold()).note == "Keep for ten years"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("choice", ["rename", "different"])
 def test_undo_restores_everything_and_redo_repeats_the_choice(row, web, choice):
     before = everything(row)
@@ -174,6 +178,7 @@ def test_undo_restores_everything_and_redo_repeats_the_choice(row, web, choice):
     assert first_broken_revision(fresh(row)) is None
 
 
+@pytest.mark.slow
 def test_former_name_brings_everything_back(row, web):
     before = everything(row)
     choose(web, row, NEW, "different")
@@ -194,6 +199,7 @@ def test_restoring_a_revision_from_before_a_rename_keeps_everything(row, web, al
     assert (snapshot(fresh(row)), everything(row)) == (plan, before)
 
 
+@pytest.mark.slow
 def test_undo_is_refused_once_there_is_work_for_the_new_client(row, web, alice):
     changed = save_name(row, alice, NEW)
     comments.start_thread(row=changed, text="Their budget", by=alice, for_guests=True)
@@ -204,6 +210,7 @@ def test_undo_is_refused_once_there_is_work_for_the_new_client(row, web, alice):
     assert (names(row), everything(row)) == ({NEW}, NOTHING)
 
 
+@pytest.mark.slow
 def test_undo_is_refused_until_the_edits_for_the_new_client_are_undone(row, web, alice):
     before = everything(row)
     changed = save_name(row, alice, NEW).version
@@ -226,6 +233,7 @@ def test_sister_company_of_the_former_client_gets_nothing_back(row, alice):
     assert everything(row) == NOTHING
 
 
+@pytest.mark.slow
 def test_added_words_ask_whether_it_is_the_same_client(row, web):
     before = everything(row)
 
@@ -238,6 +246,7 @@ def test_added_words_ask_whether_it_is_the_same_client(row, web):
     assert everything(row) == before
 
 
+@pytest.mark.slow
 def test_undone_client_stays_hidden_from_guests_links_and_exports(row, web, alice, mallory):
     save_name(row, alice, NEW, title="Baltic cluster")
     undo(web, row)
@@ -267,6 +276,7 @@ def test_undone_client_stays_hidden_from_guests_links_and_exports(row, web, alic
         sharing.create_link(row=fresh(row), by=alice, label="Jane", days=3, revision=2)
 
 
+@pytest.mark.slow
 def test_guest_cannot_request_a_document_of_an_undone_client(row, web, alice, mallory):
     save_name(row, alice, NEW)
     undo(web, row)
@@ -283,6 +293,7 @@ def test_guest_cannot_request_a_document_of_an_undone_client(row, web, alice, ma
     assert not row.exports.exists()
 
 
+@pytest.mark.slow
 def test_erasing_an_undone_client_removes_its_revisions(row, web, alice, team):
     before = everything(row)
     save_name(row, alice, NEW, notes="Kaulquappe")
@@ -295,6 +306,7 @@ def test_erasing_an_undone_client_removes_its_revisions(row, web, alice, team):
     assert (everything(row), first_broken_revision(fresh(row))) == (before, None)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("query", "name", "keeps"),
     [
@@ -318,6 +330,7 @@ def test_rest_follows_the_stated_choice_and_is_cautious_without(row, alice, quer
     assert (names(row), everything(row)) == ({name}, before if keeps else NOTHING)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("choice", "name", "keeps"), [("", OLD, True), ("rename", NEW, True), ("different", NEW, False)]
 )
@@ -337,6 +350,7 @@ def restore_proposal(web, row):
     return web.post(at("plan-access-same-client", row), sent, follow=True)
 
 
+@pytest.mark.slow
 def test_proposal_page_restores_a_proposal_that_an_earlier_version_hid(row, alice, bob, sign_in):
     before = everything(row)
     for name in (NEW, "Globex", NEW):
@@ -357,6 +371,7 @@ def test_proposal_page_restores_a_proposal_that_an_earlier_version_hid(row, alic
     assert everything(row) == before
 
 
+@pytest.mark.slow
 def test_restoring_keeps_a_proposal_that_was_started_again_as_a_revision(row, web, alice):
     before = everything(row)
     create_offer(row=save_name(row, alice, NEW), offer=Offer(title="Second try"), by=alice)
@@ -368,6 +383,7 @@ def test_restoring_keeps_a_proposal_that_was_started_again_as_a_revision(row, we
     assert ["Second try" in each for each in documents] == [False, True, False]
 
 
+@pytest.mark.slow
 def test_restoring_reveals_nothing_of_an_even_earlier_client(row, web, alice):
     offer = create_offer(row=save_name(row, alice, "Globex"), offer=Offer(title="Theirs"), by=alice)
     sent = {"since": save_name(row, alice, NEW).client_since}

@@ -17,7 +17,7 @@ from tests.support.marks import SETTINGS, marked, text_of
 from tests.support.policy import DOORS, READS
 
 pytestmark = pytest.mark.django_db
-SLOW = pytest.mark.slow
+SLOW = pytest.mark.very_slow
 ALWAYS = {"owner", "guest viewer", "member of another team"}
 OWNERSHIPS = ("own", "same team", "other team")
 
@@ -69,6 +69,7 @@ def by_program(there, actor):
             yield from api_refusals(user, plans, scope=scope)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "actor",
     [each if each.name in ALWAYS else pytest.param(each, marks=SLOW) for each in world.ACTORS],

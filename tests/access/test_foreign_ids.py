@@ -52,6 +52,7 @@ REFUSED = (
     ("team-leave", "heir", User),
     ("team-remove", "heir", User),
 )
+PAGES_WITH_KNOWN_FORMS = ["team", *(page for page, *_ in REFUSED if page in PAGES)]
 
 
 @pytest.fixture(scope="module")
@@ -60,11 +61,18 @@ def there(django_db_setup, django_db_blocker):
         yield world.build([OWNER])
 
 
-@pytest.mark.parametrize("wizard", [False, pytest.param(True, marks=pytest.mark.slow)])
-def test_ids_of_another_team_in_forms_are_refused(there, wizard):
+@pytest.mark.parametrize(
+    "pages",
+    [
+        pytest.param(PAGES_WITH_KNOWN_FORMS, id="known forms"),
+        pytest.param(PAGES, id="all pages", marks=pytest.mark.slow),
+        pytest.param(PAGES_OF_WIZARD, id="grids", marks=pytest.mark.very_slow),
+    ],
+)
+def test_ids_of_another_team_in_forms_are_refused(there, pages):
     """Whether the request had an effect; fails where that changes or shows the other team."""
-    accepted, refused = set(), set()
-    for page, action, data, names in forms(there, PAGES_OF_WIZARD if wizard else PAGES):
+    accepted, refused, wizard = set(), set(), pages is PAGES_OF_WIZARD
+    for page, action, data, names in forms(there, pages):
         if not names or not post(there, action, data):
             continue  # it needs more than this test knows to fill in
         accepted.add(page)
@@ -78,7 +86,8 @@ def test_ids_of_another_team_in_forms_are_refused(there, wizard):
     assert wizard or refused >= must
 
 
-@pytest.mark.parametrize("at_once", [True, pytest.param(False, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize("at_once", [True, pytest.param(False, marks=pytest.mark.very_slow)])
 def test_ids_of_another_team_in_addresses_show_nothing(there, at_once):
     """Every parameter that a page reads; ``at_once`` all in one address, and only numbers."""
     ids = [each for each in ids_of(there.theirs) if each.isdigit() or not at_once]

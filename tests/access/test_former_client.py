@@ -52,6 +52,7 @@ def logged_revisions(row):
     return sorted(row.step_records.values_list("plan_version", flat=True))
 
 
+@pytest.mark.slow
 def test_removing_a_build_log_keeps_the_former_clients_log(
     row, change_client, sign_in, alice, mallory
 ):
@@ -65,6 +66,7 @@ def test_removing_a_build_log_keeps_the_former_clients_log(
     assert "Nothing was removed" in page.text
 
 
+@pytest.mark.slow
 def test_build_log_of_the_new_client_is_stored_and_removed_separately(
     row, change_client, sign_in, alice, mallory, monkeypatch
 ):
@@ -115,6 +117,7 @@ def test_cluster_report_of_the_former_client_is_not_returned_to_a_guest(
     assert ask(alice, "POST", address, data.decode()).json()["code"] == str(former.code)
 
 
+@pytest.mark.slow
 def test_validation_report_of_the_former_client_is_not_returned_to_a_guest(
     row, change_client, sign_in, alice, mallory
 ):
@@ -140,6 +143,7 @@ def test_validation_reports_of_the_former_client_do_not_count_toward_the_limit(
     assert row.validation_files.count() == 2
 
 
+@pytest.mark.slow
 def test_overview_omits_the_results_of_the_former_clients_reports(
     row, change_client, sign_in, alice, mallory
 ):

@@ -321,6 +321,7 @@ def scenes(django_db_setup, django_db_blocker):
         yield build_scenes()
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("write", "situation"),
     [

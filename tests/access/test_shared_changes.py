@@ -94,6 +94,7 @@ def test_refused_page_keeps_what_was_typed(deal, mallory, sign_in):
     assert 'value="Hank Scorpio"' in page.text
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("way", ["undo", "restore", "file"])
 def test_guest_cannot_change_other_options_through_the_history(deal, alice, mallory, sign_in, way):
     row = change(deal["B"], alice, requirements=(NIGHT, Requirement(name="It is quiet")))

@@ -21,6 +21,7 @@ def compare(plan, report):
     return compare_with_cluster(plan, read_cluster_report(json.dumps(report).encode()))
 
 
+@pytest.mark.sampled(8)
 @pytest.mark.parametrize("name", READABLE)
 def test_nothing_left_the_plan_of_a_cluster_that_was_built_as_planned(name):
     plan = DESIGNS[name]()
@@ -29,6 +30,7 @@ def test_nothing_left_the_plan_of_a_cluster_that_was_built_as_planned(name):
     assert sum(result.equal.values()) > 100
 
 
+@pytest.mark.sampled(4)
 @pytest.mark.parametrize("name", READABLE)
 def test_a_new_plan_of_a_cluster_is_whole_and_equals_the_cluster(name):
     plan = DESIGNS[name]()
@@ -157,6 +159,7 @@ CHANGES = {
 }
 
 
+@pytest.mark.sampled(5)
 @pytest.mark.parametrize("change", CHANGES, ids=lambda each: each.__name__)
 def test_a_change_by_hand_is_found_and_named(change):
     plan = loads(dumps(set_with_iscsi()))
@@ -256,6 +259,7 @@ def test_a_node_that_did_not_answer_is_not_missing():
     ]
 
 
+@pytest.mark.slow
 def test_what_could_not_be_read_is_no_deviation():
     plan = set_with_iscsi()
     for command in report_of(plan)["nodes"][0]:

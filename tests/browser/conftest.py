@@ -38,7 +38,7 @@ def _import_views():
     reverse("account_login")
 
 
-@pytest.fixture(params=["script", pytest.param("no script", marks=pytest.mark.slow)])
+@pytest.fixture(params=["script", pytest.param("no script", marks=pytest.mark.very_slow)])
 def page(request, browser, live_server):
     """A page of a browser with JavaScript, and of one without.
 

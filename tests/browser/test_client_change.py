@@ -21,6 +21,7 @@ def ask(page, team, alice):
     return row
 
 
+@pytest.mark.slow
 def test_rename_is_chosen_with_the_keyboard(page, team, alice):
     ask(page, team, alice)
 
@@ -30,6 +31,7 @@ def test_rename_is_chosen_with_the_keyboard(page, team, alice):
     expect(page.get_by_text("The client is now called Nordsee Logistik AG.")).to_be_visible()
 
 
+@pytest.mark.slow
 def test_question_and_hidden_proposal_have_no_barriers(scripted, team, alice):
     row = ask(scripted, team, alice)
     assert barriers(scripted) == {}

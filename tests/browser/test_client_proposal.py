@@ -38,7 +38,7 @@ def enter_prices(page):
     return len(empty) + len(filled)
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_from_the_quick_start_to_a_superseded_release(scripted, alice, team):
     page = scripted
     sign_in(page, "alice@example.org")

@@ -77,6 +77,7 @@ def read_labels(phone):
     expect(phone.get_by_role("status")).to_contain_text("Saved")
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("team")
 def test_at_no_point_of_a_week_is_the_next_step_wrong(scripted, phone, alice):
     page, hand = scripted, Hand(scripted)

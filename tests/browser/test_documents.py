@@ -13,7 +13,7 @@ from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in, violations
 from tests.support.builders import a_plan, example
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 WAIT_MS = 15_000
 

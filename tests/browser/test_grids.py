@@ -53,6 +53,7 @@ def paste(page, selector, text):
     )
 
 
+@pytest.mark.slow
 def test_eight_nodes_are_entered_by_pasting_two_and_adding_six(scripted, stored, at):
     page, row = (
         scripted,
@@ -90,6 +91,7 @@ def test_eight_nodes_are_entered_by_pasting_two_and_adding_six(scripted, stored,
     expect(page.locator(".messages")).to_contain_text("HV02 to HV08 were added like HV01.")
 
 
+@pytest.mark.slow
 def test_pasting_makes_rows_says_what_was_not_taken_and_can_be_taken_back(scripted, stored, at):
     page, row = scripted, stored(a_plan(a_node("HV01", memory_gib=64)))
     at(page, row, "nodes")
@@ -107,7 +109,7 @@ def test_pasting_makes_rows_says_what_was_not_taken_and_can_be_taken_back(script
     assert now(row).nodes[0].memory_gib == 64
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_rows_that_a_paste_made_go_when_it_is_taken_back(scripted, stored, at):
     page, row = scripted, stored(a_plan(a_node("HV01")))
     at(page, row, "nodes")
@@ -120,7 +122,7 @@ def test_rows_that_a_paste_made_go_when_it_is_taken_back(scripted, stored, at):
     expect(page.locator("[name='nodes-total']")).to_have_value(str(before))
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_adding_begins_in_the_row_that_is_free(scripted, stored, at):
     page, row = scripted, stored(a_plan())
     at(page, row, "nodes")
@@ -139,7 +141,7 @@ def test_adding_begins_in_the_row_that_is_free(scripted, stored, at):
     assert rows.count() == 3
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_rows_pasted_over_the_end_of_a_page_do_not_become_new_ones(scripted, stored, at):
     page, row = scripted, stored(a_plan(vms=tuple(Vm(name=f"APP{n:02d}") for n in range(18))))
     at(page, row, "vms")
@@ -155,7 +157,7 @@ def test_rows_pasted_over_the_end_of_a_page_do_not_become_new_ones(scripted, sto
     expect(page.locator("table[data-grid=vms] tbody tr")).to_have_count(3)
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_a_quoted_cell_of_a_sheet_stays_one_cell(scripted, stored, at):
     page, row = scripted, stored(a_plan())
     at(page, row, "vms")
@@ -170,7 +172,7 @@ def test_a_quoted_cell_of_a_sheet_stays_one_cell(scripted, stored, at):
     )
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_a_line_end_in_a_pasted_cell_becomes_a_space(scripted, stored, at):
     page, row = scripted, stored(a_plan())
     at(page, row, "vms")
@@ -179,7 +181,7 @@ def test_a_line_end_in_a_pasted_cell_becomes_a_space(scripted, stored, at):
     expect(page.locator("[name='vms-0-name']")).to_have_value("File server")
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_what_stays_in_view_of_a_wide_grid_never_covers_the_buttons(scripted, stored, at):
     page, row = scripted, stored(example("fc-8node-2025"))
     page.set_viewport_size({"width": 1440, "height": 700})
@@ -231,7 +233,7 @@ def test_the_keyboard_alone_enters_fills_down_and_saves(scripted, stored, at):
     ]
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_filling_down_says_how_many_rows_are_left_and_reaches_them(scripted, stored, at):
     page = scripted
     row = stored(a_plan(vms=tuple(Vm(name=f"APP{n:02d}", vcpus=2) for n in range(40))))
@@ -246,6 +248,7 @@ def test_filling_down_says_how_many_rows_are_left_and_reaches_them(scripted, sto
     assert [vm.vcpus for vm in now(row).vms] == [2] * 2 + [4] * 38
 
 
+@pytest.mark.slow
 def test_rows_are_added_pasted_and_saved_with_and_without_script(page, stored, at):
     row = stored(a_plan(a_node("HV01")))
     at(page, row, "adapters")
@@ -275,6 +278,7 @@ def has_script(page):
     return page.locator("[data-grid-hint]").first.is_visible()
 
 
+@pytest.mark.slow
 def test_a_finding_comes_and_goes_as_the_form_is_typed_and_nothing_is_stored(scripted, stored, at):
     page, row = scripted, stored(example("iscsi-6node-2022"))
     at(page, row, "nodes")
@@ -294,6 +298,7 @@ def test_a_finding_comes_and_goes_as_the_form_is_typed_and_nothing_is_stored(scr
     assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
+@pytest.mark.slow
 def test_a_phone_shows_the_grid_without_pushing_the_page_sideways(scripted, stored, at):
     page, row = scripted, stored(example("iscsi-6node-2022"))
     page.set_viewport_size({"width": 390, "height": 844})
@@ -309,8 +314,9 @@ def test_a_phone_shows_the_grid_without_pushing_the_page_sideways(scripted, stor
     assert now(row).networks[-1].name == "Backup"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
-    "width", [390, *(pytest.param(width, marks=pytest.mark.slow) for width in (1100, 1440))]
+    "width", [390, *(pytest.param(width, marks=pytest.mark.very_slow) for width in (1100, 1440))]
 )
 def test_an_open_menu_of_the_toolbar_never_pushes_the_page_sideways(scripted, stored, at, width):
     page = scripted
@@ -323,6 +329,7 @@ def test_an_open_menu_of_the_toolbar_never_pushes_the_page_sideways(scripted, st
         page.locator("summary", has_text=name).click()
 
 
+@pytest.mark.slow
 def test_what_is_typed_and_not_saved_is_not_left_without_a_word(scripted, stored, at):
     page, row = scripted, stored(a_plan(a_node("HV01")))
     at(page, row, "nodes")
@@ -337,7 +344,7 @@ def test_what_is_typed_and_not_saved_is_not_left_without_a_word(scripted, stored
     assert asked == ["beforeunload"]
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_a_layout_is_copied_to_all(scripted, stored, at):
     plan = a_plan(
         a_node("HV01", nics=(a_nic("A", speed_gbps=10.0),), interfaces=(an_interface("LAN", "A"),)),
@@ -351,6 +358,7 @@ def test_a_layout_is_copied_to_all(scripted, stored, at):
     assert [node.interfaces for node in now(row).nodes] == [plan.nodes[0].interfaces] * 2
 
 
+@pytest.mark.slow
 def test_removing_what_is_named_elsewhere_asks_and_then_does_it(page, stored, at):
     row = stored(
         replace(
@@ -368,7 +376,7 @@ def test_removing_what_is_named_elsewhere_asks_and_then_does_it(page, stored, at
     assert (plan.networks, plan.nodes[0].interfaces) == ((), ())
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_a_page_does_not_glide_away_from_under_the_pointer(scripted, stored, at):
     page, row = scripted, stored(a_plan(networks=(a_network(),)))
     at(page, row, "networks")
@@ -378,6 +386,7 @@ def test_a_page_does_not_glide_away_from_under_the_pointer(scripted, stored, at)
     assert moves == "auto"
 
 
+@pytest.mark.slow
 def test_more_columns_are_shown_with_and_without_script_and_stay(page, stored, at):
     row = stored(a_plan(a_node("HV01", serial="S-1")))
     at(page, row, "nodes")
@@ -394,7 +403,7 @@ def test_more_columns_are_shown_with_and_without_script_and_stay(page, stored, a
     assert (now(row).nodes[0].model, now(row).nodes[0].serial) == ("R660", "S-1")
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_a_link_into_a_column_that_is_not_shown_shows_it(page, stored, at):
     row = stored(example("iscsi-6node-2022"))
     at(page, row, "nodes")
@@ -404,7 +413,7 @@ def test_a_link_into_a_column_that_is_not_shown_shows_it(page, stored, at):
     expect(page.locator("[name='nodes-2-serial']")).to_be_focused()
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_pasting_reaches_columns_that_are_not_shown_and_shows_them(scripted, stored, at):
     page, row = scripted, stored(a_plan(a_node("HV01")))
     at(page, row, "nodes")
@@ -415,7 +424,7 @@ def test_pasting_reaches_columns_that_are_not_shown_and_shows_them(scripted, sto
     expect(page.get_by_role("columnheader", name="Serial")).to_be_visible()
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_escape_leaves_a_long_grid_for_its_buttons(scripted, stored, at):
     page, row = scripted, stored(example("iscsi-6node-2022"))
     at(page, row, "vms")
@@ -425,6 +434,7 @@ def test_escape_leaves_a_long_grid_for_its_buttons(scripted, stored, at):
     expect(page.get_by_role("button", name="Fill down")).to_be_focused()
 
 
+@pytest.mark.slow
 def test_an_assumed_cell_is_confirmed_by_keyboard(scripted, stored, at):
     page, row = scripted, stored(derive(THREE_NODES))
     at(page, row, "networks")
@@ -440,7 +450,7 @@ def test_an_assumed_cell_is_confirmed_by_keyboard(scripted, stored, at):
     expect(page.locator("[name='networks-1-vlan']")).to_be_focused()
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_a_new_row_is_called_by_its_name_once_it_has_one(scripted, stored, at):
     page, row = scripted, stored(a_plan(a_node("HV01")))
     at(page, row, "adapters")
@@ -464,7 +474,7 @@ SPOKEN = """() => {
 }"""
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_what_happened_is_said_once_and_the_count_of_findings_when_it_changes(scripted, stored, at):
     page, row = scripted, stored(example("iscsi-6node-2022"))
     at(page, row, "vms")
@@ -480,7 +490,10 @@ def test_what_happened_is_said_once_and_the_count_of_findings_when_it_changes(sc
     assert page.evaluate("window.spoken[1]").startswith("Findings here: ")
 
 
-@pytest.mark.parametrize("size", [(1280, 800), pytest.param((700, 500), marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "size", [(1280, 800), pytest.param((700, 500), marks=pytest.mark.very_slow)]
+)
 def test_the_bar_of_buttons_hides_nothing_that_has_the_focus(scripted, stored, at, size):
     page, row = scripted, stored(example("iscsi-6node-2022"))
     page.set_viewport_size({"width": size[0], "height": size[1]})
@@ -509,6 +522,7 @@ def test_the_bar_of_buttons_hides_nothing_that_has_the_focus(scripted, stored, a
     assert [each for each in hidden if each] == []
 
 
+@pytest.mark.slow
 def test_an_unknown_switch_is_created_where_it_is_named(page, stored, at):
     row = stored(a_plan(a_node("HV01", nics=(a_nic("NIC1"),))))
     at(page, row, "adapters")

@@ -13,7 +13,7 @@ from tests.support import world
 from tests.support.builders import EXAMPLES
 from tests.support.policy import ROUTES
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 LINKS = [("shared", ShareLink), ("asked", QuestionLink)]
 LEFT = {"account_logout"}  # it ends the session by which the others are opened

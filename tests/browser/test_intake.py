@@ -11,7 +11,7 @@ from tests.browser.conftest import sign_in, violations
 from tests.browser.walk import press
 from tests.support.builders import a_plan
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 EXPORT = Path(__file__).parent.parent / "data" / "rvtools" / "rvtools-small-complete.xlsx"
 
@@ -27,7 +27,7 @@ def read_export(page):
 
 
 @pytest.mark.parametrize(
-    "page", ["script", pytest.param("no script", marks=pytest.mark.slow)], indirect=True
+    "page", ["script", pytest.param("no script", marks=pytest.mark.very_slow)], indirect=True
 )
 def test_vms_come_in_and_hand_made_changes_stay(page, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)

@@ -11,7 +11,7 @@ from tests.browser.conftest import find_message, sign_in, violations
 from tests.browser.walk import press
 from tests.sizing.answer_sets import THREE_NODES
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 
 def test_other_storage_and_more_vms_are_two_fields_and_two_pages(page, team, alice):

@@ -49,6 +49,7 @@ def plan(alice, team):
     return create_plan(team=team, plan=plan, by=alice)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("address", PUBLIC)
 def test_public_page_has_no_barriers(scripted, alice, address):
     scripted.goto(address)
@@ -56,7 +57,8 @@ def test_public_page_has_no_barriers(scripted, alice, address):
     assert barriers(scripted) == {}
 
 
-@pytest.mark.parametrize("width", [pytest.param(1440, marks=pytest.mark.slow), 390])
+@pytest.mark.slow
+@pytest.mark.parametrize("width", [pytest.param(1440, marks=pytest.mark.very_slow), 390])
 def test_rules_are_short_and_a_link_opens_the_group_of_its_rule(page, alice, width):
     page.set_viewport_size({"width": width, "height": 900})
     page.goto("/rules/")
@@ -68,6 +70,7 @@ def test_rules_are_short_and_a_link_opens_the_group_of_its_rule(page, alice, wid
     assert height < 5000
 
 
+@pytest.mark.slow
 def test_set_up_page_has_no_barriers(scripted, db):
     scripted.goto("/setup/")
 
@@ -84,7 +87,10 @@ def test_page_of_an_invitation_has_no_barriers(scripted, alice, team):
     assert violations(scripted) == []
 
 
-@pytest.mark.parametrize("part", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in (1, 2))])
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "part", [0, *(pytest.param(n, marks=pytest.mark.very_slow) for n in (1, 2))]
+)
 def test_no_page_of_a_plan_has_barriers_or_scrolls_sideways(scripted, plan, part):
     sign_in(scripted, "alice@example.org")
     start = f"/plans/{plan.code}/"
@@ -112,6 +118,7 @@ def test_no_page_of_a_plan_has_barriers_or_scrolls_sideways(scripted, plan, part
     assert {key: each for key, each in found.items() if each} == {}
 
 
+@pytest.mark.slow
 def test_what_was_done_is_announced_and_keeps_the_focus_near(scripted, team, alice):
     """Squares of the memory legend look the same where the system sets the colours."""
     example = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
@@ -137,7 +144,8 @@ def test_what_was_done_is_announced_and_keeps_the_focus_near(scripted, team, ali
     expect(scripted.get_by_role("link", name="HV01", exact=True)).to_be_focused()
 
 
-@pytest.mark.parametrize("width_px", [390, pytest.param(1440, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize("width_px", [390, pytest.param(1440, marks=pytest.mark.very_slow)])
 def test_a_title_without_spaces_is_broken(scripted, team, alice, width_px):
     plan = Plan(title="W" * 120, environment="lab", windows_server="2022")
     row = create_plan(team=team, plan=plan, by=alice)
@@ -152,6 +160,7 @@ def test_a_title_without_spaces_is_broken(scripted, team, alice, width_px):
     assert widths_px == [width_px] * 4
 
 
+@pytest.mark.slow
 def test_cells_of_a_folded_list_do_not_lie_on_each_other(scripted, team, alice):
     """A plan without a client: the name of an empty cell lay on the next one."""
     plan = Plan(title="Bare", environment="lab", windows_server="2022")
@@ -170,6 +179,7 @@ def test_cells_of_a_folded_list_do_not_lie_on_each_other(scripted, team, alice):
     assert min(heights_px.values()) >= 20
 
 
+@pytest.mark.slow
 def test_a_witness_shows_the_fields_that_it_needs(scripted, team, alice):
     plan = Plan(title="Bare", environment="lab", windows_server="2022")
     row = create_plan(team=team, plan=plan, by=alice)
@@ -191,6 +201,7 @@ def test_a_witness_shows_the_fields_that_it_needs(scripted, team, alice):
     }
 
 
+@pytest.mark.slow
 def test_the_diagram_of_a_cluster_fits_on_the_page_of_its_plan(scripted, team, alice):
     plan = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     row = create_plan(team=team, plan=plan, by=alice)
@@ -208,6 +219,7 @@ def test_the_diagram_of_a_cluster_fits_on_the_page_of_its_plan(scripted, team, a
     )
 
 
+@pytest.mark.slow
 def test_style_sheet_and_font_are_there(scripted, alice):
     scripted.goto("/account/login/")
 

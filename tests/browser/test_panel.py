@@ -13,7 +13,7 @@ from tests.browser.walk import press
 from tests.conftest import PASSWORD
 from tests.support.builders import a_plan, example
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

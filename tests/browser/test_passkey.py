@@ -7,7 +7,7 @@ from tests.browser.conftest import find_message
 
 PASSWORD = "a sturdy fence 42"
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from tests.browser.conftest import sign_in, violations
 from tests.browser.walk import press
 from tests.support.builders import example
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_network_admin_answers_on_a_phone(scripted, browser, team, alice):

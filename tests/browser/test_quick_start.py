@@ -46,6 +46,7 @@ def test_a_first_visit_leads_to_a_plan(page, alice, team):
     assert PlanRow.objects.get().client_name == "Contoso"
 
 
+@pytest.mark.slow
 def test_answers_are_sent_once_and_the_status_says_what_is_done(scripted, alice, team):
     sign_in(scripted, "alice@example.org")
     scripted.evaluate(
@@ -68,6 +69,7 @@ def test_answers_are_sent_once_and_the_status_says_what_is_done(scripted, alice,
     assert scripted.evaluate("window.sent") == 1
 
 
+@pytest.mark.slow
 def test_the_page_has_no_barriers_and_does_not_scroll_sideways(scripted, alice, team):
     sign_in(scripted, "alice@example.org")
     scripted.get_by_text("Add NICs of another type").click()

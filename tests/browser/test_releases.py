@@ -9,7 +9,7 @@ from planner.services.releases import release_plan
 from tests.browser.conftest import barriers, sign_in
 from tests.support.builders import example
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

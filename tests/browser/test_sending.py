@@ -9,7 +9,7 @@ from planner.services.plans.saving import create_plan
 from tests.browser.conftest import sign_in
 from tests.support.builders import example
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 MAX_STOPS = 80  # of the Tab key on a page
 
@@ -37,7 +37,7 @@ def enter(page, field, text):
 
 
 @pytest.mark.parametrize(
-    "page", [pytest.param("script", marks=pytest.mark.slow), "no script"], indirect=True
+    "page", [pytest.param("script", marks=pytest.mark.very_slow), "no script"], indirect=True
 )
 def test_a_proposal_is_sent_by_keyboard(page, team, alice):
     plan = example("iscsi-2node-2025")

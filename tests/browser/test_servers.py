@@ -12,7 +12,7 @@ from tests.browser.conftest import find_message, sign_in, violations
 from tests.sizing.worked_examples import LARGE, LARGE_OFF, sizes_of
 from tests.support.exports import OLD, rvtools, vm_row
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 SERVER = {"name": "R760", "cores": "32", "memory": "256", "price": "9000"}
 MAX_CLICKS, MAX_SECONDS = 8, 5
 HAS_SCRIPT = "typeof htmx !== 'undefined'"
@@ -30,7 +30,7 @@ def upload(page, rows, hosts=2):
 
 
 @pytest.mark.parametrize(
-    "page", ["script", pytest.param("no script", marks=pytest.mark.slow)], indirect=True
+    "page", ["script", pytest.param("no script", marks=pytest.mark.very_slow)], indirect=True
 )
 def test_an_export_leads_to_servers_costs_and_waves(page, alice, team):
     """With and without JavaScript, on a desk and on a phone."""
@@ -70,7 +70,7 @@ def check_page(page, answer):
     page.set_viewport_size({"width": 1440, "height": 900})
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_805_rows_become_a_client_proposal_in_eight_clicks(scripted, alice, team):
     """The price list of the team is there, and typing is no click.
 

@@ -12,7 +12,7 @@ from planner.web.accounts import single_sign_on
 from tests.browser.conftest import find_message, violations
 from tests.support.identity_provider import Provider, provider, use_provider
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 PICTURES = os.environ.get("PICTURES")
 

@@ -11,7 +11,7 @@ from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in
 from tests.support.builders import example
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 PLAN = example("article-3nic-iscsi")
 
@@ -49,7 +49,7 @@ def test_a_comment_is_about_the_field_at_hand_and_calls_somebody(scripted, brows
     his.context.close()
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_pages_around_it_have_no_barriers(scripted, row, alice, bob):
     thread = comments.start_thread(row=row, text="Look, @Bob", by=alice, section="nodes")
     comments.reply(thread=thread, text="I do.", by=bob)

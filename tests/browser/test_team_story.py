@@ -143,7 +143,7 @@ def restore(page, row, pdf):
     assert snapshot(row) == before
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 @pytest.mark.usefixtures("mail_server")
 def test_plan_goes_through_a_team_and_out_to_the_client(page, others, team, alice):
     newcomer, stranger = others

@@ -11,7 +11,7 @@ from tests.browser.conftest import barriers, sign_in
 from tests.browser.walk import fill, press
 from tests.support.builders import a_network, a_node, a_plan
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 LAN = a_network("LAN", "management", vlan=10, subnet="10.0.0.0/24", mtu=1500)
 BASE = a_plan(a_node("HV01"), networks=(LAN, a_network("SAN", "iscsi", vlan=20)))

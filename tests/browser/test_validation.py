@@ -23,6 +23,7 @@ FAULTY = re.sub(  # the test is foreseen to pass
 )
 
 
+@pytest.mark.slow
 def test_a_report_is_uploaded_and_compared(page, team, alice):
     nodes = [a_node(f"Compute{number}", x64=True) for number in range(1, 5)]
     row = create_plan(team=team, plan=a_plan(*nodes, windows_server="2016"), by=alice)
@@ -42,6 +43,7 @@ def test_a_report_is_uploaded_and_compared(page, team, alice):
     expect(page.get_by_role("heading", name=NAME)).to_be_visible()
 
 
+@pytest.mark.slow
 def test_the_comparison_has_no_barriers(scripted, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(scripted, "alice@example.org")

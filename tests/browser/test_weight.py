@@ -7,7 +7,7 @@ import pytest
 from bench import weight
 from bench.browser import served, set_up
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db]
 
 MAX_MOVED = 0.01  # share of the window, times the distance: below 0.1 counts as good
 MOVED = """() => new Promise(found => {
@@ -42,7 +42,7 @@ def scale(browser, server):
         assert complaints == []
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_first_visit_is_light(scale, server):
     _, state, plan = server
 
@@ -73,7 +73,7 @@ def test_later_steps_are_light(scale, server):
     "step",
     [
         "networks/nics",
-        *(pytest.param(e, marks=pytest.mark.slow) for e in ("networks", "requirements")),
+        *(pytest.param(e, marks=pytest.mark.very_slow) for e in ("networks", "requirements")),
     ],
 )
 def test_nothing_moves_while_a_step_comes(scale, server, step):

@@ -30,6 +30,7 @@ def last_words(cluster, node, **parameters):
     return found["said"][-1]
 
 
+@pytest.mark.slow
 def test_what_if_changes_nothing_and_keeps_no_record(cluster):
     tried = cluster.start(BUILD_NODE, FIRST, WhatIf=True)
 
@@ -39,6 +40,7 @@ def test_what_if_changes_nothing_and_keeps_no_record(cluster):
     assert [*cluster.folder.glob("record-*")] == []
 
 
+@pytest.mark.slow
 def test_it_stops_at_a_step_that_nobody_has_done_yet(cluster):
     answer(cluster, {"Is 1.2": ""})
 
@@ -52,12 +54,14 @@ def test_it_stops_at_a_step_that_nobody_has_done_yet(cluster):
     ]
 
 
+@pytest.mark.slow
 def test_somebody_has_to_look_after_a_script_that_warned(cluster):
     answer(cluster, {"Is 5.2": ""})
 
     assert last_words(cluster, FIRST).startswith(f"{FIRST} stops at 5.2 Set the IP addresses")
 
 
+@pytest.mark.slow
 def test_a_step_may_be_left_out_for_a_reason(cluster):
     answer(cluster, {"Is 1.1": "", "Is 1.2": "", "Why": "The vendor confirmed it"})
 
@@ -70,6 +74,7 @@ def test_a_step_may_be_left_out_for_a_reason(cluster):
     assert error == "The build plan has no step 1.10."
 
 
+@pytest.mark.slow
 def test_it_reads_how_far_another_node_is_or_asks(cluster):
     last_words(cluster, FIRST)
     own = cluster.folder / f"record-{FIRST}.csv"
@@ -85,6 +90,7 @@ def test_it_reads_how_far_another_node_is_or_asks(cluster):
     assert f"{FIRST} has to finish 7.2 " in last_words(cluster, SECOND)
 
 
+@pytest.mark.slow
 def test_an_error_ends_it_and_stands_in_the_record_without_secrets(delivered):
     cluster = delivered(KITS["iscsi"]())
     cluster.build(until="Connect-iSCSI.ps1")
@@ -99,6 +105,7 @@ def test_an_error_ends_it_and_stands_in_the_record_without_secrets(delivered):
     assert "hunter2" not in (cluster.folder / "record-HV01.csv").read_text("utf-8")
 
 
+@pytest.mark.slow
 def test_a_restart_is_recorded_before_it_begins(cluster):
     cluster.ask("set", name="Interrupt", value=1)
     errors = []
@@ -109,6 +116,7 @@ def test_a_restart_is_recorded_before_it_begins(cluster):
     assert record(cluster).lines[-1].result == "restart"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cut", ['"0a","COMP1","1.', '"0a","COMP1"', '"0a","COMP1",'])
 def test_a_line_that_a_power_cut_ended_harms_no_other(cluster, cut):
     answer(cluster, {"Is 1.2": ""})
@@ -124,6 +132,7 @@ def test_a_line_that_a_power_cut_ended_harms_no_other(cluster, cut):
     assert len(found.faults) == 1
 
 
+@pytest.mark.slow
 def test_a_record_that_a_spreadsheet_saved_is_continued(cluster):
     answer(cluster, {"Is 1.2": ""})
     last_words(cluster, FIRST)

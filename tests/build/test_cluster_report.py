@@ -46,6 +46,7 @@ def written(cluster, *, node="HV01", **parameters):
     return answer, path.read_text("utf-8") if path.exists() else ""
 
 
+@pytest.mark.slow
 def test_the_script_only_reads_and_needs_nothing_after_powershell_4(simulation):
     found = simulation.ask("parts", script=report_script().data.decode("utf-8-sig"))
 
@@ -55,6 +56,7 @@ def test_the_script_only_reads_and_needs_nothing_after_powershell_4(simulation):
     assert found["later"] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     ["$a ? 1 : 2", "$a ?? 1", "a && b", "[Guid]::new()", "class A { }", "${a}?.b", '"`u{41}"'],
@@ -63,6 +65,7 @@ def test_later_syntax_is_found(simulation, text):
     assert simulation.ask("parts", script=text)["later"] == [f"line 1: {text}"]
 
 
+@pytest.mark.slow
 def test_the_report_is_the_only_thing_that_is_new(cluster):
     before = cluster.ask("state")
 
@@ -77,6 +80,7 @@ def test_the_report_is_the_only_thing_that_is_new(cluster):
     assert [node["name"] for node in json.loads(path.read_text())["nodes"]] == ["HV01", "HV02"]
 
 
+@pytest.mark.slow
 def test_the_cluster_is_read_from_another_computer(cluster):
     answer, text = written(cluster, node=DOMAIN_CONTROLLER, Cluster="CLU-HV01.corp.fabrikam.com")
 
@@ -84,6 +88,7 @@ def test_the_cluster_is_read_from_another_computer(cluster):
     assert len([node for node in json.loads(text)["nodes"] if "Get-VM" in node]) == 2
 
 
+@pytest.mark.slow
 def test_keys_are_never_read_and_names_of_vms_only_if_wanted(cluster):
     """A disk that is gone would name its VM, and people call groups after VMs."""
     witness = "$World.Cluster.Resources | Where-Object Name -eq 'Cloud Witness'"
@@ -109,6 +114,7 @@ def test_keys_are_never_read_and_names_of_vms_only_if_wanted(cluster):
     assert groups >= {vm["Name"] for node in report["nodes"] for vm in node["Get-VM"]}
 
 
+@pytest.mark.slow
 def test_a_node_that_is_off_is_named_with_the_reason(cluster):
     do(cluster, "$Here.Up = $false")
 
@@ -123,6 +129,7 @@ def test_a_node_that_is_off_is_named_with_the_reason(cluster):
     }
 
 
+@pytest.mark.slow
 def test_what_was_read_is_kept_when_a_node_hangs_and_somebody_ends_the_script(cluster):
     path = cluster.file(SCRIPT)
     whole = path.read_text("utf-8-sig")
@@ -139,6 +146,7 @@ def test_what_was_read_is_kept_when_a_node_hangs_and_somebody_ends_the_script(cl
     assert second["Get-VM"]
 
 
+@pytest.mark.slow
 def test_a_computer_without_a_cluster_says_what_to_do(cluster):
     answer, text = written(cluster, node=DOMAIN_CONTROLLER)
 
@@ -165,6 +173,7 @@ def put_right(cluster, deviation):
         assert [cluster.start(*each)["errors"] for each in wanted] == [[]] * len(wanted)
 
 
+@pytest.mark.slow
 def test_an_older_cluster_is_refused(cluster):
     do(cluster, "$World.Cluster.Nodes[0].BuildNumber = 9200")
 
@@ -177,10 +186,11 @@ def test_an_older_cluster_is_refused(cluster):
     assert text == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [
-        pytest.param(name, marks=[pytest.mark.slow] * (at % 8 > 0))
+        pytest.param(name, marks=[pytest.mark.very_slow] * (at % 8 > 0))
         for at, name in enumerate(CHANGES)
     ],
 )
@@ -198,5 +208,6 @@ def test_a_change_is_found_and_can_be_put_right(cluster, name):
     assert told == [(change.says, change.level)]
 
 
+@pytest.mark.slow
 def test_nothing_is_left_of_the_changes(cluster):
     assert compare_with_cluster(cluster.plan, cluster.report()).deviations == ()

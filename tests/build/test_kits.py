@@ -41,8 +41,9 @@ def recorded(cluster):
 LONG = {"fibre_channel", "sas", "smb", "workgroup_2025", "quick_start"}  # like another kit
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
-    "kit", [pytest.param(kit, marks=[pytest.mark.slow] * (kit in LONG)) for kit in KITS]
+    "kit", [pytest.param(kit, marks=[pytest.mark.very_slow] * (kit in LONG)) for kit in KITS]
 )
 def test_one_start_for_each_node_builds_what_is_planned(delivered, kit):
     plan = KITS[kit]()
@@ -64,7 +65,7 @@ def test_one_start_for_each_node_builds_what_is_planned(delivered, kit):
     assert cluster.ask("state") == finished
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 @pytest.mark.parametrize("design", sorted(DESIGNS.keys() - NOT_SIMULATED))
 def test_the_kit_of_every_design_builds_it_whole(delivered, design):
     plan = DESIGNS[design]()
@@ -75,6 +76,7 @@ def test_the_kit_of_every_design_builds_it_whole(delivered, design):
     assert left_the_plan(cluster) == []
 
 
+@pytest.mark.slow
 def test_nothing_left_the_plan_of_a_cluster_with_shared_sas(delivered):
     cluster = delivered(of_version(KITS["sas"](), "2016"))
 
@@ -82,11 +84,15 @@ def test_nothing_left_the_plan_of_a_cluster_with_shared_sas(delivered):
     assert left_the_plan(cluster) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "kit",
     [
         "storage_spaces_direct",
-        *(pytest.param(e, marks=pytest.mark.slow) for e in ("fibre_channel", "vendor_team_2008r2")),
+        *(
+            pytest.param(e, marks=pytest.mark.very_slow)
+            for e in ("fibre_channel", "vendor_team_2008r2")
+        ),
     ],
 )
 def test_single_scripts_change_nothing_with_what_if(delivered, kit):
@@ -99,7 +105,7 @@ def test_single_scripts_change_nothing_with_what_if(delivered, kit):
         assert (script, cluster.start(script, node)["errors"]) == (script, [])
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_a_third_of_all_changes_fails_and_the_start_is_repeated(delivered):
     plan = small(KITS["iscsi"](), vms=1)
     cluster = delivered(plan)
@@ -112,7 +118,7 @@ def test_a_third_of_all_changes_fails_and_the_start_is_repeated(delivered):
     assert cluster.built() == planned(plan)
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_single_scripts_finish_though_every_change_fails_once(delivered):
     plan = small(KITS["iscsi"](), vms=1)
     cluster = delivered(plan)

@@ -14,6 +14,7 @@ from tests.designs import DESIGNS
 from tests.documents.build_steps.test_scripts import scripts
 
 
+@pytest.mark.slow
 def test_a_target_name_that_the_plan_lacks_is_asked_for_once(delivered):
     """The quick start needs none where the array has only one target: its kit is built without."""
     plan = KITS["quick_start"]()
@@ -35,6 +36,7 @@ def test_a_target_name_that_the_plan_lacks_is_asked_for_once(delivered):
     assert "= $null" not in data_file(plan)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kit", ["iscsi", "vendor_team_2008r2"])
 def test_a_corrected_address_replaces_the_old_one(delivered, kit):
     plan = KITS[kit]()
@@ -57,6 +59,7 @@ def test_a_corrected_address_replaces_the_old_one(delivered, kit):
     assert after["gateways"] == [each.replace(gateway, "10.99.0.1") for each in before["gateways"]]
 
 
+@pytest.mark.slow
 def test_records_with_planned_addresses_are_right_before_the_build(delivered):
     plan = KITS["iscsi"]()
     cluster = delivered(plan)
@@ -68,6 +71,7 @@ def test_records_with_planned_addresses_are_right_before_the_build(delivered):
     assert answer["said"] == ["HV02 resolves to another address than planned: 10.1.1.1"]
 
 
+@pytest.mark.slow
 def test_names_of_adapters_do_not_make_nodes_different(delivered):
     """Without a switch between them, nodes name their ports after each other."""
     cluster = delivered(small(DESIGNS["switchless_three_2022"](), nodes=3))
@@ -78,6 +82,7 @@ def test_names_of_adapters_do_not_make_nodes_different(delivered):
     assert answer["errors"] == []
 
 
+@pytest.mark.slow
 def test_a_wwpn_of_another_card_ends_the_script(delivered):
     cluster = delivered(KITS["fibre_channel"]())
     node = cluster.plan.nodes[0]
@@ -90,6 +95,7 @@ def test_a_wwpn_of_another_card_ends_the_script(delivered):
     assert error.startswith("1 WWPNs of the plan are not on this node.")
 
 
+@pytest.mark.slow
 def test_a_failed_program_ends_the_script(delivered):
     cluster = delivered(KITS["vendor_team_2008r2"]())
     cluster.build(until="Set-IP-addresses.ps1")
@@ -100,6 +106,7 @@ def test_a_failed_program_ends_the_script(delivered):
     assert "failed with code 1: Interrupted: netsh" in error
 
 
+@pytest.mark.slow
 def test_powershell_7_is_refused_on_windows(delivered):
     cluster = delivered(KITS["iscsi"]())
     common = cluster.file(COMMON)
@@ -111,6 +118,7 @@ def test_powershell_7_is_refused_on_windows(delivered):
     assert "Start Windows PowerShell" in error
 
 
+@pytest.mark.slow
 def test_whoever_is_cut_off_is_told_before(delivered):
     """A node has a leased address on the NIC that gets the planned one."""
     cluster = delivered(KITS["iscsi"]())
@@ -127,6 +135,7 @@ def test_whoever_is_cut_off_is_told_before(delivered):
     assert (remote["said"], remote["changes"]) == ([warning], 0)
 
 
+@pytest.mark.slow
 def test_a_new_virtual_switch_names_the_addresses_of_its_nics(delivered):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Create-virtual-switches.ps1")
@@ -143,6 +152,7 @@ def test_a_new_virtual_switch_names_the_addresses_of_its_nics(delivered):
     assert [line for line in removed["said"] if "10.30.10.21 on vEthernet (Management)" in line]
 
 
+@pytest.mark.slow
 def test_an_adapter_without_a_link_gets_its_address(delivered):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Set-IP-addresses.ps1")
@@ -151,6 +161,7 @@ def test_an_adapter_without_a_link_gets_its_address(delivered):
     assert cluster.start("Set-IP-addresses.ps1", "HV01")["errors"] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("seconds", "errors"), [(40, 0), (400, 1)])
 def test_a_script_waits_for_new_adapters(delivered, seconds, errors):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
@@ -164,6 +175,7 @@ def test_a_script_waits_for_new_adapters(delivered, seconds, errors):
     assert ("vEthernet (Management): 10.30.10.21/24" in addresses) == (not errors)
 
 
+@pytest.mark.slow
 def test_adapters_in_use_are_not_restarted_by_a_second_run(delivered):
     cluster = delivered(small(KITS["storage_spaces_direct"](), nodes=1))
     cluster.build(until="Clear-drives.ps1")
@@ -177,7 +189,7 @@ def test_adapters_in_use_are_not_restarted_by_a_second_run(delivered):
     assert not [line for line in cluster.ask("log")[before:] if any(e in line for e in restarts)]
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_priorities_for_roce_can_change_places_and_be_taken_back(delivered):
     cluster = delivered(small(KITS["storage_spaces_direct"](), nodes=1))
     cluster.build(until="Configure-RDMA.ps1")
@@ -197,6 +209,7 @@ def test_priorities_for_roce_can_change_places_and_be_taken_back(delivered):
     assert lossless == [[3], [7], []]
 
 
+@pytest.mark.slow
 def test_rdma_is_proven_by_a_node_under_any_address(delivered):
     """Some answer at an address from DHCP; the domain controller never uses RDMA."""
     cluster = delivered(KITS["storage_spaces_direct"]())
@@ -213,6 +226,7 @@ def test_rdma_is_proven_by_a_node_under_any_address(delivered):
     assert (fast["errors"], fast["said"][-1:]) == ([], ["All 2 connections use RDMA."])
 
 
+@pytest.mark.slow
 def test_drives_are_named_with_what_is_on_them_before_they_are_wiped(delivered):
     cluster = delivered(small(KITS["storage_spaces_direct"](), nodes=1))
     cluster.build(until="Clear-drives.ps1")
@@ -240,6 +254,7 @@ def test_a_disk_is_named_by_its_lun_before_it_is_formatted(delivered):
     ]
 
 
+@pytest.mark.slow
 def test_a_missing_lun_is_named(delivered):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Check-disks.ps1")
@@ -252,6 +267,7 @@ def test_a_missing_lun_is_named(delivered):
     assert len([line for line in formatted if line.endswith(" is not formatted yet.")]) == 3
 
 
+@pytest.mark.slow
 def test_vms_get_the_settings_that_their_applications_need(delivered):
     plan = small(KITS["iscsi"](), vms=3)
     roles = (("exchange",), ("domain_controller",), ("sql_server",))
@@ -268,6 +284,7 @@ def test_vms_get_the_settings_that_their_applications_need(delivered):
     assert [each["host_time"] for each in built.values()].count(False) == vms[1].count
 
 
+@pytest.mark.slow
 def test_vms_are_copied_to_the_other_site_once(delivered):
     plan = small(KITS["iscsi"](), vms=2)
     sql, other = plan.vms
@@ -287,6 +304,7 @@ def test_vms_are_copied_to_the_other_site_once(delivered):
     assert [answer["changes"] > 0 for answer in answers] == [True, False, True]
 
 
+@pytest.mark.slow
 def test_vms_that_come_later_are_placed_then(delivered):
     plan = small(KITS["iscsi"](), vms=2)
     first, second = (
@@ -313,6 +331,7 @@ def test_vms_that_come_later_are_placed_then(delivered):
     assert [line for line in cluster.ask("log") if "Add-ClusterGroupSetDependency" in line]
 
 
+@pytest.mark.slow
 def test_a_vm_that_is_off_is_started_before_it_moves(delivered):
     """Windows live migrates running VMs alone; without a name, one of those is taken."""
     cluster = delivered(small(KITS["workgroup_2025"](), vms=1))
@@ -327,6 +346,7 @@ def test_a_vm_that_is_off_is_started_before_it_moves(delivered):
     assert all(line.startswith(f"{second} moved to ") for line in chosen["said"])
 
 
+@pytest.mark.slow
 def test_a_node_without_planned_sessions_is_not_connected(delivered):
     plan = KITS["iscsi"]()
     arrays = tuple(replace(array, ports=()) for array in plan.storage.arrays)
@@ -338,6 +358,7 @@ def test_a_node_without_planned_sessions_is_not_connected(delivered):
     assert "The plan has no iSCSI session for HV01" in error
 
 
+@pytest.mark.slow
 def test_a_node_that_cannot_be_drained_does_not_stay_paused(delivered):
     cluster = delivered(small(KITS["iscsi"](), vms=1))
     cluster.build(until="Test-drain.ps1")
@@ -350,6 +371,7 @@ def test_a_node_that_cannot_be_drained_does_not_stay_paused(delivered):
     assert cluster.ask("state") == finished
 
 
+@pytest.mark.slow
 def test_a_workgroup_cluster_is_taken_back(delivered):
     plan = KITS["workgroup_2025"]()
     cluster = delivered(plan)
@@ -364,6 +386,7 @@ def test_a_workgroup_cluster_is_taken_back(delivered):
     assert cluster.built()["nodes"][first]["trusted"] == "backup01"
 
 
+@pytest.mark.slow
 def test_a_team_with_several_vlans_has_an_adapter_for_each(delivered):
     plan = KITS["sas"]()
     host = next(each.interface for each in plan.connections if each.team)
@@ -405,12 +428,14 @@ def test_powershell_reads_every_script(simulation):
     assert {name: each for name, each in faults.items() if each} == {}
 
 
+@pytest.mark.slow
 def test_a_variable_that_nothing_sets_is_found(simulation):
     assert simulation.ask("faults", script='$own = 1; "Remove $own?"', common="") == [
         "line 1: $own? is never set"
     ]
 
 
+@pytest.mark.slow
 def test_an_intent_that_failed_is_tried_again(delivered):
     cluster = delivered(KITS["network_atc"]())
     cluster.build(until="Add-network-intents.ps1")

@@ -25,6 +25,7 @@ def test_every_parameter_of_a_stand_in_is_in_the_reference(simulation):
     assert surplus == {}
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("kit", "command", "error"),
     [

@@ -137,6 +137,7 @@ def test_forecast_as_json_is_one_object(capsys):
     assert told["format"] == "cluster-plan-forecast/1"
 
 
+@pytest.mark.slow
 def test_pdf_carries_its_plan(capsys, tmp_path):
     out = tmp_path / "plan.pdf"
 
@@ -157,6 +158,7 @@ def test_pdf_of_a_bad_file_makes_nothing(capsys, tmp_path):
     assert not out.exists()
 
 
+@pytest.mark.slow
 def test_zip_has_everything_and_no_time_of_day(capsys, tmp_path):
     out = tmp_path / "plan.zip"
 
@@ -224,6 +226,7 @@ def test_export_of_an_unknown_code_is_refused(capsys, team):
     assert run(capsys, "export", "nonsense")[::2] == (2, 'plan: no plan has the code "nonsense"\n')
 
 
+@pytest.mark.slow
 def test_check_needs_no_database_and_no_settings(tmp_path):
     program = (
         "import sys; from planner import cli; code = cli.main(['check', sys.argv[1]]);"
@@ -241,6 +244,7 @@ def test_check_needs_no_database_and_no_settings(tmp_path):
     assert (done.returncode, done.stderr) == (0, "")
 
 
+@pytest.mark.slow
 def test_read_drafts_a_plan_from_a_validation_report(capsys, tmp_path):
     made = tmp_path / "plan.json"
 
@@ -260,6 +264,7 @@ def test_a_validation_report_is_too_little_to_compare(capsys, arguments):
     assert "This is a validation report. It can only start a new plan" in err
 
 
+@pytest.mark.slow
 def test_vms_lists_the_vms_of_an_export(capsys):
     export = str(Path(__file__).parent.parent / "data" / "rvtools" / "example1.xlsx")
 

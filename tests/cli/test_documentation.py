@@ -97,6 +97,7 @@ def test_offer_makes_a_price_table(run):
     assert Path("prices.xlsx").read_bytes().startswith(b"PK")
 
 
+@pytest.mark.slow
 def test_servers_are_chosen_from_the_list(run):
     Path("vms.csv").write_text(VMS)
 

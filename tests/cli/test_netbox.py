@@ -81,6 +81,7 @@ def test_a_plan_is_written_once_and_a_second_client_beside_it(run, netbox):
         assert (port["device"], address["address"]) == (node["id"], "10.30.10.21/24")
 
 
+@pytest.mark.slow
 def test_after_a_change_only_the_change_is_written(run, netbox):
     run(PLAN, "--apply")
     one, two = PLAN.nodes
@@ -135,6 +136,7 @@ def test_what_others_have_stays(run, netbox):
     assert row(netbox, "dcim/devices", name="HV01")["serial"] == "FAB-HV-0001"
 
 
+@pytest.mark.slow
 def test_a_plan_that_shares_a_site_uses_what_another_has_there(run, netbox):
     site = (Site(name="Berlin"),)
     one = replace(PLAN, sites=site)
@@ -203,6 +205,7 @@ def test_refused_objects_are_told_and_the_others_written(run, netbox):
     assert counts(netbox)["vlans"] == 7
 
 
+@pytest.mark.slow
 def test_a_plan_with_a_new_title_keeps_its_objects(run, netbox):
     plan = replace(PLAN, client=Client())  # its tenant, VRF and site have its title
     run(plan, "--apply")

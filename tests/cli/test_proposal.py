@@ -173,6 +173,7 @@ def test_hardware_without_a_price_keeps_the_total_open(run, tmp_path):
     ]
 
 
+@pytest.mark.slow
 def test_a_proposal_is_made_as_pdf_and_for_word(run, tmp_path):
     for output, start in (("out.pdf", b"%PDF-"), ("out.docx", b"PK")):
         assert run(example("article-fc"), output=output) == (0, "")

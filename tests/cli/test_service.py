@@ -70,7 +70,7 @@ def clusterwright(settings_file, *arguments):
     )
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_an_empty_installation_is_not_backed_up(settings_file):
     answer = clusterwright(settings_file, "backup", "one.zip")
 
@@ -80,6 +80,7 @@ def test_an_empty_installation_is_not_backed_up(settings_file):
     assert not (settings_file.parent / "one.zip").exists()
 
 
+@pytest.mark.slow
 def test_a_database_that_cannot_be_opened_is_told_in_a_line(settings_file):
     (settings_file.parent / "var/clusterwright.sqlite3").mkdir(parents=True)
 
@@ -91,6 +92,7 @@ def test_a_database_that_cannot_be_opened_is_told_in_a_line(settings_file):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_plans_are_stored_in_and_read_from_the_service(settings_file, empty_database):
     (settings_file.parent / "var").mkdir()

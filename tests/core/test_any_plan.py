@@ -187,6 +187,7 @@ def test_every_plan_can_be_written_and_read_again(drawn):
     assert plan_json.loads(plan_json.dumps(plan)) == plan
 
 
+@pytest.mark.sampled(10)
 @pytest.mark.parametrize("plan", REAL, ids=lambda plan: plan.title)
 def test_the_order_of_lists_does_not_matter_in_the_real_plans(plan):
     checked_in_any_order(plan, 1)

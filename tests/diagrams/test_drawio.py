@@ -48,6 +48,7 @@ def test_names_of_a_plan_are_shown_and_not_run():
     assert not any("<img" in value for value in values)
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_the_file_has_a_page_for_each_diagram(sign_in, alice, team):
     row = create_plan(team=team, plan=set_with_iscsi(), by=alice)

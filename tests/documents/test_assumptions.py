@@ -43,6 +43,7 @@ def rows_of(plan):
     }
 
 
+@pytest.mark.slow
 def test_a_proposal_says_so_and_starts_with_what_is_to_be_confirmed(derived):
     html = html_of(derived)
 

@@ -43,9 +43,10 @@ def filled(pdf):
             yield end / (bottom - top)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
-    [pytest.param(each, marks=() if each in QUICK else pytest.mark.slow) for each in NAMES],
+    [pytest.param(each, marks=() if each in QUICK else pytest.mark.very_slow) for each in NAMES],
 )
 def test_a_build_plan_is_short_and_says_only_once_what_is_open(drawn, name):
     nodes = len(example(name).nodes)
@@ -64,7 +65,7 @@ def test_a_build_plan_is_short_and_says_only_once_what_is_open(drawn, name):
         assert found in ([], [open_page]), words
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_sixteen_nodes_take_a_few_pages_more():
     reader = pypdf.PdfReader(io.BytesIO(draw_quietly(plan_of(16, 200))))
 
@@ -111,6 +112,7 @@ def chapter_texts(plan, *left_out):
     }
 
 
+@pytest.mark.slow
 def test_ports_and_addresses_are_beside_the_steps_that_need_them():
     plan = example("iscsi-2node-2025")
     whole = chapter_texts(plan)
@@ -176,6 +178,7 @@ def test_the_cover_says_that_support_of_windows_has_ended():
     )
 
 
+@pytest.mark.slow
 def test_what_depends_on_racks_is_not_known_without_them():
     plan = example("iscsi-6node-2022")
     first, *others = plan.nodes
@@ -201,6 +204,7 @@ def test_the_client_delivers_nothing_that_a_build_step_makes():
     assert any("delivered" in need.what for need in ready["order"])
 
 
+@pytest.mark.slow
 def test_small_words_fit_their_figures():
     plan = quick_start(ANSWERS)
     found = words_of(plan)
@@ -212,12 +216,14 @@ def test_small_words_fit_their_figures():
     assert "update level RTM" not in words_of(example("shared-sas-2012"))
 
 
+@pytest.mark.slow
 def test_pictures_of_a_plan_share_no_id():
     ids = re.findall(r' id="([^"]+)"', html_of(example("fc-8node-2025")))
 
     assert len(ids) == len(set(ids)) > 20
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("name", "info", "status"),
     [
@@ -308,6 +314,7 @@ def plain_text(name):
     return Html(html_of(example(name))).text
 
 
+@pytest.mark.slow
 def test_a_failure_that_is_not_tested_has_no_general_test_either():
     """The only switch of the lab stops its cluster, as its only power feed does."""
     lab, draft = plain_text("article-2nic-lab"), plain_text("half-done-2019")
@@ -320,6 +327,7 @@ def test_a_failure_that_is_not_tested_has_no_general_test_either():
     assert "Unplug one power feed of every node" in plain_text("iscsi-2node-2025")
 
 
+@pytest.mark.slow
 def test_what_a_failure_test_waits_for_is_an_open_point():
     found = plain_text("two-sites-2019")
 
@@ -327,6 +335,7 @@ def test_what_a_failure_test_waits_for_is_an_open_point():
     assert "power feeds (DX-East, DX-West; East-FC-A, East-FC-B," in found
 
 
+@pytest.mark.slow
 def test_words_are_not_said_twice_and_names_keep_their_capital():
     cards = Html(html_of(quick_start(ANSWERS | {"storage": "FC, 40 TB"}))).text
     assert "Card 1, Card 2, HBA card 1 or HBA card 2 of any node" in cards
@@ -338,6 +347,7 @@ def test_words_are_not_said_twice_and_names_keep_their_capital():
     assert "Remote Registry service running" in draft
 
 
+@pytest.mark.slow
 def test_a_few_open_points_have_no_page_of_their_own():
     titles = {
         name: [

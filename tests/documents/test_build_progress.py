@@ -95,6 +95,7 @@ def test_the_info_comes_back_from_json():
     assert again == info
 
 
+@pytest.mark.slow
 def test_word_has_the_ticks():
     whole = build_plan(PLAN, check(PLAN), replace(INFO, attempts=(attempt(ON_NODES),)))
     steps = tuple(each for each in whole.sections if each.title == "Build steps")

@@ -29,6 +29,7 @@ from tests.support.builders import a_plan
 IN_NO_FONT = "\U0010fffd"  # the last private character, so the result is the same on every computer
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("title", "missing", "claimed"),
     [("Ωμέγα и Омега", set(), "1"), (f"Omega {IN_NO_FONT}", {IN_NO_FONT}, None)],
@@ -70,7 +71,7 @@ def test_collecting_missing_characters_passes_other_warnings_on():
         warnings.warn("other", DeprecationWarning, stacklevel=1)
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_command_writes_the_pdf_and_warns(tmp_path, capsys):
     plan, pdf = tmp_path / "plan.json", tmp_path / "plan.pdf"
     plan.write_text(plan_json.dumps(a_plan(title=f"Osaka {IN_NO_FONT}")), "utf-8")

@@ -17,7 +17,7 @@ INFO = DocumentInfo(made_on="2026-11-20", author="Alice Example", revision=3)
 PLAN = a_plan(a_node("HV01"), a_node("HV02"), vms=(a_vm("VM01"),))
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_processes_started_ahead_and_killed_ones_make_the_same_bytes(tmp_path, monkeypatch):
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     with Printer() as printer:
@@ -33,6 +33,7 @@ def test_processes_started_ahead_and_killed_ones_make_the_same_bytes(tmp_path, m
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("limits", "reason"),
     [
@@ -48,6 +49,7 @@ def test_a_document_beyond_its_limits_is_given_up_in_words(limits, reason):
     assert str(error.value) == f"The PDF was not created. {reason}"
 
 
+@pytest.mark.slow
 def test_the_annex_is_made_on_request_and_without_the_plan():
     with Printer() as printer:
         annex = printer.render(plan_json.dumps(PLAN), INFO, annex=True)

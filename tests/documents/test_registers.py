@@ -47,6 +47,7 @@ def test_typed_text_stays_text(texts):
     assert {cell.data_type for (cell,) in cells if cell.value} <= {"s"}
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", ["half-done-2019", "fc-8node-2025"])
 def test_sheets_have_filters_and_fixed_heads(name):
     book = opened(register_workbook(read(name), DAY))
@@ -78,6 +79,7 @@ def test_names_in_a_list_to_choose_from_are_no_formula():
     assert [each for each in lists if not re.fullmatch('"[^"]*"', each)] == []
 
 
+@pytest.mark.slow
 def test_each_node_has_a_box_for_its_steps():
     sheet = opened(register_workbook(read("fc-8node-2025"), DAY))["Build steps"]
 

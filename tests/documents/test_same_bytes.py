@@ -42,7 +42,7 @@ def alone(plan):
     return digest(render(plan, INFO))
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_hash_seed_time_zone_and_language_leave_no_trace(plan, alone):
     """A process has a hash seed of its own each time, too."""
     environment = {"PYTHONHASHSEED": "4242", "TZ": "Asia/Tokyo", "LANG": "C"}
@@ -73,7 +73,7 @@ def test_hash_seed_time_zone_and_language_leave_no_trace(plan, alone):
     ],
     ids=lambda other: next(iter(other)),
 )
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_everything_known_about_a_document_is_in_its_bytes(plan, alone, other):
     assert digest(render(plan, replace(INFO, **other))) != alone
 

@@ -173,6 +173,7 @@ def test_only_temporary_files_are_written(watched, folder):
 # The document
 
 
+@pytest.mark.slow
 def test_every_text_stands_in_the_document_word_by_word(watched):
     with pikepdf.open(io.BytesIO(watched[0])) as document:
         pieces = painted(document).pieces
@@ -245,6 +246,7 @@ def _calls(text):
 needs_strace = pytest.mark.skipif(not _can_trace(), reason="needs strace, and the right to trace")
 
 
+@pytest.mark.slow
 @needs_strace
 def test_the_press_makes_no_socket(traced):
     network = {"socket", "connect", "bind", "sendto", "sendmsg", "accept", "accept4", "listen"}
@@ -252,6 +254,7 @@ def test_the_press_makes_no_socket(traced):
     assert [call for call in traced if call[0] in network] == []
 
 
+@pytest.mark.slow
 @needs_strace
 def test_the_press_starts_python_alone(traced):
     started = [arguments.split('"')[1] for name, arguments in traced if name.startswith("execve")]
@@ -260,6 +263,7 @@ def test_the_press_starts_python_alone(traced):
     assert set(started[2:]) <= {"/sbin/ldconfig"}  # the search for libraries
 
 
+@pytest.mark.slow
 @needs_strace
 def test_the_press_reads_and_writes_where_it_may(traced, folder):
     reads, writes = set(), set()

@@ -14,7 +14,7 @@ from tests.support.builders import EXAMPLES
 
 DEFAULT = ("article-3nic-iscsi",)
 NAMES = [
-    pytest.param(name, marks=() if name in DEFAULT else pytest.mark.slow, id=name)
+    pytest.param(name, marks=() if name in DEFAULT else pytest.mark.very_slow, id=name)
     for name in sorted(file.stem for file in EXAMPLES.glob("*.json"))
 ]
 
@@ -31,6 +31,7 @@ def small():
         return file.getvalue()
 
 
+@pytest.mark.sampled(5)
 @pytest.mark.parametrize("name", NAMES)
 @pytest.mark.parametrize("statement", ua.STATEMENTS)
 def test_the_document(tagged, name, statement):
@@ -43,6 +44,7 @@ def test_the_contents_are_read_at_all(tagged, name):
     assert len(ua.contents(tagged(name))) > 10
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_other_readers_find_no_fault(drawn, name, tmp_path):
     file = tmp_path / "plan.pdf"
@@ -71,6 +73,7 @@ def test_other_readers_find_no_fault(drawn, name, tmp_path):
 # Each statement finds its error
 
 
+@pytest.mark.sampled(13)
 @pytest.mark.parametrize(
     ("name", "make"), FAULTS, ids=[f"{at}-{name}" for at, (name, _) in enumerate(FAULTS)]
 )

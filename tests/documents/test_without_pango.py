@@ -3,6 +3,8 @@
 import subprocess
 import sys
 
+import pytest
+
 from planner import sandbox
 
 # Makes every attempt to load a Pango library fail, as on a computer that has none.
@@ -23,6 +25,7 @@ runpy.run_module("planner.documents.pdf.child", run_name="__main__")
 """
 
 
+@pytest.mark.slow
 def test_printing_without_pango_names_the_packages():
     child = subprocess.run(
         [sys.executable, "-c", WITHOUT_PANGO], input="", capture_output=True, text=True, check=False

@@ -3,6 +3,7 @@
 import io
 
 import docx
+import pytest
 
 from planner.documents.content.blocks import Table
 from planner.documents.content.document_info import DocumentInfo
@@ -12,6 +13,7 @@ from tests.designs.windows_2019 import set_with_iscsi
 from tests.project.test_text_stays_text import no_pictures
 
 
+@pytest.mark.slow
 def test_it_has_every_section_and_the_headings_of_groups():
     plan = set_with_iscsi()
     made = build_plan_document(plan, DocumentInfo(made_on="2026-06-01"))

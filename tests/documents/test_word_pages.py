@@ -109,6 +109,7 @@ def test_no_page_has_a_single_row_of_a_table(rows, kept):
     assert [bool(is_kept(line)) for line in lines] == [True, *kept]
 
 
+@pytest.mark.slow
 def test_the_note_of_a_table_is_on_its_page():
     columns, after = (Column("Name", 1, str),), blocks.Text("41 more", "small")
     word = written(blocks.table("", range(9), columns, note="All"), after)
@@ -142,6 +143,7 @@ def test_each_signature_has_a_line_of_its_own():
     assert word.styles["To Sign"].element.find(f".//{qn('w:pBdr')}/{qn('w:bottom')}") is not None
 
 
+@pytest.mark.slow
 def test_pictures_say_what_they_show_and_are_no_larger_than_drawn():
     svg = SafeString('<svg width="96" height="48"><title>A &amp; B</title></svg>')
     figure = blocks.Figure(svg, "Racks")

@@ -32,6 +32,7 @@ def places(part, at=()):
             yield from places(value, (*at, key))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [7])
 def test_any_type_may_stand_anywhere(seed):
     chance = random.Random(seed)  # noqa: S311 - no secret

@@ -42,6 +42,7 @@ def head_of(width, height):
     return b"\x89PNG\r\n\x1a\n" + head + body + chunk(b"IEND", b"")
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("data", "mode", "colour"),
     [
@@ -62,6 +63,7 @@ def test_pictures_of_three_kinds_become_png(data, mode, colour):
     assert (png.format, png.mode, png.size, png.getpixel((0, 0))) == ("PNG", mode, (20, 10), colour)
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("size", "expected"),
     [
@@ -125,6 +127,7 @@ def test_the_same_picture_makes_the_same_bytes():
     assert logo_from_image(data) == logo_from_image(data)
 
 
+@pytest.mark.slow
 def test_noise_of_the_full_size_stays_below_the_limit_of_a_logo():
     layers = [Image.effect_noise((800, 300), 90 + step) for step in range(4)]
 
@@ -133,6 +136,7 @@ def test_noise_of_the_full_size_stays_below_the_limit_of_a_logo():
     assert 600_000 < len(png) < LOGO_MAX_BYTES
 
 
+@pytest.mark.sampled(4)
 @pytest.mark.parametrize(
     ("data", "message"),
     [
@@ -185,6 +189,7 @@ def test_size_is_looked_at_before_anything_else(size, taken):
             logo_from_image(data)
 
 
+@pytest.mark.slow
 def test_a_picture_that_takes_too_much_memory_is_refused_in_words():
     data = saved(plain((5000, 4900)))
 

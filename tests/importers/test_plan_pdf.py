@@ -56,6 +56,7 @@ def test_a_pdf_without_a_plan_is_refused():
     assert refusal(a_pdf({"invoice.xml": b"<a/>"})) == expected
 
 
+@pytest.mark.slow
 def test_a_broken_pdf_is_refused():
     data = a_pdf({"plan.json": PLAN.encode()})
 
@@ -95,6 +96,7 @@ def test_a_file_beyond_the_limit_is_refused_before_it_is_read():
     )
 
 
+@pytest.mark.slow
 def test_a_bomb_is_not_unfolded():
     def pack(document):
         bomb = zlib.compress(bytes(MAX_BYTES + 1), 9)

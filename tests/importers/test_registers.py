@@ -63,6 +63,7 @@ def changed(before, after):
     return {(each.field, each.after) for each in changes(before, after)}
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", ["article-fc", "iscsi-6node-2022", "broken-everything"])
 def test_an_unchanged_workbook_changes_nothing(name):
     plan = example(name)
@@ -70,6 +71,7 @@ def test_an_unchanged_workbook_changes_nothing(name):
     assert filled(plan, read_workbook(register_workbook(plan, "2026-12-23"))) == (plan, ())
 
 
+@pytest.mark.slow
 def test_a_nic_and_an_hba_of_one_name_keep_their_values():
     plan = example("article-fc")
     node = plan.nodes[0]
@@ -79,6 +81,7 @@ def test_a_nic_and_an_hba_of_one_name_keep_their_values():
     assert filled(plan, read_workbook(register_workbook(plan, "2026-12-23"))) == (plan, ())
 
 
+@pytest.mark.slow
 def test_what_is_filled_in_comes_back(plan):
     def fill(book):
         cell(book["Nodes"], ("HV01",), "Serial number").value = "7XK2"
@@ -98,6 +101,7 @@ def test_what_is_filled_in_comes_back(plan):
     assert (node.certification.status, node.certification.checked_on) == ("certified", "2026-12-24")
 
 
+@pytest.mark.slow
 def test_cables_come_back_as_they_were_pulled(plan):
     def relabel(book):
         row = cell(book["Cables"], ("HV01", "NIC1"), "Colour").row
@@ -115,6 +119,7 @@ def test_cables_come_back_as_they_were_pulled(plan):
     ) - 1
 
 
+@pytest.mark.slow
 def test_the_switch_of_a_bmc_comes_back():
     plan = example("iscsi-2node-2025")
 
@@ -134,6 +139,7 @@ def test_the_switch_of_a_bmc_comes_back():
     assert node.management_cable == Cable(length_metres=3)
 
 
+@pytest.mark.slow
 def test_ports_between_switches_stay_in_the_workbook():
     plan = example("iscsi-2node-2025")
     first, *others = plan.switches
@@ -151,6 +157,7 @@ def test_ports_between_switches_stay_in_the_workbook():
     ]
 
 
+@pytest.mark.slow
 def test_the_second_end_of_a_direct_cable_is_read_from_earlier_workbooks():
     """Both ends had a row."""
     nodes = [
@@ -172,6 +179,7 @@ def test_the_second_end_of_a_direct_cable_is_read_from_earlier_workbooks():
     assert now.nodes[1].nics[0].cable == Cable(label="C-017")
 
 
+@pytest.mark.slow
 def test_labels_that_an_earlier_release_proposed_are_no_change():
     """They had the text at a direct cable, not the port at its other end."""
     plan = switchless_2022()
@@ -183,6 +191,7 @@ def test_labels_that_an_earlier_release_proposed_are_no_change():
     assert filled(plan, edited(plan, relabel)) == (plan, ())
 
 
+@pytest.mark.slow
 def test_other_words_of_an_earlier_release_are_no_change():
     plan = example("iscsi-2node-2025")
 
@@ -203,6 +212,7 @@ def test_other_words_of_an_earlier_release_are_no_change():
     ]
 
 
+@pytest.mark.slow
 def test_switches_and_arrays_get_their_place_in_the_rack(plan):
     switch, array = plan.switches[0].name, plan.storage.arrays[0].name
 
@@ -217,6 +227,7 @@ def test_switches_and_arrays_get_their_place_in_the_rack(plan):
     assert [note.message for note in notes] == ["Power W 1,050.5 is not a number."]
 
 
+@pytest.mark.slow
 def test_a_proposal_that_changed_does_not_stand_in_the_way(plan):
     def fill(book):
         cell(book["Cables"], ("HV01", "NIC1"), "Label at the port").value = "C-017"
@@ -230,6 +241,7 @@ def test_a_proposal_that_changed_does_not_stand_in_the_way(plan):
     assert now.nodes[0].nics[0].cable.label == "C-017"
 
 
+@pytest.mark.slow
 def test_labels_of_another_pattern_are_still_proposals():
     plan = example("iscsi-2node-2025")
     data = register_workbook(plan, "2026-12-23", labels="{device}-{port}")
@@ -240,6 +252,7 @@ def test_labels_of_another_pattern_are_still_proposals():
     assert fill_in(plan, now, sheets).values
 
 
+@pytest.mark.slow
 def test_a_proposed_length_in_another_notation_is_still_a_proposal():
     plan = example("iscsi-2node-2025")
 
@@ -249,6 +262,7 @@ def test_a_proposed_length_in_another_notation_is_still_a_proposal():
     assert filled(plan, edited(plan, rewrite)) == (plan, ())
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("text", ["-3", "three", "1.5.1"])
 def test_a_length_is_a_number(plan, text):
     def fill(book):
@@ -260,6 +274,7 @@ def test_a_length_is_a_number(plan, text):
     assert [note.message for note in notes] == [f"Length m {text} is not a number."]
 
 
+@pytest.mark.slow
 def test_sheets_may_be_renamed_and_columns_moved(plan):
     def rearrange(book):
         sheet = book["Nodes"]
@@ -276,6 +291,7 @@ def test_sheets_may_be_renamed_and_columns_moved(plan):
     assert changed(plan, now) == {("serial", "7XK2")}
 
 
+@pytest.mark.slow
 def test_what_is_not_imported_is_told_with_its_cell(plan):
     def spoil(book):
         book["Nodes"].append(["HV99", None, "4711"])
@@ -295,6 +311,7 @@ def test_what_is_not_imported_is_told_with_its_cell(plan):
     assert notes[0].cell == "A5"
 
 
+@pytest.mark.slow
 def test_rows_with_the_same_names_are_told_apart():
     node = a_node(
         nics=(a_nic("Port 1", switch_port="1/1"),), hbas=(an_hba("Port 1", switch_port="7"),)
@@ -310,6 +327,7 @@ def test_rows_with_the_same_names_are_told_apart():
     assert (now.nodes[0].nics[0].switch_port, now.nodes[0].hbas) == ("1/2", node.hbas)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("value", [2.10000245e18, "2026-10-01"])
 def test_what_excel_changed_is_not_taken_for_a_value(plan, value):
     def type_it(book):
@@ -321,6 +339,7 @@ def test_what_excel_changed_is_not_taken_for_a_value(plan, value):
     assert "was changed by Excel" in notes[0].message
 
 
+@pytest.mark.slow
 def test_a_newer_value_of_the_plan_is_kept(plan):
     def fill(book):
         cell(book["Nodes"], ("HV01",), "Serial number").value = "on site"
@@ -336,6 +355,7 @@ def test_a_newer_value_of_the_plan_is_kept(plan):
     ]
 
 
+@pytest.mark.slow
 def test_the_same_field_with_two_values_is_told(plan):
     def fill(book):
         cell(book["Nodes"], ("HV01",), "BMC address").value = "10.0.0.1"
@@ -355,6 +375,7 @@ def test_the_workbook_says_from_which_revision_it_is(plan):
     assert read_origin(sheets) == Origin(plan.title, plan.client.name or "", "", 14)
 
 
+@pytest.mark.slow
 def test_other_files_are_refused_with_what_to_do():
     book = openpyxl.Workbook()
     book.active.append(["Name", "Price"])

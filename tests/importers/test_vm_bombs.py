@@ -6,6 +6,8 @@ import subprocess
 import sys
 import zipfile
 
+import pytest
+
 from planner.importers.text_tables import ENCRYPTED, OLE
 from planner.importers.vms.files import read_inventory
 from planner.sandbox import ROOT
@@ -90,6 +92,7 @@ for file in sorted(Path(sys.argv[1]).iterdir()):
 """
 
 
+@pytest.mark.slow
 def test_harmful_files_are_refused_at_once(tmp_path):
     for name, (make, _) in BOMBS.items():
         (tmp_path / name).write_bytes(make())
@@ -116,6 +119,7 @@ def test_empty_rows_and_styled_corners_do_no_harm():
     assert [each.name for each in found.machines] == ["WEB01"]
 
 
+@pytest.mark.slow
 def test_a_table_may_have_more_than_99999_rows():
     row = '<row r="150000"><c r="A150000" t="inlineStr"><is><t>WEB02</t></is></c></row>'
 

@@ -79,6 +79,7 @@ def store():
     server.server_close()
 
 
+@pytest.mark.slow
 def test_documents_are_kept_in_the_bucket(store, monkeypatch):
     port, objects = store
     monkeypatch.setenv("DOCUMENTS_S3", f"http://a%2Fkey:se%3Acret@127.0.0.1:{port}/plans")
@@ -126,6 +127,7 @@ def create(job):
     return jobs.run_job(claim, lambda claim: exports.store_document(claim, b"%PDF-1.7 made"))
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_document_is_made_once_the_bucket_is_back(store, job, sign_in, alice, monkeypatch):
     page = f"/plans/{job.plan.code}/documents/"
@@ -143,6 +145,7 @@ def test_document_is_made_once_the_bucket_is_back(store, job, sign_in, alice, mo
     assert sign_in(alice).get(f"{page}plan.pdf").content == b"%PDF-1.7 made"
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_pages_say_that_the_bucket_is_away(job, sign_in, alice, monkeypatch):
     create(job)
@@ -158,6 +161,7 @@ def test_pages_say_that_the_bucket_is_away(job, sign_in, alice, monkeypatch):
     assert "The document store is not responding." in file.text
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_document_fails_where_the_bucket_is_away_for_a_day(job, monkeypatch):
     Export.objects.update(asked_at=timezone.now() - jobs.GIVE_UP_AFTER)
@@ -172,6 +176,7 @@ def test_document_fails_where_the_bucket_is_away_for_a_day(job, monkeypatch):
     )
 
 
+@pytest.mark.slow
 def test_bucket_that_cannot_be_reached_is_told_as_a_folder_would(monkeypatch):
     monkeypatch.setenv("DOCUMENTS_S3", "http://key:secret@127.0.0.1:9/plans")
     documents = Bucket(**env_bucket("DOCUMENTS_S3"))
@@ -181,6 +186,7 @@ def test_bucket_that_cannot_be_reached_is_told_as_a_folder_would(monkeypatch):
             ask("plan.pdf")
 
 
+@pytest.mark.slow
 def test_pages_do_not_wait_for_a_bucket_that_hangs(store, monkeypatch):
     """One of them asks, once or twice; the others are told at once."""
     port, _ = store

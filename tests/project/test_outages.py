@@ -45,7 +45,7 @@ def read_only():
         connection.settings_dict["NAME"], connection.settings_dict["OPTIONS"] = usual
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_every_page_can_be_read_from_a_read_only_database():
     there = world.build()
     PlanRow.objects.update(rule_pack="")  # not checked yet
@@ -124,6 +124,7 @@ def test_outage_is_not_told_as_too_many_attempts(web, alice, team, stored_cache)
         assert "The database is read-only." in answer.text
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(connection.vendor != "sqlite", reason="PostgreSQL has no such limit")
 def test_who_saves_is_told_that_the_disk_is_full(web, team):
     with connection.cursor() as cursor:
@@ -184,6 +185,7 @@ def test_load_balancers_learn_whether_the_database_responds(monkeypatch, setting
     assert probe() == [200, 503]
 
 
+@pytest.mark.sampled(4)
 @pytest.mark.parametrize(
     ("error", "cause"),
     [

@@ -109,6 +109,7 @@ def imported_packages():
     return names - set(sys.stdlib_module_names) - {"clusterwright", "planner"}
 
 
+@pytest.mark.slow
 def test_everything_the_product_imports_is_in_the_lock_it_runs_from():
     pinned = set(re.findall(r"^([\w.\-]+)==", (ROOT / LOCKS[0]).read_text(), re.MULTILINE))
     homes = packages_distributions()

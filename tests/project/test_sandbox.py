@@ -100,6 +100,7 @@ def test_the_lower_of_two_memory_limits_counts(kib, mib):
     assert [float(each) for each in ended.stdout.split()] == [mib, mib]
 
 
+@pytest.mark.slow
 def test_waiting_is_limited(run):
     started = time.monotonic()
 
@@ -109,6 +110,7 @@ def test_waiting_is_limited(run):
     assert time.monotonic() - started < 10
 
 
+@pytest.mark.slow
 def test_computing_is_limited_even_without_the_parent(tmp_path):
     """The parent may be killed; the child's own limit of processor time still ends it."""
     code = "from planner import sandbox; sandbox.limit_process(1024, 1)\nwhile True: pass"
@@ -118,6 +120,7 @@ def test_computing_is_limited_even_without_the_parent(tmp_path):
     assert ended.returncode == -signal.SIGXCPU
 
 
+@pytest.mark.slow
 def test_a_child_takes_its_own_children_along(run, tmp_path):
     note = tmp_path / "pid"
 

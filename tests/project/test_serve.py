@@ -53,6 +53,7 @@ def test_what_a_killed_start_left_half_written_is_collected_anew(installed, sett
     assert made.read_text() == "a {}"
 
 
+@pytest.mark.slow
 def test_the_first_start_serves_a_page_with_its_style_sheet(monkeypatch, tmp_path):
     """Static files are found when the program is loaded, so they have to be there by then."""
     for name, value in {"VAR_DIR": tmp_path, "DATABASE_URL": "", "DOCUMENT_WORKERS": 0}.items():
@@ -180,6 +181,7 @@ def is_there(pid):
     return status != "Z"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "then", ["time.sleep(60)", "signal.signal(signal.SIGTERM, signal.SIG_IGN); time.sleep(60)"]
 )
@@ -192,6 +194,7 @@ def test_a_signal_ends_all_processes(together, then):
     assert not any(map(is_there, children()))
 
 
+@pytest.mark.slow
 def test_a_process_that_dies_is_started_again(together):
     process, children = together()
 
@@ -202,6 +205,7 @@ def test_a_process_that_dies_is_started_again(together):
     assert process.poll() is None
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not serve.ends_with_parent(), reason="needs setpriv, as Linux has it")
 def test_nobody_is_left_behind_where_the_first_process_is_killed(together):
     process, children = together()

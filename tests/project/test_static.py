@@ -27,18 +27,21 @@ def classes_of(text):
     return found
 
 
+@pytest.mark.slow
 def test_trimmed_bootstrap_is_what_the_command_makes():
     assert bootstrap.MADE.read_text() == bootstrap.trimmed()
 
 
+@pytest.mark.slow
 def test_font_of_the_pages_is_what_the_command_makes():
     assert font.MADE.read_bytes() == font.cut()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",  # the first has every step of the others
     [
-        pytest.param(name, marks=[pytest.mark.slow] * bool(at))
+        pytest.param(name, marks=[pytest.mark.very_slow] * bool(at))
         for at, name in enumerate(print_fonts.FONTS)
     ],
 )
@@ -58,6 +61,7 @@ def test_what_came_from_elsewhere_is_as_it_came(file, named_in):
     assert sha256(file.read_bytes()).hexdigest() in (ROOT / named_in).read_text()
 
 
+@pytest.mark.slow
 def test_every_class_of_bootstrap_that_is_used_has_its_rules():
     whole = classes_of(bootstrap.WHOLE.read_text())
 
@@ -83,6 +87,7 @@ def test_classes_are_found_where_they_are_written(text, found):
     assert bootstrap.words(text) == found
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("rule", "kept"),
     [

@@ -25,7 +25,7 @@ def printed(name, *options):
     return {name: value.strip() for name, _, value in lines}
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_no_saved_edit_is_lost_where_many_save_and_workers_are_killed():
     table = printed("lost_updates", "--edits", "160", "--seed", "3")
 
@@ -33,7 +33,7 @@ def test_no_saved_edit_is_lost_where_many_save_and_workers_are_killed():
     assert int(table["web workers killed"]) > 2
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_nothing_is_lost_or_torn_where_anything_is_killed():
     table = printed("kills", "--kills", "8", "--seed", "3", "--ready", "60")
 

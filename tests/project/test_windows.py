@@ -3,6 +3,8 @@
 import subprocess
 import sys
 
+import pytest
+
 from tests.support.builders import EXAMPLES
 
 ONLY_ON_UNIX = ("fcntl", "grp", "pwd", "resource", "termios")
@@ -14,6 +16,7 @@ sys.exit(main(sys.argv[1:]))
 """
 
 
+@pytest.mark.slow
 def test_a_plan_is_checked_without_modules_that_only_unix_has():
     file = EXAMPLES / "iscsi-2node-2025.json"
 

@@ -240,6 +240,7 @@ def test_pack_version_is_a_date_and_a_hash():
     assert len(digest) == 10
 
 
+@pytest.mark.slow
 def test_every_module_that_checks_is_in_a_folder_of_the_pack():
     code = "import sys, planner.rules; print(*(m for m in sys.modules if m.startswith('planner.')))"
     loaded = subprocess.run(
@@ -251,6 +252,7 @@ def test_every_module_that_checks_is_in_a_folder_of_the_pack():
     assert folders <= set(PACK_FOLDERS)
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("folder", PACK_FOLDERS)
 def test_a_change_in_any_folder_of_the_pack_is_another_pack(folder, tmp_path):
     for each in PACK_FOLDERS:

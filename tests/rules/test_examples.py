@@ -46,6 +46,7 @@ def checked(rule, plan):
     return found - {None} or {"passed"}
 
 
+@pytest.mark.sampled(4)
 @pytest.mark.parametrize("module", MODULES)
 def test_examples_pass_and_fail_in_every_version_they_are_for(module):
     def wrong(rule, example):
@@ -61,6 +62,7 @@ def test_examples_pass_and_fail_in_every_version_they_are_for(module):
     assert wrong_examples(module, lambda *each: list(wrong(*each))) == {}
 
 
+@pytest.mark.sampled(18)
 @pytest.mark.parametrize("module", MODULES)
 def test_examples_find_what_they_say(module):
     def wrong(rule, example):
@@ -73,6 +75,7 @@ def test_examples_find_what_they_say(module):
     assert wrong_examples(module, wrong) == {}
 
 
+@pytest.mark.sampled(15)
 @pytest.mark.parametrize("module", MODULES)
 def test_examples_show_what_is_asked_and_what_is_not_applicable(module):
     def wrong(rule, example):

@@ -54,6 +54,7 @@ def steps(plan):
     return count
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("windows_server", ["2008r2", "2022"])
 @pytest.mark.parametrize("name", EXAMPLE_NAMES)
 def test_twice_the_vms_take_at_most_twice_the_steps(name, windows_server):

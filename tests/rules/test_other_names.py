@@ -80,6 +80,7 @@ def same_under_other_names(plan):
     assert now[0] == expected[0]
 
 
+@pytest.mark.sampled(13)
 @pytest.mark.parametrize("plan", SOUND, ids=lambda plan: plan.title)
 def test_a_sound_plan_is_as_sound_under_other_names(plan):
     same_under_other_names(plan)

@@ -58,6 +58,7 @@ def test_an_untouched_chain_holds(events, team):
     assert first_broken_event(team) is None
 
 
+@pytest.mark.sampled(7)
 @pytest.mark.parametrize("column", CHANGES)
 def test_a_changed_event_is_found(events, team, column):
     events.filter(number=2).update(**{column: CHANGES[column]})

@@ -25,6 +25,7 @@ def _read_anew():
     document_format.cache_clear()
 
 
+@pytest.mark.slow
 def test_every_module_that_prints_is_part_of_the_edition():
     command = [sys.executable, "-c", LOADED]
     loaded = subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True).stdout
@@ -45,6 +46,7 @@ def test_another_version_of_a_library_is_another_edition(monkeypatch):
     assert document_format() != before
 
 
+@pytest.mark.sampled(9)
 @pytest.mark.parametrize("place", PRINTED_FROM, ids=lambda place: "/".join(place))
 def test_a_change_in_any_place_that_prints_is_another_edition(place, monkeypatch, tmp_path):
     folder = place[0]

@@ -21,6 +21,7 @@ pytestmark = pytest.mark.django_db
 TEXTS = dict.fromkeys(("title", "release", "name", "role", "option", "reason", "at", "team"), "x")
 
 
+@pytest.mark.slow
 def test_the_decision_is_the_last_page_of_a_genuine_document(team, alice):
     row = create_plan(team=team, plan=a_plan(a_node("HV01"), title="Harbour"), by=alice)
     release = release_plan(row=row, by=alice, status="approval")

@@ -86,6 +86,7 @@ def test_saving_prints_nothing(row, alice):
     assert not Export.objects.exists()
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("is_finished", [False, True])
 def test_unrequested_file_does_not_count_as_created(web, row, alice, is_finished):
     prepare_build_plan(row, alice)

@@ -35,6 +35,7 @@ def keep(row, by, data=b"<html>", report=REPORT):
     return keep_report(row=row, data=data, file_name="report.htm", report=report, by=by)
 
 
+@pytest.mark.slow
 def test_a_report_comes_back_as_it_was(row, alice):
     report = report_from_file(DATA)
 

@@ -3,13 +3,13 @@
 import datetime
 from dataclasses import replace
 from importlib import import_module
+from types import SimpleNamespace
 
 import pytest
-from django.apps import apps
 from django.urls import reverse
 
 from planner import rules
-from planner.models import Plan as PlanRow, SectionDocument
+from planner.models import Plan as PlanRow, Release, SectionDocument
 from planner.rules import check, pack_version
 from planner.services.plans import stored_plan, verdicts
 from planner.services.plans.saving import create_plan, save_plan
@@ -128,7 +128,10 @@ def test_plans_of_the_last_release_get_their_stage_and_no_remark_on_newer_rules(
     stored = {"verdict": "incomplete", "acceptable": False, "rule_pack": "older"}
     PlanRow.objects.update(**stored, stage="proposal", grounds=["certification.not-looked-up"])
 
-    import_module("planner.migrations.0038_fill_stages_of_plans").fill(apps, None)
+    models_by_old_name = {"Plan": PlanRow, "Issue": Release}
+    old_apps = SimpleNamespace(get_model=lambda _, name: models_by_old_name[name])
+
+    import_module("planner.migrations.0038_fill_stages_of_plans").fill(old_apps, None)
 
     found = [checked(row) for row in (to_certify, built, withdrawn)]
     assert found == [

@@ -56,6 +56,7 @@ def deliver():
     return claim.job
 
 
+@pytest.mark.slow
 def test_a_save_is_told_with_a_signature(program, team, alice):
     url, _, got = program
     _, secret = webhooks.create_webhook(team=team, url=url, by=alice)
@@ -70,6 +71,7 @@ def test_a_save_is_told_with_a_signature(program, team, alice):
     assert signature == f"sha256={hmac.new(secret.encode(), body, hashlib.sha256).hexdigest()}"
 
 
+@pytest.mark.slow
 def test_a_redirect_is_not_followed_and_tried_again(program, team, alice):
     url, handler, got = program
     webhooks.create_webhook(team=team, url=url, by=alice)
@@ -82,6 +84,7 @@ def test_a_redirect_is_not_followed_and_tried_again(program, team, alice):
     assert (waiting.state, waiting.progress_words[:24]) == ("running", "The program answered 302")
 
 
+@pytest.mark.slow
 def test_answer_that_is_no_http_is_tried_again(program, team, alice):
     url, handler, _ = program
     webhooks.create_webhook(team=team, url=url, by=alice)
@@ -126,6 +129,7 @@ def self_signed(settings, tmp_path):
     server.server_close()
 
 
+@pytest.mark.slow
 def test_certificate_that_is_not_trusted_is_refused_and_logged(self_signed, team, alice, caplog):
     webhooks.create_webhook(team=team, url=self_signed, by=alice)
 
@@ -138,6 +142,7 @@ def test_certificate_that_is_not_trusted_is_refused_and_logged(self_signed, team
     assert "secret-path" not in caplog.text
 
 
+@pytest.mark.slow
 def test_only_hosts_of_the_settings_are_called(program, settings, team, alice, bob):
     url, _, got = program
     web = Client()
@@ -159,6 +164,7 @@ def test_only_hosts_of_the_settings_are_called(program, settings, team, alice, b
     assert web.get(page).status_code == 404
 
 
+@pytest.mark.slow
 def test_a_team_has_so_many_webhooks(program, team, alice, sign_in):
     for _ in range(webhooks.MAX_WEBHOOKS):
         webhooks.create_webhook(team=team, url=program[0], by=alice)

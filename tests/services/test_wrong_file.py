@@ -17,6 +17,7 @@ HARDWARE = write_table(hardware_list([HardwareModel(Nic(name="-", model="Example
 WORKBOOK = write_table(hardware_list([HardwareModel(Nic(name="-", model="Example 25G"))]), "xlsx")
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("data", "said"),
     [
@@ -44,6 +45,7 @@ def test_what_may_be_a_plan_is_left_to_its_reader(encoding):
     assert wrong_file_message(b"%PDF-1.7") == ""
 
 
+@pytest.mark.slow
 def test_a_workbook_of_vms_is_known():
     said = wrong_file_message((DATA / "rvtools" / "example1.xlsx").read_bytes())
 

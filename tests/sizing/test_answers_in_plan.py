@@ -23,6 +23,7 @@ NAMED = replace(
 )
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize("name", answer_sets.SETS)
 def test_the_answers_of_a_plan_lead_to_the_same_plan(name):
     plan = derive(answer_sets.answers_of(name))

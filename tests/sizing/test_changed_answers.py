@@ -45,6 +45,7 @@ def faults_of(plan):
     return {each.rule.id for each in findings if each.level is not Level.ADVICE}
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", answer_sets.SETS)
 def test_one_more_node_is_like_the_others_and_brings_no_fault(name):
     plan = derive(answer_sets.answers_of(name))
@@ -187,6 +188,7 @@ def test_edited_vms_are_neither_multiplied_nor_lost(plan):
     assert found.storage.volumes == ours.storage.volumes
 
 
+@pytest.mark.slow
 def test_fewer_nodes_drop_an_edited_one(plan):
     four = changed(plan, nodes=4)
     ours = confirm_edited(
@@ -221,6 +223,7 @@ def test_answers_that_are_as_before_change_nothing(plan):
     assert changed(plan) is plan
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     "answers",
     [

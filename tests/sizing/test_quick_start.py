@@ -31,6 +31,7 @@ def plans():
     return {name: derive(answers_of(name)) for name in SETS}
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize("name", SETS)
 def test_answers_become_a_plan_with_the_verdict_that_they_deserve(plans, name):
     report = check(plans[name], stage="proposal")
@@ -83,6 +84,7 @@ def speeds(plan, *purposes):
     }
 
 
+@pytest.mark.sampled(5)
 @pytest.mark.parametrize("storage", ["iscsi", "smb", "storage_spaces_direct"])
 @pytest.mark.parametrize(
     ("ports", "expected"),
@@ -102,6 +104,7 @@ def test_both_storage_paths_get_fast_ports_of_one_speed(storage, ports, expected
     assert speeds(plan, "iscsi", "smb") == {expected}
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("storage", ["iscsi", "fibre_channel", "smb"])
 @pytest.mark.parametrize("ports", [(1, 1, 25, 25, 10, 10), (1, 1, 1, 1, 25, 25, 25, 25)])
 def test_vms_and_live_migration_get_fast_ports_where_these_are_enough(storage, ports):

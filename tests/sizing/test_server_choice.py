@@ -112,11 +112,12 @@ def check_against_the_solver(seeds):
     assert more <= len(seeds) / 100
 
 
+@pytest.mark.slow
 def test_no_node_too_few_or_too_many():
     check_against_the_solver(range(60))
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_no_node_too_few_or_too_many_in_many_cases():
     check_against_the_solver(range(1000, 1500))
 
@@ -174,6 +175,7 @@ def cheapest_by_trying(plan, work, server):
     )
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize("seed", range(12))
 def test_the_cheapest_come_first(seed):
     random = Random(seed)  # noqa: S311 - sizes, no secrets

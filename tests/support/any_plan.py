@@ -21,6 +21,7 @@ def handy(plans):
     return [plan for plan in plans if len(plan.nodes) <= 6 and len(plan.vms) <= 30]
 
 
+EVERYDAY_CASES = 3
 INVENTED = plans()
 BENT = bent_plans(handy(REAL))
 
@@ -28,11 +29,12 @@ BENT = bent_plans(handy(REAL))
 def for_any(strategy, few, many):
     """Run a test with a few cases, and as a slow test with more: ``many`` in an exhaustive run."""
     more = max(count_cases(many), 2 * few)
+    counts = [min(few, EVERYDAY_CASES), pytest.param(more, marks=pytest.mark.very_slow)]
 
     def decorate(test):
         # A whole plan is long to print; the warning about it would hide what is wrong.
         @pytest.mark.filterwarnings("ignore::hypothesis.errors.HypothesisWarning")
-        @pytest.mark.parametrize("examples", [few, pytest.param(more, marks=pytest.mark.slow)])
+        @pytest.mark.parametrize("examples", counts)
         def tried(examples):
             limits = settings(
                 max_examples=examples,

@@ -98,6 +98,7 @@ def adapter(name, description="Intel(R) Ethernet 10G X710", dns="", **more):
     )
 
 
+@pytest.mark.slow
 def test_a_report_with_the_names_of_nodes_alone_starts_a_plan():
     plan = plan_from_validation_report(report())
 
@@ -294,6 +295,7 @@ XML = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("data", "message"),
     [

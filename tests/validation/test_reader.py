@@ -156,6 +156,7 @@ def test_text_within_a_line_is_joined_and_nothing_is_run():
     )
 
 
+@pytest.mark.sampled(5)
 @pytest.mark.parametrize(
     "data",
     [
@@ -242,6 +243,7 @@ SIGN_IN = "<html><h2>Sign in</h2><form><input type=password></form></html>"
 BOMB = '<!DOCTYPE r [<!ENTITY a "aaaa"><!ENTITY b "&a;&a;">]>'
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("data", "message"),
     [
@@ -277,6 +279,7 @@ def test_what_is_no_report_is_refused_with_the_cure(data, message):
     assert str(error.value) == message
 
 
+@pytest.mark.slow
 def test_an_archive_in_an_archive_in_an_archive_is_refused():
     parts = "".join(
         f"Content-Type: multipart/mixed; boundary=b{n}\r\n\r\n--b{n}\r\n" for n in range(1500)
@@ -327,6 +330,7 @@ def test_a_file_that_takes_too_long_is_given_up():
         report_from_file(DATA, limits=sandbox.Limits(seconds=0.01))
 
 
+@pytest.mark.slow
 def test_what_the_child_answers_is_small():
     answer = reader.report_as_json(DATA)
 

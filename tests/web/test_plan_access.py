@@ -20,6 +20,7 @@ def test_a_file_of_another_team_does_not_leave_whatever_the_view_says(rf, team, 
         view(request, pk=team.pk)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("lose_access", "sees"),
     [

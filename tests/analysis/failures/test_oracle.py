@@ -192,19 +192,21 @@ def compare_pairs(seeds):
         )
 
 
+@pytest.mark.slow
 def test_the_matrix_leaves_out_no_kind_of_pair():
     compare_pairs(range(4))
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_the_matrix_leaves_out_no_kind_of_pair_of_many_plans():
     compare_pairs(range(4, 4 + count_cases(36)))
 
 
+@pytest.mark.slow
 def test_failures_of_random_plans_are_those_of_a_plain_search():
     compare(range(300))
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_failures_of_many_random_plans_are_those_of_a_plain_search():
     compare(range(300, 300 + count_cases(3_700)))

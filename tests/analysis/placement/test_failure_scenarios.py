@@ -21,6 +21,7 @@ def fair(plan):
     return replace(plan, nodes=tuple(nodes))
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("failures", [1, 2])
 def test_cases_stand_for_every_set_of_nodes(failures):
     for seed in range(40):

@@ -38,6 +38,7 @@ def check(seeds):
     assert missed <= feasible / 100
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failures", [1, 2])
 def test_the_worst_case_is_the_worst_of_all(failures):
     """Skipped failures, of identical nodes or smaller than others, do not change the result."""
@@ -49,10 +50,11 @@ def test_the_worst_case_is_the_worst_of_all(failures):
         assert found.fits == all(fits(plan, nodes) for nodes in sets), seed
 
 
+@pytest.mark.slow
 def test_the_solver_agrees():
     check(range(200))
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 def test_the_solver_agrees_on_many_plans():
     check(range(1000, 1000 + count_cases(2000)))

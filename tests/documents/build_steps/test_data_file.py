@@ -115,6 +115,7 @@ def test_any_text_leaves_the_tokens(text):
     assert_same("article-3nic-iscsi", "2012r2", text)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("name", "version"), [*zip(NAMES, VERSIONS * 2, strict=False)])
 def test_hostile_texts_leave_the_tokens_of_every_plan(name, version):
     for text in HOSTILE:

@@ -28,6 +28,7 @@ def titles(plan, **given):
     return [step.title for phase in steps(plan, **given) for step in phase.steps]
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_step_is_there_once_for_all_nodes(version):
     for plan in all_plans(version):
@@ -41,6 +42,7 @@ def test_a_step_is_there_once_for_all_nodes(version):
             assert len({(s.title, s.nodes) for s in phase.steps}) == len(phase.steps)
 
 
+@pytest.mark.sampled(22)
 @pytest.mark.parametrize("name", [*NAMES, *DESIGNS])
 def test_each_script_has_the_number_of_its_step(name):
     plan = read(name) if name in NAMES else DESIGNS[name]()

@@ -28,6 +28,7 @@ def test_any_real_plan_with_strange_values(plan):
     assert "Total without VAT" in written(plan)
 
 
+@pytest.mark.sampled(21)
 @pytest.mark.parametrize("plan", SOUND, ids=lambda plan: plan.title)
 def test_any_sound_plan_has_no_obstacle(plan):
     assert prepare(offer_for({"A": plan}), {"A": plan}, INFO).obstacles == ()

@@ -35,9 +35,10 @@ def pages(pdf):
         return [plain(page.get_textpage().get_text_range()) for page in printed]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("keys", "count"),
-    [pytest.param("A", 6, marks=pytest.mark.slow), ("ABC", 7)],
+    [pytest.param("A", 6, marks=pytest.mark.very_slow), ("ABC", 7)],
     ids=["one option", "three"],
 )
 @pytest.mark.parametrize("name", BUILDABLE)

@@ -292,6 +292,7 @@ def test_a_start_before_the_decision_is_corrected_and_told():
     ]
 
 
+@pytest.mark.slow
 def test_hardware_is_counted_with_what_each_piece_has():
     found = text(example("fc-8node-2025"))
     assert "Two HPE Alletra 9060, each with 100 TiB of usable space." in found

@@ -27,6 +27,7 @@ def tagged(setter):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "statement", [each for each in ua.STATEMENTS if each not in OF_BUILD_PLANS]
 )
@@ -34,10 +35,12 @@ def test_the_document(tagged, statement):
     assert ua.STATEMENTS[statement](tagged) == []
 
 
+@pytest.mark.slow
 def test_the_header_and_footer_of_the_team_are_on_every_page(tagged):
     for text in tagged.page_texts:
         assert (text.count("Hamburg office"), text.count("HRB 12345")) == (1, 1)
 
 
+@pytest.mark.slow
 def test_a_proposal_carries_no_file(tagged):
     assert len(tagged.document.attachments) == 0

@@ -3,6 +3,8 @@
 import re
 from dataclasses import fields, is_dataclass
 
+import pytest
+
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html
 from planner.documents.proposal.preparation import document, prepare, price_workbook
@@ -90,6 +92,7 @@ def test_excel_holds_names_as_text_and_its_own_formulas_alone(offer):
                 assert result == "open" or isinstance(result, int | float)
 
 
+@pytest.mark.slow
 def test_equal_offers_make_equal_files():
     made = [prepared(offer_for({"A": PLAN})) for _ in range(2)]
 

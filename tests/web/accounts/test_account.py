@@ -201,6 +201,7 @@ def test_second_factor_outlives_a_change_of_the_servers_key(secret, alice, setti
     assert client.post("/account/code/", {"code": code_now(secret)})["Location"] == "/plans/"
 
 
+@pytest.mark.slow
 def test_secret_of_the_app_is_not_readable_in_the_database(secret):
     assert secret not in str(Authenticator.objects.values_list("data"))
 

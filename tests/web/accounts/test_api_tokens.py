@@ -97,6 +97,7 @@ def test_new_password_ends_all_tokens(team, alice, client, way, letters):
         assert "all your API tokens have ended" in sent[-1].body
 
 
+@pytest.mark.slow
 def test_better_hash_of_the_same_password_ends_no_token(alice, client, settings):
     """Django hashes a password anew at a sign-in after its settings changed."""
     _, token = create_token(user=alice, name="Nightly check", scope="read", days=30)

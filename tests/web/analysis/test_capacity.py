@@ -36,6 +36,7 @@ def test_the_answer_names_what_is_spare_and_what_ends_first(page_of):
     )
 
 
+@pytest.mark.slow
 def test_the_pool_is_told_with_all_copies_and_room_for_repairs(page_of):
     volumes, pool = page_of("s2d-4node-2022").context["space"]
 

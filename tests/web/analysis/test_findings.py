@@ -47,6 +47,7 @@ def keys(findings):
     return sorted((str(f.level), f.rule.id, f.subject, f.message) for f in findings)
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("level", list(Level))
 def test_only_one_level_is_shown(web, stored, level):
     row = stored()
@@ -56,6 +57,7 @@ def test_only_one_level_is_shown(web, stored, level):
     assert keys(shown(answer)) == keys(f for f in findings_of(row) if f.level is level)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("query", ["", "?level=nothing", "?level="])
 def test_a_filter_that_makes_no_sense_shows_all(web, stored, query):
     row = stored()
@@ -71,6 +73,7 @@ def test_a_filter_that_keeps_nothing_says_so(web, stored):
     assert "No findings of this level." in answer.content.decode()
 
 
+@pytest.mark.slow
 def test_only_what_is_accepted_is_shown_with_who_and_why(web, stored):
     row = stored()
     finding = next(f for f in findings_of(row) if f.level == "risk")

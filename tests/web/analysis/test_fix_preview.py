@@ -97,6 +97,7 @@ def test_excluded_places_stay_as_they_are(web, row):
     assert [n.dns_registration for n in now(row).networks_for("cluster", "iscsi")] == [False, True]
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     "fix", ["", "nothing:routing.private-network-in-dns", "high-performance:x.y", "automount-on"]
 )

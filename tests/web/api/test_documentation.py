@@ -26,6 +26,7 @@ def examples(live_server):
     return {kind: [text for each, text in blocks if each == kind] for kind in ("sh", "python")}
 
 
+@pytest.mark.slow
 def test_examples_of_the_documentation_work(examples, alice, team, monkeypatch, capsys):
     plan = plan_json.loads((EXAMPLES / "article-3nic-iscsi.json").read_bytes())
     plan = replace(plan, client=Client(name="Fabrikam"))

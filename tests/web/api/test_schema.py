@@ -38,7 +38,7 @@ def _one_connection():
     request_finished.connect(close_old_connections)
 
 
-@pytest.mark.slow
+@pytest.mark.very_slow
 @pytest.mark.django_db
 @pytest.mark.usefixtures("_one_connection")
 def test_no_answer_is_unknown_to_the_description(alice, team):

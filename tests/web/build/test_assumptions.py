@@ -57,6 +57,7 @@ def test_assumptions_stand_by_who_can_confirm_them(sign_in, alice, row):
     assert 'id="assumptions"' in page.text
 
 
+@pytest.mark.slow
 def test_assumptions_stay_folded_while_there_are_questions(sign_in, alice, row, team):
     asking = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
     decided = create_plan(team=team, plan=replace(kept_snapshot(row), assumed=()), by=alice)
@@ -70,6 +71,7 @@ def test_assumptions_stay_folded_while_there_are_questions(sign_in, alice, row, 
     assert "to confirm" not in pages[2].text
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("button", "still"),
     [

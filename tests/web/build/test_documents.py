@@ -376,6 +376,7 @@ def test_click_and_status_after_the_session_ended_replace_nothing(client, row, a
     assert client.get(status).status_code == 302
 
 
+@pytest.mark.slow
 def test_more_documents_do_not_cost_more_queries(web, row, alice):
     def queries():
         with CaptureQueriesContext(connection) as found:
@@ -401,6 +402,7 @@ def test_annex_and_build_kit_are_documents_of_their_own(web, row):
     assert "Created when you download it" in shown(web, row)
 
 
+@pytest.mark.slow
 def test_the_worker_creates_the_annex(web, row):
     web.post(url("plan-documents-make", row), {"kind": "annex"})
 

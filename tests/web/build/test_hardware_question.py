@@ -58,6 +58,7 @@ def test_hardware_without_a_model_is_one_question_of_each_kind(row):
     ]
 
 
+@pytest.mark.slow
 def test_values_of_another_model_are_in_all_devices_after_one_save(row, send):
     send(row, "server", Vendor="Dell", Model="PowerEdge R760", status="certified")
     page = send(row, "nic", Model="Intel E810", Driver="1.17", status="not_certified")
@@ -73,6 +74,7 @@ def test_values_of_another_model_are_in_all_devices_after_one_save(row, send):
     assert page.context["question"].slug == "storage-system", "the next one"
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("values", "message"),
     [
@@ -104,6 +106,7 @@ def test_devices_keep_different_values_unless_a_new_one_is_entered(team, alice, 
     assert [(each.driver, each.firmware) for each in found] == [("1.0", "4.2"), ("1.1", "4.2")]
 
 
+@pytest.mark.slow
 def test_a_certification_for_another_version_does_not_count(team, alice, send):
     old = replace(FOUND, windows_server="2019")
     node = a_node("N1", model="R740", certification=old)
@@ -118,6 +121,7 @@ def test_a_certification_for_another_version_does_not_count(team, alice, send):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("side", "model"), [("mine", "PowerEdge R760"), ("theirs", "DL380")])
 def test_a_conflict_is_resolved_by_a_choice(team, alice, bob, send, sign_in, side, model):
     plan = a_plan(a_node("N1"))
@@ -135,6 +139,7 @@ def test_a_conflict_is_resolved_by_a_choice(team, alice, bob, send, sign_in, sid
     assert stored(row).notes == "Theirs"
 
 
+@pytest.mark.slow
 def test_a_model_of_the_library_sets_what_is_known_of_it(team, alice, row, send):
     server = a_node("N1", vendor="Dell", model="PowerEdge R760", tpm="2.0", certification=FOUND)
     library.keep_hardware(team=team, models=[model_of(server)], by=alice)

@@ -27,6 +27,7 @@ def content(html):
     return re.search("<main>.*</main>", html, re.DOTALL)[0]
 
 
+@pytest.mark.slow
 def test_page_has_the_content_of_the_pdf_without_a_worker(web, row):
     response = web.get(reverse("plan-documents-print", args=[row.code]))
 
@@ -36,6 +37,7 @@ def test_page_has_the_content_of_the_pdf_without_a_worker(web, row):
     assert not Export.objects.exists()
 
 
+@pytest.mark.slow
 def test_page_follows_the_choice_of_chapters(web, row):
     address = reverse("plan-documents-print", args=[row.code])
     assert "</span> Storage</h2>" in web.get(address).text

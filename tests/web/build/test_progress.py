@@ -58,6 +58,7 @@ def a_step(*, each_node=True, script=True):
     return next(e for e in STEPS if bool(e.nodes) == each_node and bool(e.script) == script)
 
 
+@pytest.mark.slow
 def test_steps_are_done_where_a_record_says_so(sign_in, alice, row):
     web, step = sign_in(alice), a_step()
 
@@ -76,6 +77,7 @@ def test_steps_are_done_where_a_record_says_so(sign_in, alice, row):
     )
 
 
+@pytest.mark.slow
 def test_a_file_that_has_grown_adds_only_what_is_new(sign_in, alice, row):
     """Also where a spreadsheet took the seconds, and two attempts were within a minute."""
     web, step = sign_in(alice), a_step()

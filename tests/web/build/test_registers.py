@@ -51,6 +51,7 @@ def upload(web, row, data, name="registers.xlsx"):
     return web.post(address, {"file": SimpleUploadedFile(name, data)})
 
 
+@pytest.mark.slow
 def test_a_serial_number_from_site_is_shown_first_then_saved(row, web):
     shown = upload(web, row, filled_in(web, row, "Serial number", "7XK2"))
 
@@ -64,6 +65,7 @@ def test_a_serial_number_from_site_is_shown_first_then_saved(row, web):
     assert row.revisions.first().summary == "Registers imported from registers.xlsx"
 
 
+@pytest.mark.slow
 def test_what_changed_in_the_plan_since_the_download_is_kept(row, alice, web):
     data = filled_in(web, row, "Serial number", "on site")
     plan = snapshot(row)
@@ -129,6 +131,7 @@ def warns(web, row, data):
     return "This workbook was made for another plan or client." in page.text
 
 
+@pytest.mark.slow
 def test_workbook_of_another_client_is_imported_only_after_a_warning(row, web):
     other = a_plan_for("Globex", row, title="Globex cluster")
 
@@ -142,16 +145,19 @@ def test_workbook_of_another_client_is_imported_only_after_a_warning(row, web):
     assert snapshot(row).nodes[0].serial == "7XK2"
 
 
+@pytest.mark.slow
 def test_workbook_of_another_plan_with_the_same_title_and_client_warns(row, web):
     twin = a_plan_for(snapshot(row).client.name, row)
 
     assert warns(web, row, filled_in(web, twin, "Serial number", "7XK2"))
 
 
+@pytest.mark.slow
 def test_build_kit_workbook_of_another_client_with_the_same_title_warns(row, web):
     assert warns(web, row, kit_workbook(a_plan_for("Globex", row)))
 
 
+@pytest.mark.slow
 def test_build_kit_workbook_of_another_option_warns(row, web, alice, monkeypatch):
     monkeypatch.setattr(production, "build_plan", lambda claim: b"%PDF-")
     twin = a_plan_for(snapshot(row).client.name, row)
@@ -163,12 +169,14 @@ def test_build_kit_workbook_of_another_option_warns(row, web, alice, monkeypatch
     assert (warns(web, row, data), warns(web, twin, data)) == (True, False)
 
 
+@pytest.mark.slow
 def test_released_workbook_of_another_plan_warns(row, web):
     other = a_plan_for("Globex", row, title="Globex cluster")
 
     assert warns(web, row, as_released(kit_workbook(other)))
 
 
+@pytest.mark.slow
 def test_workbook_of_the_former_client_warns_until_the_client_is_confirmed(row, web, alice):
     row = a_plan_for("Contoso", row)
     workbooks = (filled_in(web, row, "Serial number", "7XK2"), as_released(kit_workbook(row)))
@@ -179,6 +187,7 @@ def test_workbook_of_the_former_client_warns_until_the_client_is_confirmed(row, 
     assert [warns(web, row, data) for data in workbooks] == [False, False]
 
 
+@pytest.mark.slow
 def test_workbook_of_a_client_whose_change_was_undone_warns(row, web):
     row = a_plan_for("Contoso", row)
     own = kit_workbook(row)
@@ -190,6 +199,7 @@ def test_workbook_of_a_client_whose_change_was_undone_warns(row, web):
     assert (warns(web, row, own), warns(web, row, other)) == (False, True)
 
 
+@pytest.mark.slow
 def test_workbook_belongs_to_the_former_clients_plan_after_a_split(row, web, alice):
     row = a_plan_for("Contoso", row)
     data = filled_in(web, row, "Serial number", "7XK2")
@@ -200,6 +210,7 @@ def test_workbook_belongs_to_the_former_clients_plan_after_a_split(row, web, ali
     assert (warns(web, row, data), warns(web, former, data)) == (True, False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("title", "name"), [("Main cluster", None), ("'=1+1 " + "long " * 38 + "name", "Contoso")]
 )
@@ -218,6 +229,7 @@ def test_own_workbook_does_not_warn_after_the_plan_was_renamed(row, web, title, 
     assert [kind for kind, data in workbooks.items() if warns(web, row, data)] == []
 
 
+@pytest.mark.slow
 def test_newer_value_is_kept_after_the_plan_was_renamed(row, web):
     data = filled_in(web, row, "Serial number", "on site")
     first, *others = snapshot(row).nodes
@@ -226,6 +238,7 @@ def test_newer_value_is_kept_after_the_plan_was_renamed(row, web):
     assert "the plan has ordered since then. It is kept." in upload(web, row, data).text
 
 
+@pytest.mark.slow
 def test_workbook_of_another_plan_needs_a_confirmation_over_rest(row, web, alice):
     data = filled_in(web, a_plan_for("Globex", row), "Serial number", "7XK2")
     _, token = create_token(user=alice, name="Test", scope="write", days=1)

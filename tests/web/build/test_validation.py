@@ -101,6 +101,7 @@ def test_report_has_the_ending_of_one(sign_in, alice, row):
     assert not row.validation_files.exists()
 
 
+@pytest.mark.slow
 def test_a_report_is_uploaded_and_stands_beside_the_forecast(sign_in, alice, row):
     page = upload(sign_in(alice), row, DATA)
 
@@ -114,6 +115,7 @@ def test_a_report_is_uploaded_and_stands_beside_the_forecast(sign_in, alice, row
     assert "no problems found" in sign_in(alice).get(reverse("plan", args=[row.code])).text
 
 
+@pytest.mark.slow
 def test_the_same_file_leads_to_the_report_that_is_there(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA)
@@ -124,6 +126,7 @@ def test_the_same_file_leads_to_the_report_that_is_there(sign_in, alice, row):
     assert models.ValidationFile.objects.count() == 1
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("data", "words"),
     [
@@ -142,6 +145,7 @@ def test_a_bad_file_is_refused_on_the_page(sign_in, alice, row, data, words):
     assert not models.ValidationFile.objects.exists()
 
 
+@pytest.mark.slow
 def test_a_full_plan_says_what_to_do(sign_in, alice, row, monkeypatch):
     monkeypatch.setattr(validation, "MAX_FILES", 0)
 
@@ -150,6 +154,7 @@ def test_a_full_plan_says_what_to_do(sign_in, alice, row, monkeypatch):
     assert "Remove one, then upload this report again" in page.text
 
 
+@pytest.mark.slow
 def test_a_change_of_the_plan_is_said(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA)
@@ -174,6 +179,7 @@ def test_what_the_file_says_is_text_and_nothing_else(sign_in, alice, row):
     assert "&lt;script&gt;alert(1)" in page.text
 
 
+@pytest.mark.slow
 def test_a_report_is_handed_out_to_be_saved_never_to_be_shown(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA, 'a "report".htm')
@@ -187,6 +193,7 @@ def test_a_report_is_handed_out_to_be_saved_never_to_be_shown(sign_in, alice, ro
     assert re.match(r"attachment; filename=", answer["Content-Disposition"])
 
 
+@pytest.mark.slow
 def test_a_report_is_removed_after_asking(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA)
@@ -203,6 +210,7 @@ def test_a_report_is_removed_after_asking(sign_in, alice, row):
     assert not models.ValidationFile.objects.exists()
 
 
+@pytest.mark.slow
 def test_a_report_of_another_plan_is_not_found_below_mine(sign_in, alice, row, team):
     other = create_plan(team=team, plan=replace(a_plan(), title="Other"), by=alice)
     web = sign_in(alice)
@@ -213,6 +221,7 @@ def test_a_report_of_another_plan_is_not_found_below_mine(sign_in, alice, row, t
         assert web.get(reverse(name, args=[row.code, file.code])).status_code == 404
 
 
+@pytest.mark.slow
 def test_readers_see_reports_without_the_form(sign_in, alice, bob, row):
     upload(sign_in(alice), row, DATA)
     models.Membership.objects.filter(user=bob).update(role="viewer")

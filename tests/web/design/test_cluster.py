@@ -12,6 +12,7 @@ from tests.support.pages import form_data
 pytestmark = pytest.mark.django_db
 
 
+@pytest.mark.slow
 def test_another_version_is_told_in_a_sentence_and_saved_on_request(sign_in, team, alice):
     plan = example("iscsi-2node-2025")
     row = create_plan(team=team, plan=plan, by=alice)

@@ -189,6 +189,7 @@ def test_one_press_creates_a_whole_plan_that_is_not_blocked(web, row):
     assert {"directory/domain", "networks/*/subnet", "storage/type"} <= to_ask
 
 
+@pytest.mark.slow
 def test_the_next_cluster_of_a_deal_continues_names_and_addresses(web, row, team, alice):
     other = create_plan(team=team, plan=stored(row), by=alice)
     PlanRow.objects.filter(pk=row.pk).update(cluster="Production")
@@ -255,6 +256,7 @@ def test_names_below_the_bars_do_not_touch_each_other(names, room, labels):
     assert tuple(fitting_names(names, room)) == labels
 
 
+@pytest.mark.slow
 def test_processors_may_be_sized_by_measured_use(web, team, alice):
     """160 vCPUs, of which 80 are measured.
 
@@ -291,6 +293,7 @@ def test_processors_may_be_sized_by_measured_use(web, team, alice):
     assert web.get(address(row)).context["sizing"]["basis"].value() == "peak"
 
 
+@pytest.mark.slow
 def test_vcpus_memory_and_disks_may_grow_differently(web, row):
     web.post(address(row), {**USUAL, "storage": "iscsi", "growth_memory": "50"})
 

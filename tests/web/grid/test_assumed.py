@@ -46,6 +46,7 @@ def tag_of(page, name):
     return re.search(rf'<(?:input|select)[^>]* name="{name}"[^>]*>', page)[0]
 
 
+@pytest.mark.slow
 def test_a_plan_without_assumptions_shows_none(web, team, alice):
     plan = example("iscsi-6node-2022")
     row = create_plan(team=team, plan=plan, by=alice)
@@ -76,6 +77,7 @@ def test_confirming_a_field_leaves_the_others(web, row):
     assert summary == "Assumptions confirmed: MPIO installed on all nodes"
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("slug", "name"),
     [("vms", "vms-0-disks-volume"), ("adapters/interfaces", "meets-1-0-via")],
@@ -94,6 +96,7 @@ def test_one_cell_is_confirmed_with_every_value_that_it_shows(web, row, slug, na
     assert "Assumed" not in tag_of(after, name)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("title", "slug", "cell"),
     [
@@ -115,6 +118,7 @@ def test_change_opens_the_first_value_concerned(web, row, title, slug, cell):
     assert f'id="{anchor}"' in web.get(address).content.decode()
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize("section", PLAN_SECTIONS, ids=lambda section: section.slug)
 def test_all_of_a_section_are_confirmed_with_one_press(web, row, section):
     url = step(row, section.slug)
@@ -143,6 +147,7 @@ def test_a_button_of_a_node_confirms_what_is_assumed_of_this_node(web, row):
     assert all(place.startswith(f"nodes/{name}/") for place in gone)
 
 
+@pytest.mark.slow
 def test_what_was_typed_is_saved_with_a_confirmed_field(web, row):
     """Also where the confirmed item gets a new name in the same step."""
     url = reverse("plan-item", args=[row.code, "servers", "nodes", 2])

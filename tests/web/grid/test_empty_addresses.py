@@ -17,6 +17,7 @@ FIELDS = {
 }
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("tab", FIELDS)
 def test_a_button_fills_the_addresses_of_its_page(web, team, alice, tab):
     before = example("iscsi-2node-2025")

@@ -123,6 +123,7 @@ def test_memory_is_metered_where_it_is_decided(web, sized, slug, metered):
     assert ("memory-bar" in page) is metered
 
 
+@pytest.mark.slow
 def test_a_live_answer_says_its_counts_and_a_page_does_not(web, stored):
     row = stored()
     url = step_url(row, "platform")
@@ -136,6 +137,7 @@ def test_a_live_answer_says_its_counts_and_a_page_does_not(web, stored):
     assert "hx-swap-oob" not in first.content.decode()
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("number", "drawn"), [(0, False), (PICTURED_NODES, True), (PICTURED_NODES + 1, False)]
 )
@@ -175,6 +177,7 @@ def test_two_findings_about_one_thing_are_both_said(web, stored):
     assert [each for each in messages if escape(each) not in answer.content.decode()] == []
 
 
+@pytest.mark.slow
 def test_a_finding_is_accepted_from_the_panel_and_the_page_is_checked_anew(web, stored):
     row = stored()
     fold = acceptable(panel_of(web, row, "platform"))
@@ -205,6 +208,7 @@ def test_the_panel_says_what_an_acceptance_lacks(web, stored, missing):
     assert now().accepted == ()
 
 
+@pytest.mark.slow
 def test_a_finding_of_the_unsaved_page_cannot_be_accepted_yet(web, stored):
     row = stored()
     fold = acceptable(panel_of(web, row, "platform"))
@@ -249,6 +253,7 @@ def test_without_script_accepting_comes_back_to_the_section(web, stored):
     assert now().accepted
 
 
+@pytest.mark.slow
 def test_the_panel_links_to_the_finding_in_the_review(web, stored):
     row = stored()
     fold = acceptable(panel_of(web, row, "platform"))
@@ -261,6 +266,7 @@ def test_the_panel_links_to_the_finding_in_the_review(web, stored):
     assert f'id="{anchor[1:]}"' in review
 
 
+@pytest.mark.slow
 def test_an_accepted_finding_takes_the_id_of_the_button_that_had_the_focus(web, stored):
     row = stored()
     context = panel_of(web, row, "platform")

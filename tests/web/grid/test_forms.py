@@ -418,6 +418,7 @@ def test_places_are_said_in_words():
     assert position_text(plan, ("quorum", "witness", "volume")) == "Witness volume"
 
 
+@pytest.mark.slow
 def test_a_unit_describes_its_field():
     form = PartForm(None, kind=Node, original=a_node(), plan=a_plan(), prefix="item")
     page = render_crispy_form(form, form.helper)

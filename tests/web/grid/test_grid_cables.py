@@ -48,6 +48,7 @@ def test_what_is_proposed_is_no_value_of_the_plan(web, row):
     assert dumps(now(row)) == before
 
 
+@pytest.mark.slow
 def test_an_entered_length_is_stored_and_can_be_taken_back(web, row):
     page = tab_url(row.code, "adapters/nics")
     before = dumps(now(row))
@@ -60,6 +61,7 @@ def test_an_entered_length_is_stored_and_can_be_taken_back(web, row):
     assert dumps(now(row)) == before
 
 
+@pytest.mark.slow
 def test_filling_down_a_proposal_enters_nothing(web, row):
     page = tab_url(row.code, "adapters/nics")
     before = dumps(now(row))
@@ -111,6 +113,7 @@ def test_a_cable_that_was_moved_is_right_everywhere(web, row):
     assert "SW-SAN-A" not in scripts
 
 
+@pytest.mark.slow
 def test_a_bmc_and_an_array_port_that_were_moved_are_right_everywhere(web, row):
     bmc = {"management_switch": "SW-LAN-B", "management_switch_port": "1/1/40"}
     port = {"switch": "SW-LAN-B", "switch_port": "1/1/41"}

@@ -88,6 +88,7 @@ def test_more_columns_saves_nothing_loses_nothing_and_stays(web, row):
     assert "nodes-1-processor_slat" not in form_data(web.get(nodes_page(row)))
 
 
+@pytest.mark.slow
 def test_a_rare_column_is_shown_where_it_needs_a_look(web, row):
     web.post(nodes_page(row), {**form_data(web.get(nodes_page(row))), "columns-nodes": "more"})
     every = form_data(web.get(nodes_page(row)))

@@ -52,6 +52,7 @@ def accepted(subject):
     return AcceptedFinding(rule="some-rule", subject=subject, reason="-", by="-", on="2026-01-31")
 
 
+@pytest.mark.sampled(7)
 @pytest.mark.parametrize("total", ["999999999999", "9" * 5000, "-1", "x", "401"])
 @pytest.mark.parametrize("button", ["stay", "add-vms", "paste-vms", "like"])
 def test_a_number_of_rows_that_no_page_has_is_a_bad_request(web, stored, total, button):
@@ -147,6 +148,7 @@ def test_an_address_stays_in_its_network_when_another_adapter_takes_it_over():
     assert node.interfaces == (Interface(network="LAN", via="A", address="10.0.0.9"),)
 
 
+@pytest.mark.slow
 def test_adapters_that_trade_names_on_every_node_take_all_that_names_them_along(web, stored):
     nics = (a_nic("NIC1"), a_nic("NIC2"))
     switch = VirtualSwitch(name="VMs", via="NIC1")
@@ -185,6 +187,7 @@ def test_pasted_rows_cost_the_same_in_a_plan_of_many_vms(web, stored, monkeypatc
     assert costs[0] == costs[1]
 
 
+@pytest.mark.slow
 def test_a_pasted_row_of_another_page_is_put_in_as_it_stands(web, stored):
     disk = VmDisk(name="System", size_gib=60.0)
     vms = [a_vm(f"VM{at:03}", memory_gib=at + 1.0, disks=(disk,)) for at in range(40)]
@@ -212,6 +215,7 @@ def test_many_removed_rows_are_looked_for_in_the_plan_once(web, stored, monkeypa
     assert asked == [("vms", "VM0", "VM2")]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "forged",
     [
@@ -260,6 +264,7 @@ def test_laying_out_identically_says_what_would_lose_its_adapter_and_saves_nothi
 ODD = ("a/b", "100%", "%2F", 'say "so"', "<b>&amp;</b>", "two\nlines", " padded ", "n" * 200, "ß")
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("slug", ["networks", "nodes", "adapters", "storage", "vms"])
 def test_saving_a_page_of_odd_names_untouched_changes_nothing(web, stored, slug, odd_plan):
     row = stored(odd_plan)
@@ -302,6 +307,7 @@ def odd_plan():
     )
 
 
+@pytest.mark.slow
 def test_a_value_is_filled_down_to_the_vms_of_later_pages(web, stored):
     vms = tuple(a_vm(f"VM{at:02}", vcpus=2) for at in range(40))
     row = stored(a_plan(vms=vms))

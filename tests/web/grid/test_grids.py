@@ -88,6 +88,7 @@ def test_a_new_row_without_a_name_is_refused_with_its_words_kept(web, stored):
     assert now(row).networks == ()
 
 
+@pytest.mark.slow
 def test_two_names_that_look_alike_are_one(web, stored):
     row = stored("iscsi-6node-2022")
     sent(web, url(row, "nodes"), nodes__0__name="HV\u00a001")
@@ -98,6 +99,7 @@ def test_two_names_that_look_alike_are_one(web, stored):
     assert [node.name for node in now(row).nodes[:2]] == ["HV 01", "CHV-N02"]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("cell", "text", "words"),
     [
@@ -309,6 +311,7 @@ def test_add_n_like_this_saves_the_page_and_continues_names_and_addresses(web, s
     assert "HV02 to HV04 were added like HV01." in page
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize("count", ["", "0", "64", "-1", "three", "9" * 40])
 def test_add_n_refuses_a_number_it_cannot_mean(web, stored, count):
     row = stored(a_plan(a_node("HV01")))
@@ -429,6 +432,7 @@ def test_pasted_rows_are_put_in_by_their_heads_and_saved_only_then(web, stored):
     assert (two.name, two.memory_gib, two.processor.vendor) == ("HV02", 1024, "intel")
 
 
+@pytest.mark.slow
 def test_a_pasted_row_of_another_page_changes_that_member(web, stored):
     vms = tuple(Vm(name=f"VM{at:03d}", vcpus=2, priority="high") for at in range(50))
     row = stored(a_plan(vms=vms))
@@ -456,6 +460,7 @@ def test_pasted_words_that_are_no_choice_stay_and_are_said(web, stored):
     assert now(row).nodes == ()
 
 
+@pytest.mark.slow
 def test_more_pasted_rows_than_a_page_holds_are_said_not_dropped_in_silence(web, stored):
     row = stored(a_plan())
     text = "\n".join(f"VM{at}\t1\t2" for at in range(MAX_ROWS + 5))
@@ -465,6 +470,7 @@ def test_more_pasted_rows_than_a_page_holds_are_said_not_dropped_in_silence(web,
     assert f"{MAX_ROWS} of {MAX_ROWS + 5} were taken" in shown.content.decode()
 
 
+@pytest.mark.slow
 def test_the_fullest_page_of_vms_can_be_saved(web, stored):
     row = stored(a_plan())
     address = url(row, "vms")
@@ -493,6 +499,7 @@ def test_too_many_rows_at_once_is_a_bad_request(web, stored):
     assert answer.status_code == 400
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("vms", [10, 200, 8000])
 def test_a_page_of_the_vm_grid_is_small_whatever_the_number_of_vms(web, stored, vms):
     row = stored(
@@ -508,6 +515,7 @@ def test_a_page_of_the_vm_grid_is_small_whatever_the_number_of_vms(web, stored, 
     assert page.count(b"<") - page.count(b"</") <= 1_500
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("page", "first"),
     [("nics", ("nics-0-of", "HV08")), ("interfaces", ("meets-0-was", "HV37"))],

@@ -117,6 +117,7 @@ def test_a_choice_is_asked_again_when_the_other_value_moved(web, row, network, b
     assert stored() == lan(vlan=13)
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     "extra", [{"seen": "x"}, {"seen": ""}, {"seen": "99"}, {VLAN: "both", "seen": "2"}]
 )
@@ -130,6 +131,7 @@ def test_what_no_page_offers_chooses_nothing(web, row, network, bob, extra):
     assert stored() == lan(vlan=11)
 
 
+@pytest.mark.slow
 def test_my_own_other_window_is_called_that(web, row, network, alice):
     mine = {**form_data(web.get(network)), "item-vlan": "12"}
     save_plan(row=row, plan=lan(vlan=11), version=1, by=alice)
@@ -208,6 +210,7 @@ def test_typing_at_an_old_version_is_checked_and_stores_nothing(web, row, networ
     assert stored() == lan(vlan=11)
 
 
+@pytest.mark.slow
 def test_cells_of_a_grid_go_together_and_a_cell_changed_by_both_is_asked_for(web, row, bob):
     page = tab_url(row.code, "networks")
     mine = {**form_data(web.get(page)), "networks-0-vlan": "12", "networks-1-mtu": "9000"}
@@ -312,6 +315,7 @@ def test_undo_of_a_new_item_goes_back_to_the_section(web, row):
     assert answer["Location"] == tab_url(row.code, "networks")
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     "back", ["", "https://example.org/", "//example.org", "/plans/", "/nowhere/", "\n"]
 )

@@ -49,6 +49,7 @@ def create(web, address, typed, words):
     return answer
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("slug", "field", "words"),
     [
@@ -106,6 +107,7 @@ def test_a_name_that_may_mean_several_things_is_not_created_with_all(web, row):
     assert set(offers) == {"Create virtual switch X", "Create team X", "Create NIC X"}
 
 
+@pytest.mark.slow
 def test_the_findings_offer_it_before_anything_is_saved(web, row):
     address = section(row, "adapters")
     data = {**form_data(web.get(address)), "nics-0-switch": "SW-A"}
@@ -116,6 +118,7 @@ def test_the_findings_offer_it_before_anything_is_saved(web, row):
     assert now(row).switches == ()
 
 
+@pytest.mark.slow
 def test_an_item_page_has_a_field_for_a_new_name_beside_every_choice(web, row):
     node = item(row, "servers", "nodes", 1)
     adapters = item(row, "networks", "nodes", 1)
@@ -147,6 +150,7 @@ def test_a_new_network_joins_those_for_live_migration(web, row):
     assert now(row).live_migration.networks == ("LAN", "LM")
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("token", ["switches:", "nonsense:X", "switches", f"switches:{'x' * 201}"])
 def test_what_was_not_offered_creates_nothing(web, row, token):
     address = section(row, "adapters")

@@ -19,6 +19,7 @@ def row(team, alice):
     return create_plan(team=team, plan=plan, by=alice)
 
 
+@pytest.mark.slow
 def test_one_press_answers_what_has_a_recommended_value(web, row):
     url = tab_url(row.code, "platform")
     page = web.get(url)

@@ -59,10 +59,11 @@ LONG = dict.fromkeys(
         *("article-fc", "article-3nic-iscsi", "broken-everything"),
         *("article-2nic-lab", "half-done-2019"),
     ),
-    pytest.mark.slow,
+    pytest.mark.very_slow,
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [pytest.param(n, marks=LONG.get(n, ())) for n in NAMES])
 def test_saving_every_page_unchanged_changes_nothing(web, stored, name):
     row = stored(name)
@@ -76,6 +77,7 @@ def test_saving_every_page_unchanged_changes_nothing(web, stored, name):
     assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_every_section_page_renders(web, stored, name):
     row = stored(name)
@@ -156,6 +158,7 @@ def test_references_follow_a_renamed_item(web, stored):
     assert len(followed) > 0
 
 
+@pytest.mark.slow
 def test_a_host_address_follows_a_renamed_nic(web, stored):
     row = stored("article-3nic-iscsi")
     node = now(row).nodes[0]
@@ -170,6 +173,7 @@ def test_a_host_address_follows_a_renamed_nic(web, stored):
     assert after == ["Renamed" if via == used else via for via in before]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("button", "names"),
     [
@@ -191,6 +195,7 @@ def test_row_buttons_keep_what_was_typed_and_save_nothing(web, stored, button, n
     assert now(row) == before
 
 
+@pytest.mark.slow
 def test_rows_copied_and_removed_are_saved(web, stored):
     row = stored()
     url = item_url(row, "networks", "nodes", 1)
@@ -209,6 +214,7 @@ def test_a_card_has_each_field_once(web, stored):
     assert {name: values for name, values in names.items() if len(values) > 1} == {}
 
 
+@pytest.mark.slow
 def test_a_row_that_another_row_needs_is_not_removed(web, stored):
     row = stored()
     url = item_url(row, "networks", "nodes", 1)
@@ -219,6 +225,7 @@ def test_a_row_that_another_row_needs_is_not_removed(web, stored):
     assert [nic.name for nic in now(row).nodes[0].nics] == ["NIC1", "NIC2"]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("total", "status"), [("64", 302), ("401", 400), ("x", 400), ("-1", 400)])
 def test_the_number_of_rows_is_bounded(web, stored, total, status):
     row = stored()
@@ -323,6 +330,7 @@ def test_a_change_in_another_section_is_no_clash(web, stored, bob):
     assert (now(row).title, now(row).quorum.witness.type) == ("Theirs", "cloud")
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("version", ["", "0", "2", "x", "99999999999999"])
 def test_a_version_that_never_was_is_refused(web, stored, version):
     row = stored()
@@ -422,6 +430,7 @@ def test_a_viewer_looks_but_cannot_save(client, stored, team):
     assert client.post(url, {"version": "1"}).status_code == 404
 
 
+@pytest.mark.slow
 def test_queries_do_not_grow_with_the_plan(web, stored, django_assert_num_queries):
     other, small, large = stored("article-fc"), stored(), stored("fc-8node-2025")
     web.get(step_url(other, "nodes"))
@@ -476,6 +485,7 @@ def test_an_accepted_finding_follows_a_renamed_node(web, stored, alice):
     assert subjects == ["nodes/A%2FB/nics/NIC1", "nodes/HV011"]
 
 
+@pytest.mark.slow
 def test_save_and_next_leads_from_item_to_item_and_from_the_last_to_its_section(web, stored):
     row = stored("iscsi-6node-2022")
     first, last = (item_url(row, "servers", "nodes", number) for number in (1, 6))
@@ -493,6 +503,7 @@ def page_texts(web, row):
     return {page.title: web.get(page.url(row.code)).text for page in PAGES.values()}
 
 
+@pytest.mark.slow
 def test_every_page_of_a_plan_names_who_looks_too(sign_in, stored, alice, bob):
     row = stored()
     sign_in(bob).get(step_url(row, "nodes"))
@@ -502,6 +513,7 @@ def test_every_page_of_a_plan_names_who_looks_too(sign_in, stored, alice, bob):
     assert [at for at, text in pages.items() if "Also viewing: Bob</p>" not in text] == []
 
 
+@pytest.mark.slow
 def test_every_page_of_a_plan_is_marked_in_its_place(web, stored):
     row = stored()
 

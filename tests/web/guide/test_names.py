@@ -132,6 +132,7 @@ def renamed(markdown, known, meant=MEANT):
             )
 
 
+@pytest.mark.slow
 def test_every_bold_word_of_the_guide_is_on_a_page():
     found = list(renamed(GUIDE.read_text(), names()))
 
@@ -155,6 +156,7 @@ def test_a_renamed_button_is_found():
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("template", "found"),
     [

@@ -47,6 +47,7 @@ def change(user, comment, do, text=""):
     return web_of(user).post(where, {"do": do, "text": text})
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("query", "words"),
     [
@@ -76,6 +77,7 @@ def test_the_place_that_is_meant_is_offered_first(row, alice, query, words):
     assert page.context["offered"][0].words == words
 
 
+@pytest.mark.slow
 def test_a_comment_stands_at_its_place_and_is_counted(row, bob, alice):
     answer = say(bob, row, about="subject=networks/LAN&field=vlan")
 
@@ -160,6 +162,7 @@ def test_only_own_words_are_changed_and_only_for_a_while(row, alice, bob):
     assert Comment.objects.get().text == "Second"
 
 
+@pytest.mark.slow
 def test_a_deleted_comment_keeps_its_place_and_loses_its_words(row, alice, bob):
     say(alice, row, "A secret")
     mine = Comment.objects.get()
@@ -193,6 +196,7 @@ def told():
     return sorted(CommentNotice.objects.values_list("user__name", flat=True))
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
@@ -282,6 +286,7 @@ def test_hostile_words_stay_text(row, alice):
     )
 
 
+@pytest.mark.slow
 def test_comments_cost_the_same_however_many(row, alice):
     web = web_of(alice)
     counts = []
@@ -295,6 +300,7 @@ def test_comments_cost_the_same_however_many(row, alice):
     assert counts[0] == counts[1]
 
 
+@pytest.mark.slow
 def test_guests_read_what_is_marked_for_them_and_answer_it(row, alice, bob, mallory):
     Guest.objects.create(plan=row, user=mallory, role="reviewer")
     say(alice, row, "Between us")
@@ -323,6 +329,7 @@ def test_a_guest_cannot_answer_what_is_for_the_team(row, alice, mallory):
     assert not CommentNotice.objects.filter(user=mallory).exists()
 
 
+@pytest.mark.slow
 def test_comments_on_all_options_are_one_thread(team, alice, bob):
     deal = a_deal(team, alice)
     say(alice, deal["A"], "About the array")
@@ -343,6 +350,7 @@ def test_comments_on_all_options_are_one_thread(team, alice, bob):
     assert drives.answers.get().plan == deal["B"]
 
 
+@pytest.mark.slow
 def test_guests_read_the_comments_on_the_options_that_they_see(team, alice, mallory):
     deal = a_deal(team, alice)
     Guest.objects.create(plan=deal["A"], user=mallory, role="reviewer")

@@ -86,6 +86,7 @@ def report_of(outcome):
     return ValidationReport((), "", "", (ReportedTest("Network", "Ping", outcome, ""),))
 
 
+@pytest.mark.slow
 def test_at_no_point_of_a_deal_is_the_next_step_wrong(web, client, team, alice, release):
     web.post(reverse("plan-quick-start"), {**SENT, "team": team.pk})
     row = PlanRow.objects.get()
@@ -147,6 +148,7 @@ def test_at_no_point_of_a_deal_is_the_next_step_wrong(web, client, team, alice, 
     assert state(web, row) == ("Nothing to do", "In operation", end)
 
 
+@pytest.mark.slow
 def test_a_complete_plan_without_a_proposal_is_built_and_handed_over(web, complete, alice):
     assert state(web, complete)[2].startswith("Send the proposal to ")
     release_plan(row=complete, by=alice, status="approval")
@@ -183,6 +185,7 @@ def test_a_complete_plan_without_a_proposal_is_built_and_handed_over(web, comple
     assert state(web, complete) == ("Your turn", "Built", "Hand over to operations")
 
 
+@pytest.mark.slow
 def test_an_offer_that_ended_or_was_declined_is_our_turn(web, client, complete, alice, monkeypatch):
     today = timezone.localdate()
     release_plan(row=complete, by=alice, status="approval", valid_until=today)
@@ -200,6 +203,7 @@ def test_an_offer_that_ended_or_was_declined_is_our_turn(web, client, complete, 
     assert "Too dear" in web.get(reverse("plan", args=[complete.code])).text
 
 
+@pytest.mark.slow
 def test_a_release_that_was_withdrawn_is_a_draft_again(web, complete, alice):
     release = release_plan(row=complete, by=alice, status="approval")
     assert state(web, complete)[1] == "Sent"
@@ -209,6 +213,7 @@ def test_a_release_that_was_withdrawn_is_a_draft_again(web, complete, alice):
     assert state(web, complete)[1] == "Draft"
 
 
+@pytest.mark.slow
 def test_the_deal_of_a_former_client_is_over(web, complete, alice):
     release_plan(row=complete, by=alice, status="approval")
     mark(web, complete, stage="accepted")
@@ -224,6 +229,7 @@ def test_the_deal_of_a_former_client_is_over(web, complete, alice):
     assert deal_of(PlanRow.objects.get(pk=complete.pk)).stage == "draft"
 
 
+@pytest.mark.slow
 def test_only_the_next_stage_can_be_entered(web, complete):
     for sent in ({"stage": "ordered"}, {"stage": "operation"}, {"undo": "ordered"}):
         assert "Not changed: the plan is at another stage now." in mark(web, complete, **sent).text

@@ -92,6 +92,7 @@ def test_two_revisions_side_by_side(row, sign_in, alice):
     assert '<ins><span class="visually-hidden">Added: </span>Third</ins>' in page.text
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("asked", "shown"),
     [
@@ -174,6 +175,7 @@ def test_a_copy_of_an_old_revision(row, sign_in, alice):
     assert made.revisions.get().summary == "Copied from revision 2 of Second"
 
 
+@pytest.mark.slow
 def test_a_comparison_is_made_as_pdf(row, sign_in, alice):
     web = sign_in(alice)
     here = address("plan-history-comparison", row, **{"from": 2, "to": 4})

@@ -45,6 +45,7 @@ def verdicts(web, row, team):
     }
 
 
+@pytest.mark.slow
 def test_a_proposal_is_supported_on_every_page_although_questions_wait(row, team, alice, sign_in):
     found = verdicts(sign_in(alice), row, team)
 
@@ -60,6 +61,7 @@ def test_the_client_reads_the_same(row, alice, client):
     assert "subject to certification of all hardware in the Windows Server Catalog." in page
 
 
+@pytest.mark.slow
 def test_a_plan_to_build_by_is_incomplete_on_every_page_until_they_are_answered(
     row, team, alice, sign_in
 ):

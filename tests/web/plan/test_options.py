@@ -49,6 +49,7 @@ def test_a_plan_shows_its_options_and_what_differs(sign_in, alice, deal):
     assert [each.state for each in options] == ["", ""]  # nobody recommended one
 
 
+@pytest.mark.slow
 def test_a_guest_sees_the_option_that_they_were_invited_to(sign_in, mallory, deal):
     Guest.objects.create(plan=deal["B"], user=mallory)
     web = sign_in(mallory)
@@ -61,6 +62,7 @@ def test_a_guest_sees_the_option_that_they_were_invited_to(sign_in, mallory, dea
     assert {each.price for each in web.get(page_of(deal["B"])).context["options"]} == {""}
 
 
+@pytest.mark.slow
 def test_the_list_counts_the_options_until_the_client_accepts_one(sign_in, alice, mallory, deal):
     Guest.objects.create(plan=deal["A"], user=mallory)
     assert "1 node, 2 options" in sign_in(alice).get("/plans/").text
@@ -70,6 +72,7 @@ def test_the_list_counts_the_options_until_the_client_accepts_one(sign_in, alice
     assert "2 options" not in sign_in(alice).get("/plans/").text
 
 
+@pytest.mark.slow
 def test_an_option_is_added_on_the_page_of_the_plan(sign_in, alice, deal):
     answer = sign_in(alice).post(reverse("plan-option-add", args=[deal["B"].code]), follow=True)
 
@@ -77,6 +80,7 @@ def test_an_option_is_added_on_the_page_of_the_plan(sign_in, alice, deal):
     assert "Option C added" in answer.text
 
 
+@pytest.mark.slow
 def test_the_proposal_is_that_of_the_deal_whichever_option_is_open(sign_in, alice, deal):
     web = sign_in(alice)
 
@@ -85,6 +89,7 @@ def test_the_proposal_is_that_of_the_deal_whichever_option_is_open(sign_in, alic
         assert page.context["row"] == deal["A"]
 
 
+@pytest.mark.slow
 def test_an_option_that_was_not_accepted_is_read_only_and_its_proposal_is_not(sign_in, alice, deal):
     plan = replace(snapshot(deal["A"]), windows_server="2022")
     first = save_plan(row=deal["A"], plan=plan, version=1, by=alice)
@@ -100,6 +105,7 @@ def test_an_option_that_was_not_accepted_is_read_only_and_its_proposal_is_not(si
     assert web.get(reverse("plan-delete", args=[first.code])).status_code == 200
 
 
+@pytest.mark.slow
 def test_a_closed_option_says_which_one_goes_on(sign_in, alice, mallory, deal):
     accept(release(deal["A"], alice), alice, "B")
     Guest.objects.create(plan=deal["A"], user=mallory, role="editor")
@@ -110,6 +116,7 @@ def test_a_closed_option_says_which_one_goes_on(sign_in, alice, mallory, deal):
     assert (theirs.title, theirs.url) == ("The client accepted another option", "")
 
 
+@pytest.mark.slow
 def test_the_deal_goes_on_with_the_accepted_option(sign_in, alice, deal):
     accept(release(deal["A"], alice), alice, "B")
     web = sign_in(alice)
@@ -124,6 +131,7 @@ def test_the_deal_goes_on_with_the_accepted_option(sign_in, alice, deal):
     assert page_of(deal["B"]) in web.get("/plans/").text
 
 
+@pytest.mark.slow
 def test_an_acceptance_on_paper_names_its_option(sign_in, alice, deal):
     web, mark = sign_in(alice), reverse("plan-stage", args=[deal["A"].code])
     release(deal["A"], alice)
@@ -196,6 +204,7 @@ def test_over_the_api_a_closed_option_is_refused_and_each_option_is_listed(alice
     assert found == {"A": (None, str(deal["B"].code)), "B": (str(code), None)}
 
 
+@pytest.mark.slow
 def test_a_deal_is_one_line_with_the_accepted_option(sign_in, alice, deal):
     web = sign_in(alice)
 
@@ -211,6 +220,7 @@ def test_a_deal_is_one_line_with_the_accepted_option(sign_in, alice, deal):
     assert web.get("/plans/", {"verdict": "unsupported"}).context["page"].paginator.count == 0
 
 
+@pytest.mark.slow
 def test_the_next_step_is_that_of_the_accepted_option_after_an_update_of_the_rules(
     sign_in, alice, deal
 ):

@@ -163,6 +163,7 @@ def test_hardware_is_entered_once_for_each_model(web, team, alice):
     assert answer.context["next"].url == reverse("plan-questions-hardware", args=[row.code])
 
 
+@pytest.mark.slow
 def test_after_a_quick_start_the_page_leads_to_answers_and_assumptions(hub):
     answers = Answers(
         client="Contoso",
@@ -190,6 +191,7 @@ def test_an_empty_plan_starts_with_its_vms(hub):
     assert 'class="pic ' not in answer.text
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("role", ["viewer", "reviewer"])
 @pytest.mark.parametrize("name", ["half-done-2019", "broken-everything", "iscsi-2node-2025"])
 @pytest.mark.parametrize("guest", [False, True])
@@ -219,6 +221,7 @@ def test_every_page_is_one_press_away(hub):
         assert f'href="{url}"' in answer.text, url
 
 
+@pytest.mark.slow
 def test_every_diagram_is_offered_as_a_file(web, hub):
     answer = hub(an_example("article-fc"))
 
@@ -239,6 +242,7 @@ def test_every_diagram_is_offered_as_a_file(web, hub):
         assert web.get(url).text.startswith("<svg ")
 
 
+@pytest.mark.slow
 def test_saves_comments_and_releases_are_what_happened(sign_in, team, alice, bob, mallory):
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
     start_thread(row=row, text="Who orders?", by=bob, section="nodes", for_guests=False)
@@ -349,6 +353,7 @@ def test_an_empty_plan_names_what_the_sum_needs():
     assert [each.words for each in meter.missing] == ["nodes", "virtual machines"]
 
 
+@pytest.mark.slow
 def test_frequent_tasks_are_two_clicks_from_the_page_of_a_plan(web, team, alice):
     """Change a VLAN, let a switch fail, read off serial numbers, send the client a question."""
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)

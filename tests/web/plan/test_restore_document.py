@@ -58,6 +58,7 @@ def test_a_document_of_today_changes_nothing(row, alice, web):
     assert row.version == 1
 
 
+@pytest.mark.slow
 def test_a_plan_that_was_never_here_is_shown_first_then_stored(row, alice, web):
     _, pdf = issued(row, alice)
     text = revision_text(row.revisions.get()).replace("Two-node", "Twin")
@@ -91,6 +92,7 @@ def test_what_was_not_shown_is_not_stored(row, web):
     assert web.post(address(row), {"version": 1, "held": "made:up"}).status_code == 400
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("data", "words"),
     [

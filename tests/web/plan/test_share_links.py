@@ -82,6 +82,7 @@ def test_an_address_without_its_last_slash_leaves_no_trace_either(client, kind):
     assert answer.headers["Cache-Control"] == "private, no-store"
 
 
+@pytest.mark.slow
 def test_every_link_that_no_longer_works_says_whom_to_ask(client, share, row, team, alice, bob):
     unknown = dead(client, f"/s/{'x' * 43}/")
     ended, at_ended = share()
@@ -132,6 +133,7 @@ def test_a_link_works_until_it_expires(client, share, seconds, status):
     assert client.get(address).status_code == status
 
 
+@pytest.mark.slow
 def test_a_link_shows_the_newest_revision_or_always_the_same(client, share, row, alice):
     _, newest = share()
     _, first = share(revision=1)
@@ -253,6 +255,7 @@ def test_a_locked_plan_gives_no_pdf(client, share):
 # The PDF
 
 
+@pytest.mark.slow
 def test_a_visitor_has_the_pdf_made_and_downloads_it(client, share, row):
     _, address = share(revision=1)
 
@@ -291,6 +294,7 @@ def test_a_visitor_does_not_begin_again_what_just_failed(client, share, row):
 # Making and ending
 
 
+@pytest.mark.slow
 def test_an_address_can_be_copied_sent_and_locked_again_and_is_stored_sealed(
     sign_in, row, client, alice, settings, mail_server, django_capture_on_commit_callbacks
 ):
@@ -322,6 +326,7 @@ def test_an_address_can_be_copied_sent_and_locked_again_and_is_stored_sealed(
     assert web.get(page).context["address"] == ""
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("field", "value"),
     [
@@ -373,6 +378,7 @@ def test_a_link_rests_with_its_creator_until_somebody_takes_it_over(
     assert Event.objects.first().kind in ("link.kept", "link.viewed")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("days_left", "works_days"), [(-400, 30), (10, 40), (350, 365)])
 def test_a_link_that_nobody_ended_works_longer(
     client, sign_in, share, row, alice, days_left, works_days
@@ -503,6 +509,7 @@ def test_the_headline_tells_the_worst_that_the_plan_knows(client, team, alice, s
     assert 'data-verdict="supported"' not in head
 
 
+@pytest.mark.slow
 def test_a_new_link_offers_what_was_released_and_marks_a_draft(client, share, row, alice, sign_in):
     _, before = share()
     draft = client.get(before).text

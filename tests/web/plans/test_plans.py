@@ -88,6 +88,7 @@ def test_a_guest_sees_neither_stage_nor_price(web, sign_in, stored, mallory, ali
     assert 'class="track"' not in sign_in(mallory).get(url("plan", row)).text
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("query", "shown"),
     [
@@ -109,6 +110,7 @@ def test_the_list_is_searched(web, stored, query, shown):
     assert [row.title for row in rows] == shown
 
 
+@pytest.mark.slow
 def test_the_list_is_paged(web, team, alice):
     for number in range(26):
         create_plan(team=team, plan=a_plan(title=f"Plan {number}"), by=alice)
@@ -119,6 +121,7 @@ def test_the_list_is_paged(web, team, alice):
     assert (len(first), [row.title for row in second]) == (25, ["Plan 0"])
 
 
+@pytest.mark.slow
 def test_queries_of_the_list_do_not_grow(
     web, stored, django_assert_num_queries, django_assert_max_num_queries
 ):
@@ -159,6 +162,7 @@ def test_a_form_without_a_file_leads_to_where_it_is_chosen(web, team):
     assert page.count('id="id_file_file"') == 1
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize("name", NAMES)
 def test_a_plan_is_made_from_an_example(web, team, name):
     web.post(reverse("plan-from-example", args=[name]), {"team": team.pk})
@@ -184,6 +188,7 @@ def test_nobody_makes_plans_in_a_team_of_others(web, mallory):
     assert not PlanRow.objects.exists()
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("name", NAMES)
 def test_a_plan_downloaded_as_json_is_read_back(web, team, stored, name):
     row = stored(name)
@@ -198,6 +203,7 @@ def test_a_plan_downloaded_as_json_is_read_back(web, team, stored, name):
     assert copies[0] == copies[1]
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("data", "name", "said"),
     [
@@ -245,6 +251,7 @@ def test_a_list_of_vms_is_no_plan_and_has_its_place(web, team):
     assert not PlanRow.objects.exists()
 
 
+@pytest.mark.slow
 def test_a_validation_report_starts_a_draft_that_says_what_is_missing(web, team):
     made = upload(web, team, VALIDATION_REPORT.read_bytes(), "Validation Report.htm")
 
@@ -257,6 +264,7 @@ def test_a_validation_report_starts_a_draft_that_says_what_is_missing(web, team)
     assert MISSING in web.get(made.url).text
 
 
+@pytest.mark.slow
 def test_half_a_validation_report_is_refused_with_the_cure(web, team):
     page = text(upload(web, team, VALIDATION_REPORT.read_bytes()[:100_000], "Report.htm"))
 
@@ -264,6 +272,7 @@ def test_half_a_validation_report_is_refused_with_the_cure(web, team):
     assert not PlanRow.objects.exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_every_finding_leads_to_a_page_and_a_field(web, stored, name):
     row = stored(name)
@@ -278,6 +287,7 @@ def test_every_finding_leads_to_a_page_and_a_field(web, stored, name):
             assert not anchor or f'id="{anchor}"' in pages[page], (each.finding.subject, each.url)
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("name", NAMES)
 def test_the_review_shows_every_finding(web, stored, name):
     row = stored(name)
@@ -392,6 +402,7 @@ def plan_routes(row):
     yield "plan-item-remove", item, "get post"
 
 
+@pytest.mark.slow
 def test_a_stranger_finds_nothing(client, stored, mallory):
     row = stored()
     client.force_login(mallory)
@@ -431,6 +442,7 @@ def test_without_a_session_every_page_asks_to_sign_in(client, stored):
     assert {each.url.partition("?")[0] for each in answers} == {reverse("account_login")}
 
 
+@pytest.mark.slow
 def test_plan_pages_are_not_stored_by_browsers(web, stored):
     row = stored()
 
@@ -439,6 +451,7 @@ def test_plan_pages_are_not_stored_by_browsers(web, stored):
             assert "no-store" in web.get(reverse(name, args=args))["Cache-Control"], name
 
 
+@pytest.mark.slow
 def test_names_are_shown_as_text_never_as_markup(web, team, alice):
     evil = "<script>alert(1)</script>\"'{{ 1 }}"
     row = create_plan(team=team, plan=a_plan(a_node(evil), title=evil), by=alice)
@@ -475,6 +488,7 @@ def test_a_copy_goes_together_with_what_a_colleague_removed(web, stored, bob):
     assert (now[:-1], len(now)) == (plan.vms[1:], len(plan.vms))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("count", "shown"), [(100, 100), (101, 100)])
 def test_the_review_of_many_places_stays_readable(web, team, alice, count, shown):
     nodes = [a_node(f"A-NAME-FAR-TOO-LONG-{number}") for number in range(count)]
@@ -499,6 +513,7 @@ def test_examples_like_first_projects_come_first_and_old_ones_are_named_so(web):
     assert page.count("Original article, Windows Server 2008 R2") == 3
 
 
+@pytest.mark.slow
 def test_a_plan_whose_windows_is_out_of_support_is_not_called_supported(web, stored):
     old, new = stored("article-3nic-iscsi"), stored("iscsi-2node-2025")
 

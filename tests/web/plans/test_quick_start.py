@@ -164,6 +164,7 @@ def test_fields_out_of_view_do_not_count(send, answers):
     assert (answers[0].array_vendor, answers[0].array_model) == (None, None)
 
 
+@pytest.mark.sampled(5)
 @pytest.mark.parametrize(
     ("changes", "field", "said"),
     [
@@ -229,6 +230,7 @@ def test_answers_that_make_no_plan_are_told_at_their_field(send, monkeypatch):
     assert "Usable capacity: The VMs need 60 TB" in page.text
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("changes", "field"),
     [
@@ -243,6 +245,7 @@ def test_answers_that_do_not_go_together_are_told(send, changes, field):
     assert list(errors(send(**changes))) == [field]
 
 
+@pytest.mark.slow
 def test_vms_come_from_an_export(send, web):
     page = send(**ROW, export=a_file())
 
@@ -252,6 +255,7 @@ def test_vms_come_from_an_export(send, web):
     assert "2 VMs imported from vms.csv. 1 row left out: powered off, or no VM." in told
 
 
+@pytest.mark.slow
 def test_an_export_with_a_gap_comes_in_and_the_gap_is_told(send, web):
     page = send(**ROW, export=a_file(EXPORT.replace(b"SQL01,8,64", b"SQL01,8,lots")))
 
@@ -260,6 +264,7 @@ def test_an_export_with_a_gap_comes_in_and_the_gap_is_told(send, web):
     assert "memory of SQL01 (&quot;lots&quot; in the file)" in web.get(page.url).text
 
 
+@pytest.mark.slow
 def test_an_export_is_kept_while_other_fields_are_wrong(send):
     page = send(**ROW, export=a_file(), nodes="")
     assert "Use the 2 VMs from vms.csv" in page.text
@@ -269,6 +274,7 @@ def test_an_export_is_kept_while_other_fields_are_wrong(send):
     assert {vm.name for vm in snapshot(PlanRow.objects.get()).vms} == {"SQL01", "WEB01"}
 
 
+@pytest.mark.slow
 def test_an_export_that_was_kept_can_be_dropped(send, answers):
     held = send(**ROW, export=a_file(), nodes="").context["form"].imported.as_text()
 
@@ -277,6 +283,7 @@ def test_an_export_that_was_kept_can_be_dropped(send, answers):
     assert answers[0].vms[0].name == "Small"
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("changes", "said"),
     [
@@ -292,12 +299,14 @@ def test_wrong_exports_are_told(send, changes, said):
     assert said in told
 
 
+@pytest.mark.slow
 def test_rows_and_an_export_are_too_much(send):
     (told,) = errors(send(export=a_file()))["export"]
 
     assert "clear the rows, or untick the file" in told
 
 
+@pytest.mark.slow
 def test_certifications_of_typed_models_come_from_the_library(send, team, alice):
     known = Certification(
         status="certified", windows_server="2022", checked_on="2026-03-01", note="With BIOS 2.1"

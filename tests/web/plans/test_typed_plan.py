@@ -50,8 +50,9 @@ def fill(web, address, wanted, row):
     assert page.status_code == 302, (address(row.code), said)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
-    "storage", ["iscsi", pytest.param("storage_spaces_direct", marks=pytest.mark.slow)]
+    "storage", ["iscsi", pytest.param("storage_spaces_direct", marks=pytest.mark.very_slow)]
 )
 def test_a_derived_plan_is_the_same_as_one_typed_page_by_page(web, alice, team, storage):
     derived = replace(derive(replace(TWO_NODES, storage=storage)), assumed=())

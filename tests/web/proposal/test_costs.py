@@ -67,6 +67,7 @@ def total_of(row, web):
     return int(total.total.replace(",", ""))
 
 
+@pytest.mark.slow
 def test_prices_that_found_the_servers_are_in_the_proposal(web, row):
     """Nobody enters them twice, and new storage is listed as missing."""
     assert web.get(address(row, "proposal")).context["costs"] is None
@@ -82,6 +83,7 @@ def test_prices_that_found_the_servers_are_in_the_proposal(web, row):
     assert (server.price, server.is_open) == ("10,000", False)
 
 
+@pytest.mark.slow
 def test_costs_compare_the_renewal_with_the_prices_of_the_proposal(web, priced):
     """64 cores at 315 for five years, or at 395 for the one until the last VM has moved."""
     at = address(priced, "proposal")
@@ -102,6 +104,7 @@ def test_costs_compare_the_renewal_with_the_prices_of_the_proposal(web, priced):
     assert "64 cores; no renewal if you move" in web.get(at).text
 
 
+@pytest.mark.slow
 def test_proposal_tells_the_same_costs_with_their_sources(web, priced, alice):
     """The price of backup is in the list of the team."""
     at = address(priced, "proposal")
@@ -121,6 +124,7 @@ def test_proposal_tells_the_same_costs_with_their_sources(web, priced, alice):
     assert "Staying, 5 years" not in told  # VMware has made no quote for them
 
 
+@pytest.mark.slow
 def test_plan_that_is_not_on_vmware_compares_only_if_asked(web, team, alice):
     plan = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     at = address(create_plan(team=team, plan=plan, by=alice), "proposal")
@@ -134,6 +138,7 @@ def test_plan_that_is_not_on_vmware_compares_only_if_asked(web, team, alice):
     assert page.context["costs"].vmware_cores == 64
 
 
+@pytest.mark.slow
 def test_cores_that_the_export_does_not_have_are_asked_for(web, add_plan):
     info = (*HOSTS[:2], "# CPU", "# Cores")
     row = add_plan(workbook({"vInfo": [INFO, *ROWS], "vHost": [info, ("esx1", "Old", 2, 0)]}))
@@ -151,6 +156,7 @@ def test_cores_that_the_export_does_not_have_are_asked_for(web, add_plan):
     assert page.context["costs"].vmware_cores == 64
 
 
+@pytest.mark.slow
 def test_replaced_hosts_pay_vmware_for_the_new_cores(web, priced):
     """Two new servers with 32 cores each, and a minimum order of 72."""
     sent = form_data(web.get(address(priced, "proposal")), "inputs") | {"replaces_hosts": "on"}
@@ -160,6 +166,7 @@ def test_replaced_hosts_pay_vmware_for_the_new_cores(web, priced):
     assert "72 cores of the new servers; 72 for 1 year if you move" in page.text
 
 
+@pytest.mark.slow
 def test_entered_price_keeps_its_source_and_its_day(web, priced):
     sent = form_data(web.get(address(priced, "proposal")), "inputs")
 
@@ -173,6 +180,7 @@ def test_entered_price_keeps_its_source_and_its_day(web, priced):
     assert web.post(address(priced, "proposal"), form_data(page, "inputs")).status_code == 302
 
 
+@pytest.mark.slow
 def test_price_in_another_currency_does_not_count_and_stays(web, priced):
     at = address(priced, "proposal")
     sent = form_data(web.get(at), "inputs")

@@ -16,6 +16,7 @@ def finish(document):
     exports.store_document(jobs.claim_job(document), b"%PDF-")
 
 
+@pytest.mark.slow
 def test_opening_the_page_prints_ahead_but_saving_does_not(web, row, at):
     opened = priced(web, at)
 
@@ -26,6 +27,7 @@ def test_opening_the_page_prints_ahead_but_saving_does_not(web, row, at):
     assert f"{at}prepare/" not in saved.text
 
 
+@pytest.mark.slow
 def test_click_finds_the_pdf_that_was_printed_ahead(web, row, at):
     priced(web, at)
     web.post(f"{at}prepare/")
@@ -46,6 +48,7 @@ def test_incomplete_proposal_is_not_printed_ahead(web, row, at):
     assert not OfferDocument.objects.exists()
 
 
+@pytest.mark.slow
 def test_click_creates_only_the_chosen_file(web, row, at):
     priced(web, at)
 
@@ -54,6 +57,7 @@ def test_click_creates_only_the_chosen_file(web, row, at):
     assert [each.kind for each in OfferDocument.objects.all()] == ["proposal_word"]
 
 
+@pytest.mark.slow
 def test_guest_gets_neither_the_status_nor_the_file(sign_in, alice, mallory, row, at):
     priced(sign_in(alice), at)
     sign_in(alice).post(f"{at}files/")

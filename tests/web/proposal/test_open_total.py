@@ -40,6 +40,7 @@ def save_nodes(row, by, number=6, **values):
     row.refresh_from_db()
 
 
+@pytest.mark.slow
 def test_total_is_open_on_the_page_the_command_line_and_in_every_file(
     row, at, alice, sign_in, tmp_path, capsys, monkeypatch
 ):
@@ -72,6 +73,7 @@ def test_total_is_open_on_the_page_the_command_line_and_in_every_file(
         assert "296680" not in text
 
 
+@pytest.mark.slow
 def test_new_price_is_for_the_present_servers_and_the_former_one_is_kept(row, at, alice, sign_in):
     web = sign_in(alice)
     priced(web, at)
@@ -93,6 +95,7 @@ def test_new_price_is_for_the_present_servers_and_the_former_one_is_kept(row, at
     assert totals(web.get(at)) == ["270,760"]
 
 
+@pytest.mark.slow
 def test_price_follows_the_number_of_servers(row, at, alice, sign_in):
     web = sign_in(alice)
     priced(web, at)
@@ -104,6 +107,7 @@ def test_price_follows_the_number_of_servers(row, at, alice, sign_in):
     assert "Was 296,680<" in page.text
 
 
+@pytest.mark.slow
 def test_price_that_a_colleague_changed_the_design_for_is_not_for_others(row, at, alice, sign_in):
     """What is entered for 512 GiB stays a price for 512 GiB."""
     web = sign_in(alice)
@@ -115,6 +119,7 @@ def test_price_that_a_colleague_changed_the_design_for_is_not_for_others(row, at
     assert totals(page) == ["Open"]
 
 
+@pytest.mark.slow
 def test_option_with_larger_and_fewer_servers_has_them_in_its_price(row, at, alice, sign_in):
     web = sign_in(alice)
     priced(web, at)
@@ -130,6 +135,7 @@ def test_option_with_larger_and_fewer_servers_has_them_in_its_price(row, at, ali
     assert [each.is_open for each in servers] == [False, True]
 
 
+@pytest.mark.slow
 def test_price_that_the_team_knows_is_offered_and_counts_once_it_is_saved(
     row, at, alice, bob, sign_in
 ):
@@ -153,6 +159,7 @@ def test_price_that_the_team_knows_is_offered_and_counts_once_it_is_saved(
     assert rows_of(saved)[NOW].note == old
 
 
+@pytest.mark.slow
 def test_proposal_with_an_open_total_is_not_released(row, at, alice, sign_in):
     web = sign_in(alice)
     priced(web, at)
@@ -165,6 +172,7 @@ def test_proposal_with_an_open_total_is_not_released(row, at, alice, sign_in):
     assert "Not released: the proposal is not complete yet." in page.text
 
 
+@pytest.mark.slow
 def test_option_without_work_says_so_below_its_total(row, at, alice, sign_in):
     """Days that were entered for one option are easily forgotten for the other."""
     web = sign_in(alice)
@@ -179,6 +187,7 @@ def test_option_without_work_says_so_below_its_total(row, at, alice, sign_in):
         assert page.text.count("No days of work") == len(lacks)
 
 
+@pytest.mark.slow
 def test_price_of_a_day_is_open_while_the_terms_name_it(row, at, alice, sign_in):
     web = sign_in(alice)
     sent = form_data(priced(web, at))
@@ -190,6 +199,7 @@ def test_price_of_a_day_is_open_while_the_terms_name_it(row, at, alice, sign_in)
     assert "A day of work has no price yet." in web.get(f"{at}send/").text
 
 
+@pytest.mark.slow
 def test_licences_without_cores_are_open_and_nobody_has_to_price_them(row, at, alice, sign_in):
     save_nodes(row, alice, processor=Processor(sockets=2))
 
@@ -218,6 +228,7 @@ def earlier_version(row, by, **quantity):
     save_offer(stored=stored, offer=offer, version=stored.version, by=by)
 
 
+@pytest.mark.slow
 def test_proposal_of_an_earlier_version_follows_its_plan_once_it_is_saved(row, at, alice, sign_in):
     web = sign_in(alice)
     priced(web, at)
@@ -233,6 +244,7 @@ def test_proposal_of_an_earlier_version_follows_its_plan_once_it_is_saved(row, a
     assert totals(web.get(at)) == ["266,960"]
 
 
+@pytest.mark.slow
 def test_typed_quantity_stays_as_entered_and_is_marked(row, at, alice, sign_in):
     web = sign_in(alice)
     priced(web, at)

@@ -175,6 +175,7 @@ def test_who_releases_hears_of_a_newer_revision_first(row, alice, bob, team, sig
     assert row.releases.get().revision.number == 1
 
 
+@pytest.mark.slow
 def test_questions_of_the_build_are_told_before_a_release_for_it(team, alice, sign_in):
     plan = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
     nodes = tuple(replace(node, certification=None, firmware=None) for node in plan.nodes)
@@ -251,6 +252,7 @@ def test_who_has_left_is_told_nothing_more(
     assert not any("Secret" in letter.body for letter in mailoutbox)
 
 
+@pytest.mark.slow
 def test_the_plan_says_whom_it_waits_for(row, alice, carol, sign_in):
     approval.request_review(row=row, by=alice, reviewers=[carol])
 
@@ -277,6 +279,7 @@ def test_a_reader_sees_releases_and_makes_none(row, alice, bob, sign_in):
     )
 
 
+@pytest.mark.slow
 def test_the_reason_for_a_return_stays_after_the_next_save(row, alice, carol, mallory, sign_in):
     review, *_ = approval.request_review(row=row, by=alice, reviewers=[carol])
     approval.answer_review(review=review, answer="returned", comment="Two fabrics", version=1)
@@ -310,6 +313,7 @@ def test_a_comment_typed_while_somebody_saves_is_still_there(row, alice, carol, 
     assert Review.objects.get().comment == "Two fabrics"
 
 
+@pytest.mark.slow
 def test_a_guest_approves_the_plan_without_its_prices(team, alice, carol, mallory, sign_in):
     row = a_deal(team, alice)["A"]
     stored = current_offer(row)
@@ -335,6 +339,7 @@ def test_a_guest_approves_the_plan_without_its_prices(team, alice, carol, mallor
     assert "is not approved yet" in sign_in(alice).get(page(row)).text
 
 
+@pytest.mark.slow
 def test_a_form_of_an_earlier_version_answers_for_what_it_showed(team, alice, carol, sign_in):
     row = a_deal(team, alice)["A"]
     revision = current_offer(row).revisions.get()

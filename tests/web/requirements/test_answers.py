@@ -85,6 +85,7 @@ def test_another_answer_is_previewed_and_stores_nothing(web, row, plan):
     assert now(row) == plan
 
 
+@pytest.mark.slow
 def test_more_vms_are_told_in_a_sentence_with_their_price(web, row, team):
     answer = web.get(url(row), {"vms_0": " 35 ", "nodes": "4"})
 
@@ -97,6 +98,7 @@ def test_more_vms_are_told_in_a_sentence_with_their_price(web, row, team):
     assert told.price.cents is None
 
 
+@pytest.mark.slow
 def test_sizes_of_vms_change_here_with_and_without_names(web, row, team, alice):
     named = tuple(
         replace(kind, name=name)
@@ -119,6 +121,7 @@ def test_sizes_of_vms_change_here_with_and_without_names(web, row, team, alice):
         assert web.get(url(each)).context["form"].data["vms_0_memory_gib"] == "16"
 
 
+@pytest.mark.slow
 def test_several_disks_of_a_vm_are_changed_in_its_row(web, team, alice, plan):
     disks = (VmDisk(name="System", size_gib=80.125), VmDisk(name="Data", size_gib=500))
     vms = (Vm(name="SQL01", vcpus=4, memory_gib=16.125, disks=disks),)
@@ -134,6 +137,7 @@ def test_several_disks_of_a_vm_are_changed_in_its_row(web, team, alice, plan):
     assert [disk.size_gib for disk in saved.disks] == [80.125, 500]
 
 
+@pytest.mark.slow
 def test_a_change_has_the_prices_of_the_team(web, row, team, plan):
     piece = next(each for each in pieces(plan) if each.kind == "server")
     size = {"cores": piece.cores, "memory_gib": piece.memory_gib, "currency": "EUR"}
@@ -147,6 +151,7 @@ def test_a_change_has_the_prices_of_the_team(web, row, team, plan):
     assert "EUR 16,000 more" in page.text
 
 
+@pytest.mark.slow
 def test_more_of_what_the_client_has_needs_a_price(web, row, plan, alice):
     """A line with the price 0 is for what is there already."""
     lines = [
@@ -186,6 +191,7 @@ def test_prices_of_earlier_proposals_are_known_by_their_names(web, row, plan, al
     assert told.price.cents == 200_000  # a server and its licences
 
 
+@pytest.mark.slow
 def test_saving_keeps_edits_and_what_is_assumed(web, row, plan, alice):
     edited = replace(plan, host=replace(plan.host, time_source="ntp.fabrikam.com"))
     save_plan(row=row, plan=edited, version=1, by=alice)
@@ -209,6 +215,7 @@ def test_typed_sizes_are_no_longer_assumed(web, row):
     assert "nodes/HV01/memory_gib" not in assumed_places(saved)
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("sent", "field"),
     [
@@ -259,6 +266,7 @@ def vms_of(row):
     return sum(vm.count for vm in now(row).vms)
 
 
+@pytest.mark.slow
 def test_a_change_is_saved_as_an_option_and_the_plan_stays(web, row, plan):
     page = press(web, row, NVME, "as_option")
 
@@ -270,6 +278,7 @@ def test_a_change_is_saved_as_an_option_and_the_plan_stays(web, row, plan):
     assert "Saved as option B." in page.text
 
 
+@pytest.mark.slow
 def test_an_option_has_what_a_colleague_saved_meanwhile(web, row, plan, bob):
     data = form_data(web.get(url(row), NVME), "apply")
     edited = replace(plan, host=replace(plan.host, time_source="ntp.fabrikam.com"))
@@ -282,6 +291,7 @@ def test_an_option_has_what_a_colleague_saved_meanwhile(web, row, plan, bob):
     assert saved.storage.type == "storage_spaces_direct"
 
 
+@pytest.mark.slow
 def test_new_vms_go_to_all_options_unless_one_says_no(web, row, plan):
     page = press(web, row, NVME | MORE_VMS, "as_option")
     option = page.context["row"]
@@ -299,6 +309,7 @@ def test_new_vms_go_to_all_options_unless_one_says_no(web, row, plan):
     assert (vms_of(option), vms_of(row)) == (42, 47)
 
 
+@pytest.mark.slow
 def test_vms_that_an_option_cannot_have_are_saved_nowhere(web, row, alice, plan):
     option = press(web, row, NVME, "as_option").context["row"]
     data = form_data(web.get(url(row), MORE_VMS), "apply")
@@ -314,6 +325,7 @@ def test_vms_that_an_option_cannot_have_are_saved_nowhere(web, row, alice, plan)
     assert "also" not in form_data(web.get(url(row), MORE_VMS), "apply")
 
 
+@pytest.mark.slow
 def test_guests_change_their_plan_and_add_no_option(sign_in, web, row, mallory):
     option = press(web, row, NVME, "as_option").context["row"]
     Guest.objects.create(plan=row, user=mallory, role="editor")
@@ -326,6 +338,7 @@ def test_guests_change_their_plan_and_add_no_option(sign_in, web, row, mallory):
     assert (vms_of(row), vms_of(option)) == (37, 32)
 
 
+@pytest.mark.slow
 def test_dates_are_told_where_a_change_moves_those_that_the_client_has(web, row, alice, plan):
     offer = new_offer(
         team=row.team, plans={"A": plan}, options=(Option(key="A", plan=str(row.code)),)

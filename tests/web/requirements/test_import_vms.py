@@ -59,6 +59,7 @@ def page_of(web, vm_import, query=""):
     return web.get(f"/plans/{vm_import.plan.code}/requirements/import-vms/{vm_import.code}/{query}")
 
 
+@pytest.mark.slow
 def test_vms_of_a_workbook_come_into_the_plan(web, row):
     file = SimpleUploadedFile(SMALL.name, SMALL.read_bytes())
     page = upload(web, row, file=file)
@@ -74,6 +75,7 @@ def test_vms_of_a_workbook_come_into_the_plan(web, row):
     assert not models.VmImport.objects.exists()
 
 
+@pytest.mark.slow
 def test_pasted_rows_go_before_what_the_plan_has(web, row, alice):
     plan = a_plan(vms=(a_vm("FS01", memory_gib=4),))
     save_plan(row=row, plan=plan, version=1, by=alice)
@@ -83,6 +85,7 @@ def test_pasted_rows_go_before_what_the_plan_has(web, row, alice):
     assert [(vm.name, vm.memory_gib) for vm in stored().vms] == [("FS01", 8), ("FS02", 16)]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("sent", "words"),
     [
@@ -125,6 +128,7 @@ def test_what_changes_is_said_row_by_row(web, row, alice):
     ]
 
 
+@pytest.mark.slow
 def test_an_import_can_be_undone_and_made_again(web, row, alice):
     vm = SourceVm(2, "A", key="1", memory_gib=8.0)
     bring_in(web, page_of(web, held(row, alice, vm)))
@@ -157,6 +161,7 @@ def test_what_was_read_goes_after_a_day(web, row, alice):
     assert [each.file_name for each in models.VmImport.objects.all()] == ["other.xlsx"]
 
 
+@pytest.mark.slow
 def test_eight_thousand_vms_make_a_light_page(web, row, alice):
     remark = "Memory of 8,100 MiB rounded up to 8 GiB"
     vms = (

@@ -55,7 +55,8 @@ def test_filter_finds(query, expected):
     ]
 
 
-@pytest.mark.parametrize("every", [pytest.param(1, marks=pytest.mark.slow), 12])
+@pytest.mark.slow
+@pytest.mark.parametrize("every", [pytest.param(1, marks=pytest.mark.very_slow), 12])
 def test_every_rule_has_its_page(client, db, every):
     pages = {rule_id: client.get(f"/rules/{rule_id}/") for rule_id in sorted(RULES)[::every]}
 

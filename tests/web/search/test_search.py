@@ -72,6 +72,7 @@ def test_terms_follow_a_save_and_are_written_for_older_plans(row, alice):
     assert set(saved.search_terms.values_list("kind", "term", "label")) == after
 
 
+@pytest.mark.slow
 def test_many_terms_are_left_to_the_worker(row, alice, monkeypatch):
     """A save of thousands of VMs would keep others waiting."""
     monkeypatch.setattr(searchable, "MAX_AT_ONCE", 3)

@@ -28,6 +28,7 @@ def share(row, alice):
     return made
 
 
+@pytest.mark.slow
 def test_a_client_asks_reads_the_answer_and_accepts(
     client, sign_in, share, row, alice, mail_server, django_capture_on_commit_callbacks
 ):
@@ -56,6 +57,7 @@ def test_a_client_asks_reads_the_answer_and_accepts(
     assert "Jane Doe (CFO) has already accepted Release 1." in again.text
 
 
+@pytest.mark.slow
 def test_only_a_valid_release_can_be_accepted(client, share, row, alice):
     draft = share()
     client.post(draft, {"reply": "accepted", **JANE})

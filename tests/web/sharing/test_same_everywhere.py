@@ -133,6 +133,7 @@ def files(client, team, alice):
     )
 
 
+@pytest.mark.slow
 def test_files_and_page_of_a_release_agree(files):
     pdf, word, workbook, page = files
     sheet = {squeezed(row[1]): row for row in workbook.active.iter_rows(values_only=True)}

@@ -50,6 +50,7 @@ def text_of(page):
     return plain(" ".join(Html(page.text).texts))
 
 
+@pytest.mark.slow
 def test_client_reads_what_the_proposal_says(client, team, address, release):
     released = release()
     page = text_of(client.get(address))
@@ -112,6 +113,7 @@ def test_new_link_is_for_the_client_by_itself(sign_in, rows, release, alice):
     assert recipient() == rows["A"].client_name
 
 
+@pytest.mark.slow
 def test_reader_sees_what_is_new_and_keeps_questions_and_acceptance(
     client, address, rows, plans, release, alice
 ):
@@ -139,6 +141,7 @@ def test_reader_sees_what_is_new_and_keeps_questions_and_acceptance(
     assert "Accept proposal" in page
 
 
+@pytest.mark.slow
 def test_news_name_new_and_dropped_options(client, address, rows, plans, release, alice):
     release_offer({"A": rows["A"]}, {"A": plans["A"]}, alice)
     client.get(address)
@@ -158,6 +161,7 @@ def test_release_that_nobody_read_is_not_accepted(client, address, release):
     assert ClientReply.objects.count() == 0
 
 
+@pytest.mark.slow
 def test_accepted_page_says_what_comes_next(client, team, address, release, rows, alice, sign_in):
     proposal = released_proposal(release(), team.pk)
     client.post(address, {**ORDER, "option": "B", "assumption0": "Yes", "assumption1": "No"})
@@ -189,6 +193,7 @@ def test_proposal_stays_readable_without_the_plan_of_an_option(client, address, 
     assert "Accept proposal" in page
 
 
+@pytest.mark.slow
 def test_new_link_shows_the_released_proposal(sign_in, rows, release, alice):
     web, page = sign_in(alice), reverse("plan-access", args=[rows["A"].code])
     selected = '<option value="proposal" selected>'
@@ -197,6 +202,7 @@ def test_new_link_shows_the_released_proposal(sign_in, rows, release, alice):
     assert selected in web.get(page).text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("asked_before", [False, True])
 def test_a_client_gets_what_they_accepted_by_email(
     client, address, release, mail_server, django_capture_on_commit_callbacks, asked_before
@@ -228,6 +234,7 @@ def test_nothing_is_promised_by_email_where_none_leaves(client, address, release
     assert not [each for each in mailoutbox if each.to == ["jane@client.example"]]
 
 
+@pytest.mark.slow
 def test_client_is_not_asked_when_we_work(client, address, rows, alice):
     lab = example("article-2nic-lab")
     row = save_plan(row=rows["A"], plan=lab, version=1, by=alice)

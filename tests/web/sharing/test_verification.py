@@ -126,6 +126,7 @@ def turn(pdf):
     pdf.pages.reverse()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "words"),
     [
@@ -143,12 +144,14 @@ def test_who_has_the_plan_hears_which_pages_differ(row, alice, told, change, wor
     assert words in told(release, changed(data, change))
 
 
+@pytest.mark.slow
 def test_bytes_after_the_seal_break_it(row, alice, told):
     release, data = issued(row, alice)
 
     assert "Content unchanged, file re-saved</h1>" in told(release, data + b"\n")
 
 
+@pytest.mark.slow
 def test_only_who_may_read_the_plan_hears_which_values_differ(row, alice, mallory, client, told):
     release, data = issued(row, alice)
     wrong = revision_text(release.revision).replace("Fabrikam", "Contoso")
@@ -167,6 +170,7 @@ def test_only_who_may_read_the_plan_hears_which_values_differ(row, alice, mallor
     assert "Contoso" in text
 
 
+@pytest.mark.slow
 def test_a_later_revision_is_not_taken_for_the_release(row, alice, told):
     release, data = issued(row, alice)
     plan = replace(snapshot(row), title="Another title")
@@ -194,6 +198,7 @@ def bomb(data):
     return changed(data, pack, compress_streams=False)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("spoil", "words"),
     [

@@ -105,6 +105,7 @@ def test_a_certification_counts_for_its_version_only(team, alice, entry):
     assert "Dell PowerEdge R760: certification not checked." in page.text
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("days", "stale"), [(180, False), (181, True), (None, True)])
 def test_an_old_certification_says_so_and_still_works(team, alice, entry, days, stale):
     day = days and (TODAY - timedelta(days=days)).isoformat()
@@ -147,6 +148,7 @@ def test_what_the_catalog_says_is_changed_by_version(team, alice, entry):
     ]
 
 
+@pytest.mark.slow
 def test_guests_see_nothing_of_the_library(team, alice, mallory, entry):
     row = a_row(team, alice, a_node("N1"))
     Guest.objects.create(plan=row, user=mallory, role="editor")
@@ -260,6 +262,7 @@ def test_viewers_read_the_library_and_do_not_fill_it(team, alice, bob, entry):
     assert read(bob, team, "hardware,model\nserver,X\n").status_code == 404
 
 
+@pytest.mark.slow
 def test_a_large_library_is_searched_and_has_pages(team, alice):
     servers = [replace(SERVER, model=f"Server {number:03}") for number in range(31)]
     library.keep_hardware(team=team, models=map(model_of, servers), by=alice)

@@ -254,6 +254,7 @@ def test_without_a_mail_server_the_link_has_to_be_copied(sign_in, team, alice):
     assert "Copy the link and send it; no e-mail was sent." in shown
 
 
+@pytest.mark.slow
 def test_removal_and_another_role_hold_from_the_next_request(client, team, alice, bob):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     client.force_login(bob)

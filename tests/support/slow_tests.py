@@ -1,0 +1,54 @@
+"""Decides which tests are slow, and reports the slow tests that a run left out."""
+
+from collections import Counter
+
+import pytest
+
+SLOW_MARKERS = ("slow", "very_slow")
+OUTPUT_KEY = "slow_tests_left_out"
+
+
+def is_slow(item):
+    return any(map(item.get_closest_marker, SLOW_MARKERS))
+
+
+def mark_slow_tests(items):
+    """Add the ``slow`` marker to very slow tests, and to the later cases of a sampled test."""
+    cases = Counter()
+    for item in items:
+        if item.get_closest_marker("very_slow"):
+            item.add_marker("slow")
+        elif (sampled := item.get_closest_marker("sampled")) and not is_slow(item):
+            function = item.nodeid.partition("[")[0]
+            cases[function] += 1
+            if cases[function] > sampled.args[0]:
+                item.add_marker("slow")
+
+
+class LeftOutReport:
+    """A plugin that ends a run with the number of slow tests left out in each folder."""
+
+    def __init__(self):
+        self.folders = Counter()
+
+    def pytest_deselected(self, items):
+        self.folders.update(
+            item.nodeid.split("/")[1].partition("::")[0] for item in items if is_slow(item)
+        )
+
+    def pytest_sessionfinish(self, session):
+        if hasattr(session.config, "workeroutput"):
+            session.config.workeroutput[OUTPUT_KEY] = dict(self.folders)
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_testnodedown(self, node):
+        """Take the count from any xdist worker, because all of them collect the same tests."""
+        self.folders |= Counter(getattr(node, "workeroutput", {}).get(OUTPUT_KEY, {}))
+
+    def pytest_terminal_summary(self, terminalreporter):
+        if not self.folders:
+            return
+        counts = ", ".join(f"{name} {count}" for name, count in self.folders.most_common())
+        terminalreporter.section(f"{self.folders.total()} slow tests are left for bin/test --full")
+        terminalreporter.line(f"By folder: {counts}.")
+        terminalreporter.line("To list them, run: .venv/bin/pytest -m slow --collect-only -q")
