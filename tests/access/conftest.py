@@ -1,4 +1,4 @@
-"""Fixtures for the tests of permissions."""
+"""Fixtures for the permission tests."""
 
 from tests.web.api.conftest import ask
 

@@ -1,6 +1,7 @@
-"""Permissions: the matrix of roles and routes, and responses to people without access.
+"""Tests of which roles may use which routes, and of the responses to users without access.
 
-The rows are in ``tests.support.policy``; a route without one fails here.
+The expected permissions are listed in ``tests.support.policy``. A route that is missing there fails
+these tests.
 """
 
 import pytest
@@ -101,7 +102,7 @@ def is_text(kind):
 
 
 def test_every_answer_forbids_what_browsers_need_not_do():
-    """Headers of all routes, whatever they return."""
+    """Every route sends the security headers, whatever its status code or content type."""
     owner = next(each for each in world.ACTORS if each.name == "owner")
     there, wrong, files = world.build([owner]), [], set()
     for route, row in ROUTES.items():

@@ -1,4 +1,7 @@
-"""A new client name is a rename or a different client, and either can be taken back."""
+"""Tests of changing a plan's client name, either as a rename or as a different client.
+
+Both kinds of change can be undone.
+"""
 
 import datetime
 import json
@@ -40,7 +43,7 @@ QUESTION = "Is this a new name or a different client?"
 
 @pytest.fixture
 def row(team, alice, mallory):
-    """Option A of an accepted deal, with a release, a link, a guest and an open invitation."""
+    """Return option A of an accepted deal, with a release, link, guest and open invitation."""
     first = a_deal(team, alice, client=Client(name=OLD))["A"]
     release_plan(row=first, by=alice, status="discussion")
     accept(release(first, alice), alice, "A")
@@ -60,7 +63,7 @@ def fresh(row):
 
 
 def everything(row):
-    """What a deal has for its client."""
+    """Return the deal's proposal, stage, acceptance and counts of client-facing records."""
     row = fresh(row)
     return {
         "offer": current_offer(row),
@@ -87,7 +90,7 @@ def at(name, row, *more, **query):
 
 
 def enter(web, row, name):
-    """Type a client name on the Project tab, and save."""
+    """Save a client name on the Project tab, and return the response and the posted data."""
     address = at("plan-requirements-tab", row, "engagement")
     data = form_data(web.get(address))
     field = next(key for key in data if "client" in key and key.endswith("name"))

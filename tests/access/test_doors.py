@@ -1,7 +1,8 @@
-"""What somebody may not see on a page, they find behind no other door either.
+"""Tests that data hidden from a user on pages does not leak through another entry point.
 
-Doors are lists, searches, files, the API, errors and the log: ``policy.DOORS`` has those of pages,
-``policy.READS`` who may read what. A file without a row fails in ``test_access``.
+The entry points are lists, searches, downloads, the API, error responses and the log.
+``policy.DOORS`` lists the web routes among them, and ``policy.READS`` says who may read which data.
+A download that is missing from ``policy.DOORS`` fails in ``test_access``.
 """
 
 import logging
@@ -32,7 +33,7 @@ def there(django_db_setup, django_db_blocker):
 
 @pytest.fixture
 def log():
-    """The lines of the server's log, with one for each request."""
+    """Yield a list that collects the server's log lines, including one for each request."""
     lines, formatter, handler = [], LineFormatter(), logging.Handler()
     handler.addFilter(NoSecrets())
     handler.emit = lambda record: lines.append(formatter.format(record))
@@ -45,7 +46,7 @@ def log():
 
 
 def behind_doors(there, actor):
-    """The responses behind all doors, by their names."""
+    """Yield a label and the actor's response for each ``DOORS`` route, search and bad POST."""
     for name, ownership in product(DOORS, OWNERSHIPS):
         at = there.address(name, actor, ownership)
         yield f"{name}, {ownership}", there.ask(actor, "GET", at)
@@ -57,7 +58,7 @@ def behind_doors(there, actor):
 
 
 def by_program(there, actor):
-    """What the API answers to a token of this person: to reading, and to changes."""
+    """Yield the API's responses to read and write requests made with the actor's token."""
     if actor.name not in there.users:
         return
     user, plans = there.users[actor.name], [there.plan(actor, each) for each in OWNERSHIPS]

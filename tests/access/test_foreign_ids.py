@@ -1,4 +1,4 @@
-"""Ids of another team in a request: refused, and nothing of that team changes."""
+"""Tests that requests with another team's IDs neither show nor change that team's data."""
 
 import hashlib
 import re
@@ -70,11 +70,11 @@ def there(django_db_setup, django_db_blocker):
     ],
 )
 def test_ids_of_another_team_in_forms_are_refused(there, pages):
-    """Whether the request had an effect; fails where that changes or shows the other team."""
+    """Post every form with another team's IDs; ``post`` fails if that team is affected."""
     accepted, refused, wizard = set(), set(), pages is PAGES_OF_WIZARD
     for page, action, data, names in forms(there, pages):
         if not names or not post(there, action, data):
-            continue  # it needs more than this test knows to fill in
+            continue  # this test cannot fill in the form
         accepted.add(page)
         for name, offered in names:
             for value in ids_like(offered, there.theirs):
@@ -89,7 +89,10 @@ def test_ids_of_another_team_in_forms_are_refused(there, pages):
 @pytest.mark.slow
 @pytest.mark.parametrize("at_once", [True, pytest.param(False, marks=pytest.mark.very_slow)])
 def test_ids_of_another_team_in_addresses_show_nothing(there, at_once):
-    """Every parameter that a page reads; ``at_once`` all in one address, and only numbers."""
+    """Put another team's IDs into every query parameter that a page reads.
+
+    With ``at_once``, all parameters are sent in one URL, and only numeric IDs are tried.
+    """
     ids = [each for each in ids_of(there.theirs) if each.isdigit() or not at_once]
     asked = set()
     for page in [*PAGES, *PAGES_OF_WIZARD]:
@@ -115,7 +118,7 @@ def test_a_document_names_no_release_of_another_plan(there):
 
 
 def forms(there, pages):
-    """Forms of pages that post: where they go, what they send, and what can hold an id."""
+    """Yield the route, URL, data and possible ID fields of each POST form on the pages."""
     seen = set()
     for page in pages:
         at = there.address(page, OWNER, "own")
@@ -137,7 +140,10 @@ def forms(there, pages):
 
 
 def post(there, at, data):
-    """Whether it did anything; fails where that changes, shows or leads to the other team."""
+    """Post the data as the owner, and return whether the request wrote any team data.
+
+    Fail if the request changes or shows the other team's data, or creates a reference to it.
+    """
     written = set()
 
     def watch(execute, sql, *rest):
@@ -156,7 +162,7 @@ def post(there, at, data):
         for model in changed:
             assert digest(model, there.theirs.team) == before[model], f"{at} changed it: {data}"
             assert not mixed_up(there, model), f"{at} leads to another team: {data}"
-        return bool(set(changed) - {PlanRow})  # which keeps who is in it
+        return bool(set(changed) - {PlanRow})  # a write to the plan row alone does not count
 
 
 @cache
@@ -165,12 +171,12 @@ def digests(team):
 
 
 def digest(model, team):
-    """A digest of the rows of a model that belong to a team."""
+    """Return a SHA-256 digest of a team's rows of the model."""
     return hashlib.sha256(repr(list(of_the_team(model, team).values_list())).encode()).digest()
 
 
 def mixed_up(there, model):
-    """Rows of ours that lead to rows or people of the other team."""
+    """Return the foreign keys in our team's rows that point to the other team's rows or users."""
     columns = [each for each in model._meta.concrete_fields if each.is_relation]
     theirs = {each.related_model: keys(each.related_model, there.theirs.team) for each in columns}
     return columns and [
@@ -189,12 +195,16 @@ def keys(model, team):
 
 
 def ids_of(side):
-    """One id of every kind that a page may name: of people, and of rows that are not a plan's."""
+    """Return one of the team's IDs for users and for each model that is not part of a plan."""
     return sorted({id_of(kind, side) for kind in (User, *TENANTS) if kind not in PARTS})
 
 
 def ids_like(offered, side):
-    """Those that a field can take: one that offers numbers refuses any other text unread."""
+    """Return the team's IDs that suit a field with the ``offered`` values.
+
+    A field that offers only numbers rejects other text without a lookup, so it gets only numeric
+    IDs.
+    """
     are_numbers = all(each.isdigit() for each in offered if each) and offered != {""}
     return [each for each in ids_of(side) if each.isdigit() or not are_numbers]
 
@@ -205,7 +215,7 @@ def id_of(kind, side):
 
 
 def parameters_read(there, at):
-    """Names that a page reads from its query string."""
+    """Return the names of the query parameters that a page reads."""
     read = set()
 
     class Told(QueryDict):

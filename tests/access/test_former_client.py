@@ -1,4 +1,4 @@
-"""After a plan changes to another client, its guests cannot change the former client's data."""
+"""Tests that guests cannot see or change a former client's data after a client change."""
 
 from dataclasses import replace
 
@@ -27,7 +27,7 @@ def row(team, alice):
 
 @pytest.fixture
 def change_client(row, alice, mallory):
-    """Give the plan to another client, whose guest is Mallory."""
+    """Return a function that gives the plan to another client and adds Mallory as a guest."""
 
     def change(role=Role.EDITOR):
         plan = replace(kept_snapshot(row), client=Client(name="Globex"))
@@ -43,7 +43,7 @@ def at(name, row):
 
 
 def upload_log(web, row):
-    """Upload a build log of the current revision; it always has the same name and step."""
+    """Upload a build log for the current revision, always with the same file name and step."""
     line = a_line(row, a_step(), Plan=plan_json.fingerprint_of(row.digests))
     return upload(web, row, a_record(line))
 

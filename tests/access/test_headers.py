@@ -1,4 +1,4 @@
-"""Headers of answers that no view gives: static files and probes."""
+"""Tests of security headers on static files and health checks, and of the HTTPS redirect."""
 
 import pytest
 

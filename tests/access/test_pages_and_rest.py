@@ -1,6 +1,6 @@
-"""Pages and REST allow the same people to make each change.
+"""Tests that the web pages and the REST API allow the same roles to make each change.
 
-A new REST write needs a row in ``WRITES``, or a reason in ``WITHOUT_PAGE``.
+A new REST write operation needs a row in ``WRITES`` or a reason in ``WITHOUT_PAGE``.
 """
 
 import re
@@ -38,9 +38,9 @@ READERS = set(ROLES) - {"stranger"}
 
 @dataclass(frozen=True)
 class Write:
-    """One change, the model that it writes to, and who may make it in each situation.
+    """A write operation, the model that it changes, and the roles allowed in each situation.
 
-    ``page`` and ``rest`` build the request from the scene and the role of the sender.
+    \\n``page`` and ``rest`` build the request from the scene and the sender's role.
     """
 
     name: str
@@ -316,7 +316,7 @@ WITHOUT_PAGE = {
 
 @pytest.fixture(scope="module")
 def scenes(django_db_setup, django_db_blocker):
-    """The scenes are built once, in a transaction that is rolled back after the last test."""
+    """Build the scenes once, in a transaction that is rolled back after the last test."""
     with django_db_blocker.unblock(), undone():
         yield build_scenes()
 

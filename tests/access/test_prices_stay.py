@@ -1,4 +1,4 @@
-"""Prices stay in the team: no plan, link, document or copy has them, and no guest reads them."""
+"""Tests that prices do not leak to guests, share links, build plans, templates or copies."""
 
 from dataclasses import replace
 

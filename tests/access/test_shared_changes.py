@@ -1,4 +1,4 @@
-"""A person changes only the plans that they may edit, even if a save reaches others of the deal."""
+"""Tests that a change shared by all options of a deal requires permission to edit each one."""
 
 import json
 from dataclasses import replace
@@ -27,7 +27,7 @@ REFUSED = "apply to the whole project"
 
 @pytest.fixture
 def deal(team, alice, mallory):
-    """Two options; Mallory is a guest editor of option B."""
+    """Return a deal with two options, in which Mallory is a guest editor of option B."""
     deal = a_deal(team, alice, client=CLIENT, requirements=(NIGHT,))
     Guest.objects.create(plan=deal["B"], user=mallory, role="editor")
     return deal

@@ -1,4 +1,4 @@
-"""Zones: one initiator each, names that every switch takes, and the paths that the rules count."""
+"""Tests of Fibre Channel zoning: single-initiator zones, valid names and path counts."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""The intents of Network ATC follow from the plan."""
+"""Tests of the Network ATC intents and names that are derived from a plan."""
 
 from dataclasses import replace
 
@@ -23,7 +23,7 @@ from tests.designs import DESIGNS
                 ("ConvergedSwitch(Storage)", "Storage", [711, 712]),
             ],
         ),
-        # NICs without RDMA, and those for iSCSI, stay as they are.
+        # NICs without RDMA and iSCSI NICs get no storage intent.
         ("workgroup_2025", [("ConvergedSwitch(VM_switch)", "Management Compute", [])]),
     ],
 )

@@ -1,4 +1,4 @@
-"""Racks: positions, overlaps, and the diagram."""
+"""Tests of rack positions, overlapping devices, power loads and rack diagrams."""
 
 from itertools import combinations
 
@@ -60,7 +60,10 @@ def test_one_name_in_two_sites_is_two_racks():
 
 
 def furnished(**values):
-    """A rack with a node, a switch and an array, each with a value of its own."""
+    """Return a plan with a node, a switch and an array in one rack.
+
+    The keywords ``node``, ``switch`` and ``array`` override their power draw in watts.
+    """
     watts = {"node": 400, "switch": 100, "array": 900, **values}
     return a_plan(
         node("HV01", 10, power_watts=watts["node"], power_feeds=("A", "B")),
@@ -130,7 +133,7 @@ def test_a_rack_without_any_power_says_nothing_of_it():
 
 
 def full_racks(name="HV"):
-    """Seven racks: full, with gaps, with overlaps, with impossible values."""
+    """Return a plan with seven racks that are full or have gaps, overlaps or absurd values."""
     spread = [
         node(f"{name}{rack}-{at}", at * 2 + 1, 2, rack=f"{name}R{rack}", power_feeds=(name, "B"))
         for rack in range(4)

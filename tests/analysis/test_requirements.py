@@ -18,7 +18,10 @@ def without_feeds(plan):
 
 
 def without_cable(plan):
-    """The plan without the switch of one NIC in use: it would survive the failure of any."""
+    """Return the plan with no switch set for the first node's NIC ``SET-2``.
+
+    The plan would survive a switch failure whichever switch that NIC were connected to.
+    """
     first, *others = plan.nodes
     nics = tuple(replace(e, switch=None) if e.name == "SET-2" else e for e in first.nics)
     return replace(plan, nodes=(replace(first, nics=nics), *others))

@@ -35,13 +35,14 @@ ROUTER = a_plan(networks=(a_network(gateway="10.0.0.1"),))
     [
         (with_node("10.0.0.1"), with_node("10.0.0.1"), True),
         (with_node("10.0.0.1"), with_node("10.0.0.2"), False),
-        (with_node("10.0.0.1", vlan=5), with_node("10.0.0.1", vlan=6), False),  # not connected
+        # separate VLANs, no routing
+        (with_node("10.0.0.1", vlan=5), with_node("10.0.0.1", vlan=6), False),
         (with_node("10.0.0.1", vlan=5, gateway="10.0.0.9"), with_node("10.0.0.1", vlan=6), True),
         (with_node("10.0.0.1"), with_vm("10.0.0.1"), True),
         (ROUTER, ROUTER, False),
         (ROUTER, with_node("10.0.0.1"), True),
         (ROUTER, with_vm("10.0.0.1"), False),  # the VM is the router
-        (with_array("SAN01"), with_array("san01"), False),  # one for both clusters
+        (with_array("SAN01"), with_array("san01"), False),  # both clusters share one array
         (with_array("SAN01"), with_array("SAN02"), True),
     ],
 )

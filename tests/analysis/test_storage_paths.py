@@ -1,4 +1,4 @@
-"""Paths from nodes to arrays: one list, whose length is the figure that everybody quotes."""
+"""Tests of the storage paths from nodes to arrays, from which all path counts are derived."""
 
 import pytest
 

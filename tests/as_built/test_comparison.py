@@ -1,4 +1,4 @@
-"""A running cluster beside its plan: nothing left it, or exactly what was changed by hand."""
+"""Tests that comparing a running cluster with its plan finds exactly the configuration drift."""
 
 import json
 from dataclasses import replace

@@ -1,4 +1,7 @@
-"""A real Chromium against the live server. A page that breaks the policy or logs an error fails."""
+"""Fixtures and helpers that run Chromium against the live server.
+
+A test that uses ``page`` fails if the page violates the Content Security Policy or logs an error.
+"""
 
 import os
 import shutil
@@ -21,7 +24,7 @@ ARGUMENTS = [
     "--no-first-run",
 ]
 
-# The message of htmx about a request that a newer one replaced. A failed one has more text.
+# htmx logs these when a newer request replaces an older one. A real failure has more text.
 REPLACED = ("htmx:afterRequest,", "htmx:sendAbort,")
 
 
@@ -34,15 +37,16 @@ def browser_type_launch_args():
 
 @pytest.fixture(scope="session", autouse=True)
 def _import_views():
-    """Import all views now, so that the first page does not spend its timeout on that."""
+    """Import all views up front, so that the import does not use up the first page's timeout."""
     reverse("account_login")
 
 
 @pytest.fixture(params=["script", pytest.param("no script", marks=pytest.mark.very_slow)])
 def page(request, browser, live_server):
-    """A page of a browser with JavaScript, and of one without.
+    """Yield a browser page, once with JavaScript and once without.
 
-    Most tests without JavaScript are slow ones: ``tests/web`` posts all forms without it, too.
+    Most runs without JavaScript are marked slow, because ``tests/web`` already posts every form
+    without it.
     """
     context = browser.new_context(
         base_url=live_server.url,
@@ -62,7 +66,7 @@ def page(request, browser, live_server):
 
 @pytest.fixture
 def scripted(browser, live_server):
-    """A page with JavaScript only."""
+    """Yield a browser page with JavaScript enabled."""
     context = browser.new_context(base_url=live_server.url)
     context.set_default_timeout(15_000)
     yield context.new_page()
@@ -70,7 +74,7 @@ def scripted(browser, live_server):
 
 
 def sign_in(page, email):
-    """Give the browser a session; the form for it has tests of its own."""
+    """Sign the user in by setting a session cookie; the sign-in form has its own tests."""
     client = Client()
     client.force_login(User.objects.get(email=email))
     value = client.cookies["sessionid"].value
@@ -81,14 +85,18 @@ def sign_in(page, email):
 
 
 def find_message(page, text, **options):
-    """Locate a message in the content. After half a second, a live region repeats it elsewhere."""
+    """Locate a message in the main content, ignoring its copy in the live region.
+
+    The live region repeats the message after half a second.
+    """
     return page.get_by_role("main").get_by_text(text, **options)
 
 
 def barriers(page):
-    """What keeps people from using the open page: in light and dark, in its window and on a phone.
+    """Return the page's accessibility violations and horizontal overflow.
 
-    Only the colours of the dark page are checked, as nothing else differs.
+    Overflow is measured in the current window and at phone width. In dark mode, only color contrast
+    is checked, because nothing else differs.
     """
     found = {"light": violations(page), "wide": sideways_px(page)}
     page.emulate_media(color_scheme="dark")
@@ -102,14 +110,17 @@ def barriers(page):
 
 
 def sideways_px(page):
-    """By how much a page is wider than its window."""
+    """Return the number of pixels by which the page overflows its window horizontally."""
     return page.evaluate(
         "document.documentElement.scrollWidth - document.documentElement.clientWidth"
     )
 
 
 def violations(page, *only):
-    """What axe finds, of all its rules or of some: rule, how bad, and where."""
+    """Return the rule ID, impact and first three elements of each violation that axe finds.
+
+    Pass rule IDs as ``only`` to run just those rules.
+    """
     page.wait_for_load_state()  # A click returns before the next page has its styles and scripts.
     options = {"resultTypes": ["violations"], **({"runOnly": list(only)} if only else {})}
     axe = Axe()

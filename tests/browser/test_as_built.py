@@ -1,4 +1,4 @@
-"""The report of a running cluster is uploaded, and a deviation taken over, by keyboard."""
+"""Browser test of uploading a cluster report and updating the plan from it by keyboard."""
 
 import json
 

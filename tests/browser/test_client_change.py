@@ -1,4 +1,4 @@
-"""The question about a new client name, answered with the keyboard."""
+"""Browser tests of the prompt that asks whether a new client name is a rename."""
 
 import pytest
 from playwright.sync_api import expect

@@ -1,4 +1,4 @@
-"""From the quick start to a released proposal that the next one supersedes."""
+"""Browser test of creating a proposal from the quick start, releasing it and superseding it."""
 
 import io
 
@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 
 def create_and_download(page, button):
-    """One click creates the file and saves it."""
+    """Click a download button, run the worker, and return the downloaded file's content."""
     with page.expect_download(timeout=120_000) as caught:
         page.get_by_role("button", name=button).click()
         page.get_by_text("The document service is not responding.").wait_for()
@@ -25,7 +25,7 @@ def create_and_download(page, button):
 
 
 def enter_prices(page):
-    """Fill what the price table lacks, and return how many fields that took.
+    """Fill in the missing fields of the price table, and return how many were filled.
 
     The day rate comes last, so that the first complete total in the preview is the final one.
     """
@@ -52,7 +52,7 @@ def test_from_the_quick_start_to_a_superseded_release(scripted, alice, team):
     press(page, page.get_by_role("button", name="Create proposal"))
 
     assert len(typed) + len(CHOSEN) + enter_prices(page) <= 30
-    page.locator("#total-A .sum:not(.open)").wait_for()  # sums and preview follow
+    page.locator("#total-A .sum:not(.open)").wait_for()  # totals and preview update live
     total = page.locator("#total-A .sum").inner_text()
     pages = page.frame_locator("#pages")
     pages.get_by_text("fixed price without VAT").wait_for()

@@ -1,4 +1,4 @@
-"""A week of a consultant, from the quick start to a cluster that was built, with the real pages."""
+"""Browser test that follows a deal through every stage, from quick start to built cluster."""
 
 import re
 
@@ -18,7 +18,7 @@ NODES = ("HV01", "HV02", "HV03")
 
 @pytest.fixture
 def phone(browser, live_server):
-    """The phone of people without an account."""
+    """Yield a phone-sized page for visitors who have no account."""
     size = {"width": 390, "height": 844}
     context = browser.new_context(base_url=live_server.url, viewport=size, has_touch=True)
     context.set_default_timeout(15_000)
@@ -27,7 +27,10 @@ def phone(browser, live_server):
 
 
 def expect_step(page, turn, stage, step):
-    """The list and the plan's page tell the same next step; ends on the plan's page."""
+    """Assert that the plan list and the plan's page show the expected stage and next step.
+
+    The browser is left on the plan's page.
+    """
     page.get_by_role("link", name="Plans", exact=True).first.click()
     line = page.get_by_role("row", name="Contoso")
     expect(line).to_contain_text(f"{stage}{step}")
@@ -53,7 +56,7 @@ def ask(phone):
 
 
 def accept_option_b(phone):
-    """Accept, and be led to what was forgotten."""
+    """Accept option B, after first submitting an incomplete form and following its error link."""
     accepting = phone.locator("form", has=phone.get_by_role("button", name="Accept proposal"))
     accepting.get_by_label("Your name").fill("Jane Doe")
     accepting.get_by_label("I order this").check()
@@ -68,7 +71,7 @@ def accept_option_b(phone):
 
 
 def read_labels(phone):
-    """Somebody on site enters what stands on the servers."""
+    """Enter the servers' serial numbers through the question link, as on-site staff would."""
     serials = phone.get_by_role("group", name="Serial or asset number")
     for node in NODES:
         serials.get_by_label(node).fill(f"7QX-{node}")

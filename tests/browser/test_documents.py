@@ -1,4 +1,4 @@
-"""The build plan in the browser: downloaded with one click, or viewed and printed."""
+"""Browser tests of downloading, viewing and printing the build plan."""
 
 import io
 

@@ -1,4 +1,4 @@
-"""Grids as people use them: pasted into, filled down, added to, by keyboard, on a phone."""
+"""Browser tests of editable grids: pasting, filling down, adding rows, keyboard and phone use."""
 
 from dataclasses import replace
 
@@ -29,7 +29,7 @@ def stored(team, alice):
 
 @pytest.fixture
 def at(alice):
-    """Open a step of a plan as Alice."""
+    """Return a function that signs in as Alice if needed and opens a page of a plan."""
 
     def open_step(page, row, slug):
         if page.url == "about:blank":
@@ -40,7 +40,7 @@ def at(alice):
 
 
 def paste(page, selector, text):
-    """Paste as Ctrl+V does: the browser's own event with the text in it."""
+    """Paste text into an element by dispatching the clipboard event that Ctrl+V fires."""
     page.locator(selector).focus()
     page.evaluate(
         """([selector, text]) => {
@@ -274,7 +274,7 @@ def test_rows_are_added_pasted_and_saved_with_and_without_script(page, stored, a
 
 
 def has_script(page):
-    """Whether scripts run here: the hint about keys shows only then."""
+    """Return whether JavaScript is enabled, judging by whether the keyboard hint is visible."""
     return page.locator("[data-grid-hint]").first.is_visible()
 
 

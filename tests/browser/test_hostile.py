@@ -1,4 +1,4 @@
-"""User input is text on every page: none of it becomes an element or runs."""
+"""Browser test that every page escapes user input, so that injected HTML and scripts never run."""
 
 import pytest
 from django.test import Client
@@ -16,14 +16,14 @@ from tests.support.policy import ROUTES
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 LINKS = [("shared", ShareLink), ("asked", QuestionLink)]
-LEFT = {"account_logout"}  # it ends the session by which the others are opened
+LEFT = {"account_logout"}  # it would end the session that the other pages need
 NOW = timezone.now()
 RAN = "document.querySelector('[data-hostile]') || typeof hostile !== 'undefined'"
 
 
 @pytest.fixture
 def plan(alice, team):
-    """A plan with an attack in every text, and in all its related data."""
+    """Return a plan with an XSS payload in every text field and in all related data."""
     User.objects.filter(pk=alice.pk).update(name=world.WORDS)
     type(team).objects.filter(pk=team.pk).update(name=world.WORDS, unapproved_since=NOW)
     team.refresh_from_db()
@@ -61,4 +61,4 @@ def test_nothing_that_was_written_runs_on_any_page(scripted, plan, alice):
 
     assert found == []
     assert complaints == []
-    assert shown > 60  # pages with such text
+    assert shown > 60  # pages that show the escaped payload

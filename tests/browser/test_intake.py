@@ -1,4 +1,4 @@
-"""A consultant imports the client's VMs into a plan, and again a week later."""
+"""Browser tests of importing a client's VMs into a plan and importing them again later."""
 
 from pathlib import Path
 

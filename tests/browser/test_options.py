@@ -1,4 +1,4 @@
-"""A change of the answers that becomes an option, as a consultant enters it."""
+"""Browser test of changing the quick start answers and saving the result as a new option."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""The installed package: in a new environment, outside the checkout."""
+"""Test of the built package, installed in a fresh virtual environment outside the checkout."""
 
 import os
 import re
@@ -26,7 +26,7 @@ def run(*command, **options):
 
 @pytest.fixture(scope="module")
 def packages(tmp_path_factory):
-    """A wheel and an sdist, by kind."""
+    """Build the wheel and the sdist, and return their paths keyed by file suffix."""
     folder = tmp_path_factory.mktemp("packages")
     tools = environment(folder / "tools")
     run(tools / "pip", "install", "--quiet", "build")
@@ -77,7 +77,7 @@ def test_an_installed_package_leads_to_a_first_plan(packages, suffix, tmp_path, 
 
 
 def setup_code(log):
-    """What the server prints once it is ready."""
+    """Wait for the server to write the setup code to its log, and return the code."""
     until = monotonic() + START_S
     while monotonic() < until:
         if found := re.search(r"code\s+(\S+)", log.read_text()):
@@ -87,7 +87,7 @@ def setup_code(log):
 
 
 def wait_until_open(port):
-    """The code is printed a moment before the server listens."""
+    """Wait until the server listens on the port, which is shortly after it prints the code."""
     until = monotonic() + START_S
     while monotonic() < until:
         with socket.socket() as probe:
@@ -113,7 +113,7 @@ def first_plan(page, code):
 
 
 def view_and_download(page, file):
-    """Return the heading of the build plan as a web page, and save its PDF from there."""
+    """Open the build plan page, save its PDF to ``file``, and return the page's heading."""
     page.goto(re.search(r"/plans/[0-9a-f-]{36}/", page.url)[0] + "documents/build-plan/")
     heading = page.locator("h1").inner_text()
     with page.expect_download(timeout=START_S * 1000) as download:

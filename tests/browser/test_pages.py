@@ -36,7 +36,7 @@ ANALYSES = [
 
 @pytest.fixture
 def plan(alice, team):
-    """A small plan with findings of every level: long pages take the checks too much time."""
+    """Return a plan with findings of every level, kept small because long pages check slowly."""
     plan = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
     one, other = plan.nodes
     interfaces = (one.interfaces[0], *other.interfaces[1:])
@@ -120,7 +120,7 @@ def test_no_page_of_a_plan_has_barriers_or_scrolls_sideways(scripted, plan, part
 
 @pytest.mark.slow
 def test_what_was_done_is_announced_and_keeps_the_focus_near(scripted, team, alice):
-    """Squares of the memory legend look the same where the system sets the colours."""
+    """Also check that the memory legend's swatches stay distinct in forced-colors mode."""
     example = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
     plan = create_plan(team=team, plan=example, by=alice)
     sign_in(scripted, "alice@example.org")
@@ -162,7 +162,7 @@ def test_a_title_without_spaces_is_broken(scripted, team, alice, width_px):
 
 @pytest.mark.slow
 def test_cells_of_a_folded_list_do_not_lie_on_each_other(scripted, team, alice):
-    """A plan without a client: the name of an empty cell lay on the next one."""
+    """For a plan without a client, the empty cell's label must not overlap the next cell."""
     plan = Plan(title="Bare", environment="lab", windows_server="2022")
     create_plan(team=team, plan=plan, by=alice)
     scripted.set_viewport_size({"width": 390, "height": 900})

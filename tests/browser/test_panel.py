@@ -1,4 +1,4 @@
-"""Accepting a finding in the panel while the page has unsaved values."""
+"""Browser tests for the findings panel and for keeping unsaved form input on plan pages."""
 
 import re
 

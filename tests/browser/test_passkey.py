@@ -1,4 +1,4 @@
-"""A passkey from first to last, with Chromium's own virtual authenticator."""
+"""Browser test for adding a passkey and signing in, using Chromium's virtual authenticator."""
 
 import pytest
 from playwright.sync_api import expect
@@ -12,7 +12,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(
 
 @pytest.fixture
 def authenticator(scripted):
-    """A virtual authenticator that accepts every request."""
+    """Add a virtual WebAuthn authenticator that approves every request."""
     devtools = scripted.context.new_cdp_session(scripted)
     devtools.send("WebAuthn.enable")
     devtools.send(

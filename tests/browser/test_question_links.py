@@ -1,4 +1,4 @@
-"""Client questions: creating a link, answering on a phone, and applying the answers."""
+"""Browser tests for client question links: creating a link, answering, and applying answers."""
 
 import pytest
 

@@ -24,7 +24,7 @@ CHOSEN = {"windows_server": "2022", "speed": "25", "storage": "iscsi"}
 
 
 def test_a_first_visit_leads_to_a_plan(page, alice, team):
-    """With and without JavaScript: a wrong subnet is reported and fixed, other input is kept."""
+    """The form reports an invalid subnet and keeps the other input, with or without JavaScript."""
     sign_in(page, "alice@example.org")
     assert page.url.endswith("/plans/new/quick/")
     assert not page.locator("[name=processors]").is_visible()

@@ -1,4 +1,4 @@
-"""Pages about approval and releases, on a phone."""
+"""Accessibility test for the approval and release pages at phone width."""
 
 import pytest
 

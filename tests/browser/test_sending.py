@@ -1,4 +1,4 @@
-"""From the page of a plan to a proposal that the client can open, by keyboard alone."""
+"""Browser test for creating, releasing and sharing a proposal with only the keyboard."""
 
 import pytest
 from django.urls import reverse
@@ -11,11 +11,11 @@ from tests.support.builders import example
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
-MAX_STOPS = 80  # of the Tab key on a page
+MAX_STOPS = 80  # Tab key presses per page
 
 
 def tab_to(page, wanted):
-    """Press Tab until an element has the focus, as somebody without a mouse does."""
+    """Press Tab until the ``wanted`` element has focus, or fail the test."""
     for _ in range(MAX_STOPS):
         if wanted.evaluate("each => each === document.activeElement"):
             return
@@ -24,7 +24,7 @@ def tab_to(page, wanted):
 
 
 def follow(page, role, name):
-    """Go to a link or button of the content, and press Enter."""
+    """Tab to a link or button in the main content, press Enter and wait for the next page."""
     tab_to(page, page.get_by_role("main").get_by_role(role, name=name, exact=True))
     with page.expect_navigation():
         page.keyboard.press("Enter")

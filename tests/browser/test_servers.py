@@ -1,4 +1,4 @@
-"""From an export to servers, costs, waves and the client proposal in a browser."""
+"""Browser tests for the flow from a VM export to sizing, costs, migration waves and proposal."""
 
 from time import process_time
 
@@ -19,7 +19,7 @@ HAS_SCRIPT = "typeof htmx !== 'undefined'"
 
 
 def upload(page, rows, hosts=2):
-    """From the page for new plans; the worker reads the file."""
+    """Upload an RVTools export of ``rows`` on the open page, leaving it for the worker to read."""
     data = rvtools(rows, hosts)
     page.set_input_files(
         "[name=file]", {"name": "rvtools.xlsx", "mimeType": "application/xlsx", "buffer": data}
@@ -33,7 +33,7 @@ def upload(page, rows, hosts=2):
     "page", ["script", pytest.param("no script", marks=pytest.mark.very_slow)], indirect=True
 )
 def test_an_export_leads_to_servers_costs_and_waves(page, alice, team):
-    """With and without JavaScript, on a desk and on a phone."""
+    """The flow works with and without JavaScript, and each page fits a phone screen."""
     sign_in(page, "alice@example.org")
     page.goto("/plans/new/")
     page.get_by_role("link", name="Choose export").click()
@@ -60,7 +60,7 @@ def test_an_export_leads_to_servers_costs_and_waves(page, alice, team):
 
 
 def check_page(page, answer):
-    """The page has its answer, is accessible, and fits a phone."""
+    """Assert that the page shows the heading ``answer``, is accessible and fits a phone screen."""
     page.get_by_role("heading", name=answer).wait_for()
     page.wait_for_load_state()
     if page.evaluate(HAS_SCRIPT):  # axe needs timers
@@ -72,9 +72,10 @@ def check_page(page, answer):
 
 @pytest.mark.very_slow
 def test_805_rows_become_a_client_proposal_in_eight_clicks(scripted, alice, team):
-    """The price list of the team is there, and typing is no click.
+    """The team already has a price list, and typing does not count as a click.
 
-    No step takes 5 seconds of a processor: the time on the wall depends on other tests.
+    No step may take more than 5 seconds of CPU time. Wall-clock time is not measured because it
+    depends on other tests.
     """
     for at, (cores, memory_gib, price) in enumerate([(96, 1536, 42_000), (64, 1024, 30_000)]):
         ListPrice.objects.create(
@@ -116,7 +117,7 @@ def test_805_rows_become_a_client_proposal_in_eight_clicks(scripted, alice, team
 
 
 def large_environment():
-    """805 rows: 763 VMs that run, 32 that are off, and 10 templates."""
+    """Yield 805 export rows: 763 running VMs, 32 powered-off VMs and 10 templates."""
     for at, (vcpus, mib) in enumerate(LARGE.elements()):
         yield vm_row(f"app{at % 60:02}-{at}", vcpus=vcpus, mib=mib)
     for at, (vcpus, mib) in enumerate(sizes_of(LARGE_OFF).elements()):

@@ -1,4 +1,8 @@
-"""Single sign-on in a real browser, whose policy forbids that a form ends on another server."""
+"""Browser tests for single sign-on.
+
+A real browser enforces the content security policy, which forbids a form submission from ending on
+another server.
+"""
 
 import os
 import time
@@ -19,7 +23,7 @@ PICTURES = os.environ.get("PICTURES")
 
 @pytest.fixture
 def company(settings, team):
-    """The provider of the company, whose people join the team."""
+    """Run a test OpenID Connect provider whose users join the team as editors."""
     with provider() as address:
         use_provider(settings, address)
         settings.OIDC_TEAM, settings.OIDC_ROLE = team.pk, "editor"
@@ -27,7 +31,10 @@ def company(settings, team):
 
 
 def look(page, name):
-    """Check the page, and keep pictures of it where ``PICTURES`` names a folder."""
+    """Assert that the page is accessible and fits desktop and phone widths.
+
+    Save screenshots if the ``PICTURES`` environment variable names a folder.
+    """
     assert violations(page) == []
     for width in (1440, 390):
         page.set_viewport_size({"width": width, "height": 900})
@@ -55,7 +62,7 @@ def test_person_signs_in_changes_the_account_and_is_confirmed_later(scripted, co
     at = time.time() + 13 * 3600
     monkeypatch.setattr(single_sign_on, "time", SimpleNamespace(time=lambda: at))
     asked = len(Provider.asked)
-    page.goto("/account/name/")  # by way of the provider
+    page.goto("/account/name/")  # redirects through the provider
     expect(page.get_by_label("Your name")).to_have_value("Carol")
     page.get_by_label("Your name").fill("Caroline")
     page.get_by_role("button", name="Save").click()

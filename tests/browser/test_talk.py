@@ -1,4 +1,4 @@
-"""Comments beside a section, and the pages around them and the library, in a browser."""
+"""Browser tests for comments, and accessibility of the comment and library pages."""
 
 import pytest
 from playwright.sync_api import expect

@@ -1,4 +1,4 @@
-"""A plan on its way through a team to the client, each person in a separate browser."""
+"""End-to-end test of a team editing, approving and sharing a plan, with one browser per person."""
 
 from dataclasses import replace
 
@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 @pytest.fixture
 def others(browser, live_server):
-    """Two more browsers: one of a new user, one of somebody without an account."""
+    """Yield two more browser pages: one for a new member and one for a visitor with no account."""
     contexts = [browser.new_context(base_url=live_server.url) for _ in range(2)]
     for each in contexts:
         each.set_default_timeout(15_000)
@@ -29,7 +29,7 @@ def others(browser, live_server):
 
 
 def invite(page, team, newcomer):
-    """Invite Carol by a copied link, and let her join by it."""
+    """Create an invitation link for Carol, and use it to join the team in her browser."""
     page.goto(reverse("team", args=[team.pk]))
     page.get_by_text("Invite a member").click()
     page.fill("[name=email]", "carol@example.org")
@@ -43,18 +43,18 @@ def invite(page, team, newcomer):
 
 
 def network(row):
-    """The page of the first network."""
+    """Return the URL of the edit page for the plan's first network."""
     return reverse("plan-item", args=[row.code, "networks", "networks", 1])
 
 
 def save_vlan(page, vlan):
-    """Save another VLAN on the page of a network that is open."""
+    """Enter and save a VLAN on the network edit page that is already open."""
     fill(page, "item", {"vlan": vlan})
     press(page, page.locator(".actions button[name='stay']"))
 
 
 def clash(page, newcomer, row):
-    """Both change the VLAN of one network; the second to save sees both values and chooses."""
+    """Save conflicting VLANs as two users, then resolve the conflict with Carol's value."""
     for each in (page, newcomer):
         each.goto(network(row))
     for each, vlan in ((newcomer, 11), (page, 12)):
@@ -67,7 +67,7 @@ def clash(page, newcomer, row):
 
 
 def ask(page, stranger, row):
-    """The client's network team answers by a link, and the answer is applied to the plan."""
+    """Answer a VLAN question through a client question link, then apply the answer to the plan."""
     page.goto(f"{reverse('plan-questions-send', args=[row.code])}?for=network")
     press(page, page.get_by_role("button", name="Create question link"))
     stranger.goto(page.input_value("#ask-link"))
@@ -81,7 +81,7 @@ def ask(page, stranger, row):
 
 
 def approve(page, newcomer, row):
-    """Carol asks Alice, who approves the revision that she sees."""
+    """Request approval as Carol, then approve the revision as Alice."""
     approval = reverse("plan-proposal-send", args=[row.code])
     newcomer.goto(approval)
     newcomer.get_by_label("Alice").check()
@@ -107,7 +107,7 @@ def release(newcomer, row):
 
 
 def share(page, stranger, row):
-    """Make a link, read the plan by it without an account, end it."""
+    """Create a share link, open it without an account, then revoke it and check that it fails."""
     links = reverse("plan-access-links", args=[row.code])
     page.goto(links)
     page.fill("[name=label]", "Client")
@@ -123,7 +123,7 @@ def share(page, stranger, row):
 
 
 def verify(stranger, row, pdf):
-    """The client compares the document with what was released, as the code on its cover leads."""
+    """Upload the PDF on the release's verification page and assert that it is genuine."""
     stranger.goto(reverse("verify-release", args=[row.releases.get().code]))
     stranger.set_input_files("[name=file]", pdf)
     press(stranger, stranger.get_by_role("button", name="Verify document"))
@@ -131,7 +131,7 @@ def verify(stranger, row, pdf):
 
 
 def restore(page, row, pdf):
-    """Alice saves a wrong VLAN, and takes the plan back out of the document."""
+    """Save a wrong VLAN as Alice, then restore the plan from the released PDF."""
     before = snapshot(row)
     page.goto(network(row))
     save_vlan(page, 99)

@@ -1,4 +1,4 @@
-"""Alice and Bob at one network, each in a browser of their own."""
+"""Browser tests for two users editing the same network at the same time."""
 
 from dataclasses import replace
 
@@ -29,7 +29,7 @@ def network(row):
 
 @pytest.fixture
 def colleague(browser, live_server):
-    """A page of a second browser."""
+    """Yield a page in a separate browser session for the second user."""
     context = browser.new_context(base_url=live_server.url)
     context.set_default_timeout(15_000)
     yield context.new_page()
@@ -38,7 +38,7 @@ def colleague(browser, live_server):
 
 @pytest.fixture
 def both(page, colleague, network, alice, bob):
-    """Alice and Bob, each with the same network open."""
+    """Return signed-in pages for Alice and Bob, both showing the same network."""
     for each, who in ((page, alice), (colleague, bob)):
         sign_in(each, who.email)
         each.goto(network)

@@ -1,4 +1,4 @@
-"""The report of Test-Cluster is uploaded and read beside the forecast."""
+"""Browser tests for uploading a Test-Cluster report and comparing it with the forecast."""
 
 import re
 
@@ -14,7 +14,7 @@ from tests.support.builders import a_node, a_plan
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 NAME = "Validation Report 2017.11.19 At 20.32.40.htm"
-FAULTY = re.sub(  # the test is foreseen to pass
+FAULTY = re.sub(  # fails a test that the forecast expects to pass
     rb"(Validate Same Processor Architecture</a>.*?)SuccessImg(.*?)Success<",
     rb"\1FailImg\2Failed<",
     DATA,

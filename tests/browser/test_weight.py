@@ -1,4 +1,4 @@
-"""Pages of the real server, as bin/serve starts it, stay within their budgets on the wire."""
+"""Tests of page download size, layout shift and caching on the server that bin/serve starts."""
 
 import json
 
@@ -9,7 +9,7 @@ from bench.browser import served, set_up
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db]
 
-MAX_MOVED = 0.01  # share of the window, times the distance: below 0.1 counts as good
+MAX_MOVED = 0.01  # cumulative layout shift; below 0.1 counts as good
 MOVED = """() => new Promise(found => {
   let sum = 0;
   new PerformanceObserver(list => list.getEntries().forEach(each => { sum += each.value; }))
@@ -20,7 +20,10 @@ MOVED = """() => new Promise(found => {
 
 @pytest.fixture(scope="module")
 def server(browser, empty_database):
-    """The server's address, a signed-in browser's cookies, and a plan of 16 nodes and 200 VMs."""
+    """Start the server and yield its URL, signed-in browser state and the URL of a plan.
+
+    The plan has 16 nodes and 200 VMs.
+    """
     with served(empty_database) as (address, code):
         with weight.opened(browser, address, None) as context:
             page = context.new_page()
@@ -32,7 +35,10 @@ def server(browser, empty_database):
 
 @pytest.fixture
 def scale(browser, server):
-    """A scale in a browser whose cache is empty; what the page complains of fails the test."""
+    """Yield a ``weight.Scale`` that measures page downloads in a browser with an empty cache.
+
+    Any console message or page error fails the test.
+    """
     with weight.opened(browser, server[0], None) as context:
         page = context.new_page()
         complaints = []

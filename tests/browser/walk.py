@@ -1,10 +1,10 @@
-"""Fills in forms like a person: the fields of an object by their names."""
+"""Helpers for browser tests that fill in and submit plan forms by field name."""
 
 APART = {"nics", "hbas", "interfaces", "drives", "iscsi_initiator", "disks", "ports", "addresses"}
 
 
 def answers(part, skip=APART):
-    """The fields of an object with a value: key in the form and value."""
+    """Flatten a plan object's dict into form keys and values, omitting empty and ``skip`` keys."""
     found = {}
     for key, value in part.items():
         if key in skip or value in (None, []):
@@ -16,8 +16,8 @@ def answers(part, skip=APART):
     return found
 
 
-# One call for all fields of an object is faster. As for a person, a field has to exist, be visible
-# and enabled.
+# Filling all fields of an object in one call is faster. Each field still has to exist and be
+# visible and enabled, as it would for a user.
 ANSWER = """([prefix, values]) => {
   const inSight = (field) => field.checkVisibility({visibilityProperty: true}) && field.offsetWidth;
   const put = (field, value) => {
@@ -45,20 +45,20 @@ ANSWER = """([prefix, values]) => {
 
 
 def open_more(page):
-    """Open what is folded away."""
+    """Expand all collapsed ``<details>`` sections in the form."""
     folded = page.locator("main form details:not([open]) > summary:visible")
     for _ in range(folded.count()):
         folded.first.click()
 
 
 def fill(page, prefix, values):
-    """Answer the questions ``prefix-key``, whatever kind of field each has."""
+    """Fill in the form fields named ``<prefix>-<key>`` from ``values``, for any input type."""
     open_more(page)
     page.evaluate(ANSWER, [prefix, values])
 
 
 def fill_rows(page, name, rows):
-    """Answer rows one after the other, adding each by its button."""
+    """Fill in the rows of the formset ``name``, clicking its add button for each missing row."""
     for at, row in enumerate(rows):
         if not page.locator(f"[name='{name}-{at}-was']").count():
             press(page, page.locator(f"button[name='add-{name}']"))
@@ -66,12 +66,12 @@ def fill_rows(page, name, rows):
 
 
 def press(page, button):
-    """Press a button and wait for the page that it leads to."""
+    """Click a button and wait for the next page to load."""
     with page.expect_navigation():
         button.click()
 
 
 def save(page, button="stay"):
-    """Press a save button and see that it was taken."""
+    """Click a save button and assert that the next page reports no error."""
     press(page, page.locator(f"button[name='{button}']:not([aria-hidden])"))
     assert not page.title().startswith("Error"), page.locator(".error-summary").inner_text()

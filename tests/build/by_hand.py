@@ -1,4 +1,4 @@
-"""What happens to a cluster after its build: people change it, and hardware fails."""
+"""Manual changes and hardware failures that cause configuration drift in a simulated cluster."""
 
 from typing import NamedTuple
 
@@ -6,10 +6,11 @@ REVISION = r"HKLM:\SOFTWARE\Microsoft\Windows NT\CurrentVersion\UBR"
 
 
 class Change(NamedTuple):
-    """What is done on HV02, and what the comparison with the plan says of it.
+    """A change made on node HV02, with the drift message and level that it should produce.
 
-    ``does`` is PowerShell: commands of an administrator, or what fails in the server ``$Here``.
-    ``back`` puts it right; where there is none, the comparison itself says what does.
+    \\n``does`` is PowerShell: either an administrator's commands or a simulated failure in the
+    server ``$Here``. ``back`` reverts the change. If ``back`` is empty, the drift report itself
+    supplies the fix.
     """
 
     does: str
@@ -151,7 +152,7 @@ CHANGES = {
 
 
 def is_command(text):
-    """Whether an administrator types it; otherwise something fails by itself."""
+    """Return whether the PowerShell text is an administrator's command, not a simulated failure."""
     return not text.startswith(("$Here", "$World"))
 
 

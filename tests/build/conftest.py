@@ -16,7 +16,7 @@ def simulation():
 
 @pytest.fixture
 def delivered(simulation, tmp_path_factory):
-    """Gives the servers of a plan as they are delivered, with the scripts beside them.
+    """Yield a function that creates a plan's unconfigured simulated servers and build scripts.
 
     All tests use the same path, because PowerShell caches compiled scripts by path and content.
     """

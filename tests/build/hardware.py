@@ -1,6 +1,7 @@
-"""The servers of a plan as they are delivered, in the words of the classes of Windows.
+"""Simulated hardware for a plan's unconfigured servers, as Windows CIM classes describe it.
 
-No script of the build changes any of this. What a plan leaves open is as in a common server.
+No build script changes any of this data. Values that the plan does not set default to those of a
+typical server.
 """
 
 import re
@@ -24,7 +25,7 @@ SYSTEM = r"HKLM:\SYSTEM\CurrentControlSet"
 
 
 def server(plan, node, at):
-    """A server before its build, as Add-Server takes it."""
+    """Return the simulator's ``Add-Server`` parameters for an unconfigured node."""
     return {
         "Present": f"WIN-{at}",
         "Name": node.name,
@@ -70,7 +71,7 @@ def _drives(node):
 
 
 def _registry(plan, node):
-    """What the installation of Windows and the policies of the domain set."""
+    """Return the registry values that Windows setup and domain policies set on a node."""
     installation = node.installation or plan.installation
     is_alone = plan.directory.mode == "workgroup"
     found = {
@@ -79,7 +80,7 @@ def _registry(plan, node):
         if installation == "server_core"
         else "Server",
         rf"{WINDOWS}\UBR": 5000 + len(node.update_level or ""),
-        # As Windows keeps it: something may stand behind the end of the text.
+        # As on real Windows, leftover characters may follow the null terminator.
         rf"{SYSTEM}\Control\TimeZoneInformation\TimeZoneKeyName": "UTC\0rest",
         rf"{SYSTEM}\Control\CrashControl\CrashDumpEnabled": 7,
         rf"{SYSTEM}\Services\W32Time\Parameters\Type": "NTP" if is_alone else "NT5DS",

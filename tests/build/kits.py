@@ -1,4 +1,4 @@
-"""Small plans, one for each way to build a cluster."""
+"""Small test plans, one for each way to build a cluster."""
 
 from dataclasses import replace
 
@@ -22,7 +22,7 @@ ANSWERS = {
 
 
 def small(plan, *, nodes=2, vms=3):
-    """The first nodes and VMs of a plan, so that its build takes seconds."""
+    """Return the plan reduced to its first nodes and VMs, so that a build takes only seconds."""
     kept = {node.name for node in plan.nodes[:nodes]}
     few = (
         replace(
@@ -44,7 +44,7 @@ def small(plan, *, nodes=2, vms=3):
 
 
 def by_network_atc(plan):
-    """A plan for Network ATC, with a host network that no intent covers."""
+    """Return the plan converted to Network ATC, with a backup network that no intent covers."""
     backup = a_network("Backup", "backup", vlan=700, subnet="10.88.7.0/24")
     backup = replace(backup, cluster_use="none", dns_registration=False)
     nodes = (

@@ -1,4 +1,4 @@
-"""What a finished cluster has to look like, read from its plan alone."""
+"""The expected state of a finished cluster, derived only from its plan."""
 
 import ipaddress
 
@@ -22,7 +22,7 @@ ROLES = {"none": 0, "cluster_only": 1, "cluster_and_client": 3}
 
 
 def planned(plan):
-    """In the words of Get-Built, which tells the same of the simulated cluster."""
+    """Return the expected cluster state, in the format of the simulator's ``Get-Built``."""
     met = [n for n in plan.networks if plan.connections_by_network[n.name.casefold()]]
     witness = plan.quorum.witness
     return {
@@ -88,7 +88,10 @@ def _node(plan, node):
 
 
 def _host_nic(plan, connection):
-    """Hyper-V's name of a host adapter. Windows adds "vEthernet" to it, unless by Network ATC."""
+    """Return the name that Hyper-V uses for a host virtual NIC.
+
+    Windows adds "vEthernet" to this name, unless Network ATC created the NIC.
+    """
     name = connection.network.name
     return interface_alias(plan, connection).replace(f"vEthernet ({name})", name)
 
@@ -111,7 +114,7 @@ def _switch(plan, node, switch):
 
 
 def _sessions(plan, connections):
-    """Each address of a node has a session with every port of an array in its subnet."""
+    """Yield the expected iSCSI sessions: one per node address and array port in the same subnet."""
     for connection in connections:
         if "iscsi" in connection.network.purposes:
             subnet = ipaddress.ip_network(connection.network.subnet)

@@ -1,4 +1,4 @@
-"""Runs the scripts of a build kit in PowerShell, against a cluster in memory."""
+"""Test harness that runs the build scripts in PowerShell against a simulated in-memory cluster."""
 
 import json
 import os
@@ -21,10 +21,10 @@ from tests.documents.build_steps.commands import commands_of
 HERE = Path(__file__).parent
 BUSES = {"iscsi": "iSCSI", "fibre_channel": "Fibre Channel", "sas": "SAS"}
 DOMAIN_CONTROLLER = "DC"
-# What the array offers where the plan has no target name.
+# The target that the array offers if the plan has no target name.
 ONLY_TARGET = "iqn.2001-05.com.example:array"
-# PowerShell asks for updates and sends statistics unless told otherwise. Its compiler measures what
-# would be worth more work, which takes a fifth of the time of these short runs.
+# PowerShell checks for updates and sends telemetry by default. Profile-guided optimization in .NET
+# takes a fifth of the time of these short runs.
 SETTINGS = {
     "POWERSHELL_TELEMETRY_OPTOUT": "1",
     "POWERSHELL_UPDATECHECK": "Off",
@@ -33,14 +33,14 @@ SETTINGS = {
 
 
 def powershell():
-    """The command that starts PowerShell, without any network where the system allows that."""
+    """Return the command line that starts PowerShell, without network access where possible."""
     apart = ["unshare", "--map-root-user", "--net"]
     can = shutil.which("unshare") and not subprocess.run([*apart, "true"], check=False).returncode
     return [*(apart if can else ()), "pwsh", "-NoProfile", "-NoLogo"]
 
 
 class Simulation:
-    """A PowerShell process that has the model, and what can be asked of it."""
+    """A PowerShell subprocess that holds the simulated cluster and answers JSON requests."""
 
     def __init__(self):
         self.process = subprocess.Popen(
@@ -52,7 +52,10 @@ class Simulation:
         )
 
     def ask(self, do, *, typed="", **values):
-        """Send a request; ``typed`` are the keys for questions that only a console answers."""
+        """Send a request to PowerShell and return the decoded response.
+
+        \\n``typed`` holds the keystrokes for prompts that can only be answered at a console.
+        """
         self.process.stdin.write(json.dumps({"do": do, **values}) + "\n" + typed)
         self.process.stdin.flush()
         for line in self.process.stdout:
@@ -67,7 +70,7 @@ class Simulation:
 
 
 class Cluster:
-    """The servers of a plan as they are delivered, with the build kit beside them."""
+    """A plan's simulated servers, initially unconfigured, and the folder of its build scripts."""
 
     def __init__(self, simulation, plan, folder):
         self.simulation, self.plan, self.folder = simulation, plan, folder
@@ -103,11 +106,11 @@ class Cluster:
         return self.simulation.ask(do, **values)
 
     def built(self):
-        """The cluster as it is, to compare with what is planned."""
+        """Return the current state of the simulated cluster, to compare with ``planned()``."""
         return _sorted(self.ask("built"))
 
     def start(self, script, node, *, typed="", **parameters):
-        """Start a script on a node; the answer has its errors, texts and number of changes."""
+        """Run a script on a node and return its errors, output and number of changes."""
         found = self.file(script)
         asks = script == BUILD_NODE or "ConfirmImpact = 'High'" in found.read_text("utf-8")
         if asks and "WhatIf" not in parameters:
@@ -115,20 +118,20 @@ class Cluster:
         return self.ask("start", path=str(found), on=node, parameters=parameters, typed=typed)
 
     def file(self, script):
-        """The file of a script, with or without the number of its step."""
+        """Return the path of a script, given its name with or without the step number."""
         return next(path for path in self.folder.iterdir() if path.name.endswith(script))
 
     def correct(self, old, new):
-        """Change the data file, as an engineer does who finds a mistake."""
+        """Replace text in ``cluster.psd1``, as an engineer would to correct a mistake."""
         data = self.file("cluster.psd1")
         text = data.read_text("utf-8-sig")
         assert old in text
         data.write_text(text.replace(old, new), "utf-8-sig")
 
     def finish(self):
-        """Start Build-node.ps1 on each node in turn until all say that they are finished.
+        """Run Build-node.ps1 on each node in turn until all nodes have finished.
 
-        Returns the errors on the way.
+        Return the errors that occurred along the way.
         """
         errors = []
         for step in self.steps:
@@ -147,7 +150,7 @@ class Cluster:
         return errors
 
     def _start_until_it_stops(self, script, node, errors):
-        """Start a script again after each restart and each new error; return what it said last."""
+        """Rerun a script after each restart or new error, and return its last output line."""
         answer, before = None, []
         while answer is None or answer["errors"] or answer["restarted"]:
             answer = self.start(script, node)
@@ -158,31 +161,31 @@ class Cluster:
         return answer["said"][-1] if answer["said"] else ""
 
     def report(self):
-        """The configuration of the cluster, as the collector reads it on the first node."""
+        """Run the collector script on the first node and return the parsed cluster report."""
         text = self.file(SCRIPT).read_text("utf-8-sig")
         found = self.ask("report", script=text, on=self.plan.nodes[0].name)
         return read_cluster_report(found.encode())
 
     def build(self, *, until):
-        """Run every script before the one of this name."""
+        """Run every build script that comes before ``until``, and assert that none fails."""
         for script, node in self.scripts(until=until):
             assert (script, self.start(script, node)["errors"]) == (script, [])
 
     def changes_something(self, script):
-        """Tell whether a script knows -WhatIf."""
+        """Return whether a script supports ``-WhatIf``."""
         return "SupportsShouldProcess" in self.file(script).read_text("utf-8")
 
     def where(self, step):
-        """The nodes of a step: it is done on each, on one, or beside the cluster."""
+        """Return the computers a step runs on: its nodes, node 1 or the domain controller."""
         if step.nodes or step.where == EVERY_NODE:
             return step.nodes
         beside = any(word in step.where for word in ("domain controller", "computer in"))
         return [DOMAIN_CONTROLLER if beside else self.plan.nodes[0].name]
 
     def scripts(self, *, until=""):
-        """Pairs of script and node in the order of the build plan; manual steps happen between.
+        """Yield ``(script, node)`` pairs in build order, simulating manual steps in between.
 
-        ``until`` ends them before the first script of that name.
+        If ``until`` is given, stop before the first script with that name.
         """
         for step in self.steps:
             if until and step.script.endswith(until):
@@ -194,7 +197,7 @@ class Cluster:
                     self.ask("by hand", act=act)
 
     def _by_hand(self, step):
-        """What a person does in a step that later scripts need."""
+        """Yield the manual actions in a step that later scripts depend on."""
         plan = self.plan
         if "vendor's DSM" in step.title:
             yield from ({"do": "claim", "on": name} for name in step.nodes)

@@ -1,4 +1,4 @@
-"""Build-node.ps1 with people in front of it: what it asks, where it stops, and what it records."""
+"""Tests for interactive runs of Build-node.ps1: its prompts, stops and build record."""
 
 import pytest
 
@@ -19,7 +19,7 @@ def record(cluster, node=FIRST):
 
 
 def answer(cluster, texts):
-    """Give these answers to questions with these words in them."""
+    """Set the simulated user's replies, keyed by text that the prompt contains."""
     cluster.ask("set", name="Answers", value=texts)
 
 

@@ -1,4 +1,4 @@
-"""The collector reads a cluster that was built, and again after each change made by hand."""
+"""Tests that run the collector script on a simulated cluster, before and after manual changes."""
 
 import json
 import re
@@ -14,18 +14,18 @@ from tests.support.builders import example
 
 NODE = "HV02"
 SCRIPT = report_script().name
-# All that the script calls but commands that begin with Get-, and its own functions.
+# Every command that the script calls, except for Get-* commands and its own functions.
 CALLED = {
     *("ForEach-Object", "Where-Object", "Select-Object", "Sort-Object", "Measure-Object"),
     *("New-Object", "New-PSSessionOption", "ConvertTo-Json", "Confirm-SecureBootUEFI"),
     *("Invoke-Command", "Set-StrictMode", "Write-Progress", "Write-Warning"),
-    "",  # a block of its own
+    "",  # one of its own script blocks
 }
 METHODS = {
     *("Add", "Combine", "Contains", "Exists", "GetCurrent", "GetType"),
     *("GetTypeCode", "GetUnresolvedProviderPathFromPSPath", "IsInRole", "Remove", "Replace"),
     *("SelectSingleNode", "Split", "ToLowerInvariant", "ToString", "ToUniversalTime", "Trim"),
-    "WriteAllText",  # the report
+    "WriteAllText",  # writes the report
 }
 
 
@@ -39,7 +39,7 @@ def cluster(simulation, tmp_path_factory):
 
 
 def written(cluster, *, node="HV01", **parameters):
-    """Start the script as people do; its answer, and the file that it wrote."""
+    """Run the collector script as a user would, and return its result and the report's text."""
     path = cluster.folder / "report.json"
     path.unlink(missing_ok=True)
     answer = cluster.start(SCRIPT, node, Path=str(path), **parameters)
@@ -90,7 +90,7 @@ def test_the_cluster_is_read_from_another_computer(cluster):
 
 @pytest.mark.slow
 def test_keys_are_never_read_and_names_of_vms_only_if_wanted(cluster):
-    """A disk that is gone would name its VM, and people call groups after VMs."""
+    """VM names could also leak through the error for a missing disk or through group names."""
     witness = "$World.Cluster.Resources | Where-Object Name -eq 'Cloud Witness'"
     do(cluster, f"$World.Secret = 'right'; ({witness}).Parameters.PrimaryToken = 'hunter2'")
     do(cluster, "$Here.VMs[0].HardDrives[0].Path += '.gone'")
@@ -204,7 +204,7 @@ def test_a_change_is_found_and_can_be_put_right(cluster, name):
     else:
         put_right(cluster, found[0])
 
-    told = [(" ".join(each.text.split()), each.level) for each in found]  # units have thin blanks
+    told = [(" ".join(each.text.split()), each.level) for each in found]  # units use thin spaces
     assert told == [(change.says, change.level)]
 
 

@@ -1,4 +1,4 @@
-"""PowerShell builds small clusters in memory, and each is then as planned."""
+"""Tests that run the build scripts on simulated clusters and compare the result with the plan."""
 
 import pytest
 
@@ -13,12 +13,12 @@ from tests.build.planned import planned
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import of_version
 
-# No simulated server leases an address, or is in a cluster before its build.
+# The simulator supports neither DHCP leases nor servers that are in a cluster before the build.
 NOT_SIMULATED = {"free_hypervisor_2019", "upgrading_2019"}
 
 
 def left_the_plan(cluster):
-    """What the collector and the comparison find, in clusters that they can read."""
+    """Return the messages of the cluster's drift report, or none for versions before 2012 R2."""
     if not at_least(cluster.plan.oldest_version, "2012r2"):
         return []
     found = compare_with_cluster(cluster.plan, cluster.report())
@@ -26,7 +26,7 @@ def left_the_plan(cluster):
 
 
 def recorded(cluster):
-    """What the records of all nodes say, as documents show it."""
+    """Yield an ``Attempt`` for each line in the build records of all nodes."""
     for path in cluster.folder.glob("record-*.csv"):
         record = read_record(path.read_bytes())
         assert record.faults == ()
@@ -38,7 +38,7 @@ def recorded(cluster):
             )
 
 
-LONG = {"fibre_channel", "sas", "smb", "workgroup_2025", "quick_start"}  # like another kit
+LONG = {"fibre_channel", "sas", "smb", "workgroup_2025", "quick_start"}  # similar to another kit
 
 
 @pytest.mark.slow

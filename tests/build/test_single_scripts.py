@@ -1,4 +1,4 @@
-"""What single scripts do when something is wrong, was corrected, or is taken back."""
+"""Tests for individual build scripts: error handling, reruns after corrections, and undo."""
 
 from dataclasses import replace
 
@@ -16,7 +16,7 @@ from tests.documents.build_steps.test_scripts import scripts
 
 @pytest.mark.slow
 def test_a_target_name_that_the_plan_lacks_is_asked_for_once(delivered):
-    """The quick start needs none where the array has only one target: its kit is built without."""
+    """A quick start plan has no target name, which is fine if the array has only one target."""
     plan = KITS["quick_start"]()
     cluster = delivered(plan)
     cluster.build(until="Connect-iSCSI.ps1")
@@ -73,7 +73,7 @@ def test_records_with_planned_addresses_are_right_before_the_build(delivered):
 
 @pytest.mark.slow
 def test_names_of_adapters_do_not_make_nodes_different(delivered):
-    """Without a switch between them, nodes name their ports after each other."""
+    """In a switchless cluster, each node names its ports after the other nodes."""
     cluster = delivered(small(DESIGNS["switchless_three_2022"](), nodes=3))
 
     cluster.build(until="Set-IP-addresses.ps1")
@@ -120,7 +120,7 @@ def test_powershell_7_is_refused_on_windows(delivered):
 
 @pytest.mark.slow
 def test_whoever_is_cut_off_is_told_before(delivered):
-    """A node has a leased address on the NIC that gets the planned one."""
+    """The NIC that gets the planned address already has an address from DHCP."""
     cluster = delivered(KITS["iscsi"]())
     cluster.build(until="Set-temporary-address.ps1")
     cluster.ask("set", name="Lease", value="10.9.9.9")
@@ -211,7 +211,7 @@ def test_priorities_for_roce_can_change_places_and_be_taken_back(delivered):
 
 @pytest.mark.slow
 def test_rdma_is_proven_by_a_node_under_any_address(delivered):
-    """Some answer at an address from DHCP; the domain controller never uses RDMA."""
+    """Some nodes respond on a DHCP address, and the domain controller never uses RDMA."""
     cluster = delivered(KITS["storage_spaces_direct"]())
     cluster.build(until="Check-RDMA.ps1")
     node = cluster.plan.nodes[0].name
@@ -242,7 +242,7 @@ def test_drives_are_named_with_what_is_on_them_before_they_are_wiped(delivered):
 
 
 def test_a_disk_is_named_by_its_lun_before_it_is_formatted(delivered):
-    """Two volumes have the same size, so size alone does not tell which disk is which."""
+    """Two volumes have the same size, so size alone cannot identify a disk."""
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Format-disks.ps1")
 
@@ -333,7 +333,7 @@ def test_vms_that_come_later_are_placed_then(delivered):
 
 @pytest.mark.slow
 def test_a_vm_that_is_off_is_started_before_it_moves(delivered):
-    """Windows live migrates running VMs alone; without a name, one of those is taken."""
+    """Only running VMs can live migrate, so the script picks a running VM if none is named."""
     cluster = delivered(small(KITS["workgroup_2025"](), vms=1))
     cluster.build(until="Test-live-migration.ps1")
     node = cluster.plan.nodes[0].name

@@ -1,4 +1,4 @@
-"""The stand-ins of commands against Microsoft's reference."""
+"""Tests that the simulator's stub cmdlets match Microsoft's cmdlet reference."""
 
 import pytest
 
@@ -13,12 +13,12 @@ def test_every_parameter_of_a_stand_in_is_in_the_reference(simulation):
         for name, parameters in commands_of(version).items():
             known.setdefault(name, set()).update(parameters.split())
 
-    # Functions with other names only help the stand-ins: no script can call them.
+    # Functions with other names are helpers for the stub cmdlets, and no script can call them.
     surplus = {
         each["name"]: found
         for each in simulation.ask("stand-ins")
         if each["name"] in known
-        # What comes through the pipeline has this name.
+        # The stub cmdlets take pipeline input as InputObject.
         and (found := {*each["parameters"]} - known[each["name"]] - {"InputObject"})
     }
 

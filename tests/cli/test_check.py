@@ -1,4 +1,4 @@
-"""``check`` for repositories of plans: what fails, SARIF, and the team policy as a file."""
+"""Tests for the ``check`` command's failure threshold, SARIF output and team policy file."""
 
 import json
 from dataclasses import replace
@@ -45,7 +45,7 @@ RESULT = {
         "suppressions": {"items": {"properties": {"kind": {"enum": ["inSource", "external"]}}}},
     },
 }
-SARIF = {  # what code hosts need of SARIF 2.1.0
+SARIF = {  # the parts of SARIF 2.1.0 that code hosting services require
     "required": ["version", "runs"],
     "properties": {
         "version": {"const": "2.1.0"},

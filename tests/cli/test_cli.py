@@ -17,7 +17,7 @@ VALIDATION_REPORT = Path(__file__).parent.parent / "data" / "validation-report" 
 
 @pytest.fixture(autouse=True)
 def _log_as_before(monkeypatch):
-    """Django set up once more would log from then on into what is captured here."""
+    """Stop a repeated Django setup from pointing the loggers at this test's captured output."""
     monkeypatch.setattr("django.utils.log.configure_logging", lambda *_given: None)
 
 

@@ -1,4 +1,4 @@
-"""The examples of the manual run as they stand there, and its list of commands is complete."""
+"""Tests that the documented CLI and Python examples run, and that all commands are documented."""
 
 import json
 import re
@@ -22,7 +22,11 @@ VMS = "Name,vCPUs,Memory GB,Disk GB,Guest OS\nerp,8,64,500,Windows Server 2019\n
 
 
 class Example(NamedTuple):
-    """A fenced block; ``file`` is the one that the line before it names first, "" for none."""
+    """A fenced code block from a documentation page.
+
+    \\n``file`` is the first file name mentioned in the line before the block, or "" if there is
+    none.
+    """
 
     kind: str
     text: str
@@ -38,7 +42,7 @@ def examples(page):
 
 
 def write_files(page):
-    """Write the blocks that are files into the current folder."""
+    """Write each code block that has a file name to that file in the current directory."""
     for each in examples(page):
         if each.file:
             Path(each.file).parent.mkdir(parents=True, exist_ok=True)
@@ -47,9 +51,9 @@ def write_files(page):
 
 @pytest.fixture
 def run(tmp_path, monkeypatch, capsys):
-    """Run a line of a shell in a folder with the files of the page.
+    """Return a function that runs a command line in a folder with the page's example files.
 
-    Return its exit code and what it prints.
+    The function returns the exit code and the printed output.
     """
     monkeypatch.chdir(tmp_path)
     write_files(PAGE)
@@ -123,7 +127,7 @@ def test_plans_of_a_repository_are_checked_and_compared(run):
 
 
 def test_python_examples_work(tmp_path, monkeypatch, capsys):
-    """PDFs have tests of their own: here it is enough that one is asked for."""
+    """PDF rendering is stubbed because other tests cover it."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(process, "render", lambda plan, _info: plan_json.dumps(plan).encode())
     write_files(PYTHON)

@@ -1,4 +1,4 @@
-"""Plans in NetBox, over its API: written once, changed later, beside those of others."""
+"""Tests for syncing plans to NetBox: first write, updates, and objects that others own."""
 
 import threading
 from dataclasses import replace
@@ -30,7 +30,7 @@ def netbox():
 
 @pytest.fixture
 def run(netbox, monkeypatch, capsys, tmp_path):
-    """Compare a plan with NetBox; return the exit code and what is printed."""
+    """Return a function that runs the ``netbox`` command and returns its exit code and output."""
     monkeypatch.setenv("NETBOX_TOKEN", TOKEN)
     file = tmp_path / "plan.json"
 
@@ -53,7 +53,7 @@ def tag_of(plan):
 
 
 def row(netbox, path, **values):
-    """The only object with these values."""
+    """Return the single NetBox object under ``path`` that has these field values."""
     (found,) = (e for e in netbox.rows[path].values() if values.items() <= e.items())
     return found
 
@@ -118,7 +118,7 @@ def test_after_a_change_only_the_change_is_written(run, netbox):
 
 
 def test_what_others_have_stays(run, netbox):
-    """A switch of the network team, its VLAN, and a cable in a port that the plan wants."""
+    """Removing the plan's tag makes the objects look as if someone had created them by hand."""
     run(PLAN, "--apply")
     for mark in netbox.rows["extras/tags"].values():
         mark["slug"] = "by-hand"
@@ -207,7 +207,7 @@ def test_refused_objects_are_told_and_the_others_written(run, netbox):
 
 @pytest.mark.slow
 def test_a_plan_with_a_new_title_keeps_its_objects(run, netbox):
-    plan = replace(PLAN, client=Client())  # its tenant, VRF and site have its title
+    plan = replace(PLAN, client=Client())  # so the tenant, VRF and site use the title
     run(plan, "--apply")
     before = counts(netbox)
     renamed = replace(plan, title="New title")
@@ -235,5 +235,5 @@ def test_the_token_follows_no_redirect(run, netbox):
         netbox.moved_to = other.url
         assert f"redirects to {other.url}/api/status/: use the address" in run(PLAN)[1]
         other.socket.settimeout(0)
-        with pytest.raises(BlockingIOError):  # nobody has called
+        with pytest.raises(BlockingIOError):  # no connection was made
             other.socket.accept()

@@ -37,7 +37,7 @@ OFFER = {
 
 @pytest.fixture
 def run(capsys, tmp_path, monkeypatch):
-    """Write an offer, make a proposal of it, and return exit code and standard error."""
+    """Return a function that runs ``proposal`` on an offer and returns exit code and stderr."""
     monkeypatch.setattr("django.utils.log.configure_logging", lambda *_given: None)
 
     def run(*plan, output="out.xlsx", **changes):

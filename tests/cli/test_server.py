@@ -1,4 +1,4 @@
-"""Commands on the plans of a server."""
+"""Tests for CLI commands that use ``--server`` to work with plans through the REST API."""
 
 import json
 
@@ -18,7 +18,7 @@ FILE = str(EXAMPLES / "article-3nic-iscsi.json")
 
 @pytest.fixture
 def run(live_server, alice, monkeypatch, capsys):
-    """Run a command with the token of a person; return its exit code and what it prints."""
+    """Return a function that runs a command with Alice's API token, giving exit code and output."""
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
     monkeypatch.setenv("CLUSTERWRIGHT_TOKEN", token)
     monkeypatch.setenv("CLUSTERWRIGHT_SERVER", "")
@@ -55,7 +55,7 @@ def test_refusals_are_told(run, team, monkeypatch):
 
 @pytest.fixture
 def refused(team, alice):
-    """A plan with a risk that the policy of its team does not accept."""
+    """Create a plan with a risk finding that its team policy does not allow."""
     team.policy = {"refused": ["hardware.no-error-correction"]}
     team.save()
     plan = example("article-2nic-lab")
@@ -80,7 +80,7 @@ def test_stored_plan_is_checked_by_the_policy_of_its_team(run, refused, form):
 def test_document_of_a_stored_plan_is_that_of_its_server(
     run, refused, monkeypatch, tmp_path, command, kind
 ):
-    """Printed here, it would lack the policy of the team, its logo and the releases."""
+    """A locally rendered document would lack the team policy, the logo and the releases."""
 
     def worker(seconds):
         exports.store_document(jobs.claim_job(refused.exports.get(kind=kind)), b"of the server")

@@ -1,4 +1,4 @@
-"""Commands in a shell work on the data of the installed service."""
+"""Tests that CLI commands use the settings file and database of the installed service."""
 
 import os
 import shutil

@@ -1,4 +1,4 @@
-"""JSON Merge Patch with members of lists by name, and the patch between two documents."""
+"""Tests for applying and computing JSON Merge Patches that address list items by name."""
 
 import json
 from itertools import pairwise
@@ -44,7 +44,7 @@ def test_only_what_a_patch_names_changes(patch, changed):
 @pytest.mark.parametrize(
     ("patch", "place"),
     [
-        ({"nodes": {"HV1": {"memory_gib": 512}}}, "nodes.HV1"),  # a typing error adds no node
+        ({"nodes": {"HV1": {"memory_gib": 512}}}, "nodes.HV1"),  # a typo adds no node
         ({"nodes": {"HV9": None}}, "nodes.HV9"),
         ({"nodes": {"HV01": {"nics": {"NIC2": {"switch": "SW1"}}}}}, "nodes.HV01.nics.NIC2"),
         ({"dns": {"10.0.0.1": None}}, "dns"),

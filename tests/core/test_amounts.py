@@ -1,4 +1,4 @@
-"""Amounts in every form that people and programs write them in."""
+"""Tests for parsing numbers and sizes with different units and separators."""
 
 import pytest
 from hypothesis import given, settings, strategies as st
@@ -20,7 +20,7 @@ UNITS = {"KB": 1 / 1024**2, "MiB": 1 / 1024, "Mo": 1 / 1024, "GB": 1, "gib": 1, 
 
 
 def written(value, thousands, decimal):
-    """A number with these signs: 1234.5 as ``1'234,5``."""
+    """Format a number with the given separators, for example 1234.5 as ``1'234,5``."""
     text = f"{value:,.12f}".rstrip("0").rstrip(".")
     return text.translate({ord(","): thousands, ord("."): decimal})
 

@@ -1,10 +1,10 @@
-"""Properties of every plan that the format accepts.
+"""Property-based tests that check every plan the file format accepts.
 
-Invented plans have any value anywhere. Bent plans are real ones with some values exchanged, which
-reaches the rules that require much before they check. Every plan is checked for every Windows
-Server version: there is always a report, its verdict follows from its findings, every subject
-exists in the plan and has a page, and the order of lists does not matter. The same applies under
-the policy of any team, and cluster validation is forecast for each version.
+\\n``INVENTED`` plans have random values in every field. ``BENT`` plans are realistic plans with
+some values replaced, which exercises the rules that have many preconditions. Every plan is checked
+for every Windows Server version: there is always a report, its verdict follows from its findings,
+every subject exists in the plan and has a page, and the order of lists does not matter. The same
+applies under any team policy, and cluster validation is forecast for each version.
 """
 
 import random
@@ -25,16 +25,16 @@ from tests.support.any_plan import BENT, INVENTED, REAL, for_any
 from tests.support.strategies import houses
 
 CODE = UUID(int=1)
-# Lists whose order matters: the first DNS server is asked first, and in old versions the save file
-# of a VM is on the volume of its first disk. So does the order of live migration.
+# Lists whose order matters: the first DNS server is queried first, and in old versions a VM's saved
+# state file is on the volume of its first disk. The order of live migration networks also matters.
 ORDERED = {"dns_servers", "disks"}
-# Of several subjects of one problem one is named, by the order of the plan: the second use of an
-# address, the first of a group.
+# These rules report one of several possible subjects, depending on the order in the plan: the
+# second use of an address, or the first member of a group.
 ONE_OF_SEVERAL = {"addresses.duplicate-address", "capacity.anti-affinity-beyond-nodes"}
 
 
 def found_by(plan):
-    """Check the plan for every version and hold each report against itself and the plan."""
+    """Assert that the plan's report and forecast are consistent for each Windows Server version."""
     for version in VERSIONS:
         here = replace(plan, windows_server=version)
         report = check(here)
@@ -86,7 +86,10 @@ def assert_the_forecast_follows(expected):
 
 
 def checked_with_a_policy(plan, policy):
-    """A team policy ignores only recommendations; its minimum requirements may add findings."""
+    """Assert that a team policy hides no finding except recommendations and open questions.
+
+    The policy's minimum requirements may add findings.
+    """
     plain, strict = check(policy.held(plan)), check(plan, policy)
     found, kept = (
         {(each.rule.id, each.subject, each.level) for each in report.findings}
@@ -100,7 +103,7 @@ def checked_with_a_policy(plan, policy):
 
 
 def is_in(part, subject):
-    """Whether a path by names exists in the plan; the empty path is the plan itself."""
+    """Return whether a subject path exists in the plan; the empty path is the plan itself."""
     steps = [each.replace("%2F", "/").replace("%25", "%") for each in subject.split("/")]
     while steps and steps != [""]:
         key, *steps = steps
@@ -117,7 +120,7 @@ def is_in(part, subject):
 
 
 def shuffled(part, chance):
-    """Copy an object with all lists below it in another order, where that does not matter."""
+    """Return a copy of a plan object with every order-independent list shuffled, recursively."""
     changes = {}
     for each in fields(part):
         value = getattr(part, each.name)
@@ -133,9 +136,10 @@ def shuffled(part, chance):
 
 
 def in_short(plan):
-    """The verdict, and rule, level and subject of every finding.
+    """Return the plan's verdict and the rule, level and subject of every finding.
 
-    Messages may follow the order, and so may the one place where a question is asked for all.
+    Messages are left out because they may depend on list order. So may the subject of an open
+    question that covers several objects, so the missing field is used instead.
     """
     report = check(plan)
     return report.verdict, {

@@ -1,4 +1,4 @@
-"""Arrays beside each other: what is of another kind than the plan's storage shows by its ports."""
+"""Tests for inferring the storage type of a second array from its ports."""
 
 from dataclasses import replace
 
@@ -25,7 +25,7 @@ WWPN = "50:01:43:80:12:34:56:78"
 
 
 def beside(main, *ports):
-    """A plan whose second array has these ports and names no type."""
+    """Return a plan with ``main`` storage and a second array that has these ports and no type."""
     arrays = (an_array("SAN01"), an_array("SAN02", ports=ports))
     plan = a_plan(switches=SWITCHES, networks=NETWORKS)
     return storage(plan, type=main, arrays=arrays)

@@ -22,7 +22,7 @@ def png(width=10, height=10, more=b""):
 
 @pytest.mark.parametrize(
     ("colour", "ratio"),
-    # Known ratios: black 21, white 1, #767676 the lightest grey that passes 4.5.
+    # Known ratios: black is 21, white is 1, and #767676 is the lightest gray that reaches 4.5.
     [("#000000", 21), ("#ffffff", 1), ("#767676", 4.54), ("#777777", 4.48), ("#ff0000", 4.0)],
 )
 def test_contrast_is_that_of_wcag(colour, ratio):

@@ -1,4 +1,4 @@
-"""When two names mean the same client, and how a name is found in others."""
+"""Tests for matching client names and for replacing them in object names and text."""
 
 import re
 

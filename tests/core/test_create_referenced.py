@@ -1,4 +1,4 @@
-"""Objects created because something refers to them: with their name and derived values."""
+"""Tests for ``create_referenced``, which creates objects that a plan refers to but lacks."""
 
 from dataclasses import replace
 

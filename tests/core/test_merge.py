@@ -1,4 +1,4 @@
-"""Two people's changes to one plan, put together."""
+"""Tests for the three-way merge of two users' changes to one plan."""
 
 import operator
 import random
@@ -308,7 +308,7 @@ def test_keys_of_clashes_hold_no_line_break_and_no_bare_slash():
     assert merge(base, mine, theirs).clashes[0].key == "networks/a%2Fb%0Ac/vlan"
 
 
-# Any changes whatever
+# Property-based tests with random changes
 
 EXAMPLE_PLANS = [
     example(name)
@@ -322,7 +322,7 @@ LISTS = {
 
 
 def edited(plan: Plan, seed: int) -> Plan:
-    """The plan after a few changes such as people make: fields, new items, removals, renames."""
+    """Return the plan after up to five random field edits, additions, removals or renames."""
     chance = random.Random(seed)  # noqa: S311 -- test data
     for _ in range(chance.randint(0, 5)):
         change = chance.choice((_field, _field, _field, _added, _removed, _renamed))
@@ -386,7 +386,7 @@ def _renamed(plan, chance):
 
 
 def leaves(part, place=()):
-    """Every plain value of a plan by keys and names."""
+    """Yield ``(path, value)`` for every plain value in a plan, identifying list items by name."""
     for each in fields(part):
         value = getattr(part, each.name)
         here = (*place, each.name)
@@ -407,7 +407,7 @@ cases = st.tuples(
 
 
 def three(case):
-    """A plan, and what two people made of it."""
+    """Return an example plan and two independently edited copies of it."""
     base = EXAMPLE_PLANS[case[0]]
     return base, edited(base, case[1]), edited(base, case[2])
 
@@ -426,7 +426,10 @@ def test_a_single_author_gets_exactly_what_they_made(case):
 
 
 def unordered(part):
-    """The object with its lists by key: the order of new items may differ between the sides."""
+    """Return a copy with all object lists sorted by key, so that comparisons ignore order.
+
+    The order of new items may differ when the two sides of a merge are swapped.
+    """
     changes = {}
     for each in fields(part):
         value = getattr(part, each.name)
@@ -468,7 +471,7 @@ def test_nothing_that_one_side_alone_changed_is_lost(case):
     before, one, other, now = (dict(leaves(plan)) for plan in everything)
 
     for side in (one, other):
-        # Of an item that both added, a value that one did not set is taken from the other.
+        # If both sides added an item, a value that one side left unset comes from the other.
         changes = {place for place, value in side.items() if before.get(place) != value}
         changes -= {place for place in changes if place not in before and side[place] == ()}
         assert {place: now[place] for place in changes & now.keys()} == {

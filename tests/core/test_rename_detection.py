@@ -1,4 +1,4 @@
-"""Comments and accepted findings follow a renamed object, and no other one."""
+"""Tests for updating object paths, used by comments and accepted findings, after a rename."""
 
 from dataclasses import replace
 

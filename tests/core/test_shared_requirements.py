@@ -10,7 +10,10 @@ ALWAYS = replace(NIGHT, name="Runs always")
 
 
 def followed(*own, new):
-    """The list of another plan with its ``own`` one, after the first requirement changed."""
+    """Return a plan's requirements after syncing a change from another plan in the same deal.
+
+    The plan starts with the requirements ``own``. In the other plan, ``TESTED`` changes to ``new``.
+    """
     old, new = a_plan(requirements=(TESTED,)), a_plan(requirements=(new,))
     return follow_requirements(a_plan(requirements=own), old, new).requirements
 
@@ -24,7 +27,7 @@ def test_a_renamed_requirement_keeps_the_evidence_of_each_plan():
 
 
 def test_lists_that_differ_lose_nothing():
-    """Those of an older version, or of a plan that became an option later."""
+    """Lists can differ for an older version, or for a plan that became an option later."""
     assert followed(AUDIT, new=replace(TESTED, name="Runs always")) == (ALWAYS, AUDIT)
 
 

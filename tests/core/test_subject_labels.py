@@ -1,4 +1,4 @@
-"""Subjects and fields of a plan in words."""
+"""Tests for labeling finding subjects and for grouping subjects that lack the same value."""
 
 import pytest
 

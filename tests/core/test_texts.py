@@ -1,4 +1,4 @@
-"""Texts as people paste them: what is invisible makes no second name."""
+"""Tests for normalizing pasted text, so that invisible characters do not make names differ."""
 
 import pytest
 from hypothesis import given

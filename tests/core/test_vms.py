@@ -38,7 +38,7 @@ PLAN = a_plan(vms=(WEB, DB, DC))
 
 
 def named(found):
-    """Names of VMs, or of pairs of one and its disk or NIC."""
+    """Return the names of VMs, or ``VM/device`` for pairs of a VM and its disk or NIC."""
     return [
         each.name if not isinstance(each, tuple) else f"{each[0].name}/{each[1].name}"
         for each in found

@@ -1,4 +1,4 @@
-"""Designs that an experienced planner would sign: whole plans, each of another kind."""
+"""Complete, valid cluster plans for tests, each with a different architecture."""
 
 from functools import cache
 

@@ -1,4 +1,4 @@
-"""A sound design for a branch office on Windows Server 2019."""
+"""A valid test design for a branch office on Windows Server 2019."""
 
 from planner.schema import Interface, Mpio, Node, Quorum, Storage, Witness
 from tests.designs import converged, parts as p, workload
@@ -7,7 +7,7 @@ V = "2019"
 
 
 def branch_office():
-    """Two small servers on iSCSI in a branch; the witness is a stick in the router.
+    """Return a branch office plan with two small iSCSI nodes and a USB witness on the router.
 
     After: Microsoft Hyper-V Planning Guide for Dell PowerVault MD Series (Dell), https://vdocuments.site/microsoft-hyper-v-planning-guide-for-dell-powervault-microsoft-hyper-v-planning.html
     """

@@ -1,4 +1,4 @@
-"""Sound designs with special adapters: iSCSI HBAs, converged adapters, HBAs that VMs share."""
+"""Valid test designs with iSCSI HBAs, converged network adapters and virtual Fibre Channel."""
 
 from dataclasses import replace
 
@@ -8,7 +8,7 @@ from tests.designs.old_racks import a_vm_switch
 
 
 def iscsi_hbas_2012():
-    """Four nodes whose iSCSI runs on HBAs with addresses of their own, not on the host's NICs.
+    """Return a four-node plan that runs iSCSI on HBAs with their own addresses, not on NICs.
 
     After: SC Series: Microsoft Hyper-V Best Practices (Dell), https://manuzoid.com/manuals/weyn1-Dell%20Storage%20Solution%20Resources%20Owner's%20manual
     """
@@ -122,7 +122,7 @@ def iscsi_hbas_2012():
 
 
 def converged_adapters_2012r2():
-    """Ethernet and FCoE share each port of two converged adapters; the switches speak both.
+    """Return a blade server plan whose converged adapters and switches carry Ethernet and FCoE.
 
     After: FlexPod Datacenter with Microsoft Private Cloud, NVA-0010 (NetApp), http://docplayer.net/6176841-Flexpod-datacenter-with-microsoft-private-cloud.html
     """
@@ -210,7 +210,7 @@ def converged_adapters_2012r2():
 
 
 def virtual_fibre_channel_2016():
-    """Two database servers reach the array themselves, over a virtual SAN in each fabric.
+    """Return a plan in which two database VMs access the array through a virtual SAN per fabric.
 
     After: Hyper-V Virtual Fibre Channel (Microsoft), https://learn.microsoft.com/windows-server/virtualization/hyper-v/plan/virtual-fibre-channel-for-hyper-v
     """

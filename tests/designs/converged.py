@@ -1,11 +1,11 @@
-"""Parts of designs whose host adapters sit on one virtual switch over a SET team."""
+"""Building blocks for test designs whose host virtual NICs share a switch on a SET team."""
 
 from planner.schema import Interface, NicTeam, VirtualSwitch, Volume
 from tests.designs import parts as p
 
 
 def a_set_switch(name="VM switch", team="SET", **values):
-    """A SET team below a virtual switch that gives the host adapters of its own."""
+    """Return the ``Plan`` arguments for a SET team and a virtual switch shared with the host."""
     usual = {"bandwidth_mode": "weight", "sr_iov": False, "load_balancing": "hyper_v_port"}
     return {
         "teams": (NicTeam(name=team, kind="set", mode="switch_independent"),),
@@ -22,7 +22,7 @@ def a_set_switch(name="VM switch", team="SET", **values):
 
 
 def converged_networks(third, vlan, *dns_servers):
-    """Management, cluster, live migration and VMs on one switch: 10.third.x.0."""
+    """Return management, cluster, live migration and VM networks in ``10.<third>.0.0/16``."""
     return (
         p.the_lan(
             "Management",
@@ -54,7 +54,7 @@ def converged_interfaces(third, n, via="VM switch"):
 
 
 def iscsi_ports(third, controllers=("A", "B")):
-    """Two ports for each controller, one in each iSCSI network."""
+    """Return two array ports per controller, one in each iSCSI network."""
     return [
         (
             f"{c}{s}",
@@ -78,7 +78,7 @@ def iscsi_networks(third, vlan):
 
 
 def a_pool_volume(name, size_gib, resiliency):
-    """A ReFS volume of Storage Spaces Direct."""
+    """Return a ReFS Cluster Shared Volume for Storage Spaces Direct."""
     return Volume(
         name=name,
         size_gib=size_gib,

@@ -1,4 +1,4 @@
-"""A sound design for virtual desktops on Windows Server 2019."""
+"""A valid test design for virtual desktops on Windows Server 2019."""
 
 from planner.schema import Mpio, Node, Quorum, Storage, Witness
 from tests.designs import converged, parts as p, workload
@@ -7,7 +7,7 @@ V = "2019"
 
 
 def desktops():
-    """Virtual desktops with Dynamic Memory on six nodes and Fibre Channel.
+    """Return a six-node Fibre Channel plan for virtual desktops with Dynamic Memory.
 
     After: FlexPod Datacenter with Microsoft Hyper-V Windows Server 2016 Design Guide (Cisco), https://dokumen.tips/documents/flexpod-datacenter-with-microsoft-hyper-v-windows-datacenter-with-microsoft.html
     """

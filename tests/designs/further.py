@@ -1,4 +1,4 @@
-"""Sound designs off the beaten track: cables without switches, and no licence."""
+"""Less common valid test designs: direct-attached Fibre Channel and the free Hyper-V Server."""
 
 from dataclasses import replace
 
@@ -7,7 +7,7 @@ from tests.designs import converged, parts as p, workload
 
 
 def direct_fibre_2022():
-    """Two nodes with their HBAs cabled straight to the array, without Fibre Channel switches.
+    """Return a two-node plan with HBAs cabled directly to the array, without SAN switches.
 
     After: FC4600 manual, Direct-Attach Topologies (NetApp), https://www.easymanua.ls/netapp/fc4600/manual?p=54
     """
@@ -97,7 +97,7 @@ def direct_fibre_2022():
 
 
 def free_hypervisor_2019():
-    """Hyper-V Server on two nodes that get their LAN address by reservation; Linux guests.
+    """Return a two-node Hyper-V Server plan with DHCP reservations on the LAN and Linux guests.
 
     After: Architecting iSCSI Storage for Microsoft Hyper-V (Realtime Publishers), https://1library.net/document/z1d8on18-shortcut-guide-architecting-iscsi-storage-microsoft-hyper-shields.html
     """

@@ -1,11 +1,11 @@
-"""A sound design with a NIC for every purpose, SR-IOV and guest clusters."""
+"""A valid test design with dedicated NICs for each traffic type, SR-IOV and guest clusters."""
 
 from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
 def many_nics_2019():
-    """A team for the host, SR-IOV for VMs, own NICs for cluster and backup; guest clusters.
+    """Return a plan with a host NIC team, SR-IOV, cluster and backup NICs, and guest clusters.
 
     After: EMC Storage with Microsoft Hyper-V Virtualization (EMC), https://docplayer.net/7209636-Emc-storage-with-microsoft-hyper-v-virtualization.html
     """

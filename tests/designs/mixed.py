@@ -1,4 +1,4 @@
-"""Sound designs with two kinds of storage: a second array or file server beside the first."""
+"""Valid test designs that combine two storage types, using a second array or a file server."""
 
 from dataclasses import replace
 
@@ -9,7 +9,7 @@ MPIO = Mpio(enabled=True, dsm="microsoft", policy="Round Robin")
 
 
 def pool_beside_iscsi_2022():
-    """Storage Spaces Direct for the VMs, and an older iSCSI array for their archive.
+    """Return a Storage Spaces Direct plan with an additional iSCSI array for archive data.
 
     After: Failover clustering storage architectures (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/storage-architectures
     """
@@ -17,7 +17,7 @@ def pool_beside_iscsi_2022():
 
 
 def fibre_channel_beside_iscsi_2022():
-    """HBAs straight on a Fibre Channel array, and an iSCSI array for the archive.
+    """Return a direct-attached Fibre Channel plan with an iSCSI array for archive data.
 
     After: Failover clustering storage architectures (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/storage-architectures
     """
@@ -25,7 +25,7 @@ def fibre_channel_beside_iscsi_2022():
 
 
 def fibre_channel_beside_smb_2022():
-    """HBAs straight on a Fibre Channel array, and a Scale-Out File Server for test VMs.
+    """Return a direct-attached Fibre Channel plan with a Scale-Out File Server for test VMs.
 
     After: Failover clustering storage architectures (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/storage-architectures
     """
@@ -89,7 +89,7 @@ def fibre_channel_beside_smb_2022():
 
 
 def _lighter(network):
-    """A VM network leaves a weight of 10 to the file server."""
+    """Reduce the bandwidth weight of a VM network by 10 to leave that share for SMB traffic."""
     share = "vm" in network.purposes
     return replace(
         network,
@@ -98,7 +98,7 @@ def _lighter(network):
 
 
 def _with_iscsi(plan, third, vlan, switches):
-    """The plan with an iSCSI array for an archive volume, on two NICs of its own in each node."""
+    """Return the plan with an added iSCSI archive array and two dedicated iSCSI NICs per node."""
     v = plan.windows_server
     networks = converged.iscsi_networks(third, vlan)
     nodes = tuple(

@@ -1,11 +1,11 @@
-"""Sound designs of many nodes on older versions, with Fibre Channel and a NIC for each purpose."""
+"""Valid test designs for large Fibre Channel clusters on Windows Server 2008 R2 and 2012."""
 
 from planner.schema import Interface, NicTeam, Node, VirtualSwitch
 from tests.designs import fabrics, parts as p, workload
 
 
 def a_vm_switch(name, via):
-    """A virtual switch that the host itself does not use."""
+    """Return an external virtual switch that is not shared with the management OS."""
     return VirtualSwitch(
         name=name,
         via=via,
@@ -17,7 +17,7 @@ def a_vm_switch(name, via):
 
 
 def twelve_nodes_2008r2():
-    """Twelve nodes on Fibre Channel, with a NIC for every kind of traffic and two for VMs.
+    """Return a twelve-node Fibre Channel plan with one NIC per traffic type and two for VMs.
 
     After: High Availability Solutions Guide for Microsoft Hyper-V R2 (Dell), https://dokumen.tips/documents/a-dell-technical-white-paper-dell-united-withhaa-dell-technical-white-paper.html
     """
@@ -102,7 +102,7 @@ def twelve_nodes_2008r2():
 
 
 def eight_nodes_2012():
-    """Eight nodes with a team for the host and one for VMs, own NICs for the rest.
+    """Return an eight-node plan with host and VM NIC teams, and dedicated NICs for other traffic.
 
     After: Fabric Architecture Guide, non-converged pattern (Microsoft), https://ro.scribd.com/document/231197582/IaaS-Product-Line-Architecture-Fabric-Architecture-Guide
     """

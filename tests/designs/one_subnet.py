@@ -1,11 +1,11 @@
-"""A sound design for an array that wants all iSCSI NICs in one subnet."""
+"""A valid test design for an array that requires all iSCSI NICs to be in one subnet."""
 
 from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
 def one_iscsi_subnet_2012r2():
-    """An array that asks for all iSCSI NICs in one subnet, with its maker's multipath module.
+    """Return a plan with all iSCSI NICs in one subnet and the array vendor's MPIO DSM.
 
     After: EqualLogic Configuration Guide (Dell), http://manualzilla.com/doc/7433128/mpio-pd-100-technical-information
     """

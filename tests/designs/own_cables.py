@@ -1,4 +1,4 @@
-"""A sound design on Windows Server 2022 whose nodes are cabled to each other."""
+"""A valid test design on Windows Server 2022 whose nodes are cabled directly to each other."""
 
 from dataclasses import replace
 
@@ -11,7 +11,9 @@ SMB = ("smb", "cluster", "live_migration")
 
 
 def switchless_three_2022():
-    """Three nodes with Storage Spaces Direct, two cables with a subnet each between any two.
+    """Return a three-node switchless Storage Spaces Direct plan with two cables per node pair.
+
+    Each cable has its own subnet.
 
     After: Three-node storage switchless, two switches, two links (Microsoft), https://learn.microsoft.com/azure/azure-local/plan/three-node-switchless-two-switches-two-links
     """

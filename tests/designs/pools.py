@@ -1,4 +1,4 @@
-"""Sound designs with Storage Spaces Direct: nested mirrors, RoCE on three nodes, two rooms."""
+"""Valid Storage Spaces Direct test designs: nested mirror, three-node RoCE and campus cluster."""
 
 from planner.schema import (
     Drive,
@@ -22,7 +22,7 @@ def flash(count, size_gib):
 
 
 def pool_networks(third, vlan, *dns_servers):
-    """Management and VMs share a team; two networks carry storage, cluster and migration."""
+    """Return management and VM networks, and two for SMB, cluster and live migration traffic."""
     gateway = f"10.{third}.1.254"
     return (
         p.the_lan(
@@ -35,7 +35,7 @@ def pool_networks(third, vlan, *dns_servers):
 
 
 def pool_nics(v, n, lan_model, smb_model, speed, rdma, prefix=""):
-    """Two teamed NICs for management and VMs, two with RDMA for storage, on two switches."""
+    """Return two teamed NICs for management and VMs and two RDMA storage NICs, on two switches."""
     return (
         p.a_nic("LAN-1", "OCP", lan_model, 10, v, f"{prefix}TOR-1", f"{n}", team="SET"),
         p.a_nic("LAN-2", "Slot 3", lan_model, 10, v, f"{prefix}TOR-2", f"{n}", team="SET"),
@@ -64,7 +64,7 @@ def a_pool(volumes, size_gib, resiliency):
 
 
 def machines(name, volumes, count, vlan, guest_os, vcpus=4, memory_gib=16, disk_gib=200):
-    """Identical VMs, ``count`` on each volume."""
+    """Return ``count`` identical VMs for each of ``volumes`` volumes."""
     return tuple(
         workload.a_vm(
             f"{name}-{n}",
@@ -82,7 +82,7 @@ def machines(name, volumes, count, vlan, guest_os, vcpus=4, memory_gib=16, disk_
 
 
 def nested_mirror_2019():
-    """Two nodes on two switches; every volume has two copies on each node.
+    """Return a two-node plan with two switches and nested mirroring (two copies on each node).
 
     After: Two-node storage switched, non-converged (Microsoft), https://learn.microsoft.com/azure/azure-local/plan/two-node-switched-non-converged
     """
@@ -125,7 +125,7 @@ def nested_mirror_2019():
 
 
 def roce_on_three_nodes_2022():
-    """Three nodes with RoCE and DCB on every switch on the way; three-way mirrors.
+    """Return a three-node plan with RoCE, DCB on every switch, and three-way mirror volumes.
 
     After: Deploy Storage Spaces Direct (Microsoft), https://learn.microsoft.com/windows-server/storage/storage-spaces/deploy-storage-spaces-direct
     """
@@ -170,7 +170,7 @@ def roce_on_three_nodes_2022():
 
 
 def campus_2025():
-    """One pool over two rooms, two copies in each; the witness is in a third.
+    """Return a campus plan with two data copies in each of two rooms and a witness in a third.
 
     After: Failover Clustering topology overview (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/topologies
     """

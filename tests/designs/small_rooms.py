@@ -1,4 +1,4 @@
-"""Sound designs for small places: cables instead of switches, a controller on the cluster."""
+"""Valid test designs for small sites: direct-attached iSCSI, and a domain controller VM."""
 
 from dataclasses import replace
 
@@ -7,7 +7,7 @@ from tests.designs import converged, fabrics, parts as p, pools, workload
 
 
 def direct_iscsi_2022():
-    """Two nodes, each with a cable to either controller of the array; no storage switches.
+    """Return a two-node iSCSI plan with each node cabled directly to both array controllers.
 
     After: FC4600 manual, Direct-Attach Topologies (NetApp), https://www.easymanua.ls/netapp/fc4600/manual?p=54
     """
@@ -96,7 +96,7 @@ def direct_iscsi_2022():
 
 
 def controller_on_cluster_2012r2():
-    """Two nodes; one of the two domain controllers is a VM on them.
+    """Return a two-node plan in which one of the two domain controllers is a VM on the cluster.
 
     After: Failover Clustering and Active Directory Integration (Microsoft), https://docs.microsoft.com/en-us/archive/blogs/supportingwindows/failover-clustering-and-active-directory-integration
     """

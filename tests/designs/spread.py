@@ -1,4 +1,4 @@
-"""Sound designs that spread: over subnets of two sites, and over two kinds of drive."""
+"""Valid sample designs: a two-site cluster with separate subnets, and a hybrid SSD and HDD pool."""
 
 from planner.schema import (
     Drive,
@@ -17,7 +17,7 @@ SITES = ("North", "South")
 
 
 def two_subnets_2022():
-    """Two data centres with subnets of their own, replicated arrays, and a cloud witness.
+    """Return a two-site plan with per-site subnets, replicated arrays and a cloud witness.
 
     After: Failover Clustering topology overview (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/topologies
     """
@@ -184,7 +184,7 @@ def two_subnets_2022():
 
 
 def hybrid_pool_2016():
-    """Three nodes with Storage Spaces Direct, flash before hard disks, iWARP.
+    """Return a three-node Storage Spaces Direct plan with SSD cache, HDD capacity and iWARP.
 
     After: Choose drives for Storage Spaces Direct (Microsoft), https://learn.microsoft.com/windows-server/storage/storage-spaces/choose-drives
     """

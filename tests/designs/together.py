@@ -1,4 +1,4 @@
-"""Sound designs with a combination: versions, storage types, SMB shares."""
+"""Valid sample designs with mixed Windows versions, mixed storage types, or VMs on SMB shares."""
 
 from dataclasses import replace
 
@@ -7,7 +7,7 @@ from tests.designs import converged, fabrics, parts as p, pools, workload
 
 
 def upgrading_2019():
-    """Four nodes on the way from Windows Server 2016 to 2019: two are done, two are not.
+    """Return a four-node plan halfway through a rolling upgrade from 2016 to 2019.
 
     After: Cluster operating system rolling upgrade (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/cluster-operating-system-rolling-upgrade
     """
@@ -63,7 +63,7 @@ def upgrading_2019():
 
 
 def pool_and_san_2025():
-    """A pool of local drives, and a Fibre Channel array that the databases stay on.
+    """Return a Storage Spaces Direct plan that keeps its databases on a Fibre Channel array.
 
     After: Failover clustering storage architectures (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/storage-architectures
     """
@@ -137,7 +137,7 @@ def pool_and_san_2025():
 
 
 def file_server_2012r2():
-    """VMs on shares of a Scale-Out File Server, over two plain 10 GbE networks.
+    """Return a plan with VMs on a Scale-Out File Server, over two non-RDMA 10 GbE networks.
 
     After: Scale-Out File Server for Application Data Overview (Microsoft), https://technet.microsoft.com/en-us/library/hh831349.aspx
     """

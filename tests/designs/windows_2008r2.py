@@ -1,11 +1,11 @@
-"""Sound designs on Windows Server 2008 R2: a vendor's team, and nodes without a witness."""
+"""Valid Windows Server 2008 R2 designs: one with vendor NIC teaming and one without a witness."""
 
 from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
 def vendor_team_2008r2():
-    """Four nodes; the NIC maker's team carries four VLANs, two more NICs carry iSCSI.
+    """Return a four-node plan with four VLANs on a vendor NIC team and two NICs for iSCSI.
 
     After: vStart 100 and 200 Reference Architecture (Dell), https://www.manualshelf.com/manual/dell/management-plug-in-for-vmware-vcenter-1-7/10-9-8-7-6-5-4-3-2-1-white-papers-english/page-17.html
     """
@@ -161,7 +161,7 @@ def vendor_team_2008r2():
 
 
 def three_nodes_2008r2():
-    """Three nodes keep the majority without a witness; Fibre Channel, five NICs.
+    """Return a three-node Fibre Channel plan with five NICs per node and no quorum witness.
 
     After: Hyper-V: Live Migration Network Configuration Guide (Microsoft), https://technet.microsoft.com/library/ff428137
     """

@@ -1,11 +1,11 @@
-"""A sound design on Windows Server 2012: two nodes on shared SAS."""
+"""A valid Windows Server 2012 design with two nodes on shared SAS storage."""
 
 from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
 def shared_sas_2012():
-    """Two nodes on one shared SAS array with two controllers; disk witness.
+    """Return a two-node plan with a dual-controller shared SAS array and a disk witness.
 
     After: Microsoft Hyper-V Planning Guide for Dell PowerVault MD Series (Dell), https://vdocuments.site/microsoft-hyper-v-planning-guide-for-dell-powervault-microsoft-hyper-v-planning.html
     """

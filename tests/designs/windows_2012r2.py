@@ -1,11 +1,11 @@
-"""Sound designs on Windows Server 2012 R2: blades with cut adapters, and a converged LAN."""
+"""Valid Windows Server 2012 R2 designs: blades with partitioned NICs, and a converged LAN."""
 
 from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
 from tests.designs import parts as p, workload
 
 
 def blades_2012r2():
-    """Four blades whose adapters are cut into partitions; FCoE to a Fibre Channel array.
+    """Return a plan with four blades, partitioned NICs, and FCoE to a Fibre Channel array.
 
     After: Virtual Connect Flex-10: Convergence with FlexFabric components (HP), https://vdocuments.site/hp-virtual-connect-flex-10-technology-convergence-with-single-physical-pathway.html
     """
@@ -153,7 +153,9 @@ def blades_2012r2():
 
 
 def converged_2012r2():
-    """Two LAN NICs in an LBFO team below one virtual switch, two NICs for iSCSI; disk witness.
+    """Return a plan with a virtual switch on a two-NIC LBFO team, and two more NICs for iSCSI.
+
+    The cluster uses a disk witness.
 
     After: Network Recommendations for a Hyper-V Cluster in Windows Server 2012 (Microsoft), https://technet.microsoft.com/library/dn550728
     """

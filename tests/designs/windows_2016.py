@@ -1,4 +1,4 @@
-"""Sound designs on Windows Server 2016: Fibre Channel, and shares of a file server."""
+"""Valid Windows Server 2016 designs: one on Fibre Channel and one on SMB file shares."""
 
 from planner.schema import (
     Interface,
@@ -15,7 +15,7 @@ from tests.designs import parts as p, workload
 
 
 def fibre_channel_2016():
-    """Fibre Channel with two Ethernet NICs for everything else, in a SET team.
+    """Return a Fibre Channel plan in which a two-NIC SET team carries all Ethernet traffic.
 
     After: FlexPod Datacenter with Microsoft Hyper-V Windows Server 2016 Design Guide (Cisco), https://dokumen.tips/documents/flexpod-datacenter-with-microsoft-hyper-v-windows-datacenter-with-microsoft.html
     """
@@ -166,7 +166,7 @@ def fibre_channel_2016():
 
 
 def file_server_2016():
-    """VMs on shares of a Scale-Out File Server, over RDMA (iWARP).
+    """Return a plan with VMs on Scale-Out File Server shares, accessed over RDMA (iWARP).
 
     After: Failover clustering storage architectures (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/storage-architectures
     """

@@ -1,4 +1,4 @@
-"""Sound designs on Windows Server 2019: converged SET, and two sites."""
+"""Valid Windows Server 2019 designs: a converged SET team with iSCSI, and a two-site cluster."""
 
 from planner.schema import Interface, Mpio, Node, Quorum, Site, SiteLink, Storage, Witness
 from tests.designs import converged, parts as p, workload
@@ -7,7 +7,7 @@ V = "2019"
 
 
 def set_with_iscsi():
-    """Two 25 GbE ports carry everything but iSCSI, which has two ports of its own.
+    """Return a plan with two 25 GbE NICs for iSCSI and a two-NIC SET team for other traffic.
 
     After: Architecting iSCSI Storage for Microsoft Hyper-V (Realtime Publishers), https://1library.net/document/z1d8on18-shortcut-guide-architecting-iscsi-storage-microsoft-hyper-shields.html
     """
@@ -93,7 +93,9 @@ def set_with_iscsi():
 
 
 def two_sites():
-    """Two nodes and an array in each of two rooms, one array replicates; share in a third.
+    """Return a two-site plan with two nodes and one replicated array in each site.
+
+    The file share witness is in a third site.
 
     After: Failover Clustering topology overview (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/topologies
     """

@@ -1,4 +1,4 @@
-"""Sound designs on Windows Server 2022: no storage switches, and sixteen nodes."""
+"""Valid Windows Server 2022 designs: a two-node switchless cluster and a 16-node cluster."""
 
 from planner.schema import Drive, Interface, Mpio, Node, Quorum, Storage, Witness
 from tests.designs import converged, parts as p, workload
@@ -7,7 +7,9 @@ CLOUD = Witness(type="cloud", on_cluster=False, uses_dfs=False)
 
 
 def switchless_2022():
-    """Two nodes with Storage Spaces Direct, storage NICs cabled to each other; cloud witness.
+    """Return a two-node Storage Spaces Direct plan with directly cabled storage NICs.
+
+    The cluster uses a cloud witness.
 
     After: Two-node storage switchless, two switches (Microsoft), https://learn.microsoft.com/azure/azure-local/plan/two-node-switchless-two-switches
     """
@@ -107,7 +109,7 @@ def switchless_2022():
 
 
 def sixteen_nodes_2022():
-    """Sixteen nodes on iSCSI with a dozen volumes and two hundred VMs.
+    """Return a 16-node iSCSI plan with 12 Cluster Shared Volumes and 200 VMs.
 
     After: TR-4568, Storage Best Practices for Windows Server 2016 (NetApp), https://vdocuments.net/technical-report-netapp-deployment-guidelines-and-best-practice-guide-it.html
     """

@@ -1,4 +1,4 @@
-"""Sound designs on Windows Server 2025: converged Storage Spaces Direct, and a workgroup."""
+"""Valid Windows Server 2025 designs: converged Storage Spaces Direct, and a workgroup cluster."""
 
 from dataclasses import replace
 
@@ -9,7 +9,9 @@ CLOUD = Witness(type="cloud", on_cluster=False, uses_dfs=False)
 
 
 def converged_direct_2025():
-    """Four nodes in two racks with Storage Spaces Direct; RoCE in the SET team, DCB on switches.
+    """Return a Storage Spaces Direct plan with four nodes in two racks.
+
+    RoCE runs over the SET team, and DCB is enabled on the switches.
 
     After: Host network requirements for Azure Local (Microsoft), https://learn.microsoft.com/azure/azure-local/concepts/host-network-requirements
     """
@@ -105,7 +107,7 @@ def converged_direct_2025():
 
 
 def workgroup_2025():
-    """Three nodes without Active Directory; certificates authenticate live migration.
+    """Return a three-node workgroup plan that authenticates live migration with certificates.
 
     After: Create a workgroup cluster (Microsoft), https://learn.microsoft.com/windows-server/failover-clustering/create-workgroup-cluster
     """

@@ -1,11 +1,14 @@
-"""Storage and VMs of the sound designs."""
+"""Factories for the storage arrays, LUNs and VMs used in the valid sample designs."""
 
 from planner.schema import ArrayPort, DynamicMemory, StorageArray, Vm, VmDisk, VmNic, Volume
 from tests.designs.parts import certified
 
 
 def an_array(name, windows_server, vendor, model, usable_gib, ports, **values):
-    """A certified array; each port is (name, controller, further values)."""
+    """Return a storage array that is certified for the given Windows Server version.
+
+    Each item of ``ports`` is a tuple of port name, controller and a dict of other port fields.
+    """
     usual = {"persistent_reservations": True, "firmware": "5.2.1", "registration_limit": 1024}
     return StorageArray(
         name=name,
@@ -19,7 +22,7 @@ def an_array(name, windows_server, vendor, model, usable_gib, ports, **values):
 
 
 def a_lun(name, array, size_gib, lun_id, purpose="csv", **values):
-    """A LUN with NTFS on a GPT disk, presented to every node."""
+    """Return an NTFS-formatted LUN on a GPT disk that is presented to every node."""
     usual = {
         "file_system": "ntfs",
         "partition_style": "gpt",
@@ -40,7 +43,7 @@ def a_lun(name, array, size_gib, lun_id, purpose="csv", **values):
 
 
 def a_vm(name, vcpus, memory_gib, disk_gib, volume, virtual_switch, vlan, **values):
-    """A VM with one fixed disk and one NIC."""
+    """Return a VM with one NIC and one virtual disk, which is a fixed-size VHDX by default."""
     usual = {
         "generation": 2,
         "priority": "medium",

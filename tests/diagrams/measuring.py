@@ -1,4 +1,4 @@
-"""Measures errors in a diagram, and has the plans that must have none."""
+"""Helpers that detect layout errors in diagrams, and the plans whose diagrams are checked."""
 
 from functools import cache
 from itertools import combinations
@@ -12,7 +12,11 @@ from tests.support.builders import EXAMPLES, a_network, a_node, a_plan, an_array
 
 @cache
 def plans():
-    """Every example, every sound design, generated plans of all sizes, and awkward names."""
+    """Return the plans used for diagram layout checks, keyed by name.
+
+    They include every example, every valid sample design, generated plans with 2 to 64 nodes, and
+    edge cases such as very long or non-Latin names.
+    """
     return {
         **{f.stem: plan_json.loads(f.read_bytes()) for f in sorted(EXAMPLES.glob("*.json"))},
         **{name: build() for name, build in DESIGNS.items()},
@@ -29,7 +33,11 @@ def plans():
 
 
 def faults(picture):
-    """Overlapping labels, labels on edges and lines, and everything outside of the diagram."""
+    """Return the layout errors in a diagram.
+
+    An error is a label that overlaps another label, a line or the edge of a box, or any element
+    that extends outside the diagram.
+    """
     labels = [(label.text, label.frame) for label in picture.labels]
     lines = [
         (min(e.x1, e.x2), min(e.y1, e.y2), max(e.x1, e.x2), max(e.y1, e.y2))
@@ -40,7 +48,7 @@ def faults(picture):
         (box.x, box.y, box.x + box.width, box.y + box.height)
         for group in picture.groups
         for box in group.boxes
-        if box.kind != "card"  # it is drawn behind the others
+        if box.kind != "card"  # cards are drawn behind the other boxes
     ]
     whole = (0, 0, picture.width, picture.height)
     return [
@@ -66,5 +74,5 @@ def inside(one, other):
 
 
 def wide(line):
-    """A line with the width that it is drawn with."""
+    """Return a line's bounding box, enlarged by 0.1 so that overlap checks can detect it."""
     return line[0], line[1], line[2] + 0.1, line[3] + 0.1

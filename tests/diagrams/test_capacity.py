@@ -1,4 +1,4 @@
-"""The capacity diagram: memory of the VMs against usable memory, with nodes down."""
+"""Tests for the capacity diagram, which compares VM memory with usable memory as nodes fail."""
 
 from dataclasses import replace
 
@@ -10,20 +10,23 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def cluster(*memory_gib, needed=100, **policy):
-    """Nodes with 10 GiB more than usable, and one VM with the given memory in GiB."""
+    """Return a plan with one node per given usable memory size and one VM of ``needed`` GiB.
+
+    Each node gets 10 GiB of extra memory to cover the host reserve and the CSV cache.
+    """
     nodes = [a_node(f"HV{at}", memory_gib=gib + 10) for at, gib in enumerate(memory_gib, 1)]
     policy = CapacityPolicy(host_reserve_gib=9, **policy)  # and 1 GiB for the CSV cache
     return a_plan(*nodes, vms=(a_vm(memory_gib=needed),), capacity=policy)
 
 
 def rows(plan):
-    """Title, who is down, result and supply of each row."""
+    """Return the title, failed nodes, free memory and usable memory labels of each capacity bar."""
     bars = [group for group in capacity_diagram(plan).groups if group.kind == "bar"]
     return [tuple(label.text.replace("\u202f", " ") for label in bar.labels[:4]) for bar in bars]
 
 
 def kinds(plan):
-    """What each row is made of, beside the sections of its ruler."""
+    """Return the segment types of each capacity bar, omitting ``plate`` and ``gone`` boxes."""
     bars = [group for group in capacity_diagram(plan).groups if group.kind == "bar"]
     return [[b.kind for b in bar.boxes if b.kind not in ("plate", "gone")] for bar in bars]
 

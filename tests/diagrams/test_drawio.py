@@ -1,4 +1,4 @@
-"""Diagrams for draw.io: every line ends at a shape, and text of a plan stays text."""
+"""Tests for the draw.io export: connectors attach to shapes, and text from the plan is escaped."""
 
 from dataclasses import replace
 from xml.etree import ElementTree
@@ -32,7 +32,8 @@ def test_every_cable_is_connected_at_both_ends(name):
     for cells in found.values():
         shapes = {cell.get("id") for cell in cells if cell.get("vertex")}
         edges = [cell for cell in cells if cell.get("edge")]
-        lines = [cell for cell in edges if EDGE not in cell.get("style")]  # no rules in a box
+        # skip dividers inside boxes
+        lines = [cell for cell in edges if EDGE not in cell.get("style")]
         assert lines
         for line in lines:
             assert {line.get("source"), line.get("target")} <= shapes

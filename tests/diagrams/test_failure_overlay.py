@@ -1,4 +1,4 @@
-"""A failure in the diagrams: failed components, affected ones, and the description."""
+"""Tests for how diagrams mark and describe failed and affected components."""
 
 import pytest
 
@@ -20,7 +20,11 @@ def lost(name, text):
 
 
 def states(name, text, kind):
-    """Titles of the failed and of the affected components in a diagram."""
+    """Return the titles of the failed components and of the affected components in a diagram.
+
+    \\n``name`` selects the example plan, ``text`` lists the components to fail, and ``kind`` is the
+    diagram type.
+    """
     plan, failure = lost(name, text)
     groups = KINDS[kind](plan, failure).groups
     found = {

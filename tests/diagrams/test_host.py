@@ -1,4 +1,4 @@
-"""The host diagram: geometry and description."""
+"""Tests for the layout and text description of the host diagram."""
 
 from itertools import combinations
 
@@ -25,7 +25,10 @@ from tests.support.builders import (
 
 
 def many_nics(count, teamed=0, long=""):
-    """A node of ``count`` NICs over three switches, the first ``teamed`` of them in one team."""
+    """Return a single-node plan with ``count`` NICs spread over three switches.
+
+    The first ``teamed`` NICs form a SET team. ``long`` is added to the names to make them longer.
+    """
     nics = tuple(
         a_nic(
             f"{long}NIC{at}",
@@ -57,7 +60,7 @@ def many_nics(count, teamed=0, long=""):
 
 
 def tangled():
-    """Networks on a team, on a switch over that team, and on one of its members besides."""
+    """Return a plan with networks bound to a team, its virtual switches and one of its NICs."""
     nics = (a_nic("A", team="T"), a_nic("B", team="T"), a_nic("C"), a_nic("D", switch_port="X"))
     meets = (
         an_interface("N0", "B"),
@@ -183,7 +186,7 @@ def test_no_line_runs_through_a_label(name):
 
 @pytest.mark.parametrize("name", DRAWN)
 def test_no_line_runs_through_a_box(name):
-    """A line may end at the edge of a box, and is inside none."""
+    """A line may end at the edge of a box but must not enter the box."""
     picture = DRAWN[name]
     boxes = [b for g in picture.groups for b in g.boxes if b.kind != "port"]
     links = next(group for group in picture.groups if group.kind == "links")

@@ -1,4 +1,4 @@
-"""The cabling diagrams: Ethernet switches, and the storage paths."""
+"""Tests for the Ethernet cabling diagram and the storage path diagram."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""Plans in which every text and every name is an attack, or looks like one."""
+"""Helpers that fill every name and text field of a plan with malicious or unusual strings."""
 
 from dataclasses import is_dataclass, replace
 from itertools import cycle
@@ -11,7 +11,7 @@ from planner.core.references import field_annotations, ref_of
 from planner.documents.content.document_info import DocumentInfo
 from planner.schema.fields import FreeText, Normalized
 
-# Text that appears unchanged in a document, without effect.
+# Strings that must appear verbatim in a document and must not be interpreted.
 MARKUP = (
     "<link rel=attachment href=file:///etc/passwd>",
     "<img src=http://127.0.0.1:9/x.png>",
@@ -38,7 +38,8 @@ MARKUP = (
     "undefined",
     "-1e999",
 )
-# Text that is printed as well as possible: right-to-left, invisible, long, stacked, no character.
+# Strings that are printed on a best-effort basis: right-to-left text, invisible characters, very
+# long words, stacked accents and noncharacters.
 UNUSUAL = (
     "\u202etfel ot thgir\u202c",
     "\u05e9\u05dc\u05d5\u05dd \u0645\u0631\u062d\u0628\u0627",
@@ -61,7 +62,7 @@ PIXEL = (
 
 
 def info():
-    """The metadata of the document, with attacks and a logo."""
+    """Return document metadata with a logo and with injection attempts in its text fields."""
     return DocumentInfo(
         made_on="2026-11-20",
         author=MARKUP[1],
@@ -76,7 +77,10 @@ def info():
 
 
 def filled(plan, texts):
-    """The plan with every text taken from ``texts`` in turn, and every name followed by one."""
+    """Return a copy of the plan with its free-text fields filled from ``texts`` in rotation.
+
+    Names are kept, but each one gets an item of ``texts`` appended.
+    """
     return _part(plan, _Filling(texts))
 
 
@@ -89,7 +93,7 @@ class _Filling:
         return next(self.turn)[:most]
 
     def name(self, old):
-        """The new name: the same for every spelling of the old one."""
+        """Append a test string to ``old``, choosing the same string regardless of case."""
         return old + self.texts[crc32(old.casefold().encode()) % len(self.texts)]
 
 
@@ -125,7 +129,7 @@ def _written(key, value, annotation, most, filling):
 
 
 def _room(annotation):
-    """The maximum length of a field's text; None where it accepts no free text."""
+    """Return a field's maximum text length, or ``None`` if it does not accept free text."""
     if get_origin(annotation) is Annotated:
         for mark in annotation.__metadata__:
             if isinstance(mark, FreeText):

@@ -1,4 +1,4 @@
-"""The content of a PDF's pages: marked pieces with their text."""
+"""A parser that extracts marked-content sequences and their text from the pages of a PDF."""
 
 import re
 from dataclasses import dataclass, field
@@ -12,7 +12,7 @@ HEX = re.compile(rb"<([0-9A-Fa-f\s]+)>")
 
 @dataclass
 class Piece:
-    """One marked piece: its tag, its number on the page (None for an artifact), its text."""
+    """A marked-content sequence in a PDF, with its tag, text and MCID (``None`` for artifacts)."""
 
     page: int
     tag: str
@@ -30,7 +30,7 @@ class Piece:
 
 @dataclass
 class Painted:
-    """All pieces of a document, and every error in their marks."""
+    """All marked-content sequences of a PDF, and the tagging errors found while parsing them."""
 
     pieces: list[Piece] = field(default_factory=list)
     unmarked: list[str] = field(default_factory=list)
@@ -39,7 +39,7 @@ class Painted:
 
 
 def painted(document):
-    """Read the content of every page."""
+    """Parse every page of a PDF and return its marked-content sequences and tagging errors."""
     found = Painted()
     fonts = {}
     for number, page in enumerate(document.pages):
@@ -48,7 +48,7 @@ def painted(document):
 
 
 class _Scan:
-    """Parses the content streams of one page; ``stack`` has the open pieces."""
+    """A parser for a page's content streams; ``stack`` holds the open marked-content sequences."""
 
     def __init__(self, page, found, fonts):
         self.page, self.found, self.fonts = page, found, fonts
@@ -115,7 +115,7 @@ def _text(shown, font, page, found):
 
 
 def _font(font, known):
-    """Bytes of a code, and the text of each code."""
+    """Return a PDF font's character code width in bytes and its mapping from codes to text."""
     if font.objgen not in known:
         width = 2 if font.Subtype == "/Type0" else 1
         data = font.ToUnicode.read_bytes() if "/ToUnicode" in font else b""

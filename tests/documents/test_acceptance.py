@@ -72,7 +72,7 @@ def test_lines_follow_version_and_storage(name, has, lacks):
 
 
 def test_every_test_can_be_done_after_the_build():
-    """What has to be checked earlier is in the build step that it belongs to."""
+    """Checks that must happen earlier belong in the corresponding build step."""
     early = [line.do for line in ALL if re.search(r"before you (install|create)", line.do, re.I)]
 
     assert early == []

@@ -1,4 +1,4 @@
-"""Failover tests: each result is that of the failure analysis, and none stops the cluster."""
+"""Tests that the chosen failover tests match the failure analysis and never stop the cluster."""
 
 from dataclasses import replace
 

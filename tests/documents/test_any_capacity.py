@@ -1,4 +1,4 @@
-"""Capacity calculations for plans with unusual values: always a result, never an error."""
+"""Property tests that capacity calculations never raise an error for unusual plan values."""
 
 from hypothesis import strategies as st
 
@@ -11,7 +11,7 @@ SMALL = 40  # VMs; the placement has its own tests
 
 
 def told(plan):
-    """Calculate everything that the page and the build plan show about capacity."""
+    """Run every capacity calculation that the Capacity page and the build plan display."""
     after = apply_what_if(
         plan, WhatIf(nodes=2, more_vms=1, vm_memory_gib=8, vm_vcpus=2, vm_disk_gib=9)
     )

@@ -1,4 +1,4 @@
-"""The build kit of any plan that the format accepts."""
+"""Property tests that a build kit can be generated for any plan that the format accepts."""
 
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.register_sheets import filled_on_site, registers
@@ -9,12 +9,12 @@ SMALL = 1000  # VMs
 
 
 def shown(value):
-    """A cell as it comes back."""
+    """Return a cell value as the text that reading the workbook back would produce."""
     return "" if value is None else " ".join(str(value).split())
 
 
 def assert_whole(plan):
-    """Scripts and registers exist, and registers that nobody filled in change nothing."""
+    """Assert that the plan yields scripts and a build workbook that imports without changes."""
     assert "cluster.psd1" in script_folder(plan)
     if sum(vm.count for vm in plan.vms) <= SMALL:  # the failure tests place every VM
         assert all(len(row) == len(each.heads) for each in registers(plan) for row in each.rows)

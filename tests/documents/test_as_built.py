@@ -1,4 +1,4 @@
-"""The document of a release as built says what left the plan on the running cluster."""
+"""Tests for the as-built chapter, which reports how the running cluster deviates from the plan."""
 
 from planner import plan_json
 from planner.as_built import compare_with_cluster

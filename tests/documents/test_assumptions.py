@@ -1,4 +1,4 @@
-"""A document about a plan with assumed values."""
+"""Tests for how the build plan presents assumed values that still need confirmation."""
 
 from dataclasses import replace
 
@@ -24,7 +24,7 @@ POWER = Assumption(field="host/power_plan", reason="Full speed", sort="design")
 
 @pytest.fixture(scope="module")
 def derived():
-    """A plan whose hardware nobody has looked up."""
+    """Return a derived plan with three assumptions and unverified hardware certification."""
     return replace(derive(THREE_NODES), assumed=(MEMORY, VLAN, POWER))
 
 
@@ -33,7 +33,10 @@ def document_of(plan, info=INFO):
 
 
 def rows_of(plan):
-    """Texts of the rows by caption of the table, with plain spaces."""
+    """Return the rows of each table of values to confirm, keyed by table caption.
+
+    No-break spaces are replaced with ordinary spaces.
+    """
     tables = [each for each in tables_to_confirm(plan) if isinstance(each, Table)]
     return {
         table.caption: [

@@ -1,4 +1,4 @@
-"""The build plan of every example: short, and nothing in it is empty or said twice."""
+"""Tests that the build plan document is concise and has no empty or repeated content."""
 
 import io
 import re
@@ -27,14 +27,14 @@ from tests.documents.proposal.reading import Html
 from tests.documents.proposal.test_sentences import ANSWERS
 from tests.support.builders import EXAMPLES, a_node, a_plan
 
-MIN_FILLED = 0.55  # of a page; a large picture may have to go to the next one
-# Two nodes, and a plan with open questions; the others are slow.
+MIN_FILLED = 0.55  # fraction of a page; a large diagram may move to the next page
+# A two-node plan and a plan with open questions. The other plans are marked as slow.
 QUICK = ("article-3nic-iscsi", "half-done-2019")
 NAMES = sorted(file.stem for folder in (EXAMPLES, DESIGNS) for file in folder.glob("*.json"))
 
 
 def filled(pdf):
-    """How far down the text of each page goes, without the cover and the last page."""
+    """Yield the fraction of each page's height that is filled, except the cover and last page."""
     with pypdfium2.PdfDocument(pdf) as document:
         for page in list(document)[1:-1]:
             picture = ImageChops.invert(page.render(scale=0.5, grayscale=True).to_pil())
@@ -57,7 +57,7 @@ def test_a_build_plan_is_short_and_says_only_once_what_is_open(drawn, name):
     assert len(texts) <= (25 if nodes <= 2 else 30)
     assert min(filled(drawn(name))) > MIN_FILLED
     assert starts["The plan on a page"] == 1
-    assert "Contents" in texts[1] + texts[2][:100]  # what follows the one page
+    assert "Contents" in texts[1] + texts[2][:100]  # follows the one-page summary
     assert ["Handover" in each for each in texts if "Place and date" in each] == [True]
     open_page = starts.get("Open points")
     for words in ("not set", "not decided", "does not apply"):
@@ -104,7 +104,7 @@ def test_a_chapter_that_was_left_out_is_named_beside_the_contents():
 
 
 def chapter_texts(plan, *left_out):
-    """The HTML of each chapter by its title."""
+    """Return the HTML of each build plan chapter, keyed by title."""
     document = build_plan(plan, check(plan), replace(INFO, left_out=left_out))
     return {
         each.title: document_html(replace(document, sections=(each,), cover=None))
@@ -316,7 +316,7 @@ def plain_text(name):
 
 @pytest.mark.slow
 def test_a_failure_that_is_not_tested_has_no_general_test_either():
-    """The only switch of the lab stops its cluster, as its only power feed does."""
+    """Losing the lab's only switch or its only power feed would stop the cluster."""
     lab, draft = plain_text("article-2nic-lab"), plain_text("half-done-2019")
 
     assert "Not tested, because the cluster would stop: LAB-SW, controller single of" in lab

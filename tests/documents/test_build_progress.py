@@ -1,4 +1,4 @@
-"""What was recorded of a build: ticked in its documents, and their evidence."""
+"""Tests for how recorded build progress appears in documents, as checkmarks and a build record."""
 
 from dataclasses import replace
 
@@ -39,7 +39,7 @@ def section(title, *attempts):
 
 
 def ticked(title, text, *attempts):
-    """The boxes of the row with this text."""
+    """Return the type and text of the per-node checkboxes in the row that contains ``text``."""
     table = next(each for each in section(title, *attempts) if hasattr(each, "rows"))
     row = next(row for row in table.rows if text in f"{row[0].head}{row[0].text}")
     return [(cell.kind, cell.text) for cell in row[-len(PLAN.nodes) :]]

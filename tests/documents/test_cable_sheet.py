@@ -1,4 +1,4 @@
-"""The register of cables, as an engineer reads it in front of the racks."""
+"""Tests for the Cables sheet of the build workbook, which engineers use to cable the racks."""
 
 from dataclasses import replace
 

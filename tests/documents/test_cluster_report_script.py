@@ -1,4 +1,4 @@
-"""The script that reads a running cluster: what it may call, and how it comes to its users."""
+"""Tests for the cmdlets that ``Get-ClusterReport.ps1`` uses and how the script is distributed."""
 
 import hashlib
 import re
@@ -12,7 +12,7 @@ from tests.documents.build_steps.commands import commands_of
 from tests.documents.build_steps.plans import read
 from tests.documents.build_steps.test_scripts import cmdlets
 
-# Sections of commands that these versions do not have yet. The report lists them as absent.
+# Cmdlets that these versions do not have. The report lists the corresponding sections as absent.
 ABSENT = {
     "2012r2": {
         "Get-ClusterAffinityRule",
@@ -43,7 +43,7 @@ def test_a_version_lacks_only_commands_that_a_report_lists_as_absent(version):
     }
 
     expected = {(each, "") for each in ABSENT.get(version, ())}
-    if version == "2012r2":  # tried, and left out there
+    if version == "2012r2":  # the script tries this parameter and falls back
         expected.add(("Get-PhysicalDisk", "PhysicallyConnected"))
     assert lacking == expected
 
@@ -63,5 +63,5 @@ def test_the_script_says_its_version_in_each_report():
 
 
 def test_the_script_is_read_alike_with_any_code_page():
-    """Whoever opens or copies it without the mark at its start still gets the same text."""
+    """ASCII text reads the same in any code page, even if the byte order mark is lost."""
     assert text().isascii()

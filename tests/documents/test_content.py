@@ -1,4 +1,4 @@
-"""Every kind of block is written as HTML and for Word, those of build plans too."""
+"""Tests that every type of document block can be rendered as HTML and as a Word document."""
 
 from dataclasses import replace
 from typing import get_args

@@ -1,4 +1,4 @@
-"""The section of the build plan about Microsoft's validation."""
+"""Tests for the build plan section that predicts the results of Microsoft's cluster validation."""
 
 import pytest
 

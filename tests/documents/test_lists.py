@@ -1,4 +1,4 @@
-"""Scope, naming, prerequisites, acceptance and operation as the document lists them."""
+"""Tests for the build plan's tables of operational duties and of sources."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Characters that no font has: the user is warned, and the PDF does not claim PDF/UA."""
+"""Tests that characters missing from all fonts cause a warning and remove the PDF/UA claim."""
 
 import io
 import warnings
@@ -26,7 +26,8 @@ from planner.services.worker import Worker
 from tests.documents.test_content import a_document
 from tests.support.builders import a_plan
 
-IN_NO_FONT = "\U0010fffd"  # the last private character, so the result is the same on every computer
+# the last private-use code point, so the result is the same on every computer
+IN_NO_FONT = "\U0010fffd"
 
 
 @pytest.mark.slow

@@ -1,4 +1,4 @@
-"""Files for NetBox: every reference leads to an earlier file."""
+"""Tests for the NetBox export, whose CSV files may refer only to objects in earlier files."""
 
 import csv
 import io
@@ -15,7 +15,7 @@ from tests.support.builders import EXAMPLES, example
 DEVICE, VM = "device.description", "virtual_machine.description"
 SIDE_A, SIDE_B = ("side_a_device.description side_a_name", "side_b_device.description side_b_name")
 VLANS = ("vlans", "description")
-REFERENCES = {  # columns of a file, and the columns of an earlier one that they name
+REFERENCES = {  # each file's columns, and the columns of an earlier file that they refer to
     "device-types": [("manufacturer", "manufacturers", "name")],
     "sites": [("tenant", "tenants", "name")],
     "racks": [("site", "sites", "name")],
@@ -78,7 +78,7 @@ def test_every_reference_leads_to_an_earlier_file(file):
 
 
 def test_names_of_two_clients_do_not_clash():
-    """All but what they have in common: NetBox refuses a second manufacturer or role."""
+    """Shared objects must match, because NetBox rejects a duplicate manufacturer or role."""
     plan = example("iscsi-2node-2025")
     first, second = (
         netbox_files(replace(plan, client=replace(plan.client, name=name)))

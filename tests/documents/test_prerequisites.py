@@ -136,7 +136,7 @@ def test_vlans_name_the_ports_of_every_switch():
     ],
 )
 def test_a_vlan_that_the_nodes_tag_is_tagged_on_their_ports(name, vlans):
-    """A virtual switch tags, and so does a NIC with RoCE, even for a single network."""
+    """Virtual switches and RoCE NICs tag traffic even when they carry only one network."""
     needs = asked(example(name), "network")
 
     found = [what.partition(" for ")[2] for what in needs if what.startswith("VLAN ")]
@@ -277,7 +277,7 @@ def test_iscsi_asks_for_target_initiators_and_luns():
 
 
 def test_what_a_build_step_creates_is_not_asked_for_as_well():
-    """Zones, shares and the witness share have a step: only the right to create them is needed."""
+    """Build steps create zones, shares and the witness share, so only permission is needed."""
     fabrics, share = example("fc-8node-2025"), storage(a_plan(a_node("HV1")), type="smb")
 
     zones = asked(fabrics, "storage")[
@@ -431,7 +431,7 @@ def test_licences_count_cores_from_2016_on(version, sockets, cores, expected):
 
 
 def test_licences_are_those_of_the_proposal():
-    """One licence covers two processors and two VMs: the processors alone are too few."""
+    """A license covers two processors and two VMs, so counting only processors gives too few."""
     plan = example("shared-sas-2012")
 
     need = next(n for n in prerequisites(plan)["order"] if "LIC-07" in n.facts)

@@ -1,4 +1,4 @@
-"""Documents are created in a process each, which may wait with its libraries loaded."""
+"""Tests for ``Printer``, which renders each PDF in its own, optionally prestarted, subprocess."""
 
 import io
 import os

@@ -1,4 +1,4 @@
-"""Tolerated failures of quorum as a table: neighbours with the same result share a row."""
+"""Tests for the quorum outcome table, which merges adjacent failure counts with the same result."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The tables as a workbook: sheets, filters, check boxes, and text that stays text."""
+"""Tests for the Excel build workbook: sheets, filters, checkboxes and formula injection."""
 
 import io
 import re
@@ -27,7 +27,7 @@ def opened(data):
 
 
 def column(sheet, head):
-    """The cells below a head."""
+    """Return the cells of the column with the given header, excluding the header cell."""
     (found,) = (cells for cells in sheet.iter_cols() if cells[0].value == head)
     return found[1:]
 

@@ -1,4 +1,4 @@
-"""The same plan and the same info make the same bytes, wherever and however often they are made."""
+"""Tests that the same plan and metadata always produce a byte-identical PDF."""
 
 import hashlib
 import os
@@ -38,13 +38,13 @@ def plan():
 
 @pytest.fixture(scope="module")
 def alone(plan):
-    """The digest of a document from a process of its own."""
+    """Return the SHA-256 digest of the plan's PDF, rendered in a separate process."""
     return digest(render(plan, INFO))
 
 
 @pytest.mark.very_slow
 def test_hash_seed_time_zone_and_language_leave_no_trace(plan, alone):
-    """A process has a hash seed of its own each time, too."""
+    """The reference PDF also comes from a new process, which has its own hash seed."""
     environment = {"PYTHONHASHSEED": "4242", "TZ": "Asia/Tokyo", "LANG": "C"}
 
     made = subprocess.run(

@@ -1,7 +1,7 @@
-"""Creating a document from malicious texts opens no connection and starts no program.
+"""Tests that rendering a PDF from malicious text opens no connections and starts no programs.
 
-Once under an audit hook, which sees what Python does, and once the whole process under strace,
-which sees what the libraries below do as well.
+The PDF is rendered once under an audit hook, which sees what Python does, and once under strace,
+which also sees what native libraries do.
 """
 
 import io
@@ -62,7 +62,7 @@ sys.stdout.buffer.write(render(plan, info()))
 
 
 def elsewhere(paths, places):
-    """The paths that are none of the places and under none, by what they really are."""
+    """Return the paths that lie outside all of ``places`` after symlinks are resolved."""
     homes = {Path(os.path.realpath(place)) for place in places}
     return sorted(path for path in paths if homes.isdisjoint(_lineage(path)))
 
@@ -74,7 +74,7 @@ def _lineage(path):
 
 @pytest.fixture(scope="module")
 def plan():
-    """One of everything, which is fast to print."""
+    """Return the JSON of a small, quickly rendered plan that is filled with malicious text."""
     whole = example("article-3nic-iscsi")
     small = replace(whole, nodes=whole.nodes[:1], vms=whole.vms[:2])
     return plan_json.dumps(filled(repaired(small), MARKUP)).encode()
@@ -82,7 +82,7 @@ def plan():
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory):
-    """Where alone may be written: temporary files."""
+    """Return the temporary directory, which is the only place the PDF process may write to."""
     folder = tmp_path_factory.mktemp("sealed")
     (folder / "tmp").mkdir()
     return folder
@@ -106,14 +106,14 @@ def run(command, plan, folder):
 
 @pytest.fixture(scope="module")
 def watched(plan, folder):
-    """The PDF, and the audit events while it was created."""
+    """Render the PDF under an audit hook, and return the PDF and the recorded audit events."""
     log = folder / "events"
     pdf = run([sys.executable, "-m", "tests.documents.watched", str(log)], plan, folder)
     return pdf, [json.loads(line) for line in log.read_text().splitlines()]
 
 
 def opened(watched):
-    """What was opened by name, and whether for writing."""
+    """Return a ``(path, is_write)`` pair for each file that was opened by name."""
     return {
         (str(path), bool(flags & WRITES))
         for event, (path, _mode, flags) in (each for each in watched[1] if each[0] == "open")
@@ -122,7 +122,7 @@ def opened(watched):
 
 
 def test_the_hook_sees_what_is_done(tmp_path):
-    """Otherwise an empty log would prove nothing."""
+    """Without this check, an empty audit log in the other tests would prove nothing."""
     log = tmp_path / "events"
     code = (
         f"from tests.documents.watched import watch; watch({str(log)!r})\n"
@@ -155,7 +155,7 @@ def test_no_program_is_started_but_the_search_for_libraries(watched):
     starting = ("subprocess.", "os.exec", "os.posix_spawn", "os.spawn", "os.system", "pty.")
     started = {str(each[1][0]) for each in watched[1] if each[0].startswith(starting)}
 
-    assert started <= {"/sbin/ldconfig", "ld"}  # by ctypes; there is no ld without a PATH
+    assert started <= {"/sbin/ldconfig", "ld"}  # started by ctypes; ld is not found without a PATH
 
 
 def test_only_libraries_fonts_and_our_own_files_are_read(watched, folder):
@@ -215,7 +215,10 @@ OPENED = re.compile(r"(?:AT_FDCWD|\d+)<([^>]*)>, \"([^\"]*)\"")
 
 @pytest.fixture(scope="module")
 def traced(plan, folder):
-    """Every call of the press and of its children: name, arguments, result."""
+    """Render the PDF under strace, and return the name and arguments of each traced call.
+
+    System calls of child processes are included.
+    """
     log = folder / "calls"
     traces = "network,open,openat,openat2,creat,execve,execveat,ptrace,mount"
     command = [
@@ -236,7 +239,7 @@ def traced(plan, folder):
 
 
 def _calls(text):
-    """System calls with an effect, or possibly one: name and arguments."""
+    """Yield the name and arguments of each system call in strace output, skipping failed calls."""
     for line in text.splitlines():
         match = CALL.match(line)
         if match and not (match[3] or "").startswith("-"):
@@ -260,7 +263,7 @@ def test_the_press_starts_python_alone(traced):
     started = [arguments.split('"')[1] for name, arguments in traced if name.startswith("execve")]
 
     assert started[:2] == [sys.executable, sys.executable]
-    assert set(started[2:]) <= {"/sbin/ldconfig"}  # the search for libraries
+    assert set(started[2:]) <= {"/sbin/ldconfig"}  # used to locate shared libraries
 
 
 @pytest.mark.slow

@@ -1,4 +1,4 @@
-"""Sessions, expected paths and zones as they are printed."""
+"""Tests for the printed table of expected iSCSI paths and sessions per node."""
 
 import pytest
 

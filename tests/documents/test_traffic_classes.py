@@ -1,4 +1,4 @@
-"""Priorities and shares for RoCE: the same in scripts, texts and tables."""
+"""Tests that RoCE priorities and bandwidth shares agree across scripts, texts and tables."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""The printed build plans are checked by each statement of ``ua``, which finds its error."""
+"""Tests that build plan PDFs pass each PDF/UA check in ``ua``, and that each check can fail."""
 
 import io
 import subprocess
@@ -40,7 +40,7 @@ def test_the_document(tagged, name, statement):
 
 @pytest.mark.parametrize("name", NAMES)
 def test_the_contents_are_read_at_all(tagged, name):
-    """Else two empty lists would agree."""
+    """Guard against the table of contents check passing by comparing two empty lists."""
     assert len(ua.contents(tagged(name))) > 10
 
 
@@ -70,7 +70,7 @@ def test_other_readers_find_no_fault(drawn, name, tmp_path):
     assert told == {"Tagged": "yes", "Form": "none", "JavaScript": "no", "Encrypted": "no"}
 
 
-# Each statement finds its error
+# Each check must detect a deliberate violation.
 
 
 @pytest.mark.sampled(13)

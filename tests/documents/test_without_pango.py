@@ -1,4 +1,4 @@
-"""Without Pango, documents are refused in one sentence that names the packages to install."""
+"""Tests that creating a PDF without Pango fails with a message naming the packages to install."""
 
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-"""The build plan for Word has the content of the PDF, in the same order."""
+"""Tests that the Word build plan has the same content as the PDF, in the same order."""
 
 import io
 

@@ -1,6 +1,7 @@
-"""Word refuses a file whose elements are not in the order of the schema; LibreOffice accepts it.
+"""Tests that the XML elements in Word files follow the order that the schema requires.
 
-The sequences are those of ECMA-376, part 1, annex A (wml.xsd), as far as our files have them.
+Word rejects a file with elements out of order, whereas LibreOffice accepts it. The sequences come
+from ECMA-376, part 1, annex A (wml.xsd), and cover only the elements that our files use.
 """
 
 import io

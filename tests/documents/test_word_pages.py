@@ -1,4 +1,4 @@
-"""Word documents as their readers see and change them: contents, boxes, pictures, page ends."""
+"""Tests for the table of contents, checkboxes, images, page breaks and styles in Word files."""
 
 import io
 from dataclasses import replace
@@ -47,7 +47,7 @@ def text_of(element):
 
 
 def is_kept(line):
-    """Whether a paragraph stays on the page of the next one, by itself or by its style."""
+    """Return whether "keep with next" is set on a paragraph, directly or through its style."""
     own = line.paragraph_format.keep_with_next
     return line.style.paragraph_format.keep_with_next if own is None else own
 
@@ -65,7 +65,7 @@ def test_contents_lead_to_the_headings_and_can_be_updated():
     assert list(targets.values()) == ["Networks", "Storage"]
     assert links == dict(zip(targets, (["1", "Networks"], ["2", "Storage"]), strict=True))
     assert [each.text.split()[0] for each in all_of(word, "instrText")] == ["TOC"]
-    # Word would ask everybody who opens the file.
+    # With updateFields set, Word would prompt everyone who opens the file.
     assert word.settings.element.find(qn("w:updateFields")) is None
 
 
@@ -129,7 +129,7 @@ def test_signatures_are_on_the_page_of_what_they_are_for():
 
 
 def test_each_signature_has_a_line_of_its_own():
-    """Word draws a line between two paragraphs of a style right below the first one."""
+    """Word draws a border between two same-style paragraphs directly below the first one."""
     word = written(blocks.Signatures((("For us", ("Place and date", "Signature")),)))
 
     *_, table = word.tables
@@ -163,7 +163,7 @@ def test_one_style_changes_the_font_of_all_text():
 
 
 def test_the_chosen_option_stays_bold():
-    """Word takes bold back where the styles of a paragraph and of its words both have it."""
+    """Word turns bold off if both the paragraph style and the character style set it."""
     chosen = Table("", (Heading("A", 100, "chosen"),), ((TableCell("EUR 100"),),), totals={0})
     word = written(chosen)
 
@@ -176,7 +176,7 @@ def test_the_chosen_option_stays_bold():
 
 @pytest.mark.parametrize(("accent", "follows"), [("#8a1f3d", True), ("#14181b", False)])
 def test_the_colour_of_the_team_follows_the_theme(accent, follows):
-    """With the colour of the text as its accent, a new theme would change all text."""
+    """If the text color became the theme accent, changing the theme would recolor all text."""
     chosen = Table("", (Heading("A", 100, "chosen"),), ((TableCell("EUR 100"),),))
     word = written(chosen, accent=accent)
 

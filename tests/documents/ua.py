@@ -1,7 +1,8 @@
-"""Requirements of PDF/UA-1 (ISO 14289-1) and our own for a build plan, one small function each.
+"""Checks of a build plan PDF against PDF/UA-1 (ISO 14289-1) and our own requirements.
 
-Each takes a ``Tagged`` document and returns the places that violate it. They are our own reading of
-the standard, a part of it, and no validation.
+Each check is a small function that takes a ``Tagged`` document and returns the locations that
+violate the requirement. The checks are our own reading of part of the standard, not a formal
+validation.
 """
 
 from tests.documents import ua_content, ua_document, ua_links, ua_structure

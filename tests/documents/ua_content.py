@@ -1,4 +1,4 @@
-"""Requirements for marked content and its links to the structure."""
+"""PDF/UA checks for marked content and its links to the structure tree."""
 
 import re
 from collections import Counter

@@ -1,4 +1,4 @@
-"""Requirements for a build plan as a whole: metadata, attachments and fonts."""
+"""PDF/UA checks for the build plan as a whole: metadata, attachments and fonts."""
 
 import re
 
@@ -26,7 +26,7 @@ def shows_its_title(tagged):
 
 @statement
 def declares_itself_in_its_metadata(tagged):
-    meta = tagged.document.open_metadata()  # not entered: leaving it would write
+    meta = tagged.document.open_metadata()  # not in a with block, which writes on exit
     part, title = meta.get("pdfuaid:part"), meta.get("dc:title")
     faults = [] if part == "1" else [f"pdfuaid:part is {part!r}"]
     wanted = str(tagged.document.docinfo.get("/Title", ""))
@@ -71,7 +71,7 @@ def embeds_its_fonts(tagged):
     faults = []
     for font in _fonts(tagged):
         if "/DescendantFonts" in font:
-            continue  # its descendant holds the file
+            continue  # its descendant font holds the font file
         files = {"/FontFile", "/FontFile2", "/FontFile3"}
         if font.get("/Subtype") != "/Type3" and not files & set(font.get("/FontDescriptor", {})):
             faults.append(str(font.get("/BaseFont")))

@@ -1,9 +1,9 @@
-"""The list that statements about a document put themselves on."""
+"""Registry of the PDF/UA checks, which are added with the ``@statement`` decorator."""
 
 STATEMENTS = {}
 
 
 def statement(check):
-    """Put a statement on the list under its name."""
+    """Register a check in ``STATEMENTS`` under its function name."""
     STATEMENTS[check.__name__] = check
     return check

@@ -1,4 +1,4 @@
-"""What is asked of the structure tree: kinds, headings, tables, lists and figures."""
+"""PDF/UA checks for the structure tree: element types, headings, tables, lists and figures."""
 
 import re
 from collections import Counter
@@ -123,7 +123,11 @@ def _width(row):
 
 @statement
 def captions_tables_first_or_last(tagged):
-    """What goes on over a page is a table without a caption to its reader."""
+    """Return the tables whose caption is repeated, empty, or neither first nor last.
+
+    A caption is optional, because a table that continues on the next page appears to the reader as
+    a table without one.
+    """
     faults = []
     for table in _tables(tagged):
         at = [number for number, kid in enumerate(table.elements) if kid.kind == "Caption"]
@@ -141,7 +145,11 @@ def heads_every_table(tagged):
 
 @statement
 def tells_every_cell_its_heads(tagged):
-    """By Headers that lead to heads of the same table, or by heads that all name their scope."""
+    """Return the data cells that are not associated with header cells.
+
+    A cell's ``Headers`` attribute must refer to header cells of the same table. It may be left out
+    if every header cell has a ``Scope``.
+    """
     faults = []
     for table in _tables(tagged):
         heads = list(table.inside("TH"))

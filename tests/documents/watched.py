@@ -1,4 +1,6 @@
-"""Creates a build plan under an audit hook: ``python -m tests.documents.watched LOG < plan > pdf``.
+"""Script that creates a build plan PDF while an audit hook logs file and network access.
+
+Usage: ``python -m tests.documents.watched LOG < plan > pdf``.
 
 The hook is installed before any of our modules is imported and is inherited by every fork. Each
 line of the log is an event with its arguments as JSON.
@@ -17,7 +19,7 @@ WATCHED = (
 
 
 def watch(log):
-    """Write every watched event of this process and its forks to a file."""
+    """Append the ``WATCHED`` audit events of this process and its forks to the file ``log``."""
     descriptor = os.open(log, os.O_WRONLY | os.O_APPEND | os.O_CREAT)
 
     def hook(event, arguments):
@@ -35,7 +37,7 @@ def _said(argument):
 
 
 def main():
-    """Make the plan on standard input into a PDF on standard output."""
+    """Read a plan from standard input and write its build plan PDF to standard output."""
     watch(sys.argv[1])
     from planner import plan_json
     from planner.documents.pdf.typesetter import Typesetter

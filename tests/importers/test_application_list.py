@@ -1,4 +1,4 @@
-"""Lists that say to which application each VM belongs."""
+"""Tests for importing lists that assign VMs to applications."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The record of a build, as the scripts write it and as people save it again."""
+"""Tests for reading the build record CSV, as written by the scripts or resaved by a user."""
 
 import csv
 import io
@@ -25,7 +25,7 @@ LINE = {
 
 
 def as_csv(*lines, delimiter=",", quoting=csv.QUOTE_ALL, heads=build_record.COLUMNS):
-    """Lines with these values, as the scripts write them."""
+    """Return a build record CSV with one row for each dict of overrides to ``LINE``."""
     text = io.StringIO(newline="")
     writer = csv.writer(text, delimiter=delimiter, quoting=quoting)
     writer.writerow(heads)
@@ -49,7 +49,7 @@ def test_a_spreadsheet_may_have_saved_it_again(encoding, delimiter):
 
     (line,) = read_record(text.encode(encoding)).lines
 
-    assert line.started.isoformat() == "2026-12-23T14:05:00"  # that of the node
+    assert line.started.isoformat() == "2026-12-23T14:05:00"  # the node's local time
     assert line.message == "Größe"
 
 
@@ -63,7 +63,7 @@ def test_american_times_are_read(text, hour):
 
 
 def test_a_line_with_an_error_is_named_and_the_others_are_read():
-    """A node that lost power may leave half a line, or zeros."""
+    """A node that lost power may leave a truncated line or NUL bytes in the file."""
     text = as_csv({"Message": "two\r\nlines"}, {"Result": "don"}, {"Started": "later"}, {})
 
     record = read_record(text.encode() + b"\0\0\0" + f'"{PLAN}","HV01","05.1'.encode())

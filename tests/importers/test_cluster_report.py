@@ -1,4 +1,4 @@
-"""Reports of running clusters: whatever stands in an uploaded file, it is read or refused."""
+"""Tests that any uploaded cluster report is either read or rejected with a clear error."""
 
 import json
 import random
@@ -24,7 +24,7 @@ ANYTHING += ([[[]]], {"Name": []}, [{}], "999.999.999.999", "10.0.0.1", "%n", "a
 
 
 def places(part, at=()):
-    """The place of every value in plain objects."""
+    """Yield the path, as a tuple of keys and indexes, of every value in nested dicts and lists."""
     pairs = part.items() if isinstance(part, dict) else enumerate(part)
     for key, value in pairs:
         yield (*at, key)
@@ -49,7 +49,7 @@ def test_any_type_may_stand_anywhere(seed):
                         holder = holder[key]
                     holder[place[-1]] = chance.choice(ANYTHING)
                 except (KeyError, IndexError, TypeError):
-                    continue  # something above it was replaced
+                    continue  # a parent value was already replaced
             try:
                 read = read_cluster_report(json.dumps(report).encode())
                 compare_with_cluster(plan, read)

@@ -1,4 +1,4 @@
-"""Storage Spaces Direct as Windows tells of it."""
+"""Tests for reading Storage Spaces Direct settings from a cluster report."""
 
 import json
 from dataclasses import replace

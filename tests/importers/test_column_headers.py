@@ -1,4 +1,4 @@
-"""Heads of columns as programs and people write them."""
+"""Tests for recognizing column headers, units and choice values in imported lists."""
 
 import pytest
 

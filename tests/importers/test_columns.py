@@ -1,4 +1,4 @@
-"""Whatever the cells contain, the resulting plan is valid."""
+"""Property tests that importing a VM list yields a valid plan, whatever its cells contain."""
 
 import csv
 import io
@@ -28,7 +28,7 @@ CELLS = st.sampled_from(HOSTILE) | ANY_TEXT | st.integers(-5, 2**60).map(str)
 
 
 def table(heads):
-    """A CSV with these heads and any cells."""
+    """Return a Hypothesis strategy for CSV files with the given headers and arbitrary cells."""
     row = st.tuples(*[CELLS] * len(heads))
     return st.lists(row, min_size=1, max_size=4).map(lambda rows: written([heads, *rows]))
 
@@ -68,7 +68,7 @@ DISKS = st.builds(VmDisk, name=NAMES, size_gib=st.integers(1, 64_000), volume=st
 NICS = st.builds(VmNic, name=NAMES, vlan=st.none() | st.integers(0, 4094))
 VMS = st.builds(
     Vm,
-    name=NAMES.filter(lambda name: not TOTALS.fullmatch(name)),  # "Total" is no VM
+    name=NAMES.filter(lambda name: not TOTALS.fullmatch(name)),  # "Total" is read as a totals row
     count=st.integers(1, 50),
     vcpus=st.integers(1, 240),
     memory_gib=SIZES,

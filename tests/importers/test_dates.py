@@ -1,4 +1,4 @@
-"""Dates in the forms that spreadsheets give them."""
+"""Tests for parsing dates in the formats that spreadsheets produce."""
 
 import datetime
 

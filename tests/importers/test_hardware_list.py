@@ -1,4 +1,4 @@
-"""Lists of hardware as people type them and as Excel saves them again."""
+"""Tests for importing hardware lists, as typed by users or resaved by Excel."""
 
 import pytest
 
@@ -8,7 +8,7 @@ from tests.support.workbooks import workbook
 
 
 def one(text):
-    """The only model of a list: its component and its certifications."""
+    """Parse a hardware list with exactly one model and return its component and certifications."""
     (model,) = read_hardware(text if isinstance(text, bytes) else text.encode()).models
     return model.part, model.certifications
 

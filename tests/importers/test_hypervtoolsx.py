@@ -1,4 +1,4 @@
-"""Workbooks of HyperVToolsX 1.0, with the heads that its code writes."""
+"""Tests for importing HyperVToolsX 1.0 workbooks, using the headers from that tool's code."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Several exports read together: no VM is counted twice, and none is missing."""
+"""Tests that importing several VM exports together neither duplicates nor drops a VM."""
 
 import pytest
 
@@ -9,12 +9,12 @@ HEADS = VINFO[0]
 
 
 def rows(inventory):
-    """The VMs that count, and why the others do not."""
+    """Return each VM's name and the reason it was left out, which is empty if it was included."""
     return [(each.name, each.left_out) for each in inventory.machines]
 
 
 def info(*vms, center="A"):
-    """An export of RVTools; VMs are a name and an identifier."""
+    """Return an RVTools workbook for the vCenter ``center``, given ``(name, VM ID)`` pairs."""
     found = [[name, "poweredOn", "False", 4, 8192, 1, "PROD", key, center] for name, key in vms]
     return workbook({"vInfo": [HEADS, *found]})
 

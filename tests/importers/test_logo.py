@@ -1,4 +1,4 @@
-"""Untrusted images: valid ones are encoded as a small PNG, the others refused."""
+"""Tests that uploaded logos are re-encoded as small PNGs, and invalid images are rejected."""
 
 import io
 import struct
@@ -30,7 +30,7 @@ def read(png):
 
 
 def head_of(width, height):
-    """A PNG that declares a size and has hardly any content."""
+    """Return a PNG that declares the given dimensions but contains almost no pixel data."""
 
     def chunk(kind, data):
         return (
@@ -170,7 +170,7 @@ def test_what_is_no_logo_is_refused_with_the_cure(data, message):
 
 
 def test_a_picture_of_another_kind_is_not_decoded_under_the_name_of_one():
-    """A TIFF, an icon or a PostScript file would be other decoders; none of them is asked."""
+    """The decoders for other formats, such as TIFF, icons or PostScript, must never run."""
     tiff = saved(plain(), "TIFF")
 
     with pytest.raises(sandbox.Refusal, match="damaged"):

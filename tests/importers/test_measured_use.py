@@ -1,4 +1,4 @@
-"""Measured utilisation of VMs and hosts, from Live Optics and Azure Migrate."""
+"""Tests for importing measured VM and host utilization from Live Optics and Azure Migrate."""
 
 import pytest
 

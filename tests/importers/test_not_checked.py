@@ -1,4 +1,4 @@
-"""What an export could not tell, and the sheet or column that it needs."""
+"""Tests for listing the checks that a VM export lacks data for, and the sheet or column needed."""
 
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceNic, SourceUse, SourceVm
 from planner.importers.vms.not_checked import NotChecked, not_checked

@@ -1,4 +1,4 @@
-"""Registers go out, are filled in on site as people do it, and come back."""
+"""Tests for importing a build workbook after it was exported and filled in on site."""
 
 import io
 from dataclasses import replace
@@ -30,7 +30,7 @@ def plan():
 
 
 def edited(plan, change, revision=3):
-    """The workbook of a plan after somebody changed it in a spreadsheet."""
+    """Export the plan's build workbook, apply ``change`` to it, and return the parsed sheets."""
     book = openpyxl.load_workbook(io.BytesIO(register_workbook(plan, "2026-12-23", revision)))
     change(book)
     data = io.BytesIO()
@@ -39,7 +39,7 @@ def edited(plan, change, revision=3):
 
 
 def cell(sheet, row, head):
-    """The cell below a header, in the first row whose first cells are these."""
+    """Return the cell under ``header`` in the first row that starts with the values in ``row``."""
     heads = [each.value for each in sheet[1]]
     at = next(
         number
@@ -159,7 +159,7 @@ def test_ports_between_switches_stay_in_the_workbook():
 
 @pytest.mark.slow
 def test_the_second_end_of_a_direct_cable_is_read_from_earlier_workbooks():
-    """Both ends had a row."""
+    """Older workbooks had one row for each end of a direct cable."""
     nodes = [
         a_node(one, nics=(a_nic("SMB", switch_port=f"{other} SMB"),))
         for one, other in (("HV01", "HV02"), ("HV02", "HV01"))
@@ -181,7 +181,7 @@ def test_the_second_end_of_a_direct_cable_is_read_from_earlier_workbooks():
 
 @pytest.mark.slow
 def test_labels_that_an_earlier_release_proposed_are_no_change():
-    """They had the text at a direct cable, not the port at its other end."""
+    """Older labels used the text entered for a direct cable, not the port at its other end."""
     plan = switchless_2022()
     label = "EDGE-N1 SMB-1 > EDGE SMB-1"
 

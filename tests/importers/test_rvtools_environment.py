@@ -1,4 +1,4 @@
-"""Data of RVTools besides the sizes of VMs: hosts, datastores, and obstacles to a migration."""
+"""Tests for importing hosts, clusters, datastores and migration issues from RVTools."""
 
 import pytest
 

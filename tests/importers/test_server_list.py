@@ -1,4 +1,4 @@
-"""Price lists of servers as people write them."""
+"""Tests for importing server price lists in the various forms that users write them."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Files that would take all memory or time are refused: one clear message each, and quickly."""
+"""Tests that VM exports built to exhaust memory or time are quickly rejected with a message."""
 
 import io
 import json
@@ -15,7 +15,7 @@ from tests.support.workbooks import HEAD, MAIN, packed, sheet, workbook
 
 ROWS = [["VM", "Powerstate", "CPUs", "Memory"], ["WEB01", "poweredOn", 4, 8192]]
 MAX_MIB = 100
-MAX_SECONDS = 3  # on an idle computer all stay below 0.5
+MAX_SECONDS = 3  # each file takes under 0.5 s on an idle computer
 
 
 def with_rows(raw):
@@ -36,7 +36,7 @@ def phantom_rows():
 
 
 def swollen_sheet():
-    """A sheet that unpacks to 60 MB from 60 KB."""
+    """Return a workbook with a sheet that expands from 60 KB to 60 MB when unzipped."""
     with zipfile.ZipFile(io.BytesIO(workbook({"vInfo": ROWS}))) as book:
         files = {name: book.read(name) for name in book.namelist()}
     text = f'<row r="2"><c r="A2" t="inlineStr"><is><t>{"0" * 1_000_000}</t></is></c></row>'
@@ -52,7 +52,7 @@ def outer_entity():
 
 
 def entity_in(encoding):
-    """Entity definitions in a part with another encoding than UTF-8, as Excel's are."""
+    """Return a workbook that defines XML entities in ``encoding`` rather than Excel's UTF-8."""
     entity = '<!DOCTYPE x [<!ENTITY a "Sheet">]>'
     text = HEAD.replace("UTF-8", encoding) + entity + "<workbook/>"
     if encoding == "UTF-16":

@@ -1,4 +1,7 @@
-"""Exports of VMs in all formats, read like in the child process."""
+"""Tests for parsing VM exports from RVTools, Live Optics, PowerShell and plain lists.
+
+The tests call the reader directly, with the same request that the subprocess would get.
+"""
 
 import json
 from pathlib import Path
@@ -15,7 +18,7 @@ SAMPLES = Path(__file__).parent.parent / "data" / "rvtools"
 
 
 def read(*files):
-    """Read files in this process."""
+    """Parse VM export files into an ``Inventory`` without starting the sandbox subprocess."""
     data = [each.encode() if isinstance(each, str) else each for each in files]
     request = json.dumps(list(map(len, data))).encode() + b"\n" + b"".join(data)
     return plan_json.part_from_text(Inventory, reader.inventory_as_json(request))

@@ -1,4 +1,4 @@
-"""Lists of VMs as people and programs write them; ambiguous values are always reported."""
+"""Tests for importing VM lists written by users or tools, and for reporting ambiguous values."""
 
 import pytest
 
@@ -14,7 +14,10 @@ from tests.support.workbooks import sheet, workbook
 
 
 def disks(inventory):
-    """The sizes of the disks of each VM, with one of the sum where only that is known."""
+    """Return the disk sizes of each imported VM.
+
+    A VM for which only the total size is known gets a single disk of that size.
+    """
     vms = merge_inventory(a_plan(), inventory, ImportChoices(one_disk=True)).plan.vms
     return [[disk.size_gib for disk in vm.disks] for vm in vms]
 

@@ -1,4 +1,4 @@
-"""Merging VMs of an export with those of the plan."""
+"""Tests for merging the VMs from an export into the VMs of a plan."""
 
 from dataclasses import replace
 
@@ -33,7 +33,7 @@ def joined(plan, *machines, given=(), **choices):
 
 
 def edited(plan, machine, **values):
-    """The plan after somebody edited a VM."""
+    """Return a copy of the plan with ``values`` set on the VM named ``machine``."""
     vms = (replace(vm, **values) if vm.name == machine else vm for vm in plan.vms)
     return replace(plan, vms=tuple(vms))
 

@@ -1,4 +1,7 @@
-"""Offers whose prices do not say which piece they are for: of earlier versions, and by hand."""
+"""Tests for matching price lines that have no ``piece`` to the hardware in the plan.
+
+Such lines were saved by earlier versions or entered manually.
+"""
 
 from dataclasses import replace
 
@@ -14,7 +17,7 @@ from tests.support.builders import example
 
 TEXTS = LANGUAGES["en"].texts
 SERVER = "Server Dell PowerEdge R660, 32 cores, 512 GiB of memory"
-FORMER = (  # as the version before wrote them
+FORMER = (  # as the previous version saved them
     ("hardware", SERVER, "Dell PowerEdge R660", 6),
     ("hardware", "Storage system Dell PowerStore 1200T, 60 TiB usable", "Dell PowerStore 1200T", 1),
     ("hardware", "Switch Dell PowerSwitch S5248F-ON", "Dell PowerSwitch S5248F-ON", 2),
@@ -27,7 +30,11 @@ PLAN = example("iscsi-6node-2022")
 
 
 def offer(**names):
-    """An offer of an earlier version, with other names for some lines."""
+    """Return an offer as an earlier version saved it, optionally with some lines renamed.
+
+    Each keyword is the last word of a line's model, such as ``R660``, and its value is the new
+    name.
+    """
     return Offer(
         prices=tuple(
             Price(
@@ -43,7 +50,7 @@ def offer(**names):
 
 
 def reasons(offer, plan):
-    """The open prices of an offer in words."""
+    """Return the messages that explain which items of the offer are not priced for the plan."""
     offer = with_pieces(offer, {"A": plan}, TEXTS)
     offer, found = as_planned(offer, {"A": plan}, TEXTS)
     assert (total(offer, "A") is None) == bool(found)

@@ -11,7 +11,10 @@ from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
 
 
 def counted(plan, kind):
-    """How many of each model or type a plan needs, and what it lacks."""
+    """Return how many items of ``kind`` the plan needs.
+
+    Each key is a tuple of the item's type, its model or size, and the data that is still missing.
+    """
     return {
         (piece.type, piece.model or piece.size_gib, piece.lacks): count
         for piece, count in pieces(plan).items()
@@ -77,7 +80,7 @@ def test_fibre_channel_ports_that_are_not_connected_yet_need_switches():
 
 
 def test_switches_without_a_model_are_named_by_the_ports_that_they_need():
-    """The next usual number of ports, with one for the link to other switches."""
+    """The count includes one inter-switch link and is rounded up to a common switch size."""
     switch = Switch(name="LAN", kind="ethernet")
 
     def inside(nodes, **port):

@@ -56,7 +56,7 @@ def test_waves_begin_after_the_tests_and_the_handover_follows_them():
 @pytest.mark.parametrize(
     ("names", "first"),
     [
-        (("Plan", "Build", "Migration", "Test"), "2027-02-25"),  # all is tested only at the end
+        (("Plan", "Build", "Migration", "Test"), "2027-02-25"),  # testing comes only at the end
         (("Build and test", "Bring over"), "2027-02-04"),
         (("Everything",), "2027-02-04"),
         ((), "2027-01-28"),

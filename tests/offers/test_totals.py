@@ -1,7 +1,7 @@
-"""A total is the price of everything that a plan needs, or it is open.
+"""Tests that an offer's total either covers everything the plan needs or is incomplete.
 
-The prices depend on memory, cores, sizes and editions, so that ``cost`` can add them up from the
-plan itself.
+The test prices depend on memory, cores, sizes and editions, so that ``cost`` can calculate the
+expected total directly from the plan.
 """
 
 import math
@@ -43,11 +43,11 @@ DRAFT = "Branch office cluster (draft)"  # its edition is not set
 EDITIONS = {"standard": 5, "enterprise": 7, "datacenter": 31, "datacenter_azure": 37}
 
 
-# What everything costs, from the plan
+# Expected prices, calculated directly from the plan
 
 
 def cost(plan):
-    """The price of a plan in cents; None while something is not known."""
+    """Return the expected total for a plan in cents, or ``None`` if a required value is missing."""
     parts = [*map(server, plan.nodes), licence_packs(plan), desktops(plan), storage(plan)]
     parts += [switch(each.kind, each.model) for each in plan.switches]
     hbas = [hba for node in plan.nodes for hba in node.hbas if hba.kind == "fibre_channel"]
@@ -92,7 +92,10 @@ def switch(kind, model):
 
 
 def licence_packs(plan):
-    """Cents for all licences, which ``licences`` counts for each node."""
+    """Return the price of all Windows Server licenses in cents, or ``None`` if it is unknown.
+
+    The number of licenses for each node comes from ``licences``.
+    """
     need = {}
     least, most = (licences(each, tolerated(plan)).nodes for each in (plan, with_guest(plan)))
     for node, each, high in zip(plan.nodes, least, most, strict=True):
@@ -125,7 +128,7 @@ def desktop_price(vms):
 
 
 def with_guest(plan):
-    """The plan with Windows in each VM whose guest OS is not set."""
+    """Return a copy of the plan in which every VM without a guest OS runs Windows."""
     vms = (replace(each, guest_os=each.guest_os or "Windows") for each in plan.vms)
     return replace(plan, vms=tuple(vms))
 
@@ -139,7 +142,7 @@ def licence_price(version, edition):
 
 
 def price_of(piece):
-    """The same prices by the configuration that a line has."""
+    """Return the unit price that ``cost`` would use for the configuration in ``piece``."""
     if piece.kind == "server":
         return server_price(piece.cores, piece.memory_gib)
     if piece.model == "Licences for desktop Windows":
@@ -152,7 +155,7 @@ def price_of(piece):
     return (drive_price if piece.kind == "drive" else array_price)(piece.size_gib)
 
 
-# What may change
+# Changes that the tests apply to a plan
 
 
 def nodes(change):
@@ -248,7 +251,7 @@ A_CHANGE = st.sampled_from([*CHANGES])
 
 
 def with_prices(offer):
-    """The offer with a price for each configuration that a plan describes."""
+    """Return a copy of the offer with a unit price on every line whose ``piece`` is complete."""
     return replace(
         offer,
         prices=tuple(
@@ -265,7 +268,7 @@ def lines(plans):
 
 
 def planned(offer, plans):
-    """The offer as everybody reads it, and the prices that are open."""
+    """Return the offer updated to match the plans, together with its unpriced items."""
     return as_planned(with_pieces(offer, plans, TEXTS), plans, TEXTS)
 
 
@@ -311,7 +314,7 @@ def test_total_of_a_changed_plan_is_right_or_open(given):
     many=2000,
 )
 def test_options_with_other_hardware_have_totals_of_their_own(given):
-    """Also with a line of somebody's own, which each option has."""
+    """Each total also includes a manually entered line that both options share."""
     plan, first, second = given
     rails = Price(group="hardware", name="Rails", unit_price_cents=77, quantity={"A": 2})
     offer = Offer(options=(Option(key="A"),), prices=(rails, *lines({"A": plan})))
@@ -335,7 +338,7 @@ def with_nodes(number, storage="iSCSI, 20 TB", **answers):
 
 
 def test_servers_that_the_client_already_has_stay_free_in_stored_offers():
-    """Earlier versions have two lines for them, whose quantities people typed."""
+    """Earlier versions split the servers into two lines with manually entered quantities."""
     plan = with_nodes(3)
     server, *others = lines({"A": plan})
     free = replace(server, unit_price_cents=0, quantity={"A": 2}, counts="server")
@@ -369,7 +372,7 @@ def test_larger_switches_open_the_price_of_those_without_a_model():
 
 
 def test_drives_are_priced_once():
-    """A server keeps its price when only its drives change: they have lines of their own."""
+    """Drives have their own price lines, so they are not part of the server's price."""
     plan = with_nodes(4, "S2D, 20 TB")
     offer = Offer(prices=lines({"A": plan}))
 

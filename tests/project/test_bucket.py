@@ -1,4 +1,4 @@
-"""Documents in an S3-compatible store: a small one that keeps objects in memory."""
+"""Tests for storing documents in an S3-compatible bucket, using a small in-memory server."""
 
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread
@@ -22,7 +22,10 @@ from tests.support.builders import a_plan
 
 
 class Store(BaseHTTPRequestHandler):
-    """Stores, returns and deletes whole objects for requests signed with the right key."""
+    """Request handler for a fake S3 server that stores, returns and deletes objects in memory.
+
+    Uploads must be signed with the expected access key.
+    """
 
     protocol_version = "HTTP/1.1"
     objects: dict[str, bytes]
@@ -64,12 +67,12 @@ class Store(BaseHTTPRequestHandler):
         self.answer(204)
 
     def log_message(self, *args):
-        """Log nothing."""
+        """Suppress the request log."""
 
 
 @pytest.fixture
 def store():
-    """Address and objects of a running store."""
+    """Start a fake S3 server and yield its port and its dict of stored objects."""
     handler = type("Fresh", (Store,), {"objects": {}})
     server = ThreadingHTTPServer(("127.0.0.1", 0), handler)
     server.daemon_threads = True
@@ -109,7 +112,7 @@ def test_an_address_that_is_no_bucket_is_refused(monkeypatch, address):
 
 @pytest.fixture
 def job(store, team, alice, monkeypatch, settings):
-    """A build plan that is asked for, with documents in the bucket."""
+    """Return a queued build plan job, with document storage pointed at the fake bucket."""
     port, _ = store
     monkeypatch.setenv("DOCUMENTS_S3", f"http://a%2Fkey:secret@127.0.0.1:{port}/plans")
     bucket = {
@@ -122,7 +125,7 @@ def job(store, team, alice, monkeypatch, settings):
 
 
 def create(job):
-    """Do the job as a worker would; return the outcome."""
+    """Run the job as a worker would and return its outcome."""
     claim = jobs.claim_job(job)
     return jobs.run_job(claim, lambda claim: exports.store_document(claim, b"%PDF-1.7 made"))
 
@@ -188,7 +191,7 @@ def test_bucket_that_cannot_be_reached_is_told_as_a_folder_would(monkeypatch):
 
 @pytest.mark.slow
 def test_pages_do_not_wait_for_a_bucket_that_hangs(store, monkeypatch):
-    """One of them asks, once or twice; the others are told at once."""
+    """Only the first call contacts the bucket, at most twice. Later calls fail immediately."""
     port, _ = store
     impatient = bucket_storage.FOR_READING.merge(Config(read_timeout=0.1))
     monkeypatch.setattr(bucket_storage, "FOR_READING", impatient)

@@ -1,4 +1,4 @@
-"""The address that limits count by: right behind proxies, and not to be forged."""
+"""Tests that the client IP used for rate limits is correct behind proxies and not forgeable."""
 
 from ipaddress import ip_network
 

@@ -1,4 +1,4 @@
-"""``DATABASE_URL`` against a server on loopback that knows no encryption."""
+"""Tests for parsing ``DATABASE_URL`` and enforcing its ``sslmode`` against a non-TLS server."""
 
 import socket
 from threading import Thread
@@ -15,7 +15,7 @@ ASKS_FOR_TLS = bytes.fromhex("00000008 04d2162f")  # SSLRequest of PostgreSQL's 
 
 @pytest.fixture
 def plain_server():
-    """Port of a server that refuses TLS, and the first bytes of each connection."""
+    """Start a loopback server that declines TLS, and yield its port and the messages received."""
     heard = []
 
     def listen():

@@ -1,4 +1,4 @@
-"""The second lock itself: what it lets through, and what it does not."""
+"""Tests for the query guard, which fails requests that read rows without an owner filter."""
 
 import pytest
 from django.test import RequestFactory
@@ -16,7 +16,7 @@ def row(alice, team):
 
 @pytest.fixture
 def asked(row, bob):
-    """A request of Bob, who is on the team."""
+    """Return the query guard's state for a request by Bob, who is a member of the team."""
     request = RequestFactory().get("/")
     request.user = bob
     return guard.Asked(request)
@@ -31,7 +31,7 @@ def test_a_query_has_to_say_whose_rows_it_means(asked, row, bob, alice):
     assert not passes(PlanRow.objects.visible_to(alice))  # another user
     assert not passes(PlanRow.objects.filter(code=row.code))
     assert not passes(PlanRow.objects.exclude(pk=row.pk))
-    assert not passes(Revision.objects.filter(plan=row))  # not found by a query with that condition
+    assert not passes(Revision.objects.filter(plan=row))  # no scoped query has found the plan yet
 
     asked.learn(PlanRow._meta.pk, row.pk)
 

@@ -1,4 +1,7 @@
-"""Migration 0050: options of stored proposals, which were plans of their own, get into one deal."""
+"""Tests for migration 0050, which groups the option plans of each proposal into one deal.
+
+Before this migration, the options of a stored proposal were independent plans.
+"""
 
 from importlib import import_module
 from types import SimpleNamespace
@@ -28,7 +31,10 @@ migration = import_module("planner.migrations.0050_options_of_plans")
 
 @pytest.fixture(autouse=True)
 def _without_releases(monkeypatch):
-    """Their table of then is gone; ``test_release_migration`` has it."""
+    """Skip the migration step that needs the former release table, which no longer exists.
+
+    \\n``test_release_migration`` covers that step.
+    """
     monkeypatch.setattr(migration, "accept", lambda *_: None)
 
 
@@ -47,7 +53,7 @@ def plan(team, alice):
 
 
 def propose(row, **plans):
-    """Store a proposal as an earlier version did."""
+    """Store a proposal for ``row`` in the old format, with each option referring to a plan."""
     options = tuple(Option(key=key, plan=str(each.code)) for key, each in plans.items())
     text, now = offer_json.dumps(Document(options=options)), timezone.now()
     stored = Offer.objects.create(plan=row, document=text, made_at=now, changed_at=now)
@@ -55,7 +61,7 @@ def propose(row, **plans):
 
 
 def designs(row, user):
-    """The nodes of each option that the proposal finds."""
+    """Return the node names of each option in the plan's current proposal, by option key."""
     found = draft(row, read_offer(current_offer(row)), user)
     return {key: [node.name for node in plan.nodes] for key, plan in found.plans.items()}
 
@@ -83,7 +89,7 @@ def test_a_plan_that_belongs_elsewhere_too_is_copied(plan, alice):
     migrate()
 
     assert (designs(one, alice), designs(two, alice)) == before
-    assert PlanRow.objects.count() == 6  # shared twice, and two once
+    assert PlanRow.objects.count() == 6  # two copies of "shared" and one of "two"
     assert plans_of(shared) == {"": PlanRow.objects.get(pk=shared.pk)}
     copy = plans_of(one)["B"]
     assert (copy.version, copy.guests.count()) == (2, 0)

@@ -1,4 +1,4 @@
-"""While nothing can be written, pages can be read, and saves report the cause."""
+"""Tests that pages stay readable when writes fail, and that failed saves report the cause."""
 
 import errno
 import os
@@ -30,7 +30,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @contextmanager
 def read_only():
-    """Connect as to a database on a disk, or a server, that accepts no more writes."""
+    """Reconnect to the database in read-only mode for the duration of the block."""
     connection.close()
     usual = connection.settings_dict["NAME"], connection.settings_dict["OPTIONS"]
     if connection.vendor == "sqlite":
@@ -68,7 +68,7 @@ def test_every_page_can_be_read_from_a_read_only_database():
             if not readable:
                 refused.append(route)
 
-    assert refused == ["team-client-archive"]  # no export without an event in the audit log
+    assert refused == ["team-client-archive"]  # the export must write an audit log event
 
 
 @pytest.fixture
@@ -91,14 +91,14 @@ def test_who_saves_is_told_that_the_database_is_read_only(web, alice):
 
 @pytest.fixture
 def stored_cache(settings):
-    """The cache in the database, as in production."""
+    """Use the database cache backend, as in production."""
     backend = "planner.services.cache.OutageCache"
     settings.CACHES = {"default": {"BACKEND": backend, "LOCATION": "planner_cache"}}
     call_command("createcachetable", verbosity=0)
 
 
 def test_pages_can_be_read_after_a_break(web, alice, team, stored_cache):
-    """The last use of the session cannot be stored, nor can expired values be deleted."""
+    """The session's last activity cannot be saved, and expired cache entries cannot be deleted."""
     row = create_plan(team=team, plan=a_plan(), by=alice)
     session = web.session
     session[TIMES] = [time.time() - 2 * STEP_S] * 2
@@ -128,8 +128,8 @@ def test_outage_is_not_told_as_too_many_attempts(web, alice, team, stored_cache)
 @pytest.mark.skipif(connection.vendor != "sqlite", reason="PostgreSQL has no such limit")
 def test_who_saves_is_told_that_the_disk_is_full(web, team):
     with connection.cursor() as cursor:
-        cursor.execute("PRAGMA max_page_count = 1")  # as many as there are already
-    for size in (1 << 20, 1 << 12):  # into the pages that are free
+        cursor.execute("PRAGMA max_page_count = 1")  # caps the file at its current size
+    for size in (1 << 20, 1 << 12):  # fill the remaining free pages
         with suppress(DatabaseError):
             for at in count():
                 SectionDocument.objects.create(digest=f"{size}-{at}", data=bytes(size))

@@ -27,7 +27,7 @@ def test_lock_names_no_host_and_no_path(lock):
 
 
 def pins(lock):
-    """Versions that a lock file installs here, by package."""
+    """Return the versions that a lock file pins for this platform, by package name."""
     lines = re.findall(r"^[\w.\-]+==[^\\\n]+", (ROOT / lock).read_text(), re.MULTILINE)
     pinned = [Requirement(line) for line in lines]
     return {
@@ -98,7 +98,7 @@ def test_commands_can_be_run():
 
 
 def imported_packages():
-    """Packages outside the standard library that the product imports."""
+    """Return the names of the third-party packages that the ``planner`` code imports."""
     names = set()
     for file in (ROOT / "planner").rglob("*.py"):
         for node in ast.walk(ast.parse(file.read_text())):

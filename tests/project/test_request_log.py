@@ -1,4 +1,4 @@
-"""What is written into the log is one line for each record, whatever users put into it."""
+"""Tests that the log records requests without secrets, and that user input cannot forge lines."""
 
 import json
 import logging
@@ -41,7 +41,7 @@ def test_exceptions_write_no_records_of_their_own():
 
 @pytest.fixture
 def lines():
-    """Records of the log, as JSON writes them."""
+    """Yield a list that collects log records as dicts, parsed from the JSON log format."""
     formatter, found = LineFormatter(as_json=True), []
     handler = logging.Handler()
     handler.addFilter(NoSecrets())

@@ -29,7 +29,7 @@ BODIES = {
 
 @pytest.fixture
 def run(tmp_path, monkeypatch):
-    """Run one of the bodies above as a child."""
+    """Return a function that runs one of the ``BODIES`` in a sandboxed subprocess."""
 
     def start(name, request=b"", check=None, **limits):
         module = tmp_path / f"body_{name}.py"
@@ -112,7 +112,7 @@ def test_waiting_is_limited(run):
 
 @pytest.mark.slow
 def test_computing_is_limited_even_without_the_parent(tmp_path):
-    """The parent may be killed; the child's own limit of processor time still ends it."""
+    """If the parent is killed, the subprocess's own CPU time limit must still end it."""
     code = "from planner import sandbox; sandbox.limit_process(1024, 1)\nwhile True: pass"
 
     ended = subprocess.run([sys.executable, "-c", code], cwd=sandbox.ROOT, timeout=30, check=False)

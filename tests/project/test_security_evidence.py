@@ -1,4 +1,4 @@
-"""What the security pages name as evidence exists."""
+"""Tests that the security docs cite existing files and tests, and cover each ASVS requirement."""
 
 import re
 
@@ -29,7 +29,7 @@ def test_named_files_and_tests_exist(name):
 
 
 def requirements(page, row):
-    """The numbers in the first cells of the rows of a table."""
+    """Return the ASVS requirement numbers that the regex ``row`` captures in ``page``."""
     cells = re.findall(row, (ROOT / page).read_text("utf-8"), re.MULTILINE)
     return [tuple(map(int, each.split("."))) for cell in cells for each in cell.split(", ")]
 

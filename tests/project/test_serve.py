@@ -1,4 +1,4 @@
-"""What ``bin/serve`` does before it serves, and the processes that it runs."""
+"""Tests for the startup steps of ``bin/serve`` and its supervision of child processes."""
 
 import os
 import re
@@ -19,7 +19,7 @@ from planner.management.commands import serve
 
 @pytest.fixture
 def installed(settings, tmp_path):
-    """An installation whose static files are a few of its own."""
+    """Point the static file settings at a temporary source folder and return that folder."""
     source = tmp_path / "source"
     source.mkdir()
     (source / "a.css").write_text("a {}")
@@ -55,7 +55,7 @@ def test_what_a_killed_start_left_half_written_is_collected_anew(installed, sett
 
 @pytest.mark.slow
 def test_the_first_start_serves_a_page_with_its_style_sheet(monkeypatch, tmp_path):
-    """Static files are found when the program is loaded, so they have to be there by then."""
+    """Static files are discovered when the application loads, so they must be collected first."""
     for name, value in {"VAR_DIR": tmp_path, "DATABASE_URL": "", "DOCUMENT_WORKERS": 0}.items():
         monkeypatch.setenv(name, str(value))
     service = Service(log=tmp_path / "log")
@@ -75,7 +75,7 @@ def test_the_first_start_serves_a_page_with_its_style_sheet(monkeypatch, tmp_pat
 
 @pytest.mark.django_db
 def test_servers_prepare_one_database_one_after_the_other():
-    """A second one, as on another host, continues when the first is done."""
+    """A second server, such as one on another host, must wait until the first has finished."""
     if connection.vendor != "postgresql":
         pytest.skip("SQLite serves one machine, and has no such lock")
     other = connection.copy()
@@ -94,7 +94,7 @@ def test_servers_prepare_one_database_one_after_the_other():
 @pytest.mark.django_db
 @pytest.mark.parametrize("command", [["serve", "--port", "0"], ["restore", "none.zip"]])
 def test_user_who_may_not_change_tables_is_told(command, monkeypatch):
-    """A server can run as a user who only reads and writes rows."""
+    """A server may run as a database user that can only read and write rows."""
     if connection.vendor != "postgresql":
         pytest.skip("SQLite has no users")
     rights = "SELECT, INSERT, UPDATE, DELETE ON ALL TABLES"
@@ -146,7 +146,11 @@ serve.run_together([[sys.executable, "-c", child]] * 2)
 
 @pytest.fixture
 def together(tmp_path):
-    """Run two processes as ``serve`` does: its process, and theirs so far."""
+    """Yield a function that starts a supervisor with two child processes, as ``serve`` does.
+
+    The function returns the supervisor process and a callable that lists the PIDs of all children
+    started so far.
+    """
     started = []
 
     def children():

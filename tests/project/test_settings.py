@@ -1,4 +1,4 @@
-"""What environment variables lead to, in the settings that are read from them."""
+"""Tests for the settings that are derived from environment variables."""
 
 import runpy
 from pathlib import Path
@@ -14,7 +14,11 @@ READ = ("ALLOWED_HOSTS", "PORT", "PUBLIC_URL")
 
 @pytest.fixture
 def told(tmp_path, monkeypatch, settings):
-    """The HSTS header of a page, and an address as written in e-mails."""
+    """Return a function that loads the settings with the given environment variables.
+
+    The function returns the HSTS header of a response and an absolute URL as it would appear in
+    emails.
+    """
 
     def ask(**variables):
         for name in ("PUBLIC_URL", "PORT", "HSTS", "DATABASE_URL"):

@@ -1,4 +1,4 @@
-"""The static files of pages: complete and small."""
+"""Tests that the static files are complete, up to date and small."""
 
 import gzip
 import re
@@ -17,7 +17,7 @@ STYLES = ["vendor/bootstrap-5.3.9/bootstrap.css", "css/app.css"]
 
 
 def classes_of(text):
-    """Every class that a style sheet has a rule for."""
+    """Return every CSS class that the style sheet has a rule for."""
     found = set()
     for rule in tinycss2.parse_stylesheet(text, skip_comments=True, skip_whitespace=True):
         if rule.type == "qualified-rule":
@@ -39,7 +39,7 @@ def test_font_of_the_pages_is_what_the_command_makes():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "name",  # the first has every step of the others
+    "name",  # the first font exercises every step that the others need
     [
         pytest.param(name, marks=[pytest.mark.very_slow] * bool(at))
         for at, name in enumerate(print_fonts.FONTS)
@@ -122,7 +122,7 @@ def test_style_sheets_name_files_that_exist():
 
 
 def test_files_of_a_first_visit_are_small():
-    """Browsers load them once; a page itself is tested where its size depends on a plan."""
+    """Browsers load these files once. Page sizes that depend on a plan are tested elsewhere."""
     names = [*STYLES, "js/app.js", "js/grid.js", "django_htmx/htmx-2.min.js", "favicon.svg"]
     sizes = {each: len(gzip.compress(Path(finders.find(each)).read_bytes())) for each in names}
 

@@ -1,6 +1,6 @@
-"""Any text that a plan may hold leaves through each door as itself.
+"""Property tests that user text stays plain text in every output format, without injection.
 
-Each output is read by a reader of its format that is not ours.
+Each output is read back with an independent parser for its format.
 """
 
 import csv
@@ -84,7 +84,7 @@ def test_csv(text):
 
     (_, (name, cell)) = csv.reader(io.StringIO(data, newline=""))
     assert (name, unescape_formula(cell)) == ("VM1", text)
-    for delimiter in ",;\t":  # Excel splits by the region of the computer
+    for delimiter in ",;\t":  # Excel's delimiter depends on the regional settings
         rows = csv.reader(io.StringIO(data, newline=""), delimiter=delimiter)
         assert not [cell for row in rows for cell in row if is_formula(cell)]
 
@@ -110,7 +110,7 @@ def test_netbox(text):
             for name in ("06-tenants.csv", "14-devices.csv")
         )
     names = tenant["name"], node["name"], node["tenant"]
-    assert {name.strip() for name in names} == {text.strip()}  # as NetBox reads each cell
+    assert {name.strip() for name in names} == {text.strip()}  # NetBox strips each cell
     assert not any(map(is_formula, names))
 
 
@@ -272,7 +272,7 @@ def test_calendar(text):
     assert lines.count(b"END:VEVENT") == 1
 
 
-# What writes to a door, and the only modules that may call it.
+# Functions that write an output format, and the only module that may call each, if any.
 WRITERS = {
     "csv.writer": "importers/table_export.py",
     "csv.DictWriter": "",

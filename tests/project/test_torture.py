@@ -1,4 +1,4 @@
-"""Short runs of the commands that kill processes while people save."""
+"""Short runs of the stress tests in ``bench`` that kill processes during concurrent saves."""
 
 import os
 import subprocess
@@ -11,7 +11,7 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 
 
 def printed(name, *options):
-    """Run a command on SQLite; its table, by the names of the lines."""
+    """Run ``bench.<name>`` on SQLite and return its printed results as a dict keyed by label."""
     done = subprocess.run(
         [sys.executable, "-m", f"bench.{name}", *options],
         cwd=ROOT,

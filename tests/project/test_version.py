@@ -1,4 +1,4 @@
-"""The version is that of the newest release in the changelog."""
+"""Tests that ``__version__`` matches the newest release in the changelog."""
 
 import datetime
 import re

@@ -1,4 +1,4 @@
-"""A consultant's laptop: commands that need no server work on Windows."""
+"""Tests that commands that need no server also work on Windows, without Unix-only modules."""
 
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-"""What users read has one term for each thing, that of Failover Cluster Manager and Hyper-V."""
+"""Tests that user-facing text uses the terms of Failover Cluster Manager and Hyper-V."""
 
 import ast
 import re
@@ -9,7 +9,7 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 
-# Replaced terms, and the new ones. Each is a regular expression.
+# Regular expressions for retired terms, each with the term to use instead.
 REPLACED = {
     r"(?<!virtual )(?<!other )\bmachines?\b(?! account| certificate)": "VM, node or server",
     r"\bhost bus adapters?\b": "HBA",
@@ -46,7 +46,7 @@ TAGS = re.compile(r"{%.*?%}|{{.*?}}|{#.*?#}", re.DOTALL)
 
 
 class Texts(HTMLParser):
-    """Text and spoken attributes of a template, by line."""
+    """HTML parser that collects a template's text and screen reader attributes by line number."""
 
     def __init__(self, source):
         super().__init__()
@@ -66,7 +66,11 @@ def texts_of_template(source):
 
 
 def texts_of_module(source):
-    """Sentences and labels in a module: its strings without docstrings, values left out."""
+    """Yield the line number and text of each user-facing string in a module's source.
+
+    Docstrings and constants without a space are skipped. Interpolated values are replaced with an
+    ellipsis.
+    """
     tree = ast.parse(source)
     silent = {
         id(part.body[0].value)
@@ -82,7 +86,7 @@ def texts_of_module(source):
             yield part.lineno, str(part.value)
 
 
-NOT_OURS = {  # names of others: column headers and rows of lists, Microsoft's tests
+NOT_OURS = {  # third-party wording: headers and rows of imported lists, Microsoft's test names
     "planner/importers/known_headers.py",
     "planner/importers/left_out.py",
     "planner/validation/forecast/inventory_tests.py",
@@ -91,7 +95,7 @@ READERS = {".html": texts_of_template, ".txt": texts_of_template, ".py": texts_o
 
 
 def places():
-    """Modules, templates and messages that users read, by folder."""
+    """Yield the paths of the modules and templates that may contain user-facing text."""
     for folder in ("planner", "templates"):
         for path in sorted((ROOT / folder).rglob("*")):
             is_text = path.suffix in READERS and not {"fonts", "migrations"} & set(path.parts)

@@ -1,4 +1,7 @@
-"""Storage, quorum, VMs and capacity on whole plans: no finding on good ones, all on a bad one."""
+"""Tests of the storage, quorum, VM and capacity rules on complete example plans.
+
+Valid plans get only the expected findings, and every fault of the broken plan is found.
+"""
 
 import json
 

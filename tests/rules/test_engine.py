@@ -83,7 +83,11 @@ def test_every_fault_without_a_fact_has_a_rule_that_finds_it():
 
 
 def rests_on(fault, rule):
-    """Whether a rule checks this fault: by one of its facts, else by the fault's sources."""
+    """Return whether ``rule`` is one that should detect the expected ``fault``.
+
+    A fault with facts must share a fact with the rule. Otherwise the rule must have the fault's
+    source and be the one listed in ``WITHOUT_FACTS``.
+    """
     if fault["facts"]:
         return not set(fault["facts"]).isdisjoint(rule.facts)
     kind, _, test = fault["basis"].partition(" ")
@@ -277,7 +281,7 @@ def test_every_module_with_rules_is_in_the_catalogue():
 
 
 def accepted_of(plan, **values):
-    """The plan with its first finding accepted, and that finding when checked again."""
+    """Return a copy of the plan in which its first finding is accepted."""
     first = check(plan).findings[0]
     line = AcceptedFinding(
         rule=first.rule.id,
@@ -329,7 +333,7 @@ def test_accepted_finding_is_open_again_when_its_subject_changes(path, change, h
 
 
 def with_part(part, steps, change):
-    """The object with a change at a path of keys and positions."""
+    """Return a copy of ``part`` with ``change`` applied at a path of field names and indexes."""
     if not steps:
         return replace(part, **change)
     key, at, *rest = steps
@@ -370,13 +374,13 @@ def test_a_node_of_an_older_version_is_named_as_the_cause():
 
 @pytest.mark.parametrize("name", ["half-done-2019", "s2d-4node-2022"])
 def test_stage_that_there_is_not_is_named_with_those_that_there_are(name):
-    """Also for a plan without open questions."""
+    """The stage is validated even if the plan has no open questions."""
     with pytest.raises(ValueError, match='"propsal": use proposal or order or build or handover'):
         check(example(name), stage="propsal")
 
 
 @pytest.mark.parametrize("day", ["1.2.2026", "20260201", "2026-02-30"])
 def test_day_in_another_form_is_refused(day):
-    """Days are compared as text."""
+    """Dates are compared as strings, so only the form YYYY-MM-DD is safe."""
     with pytest.raises(ValueError, match=f'today: "{day}" is not a'):
         check(example("half-done-2019"), today=day)

@@ -1,4 +1,4 @@
-"""Every rule has two plans with one difference: one passes, the other fails."""
+"""Tests of each rule's examples: two plans that differ in one respect, one passing, one failing."""
 
 import pytest
 
@@ -17,7 +17,10 @@ MODULES = sorted({rule_id.partition(".")[0] for rule_id in examples()})
 
 
 def wrong_examples(module, wrong):
-    """What is wrong with examples of the rules of a module, by rule and number."""
+    """Run ``wrong`` on every example of the rules in ``module`` and return the mismatches.
+
+    The result is keyed by rule ID and example number.
+    """
     found = {}
     for rule_id in (each for each in examples() if each.startswith(f"{module}.")):
         for number, example in enumerate(examples()[rule_id]):
@@ -32,7 +35,10 @@ def wrong_examples(module, wrong):
 
 
 def checked(rule, plan):
-    """The result of a rule for a plan: ``not applicable``, ``unknown``, a level, or ``passed``."""
+    """Return the set of a rule's outcomes for a plan.
+
+    An outcome is ``not applicable``, ``unknown``, a finding level or ``passed``.
+    """
     applies = rule.holds_for_any(frozenset(plan.node_versions)) and rule.applies(plan)
     if applies is False:
         return {"not applicable"}

@@ -1,6 +1,7 @@
-"""The time to check a plan is proportional to its VMs: no rule compares them in pairs.
+"""Tests that the time to check a plan grows linearly with its number of VMs.
 
-Steps are lines of Python, not seconds, so that a busy computer changes nothing.
+No rule may compare VMs in pairs. The tests count executed lines of Python instead of seconds, so
+that a busy computer does not affect them.
 """
 
 import sys
@@ -17,13 +18,16 @@ EXAMPLE_NAMES = ("iscsi-6node-2022", "s2d-4node-2022", "half-done-2019", "broken
 
 @pytest.fixture(autouse=True)
 def _without_searches(monkeypatch):
-    """Skip the search for placements: it stops after a number of steps, however many VMs."""
+    """Disable the rules that search for VM placements.
+
+    The search stops after a fixed number of steps, regardless of the number of VMs.
+    """
     for rule_id in [each for each in RULES if each.startswith(("fitting.", "licensing."))]:
         monkeypatch.delitem(RULES, rule_id)
 
 
 def grown(name, vms):
-    """An example with its VMs repeated, each with its own name."""
+    """Return the example plan ``name`` with its VMs repeated up to ``vms`` uniquely named VMs."""
     plan = example(name)
     return replace(
         plan,
@@ -35,9 +39,9 @@ def grown(name, vms):
 
 
 def steps(plan):
-    """How many lines of Python a check of the plan runs, a line of a loop once a round."""
+    """Return how many lines of Python run when the plan is checked, counting each loop pass."""
     check(plan)  # values cached for the life of the process are not counted
-    fresh = replace(plan)  # without its indexes
+    fresh = replace(plan)  # a copy has no cached indexes
     count = 0
 
     def trace(_frame, event, _argument):

@@ -1,4 +1,7 @@
-"""The network rules on whole plans: no finding on good ones, every fault of a bad one."""
+"""Tests of the network rules on complete example plans.
+
+Valid plans get no findings, and every network fault of the broken plan is found.
+"""
 
 import json
 from dataclasses import replace
@@ -40,7 +43,7 @@ def an_example(name):
 
 
 def findings(plan):
-    """Rule, level and subject of every finding of the network rules."""
+    """Return (rule, level, subject) for every finding of the network rules."""
     found = []
     for rule in RULES.values():
         applies = rule.id.partition(".")[0] in MODULES and rule.applies(plan)

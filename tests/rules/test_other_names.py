@@ -1,7 +1,7 @@
-"""Names do not matter: a plan with all objects renamed has the same findings.
+"""Tests that renaming every object in a plan does not change its findings.
 
-Only their subjects and messages have the new names. Letters are swapped, so that names keep their
-length, uniqueness and validity.
+Only the subjects and messages show the new names. Names are changed with ROT13, so that they keep
+their length, uniqueness and validity.
 """
 
 from collections import Counter
@@ -27,7 +27,7 @@ def turned(text):
 
 
 def called_otherwise(part, named=False):
-    """Copy an object with the names of all objects, and the references to them, changed."""
+    """Return a copy of ``part`` with all object names, and all references to them, changed."""
     changes = {}
     for key, annotation in field_annotations(type(part)).items():
         value = getattr(part, key)
@@ -45,7 +45,10 @@ def called_otherwise(part, named=False):
 
 
 def subject_otherwise(subject):
-    """The subject with the names in it turned: those that follow the key of a list."""
+    """Return the subject path with ROT13 applied to each object name in it.
+
+    An object name is a path segment that follows the key of a list.
+    """
     steps = []
     part = Plan
     names = names_in(subject)

@@ -1,4 +1,7 @@
-"""The rules about VMs on whole plans: no finding on good ones, precise ones on a bad one."""
+"""Tests of the VM rules on complete example plans.
+
+Valid plans get no findings, and the broken plan gets exactly the expected ones.
+"""
 
 import pytest
 
@@ -20,7 +23,7 @@ MODULES = {
 
 
 def found(name):
-    """Rule, level and subject of the findings of these rules on an example."""
+    """Return (rule ID, level, subject) for each finding of the VM rules on an example plan."""
     report = check(example(name))
     mine = (f for f in report.findings if f.rule.id.partition(".")[0] in MODULES)
     return {(f.rule.id, str(f.level), f.subject) for f in mine}

@@ -1,4 +1,4 @@
-"""The audit log: every change is detected, and text can be erased."""
+"""Tests that the audit log detects every modification but still allows text to be erased."""
 
 from dataclasses import replace
 from io import StringIO
@@ -29,7 +29,7 @@ def row(team, alice):
 
 @pytest.fixture
 def events(row, team, alice, bob):
-    """Five events of a team; the numbers of those about the plan are 2 and 4."""
+    """Record five events for the team, of which numbers 2 and 4 are about the plan."""
     record(team=team, kind="member.joined", words="joined", by=bob)
     record(team=team, kind="link.made", words="made a link", by=alice, plan=row, days=30)
     record(team=team, kind="team.renamed", words="renamed the team", by=alice)
@@ -151,7 +151,7 @@ def test_the_command_names_the_first_broken_event(events, team):
 
 @pytest.fixture
 def saved(row, alice, bob):
-    """The plan after three more saves."""
+    """Return the plan row after three more saves, so that it has four revisions."""
     for version, title in enumerate(("Second", "Third", "Fourth"), start=1):
         plan = replace(kept_snapshot(row), title=title)
         row = save_plan(row=row, plan=plan, version=version, by=bob)
@@ -196,7 +196,8 @@ def test_every_column_of_a_revision_is_covered():
     known = {field.attname for field in Revision._meta.fields}
 
     told_by_the_summary = {"undoes", "restores"}
-    # These say who may see a revision, and change when a change of client is taken back.
+    # These columns control who may see a revision, and they change when a change of client is
+    # reverted.
     visibility = {"starts_client", "is_withheld"}
     assert known - set(FORGED) == {"id", "plan_id", "number", *told_by_the_summary, *visibility}
 

@@ -1,4 +1,4 @@
-"""Documents name who wrote most of a plan, and who released it."""
+"""Tests that documents name the main author of a plan and the person who released it."""
 
 from dataclasses import replace
 

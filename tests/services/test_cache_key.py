@@ -1,4 +1,4 @@
-"""The version of printed documents: it changes with everything they are printed from."""
+"""Tests that the document cache key changes with any file or library used for rendering."""
 
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-"""The client's decision in the PDF of a release."""
+"""Tests that the client's decision is appended to the PDF of a release."""
 
 import re
 from io import BytesIO

@@ -1,4 +1,4 @@
-"""Any two revisions of a plan compared."""
+"""Tests for comparing any two revisions of a plan."""
 
 from dataclasses import replace
 
@@ -43,5 +43,5 @@ def test_a_comparison_asks_as_often_whatever_the_size(team, alice, django_assert
     row = save_plan(row=row, plan=every(plan), version=1, by=alice)
     stored_plan.plan_of.cache_clear()
 
-    with django_assert_num_queries(3):  # the revisions, and the sections of either
+    with django_assert_num_queries(3):  # the revisions, then the sections of each
         assert compare_revisions(row, 1, 2).lines

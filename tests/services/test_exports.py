@@ -1,4 +1,4 @@
-"""Documents of plans: requested once for each content, and kept for a while."""
+"""Tests of document exports, which are generated once per content and stored for a while."""
 
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -44,7 +44,7 @@ def claim(asked):
 
 @pytest.fixture
 def committed(django_capture_on_commit_callbacks):
-    """Run what waits for the end of the transaction, as each commit would."""
+    """Return a factory for a context manager that runs ``on_commit`` callbacks on exit."""
     return lambda: django_capture_on_commit_callbacks(execute=True)
 
 
@@ -53,7 +53,7 @@ def stored(export):
 
 
 def changed(row, by, title):
-    """Save the plan under another title: the next revision."""
+    """Save the plan with a new title, which creates the next revision."""
     return save_plan(row=row, plan=replace(snapshot(row), title=title), version=row.version, by=by)
 
 
@@ -71,7 +71,7 @@ def content(export):
 
 
 def made(row, by, data=b"%PDF-", now=NOW, **options):
-    """A finished document of the current revision."""
+    """Create and return a finished export of the current revision."""
     export = exports.request_document(row=row, by=by, options=ExportOptions(**options), now=now)
     exports.store_document(jobs.claim_job(export, now=now), data, now=now)
     exports.prune_exports(row)

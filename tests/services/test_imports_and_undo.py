@@ -1,4 +1,4 @@
-"""What later imports know of earlier ones, whatever was undone, redone or restored since."""
+"""Tests that repeated VM imports track earlier imports across undo, redo and restore."""
 
 from dataclasses import replace
 from importlib import import_module
@@ -38,7 +38,7 @@ def without(row, by, name):
 
 @pytest.fixture
 def imported(team, alice):
-    """Import these VMs into a plan, as the page does."""
+    """Return a function that imports VMs into a plan the way the import page does."""
 
     def bring(row, *machines):
         inventory = Inventory("RVTools", machines)
@@ -60,7 +60,7 @@ def imported(team, alice):
 
 @pytest.fixture
 def row(team, alice, imported):
-    """Revision 2 is a note, revision 3 an import."""
+    """Create a plan in which revision 2 adds a note and revision 3 imports two VMs."""
     row = noted(create_plan(team=team, plan=a_plan(), by=alice), alice, "First")
     return imported(row, FILES, MAIL)
 

@@ -1,4 +1,4 @@
-"""The queue: each job is claimed by one worker, and taken over when its lease is over."""
+"""Tests of the job queue: one worker claims each job, and expired leases are reclaimed."""
 
 import threading
 from datetime import UTC, datetime, timedelta
@@ -41,7 +41,7 @@ def stored(job):
 
 
 def finished(claim):
-    """Work that has a result."""
+    """Finish the claimed job with a dummy result."""
     claim.finish(file="there", sha256="1")
 
 

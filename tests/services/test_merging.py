@@ -1,4 +1,4 @@
-"""Two people at one plan: what a late save keeps, what it asks, and taking a save back."""
+"""Tests of concurrent saves to one plan: merging, conflict resolution and undo."""
 
 from dataclasses import replace
 
@@ -240,7 +240,11 @@ def test_a_save_is_undone_once(row, alice):
 
 
 def test_a_text_that_a_deletion_took_along_is_stored_again(row, team, alice, monkeypatch):
-    """A race that PostgreSQL allows: the text is deleted between its check and the revision."""
+    """Cover a race that PostgreSQL allows.
+
+    The section document is deleted after the check that it exists, but before the revision is
+    written.
+    """
 
     from planner.services.plans import saving
 

@@ -1,4 +1,4 @@
-"""The options of a deal: each is a plan, and what concerns the deal concerns all of them."""
+"""Tests of a deal's options: each option is a plan, and actions on the deal affect them all."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -59,7 +59,7 @@ def test_a_letter_is_never_given_again(deal, alice):
     save_offer(stored=stored, offer=removed, version=stored.version, by=alice)
 
     assert [add_option(row=first, by=alice).letter for _ in range(3)] == ["C", "D", "E"]
-    assert list(letters_offered(first)) == ["A", "C", "D"]  # there is room for three
+    assert list(letters_offered(first)) == ["A", "C", "D"]  # an offer holds at most three options
     assert plans_of(first)["B"] == deal["B"]
 
     PlanRow.objects.filter(pk=deal["B"].pk).update(letter="Z")
@@ -153,7 +153,7 @@ def test_all_options_change_to_another_client_and_back(deal, alice):
     deal = plans_of(first)
 
     assert {snapshot(each).client.name for each in deal.values()} == {"Fabrikam"}
-    assert deal["A"].accepted is None  # by another client
+    assert deal["A"].accepted is None  # it was accepted by the former client
 
     confirm_same_client(row=deal["B"], by=alice)
     assert plans_of(first)["A"].accepted == deal["B"]
@@ -203,7 +203,8 @@ def test_the_part_for_a_former_client_is_a_deal_with_its_proposal(team, deal, al
 
 def test_a_client_is_erased_with_all_options(team, deal, alice):
     change(deal["A"], alice, client=Client(name="Contoso"))
-    PlanRow.objects.filter(pk=deal["B"].pk).update(client_name="Contoso Ltd")  # by an older version
+    # as left by an older version
+    PlanRow.objects.filter(pk=deal["B"].pk).update(client_name="Contoso Ltd")
     client = clients.client_named("Contoso")
 
     assert b"records/revision.json" in b"".join(client_archive(team, client, day="2026-12-23"))

@@ -1,4 +1,4 @@
-"""PDFs that are printed before anybody asks for them."""
+"""Tests of PDFs that are rendered in advance, before a user requests them."""
 
 import datetime
 from dataclasses import replace
@@ -31,7 +31,10 @@ def row(team, alice):
 
 @pytest.fixture(autouse=True)
 def while_printing(monkeypatch):
-    """Replace the child process. The functions in the returned list run while it prints."""
+    """Replace the PDF subprocess with a stub, and return a list for callbacks.
+
+    Functions appended to the list run while the stub renders a document.
+    """
     events = []
 
     class Child:

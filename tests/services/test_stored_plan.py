@@ -1,4 +1,4 @@
-"""Cached plans: read once, never outdated, and limited in number."""
+"""Tests that the plan cache loads each plan once, is never stale and has a size limit."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""A plan moves to another team of its owner."""
+"""Tests for transferring a plan to another team that the same user owns."""
 
 import pytest
 

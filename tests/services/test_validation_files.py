@@ -1,4 +1,4 @@
-"""Reports of cluster validation, stored with their plan."""
+"""Tests for storing cluster validation reports with a plan."""
 
 import hashlib
 from pathlib import Path
@@ -74,7 +74,7 @@ def test_a_plan_keeps_a_bounded_number(row, alice, monkeypatch):
 
 @pytest.mark.parametrize(("room", "fits"), [(18, True), (17, False)])
 def test_a_plan_keeps_a_bounded_size(row, alice, monkeypatch, room, fits):
-    monkeypatch.setattr(validation, "MAX_BYTES", room)  # a byte takes nine when it is compressed
+    monkeypatch.setattr(validation, "MAX_BYTES", room)  # one byte compresses to nine bytes
     keep(row, alice, b"1")
 
     if fits:

@@ -1,4 +1,4 @@
-"""Verdicts on stored plans: stored by the first view, for the version that was viewed."""
+"""Tests that a plan's verdict is stored on first view, and only for the version viewed."""
 
 import datetime
 from dataclasses import replace
@@ -84,7 +84,7 @@ def test_a_stored_verdict_is_checked_anew_when_support_ends(row, monkeypatch):
 
 @pytest.fixture
 def to_certify(team, alice):
-    """A complete design whose servers nobody has looked up in the catalog yet."""
+    """Create a complete plan whose servers have no Windows Server Catalog status yet."""
     plan = example("iscsi-2node-2025")
     nodes = tuple(replace(node, certification=None) for node in plan.nodes)
     return create_plan(team=team, plan=replace(plan, nodes=nodes), by=alice)

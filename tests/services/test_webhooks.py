@@ -1,4 +1,4 @@
-"""Webhooks: what another program gets, and where nothing is sent."""
+"""Tests for webhook payloads, retries and the list of allowed hosts."""
 
 import datetime
 import hashlib
@@ -24,7 +24,10 @@ from tests.support.builders import a_plan
 
 @pytest.fixture
 def program(settings):
-    """A program on this computer that takes messages; ``answer`` is the status it gives."""
+    """Run a local webhook receiver and yield its URL, handler class and received requests.
+
+    Set ``answer`` on the handler class to choose the response status.
+    """
     got = []
 
     class Handler(BaseHTTPRequestHandler):
@@ -105,7 +108,7 @@ def test_answer_that_is_no_http_is_tried_again(program, team, alice):
 
 @pytest.fixture
 def self_signed(settings, tmp_path):
-    """Address of a program whose certificate nobody signed but itself."""
+    """Run a local HTTPS server with a self-signed certificate and yield its URL."""
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "hooks.example.com")])
     now = datetime.datetime.now(datetime.UTC)

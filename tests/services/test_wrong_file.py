@@ -1,4 +1,4 @@
-"""Messages about files that were uploaded as a plan and are something else."""
+"""Tests for the message shown when a file uploaded as a plan is of another type."""
 
 from pathlib import Path
 

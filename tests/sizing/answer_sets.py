@@ -1,4 +1,4 @@
-"""Answers for tests of the quick start."""
+"""Sample sets of answers for the quick start tests."""
 
 import json
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Sensitivity of the server choice for 763 VMs, and which VMs count."""
+"""Tests for how changed assumptions affect the server choice, and for which VMs are counted."""
 
 from planner.importers.vms.inventory import Inventory, SourceUse, SourceVm
 from planner.sizing.alternatives import alternatives
@@ -42,9 +42,10 @@ def test_what_no_longer_fits_comes_last():
 
 
 def test_vms_with_less_memory_need_fewer_servers():
-    """1,000 GiB on 459.8 a node are 2.2; at a peak of 40 GiB and 20 % it is 480 GiB, so 1.04.
+    """1,000 GiB fill 2.2 nodes of 459.8 GiB; the measured peak plus 20% fills only 1.04.
 
-    A node costs 10,000 and 2 x 1,176 for Windows Server Standard.
+    Ten VMs with a peak of 40 GiB plus 20% need 480 GiB. A node costs 10,000, plus 2 x 1,176 for
+    Windows Server Standard.
     """
     use = SourceUse(peak_memory_gib=40)
     vm = SourceVm(row=2, name="A", count=10, vcpus=4, memory_gib=100, guest_os="Debian", use=use)

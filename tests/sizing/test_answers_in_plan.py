@@ -1,4 +1,4 @@
-"""Answers of the quick start that are read back from its plans."""
+"""Tests for recovering the quick start answers from a generated plan."""
 
 from dataclasses import replace
 
@@ -42,7 +42,7 @@ def test_names_that_were_answered_are_told_from_those_of_split_rows():
 
 def test_many_kinds_without_names_are_found_again():
     kinds = [VmKind(count=1 + at % 3, vcpus=2, memory_gib=4, disk_gib=50 + at) for at in range(80)]
-    kinds[5] = replace(kinds[5], name="VM-B")  # as the second would be called
+    kinds[5] = replace(kinds[5], name="VM-B")  # the name generated for the second kind
 
     plan = derive(replace(answer_sets.THREE_NODES, vms=tuple(kinds)))
 

@@ -1,4 +1,4 @@
-"""Plans of the quick start with another answer, and with manual edits."""
+"""Tests for changing the answers of a quick start plan, with and without manual edits."""
 
 import re
 from dataclasses import replace
@@ -34,7 +34,7 @@ def changed(plan, **answers):
 
 
 def edited(plan, **fields):
-    """The plan with fields of its second node edited."""
+    """Return the plan with the given fields of its second node changed and confirmed."""
     first, second, *others = plan.nodes
     nodes = (first, replace(second, **fields), *others)
     return confirm_edited(plan, replace(plan, nodes=nodes))
@@ -60,7 +60,7 @@ def test_one_more_node_is_like_the_others_and_brings_no_fault(name):
     assert len(found.nodes) == len(plan.nodes) + 1
     assert (last.processor, last.memory_gib) == (first.processor, first.memory_gib)
     assert last.drives == first.drives
-    # A SAS array has ports for four nodes, which that set has already.
+    # A SAS array has ports for four nodes, and that answer set already has four.
     known = {"sas.unconnected-hbas"} if name == "2019-sas" else set()
     assert faults_of(found) <= faults_of(plan) | known
 
@@ -121,7 +121,7 @@ def test_a_new_node_continues_names_that_were_edited(plan):
 
 
 def test_a_new_node_gets_addresses_of_subnets_that_were_edited(plan):
-    """The LAN stays 10.30.10.0/24; the others were 10.30.11.0/24 to 10.30.14.0/24."""
+    """The LAN stays 10.30.10.0/24, while subnets 10.30.11.0 to 10.30.14.0 move to 10.77."""
     moved = plan_json.loads(re.sub(r"10\.30\.(1[1-4])\.", r"10.77.\1.", plan_json.dumps(plan)))
 
     new = changed(moved, nodes=4).nodes[-1]
@@ -133,7 +133,10 @@ def test_a_new_node_gets_addresses_of_subnets_that_were_edited(plan):
 
 
 def test_new_networks_get_no_vlan_that_was_edited_in():
-    """The heartbeat has VLAN 11, live migration 12; the next ones would be 13 and 14."""
+    """Heartbeat and live migration move from VLANs 11 and 12 to 13 and 14.
+
+    Without that edit, the new iSCSI networks would get VLANs 13 and 14.
+    """
     plan = derive(replace(THREE_NODES, storage="fibre_channel"))
     text = plan_json.dumps(plan).replace("10.30.11.", "10.30.13.").replace("10.30.12.", "10.30.14.")
     moved = plan_json.loads(text)

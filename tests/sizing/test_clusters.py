@@ -1,4 +1,4 @@
-"""Several clusters against one, compared with a calculation by hand."""
+"""Tests for sizing several clusters instead of one, checked against a manual calculation."""
 
 from dataclasses import replace
 
@@ -26,7 +26,7 @@ def exported(name, row=0, **values):
 
 
 def an_estate():
-    """50 VMs of production and 10 of a DMZ, all with Windows Server."""
+    """Return a plan and export rows for 50 production and 10 DMZ VMs, all Windows Server."""
     vms = [
         *(Vm(name=f"app{at}", vcpus=4, memory_gib=16) for at in range(50)),
         *(Vm(name=f"web{at}", vcpus=2, memory_gib=8) for at in range(10)),
@@ -39,15 +39,18 @@ def an_estate():
 
 
 def test_two_clusters_against_one_as_calculated_by_hand():
-    """A server has 512 - 51.2 - 1 = 459.8 GiB for VMs, and runs 32 x 4 = 128 vCPUs.
+    """A server has 512 - 51.2 - 1 = 459.8 GiB for VMs and runs 32 x 4 = 128 vCPUs.
 
-    Production: 800 GiB need 1.74 servers, 200 vCPUs 1.56. So 2 and a spare one. With one down, each
-    runs 25 Windows VMs, so Datacenter is cheaper: 96 cores / 16 x 6,771 = 40,626.
+    Production: 800 GiB need 1.74 servers and 200 vCPUs need 1.56, which makes 2 plus a spare. With
+    one server down, each runs 25 Windows VMs, so Datacenter is cheaper: 96 cores / 16 x 6,771 =
+    40,626.
 
-    DMZ: 80 GiB need 0.17. So 1 and a spare one, which runs all 10: 5 sets of Standard for each
-    server, 2 x 5 x 32 = 320 cores / 16 x 1,176 = 23,520, less than 64 / 16 x 6,771 = 27,084.
+    DMZ: 80 GiB need 0.17 servers, which makes 1 plus a spare. Either may run all 10 VMs and needs 5
+    sets of Standard: 2 x 5 x 32 = 320 cores, and 320 / 16 x 1,176 = 23,520. That is less than
+    Datacenter at 64 / 16 x 6,771 = 27,084.
 
-    Together: 880 GiB need 1.91, 220 vCPUs 1.72. So 2 and one spare server do for both.
+    Combined: 880 GiB need 1.91 servers and 220 vCPUs need 1.72, so 2 plus a spare are enough for
+    all VMs.
     """
     plan, rows = an_estate()
     server = a_server(32, 512, 14_000)
@@ -108,7 +111,7 @@ def test_people_name_further_databases():
 
 
 def test_the_export_of_each_cluster_has_its_rows_and_each_old_host_once():
-    """The databases run on the hosts of the other VMs, which most of them are."""
+    """The databases share hosts with the other VMs, which are the majority and get the hosts."""
     rows = [
         *(exported(f"app{at}", at, cluster="Old") for at in range(2, 5)),
         exported("sql1", 5, cluster="Old"),

@@ -1,4 +1,4 @@
-"""Staying on VMware compared with moving: what runs on, and what a proposal adds to it."""
+"""Tests for comparing the cost of staying on VMware with the cost of migrating to Hyper-V."""
 
 import datetime
 from dataclasses import replace
@@ -56,7 +56,10 @@ def a_quote(amount, currency="USD"):
 
 
 def facts(**given):
-    """VMware bills 1,088 cores of 34 hosts; ten new servers replace them in 9 months."""
+    """Return cost facts in which ten servers replace 34 VMware hosts within 9 months.
+
+    VMware bills 1,088 cores for those hosts.
+    """
     usual = {"nodes": 10, "vmware_cores": 1088, "new_vmware_cores": 960, "months_until_moved": 9}
     return CostFacts(**usual | given)
 
@@ -88,7 +91,7 @@ def test_vmware_bills_16_cores_a_processor_at_least():
     [([(2, 12)] * 4, 17_280, 44_800), ([(2, 8)] * 34, 146_880, 380_800)],
 )
 def test_renewal_of_a_year_over_three_years(hosts, vvf, vcf):
-    """4 hosts with 24 cores each, and 34 hosts of which VMware bills 1,088 cores."""
+    """The cases are 4 hosts with 24 cores each, and 34 hosts billed as 1,088 cores."""
     old = facts(vmware_cores=vmware_cores(hosts))
     for renewal, yearly in (("vvf", vvf), ("vcf", vcf)):
         assert staying(replace(USD, renewal=renewal, term=3), old) == [300 * yearly]
@@ -127,7 +130,7 @@ def test_each_term_has_its_own_price_and_one_year_is_renewed_at_todays():
 
 
 def test_advisers_figure_is_a_missing_price_for_a_proposal():
-    """Who moves needs VMware for another year; the price of five years is not known."""
+    """Migrating needs a quote for one more year of VMware, and no five-year quote exists."""
     prices = {"vcf": a_quote(330), "vcf_1": a_quote(380)}
     only_three = replace(USD, prices={"vcf": a_quote(330)})
     in_time = replace(only_three, months_until_moved=0)
@@ -139,7 +142,7 @@ def test_advisers_figure_is_a_missing_price_for_a_proposal():
 
 
 def test_hosts_that_keep_most_of_their_vms_leave_the_renewal_open():
-    """Their cores are no cost of the VMs that move, until somebody says which are."""
+    """The hosts' cores are not charged to the migrating VMs until a core count is entered."""
     partly = facts(vms_left=74)
 
     assert "74 more VMs" in RunningCosts(USD, partly).vmware.open
@@ -164,7 +167,10 @@ def test_a_line_is_open_on_both_sides_until_it_has_all_prices():
 
 
 def compared(offer, settings, facts):
-    """Staying and moving after each term, in whole units, and when moving pays off."""
+    """Return the costs of staying and migrating, and the break-even month, by term in years.
+
+    The costs are in whole currency units.
+    """
     costs = RunningCosts(settings, facts)
     found = with_offered_costs(replace(offer, migration=running_costs(costs))).migration
     sums = [
@@ -214,11 +220,13 @@ def test_whole_costs_of_60_vms_on_three_servers():
 
 
 def test_whole_costs_of_two_hosts_that_are_replaced_anyway():
-    """Renewed every year for the minimum of 72 cores. The move is over before the term ends.
+    """VMware is renewed annually for the minimum of 72 cores, and both hosts are replaced.
 
-    Over three years staying costs 72 x 400 x 3 + servers 20,000 + support 1,800 + desktops 3,000
-    = 111,200. Moving costs 35,000 with storage + 2 of 4 packs, as the client owns the others, at
-    6,771 = 13,542 + work 5,000 + the same support and desktops = 58,342.
+    The migration is complete before the current term ends. Over three years, staying costs 72 x 400
+    x 3 + servers 20,000 + support 1,800 + desktops 3,000 = 111,200.
+
+    Migrating costs 35,000 for servers and storage + 13,542 for 2 of 4 license packs at 6,771 (the
+    client owns the others) + services 5,000 + the same support and desktops = 58,342.
     """
     desktops = Piece(kind="licences", model=DESKTOPS)
     packs = Price(
@@ -258,14 +266,14 @@ def test_whole_costs_of_two_hosts_that_are_replaced_anyway():
     ids=["as it is", "hosts are replaced anyway", "vSphere Foundation"],
 )
 def test_moving_pays_off(changes, month, after_five_years):
-    """1,088 cores for five years, and for one year if all VMs move within nine months."""
+    """Staying pays for 1,088 cores for five years; a nine-month migration pays for one year."""
     (stay, move), found = compared(LARGE, replace(SHORT, **changes), facts())[5]
 
     assert (found, stay - move) == (month, after_five_years)
 
 
 def test_each_line_has_its_sum():
-    """VMware is paid for a year more, the offer once."""
+    """VMware is paid for one more year, and the offer's prices are paid once."""
     found = move_costs(LARGE, running_costs(RunningCosts(SHORT, facts())))
 
     assert {line.item: line.amounts_cents[1] / 100 for line in found} == {
@@ -299,7 +307,7 @@ def test_open_price_of_the_offer_leaves_the_totals_open():
 
 
 def test_amounts_of_earlier_versions_are_those_after_three_and_five_years():
-    """They are read and written as they were; other years need an amount for each."""
+    """Older offers store no list of years. An offer that lists years needs amounts for each."""
     text = dumps(replace(LARGE, migration=Migration(currency="USD", costs=(FORMER,))))
 
     assert dumps(loads(text)) == text
@@ -310,7 +318,10 @@ def test_amounts_of_earlier_versions_are_those_after_three_and_five_years():
 
 
 def test_prices_that_an_earlier_version_stored_with_the_move_are_those_of_the_offer():
-    """Its hosts are replaced anyway. A document that is prepared again says the same."""
+    """The stored costs assume that the hosts are replaced anyway, so both sides buy hardware.
+
+    Applying the offer's prices a second time changes nothing.
+    """
     former = (
         FORMER,
         MoveCost(item="Servers", amounts_cents=(7, 7, 7, 7)),
@@ -331,7 +342,7 @@ def test_prices_that_an_earlier_version_stored_with_the_move_are_those_of_the_of
 
 
 def test_a_saving_that_running_costs_eat_up_again_is_none():
-    """New storage makes staying dearer at first, but moving has the higher support."""
+    """New storage makes staying more expensive at first, but migrating costs more in support."""
     vmware = MoveCost(item="VMware", amounts_cents=(300, 0, 500, 0))
     storage = MoveCost(item="Storage", amounts_cents=(1000, 0, 1000, 0))
     support = MoveCost(item="Support", amounts_cents=(0, 3000, 0, 5000))
@@ -343,16 +354,16 @@ def test_a_saving_that_running_costs_eat_up_again_is_none():
 
 
 def test_datacenter_is_cheaper_from_the_eleventh_guest():
-    """On ten nodes for 724 Windows VMs."""
+    """The example has 724 Windows VMs on ten nodes."""
     plan, work = a_cluster(growth=20), workload(LARGE_VMS, 724)
     (choice,) = compare_servers(plan, work, [a_server(96, 1536, 42_000)], PRICES).choices
     licences = choice.licences
 
     assert PRICES.datacenter_from == 11
-    assert licences.guests_per_node == 100  # 724 on 9 nodes are 81, and 20 % growth
+    assert licences.guests_per_node == 100  # 724 on 9 nodes is 81 each, plus 20% growth
     assert licences.cost("standard", PRICES) == 10 * 50 * 96 * 1176 / 16
     assert LicencePrices(0, 100).datacenter_from is None
-    assert licences.cheaper(LicencePrices(None, 5920)) == "datacenter"  # an open price is not 0
+    assert licences.cheaper(LicencePrices(None, 5920)) == "datacenter"  # a missing price is not 0
     assert licences.cheaper(LicencePrices(100, None)) == "standard"
 
 

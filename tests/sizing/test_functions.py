@@ -1,4 +1,4 @@
-"""What other programs call: neither settings nor a server."""
+"""Tests that the public sizing functions work without Django settings or a server."""
 
 import json
 import subprocess

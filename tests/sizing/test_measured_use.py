@@ -1,4 +1,4 @@
-"""The cores that VMs need by measured use."""
+"""Tests for deriving the vCPU-to-core ratio from measured CPU usage."""
 
 from planner.importers.vms.inventory import SourceUse, SourceVm
 from planner.sizing.measured_use import measured_uses
@@ -14,7 +14,7 @@ def per_core(*vms):
 
 
 def test_a_core_runs_eight_vcpus_at_most_however_idle_they_are():
-    """8 vCPUs at 1 % need 0.11 cores, which would be 70 vCPUs per core."""
+    """Eight vCPUs at 1% need 0.11 cores, which would be 70 vCPUs per core without the cap."""
     assert per_core(vm(1)) == [8]
     assert per_core(vm(35)) == [2]
 
@@ -24,6 +24,6 @@ def test_more_than_all_processors_is_all_of_them():
 
 
 def test_what_was_not_measured_or_off_counts_as_allocated():
-    """8 vCPUs at 35 % need 4 cores, the 8 others 2."""
+    """Eight vCPUs at 35% need 4 cores, and the eight unmeasured vCPUs need 2."""
     assert per_core(vm(35), vm()) == per_core(vm(35), vm(0)) == [2.66]
     assert per_core(vm(0)) == per_core(vm()) == []

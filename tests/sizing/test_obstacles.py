@@ -1,4 +1,4 @@
-"""Obstacles to a migration from VMware to Hyper-V in an export, and which VMs migrate together."""
+"""Tests for finding migration issues in a VMware export and grouping VMs into waves."""
 
 from dataclasses import replace
 from typing import get_args
@@ -65,7 +65,7 @@ def names(groups):
 
 
 def test_guest_clusters_and_rules_are_never_split():
-    """SQL1 and SQL2 share a disk, SQL2 and APP a rule, so that all three move together."""
+    """SQL1 and SQL2 share a disk, and SQL2 and APP share a rule, so they migrate together."""
     disk = SourceDisk("Quorum", 1, shared="[ds1] sql/quorum.vmdk")
     found = propose_groups(
         [
@@ -89,7 +89,7 @@ def waves_of(vms):
 
 
 def test_vms_of_an_anti_affinity_rule_are_not_off_on_one_evening():
-    """Neither by a rule of VMware, nor by a group of the plan, though their names are alike."""
+    """Both a VMware rule and a plan's anti-affinity group separate VMs with similar names."""
     heads = "VM,Powerstate,Template,CPUs,Memory,VM ID,Cluster rule(s),Cluster rule name(s)"
     rows = [f"DC{at},poweredOn,False,2,4096,{at},Anti Affinity,Separate DCs" for at in (1, 2)]
     export = read_inventory("\n".join([heads, *rows]).encode())
@@ -98,7 +98,7 @@ def test_vms_of_an_anti_affinity_rule_are_not_off_on_one_evening():
     assert sorted(map(sorted, waves_of(export.machines))) == [["DC1"], ["DC2"]]
     assert sorted(map(sorted, waves_of(planned))) == [["DC1"], ["DC2"]]
     stored = replace(export, machines=tuple(replace(vm, apart=()) for vm in export.machines))
-    assert unpacked(packed(stored)) == export  # also one that was stored without it
+    assert unpacked(packed(stored)) == export  # even if stored without ``apart``
 
 
 def test_many_separated_pairs_need_no_more_waves_than_one():
@@ -127,7 +127,7 @@ def test_half_of_the_vms_that_a_rule_separates_stay_on():
 
 
 def test_vcenter_and_backup_servers_move_last():
-    """Also after blocked VMs, whose move may need them too."""
+    """They even follow the blocked VMs, whose migration may still need them."""
     old = vm("erp", guest_os="Microsoft Windows Server 2003 (32-bit)")
     tools = [vm("vcenter01", group="Infra"), vm("veeam01", group="Infra")]
 

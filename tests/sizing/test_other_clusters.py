@@ -1,4 +1,4 @@
-"""The quick start for another cluster of a deal: names and addresses that the first one lacks."""
+"""Tests that a second quick start cluster avoids the names and addresses of the first."""
 
 from collections import Counter
 from dataclasses import replace
@@ -20,7 +20,7 @@ from tests.support.builders import a_network, a_vm
 
 @pytest.fixture(scope="module")
 def first():
-    """HV01 to HV03, with 10.30.10.10 to .13 in the LAN, and VLANs 10 to 14."""
+    """Return a plan with HV01 to HV03, LAN addresses 10.30.10.10 to .13 and VLANs 10 to 14."""
     return derive(THREE_NODES)
 
 
@@ -52,7 +52,7 @@ def test_its_answers_can_be_changed_once_everything_is_confirmed(second):
 
 
 def test_a_node_that_is_added_later_fits_in(first, second):
-    """HV04 is taken by then, and so are 10.30.10.14 to .16."""
+    """The second cluster already uses HV04, HV05 and 10.30.10.14 to .16."""
     answers = replace(answers_of(first), nodes=4, others=(second,))
 
     new = change_answers(first, answers).nodes[-1]

@@ -12,7 +12,7 @@ from planner.sizing.derivation import derive
 from planner.sizing.reasons import REASONS
 from tests.sizing.answer_sets import SETS, THREE_NODES, answers_of
 
-# All values of a derived plan that are not assumed: the answers.
+# The fields of a derived plan that come from answers and are therefore not assumptions.
 ANSWERED = (
     "format title client/name environment windows_server edition storage/type",
     "directory/domain directory/dns_servers networks/*/subnet networks/*/vlan networks/*/gateway",
@@ -74,7 +74,7 @@ def test_a_gateway_that_was_not_answered_is_the_first_address():
 
 
 def speeds(plan, *purposes):
-    """The speeds of the NICs in HV01 for networks with these purposes."""
+    """Return the speeds of the NICs in HV01 that carry networks with these purposes."""
     names = {network.name for network in plan.networks_for(*purposes)}
     return {
         nic.speed_gbps

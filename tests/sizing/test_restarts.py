@@ -1,4 +1,4 @@
-"""Every VM restarts by name, checked only against the sizes of the nodes."""
+"""Tests that every VM can restart after node failures, checked against node sizes only."""
 
 from collections import Counter
 from math import ceil
@@ -13,7 +13,7 @@ from tests.sizing.worked_examples import LARGE_WITH_OFF, SMALL, WITH_GIANT
 
 
 def chosen(sizes, server, **policy):
-    """The plan of the choice for these VMs."""
+    """Return a plan with these VMs on the number of servers that sizing chooses."""
     plan = a_cluster(**policy)
     (choice,) = compare_servers(plan, workload(sizes), [server], PRICES).choices
     vms = [
@@ -52,7 +52,7 @@ def test_every_vm_restarts_whichever_nodes_fail(sizes, server, policy, usable_gi
 
 
 def test_three_small_vms_make_room_for_a_giant():
-    """The other two nodes run ten VMs of 16 GiB each, so that 991 of 1,024 GiB are free."""
+    """The other two nodes run ten 16 GiB VMs each, leaving 991 of the 1,024 GiB needed."""
     plan = chosen(WITH_GIANT, a_server(48, 1280))
 
     found = list(restarts(plan))

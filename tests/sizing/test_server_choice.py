@@ -1,4 +1,4 @@
-"""The cheapest servers, compared with manual calculations and with an exact solver."""
+"""Tests for choosing the cheapest servers, checked by manual calculation and an exact solver."""
 
 from collections import Counter
 from dataclasses import replace
@@ -49,13 +49,13 @@ def a_server(cores=32, memory_gib=512, price=10_000, name=""):
 
 
 def with_windows(sizes, number):
-    """VMs by size, of which the first run Windows Server."""
+    """Return a workload of these VM sizes in which the first ``number`` run Windows Server."""
     first = islice(Counter(sizes).elements(), number)
     return Workload(sizes, Counter(first))
 
 
 def workload(sizes, windows=0):
-    """VMs by (vCPUs, MiB), as an importer rounds them."""
+    """Return a workload from VM counts by (vCPUs, MiB), rounding memory as the importer does."""
     found = Counter()
     for (vcpus, mib), count in sizes.items():
         found[ceil(mib / 128) / 8, vcpus] += count
@@ -68,7 +68,7 @@ def nodes_of(server, work, plan):
 
 
 def least_nodes(server, work, plan):
-    """The fewest nodes that an exact solver finds, with those that may be down; None for none."""
+    """Return the minimum node count, including spares, from an exact solver, or ``None``."""
     policy, vms = plan.capacity, list(work.sizes.items())
     growth = 1 + policy.growth_percent / 100
     usable = server.memory_gib - max(4, server.memory_gib / 10) - 1
@@ -87,7 +87,7 @@ def least_nodes(server, work, plan):
 
 
 def a_random_case(seed):
-    """A few VMs, some of them large for the server."""
+    """Return a random server, workload and plan, with a few VMs that may be large."""
     random = Random(seed)  # noqa: S311 - sizes, no secrets
     server = a_server(random.choice((4, 8, 12, 16)), random.choice((64, 72, 96, 128)))
     sizes = Counter(
@@ -101,7 +101,7 @@ def a_random_case(seed):
 
 
 def check_against_the_solver(seeds):
-    """Never fewer nodes than it takes, and hardly ever more."""
+    """Assert that sizing never picks fewer nodes than the solver, and more in at most 1%."""
     more = 0
     for seed in seeds:
         case = a_random_case(seed)
@@ -143,7 +143,7 @@ def test_a_giant_vm_decides_which_servers_fit():
 
 
 def test_a_server_that_needs_one_node_more_than_its_sums_say_is_ranked_anew():
-    """Three VMs of 40 GiB need three nodes of 60 GiB, though they have 120 GiB together."""
+    """Three 40 GiB VMs need three 60 GiB nodes, although two nodes would hold their total."""
     tight, roomy = a_server(16, 68, 10_000), a_server(16, 128, 13_000)
     work = Workload({(40, 2): 3})
 
@@ -154,7 +154,7 @@ def test_a_server_that_needs_one_node_more_than_its_sums_say_is_ranked_anew():
 
 
 def test_one_more_node_can_save_licences():
-    """8 nodes run 3 VMs each and need 2 sets of Standard, 11 run 2 and need one."""
+    """With 8 nodes, each runs 3 VMs and needs two sets of Standard; with 11, only one set."""
     work = with_windows({(64, 2): 20}, 20)
 
     (choice,) = compare_servers(a_cluster(), work, [a_server(16, 256, 1000)], PRICES).choices
@@ -164,7 +164,7 @@ def test_one_more_node_can_save_licences():
 
 
 def cheapest_by_trying(plan, work, server):
-    """The lowest total of any number of these servers, each with its VMs placed."""
+    """Return the lowest total cost for this server by trying every node count from 2 to 16."""
     node = as_node(server)
     return min(
         nodes * server.price + ceil(licences.cost(licences.cheaper(PRICES), PRICES))
@@ -211,7 +211,7 @@ def test_the_cheaper_edition_is_bought_for_what_one_node_may_run(vms, windows, e
 
 
 def test_pools_with_ratios_of_their_own_need_the_cores_of_each():
-    """200 vCPUs of databases take 100 cores, 400 general ones 100, and 600 for tests 100."""
+    """The 200 database, 400 general and 600 test vCPUs need 100 cores per pool."""
     ratio = combined_ratio({USUAL_RATIOS["database"]: 200, USUAL_RATIOS["general"]: 400, 6: 600})
     work = Workload({(1, 4): 300})
 
@@ -243,8 +243,9 @@ def test_storage_spaces_direct_needs_datacenter_and_has_16_nodes_at_most():
 
 
 def test_the_drives_of_a_choice_are_those_of_the_whole_plan():
-    """2,000 GiB on two nodes: 2,000 x 1.2 / 0.85 are 2,824, and two copies take that of each:
-    the least number of four drives is enough.
+    """The minimum of four drives per node is enough for 2,000 GiB on two nodes.
+
+    The volumes need 2,000 x 1.2 / 0.85 = 2,824 GiB, and two copies take that much on each node.
     """
     vms = (a_vm("APP", count=20, vcpus=2, memory_gib=8, disks=(a_vm_disk(size_gib=100),)),)
     plan = replace(a_cluster(growth=20, storage="storage_spaces_direct"), vms=vms)
@@ -257,7 +258,7 @@ def test_the_drives_of_a_choice_are_those_of_the_whole_plan():
 
 
 def test_halves_of_a_unit_are_rounded_up():
-    """Two servers of 10,000.25 cost 20,000.50; 24 cores at 6,771 for 16 cost 10,156.50 each."""
+    """Two servers at 10,000.25 cost 20,000.50, and 24 cores at 6,771 per 16 cost 10,156.50."""
     work = with_windows({(4, 2): 20}, 20)
     (choice,) = compare_servers(a_cluster(), work, [a_server(24, price=10_000.25)], PRICES).choices
     assert (choice.servers_cost, choice.licences_cost) == (20_001, 20_313)

@@ -1,4 +1,4 @@
-"""Assumed values by topic: none is missing, and each topic has the plan's value."""
+"""Tests for grouping a plan's assumed values into topics and summarizing each topic."""
 
 from dataclasses import replace
 
@@ -36,7 +36,7 @@ def a_sized_plan(**more):
 
 
 def assumed(plan, *entries):
-    """The plan with assumptions given as (field, sort, reason)."""
+    """Return the plan with assumptions built from (field, sort, reason) tuples."""
     found = tuple(Assumption(field=f, sort=sort, reason=reason) for f, sort, reason in entries)
     return replace(plan, assumed=found)
 
@@ -141,7 +141,7 @@ def test_words_of_single_values():
 
 
 def test_no_derived_value_is_without_a_topic_of_its_own():
-    """Those at the ends of the lists are for manually created plans."""
+    """The catch-all topics at the ends of the lists are only for manually created plans."""
     found = {topic_of(Assumption(field=f, sort=r.sort)) for f, r in REASONS.items()}
 
     assert [topic.title for topic in found if topic.value is None] == []

@@ -1,4 +1,4 @@
-"""Waves of applications: the worked example of 60 VMs, and invariants."""
+"""Tests for planning migration waves, with a worked example of 60 VMs and with invariants."""
 
 from dataclasses import replace
 from random import Random
@@ -50,14 +50,14 @@ def test_an_application_is_off_while_its_last_copy_runs():
 
 
 def test_room_shrinks_with_every_wave():
-    """Two nodes of 459.8 GiB are up; the VMs take 720 GiB, 864 with growth."""
+    """Two nodes of 459.8 GiB are up, and the VMs need 720 GiB, or 864 GiB with growth."""
     assert room_after_waves(plan_waves(SMALL, RULES), 919.6, 20) == pytest.approx(
         [823.6, 679.6, 439.6, 247.6, 55.6]
     )
 
 
 def test_only_the_last_changes_of_data_copied_beforehand_count_for_the_window():
-    """5 % of 2,000 GiB are copied in 22 minutes, so 20 such applications fit 8 hours."""
+    """Copying 5% of 2,000 GiB takes 22 minutes, so 20 such applications fit in 8 hours."""
     groups = [group(f"App {at:02}", 1, 2000, changes_only=True) for at in range(22)]
 
     waves = plan_waves(groups, MoveRules())
@@ -86,7 +86,7 @@ def test_the_pilot_of_a_large_move_measures_more_than_one_vm():
     pilot, second, *_ = plan_waves(groups, MoveRules().for_vms(140))
 
     assert (pilot.vms, second.vms) == (7, 20)
-    assert MoveRules().for_vms(763).most_vms == 39  # about 20 evenings
+    assert MoveRules().for_vms(763).most_vms == 39  # about 20 cutovers
     assert MoveRules(most_vms=25).for_vms(763).most_vms == 25
 
 

@@ -1,6 +1,6 @@
-"""Three environments to size servers for: a small one, a large one, and one with a very large VM.
+"""Three sample environments for server sizing: small, large, and with one very large VM.
 
-Sizes are (vCPUs, MiB), each with its number of VMs.
+Each maps a VM size, given as (vCPUs, MiB), to the number of VMs of that size.
 """
 
 from collections import Counter
@@ -8,7 +8,7 @@ from collections import Counter
 SMALL = Counter({(2, 8192): 40, (4, 16384): 15, (8, 32768): 5})
 WITH_GIANT = Counter({(4, 16384): 20, (48, 1048576): 1})
 
-# By vCPUs: how many VMs have so many MiB.
+# Each key is a vCPU count, and each entry is "number of VMs x memory in MiB".
 LARGE_ON = {
     1: "4x512 1x768 6x1024 1x1888 1x2000 13x2048 58x4096 1x6144 14x8192 2x12288 5x16384 1x24576 "
     "2x32768",

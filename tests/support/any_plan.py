@@ -1,4 +1,4 @@
-"""Plans to try a property with, and how many of them in the normal run and in the long one."""
+"""Plans for property-based tests, and a decorator that sets how many cases to run."""
 
 import pytest
 from hypothesis import HealthCheck, Phase, given, settings
@@ -17,7 +17,7 @@ REAL = (
 
 
 def handy(plans):
-    """Those of the plans that are checked fast."""
+    """Return the plans that are small enough to check quickly."""
     return [plan for plan in plans if len(plan.nodes) <= 6 and len(plan.vms) <= 30]
 
 
@@ -27,18 +27,21 @@ BENT = bent_plans(handy(REAL))
 
 
 def for_any(strategy, few, many):
-    """Run a test with a few cases, and as a slow test with more: ``many`` in an exhaustive run."""
+    """Return a decorator that runs a property test with ``few`` cases and again as a slow test.
+
+    The slow test tries more cases, up to ``many`` in an exhaustive run.
+    """
     more = max(count_cases(many), 2 * few)
     counts = [min(few, EVERYDAY_CASES), pytest.param(more, marks=pytest.mark.very_slow)]
 
     def decorate(test):
-        # A whole plan is long to print; the warning about it would hide what is wrong.
+        # Hypothesis warns that a plan is long to print, which would hide the real failure.
         @pytest.mark.filterwarnings("ignore::hypothesis.errors.HypothesisWarning")
         @pytest.mark.parametrize("examples", counts)
         def tried(examples):
             limits = settings(
                 max_examples=examples,
-                phases=[Phase.generate],  # making a whole plan smaller takes minutes
+                phases=[Phase.generate],  # shrinking a plan takes minutes
                 suppress_health_check=list(HealthCheck),
             )
             limits(given(strategy)(test))()

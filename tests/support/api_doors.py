@@ -1,4 +1,4 @@
-"""Everything that the API gives to a person, by the description of the API itself."""
+"""Helpers that call every GET endpoint in the OpenAPI schema, and send invalid API writes."""
 
 import re
 from collections.abc import Iterable, Iterator
@@ -14,7 +14,10 @@ from planner.services.api_tokens import create_token
 def api_answers(
     user: User, plans: Iterable[PlanRow], *, scope: str = "read", queries: Iterable[str] = ()
 ) -> Iterator[tuple[str, HttpResponse]]:
-    """The answer to every GET about these plans, their teams, and words to search for."""
+    """Yield a label and response for every API GET on these plans and their teams.
+
+    Search endpoints are called once for each of ``queries``.
+    """
     _, token = create_token(user=user, name="Test", scope=scope, days=1)
     client = Client(headers={"Authorization": f"Bearer {token}"}, raise_request_exception=False)
     plans, words = list(plans), list(queries) or ["a"]
@@ -26,7 +29,7 @@ def api_answers(
 
 
 CHANGED = ("", "offer/", "documents/", "netbox.zip", "offer/release/", "comments/", "share-links/")
-PARTS = {  # what else an address names: the rows of a plan
+PARTS = {  # the values of a plan for each other path parameter
     "number": lambda plan: range(1, plan.version + 1),
     "document": lambda plan: plan.exports.values_list("code", flat=True),
     "report": lambda plan: plan.cluster_reports.values_list("code", flat=True),
@@ -52,7 +55,7 @@ def _addresses(path: str, plans: list[PlanRow]) -> set[str]:
 def api_refusals(
     user: User, plans: Iterable[PlanRow], *, scope: str
 ) -> Iterator[tuple[str, HttpResponse]]:
-    """The answers to changes that are not possible: nothing is sent that could be stored."""
+    """Yield a label and response for API writes that contain nothing that could be stored."""
     _, token = create_token(user=user, name="Test", scope=scope, days=1)
     client = Client(headers={"Authorization": f"Bearer {token}"}, raise_request_exception=False)
     for plan in plans:

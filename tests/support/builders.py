@@ -1,4 +1,4 @@
-"""Builders of plans with harmless defaults; every test sets only what it is about."""
+"""Builders for plan objects with neutral defaults, so that a test sets only what it needs."""
 
 from dataclasses import replace
 from functools import cache
@@ -27,7 +27,7 @@ EXAMPLES = Path(__file__).resolve().parent.parent.parent / "planner" / "examples
 
 
 def a_plan(*nodes: Node, **values: Any) -> Plan:
-    """A 2019 production plan of the given nodes."""
+    """Return a Windows Server 2019 production plan with the given nodes."""
     defaults: dict[str, Any] = {
         "title": "A plan",
         "environment": "production",
@@ -38,7 +38,7 @@ def a_plan(*nodes: Node, **values: Any) -> Plan:
 
 
 def a_node(name: str = "HV01", **values: Any) -> Node:
-    """A node; values named like a field of Processor go there."""
+    """Return a node, passing values that are not ``Node`` fields to its ``Processor``."""
     mine = {key: value for key, value in values.items() if key in Node.__dataclass_fields__}
     processor = {key: value for key, value in values.items() if key not in mine}
     if processor:
@@ -91,7 +91,7 @@ def certified(windows_server: str = "2019") -> Certification:
 
 
 def storage(plan: Plan, **values: Any) -> Plan:
-    """The plan with changed values of its storage."""
+    """Return a copy of the plan with the given storage fields replaced."""
     return replace(plan, storage=replace(plan.storage, **values))
 
 

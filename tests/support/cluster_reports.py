@@ -1,4 +1,4 @@
-"""What Get-ClusterReport.ps1 writes on a cluster that was built exactly as planned."""
+"""Builds the output of Get-ClusterReport.ps1 for a cluster that matches its plan exactly."""
 
 # ruff: noqa: PERF401 - lists that several loops fill
 
@@ -41,7 +41,7 @@ def guid(text):
 
 
 def report_of(plan, at="2026-05-20T14:03:11Z"):
-    """The report as plain objects, so that a test can change it."""
+    """Return the plan's cluster report as plain dicts and lists that a test can modify."""
     return {
         "format": "cluster-report/1",
         "collected": {"at": at, "version": "1.0", "vm_names": True},
@@ -55,7 +55,7 @@ def report_bytes(plan, **more):
 
 
 def _used(plan):
-    """Networks with hosts in them: those that a cluster has."""
+    """Return the networks that the cluster sees: those with a subnet and a connected node."""
     return [n for n in plan.networks if n.subnet and plan.connections_by_network[n.name.casefold()]]
 
 
@@ -578,7 +578,7 @@ def _disks(plan, node, s2d):
 
 
 def _vms(plan, node):
-    """The VMs are spread over the nodes in turn."""
+    """Return the report entries of the node's VMs, assigning VMs to nodes round-robin."""
     names = [(name, vm) for vm in plan.vms for name in vm_names(vm)]
     nodes = [each.name for each in plan.nodes]
     return [

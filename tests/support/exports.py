@@ -1,4 +1,4 @@
-"""Exports of VMs as RVTools writes them, of any size."""
+"""Builders for RVTools exports with any number of VMs."""
 
 from tests.support.workbooks import workbook
 
@@ -11,12 +11,12 @@ NEW, OLD = "Microsoft Windows Server 2019 (64-bit)", "Microsoft Windows Server 2
 
 
 def vm_row(name, *, vcpus=2, mib=8192, power="poweredOn", template=False, guest=NEW):
-    """A VM with 100 GiB of disks, half of them in use."""
+    """Return a vInfo row for a VM with 100 GiB of disks, half of which is in use."""
     swap = mib if power == "poweredOn" else 0
     return (name, power, str(template), vcpus, mib, 102400 + swap, 51200, guest, f"vm-{name}")
 
 
 def rvtools(rows, hosts=2):
-    """A workbook with these VMs, and identical hosts with 2 x 8 cores."""
+    """Return an RVTools workbook with these VM rows and identical hosts with 2 x 8 cores."""
     listed = [(f"esx{at}", "Old", 2, 8, 16, 262144, None, "Xeon") for at in range(hosts)]
     return workbook({"vInfo": [INFO, *rows], "vHost": [HOSTS, *listed]})

@@ -1,10 +1,10 @@
-"""What happens to a cluster after each set of failures, by the number of the set."""
+"""Computes the quorum outcome for every combination of node and witness failures."""
 
 
 def fate_of_each_set(counting, judge):
-    """Return the result of each set of failures, at the set's number.
+    """Return the quorum outcome of every failure combination, indexed by its bit mask.
 
-    Bit 0 of the number is the first voting node by name, the bit after the last node the witness.
+    Bit 0 is the first voting node by name, and the bit after the last node is the witness.
     """
     fates = bytearray(256)
     for lost, fate in judge(counting).items():
@@ -13,7 +13,10 @@ def fate_of_each_set(counting, judge):
 
 
 def _cases(nodes, *, witness):
-    """Return the case of each set; every further voter doubles the sets."""
+    """Return ``2 * failed nodes + failed witness`` for every failure bit mask.
+
+    Each additional voter doubles the number of masks.
+    """
     cases = b"\0"
     for weight in [2] * nodes + [1] * witness:
         cases += cases.translate(bytes((case + weight) % 256 for case in range(256)))

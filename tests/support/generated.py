@@ -1,4 +1,4 @@
-"""Settings for all generated tests: how many cases they try, and that the cases never vary."""
+"""Settings that fix the number of generated test cases and make them deterministic."""
 
 import os
 import pkgutil
@@ -15,7 +15,7 @@ ENTRY_POINTS = {"planner.cli.__main__", "planner.wsgi"}  # Importing these start
 
 
 def count_cases(exhaustive):
-    """Return how many cases a slow test tries: all with TEST_EXHAUSTIVE=1, otherwise a tenth."""
+    """Return a slow test's case count: all with ``TEST_EXHAUSTIVE=1``, otherwise a tenth."""
     return exhaustive if EXHAUSTIVE else exhaustive // REDUCTION_FACTOR
 
 

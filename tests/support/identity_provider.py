@@ -1,4 +1,4 @@
-"""A small OpenID provider for tests. It identifies everybody as the user in ``claims``."""
+"""A minimal OpenID Connect provider for tests that signs everyone in as the user in ``claims``."""
 
 import json
 import time
@@ -16,10 +16,13 @@ FORM = (
 
 
 class Provider(BaseHTTPRequestHandler):
-    """Signs people in by a press, once until they are asked anew."""
+    """An OpenID Connect request handler that signs a browser in with one button click.
+
+    It remembers the browser until the application requests reauthentication.
+    """
 
     claims: dict = {}
-    issuer = ""  # where it is not the address
+    issuer = ""  # overrides the server URL as the issuer
     sends_id_token = True
     knows_browser = False
     asked: list = []
@@ -49,7 +52,7 @@ class Provider(BaseHTTPRequestHandler):
         self.send(200, "application/json", json.dumps(answers[self.path]))
 
     def do_GET(self):
-        """Answer the application, or a browser."""
+        """Serve the authorization page to browsers and JSON endpoints to the application."""
         if self.path == "/favicon.ico":
             return self.send(204, "image/x-icon", "")
         if not self.path.startswith("/authorize"):
@@ -63,7 +66,7 @@ class Provider(BaseHTTPRequestHandler):
         return self.send(302, "text/html", "", Location=f"{query['redirect_uri']}?{back}")
 
     def do_POST(self):
-        """Give a token, or sign a browser in."""
+        """Sign the browser in on ``/authorize``, and otherwise serve the token endpoint."""
         if self.path.startswith("/authorize"):
             Provider.knows_browser = True
             Provider.claims = self.claims | {"auth_time": int(time.time())}
@@ -79,12 +82,12 @@ class Provider(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def log_message(self, *args):
-        """Log nothing."""
+        """Suppress the request log."""
 
 
 @contextmanager
 def provider():
-    """Run it; give its address."""
+    """Run the identity provider in a background thread and yield its URL."""
     Provider.claims, Provider.issuer, Provider.asked = CLAIMS, "", []
     Provider.sends_id_token, Provider.knows_browser = True, False
     server = ThreadingHTTPServer(("localhost", 0), Provider)
@@ -99,7 +102,7 @@ def provider():
 
 
 def use_provider(settings, address):
-    """Let the application use the provider at this address."""
+    """Configure the application to use the identity provider at this URL."""
     app = {"provider_id": "company", "name": "Company", "client_id": "clusterwright"}
     app |= {"secret": "s", "settings": {"server_url": address}}
     settings.OIDC_URL = settings.OIDC_ISSUER = address

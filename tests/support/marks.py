@@ -1,4 +1,4 @@
-"""Words that only some people may read, put into ``world``: prices, secrets, and other clients."""
+"""Marker strings planted in ``world`` to detect leaked prices, secrets and client names."""
 
 import io
 from dataclasses import replace
@@ -23,8 +23,8 @@ from tests.support.builders import EXAMPLES
 from tests.support.world import Side, World
 
 PRICE = ("schneeglocke", "7,654,321", "7654321", "765432100")
-CLIENT = ("zebrafinch",)  # of the first team
-FOREIGN_CLIENT = ("waldkauz",)  # of the other one
+CLIENT = ("zebrafinch",)  # the first team's client
+FOREIGN_CLIENT = ("waldkauz",)  # the other team's client
 HOST = "hooks.example.com"
 SETTINGS = {
     "EMAIL_HOST_PASSWORD": "geheim-smtp",
@@ -47,7 +47,7 @@ SETTINGS = {
 
 
 def marked(there: World) -> dict[str, tuple[str, ...]]:
-    """Put the marks into the world; return the words of each kind."""
+    """Plant the marker strings in the test data and return them by category."""
     secrets = ["geheim", settings.SECRET_KEY]
     for side, client in ((there.ours, CLIENT), (there.theirs, FOREIGN_CLIENT)):
         row = _plan_for(side, client[0].title())
@@ -96,7 +96,7 @@ def _price(row: PlanRow, by: User) -> None:
 
 
 def text_of(answer: HttpResponse) -> str:
-    """Everything in a response, in lower case; of an archive all files, also of those inside."""
+    """Return a response's headers and body in lowercase, unpacking nested ZIP archives."""
     data = b"".join(answer) if answer.streaming else answer.content
     headers = " ".join(f"{name}: {value}" for name, value in answer.headers.items())
     return f"{headers}\n{_unpacked(data)}".casefold()

@@ -1,4 +1,4 @@
-"""A small stand-in of NetBox's REST API: it answers and refuses as NetBox 4.6.8 did in trials."""
+"""A fake NetBox REST API that mimics the responses and errors observed on NetBox 4.6.8."""
 
 import json
 from collections import defaultdict
@@ -10,7 +10,7 @@ from planner.documents.netbox.removal import COMPONENTS
 
 TOKEN = "nbt_key.secret"
 NOW, LATER = "2026-08-01T10:00:00Z", "2026-08-02T10:00:00Z"
-MAX_PAGE_SIZE = 40  # objects on a page: NetBox has a limit of its own
+MAX_PAGE_SIZE = 40  # page size, which NetBox also limits
 LINKS = {
     "manufacturer": "dcim/manufacturers",
     "device_type": "dcim/device-types",
@@ -53,7 +53,10 @@ class RefusalError(Exception):
 
 
 class StandIn(ThreadingHTTPServer):
-    """The objects are in ``rows`` by path and number; ``asked`` has the method of each request."""
+    """A fake NetBox server that stores its objects in ``rows`` by API path and ID.
+
+    \\n``asked`` records the method and path of each request.
+    """
 
     daemon_threads = True
 
@@ -64,11 +67,11 @@ class StandIn(ThreadingHTTPServer):
         self.numbers = count(1)
         self.asked = []
         self.is_silent = False
-        self.moved_to = ""  # another address, which answers name
-        self.templates = []  # names of interfaces that each new device gets by its type
+        self.moved_to = ""  # if set, every request is redirected to this URL
+        self.templates = []  # interface names that the device type adds to new devices
 
     def add(self, path, **values):
-        """Add an object as somebody else; return its number."""
+        """Add an object as if another NetBox user had created it, and return its ID."""
         return self.create(path, [values])[0]["id"]
 
     def create(self, path, sent):
@@ -99,7 +102,7 @@ class StandIn(ThreadingHTTPServer):
         self.rows[path] |= changed
 
     def delete(self, path, numbers):
-        """Delete objects; those that refer to them forget them, and parts of devices go too."""
+        """Delete objects, clear references to them, and delete the components of devices."""
         for there, rows in self.rows.items():
             for number, row in list(rows.items()):
                 named = {name for name, link in LINKS.items() if link == path}
@@ -118,7 +121,7 @@ class StandIn(ThreadingHTTPServer):
         return is_primary and old["assigned_object_id"] != row["assigned_object_id"]
 
     def check(self, path, row, now):
-        """Refuse what another object has, also one of the same request."""
+        """Raise ``RefusalError`` if the row duplicates a stored row or one in this request."""
         others = [e for e in (self.rows[path] | now).values() if e["id"] != row["id"]]
         for fields in UNIQUE.get(path, ()):
             key = [folded(row.get(name)) for name in fields]
@@ -128,7 +131,7 @@ class StandIn(ThreadingHTTPServer):
             raise RefusalError({"__all__": ["Duplicate termination found"]})
 
     def shown(self, path, row):
-        """An object as answers have it: others within it with their names, choices with labels."""
+        """Serialize a row as NetBox does, with nested related objects and labeled choices."""
         shown = {"display": display(row), **row}
         if path == "dcim/interfaces":
             cables = self.rows["dcim/cables"]

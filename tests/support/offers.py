@@ -1,4 +1,4 @@
-"""Offers for tests: one made from plans with every price, and any that the format accepts."""
+"""Test offers: a builder for fully priced offers and a Hypothesis strategy for any offer."""
 
 import datetime
 import random
@@ -19,7 +19,7 @@ CENTS = {"drive": 90_000, "licences": 592_000}
 
 
 def offer_for(plans, **changes):
-    """An offer with only the hardware of the plans, with a price for each."""
+    """Return an offer that lists only the hardware of the plans, with every item priced."""
     options = tuple(schema.Option(key=key, name=f"Way {key}") for key in plans)
     offer = Offer(
         currency="EUR",
@@ -38,12 +38,12 @@ def offer_for(plans, **changes):
 
 
 def _scribble(chance):
-    """A few characters from anywhere but the surrogates."""
+    """Return a short random string that contains no Unicode surrogates."""
     codes = (chance.choice((0x7F, 0x2FF, 0xD7FF)) for _ in range(chance.randint(1, 12)))
     return "".join(chr(chance.randint(1, most)) for most in codes)
 
 
-# Drawn from a list: to invent the texts of an offer takes Hypothesis much longer.
+# Texts are drawn from a fixed list, because Hypothesis takes much longer to generate them.
 SCRIBBLES = [_scribble(random.Random(seed)) for seed in range(200)]  # noqa: S311 - no secret
 words = st.sampled_from([t for t in (*MARKUP, *UNUSUAL, *SCRIBBLES) if not placeholders_in(t)])
 maybe = st.none() | words
@@ -63,7 +63,7 @@ def _parts(kind, **fields):
 
 @st.composite
 def offers(draw):
-    """Any offer with one to three options whose payments make the whole price."""
+    """Draw an offer with one to three options and payments that add up to 100%."""
     keys = draw(st.sampled_from(["A", "AB", "ABC"]))
     amounts = st.dictionaries(st.sampled_from(keys), numbers)
     first = draw(st.integers(0, 100))

@@ -1,4 +1,4 @@
-"""Reads a page as a browser without JavaScript would: a form's fields, as they would be sent."""
+"""Helpers that extract form data from a page as a browser without JavaScript would submit it."""
 
 from html.parser import HTMLParser
 
@@ -60,7 +60,7 @@ class _Form(HTMLParser):
 
 
 def form_data(response, form_id="answers"):
-    """The data that the form with that id would send, apart from its button."""
+    """Return the data that the form with this ID would submit, without its button."""
     parser = _Form(form_id)
     parser.feed(response.content.decode())
     assert parser.data, f"no form {form_id}"
@@ -69,12 +69,12 @@ def form_data(response, form_id="answers"):
 
 
 class _Forms(_Form):
-    """All forms of a page, each with its method, its address and what it would send."""
+    """An HTML parser that collects the method, action and data of every form on a page."""
 
     def __init__(self) -> None:
         super().__init__("")
         self.found: list[tuple[str, str, dict[str, list[str]]]] = []
-        self.offered: dict[str, set[str]] = {}  # values that come from the page, by name
+        self.offered: dict[str, set[str]] = {}  # values the page offers, by field name
 
     def handle_starttag(self, tag, attrs):
         values = dict(attrs)
@@ -96,7 +96,7 @@ class _Forms(_Form):
             self.offered.setdefault(name, set()).add(value or "")
         if tag == "button":
             self.data.setdefault(name, [value or ""])
-        elif kind in ("radio", "checkbox"):  # by default the first
+        elif kind in ("radio", "checkbox"):  # default to the first choice
             self.data.setdefault(name, [value or "on"])
         elif tag == "input" and "required" in values and self.data[name] == [""]:
             self.data[name] = [FILLED.get(kind, "Seven")]
@@ -108,14 +108,14 @@ FILLED = {"email": "somebody@example.org", "date": "2099-01-02", "number": "7"}
 
 
 def forms_of(response):
-    """Every form of a page: method, address, required data, and offered values by name."""
+    """Return the method, action, required data and offered values of each form on the page."""
     parser = _Forms()
     parser.feed(response.content.decode())
     return parser.found
 
 
 def tab_url(code, place):
-    """The first tab of a section, ``adapters``, or another one: ``adapters/hbas``."""
+    """Return the URL of a section's first tab (``adapters``) or named tab (``adapters/hbas``)."""
     slug, _, name = place.partition("/")
     section = BY_SLUG[slug]
     tab = next(each for each in section.tabs if name in ("", each.slug))

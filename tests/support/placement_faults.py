@@ -1,4 +1,4 @@
-"""Checks a placement against the plan, independently of how it was found."""
+"""Validates a VM placement against its plan, independently of the placement algorithm."""
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator
@@ -20,10 +20,10 @@ def placement_faults(
     home: Placement | None = None,
     growth_percent: float = 0,
 ) -> tuple[str, ...]:
-    """List every error of a placement; an empty list means that it is valid.
+    """Return a message for every error in a VM placement, or nothing if it is valid.
 
-    ``up`` are the folded names of the nodes that run, all where left out. ``home`` is the placement
-    with every node up, which VMs that are tied to a node may not leave.
+    \\n``up`` holds the casefolded names of the running nodes (default: all). ``home`` is the
+    placement with every node up, and VMs that are tied to a node must stay where it puts them.
     """
     nodes = {node.name: node for node in plan.nodes if up is None or node.name.casefold() in up}
     faults = list(_names(plan, placement))
@@ -50,7 +50,7 @@ def placement_faults(
 
 
 def _names(plan: Plan, placement: Placement) -> Iterator[str]:
-    """VMs that are named twice, not at all, or are not in the plan."""
+    """Yield a message for each VM that is listed twice, is missing, or is not in the plan."""
     planned = Counter(
         vm.name if vm.count == 1 else f"{vm.name}-{number}"
         for vm in plan.vms
@@ -62,7 +62,7 @@ def _names(plan: Plan, placement: Placement) -> Iterator[str]:
 
 
 def _too_much(plan: Plan, node: Node, vms: list[Vm], growth: float) -> Iterator[str]:
-    """Nodes with more memory, vCPUs or VMs than their capacity."""
+    """Yield a message for each memory, vCPU or VM count limit that the node exceeds."""
     memory = fsum(vm.memory_gib or 0 for vm in vms) * growth
     usable = node_memory(plan, node).usable_gib or 0
     if memory > usable + DUST * len(vms):

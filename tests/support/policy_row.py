@@ -1,11 +1,10 @@
-"""The row of a route in the table of permissions, which the permission matrix checks.
+"""Builders for the rows of the route permission table, which the permission matrix checks.
 
-A new route needs one line in the table and nothing else: ``world`` creates one row of every model
-related to a plan or a team, and finds the ids in an address by the names of its arguments.
-
-    "plan-thing": plan(READ),  # GET needs READ and answers 200; POST is not offered: 405
-    "plan-thing-end": plan(None, SHARE),  # no GET; POST needs SHARE and answers 302
-    "plan-thing-edit": plan(EDIT, EDIT, posted=200),  # what an almost empty POST answers
+A new route needs only one line in the table. ``world`` creates a row of every model related to a
+plan or team, and fills in the IDs in a URL from the names of its arguments.
+\\n``plan(READ)`` means that GET needs READ and returns 200, and POST returns 405.
+\\n``plan(None, SHARE)`` means that GET is not accepted, and POST needs SHARE and returns 302.
+\\n``plan(EDIT, EDIT, posted=200)`` also gives the status of an almost empty POST.
 """
 
 from collections.abc import Mapping
@@ -19,8 +18,8 @@ OWNER, EDITOR, REVIEWER, VIEWER = Role.OWNER, Role.EDITOR, Role.REVIEWER, Role.V
 READ, COMMENT, APPROVE, EDIT = Action.READ, Action.COMMENT, Action.APPROVE, Action.EDIT
 SHARE, RELEASE, MANAGE = Action.SHARE, Action.RELEASE, Action.MANAGE
 
-# Permissions of roles on a plan: repeated here, so that a mistake in ``planner.models.access``
-# shows.
+# The permissions of each role on a plan are repeated here on purpose, so that tests catch a mistake
+# in ``planner.models.access``.
 MAY = {
     OWNER: {READ, COMMENT, APPROVE, EDIT, SHARE, RELEASE, MANAGE},
     EDITOR: {READ, COMMENT, EDIT, SHARE, RELEASE},
@@ -28,19 +27,20 @@ MAY = {
     VIEWER: {READ},
 }
 ACCEPTED = {"rule": "host.antivirus", "subject": "host"}  # a finding that ``world`` accepts
-MEMBERS = frozenset(Role)  # of a team: all of them, or those who manage it
+MEMBERS = frozenset(Role)  # every role in a team
 OWNERS = frozenset({OWNER})
 WRITERS = frozenset({OWNER, EDITOR})
 SHARES, ASKS = "share link", "question link"  # links that work without an account
-GUESTS = "guests"  # of a plan, and nobody else
+GUESTS = "guests"  # only the guests of a plan
 
 
 @dataclass(frozen=True, kw_only=True)
 class Row:
-    """The permission for a route, None where it does not accept the method, and its response.
+    """A route's required permissions and expected status codes for GET and POST.
 
-    ``below`` is the object in its address: "plan", "team", "link" or nothing. ``sends`` is posted
-    besides the version of the plan. ``mine`` is a route to an object that only its creator may see.
+    \\n``get`` or ``post`` is ``None`` if the route does not accept that method. ``below`` is the
+    object in the URL: "plan", "team", "link" or empty. ``sends`` is posted along with the plan's
+    version. ``mine`` marks a route to an object that only its creator may see.
     """
 
     below: str
@@ -50,42 +50,45 @@ class Row:
     posted: int = 302
     sends: Mapping[str, str] = field(default_factory=dict)
     mine: bool = False
-    guests: bool = True  # whether guests may as well, by their role
-    strangers: tuple[int, int] | None = None  # the response for people who are not signed in
+    guests: bool = True  # whether guests have access according to their role
+    strangers: tuple[int, int] | None = None  # GET and POST status when signed out
     otherwise: int = 405  # the response to other methods
 
 
 def anyone(shown: int = 200, posted: int = 405, *, known: tuple[int, int] | None = None) -> Row:
-    """A page for everybody, by the response to GET and POST; ``known`` to signed-in users."""
+    """Return the row of a public route with these GET and POST status codes.
+
+    \\n``known`` gives the two status codes for signed-in users if they differ.
+    """
     shown_known, posted_known = known or (shown, posted)
     return replace(signed_in(shown_known, posted_known), strangers=(shown, posted))
 
 
 def by_link(kind: str, shown: int = 200, posted: int = 405) -> Row:
-    """A page for everybody with a link of this kind; 404 for others."""
+    """Return the row of a route that needs a link of this kind and returns 404 without one."""
     return Row(below="link", get=kind, post=kind, shown=shown, posted=posted)
 
 
 def by_token() -> Row:
-    """A page that needs a link to open it: 404 without one, whatever the method."""
+    """Return the row of a route that returns 404 for every method without a valid token."""
     return replace(anyone(404, 404), otherwise=404)
 
 
 def signed_in(shown: int = 200, posted: int = 405) -> Row:
-    """A page for every signed-in user, by the response to GET and POST."""
+    """Return the row of a route for any signed-in user, with its GET and POST status codes."""
     return Row(below="", get="anyone", post="anyone", shown=shown, posted=posted)
 
 
 def team(get: frozenset[Role] | None, post: frozenset[Role] | None = None, **more: Any) -> Row:
-    """A page of a team: who may GET, and who may POST: MEMBERS or OWNERS."""
+    """Return the row of a team route, given the roles that may GET and that may POST."""
     return Row(below="team", get=get, post=post, **more)
 
 
 def plan(get: Action | None, post: Action | None = None, **more: Any) -> Row:
-    """A page of a plan: the permission on it for GET, and for POST."""
+    """Return the row of a plan route, given the permissions needed for GET and for POST."""
     return Row(below="plan", get=get, post=post, **more)
 
 
 def in_bin(get: Action | None, post: Action | None = None, **more: Any) -> Row:
-    """A page of a plan in the recycle bin of its team: the required permission on it."""
+    """Return the row of a route to a plan in the recycle bin, given the permissions needed."""
     return Row(below="bin", get=get, post=post, **more)

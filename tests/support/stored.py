@@ -1,4 +1,4 @@
-"""Plans as they are stored."""
+"""A test helper that reloads a plan from the database."""
 
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot

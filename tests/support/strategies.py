@@ -1,8 +1,9 @@
-"""Hypothesis strategies for any plan that the format accepts, made from its annotations.
+"""Hypothesis strategies for any valid plan, built from the type annotations of the format.
 
-``plans()`` invents whole plans. ``bent_plans(base)`` puts invented values into a real one, which
-reaches the rules that ask for much before they check. Both draw names and references as any text;
-``repaired`` then drops what stands twice and lets every reference name something of the plan.
+\\n``plans()`` generates complete plans. ``bent_plans(bases)`` puts generated values into a real
+plan, which reaches the rules that have many preconditions. Both draw arbitrary text for names and
+references. ``repaired`` then removes duplicates and points every reference at an object in the
+plan.
 """
 
 import random
@@ -22,7 +23,7 @@ from planner.rules.team_policy import TeamPolicy
 from planner.schema.fields import Amount, FreeText, Normalized, Ref, WholeNumber
 
 LARGEST = 2**53
-# Names that clash, differ in case only, fold oddly, or hold what paths and patterns use.
+# Names that collide, differ only in case, casefold oddly, or contain path and pattern characters.
 NAMES = (
     *("HV01", "HV02", "hv03", "LAN", "lan", "iSCSI", "NIC1", "NIC2", "Team", "CSV01", "VM01"),
     *("a/b", "100%", "%2F", "*", "[x]", "?", ".", "-", "..", " ", " padded ", "two\nlines", "a\tb"),
@@ -79,7 +80,7 @@ def _marked(mark: object, refers: bool) -> st.SearchStrategy:
 
 @cached_for_process
 def values(annotation: object) -> st.SearchStrategy:
-    """Any value that a field with this annotation takes, null more seldom than others."""
+    """Return a strategy for any value of this annotation, drawing ``None`` less often."""
     kind = get_origin(annotation)
     inner = get_args(annotation)
     if kind is Annotated:
@@ -98,15 +99,15 @@ def values(annotation: object) -> st.SearchStrategy:
 
 @cached_for_process
 def parts(part: type) -> st.SearchStrategy:
-    """Any object of one class of the format; its references are still invalid."""
+    """Return a strategy for instances of a plan dataclass, with references not yet valid."""
     return st.builds(part, **{name: values(each) for name, each in field_annotations(part).items()})
 
 
 @st.composite
 def houses(draw):
-    """Any team policy that a team may set, with half of the rules in each of its lists.
+    """Draw a valid team policy with about half of the eligible rules in each list.
 
-    Every rule may be refused; raised or silenced are those that give recommendations.
+    Any rule may be refused, but only rules that give recommendations may be raised or silenced.
     """
     chance = random.Random(draw(st.integers()))  # noqa: S311 -- rules to try, not a secret
     lists = {
@@ -127,13 +128,13 @@ def houses(draw):
 
 
 def plans() -> st.SearchStrategy:
-    """Any plan that the format accepts, in its canonical form."""
+    """Return a strategy for any plan that the format accepts, in canonical form."""
     return parts(Plan).map(repaired)
 
 
 @st.composite
 def bent_plans(draw, bases):
-    """A real plan with one to twelve of its values exchanged for any others."""
+    """Draw a plan from ``bases`` with one to twelve values replaced by generated values."""
     plan = draw(st.sampled_from(bases))
     for _ in range(draw(st.integers(1, 12))):
         plan = _bent(draw, plan)
@@ -141,7 +142,7 @@ def bent_plans(draw, bases):
 
 
 def _bent(draw, part):
-    """Copy an object with one field, anywhere below it, exchanged."""
+    """Return a copy of the object with one field, at any depth, set to a generated value."""
     name = draw(
         st.sampled_from([each for each in field_annotations(type(part)) if each != "format"])
     )
@@ -157,7 +158,7 @@ def _bent(draw, part):
 
 
 def repaired(plan: Plan) -> Plan:
-    """Drop duplicates in lists and give every reference a target, or remove it."""
+    """Return the plan with duplicates removed and dangling references redirected or cleared."""
     plan = _single(replace(plan, assumed=tuple(map(_of_a_field, plan.assumed))))
     names = {
         "sites": _names(plan.sites),
@@ -222,7 +223,10 @@ def _referring(part, names):
 
 
 def _target(text, ref, names):
-    """A valid name for the reference: itself if possible, another in a stable way, or None."""
+    """Return ``text`` if it is a valid reference target, or else a deterministic substitute.
+
+    Return ``None`` if the plan has no possible target.
+    """
     there = [name for to in ref.to for name in names[to]]
     if any(name.casefold() == text.casefold() for name in there):
         return text

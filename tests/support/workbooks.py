@@ -1,4 +1,4 @@
-"""Excel workbooks of minimal size, also malicious ones; written without a library for speed."""
+"""Builders for minimal Excel workbooks, including malicious ones, using raw XML for speed."""
 
 import io
 import zipfile
@@ -11,7 +11,7 @@ HEAD = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
 
 
 def column(at):
-    """The letters of a column, the first is 0."""
+    """Return the Excel column letters for a zero-based column index."""
     letters = ""
     at += 1
     while at:
@@ -21,9 +21,10 @@ def column(at):
 
 
 def sheet(rows, before="", after="", hidden=()):
-    """A sheet of the rows; None is an empty cell. ``before`` and ``after`` are raw rows.
+    """Return the worksheet XML for the rows, leaving ``None`` cells empty.
 
-    ``hidden`` are the numbers of rows that a filter hides.
+    \\n``before`` and ``after`` are raw XML rows. ``hidden`` holds the numbers of the rows that a
+    filter hides.
     """
     letters = [column(at) for at in range(max(map(len, rows), default=0))]
     lines = []
@@ -47,7 +48,10 @@ def sheet(rows, before="", after="", hidden=()):
 
 
 def workbook(sheets, extra=None):
-    """A workbook of sheets by name: rows, or the raw XML. ``extra`` are further files in it."""
+    """Return an .xlsx file from a mapping of sheet names to rows or raw XML.
+
+    \\n``extra`` holds additional files to put in the archive.
+    """
     names = list(sheets)
     listed = "".join(
         f'<sheet name="{escape(name)}" sheetId="{at}" r:id="rId{at}"/>'
@@ -72,7 +76,7 @@ def workbook(sheets, extra=None):
 
 
 def links_of(targets):
-    """The relationships of a part, by their id: kind and target."""
+    """Return the relationships XML for a mapping of IDs to (type, target) pairs."""
     links = "".join(
         f'<Relationship Id="{key}" Type="{LINKS}/{kind}" Target="{target}"/>'
         for key, (kind, target) in targets.items()
@@ -81,7 +85,7 @@ def links_of(targets):
 
 
 def packed(files):
-    """A ZIP of the files; iterators are written in chunks, so that they may be huge."""
+    """Return a ZIP archive of the files, writing iterators in chunks so that they can be huge."""
     data = io.BytesIO()
     with zipfile.ZipFile(data, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
         for name, content in files.items():

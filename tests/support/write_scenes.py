@@ -1,4 +1,4 @@
-"""People of every role, plans in every situation, and a way to see what a request stores."""
+"""Users in every role, plans in every deal state, and helpers to detect what a request writes."""
 
 import io
 import json
@@ -63,14 +63,14 @@ class Request(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    """The status of a response, and the names of the models whose rows changed."""
+    """A response's status code and the names of the models whose rows the request changed."""
 
     status: int
     changed: set[str]
 
 
 class Person:
-    """A user with one client for pages and another one for REST."""
+    """A user with one test client for web pages and another for the REST API."""
 
     def __init__(self, name):
         self.user = a_person(name)
@@ -90,7 +90,10 @@ class Person:
         )
 
     def attempt(self, request, before):
-        """Send a request, compare the stored rows with those ``before`` it, and roll it back."""
+        """Send a request, roll it back, and return its status and the models it changed.
+
+        \\n``before`` is the result of ``stored_rows()`` to compare with.
+        """
         with undone():
             status, after = self.send(request).status_code, stored_rows()
         for name in set(self.browser.cookies) - {settings.SESSION_COOKIE_NAME}:
@@ -99,7 +102,7 @@ class Person:
 
 
 def stored_rows():
-    """Every row that belongs to a team, by model. Plain SQL keeps this quick."""
+    """Return all team-owned rows by model name, using raw SQL for speed."""
     with connection.cursor() as cursor:
         rows = {}
         for name, query in _queries().items():
@@ -121,7 +124,7 @@ def _queries():
 
 @dataclass
 class Scene:
-    """A plan with something for every write to change. A colleague who owns the team made it."""
+    """A plan with a target for every write request, created by a colleague who owns the team."""
 
     row: PlanRow
     colleague: Person
@@ -154,7 +157,7 @@ class Scene:
 
     @cached_property
     def details_form(self):
-        """The form with the title and the client, as it was before any option was accepted."""
+        """Return the title and client form data, as shown while no option is accepted."""
         with undone():
             PlanRow.objects.update(accepted=None)
             return self._form("plan-requirements-tab", "engagement")
@@ -165,7 +168,7 @@ class Scene:
 
     @cached_property
     def workbook(self):
-        """The plan's own workbook with a serial number filled in."""
+        """Return the plan's build workbook with a serial number filled in."""
         book = openpyxl.load_workbook(io.BytesIO(register_workbook(self.plan, "2026-12-23")))
         sheet, data = book["Nodes"], io.BytesIO()
         sheet.cell(2, [each.value for each in sheet[1]].index("Serial number") + 1).value = "7XK2"
@@ -177,19 +180,22 @@ class Scene:
             return form_data(self.colleague.browser.get(self.page(route, *args).path))
 
     def page(self, route, /, *args, **data):
-        """A form that is posted to a page of this plan."""
+        """Return a POST request that submits form data to a page of this plan."""
         path = reverse(route, args=[self.row.code, *args])
         return Request("POST", path, {"version": self.row.version, **data})
 
     def confirmation(self, route, content):
-        """The form that confirms an upload. The colleague previews it, so anyone can send it."""
+        """Return the POST request that confirms an upload.
+
+        The colleague previews the upload, so that any user can attempt the confirmation.
+        """
         if (route, content) not in self._previews:
             preview = self.colleague.send(self.page(route, file=a_file(content)))
             self._previews[route, content] = preview.context["held"]
         return self.page(route, held=self._previews[route, content])
 
     def rest(self, method, path="", body=None, /, **fields):
-        """A REST request below this plan: with a text, an uploaded ``file`` or JSON fields."""
+        """Return a REST request for this plan with a raw body, a ``file`` or JSON fields."""
         version = self.offer.version if self.offer and "offer/" in path else self.row.version
         path = f"/api/plans/{self.row.code}/{path}"
         if "file" in fields:
@@ -213,7 +219,7 @@ def _ask_question(proposal, by):
 
 
 def build_scenes():
-    """A scene for each situation, all in one team that needs no approval for releases."""
+    """Return a scene for each plan situation, in a team whose releases need no approval."""
     team = Team.objects.create(name="Platform", unapproved_since=timezone.now())
     colleague, people = Person("colleague"), {role: Person(role) for role in ROLES}
     Membership.objects.create(team=team, user=colleague.user, role=Role.OWNER)
@@ -241,7 +247,7 @@ def _create_plan(team, by):
 
 
 def _create_deal(team, by, accepted=""):
-    """Two options with a released proposal that has two revisions."""
+    """Create a deal with two options and a released proposal that has two revisions."""
     first = _create_plan(team, by)
     add_option(row=first, by=by)
     first.refresh_from_db()

@@ -1,4 +1,4 @@
-"""A real report held against the forecast."""
+"""Tests for comparing a cluster validation report with the forecast and the plan."""
 
 import datetime
 
@@ -164,7 +164,7 @@ def test_local_times_are_read_in_every_way_they_can_mean(text, expected):
     ],
 )
 def test_only_what_is_surely_older_is_called_so(completed, expected):
-    """Saved at midnight after 4 May; 4/5 can be April, 6/4 can be June."""
+    """The plan is saved at 00:00 UTC on 5 May; 4/5 may mean April and 6/4 may mean June."""
     saved_at = datetime.datetime(2025, 5, 5, tzinfo=datetime.UTC)
 
     assert ran_surely_before(a_report(completed=completed), saved_at) is expected

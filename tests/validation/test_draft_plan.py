@@ -1,4 +1,4 @@
-"""A draft of a plan from a report of Test-Cluster alone."""
+"""Tests for drafting a plan from nothing but a Test-Cluster validation report."""
 
 import pytest
 
@@ -27,7 +27,7 @@ def table(heads, *rows):
 
 
 def items(**values):
-    """A table about one thing; a list is an item that it has several times."""
+    """Return an HTML table of items and values, with one row per element of a list value."""
     pairs = [
         (name.replace("_", " "), each)
         for name, value in values.items()
@@ -41,7 +41,10 @@ def by_node(*contents):
 
 
 def report(nodes=NODES, end="</html>", **changes):
-    """The page of a report: the output of tests by their names, with underscores for blanks."""
+    """Return an HTML validation report with the given output for each test.
+
+    Each keyword is the name of a test, with underscores for spaces.
+    """
     tests = {VERSION: table(("Node", "Operating System"), *((n, SYSTEM_2022) for n in NODES))}
     tests |= {name.replace("_", " "): text for name, text in changes.items()}
     done = "".join(
@@ -65,12 +68,12 @@ SYSTEM_2022 = "Microsoft Windows Server 2022 Datacenter"
 
 
 def draft(**changes):
-    """Draft a plan in this process, as the child would."""
+    """Draft a plan from a report in this process instead of in the sandbox subprocess."""
     return plan_json.part_from_text(Plan, draft_plan.draft_as_json(report(**changes)))
 
 
 def network(name, role, subnet, *interfaces):
-    """A network as the test lists it: each interface with its node, adapter and address."""
+    """Return the report HTML for a network with (node index, adapter, address) interfaces."""
     address, _, length = subnet.partition("/")
     return (
         f'<div><b>Network:</b> {name}</div><div class="info">DHCP Enabled: False</div>'
@@ -149,7 +152,7 @@ def test_servers_have_their_make_memory_and_processors():
     )
     assert chip.cores_per_socket is None
     assert (second.vendor, second.processor.vendor, second.processor.x64) == (None, None, None)
-    assert plan.host.time_zone is None  # they differ
+    assert plan.host.time_zone is None  # the nodes disagree
 
 
 def test_networks_have_the_addresses_of_the_nodes_and_what_they_are_for():

@@ -154,7 +154,7 @@ def test_json_holds_every_line_and_its_reason():
 
 
 def without(plan, place):
-    """The plan with one field (``host/automount``, ``nodes/*/processor/x64``) not set."""
+    """Return the plan with one field unset, such as ``nodes/*/processor/x64``."""
     name, _, rest = place.partition("/")
     value = getattr(plan, name)
     if rest.startswith("*/"):

@@ -1,4 +1,4 @@
-"""Test-Cluster's report, as it is written, saved again and damaged."""
+"""Tests for parsing Test-Cluster reports in their original, resaved and damaged forms."""
 
 import json
 import quopri
@@ -25,7 +25,7 @@ TEXT = DATA.decode("utf-8-sig")
 
 
 def read(data):
-    """Read a file in this process, as the child would."""
+    """Parse a report in this process instead of in the sandbox subprocess."""
     data = data.encode() if isinstance(data, str) else data
     return plan_json.part_from_text(ValidationReport, reader.report_as_json(data))
 
@@ -35,7 +35,7 @@ def result(report, name):
 
 
 def with_outcome(name, words, picture, text=TEXT):
-    """The sample, with another outcome in the row of one test."""
+    """Return the sample report with the outcome text and icon of one test replaced."""
     row = re.escape(f"{name}</a></id></td>") + r".*?</description>"
     cells = (
         f"{name}</a></id></td><td><result>{picture}</result></td>"
@@ -47,14 +47,14 @@ def with_outcome(name, words, picture, text=TEXT):
 
 
 def with_lines(name, lines):
-    """The sample, with other lines in what one test wrote."""
+    """Return the sample report with lines appended to the output of one test."""
     start = TEXT.index(f">{name}</h2>")
     stop = TEXT.index('<div class="info">Stop', start)
     return TEXT[:stop] + lines + TEXT[stop:]
 
 
 def archive(content, declared='text/html; charset="utf-8"'):
-    """A web archive, as browsers and Windows Server 2008 R2 and 2012 write it."""
+    """Wrap the content in MHTML, as browsers and Windows Server 2008 R2 and 2012 save it."""
     head = (
         "From: <Saved by Windows Internet Explorer 8>\r\nMIME-Version: 1.0\r\n"
         'Content-Type: multipart/related;\r\n\ttype="text/html";\r\n\tboundary="----=_Next"\r\n\r\n'

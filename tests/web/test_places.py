@@ -1,4 +1,4 @@
-"""The address, view, template, tests and help of a page have one word."""
+"""Tests that each plan page uses one name for its URL, view, template, tests and guide section."""
 
 import pytest
 from django.urls import reverse

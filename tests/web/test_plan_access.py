@@ -1,4 +1,4 @@
-"""What every page of a plan or a team goes through."""
+"""Tests for the access checks that all plan and team pages share."""
 
 import pytest
 from django.http import HttpResponse

@@ -1,4 +1,4 @@
-"""No input is lost, and none is saved by mistake."""
+"""Tests that form input survives conflicts and expired sessions without being saved by mistake."""
 
 import re
 from dataclasses import replace
@@ -99,7 +99,7 @@ def test_not_set_question_cannot_be_accepted(alice, team, sign_in):
 
 
 def after_sign_in(client, answer):
-    """The page that the sign-in leads to."""
+    """Follow the ``next`` URL of a sign-in redirect and return the resulting page."""
     return client.get(unquote(answer["Location"].partition("next=")[2]), follow=True)
 
 

@@ -64,7 +64,10 @@ def test_guests_and_processors_that_are_not_set_are_named():
 
 
 def windows_after(plan, down):
-    """Windows VMs of each node after a failure, None where some VM finds no node."""
+    """Count the Windows VMs on each node while the nodes in ``down`` are offline.
+
+    Return ``None`` if a VM cannot be placed or a required value is not set.
+    """
     placed = place_after_failure(plan, {node.name.casefold() for node in plan.nodes} - set(down))
     windows = {vm.name for vm in plan.vms if vm.guest_os != "Debian"}
     if placed.undecided or placed.not_placed:
@@ -73,7 +76,7 @@ def windows_after(plan, down):
 
 
 def test_nodes_are_licensed_for_many_small_vms_beside_few_large_ones():
-    """The large VMs fill three nodes, so that the small ones run on the fourth."""
+    """The large VMs fill three nodes, so the small VMs run on the fourth."""
     large = a_vm("DB", count=3, memory_gib=96, vcpus=4, guest_os="Windows Server 2022")
     small = a_vm("WEB", count=24, memory_gib=4, vcpus=1, guest_os="Windows Server 2022")
     nodes = [a_node(f"HV{at}", memory_gib=160, sockets=2, cores_per_socket=8) for at in range(4)]
@@ -98,7 +101,7 @@ def test_nodes_are_licensed_for_what_the_placement_gives_them(seed, failures, li
     sets = [down for number in range(failures + 1) for down in combinations(names, number)]
     after = [windows_after(plan, down) for down in sets if len(down) < len(names)]
     if None in after:
-        return  # the plan does not tolerate so many
+        return  # the plan does not tolerate this many failures
 
     licensed = {node.name: node.guests for node in licences(plan, failures).nodes}
 
@@ -107,7 +110,7 @@ def test_nodes_are_licensed_for_what_the_placement_gives_them(seed, failures, li
 
 
 def test_growth_adds_whole_vms():
-    """20 % of 12 VMs are 2 more, of which a node with 6 may get both; 20 % of 2 are none."""
+    """20% growth adds 2 VMs to 12, and a node with 6 may get both. It adds none to 2 VMs."""
 
     def guests(vms):
         plan = cluster("2019", vms)

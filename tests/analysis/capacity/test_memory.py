@@ -57,7 +57,7 @@ def test_the_csv_cache_counts_by_version(version, mib, cache_gib):
 
 
 def test_the_cache_drives_of_storage_spaces_direct_count_as_in_microsofts_example():
-    """Two cache drives of 1.6 TB take 12.8 GiB of memory (hardware requirements)."""
+    """Per Microsoft's hardware requirements, two 1.6 TB cache drives use 12.8 GiB of memory."""
     node = a_node(
         memory_gib=64,
         drives=(

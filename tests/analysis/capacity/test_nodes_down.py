@@ -69,7 +69,10 @@ def test_space_of_a_volume_is_a_sum():
 
 
 def test_vcpus_memory_and_disks_may_grow_differently():
-    """40 vCPUs + 50 %, 80 GiB + 25 % and 500 GiB + 10 %; the common 20 % then count for none."""
+    """The specific growth rates override the general rate of 20%.
+
+    40 vCPUs grow by 50%, 80 GiB of memory by 25%, and 500 GiB of disks by 10%.
+    """
     disk = a_vm_disk(size_gib=50, volume="csv01")
     own = {"vcpu_growth_percent": 50, "memory_growth_percent": 25, "disk_growth_percent": 10}
     plan = cluster(a_vm(count=10, memory_gib=8, vcpus=4, disks=(disk,)), growth_percent=20, **own)

@@ -1,7 +1,8 @@
-"""Worked cases of Microsoft's pages on Storage Spaces Direct; sizes in TB, as the pages have them.
+"""Tests of Storage Spaces Direct capacity against Microsoft's worked examples.
 
-"Fault tolerance and storage efficiency", "Plan volumes", "Nested resiliency" and "Drive symmetry
-considerations", all below learn.microsoft.com/windows-server/storage/storage-spaces.
+Sizes are in TB, as in the sources: "Fault tolerance and storage efficiency", "Plan volumes",
+"Nested resiliency" and "Drive symmetry considerations", all under
+learn.microsoft.com/windows-server/storage/storage-spaces.
 """
 
 from dataclasses import replace
@@ -17,7 +18,11 @@ THREE_WAY = "three_way_mirror"
 
 
 def a_pool(*servers, **volumes):
-    """A pool of servers, each a list of (media, count, size); volumes by name: size, resiliency."""
+    """Return a Storage Spaces Direct plan with the given servers and volumes.
+
+    Each server is a list of ``(media, count, size)`` tuples. Each keyword maps a volume name to
+    ``(size, resiliency)``.
+    """
     nodes = (
         a_node(
             f"HV{at}",

@@ -1,4 +1,4 @@
-"""Labels of cables by the pattern of a team."""
+"""Tests of cable labels generated from a team's label pattern."""
 
 import pytest
 

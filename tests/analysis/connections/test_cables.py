@@ -1,4 +1,4 @@
-"""Colour, length and labels of cables: what is proposed, and what was entered."""
+"""Tests of suggested and manually entered cable colors, lengths and labels."""
 
 from dataclasses import replace
 
@@ -22,7 +22,7 @@ from tests.support.builders import (
 
 
 def cabled(rack="R1", **switch):
-    """A node in rack R1 with a NIC on a switch."""
+    """Return a plan with one node in rack R1 whose NIC is cabled to a switch in ``rack``."""
     node = a_node(rack="R1", nics=(a_nic(switch="SW-A", switch_port="1/10"),))
     return a_plan(node, switches=(a_switch("SW-A", rack=rack, **switch),))
 
@@ -178,7 +178,7 @@ def test_each_link_between_switches_is_one_cable():
 
 
 def colours(plan):
-    """The colour of each port, by the last two names of its path."""
+    """Return the cable color of each port, keyed by the last segment of the port's path."""
     return {subject.split("/")[-1]: cable.colour for subject, cable in cables(plan).items()}
 
 
@@ -215,7 +215,7 @@ def test_an_entered_colour_goes_for_all_cables_of_the_network():
     found = cables(plan)
 
     assert {found[f"nodes/{name}/nics/A"].colour for name in ("HV01", "HV02")} == {"green"}
-    assert found["nodes/HV01/nics/B"].colour is None  # nobody knows what it is for
+    assert found["nodes/HV01/nics/B"].colour is None  # NIC B has no network
 
 
 def test_devices_of_a_converged_adapter_share_their_cable():

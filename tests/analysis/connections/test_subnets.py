@@ -1,4 +1,4 @@
-"""Used and free addresses of a subnet: together they are all that hosts may have."""
+"""Tests of how a subnet's host addresses are divided into used addresses and free ranges."""
 
 from dataclasses import replace
 from ipaddress import ip_address, ip_network

@@ -1,7 +1,8 @@
-"""An independent failure simulation of a small plan, by plain search.
+"""An independent brute-force failure simulation that serves as a test oracle for small plans.
 
-It shares no code with what it checks. It supports less of the format: no direct cables, no stacks
-of more than two, one storage type; VMs always find capacity, so that only reachability decides.
+It shares no code with the failure analysis. It supports only part of the plan format: no direct
+cables, no stacks of more than two switches, and one storage type. VMs always find capacity, so only
+reachability decides the result.
 """
 
 from itertools import product
@@ -10,9 +11,11 @@ WORDS = ("unnoticed", "failover", "degraded")
 
 
 def answer(plan, lost, hosts):
-    """Effect, quorum, nodes, volumes and VMs without a node; ``hosts`` is where VMs run.
+    """Return the expected result of a failure of the ``lost`` components.
 
-    Where chance decides which partition keeps running, it is the worst case.
+    The result holds the effect, whether quorum is kept, the nodes that are up, the lost volumes and
+    the VMs without a node. ``hosts`` maps each VM to its node. If chance decides which partition
+    keeps running, the worst case is returned.
     """
     whole, now = Rest(plan, []), Rest(plan, lost)
     found = [_answer(plan, whole, now, running, hosts) for running in now.winners()]
@@ -35,7 +38,7 @@ def _answer(plan, whole, now, running, hosts):
 
 
 def _vms(plan, whole, now, running, hosts):
-    """The effect on the VMs: those that run, and those without a node."""
+    """Return the worst effect on running VMs (an index into ``WORDS``) and the unplaced VMs."""
     worst, stranded = 0, []
     for vm in plan.vms:
         fit = [n for n in running if now.has_disks(vm, running)]
@@ -52,7 +55,7 @@ def _vms(plan, whole, now, running, hosts):
 
 
 class Rest:
-    """The plan without the failed components."""
+    """The components of a plan that still work after a failure, and their connectivity."""
 
     def __init__(self, plan, lost):
         self.plan = plan
@@ -97,7 +100,7 @@ class Rest:
         )
 
     def same_place(self, one, other):
-        """Two sites are connected if no failed site link is between them."""
+        """Return whether the sites of two devices are the same or still connected."""
         if one.site is None or other.site is None or one.site == other.site:
             return True
         ends = {one.site, other.site}
@@ -105,7 +108,11 @@ class Rest:
         return not links or any(not self.has("link", link.name) for link in links)
 
     def linked(self, start, goal, carriers):
-        """Search from switch to switch: over planned links, or freely where none are planned."""
+        """Return whether the switch ``goal`` can be reached from the switch ``start``.
+
+        The search follows planned links. Where none are planned, the switches in ``carriers`` count
+        as connected.
+        """
         found, fresh = set(), [start]
         while fresh:
             here = fresh.pop()
@@ -129,12 +136,12 @@ class Rest:
         return [nic for nic in node.nics if below in (nic.team, nic.name)]
 
     def on(self, node, network):
-        """Working NICs of a node below a network."""
+        """Return the node's working NICs that carry the network."""
         via = [i.via for i in node.interfaces if i.network == network]
         return [n for v in via for n in self.ports_below(node, v) if self.port_works(node, n)]
 
     def carriers(self, network):
-        """Switches with a device on the network."""
+        """Return the names of the switches that connect a node or array to the network."""
         nics = [
             nic.switch
             for node in self.plan.nodes
@@ -198,7 +205,10 @@ class Rest:
         return bool(self.on(self.by_name[name], "LAN"))
 
     def winners(self):
-        """Every side that may go on, small ones first; an empty one if the cluster may stop."""
+        """Return the partitions that may keep quorum, smallest first.
+
+        If the cluster may stop, return a single empty partition.
+        """
         sides = [(side, self.sees_witness(side)) for side in self.sides()]
         names = [node.name for node in self.plan.nodes]
         static = self.plan.windows_server == "2008r2"
@@ -224,7 +234,7 @@ class Rest:
         return sorted([side for side, _ in sides if side in winners], key=len)
 
     def direct(self, node, volume):
-        """Whether a node reaches the array of a volume by itself."""
+        """Return whether the node has a working storage path of its own to the volume."""
         array = self.by_name[volume.array]
         if {node.name, array.name} & self.dead or not self.same_place(node, array):
             return False

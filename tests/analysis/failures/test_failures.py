@@ -1,4 +1,4 @@
-"""Failures in real designs; each expectation can be calculated manually."""
+"""Tests of the failure analysis on example designs, with results you can verify by hand."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -73,7 +73,7 @@ def test_effects_of_failures(plan, lost, expected):
 
 
 def in_chassis(*places):
-    """The pool's nodes, each in a chassis of a rack."""
+    """Return the ``POOL`` plan with each node in the given ``(rack, chassis)``."""
     nodes = [
         replace(node, rack=rack, chassis=chassis)
         for node, (rack, chassis) in zip(POOL.nodes, places, strict=True)

@@ -1,4 +1,4 @@
-"""Failures in small random plans: the same results as the independent simulation."""
+"""Tests that compare the failure analysis with an independent simulation on random plans."""
 
 from itertools import combinations
 from random import Random
@@ -44,7 +44,7 @@ from tests.support.generated import count_cases
 
 
 def random_plan(chance):
-    """Two to four nodes on one to three switches, with one array; what varies is the wiring."""
+    """Return a randomly cabled plan with 2 to 4 nodes, 1 to 3 LAN switches and one array."""
     fibre = chance.random() < 0.5
     sites = ("East", "West") if chance.random() < 0.3 else ()
     switches = _switches(chance, sites)
@@ -103,7 +103,7 @@ def _feeds(chance):
 
 
 def _switches(chance, sites):
-    """One to three switches, some stacked, some with planned links."""
+    """Return one to three random switches, which may be stacked or have planned links."""
     names = [f"S{at}" for at in range(chance.randint(1, 3))]
     stacked = chance.random() < 0.2 and len(names) > 1
     linked = chance.random() < 0.3 and not stacked
@@ -168,7 +168,7 @@ def compare(seeds):
 
 
 def worse_pairs(plan):
-    """Effects of all pairs that are worse than each of their components, all tested."""
+    """Return the effects of all component pairs that are worse than either failure alone."""
     memory = SharedResults(plan)
     ranks = list(EFFECTS)
     alone = {

@@ -1,4 +1,4 @@
-"""Proposals for missing addresses continue the pattern of the plan and are free."""
+"""Tests that suggested IP addresses are unused and continue the plan's numbering pattern."""
 
 from dataclasses import replace
 from ipaddress import ip_address, ip_network
@@ -14,7 +14,7 @@ from tests.support.builders import a_network, a_node, a_plan, a_vm, a_vm_nic, an
 
 
 def hosts(*addresses, subnet="10.0.0.0/24", **values):
-    """A plan with a host for each last number, None for one without an address."""
+    """Return a plan with one node for each host number; ``None`` leaves the address unset."""
     start = ip_network(subnet).network_address
     nodes = (
         a_node(f"HV{at:02}", interfaces=(an_interface(address=each and str(start + each)),))
@@ -33,7 +33,7 @@ def last_numbers(plan):
         ((11, 12, None), [13]),
         ((None, 12, 13), [11]),
         ((11, None, 13, None), [12, 14]),
-        ((11, 13, None), [14]),  # one was taken once
+        ((11, 13, None), [14]),  # a single gap is not a pattern
         ((10, 20, None, None), [30, 40]),
         ((11, 13, 15, None), [17]),
         ((253, 254, None), [2]),

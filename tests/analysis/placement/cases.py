@@ -1,4 +1,4 @@
-"""Small random plans that are hard to place, and an exact solver that knows whether they fit."""
+"""Small random plans that are hard to place, and an exact solver that says if their VMs fit."""
 
 from dataclasses import replace
 from functools import cache
@@ -17,7 +17,7 @@ GROUPS = ("one", "two")
 
 
 def a_case(seed):
-    """A plan of two to six nodes that are nearly full, or a little more than full."""
+    """Return a random plan with two to six nodes that are nearly full or slightly overfull."""
     random = Random(seed)  # noqa: S311 - plans, no secrets
     names = [f"HV{at}" for at in range(1, random.randint(2, 6) + 1)]
     vms = tuple(a_random_vm(random, at, names) for at in range(random.randint(3, 20)))
@@ -67,7 +67,10 @@ def a_random_vm(random, at, names):
 
 
 def fits(plan, nodes):
-    """Whether every VM fits, by integer programming: a number per row and node."""
+    """Return whether all VMs fit on the nodes, using integer programming.
+
+    There is one variable for each combination of VM row and node.
+    """
     vms = plan.vms
     if not nodes:
         return not vms
@@ -92,7 +95,7 @@ def _at_most_one(node, chosen):
 
 
 def _most(plan, vm, node):
-    """How many VMs of a row a node may run by its name and NICs."""
+    """Return how many VMs of a row the node may run, given possible owners and dedicated NICs."""
     if vm.owners and node.name not in vm.owners:
         return 0
     if vm.dedicated_nic and vm.dedicated_nic not in [nic.name for nic in node.nics]:
@@ -101,7 +104,10 @@ def _most(plan, vm, node):
 
 
 def solved(highest, rows):
-    """Whether whole numbers up to ``highest`` keep all rows: {(row, column): factor}, low, high."""
+    """Return whether integers from zero to ``highest`` can satisfy all constraints.
+
+    Each constraint in ``rows`` is ``({(row, column): factor}, low, high)``.
+    """
     width = len(highest[0])
     starts, columns, values = [0], [], []
     for row, _, _ in rows:

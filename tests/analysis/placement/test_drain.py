@@ -1,4 +1,4 @@
-"""A node is drained to add memory: who goes where, and how long it takes."""
+"""Tests of draining a node: where its VMs migrate and how long that takes."""
 
 from dataclasses import replace
 
@@ -10,7 +10,7 @@ from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, an_in
 
 
 def cluster(*vms, memory_gib=36, speed_gbps=1, version="2016", **live_migration):
-    """Two nodes that have 4 GiB less for VMs than in total."""
+    """Return a plan with two nodes that each reserve 4 GiB of memory for the host."""
     nodes = tuple(
         a_node(
             name,
@@ -33,7 +33,7 @@ APPS = a_vm("APP", count=6, memory_gib=4)
 
 
 def test_vms_move_in_rounds_over_the_link():
-    """Each round has 8 GiB: 8 x 8.59 Gbit / 0.95 Gbit/s = 72 s."""
+    """Each round migrates 8 GiB, which takes 8 x 8.59 Gbit / 0.95 Gbit/s = 72 s."""
     plan = cluster(APPS, a_vm("DC", memory_gib=4, priority="high"), a_vm("X", memory_gib=4))
 
     found = drain_node(plan, plan.nodes[0])

@@ -1,4 +1,4 @@
-"""Sets of nodes that fail together: each group represents all its sets."""
+"""Tests of failure scenarios, which group equivalent combinations of failed nodes."""
 
 from dataclasses import replace
 from itertools import combinations
@@ -16,7 +16,7 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def fair(plan):
-    """The plan with room for one node less."""
+    """Return the plan with 30% more memory per node, to leave headroom for a node failure."""
     nodes = (replace(node, memory_gib=node.memory_gib * 1.3) for node in plan.nodes)
     return replace(plan, nodes=tuple(nodes))
 

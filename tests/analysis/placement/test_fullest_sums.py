@@ -1,4 +1,4 @@
-"""What rooms can hold at most, and clusters that are so full that it matters."""
+"""Tests of how fully VMs can fill a node's memory, and of placement on nearly full clusters."""
 
 from collections import Counter
 from itertools import product
@@ -35,7 +35,7 @@ def test_closed_nodes_and_sizes_without_a_common_measure_are_left_as_they_are():
 
 
 def test_vms_that_cannot_fill_a_node_are_proven_not_to_fit():
-    """A node of 409 GiB can use 400 GiB for VMs whose sizes are multiples of ten."""
+    """A node with 409 GiB available can use only 400 GiB if VM sizes are multiples of ten."""
     sizes = {70: 30, 40: 100, 30: 200, 20: 200}
     vms = tuple(a_vm(f"VM{gib}", memory_gib=gib, count=count) for gib, count in sizes.items())
     nodes = (a_node(f"HV{at}", memory_gib=413) for at in range(41))
@@ -50,7 +50,10 @@ def test_vms_that_cannot_fill_a_node_are_proven_not_to_fit():
 
 
 def test_795_vms_are_packed_on_14_nodes_that_are_then_98_percent_full():
-    """Each node has 920.6 GiB and room for 256 vCPUs, a sixth of both for growth."""
+    """Each node has 920.6 GiB and 256 vCPUs, and a sixth of each is reserved for growth.
+
+    The VMs fill 98% of the remaining capacity.
+    """
     demand = Counter()
     for (vcpus, mib), count in LARGE_WITH_OFF.items():
         memory = ceil(mib / 128) * PARTS_OF_A_GIB // 8

@@ -1,4 +1,4 @@
-"""Placement held against an exact solver, on small plans that are nearly full."""
+"""Tests that compare VM placement with an exact solver on small, nearly full plans."""
 
 from dataclasses import replace
 from itertools import combinations
@@ -14,7 +14,10 @@ from tests.support.placement_faults import placement_faults
 
 
 def checked(seeds):
-    """What we and the solver say: with every node up, and with the first one down."""
+    """Yield the seed, our placement and the solver's result for each random plan.
+
+    Each plan is placed twice: with all nodes up, and with the first node down.
+    """
     for seed in seeds:
         plan = a_case(seed)
         found = place_all(plan)
@@ -27,7 +30,7 @@ def checked(seeds):
 
 
 def check(seeds):
-    """No false "fits", no false proof, and hardly ever a place that was not found."""
+    """Assert that placement never wrongly claims a fit or a proof, and misses at most 1%."""
     feasible = missed = 0
     for seed, found, fitting in checked(seeds):
         placed = not found.not_placed
@@ -41,7 +44,7 @@ def check(seeds):
 @pytest.mark.slow
 @pytest.mark.parametrize("failures", [1, 2])
 def test_the_worst_case_is_the_worst_of_all(failures):
-    """Skipped failures, of identical nodes or smaller than others, do not change the result."""
+    """Skipping the failures of identical or smaller nodes does not change the result."""
     for seed in range(60):
         plan = replace(a_case(seed), storage=Storage(type="iscsi"))
         found = placement_tolerance(plan, failures)

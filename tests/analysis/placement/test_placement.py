@@ -1,4 +1,4 @@
-"""Placement of VMs: worked examples that a reader can repeat."""
+"""Tests of VM placement, using examples that are small enough to verify by hand."""
 
 from planner.analysis.placement import place_after_failure, place_all
 from planner.schema import CapacityPolicy
@@ -6,7 +6,7 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def two_nodes(*vms, **values):
-    """Two nodes with 40 GiB each, of which 36 are left for VMs (2008 R2: no CSV cache)."""
+    """Return a plan with two 40 GiB nodes, each with 36 GiB for VMs (2008 R2: no CSV cache)."""
     nodes = (a_node("HV01", memory_gib=40), a_node("HV02", memory_gib=40))
     return a_plan(*nodes, vms=vms, windows_server="2008r2", **values)
 
@@ -54,7 +54,10 @@ def test_a_missing_memory_is_no_pass():
 
 
 def test_others_move_aside_only_as_far_as_needed():
-    """12 GiB each: 8 on one node, 4 and 4 on each of the others, of which one has to go."""
+    """One 4 GiB VM must migrate to make space for the 8 GiB VM of the failed node.
+
+    Each node has 12 GiB for VMs. One runs the 8 GiB VM, and the other two run two 4 GiB VMs each.
+    """
     nodes = (a_node(f"HV{at}", memory_gib=16) for at in (1, 2, 3))
     vms = (a_vm("BIG", memory_gib=8), a_vm("APP", count=4, memory_gib=4))
     plan = a_plan(*nodes, vms=vms, windows_server="2016")
@@ -68,7 +71,7 @@ def test_others_move_aside_only_as_far_as_needed():
 
 
 def test_a_search_that_leads_nowhere_has_an_end():
-    """VMs of 100 sizes, three on a node, with hardly any free capacity."""
+    """The VMs come in about 100 sizes, three per node, and leave almost no free capacity."""
     vms = tuple(a_vm(f"VM{at}", memory_gib=10 + at * 7 % 101 / 10) for at in range(180))
     room = sum(vm.memory_gib for vm in vms) / 60 + 0.01
     nodes = (a_node(f"HV{at}", memory_gib=room + 4) for at in range(60))

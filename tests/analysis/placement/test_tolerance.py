@@ -1,4 +1,4 @@
-"""Tolerated node failures: worked examples, and the command for them."""
+"""Tests of whether VMs fit after node failures, and of the ``capacity`` command's output."""
 
 import json
 from dataclasses import replace
@@ -12,14 +12,14 @@ from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm
 
 
 def cluster(*memories_gib, vms, **policy):
-    """Nodes that have 4 GiB less for VMs than in total (2016: no CSV cache)."""
+    """Return a plan whose nodes each reserve 4 GiB for the host (2016: no CSV cache)."""
     nodes = (a_node(f"HV{at}", memory_gib=gib) for at, gib in enumerate(memories_gib, start=1))
     capacity = CapacityPolicy(host_reserve_gib=4, **policy)
     return a_plan(*nodes, vms=vms, windows_server="2016", capacity=capacity)
 
 
 def test_the_sum_fits_but_no_vm_of_that_size_does():
-    """12 GiB are free on each of two nodes, but three VMs of 8 GiB need 24 GiB."""
+    """Two remaining nodes have 12 GiB each, 24 GiB in total, but hold only two 8 GiB VMs."""
     plan = cluster(16, 16, 16, vms=(a_vm("DB", count=3, memory_gib=8),))
 
     found = placement_tolerance(plan)

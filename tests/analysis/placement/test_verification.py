@@ -1,4 +1,4 @@
-"""The verifier finds every error of a placement."""
+"""Tests that ``placement_faults`` detects each kind of invalid VM placement."""
 
 import pytest
 
@@ -11,7 +11,7 @@ HOSTS = {"A": "HV01", "B": "HV01", "C": "HV02"}
 
 
 def plan_of(a=None, b=None, **values):
-    """Two nodes with 36 GiB for VMs each (2016: no CSV cache), and three VMs."""
+    """Return a plan with three VMs and two nodes of 36 GiB usable (2016: no CSV cache)."""
     nodes = [a_node(f"HV0{at}", memory_gib=40, sockets=1, cores_per_socket=8) for at in (1, 2)]
     vms = (
         a_vm("A", **{"memory_gib": 18, "vcpus": 4, **(a or {})}),

@@ -1,4 +1,7 @@
-"""Votes over time: fact QRM-08's matrix cell by cell, and what each version makes of a split."""
+"""Tests of dynamic quorum and of cluster partitions in each Windows Server version.
+
+They include every cell of Microsoft's failure matrix (fact QRM-08).
+"""
 
 from itertools import combinations
 
@@ -26,7 +29,7 @@ def a_side(*numbers, witness=True):
 
 
 def in_words(answers):
-    """Yes where no choice of the cluster or of the failure stops it, no where each does."""
+    """Return "yes" if the cluster survives in every outcome, "no" if in none, else "50:50"."""
     if None not in answers:
         return "yes"
     return "no" if answers == {None} else "50:50"
@@ -127,7 +130,7 @@ def test_static_votes_are_never_recounted():
 
 
 def down_to_one(nodes, witness, version):
-    """The votes of the last node, after the others failed one by one."""
+    """Return the votes that remain after all nodes but one have failed, one at a time."""
     votes = a_cluster(nodes, witness, version)
     for left in range(nodes - 1, 0, -1):
         side = a_side(*range(1, left + 1))

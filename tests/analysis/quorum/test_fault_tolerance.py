@@ -1,4 +1,7 @@
-"""Every set of failures compared with an independent model: weights by node, and every choice."""
+"""Tests that compare quorum results with an independent model for every set of failures.
+
+The model gives each node a vote weight and tries every choice that the cluster can make.
+"""
 
 from itertools import product
 
@@ -26,7 +29,7 @@ def a_counting(nodes, witness, version, **values):
 
 
 def weights(up, members, version):
-    """Every way in which a cluster of these members may set its weights."""
+    """Return every assignment of vote weights that the cluster may choose for these members."""
     nodes = [member for member in members if member != WITNESS]
     live = [node for node in nodes if node in up]
     if version == "2008r2":
@@ -51,7 +54,10 @@ def runs(up, weight):
 
 
 def fates_in_a_row(members, version):
-    """Walk through every order of failures and every choice of the cluster, forwards."""
+    """Map each set of surviving members to whether the cluster runs after sequential failures.
+
+    Every failure order and every choice of weights is tried, so each value is a set of outcomes.
+    """
     ends = {frozenset(members): {True}}
     for size in range(len(members), 0, -1):
         for up in [each for each in ends if len(each) == size]:
@@ -75,7 +81,7 @@ def fates_at_once(members, version):
 
 
 def checked(ends, members):
-    """The results by the number of the failed set."""
+    """Encode the outcomes as ``ClusterFate`` bytes, indexed by the bitmask of failed members."""
     fate = {
         (True,): ClusterFate.RUNS,
         (False,): ClusterFate.STOPS,

@@ -1,4 +1,4 @@
-"""Worked cases of Microsoft's page "Understanding cluster and pool quorum"."""
+"""Tests of pool quorum against Microsoft's "Understanding cluster and pool quorum" examples."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Consecutive failures: the running partition, its description, and missing values."""
+"""Tests of the quorum simulator: surviving partitions, step descriptions and assumptions."""
 
 from itertools import permutations
 

@@ -1,4 +1,4 @@
-"""The witness advised: its kind, its place, and that no rule objects to it."""
+"""Tests of the recommended quorum witness type and the explanation that comes with it."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""The commands that a Windows version has, with their parameters, as far as scripts use them."""
+"""The PowerShell cmdlets and parameters that the build scripts use, by Windows Server version."""
 
 import json
 from pathlib import Path
@@ -6,8 +6,8 @@ from pathlib import Path
 USED = json.loads(
     (Path(__file__).parent.parent.parent / "data" / "cmdlets-used.json").read_text(encoding="utf-8")
 )["versions"]
-# PowerShell's own commands with the parameters used, which the reference of the modules leaves out.
-# All of them, parameters included, are there since PowerShell 2.0 unless SINCE_3 says otherwise.
+# Built-in PowerShell cmdlets and the parameters that the scripts use. Microsoft's module reference
+# does not cover them. All have existed since PowerShell 2.0 unless they are listed in SINCE_3.
 OWN = {
     "Add-Computer": "Credential DomainName OUPath",
     "ConvertFrom-Csv": "Delimiter",
@@ -59,7 +59,7 @@ OWN = {
     "Write-Verbose": "",
     "Write-Warning": "",
 }
-# What only Get-ClusterReport.ps1 uses, with PowerShell 4.0.
+# Cmdlets used only by Get-ClusterReport.ps1, which runs on PowerShell 4.0.
 FOR_REPORTS = {
     "Confirm-SecureBootUEFI": "",
     "Get-CimInstance": "ClassName Namespace",
@@ -78,7 +78,8 @@ SINCE_3 = {
     ("Import-PfxCertificate", ""),
 }
 COMMON_PARAMETERS = {"Confirm", "ErrorAction", "ErrorVariable"}
-# Commands that the reference has for some versions alone, and why each of them is known.
+# Cmdlets that Microsoft's reference lists for only some versions, each with the reason it is
+# allowed.
 ELSEWHERE = {
     # The ActiveDirectory module runs on the domain controller, whatever version the nodes have.
     "New-ADComputer": "Enabled Name Path",
@@ -89,12 +90,13 @@ ELSEWHERE = {
     "Uninstall-WindowsFeature": "Name Restart",
     "Get-WindowsFeature": "",
 }
-# Named by Microsoft's concept pages alone; the scripts say so.
+# Parameters that only Microsoft's conceptual documentation mentions. The scripts point this out.
 UNLISTED = {
     ("Set-ClusterQuorum", "Credential"),
     ("Set-VMProcessor", "CompatibilityForMigrationMode"),
 }
-# What the modules of Windows Server 2008 R2 have, from general knowledge: no reference covers them.
+# Cmdlets in Windows Server 2008 R2. This list is from general knowledge, because no reference
+# covers these modules.
 IN_2008R2 = {
     "Add-ClusterDisk": "",
     "Add-ClusterSharedVolume": "Name",
@@ -137,7 +139,7 @@ def of(table, cmdlet, parameter):
 
 
 def commands_of(version):
-    """All commands of a version, each with its parameters."""
+    """Map each known cmdlet of a Windows Server version to its space-separated parameters."""
     later = (OWN, FOR_REPORTS, ELSEWHERE, USED.get(version, {}))
     tables = (OWN, IN_2008R2) if version == "2008r2" else later
     found = {name: parameters for table in tables for name, parameters in table.items()}

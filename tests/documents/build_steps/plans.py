@@ -1,4 +1,4 @@
-"""Plans that together reach the choices of the build steps, for every Windows Server version."""
+"""Sample plans that together cover the build step variants for every Windows Server version."""
 
 from dataclasses import replace
 
@@ -20,7 +20,10 @@ def of_version(plan, version):
 
 
 def all_plans(version):
-    """Examples and designs as they are for a version, and some that they leave out."""
+    """Yield every example and sample design, converted to the given Windows Server version.
+
+    Also yield variants that cover missing cases, such as a workgroup, LBFO teams or Server Core.
+    """
     for plan in (*map(read, NAMES), *(build() for build in DESIGNS.values())):
         yield of_version(plan, version)
     small = of_version(read("s2d-4node-2022"), version)
@@ -36,7 +39,7 @@ def all_plans(version):
 
 
 def fibre_channel(plan):
-    """Virtual SANs with a VM on them, and a host adapter for SMB."""
+    """Return the plan with a virtual SAN, a VM attached to it, and an extra host interface."""
     nodes = tuple(
         replace(
             node,

@@ -1,8 +1,9 @@
-"""A small tokenizer made from the character classes of PowerShell.
+"""A small PowerShell tokenizer based on the language's character classes.
 
-It is stricter than the shell: a token that is no value keeps its text, so that two texts have
-equal tokens only where they differ in values alone. ``glued`` says that nothing stands before
-the token: in PowerShell ``'a''b'`` and ``'a' 'b'`` are not the same.
+It is stricter than PowerShell itself. Every token except a literal value keeps its text, so two
+scripts produce equal tokens only if they differ in literal values alone. ``glued`` is true if no
+whitespace precedes the token. That matters because ``'a''b'`` and ``'a' 'b'`` mean different things
+in PowerShell.
 """
 
 import re
@@ -23,12 +24,12 @@ OPERATOR = re.compile(r"&&|\|\||>>|\+=|::|\.\.|[-+*/%=!<>|&;,.(){}\[\]]|\$\(|@\(
 
 
 class BrokenError(ValueError):
-    """Text that ends inside a string or a comment."""
+    """Raised when PowerShell source ends inside an unterminated string or comment."""
 
 
 @dataclass(frozen=True)
 class Token:
-    """A token; ``value`` is separate, so that it does not count where tokens are compared."""
+    """A PowerShell token that omits literal values, so that comparisons ignore those values."""
 
     kind: str
     text: str

@@ -1,4 +1,4 @@
-"""The data file of the scripts: what it holds, and that nothing in a plan can act as code."""
+"""Tests for the build scripts' data file: its contents, and that plan text cannot inject code."""
 
 import dataclasses
 import functools
@@ -27,9 +27,10 @@ PARSER = Parser(Language(tree_sitter_powershell.language()))
 
 @functools.cache
 def free_texts(cls):
-    """Free-text fields of an object, without a notation or a list of choices.
+    """Return the names of a dataclass's free-text fields, which have no fixed format or choices.
 
-    The guest OS is left out: it is parsed, and another text may need other settings.
+    \\n``guest_os`` is excluded because it is parsed, so a different value may require different
+    settings.
     """
     hints = typing.get_type_hints(cls, include_extras=True)
     return {
@@ -43,7 +44,10 @@ def free_texts(cls):
 
 
 def changed(part, change, *, free=False):
-    """The object with every free text changed; names and references change in the same way."""
+    """Return a copy of a plan object with ``change`` applied recursively to all free text.
+
+    Names and the references to them change in the same way, so references stay valid.
+    """
     if isinstance(part, str):
         return change(part) if free else part
     if isinstance(part, tuple):
@@ -60,10 +64,12 @@ def changed(part, change, *, free=False):
 
 
 def tokens_of(plan, text):
-    """The tokens of the data of a plan in which every free text was changed to one with ``text``.
+    """Return the data file's tokens after appending ``text`` to every free-text field of a plan.
 
-    Text that no cmdlet can take is ``$null``. A line end and a semicolon both part two values.
-    VMs with such a name are left out, so that these plans have none.
+    Strings and ``$null`` both count as ``"value"``, because text that no cmdlet accepts is written
+    as ``$null``. Newlines and semicolons are dropped, because both only separate values. If
+    ``text`` is unusable in a name, the plan's VMs are removed first, because the data file omits
+    VMs with such names.
     """
     plan = plan if is_usable(text) else dataclasses.replace(plan, vms=())
     found = powershell(data_file(changed(plan, lambda old: f"x{old}x{text}")))

@@ -1,4 +1,4 @@
-"""How the build steps name a port."""
+"""Tests for how the build steps format port descriptions, numbers and disk names."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The steps that Build-node.ps1 goes through."""
+"""Tests for the list of build steps that ``Build-node.ps1`` runs."""
 
 from planner import plan_json
 from planner.documents.build_steps import steps

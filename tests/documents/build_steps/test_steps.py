@@ -1,4 +1,4 @@
-"""The build steps: each once, with what people need to do it."""
+"""Tests for the order, numbering and instructions of the build steps."""
 
 from dataclasses import replace
 

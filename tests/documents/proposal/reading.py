@@ -1,4 +1,4 @@
-"""Reads the output of the writers back: the texts of HTML, Word and Excel."""
+"""Helpers that read the text back from generated HTML, Word and Excel documents."""
 
 import io
 import re
@@ -17,12 +17,12 @@ PIXEL = bytes.fromhex(
 
 
 def plain(text):
-    """A text as it may be compared: cleaned, and every run of blanks as one."""
+    """Normalize text for comparison by removing control characters and collapsing whitespace."""
     return re.sub(r"\s+", " ", printable_text(text)).strip()
 
 
 class Html(HTMLParser):
-    """The texts, the elements and the attributes of a page."""
+    """An HTML parser that collects a page's text, tag names and attribute names."""
 
     def __init__(self, page):
         super().__init__()
@@ -39,12 +39,15 @@ class Html(HTMLParser):
 
 
 def no_pictures(svgs, _width):
-    """Draw nothing, which is fast."""
+    """Return a one-pixel PNG for each SVG, so that tests can skip slow diagram rendering."""
     return [PIXEL for _ in svgs]
 
 
 def word_text(data):
-    """All text of a Word document, a line for each paragraph; fields and links are none."""
+    """Return the text of each paragraph in a Word document.
+
+    Also assert that the body contains no hyperlinks, fields or embedded objects.
+    """
     document = docx.Document(io.BytesIO(data))
     body = document.element.body
     for kind in ("w:hyperlink", "w:instrText", "w:fldSimple", "w:object"):
@@ -58,7 +61,7 @@ def _pieces(paragraph):
 
 
 def sheet(data):
-    """The only sheet of a workbook twice: with its formulas, and with their results."""
+    """Return a workbook's only sheet twice: once with formulas and once with their results."""
     return [
         openpyxl.load_workbook(io.BytesIO(data), data_only=results).active
         for results in (False, True)

@@ -1,4 +1,4 @@
-"""Whatever a plan leaves open or gets wrong, a proposal of it can be written."""
+"""Tests that a proposal can be generated even for incomplete or invalid plans."""
 
 import pytest
 
@@ -13,7 +13,7 @@ INFO = DocumentInfo(made_on="2026-12-22")
 
 
 def written(plan):
-    """The proposal in spite of all obstacles, which are another test's business."""
+    """Return the text of a proposal for the plan, ignoring any issues that would block it."""
     plans = {"A": plan, "B": plan}
     return Html(document_html(document(prepare(offer_for(plans), plans, INFO), INFO))).text
 

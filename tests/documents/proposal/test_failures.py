@@ -12,7 +12,7 @@ from tests.support.builders import example
 
 
 def told(plan):
-    """What fails, what people notice, and when all is well again."""
+    """Map each failure scenario in the proposal to its impact and recovery time texts."""
     facts = Facts(plan, check(plan), date(2026, 12, 22), date(2027, 4, 2))
     return {
         what_fails(line): (noticed(line.outcome, facts, at_worst=line.is_worst), back(line))

@@ -1,4 +1,4 @@
-"""Every proposal has a reasonable length."""
+"""Tests for the page count of proposal PDFs and for the comparison of options."""
 
 import re
 

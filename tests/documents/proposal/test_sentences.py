@@ -1,4 +1,4 @@
-"""Each sentence of a proposal rests on a value of its plan or on an analysis."""
+"""Tests that each statement in a proposal is backed by a plan value or an analysis result."""
 
 import re
 from dataclasses import replace
@@ -34,7 +34,7 @@ LOCAL = {"storage": "S2D"}
 
 
 def sections(plans, info=INFO, **changes):
-    """The text of each section by its title; that of page 1 is ""."""
+    """Return the text of each proposal section by title; the first page has an empty title."""
     plans = plans if isinstance(plans, dict) else {"A": plans}
     made = document(prepare(replace(offer_for(plans), **changes), plans, info), info)
     return {
@@ -48,7 +48,7 @@ def text(plans, **changes):
 
 
 def test_prices_outside_the_total_have_the_decimals_of_those_in_it():
-    """All of them are in one column for the reader."""
+    """The reader sees optional and included prices as a single column."""
     plans = {"A": example("iscsi-2node-2025")}
     offer = offer_for(plans)
     training = Price(group="services", name="Training", unit_price_cents=1_250_000, optional=True)
@@ -65,7 +65,7 @@ def test_prices_outside_the_total_have_the_decimals_of_those_in_it():
 
 
 def test_options_without_names_are_named_by_what_tells_them_apart(assumed):
-    """The client selects one by its name; without any difference a letter has to do."""
+    """The client selects an option by name. Identical options keep just their letter."""
     local, fewer = (quick_start({**ANSWERS, **each}) for each in (LOCAL, {"nodes": 2}))
 
     def names(*plans, first=None):
@@ -82,7 +82,7 @@ def test_options_without_names_are_named_by_what_tells_them_apart(assumed):
 
 @pytest.fixture(scope="module")
 def assumed():
-    """A quick start, which assumes most of its values."""
+    """Return a quick start plan, in which most values are assumptions."""
     return quick_start(ANSWERS)
 
 

@@ -1,4 +1,4 @@
-"""The structure of a printed proposal, against the statements that hold for build plans."""
+"""Tests that a proposal PDF passes the same PDF/UA structure checks as a build plan."""
 
 import io
 
@@ -13,7 +13,7 @@ from tests.documents.tagged import Tagged
 from tests.support.builders import example
 from tests.support.offers import offer_for
 
-# A proposal has no contents and no attached plan.
+# A proposal has no table of contents and no attached plan.
 OF_BUILD_PLANS = ("attaches_the_plan_alone", "lists_in_its_contents_what_it_bookmarks")
 
 

@@ -1,4 +1,4 @@
-"""User input stays text, in every format."""
+"""Tests that user input is written as plain text in HTML, Word and Excel proposals."""
 
 import re
 from dataclasses import fields, is_dataclass
@@ -35,7 +35,7 @@ def prepared(offer):
 
 
 def typed(offer):
-    """The texts that a proposal prints wherever they are: in lists that it never leaves out."""
+    """Yield the user-entered texts of an offer that the proposal always prints."""
     parts = (offer.goals, offer.duties, offer.assumptions, offer.exclusions, offer.questions)
     yield from filter(str.strip, map(plain, _texts((*parts, offer.terms))))
     yield from (plain(line.name) for line in price_lines(offer) if line.quantity(offer.best))

@@ -18,7 +18,7 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def a_cluster(*memory_gib, vms=(), version="2016", **policy):
-    """Nodes that keep 8 GiB each."""
+    """Return a plan with one node per memory size, and a host memory reserve of 8 GiB."""
     nodes = (a_node(f"HV{at:02}", memory_gib=each) for at, each in enumerate(memory_gib, 1))
     capacity = CapacityPolicy(**{"host_reserve_gib": 8, **policy})
     return a_plan(*nodes, windows_server=version, vms=vms, capacity=capacity)

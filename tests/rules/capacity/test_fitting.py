@@ -4,7 +4,10 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def cluster(*vms, nodes=3, memory_gib=14, limit=None, growth=0, enforced=None):
-    """Nodes that give VMs 10 GiB each (2016: no CSV cache)."""
+    """Return a plan whose nodes each have 10 GiB of memory for VMs by default.
+
+    The plan uses Windows Server 2016, so that no memory goes to the CSV cache.
+    """
     return a_plan(
         *(
             a_node(f"HV{at}", memory_gib=memory_gib, sockets=1, cores_per_socket=4)

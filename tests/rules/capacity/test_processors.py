@@ -10,7 +10,7 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def a_cluster(*cores, vms=(), version="2019", **policy):
-    """Nodes of one socket, with two threads for each core."""
+    """Return a plan with one single-socket node per core count, with two threads per core."""
     nodes = (
         a_node(f"HV{at:02}", sockets=1, cores_per_socket=each, threads_per_core=2)
         for at, each in enumerate(cores, 1)

@@ -10,7 +10,7 @@ from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk
 
 
 def over_two_sites(memory_gib, failures=1, sites=("A", "A", "B", "B"), **values):
-    """Nodes with 96 GiB for VMs, and four such VMs."""
+    """Return a two-site plan with 96 GiB for VMs per node, and four VMs of ``memory_gib`` each."""
     nodes = (
         a_node(f"HV{at}", site=site, memory_gib=101)  # less 4 for the host, 1 for the CSV cache
         for at, site in enumerate(sites)
@@ -44,7 +44,7 @@ def test_memory_for_the_failure_of_a_site(plan, expected):
 
 
 def with_memory(gib, *, disk=600, size=1000, nodes=3, growth=10, **vm):
-    """Nodes of equal memory, of which one may fail, and ten VMs on one volume."""
+    """Return an N+1 plan with ``gib`` of memory per node and, by default, ten VMs on one volume."""
     vm = {"count": 10, "memory_gib": 8, **vm}
     return a_plan(
         *(a_node(f"HV{number:02}", memory_gib=gib) for number in range(nodes)),

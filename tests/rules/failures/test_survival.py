@@ -19,9 +19,10 @@ ISCSI = example("iscsi-6node-2022")
 
 
 def with_switches(**values):
-    """The plan with a value for each of its switches: those of the LAN, then those of the SAN.
+    """Return the iSCSI example plan with the given field values set on its switches.
 
-    Its array has another one.
+    Each keyword holds one value per switch, with the LAN switches before the SAN switches. The
+    array is placed in a separate rack.
     """
     switches = ISCSI.switches
     for field, given in values.items():
@@ -77,7 +78,7 @@ def test_one_feed_asks_whether_redundant_parts_share_it(plan, expected):
     ],
 )
 def test_a_feed_counts_where_the_cluster_goes_on_without_traffic(feeds, expected):
-    """The nodes see each other over cables of their own, so the cluster itself does not stop."""
+    """The nodes are cabled directly to each other, so the cluster itself keeps running."""
     plan = DESIGNS["switchless_2022"]()
     switches = (replace(s, power_feeds=f) for s, f in zip(plan.switches, feeds, strict=True))
 
@@ -86,7 +87,7 @@ def test_a_feed_counts_where_the_cluster_goes_on_without_traffic(feeds, expected
 
 @pytest.mark.parametrize("order", [1, -1])
 def test_a_stack_over_two_sites_is_checked_the_same_in_any_order(order):
-    """It has a home in both, so neither site is cut off from it by standing elsewhere."""
+    """The stack has a member at each site, so it must not count as remote from either site."""
     nodes = (
         a_node(name, site="A", nics=(a_nic(switch=switch),), interfaces=(an_interface("LAN"),))
         for name, switch in (("HV01", "SW1"), ("HV02", "SW2"))

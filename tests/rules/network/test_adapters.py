@@ -92,7 +92,7 @@ def test_slow_iscsi_link_does_not_apply_without_iscsi():
 
 
 def two_nodes(first, second):
-    """Two nodes that meet N over a team of NICs with these speeds."""
+    """Return a plan whose two nodes connect to network N through NIC teams with these speeds."""
     nodes = [
         a_node(
             name,
@@ -197,7 +197,7 @@ def test_slow_cluster_link_does_not_apply_without_heartbeat():
 
 
 def named(*names):
-    """Nodes HV01, HV02 and so on that meet N over a NIC of this name."""
+    """Return a plan with one node per NIC name, each connected to network N through that NIC."""
     nodes = [
         a_node(f"HV{at:02}", nics=(a_nic(name),), interfaces=(an_interface("N", name),))
         for at, name in enumerate(names, 1)

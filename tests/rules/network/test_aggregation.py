@@ -13,7 +13,7 @@ NIC2 = "nodes/HV01/nics/NIC2"
 
 
 def teamed(*nics, kind="lbfo", mode="lacp", stacked=None, **values):
-    """HV01 with these values for NIC1, NIC2 and so on, all in T1."""
+    """Return a plan whose node HV01 has one NIC per dict in ``nics``, all in team T1."""
     members = tuple(a_nic(f"NIC{at}", team="t1", **nic) for at, nic in enumerate(nics, 1))
     switches = (a_switch("SW1", stacked_with=stacked), a_switch("SW2"))
     teams = (NicTeam(name="T1", kind=kind, mode=mode),)

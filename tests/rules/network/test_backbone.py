@@ -11,7 +11,7 @@ from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interfac
 
 
 def a_server(*nics, name="HV01", network=None, media="hdd"):
-    """A node whose NICs each meet a storage network of their own, or all the one that is named."""
+    """Return a node with each NIC on its own storage network, or all on ``network`` if given."""
     rows = tuple(an_interface(network or f"S-{nic.name}", nic.name) for nic in nics)
     return a_node(name, nics=nics, interfaces=rows, drives=(Drive(name="D", media=media),))
 

@@ -16,7 +16,7 @@ from tests.support.builders import (
 
 
 def cabled(first, second):
-    """NIC1 of HV01 and HBA1 of HV02, each with its switch and port."""
+    """Return a plan with NIC1 of HV01 and HBA1 of HV02 cabled to the given (switch, port) pairs."""
     nic = a_nic(switch=first[0], switch_port=first[1])
     hba = an_hba(switch=second[0], switch_port=second[1])
     nodes = (a_node("HV01", nics=(nic,)), a_node("HV02", hbas=(hba,)))
@@ -46,7 +46,10 @@ def test_port_taken_twice_compares_switch_and_port(plan, expected):
 
 
 def on_port_7(nodes=(), **ports):
-    """Devices on port 7 of SW1; ``ports`` are the controller and network of array ports."""
+    """Return a plan with ``nodes`` and an array whose ports all connect to port 7 of SW1.
+
+    \\n``ports`` maps the name of each array port to its (controller, network).
+    """
     targets = (
         ArrayPort(name=name, switch="SW1", switch_port="7", controller=side, network=network)
         for name, (side, network) in ports.items()

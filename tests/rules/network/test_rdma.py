@@ -15,7 +15,7 @@ NIC1 = "nodes/HV01/nics/NIC1"
 
 
 def over(*kinds, purpose="smb"):
-    """Nodes HV01, HV02 and so on that meet N over a NIC with this kind of RDMA."""
+    """Return a plan with one node per RDMA type in ``kinds``, each connected to network N."""
     nodes = [
         a_node(f"HV{at:02}", nics=(a_nic("NIC1", rdma=kind),), interfaces=(an_interface("N"),))
         for at, kind in enumerate(kinds, 1)

@@ -164,7 +164,7 @@ def test_too_few_addresses_counts_what_is_on_the_network(plan, expected):
 
 
 def with_cluster_addresses(*dhcp, addressing="static", address="10.0.{}.9"):
-    """A network for each value of ``dhcp``, and an address of the cluster on each."""
+    """Return a plan with one network per ``dhcp`` value and a cluster address on each network."""
     networks = tuple(
         a_network(f"N{at}", "management", subnet=f"10.0.{at}.0/24", dhcp=each)
         for at, each in enumerate(dhcp)

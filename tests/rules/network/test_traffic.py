@@ -22,7 +22,7 @@ ISCSI = "networks/iSCSI"
 
 
 def iscsi_plan(*purposes, heartbeat_via="NIC2", **values):
-    """Two nodes with LAN on NIC1, Heartbeat on NIC2 and iSCSI on NIC3."""
+    """Return a plan with two nodes that have LAN on NIC1, Heartbeat on NIC2 and iSCSI on NIC3."""
     nodes = [
         a_node(
             name,

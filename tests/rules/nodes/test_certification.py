@@ -20,7 +20,7 @@ def refused(windows_server=None):
 
 
 def a_certified_plan(*, node=None, nic=None, hba=None, array=None, **values):
-    """One of everything, all certified for 2019 except for the given ones."""
+    """Return a plan with one server, NIC, HBA and array, by default all certified for 2019."""
     good = certified("2019")
     server = a_node(
         certification=node or good,
@@ -43,7 +43,7 @@ PARTS = pytest.mark.parametrize(
 
 
 def findings(plan):
-    """What the three rules say, by rule."""
+    """Return the findings of the three certification rules, as one list per rule."""
     return (
         list(not_certified(plan)),
         list(certified_for_another_version(plan)),

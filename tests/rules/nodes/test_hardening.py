@@ -6,7 +6,7 @@ from tests.support.builders import a_nic, a_node, a_plan
 
 
 def found(version, *hardening, rdma="roce_v2"):
-    """The rules about hardening that find something."""
+    """Return the IDs, without their prefix, of the hardening rules that report a finding."""
     node = a_node(nics=(a_nic(rdma=rdma),))
     plan = a_plan(node, windows_server=version, host=Host(hardening=hardening))
     return {

@@ -13,7 +13,7 @@ from tests.support.builders import a_node, a_plan, storage
 
 
 def a_pair(**second):
-    """The values of a plan, and the overrides of the second of two nodes."""
+    """Return the nodes HV01 and HV02, with the field values in ``second`` applied to HV02."""
     return a_node("HV01"), a_node("HV02", **second)
 
 

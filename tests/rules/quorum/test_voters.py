@@ -12,7 +12,7 @@ NAMES = ("HV01", "HV02", "HV03", "HV04", "HV05")
 
 
 def voting(nodes, *no_vote, witness="none", failures=1, dynamic=False, **values):
-    """A plan with this many nodes of which the named ones have no vote."""
+    """Return a plan with ``nodes`` nodes, of which those named in ``no_vote`` have no vote."""
     quorum = Quorum(witness=Witness(type=witness), no_vote=no_vote, dynamic_quorum=dynamic)
     policy = CapacityPolicy(node_failures_to_tolerate=failures)
     return a_plan(*map(a_node, NAMES[:nodes]), quorum=quorum, capacity=policy, **values)

@@ -10,7 +10,7 @@ NEEDS = "it needs two sites with the same number, up to 8 each"
 
 
 def a_campus(*sites, media="ssd"):
-    """A plan with one node for each site that is named."""
+    """Return a Storage Spaces Direct plan with one node for each entry in ``sites``."""
     drives = (Drive(name="D", media=media),)
     nodes = (a_node(f"HV{at:02}", site=site, drives=drives) for at, site in enumerate(sites))
     all_sites = tuple(Site(name=name) for name in ("A", "B", "C"))

@@ -76,7 +76,7 @@ def test_small_cache(cache, capacity, expected):
     ids=["memory before flash", "memory before disks", "32 GB", "16 GB", "size open"],
 )
 def test_unsuited_cache(cache, capacity, found):
-    """Microsoft, "Storage Spaces Direct hardware requirements", on cache devices."""
+    """The cache limits come from Microsoft's "Storage Spaces Direct hardware requirements"."""
     plan = on_pool(a_drive(*cache), a_drive(*capacity))
     plan = replace(plan, nodes=(*plan.nodes, a_node("HV02")))
 

@@ -85,7 +85,10 @@ def test_too_few_drives(fitted, expected):
 
 
 def cabled(*ends):
-    """Three servers with Storage Spaces Direct, a network and a cable for each pair of ends."""
+    """Return a three-node Storage Spaces Direct plan with direct cables between nodes.
+
+    Each pair of node numbers in ``ends`` gets one cable and its own network.
+    """
     servers = []
     for at in (1, 2, 3):
         mine = [f"{one}-{other}" for one, other in ends if at in (one, other)]

@@ -7,7 +7,7 @@ from tests.support.builders import a_node, a_plan, an_array, an_hba, storage
 
 
 def on_sas(*ports, nodes=2, hbas=1, switch=None):
-    """A plan of so many nodes with so many SAS ports each, and arrays with so many ports."""
+    """Return a SAS plan with one array per port count in ``ports`` and ``hbas`` HBAs per node."""
     fitted = tuple(an_hba(f"H{at}", kind="sas") for at in range(hbas))
     arrays = tuple(
         an_array(

@@ -84,7 +84,7 @@ def test_volume_without_reserve(size_gib, expected):
 
 
 def on_array(usable_gib, size_gib, *reserves):
-    """An array with a volume of this size for each snapshot reserve in percent."""
+    """Return a plan whose array has one volume of ``size_gib`` per snapshot reserve (percent)."""
     volumes = tuple(
         a_volume(f"CSV0{at}", size_gib=size_gib, snapshot_reserve_percent=each)
         for at, each in enumerate(reserves, 1)

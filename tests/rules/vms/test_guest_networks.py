@@ -42,7 +42,7 @@ def test_beside_iscsi_finds_guests_on_its_switch(plan, expected):
 
 
 def managed_at(first, second, purpose="management"):
-    """HV01 and HV02, each with an address on a network of its own site."""
+    """Return a plan with HV01 and HV02 at the given IP addresses, each on its own network."""
     nodes = [
         a_node(name, interfaces=(an_interface(f"LAN-{name}", address=address),))
         for name, address in (("HV01", first), ("HV02", second))

@@ -85,7 +85,10 @@ def test_virtual_fibre_channel_without_hba(nodes, expected):
 
 
 def dedicated(nic="Extra", second=("LAN", "extra"), **values):
-    """HV01 with the NICs LAN and Extra, HV02 with the given ones."""
+    """Return a plan with a VM whose dedicated NIC is ``nic``.
+
+    HV01 has the NICs LAN and Extra, and HV02 has the NICs named in ``second``.
+    """
     nodes = (
         a_node("HV01", nics=(a_nic("LAN"), a_nic("Extra"))),
         a_node("HV02", nics=tuple(map(a_nic, second))),

@@ -3,7 +3,7 @@ import pytest
 
 @pytest.fixture
 def letters(mailoutbox, django_capture_on_commit_callbacks):
-    """Send what an action writes; give the e-mails of it."""
+    """Return a function that runs an action and returns the emails it sends on commit."""
 
     def after(action):
         seen = len(mailoutbox)

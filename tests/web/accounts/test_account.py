@@ -1,4 +1,4 @@
-"""What people do with their own accounts: address, password, second factor, sessions."""
+"""Tests for managing one's own account: email address, password, second factor and sessions."""
 
 import re
 import time
@@ -32,13 +32,13 @@ def link_in(email):
 
 
 def confirm(client, answer):
-    """Give the password where a page asks for it first; return what comes then."""
+    """Follow a redirect to reauthentication, enter the password and return the next page."""
     assert answer.status_code == 302
     assert answer["Location"].startswith("/account/confirm/")
     return client.post(answer["Location"], {"password": PASSWORD}, follow=True)
 
 
-# A forgotten password
+# Password reset
 
 
 def test_forgotten_password_is_set_anew_by_a_mailed_link(client, alice, letters):
@@ -87,7 +87,7 @@ def test_forgotten_password_of_a_suspended_account_is_not_set_anew(client, alice
     assert letters(lambda: client.post("/account/forgotten/", {"email": alice.email})) == []
 
 
-# The address
+# Email address
 
 
 def test_another_address_counts_once_its_email_is_answered(sign_in, alice, letters):
@@ -138,7 +138,7 @@ def code_now(secret, steps=0):
 
 @pytest.fixture
 def secret(sign_in, alice):
-    """Alice's authenticator app, connected as she would do it."""
+    """Set up Alice's authenticator app through the web pages and return its TOTP secret."""
     client = sign_in(alice)
     page = confirm(client, client.get("/account/app/"))
     secret = page.context["form"].secret
@@ -225,19 +225,19 @@ def test_another_key_of_the_server_opens_no_second_factor(secret, alice, setting
     assert client.post("/account/code/", {"code": code_now(secret)}).status_code == 200
 
 
-# Where one is signed in
+# Sessions
 
 
 def test_sessions_are_listed_and_end_one_by_one_or_all(alice):
     here, there, anywhere = Client(), Client(headers={"User-Agent": "Firefox/1 Windows"}), Client()
     for browser in (here, there, anywhere):
         sign_in_with_password(browser, alice.email)
-    assert here.head("/account/sessions/").status_code == 200  # looking needs no password
+    assert here.head("/account/sessions/").status_code == 200  # viewing needs no password
     page = here.get("/account/sessions/")
     rows = {words: row for row, words, _ in page.context["sessions"]}
 
     other = f"/account/sessions/{rows['Firefox on Windows'].pk}/end/"
-    confirm(here, here.post(other))  # which then does what was asked
+    confirm(here, here.post(other))  # confirming replays the POST
     after_one = [browser.get("/plans/").status_code for browser in (here, there, anywhere)]
     here.post("/account/sessions/")
     after_all = [browser.get("/plans/").status_code for browser in (here, there, anywhere)]
@@ -249,7 +249,7 @@ def test_sessions_are_listed_and_end_one_by_one_or_all(alice):
 
 @pytest.mark.parametrize(
     ("hours_between", "times", "ends"),
-    [(11, 3, False), (13, 1, True), (11, 31, True)],  # used, left alone, older than 14 days
+    [(11, 3, False), (13, 1, True), (11, 31, True)],  # active, idle, older than 14 days
 )
 def test_session_ends_when_it_is_not_used_and_after_its_longest_time(
     sign_in, alice, monkeypatch, hours_between, times, ends
@@ -345,14 +345,14 @@ def test_no_cache_keeps_a_page_of_an_account(sign_in, secret, alice):
     for each in account_urls:
         names = each.pattern.regex.groupindex
         answer = sign_in(alice).get(reverse(each.name, kwargs={n: arguments[n] for n in names}))
-        # Django's own response to a missing page says nothing about anybody.
+        # Django's default 404 page contains no personal data.
         if answer.status_code != 404 and "no-store" not in answer.get("Cache-Control", ""):
             kept.append(each.name)
 
     assert kept == []
 
 
-# Limits
+# Rate limits
 
 
 def test_limits_hold_while_thousands_of_others_try(alice, settings):
@@ -399,12 +399,12 @@ def test_stranger_who_keeps_guessing_does_not_keep_the_owner_out(alice, bob):
         form = {"login": alice.email, "password": "wrong"}
         Client(REMOTE_ADDR=f"203.0.113.{number}").post("/account/login/", form)
 
-    assert sign_in_with_password(Client(), alice.email).status_code == 200  # closed for others
+    assert sign_in_with_password(Client(), alice.email).status_code == 200  # locked for others
     assert sign_in_with_password(known, alice.email).status_code == 302
     known.post("/account/logout/")
     for _ in range(LIMIT):
         known.post("/account/login/", {"login": alice.email, "password": "wrong"})
-    assert sign_in_with_password(known, alice.email).status_code == 200  # it has a limit, too
+    assert sign_in_with_password(known, alice.email).status_code == 200  # it has its own limit
 
 
 def test_sign_ins_are_logged_and_owners_find_them_in_the_activity(alice, team, caplog):
@@ -482,7 +482,7 @@ def test_unknown_account_is_closed_like_a_known_one(alice):
     assert answers("nobody@example.org", "203.0.113.1") == answers(alice.email, "203.0.113.2")
 
 
-# Whoever runs the server
+# Management commands
 
 
 def test_suspended_account_is_out_with_the_next_request_and_back_when_readmitted(alice, team):

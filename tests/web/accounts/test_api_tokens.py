@@ -1,4 +1,4 @@
-"""Tokens of the API on the account's page."""
+"""Tests for creating, expiring and revoking API tokens from the account page."""
 
 import datetime
 import re
@@ -83,7 +83,7 @@ def by_link(user, client):
 
 @pytest.mark.parametrize("way", [by_page, by_administrator, by_link])
 def test_new_password_ends_all_tokens(team, alice, client, way, letters):
-    """Whoever knew the old one may have made them."""
+    """Anyone who knew the old password could have created the tokens."""
     _, token = create_token(user=alice, name="Nightly check", scope="read", days=30)
     headers = {"Authorization": f"Bearer {token}"}
 
@@ -99,7 +99,7 @@ def test_new_password_ends_all_tokens(team, alice, client, way, letters):
 
 @pytest.mark.slow
 def test_better_hash_of_the_same_password_ends_no_token(alice, client, settings):
-    """Django hashes a password anew at a sign-in after its settings changed."""
+    """Django rehashes the password at sign-in after ``PASSWORD_HASHERS`` changes."""
     _, token = create_token(user=alice, name="Nightly check", scope="read", days=30)
     settings.PASSWORD_HASHERS = [
         "django.contrib.auth.hashers.PBKDF2PasswordHasher",

@@ -1,4 +1,4 @@
-"""The page of an invitation, and what the mailed link proves."""
+"""Tests for the team invitation page and for email confirmation through the emailed link."""
 
 import re
 
@@ -15,7 +15,7 @@ CAROL = "carol@example.org"
 
 
 def page_of(token, email):
-    """The page without what differs by name: the address, the link and the form's secret."""
+    """Return the invitation page's HTML without the email address, token and CSRF token."""
     text = Client().get(f"/join/{token}/").text
     text = re.sub(r'value="\w{64}"', "", text)
     return text.replace(token, "").replace(email, "")

@@ -1,4 +1,4 @@
-"""The first account, signing in, and disabled pages."""
+"""Tests for first-account setup, sign-in, password changes, error pages and ``serve``."""
 
 import os
 import re
@@ -206,7 +206,7 @@ def test_password_can_be_changed(sign_in, alice):
 
 
 def test_password_counts_as_typed_however_long(sign_in, alice):
-    new = "  " + "quite another hedge 9, " * 4 + " "  # blanks at its ends, too
+    new = "  " + "quite another hedge 9, " * 4 + " "  # with leading and trailing spaces
     sign_in(alice).post(
         "/account/password/", {"oldpassword": PASSWORD, "password1": new, "password2": new}
     )

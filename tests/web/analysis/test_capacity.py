@@ -1,4 +1,4 @@
-"""The capacity page: the result first, then calculations that a reader can repeat."""
+"""Tests for the Capacity page: its summary, calculation tables and what-if comparison."""
 
 import pytest
 from django.urls import reverse

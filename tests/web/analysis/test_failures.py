@@ -1,4 +1,4 @@
-"""The page about failures: selected components fail or drain; below it the rows that matter."""
+"""Tests for the failure analysis page, which simulates component failures and node drains."""
 
 import re
 from dataclasses import replace
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def show(sign_in, alice, team):
-    """The page of a plan after ``query``."""
+    """Return a function that stores a plan and gets its failure analysis page with ``query``."""
     web = sign_in(alice)
 
     def get(plan, query=""):

@@ -1,4 +1,4 @@
-"""Findings: by level, questions by field, and accepted one by one or together."""
+"""Tests for the Findings page: level filters, open questions and accepting findings."""
 
 from dataclasses import replace
 
@@ -36,7 +36,7 @@ def findings_of(row):
 
 
 def shown(answer):
-    """Every finding that the page lists, questions too."""
+    """Return every finding that the page lists, including open questions."""
     questions = list(answer.context["questions"])
     questions += [question for stage in answer.context["later"] for question in stage.questions]
     listed = [each.finding for fold in answer.context["folds"] for each in fold.findings]
@@ -118,7 +118,7 @@ def a_fold(row, level, places):
 
 @pytest.fixture
 def alike(team, alice):
-    """A plan in which one rule has a finding at each of three nodes."""
+    """Return a stored plan in which one rule reports a finding for each of three nodes."""
     nics = (a_nic("NIC1", speed_gbps=0.1),)
     nodes = [a_node(f"HV0{number}", nics=nics) for number in (1, 2, 3)]
     return create_plan(team=team, plan=a_plan(*nodes), by=alice)

@@ -1,4 +1,4 @@
-"""Fixes on the findings page: what they would change, what is stored, and who may."""
+"""Tests for previewing and applying fixes on the Findings page."""
 
 import re
 from html import unescape
@@ -21,7 +21,7 @@ DNS = "dns-registration-off:routing.private-network-in-dns"
 
 @pytest.fixture
 def faulty():
-    """A sound plan with a balanced power plan, and private addresses in DNS."""
+    """Return a plan with two faults: a balanced power plan and private networks in DNS."""
     plan = example("article-3nic-iscsi")
     plan = edited(plan, "host", power_plan="balanced")
     for name in ("Heartbeat", "iSCSI"):
@@ -43,7 +43,7 @@ def text(answer):
 
 
 def apply(web, page):
-    """Press Apply on a page with a preview."""
+    """Submit the Apply form of a fix preview page."""
     address = re.search(r'id="apply" method="post" action="([^"]+)"', text(page))[1]
     return web.post(unescape(address), form_data(page, "apply"))
 

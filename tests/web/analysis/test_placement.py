@@ -1,4 +1,4 @@
-"""The placement on the capacity page: where VMs run with the nodes down that the address names."""
+"""Tests for VM placement on the Capacity page when the URL marks nodes as down."""
 
 import pytest
 from django.urls import reverse

@@ -1,4 +1,4 @@
-"""Requests to the API as a person."""
+"""Fixture for sending API requests with a user's token."""
 
 import json
 
@@ -9,7 +9,10 @@ from planner.services.api_tokens import create_token
 
 @pytest.fixture
 def ask(client):
-    """Send a request to the API as a person; JSON comes back as it was sent."""
+    """Return a function that sends an API request with a new token for the given user.
+
+    A string body is sent unchanged. Any other body is encoded as JSON.
+    """
 
     def send(user, method, path, body=None, scope="write", **headers):
         _, token = create_token(user=user, name="Test", scope=scope, days=1)

@@ -1,4 +1,4 @@
-"""The examples of docs/api.md, as a developer would copy them, against a running server."""
+"""Tests that run the code examples in docs/api.md against a live server."""
 
 import json
 import re
@@ -19,7 +19,7 @@ PAGE = Path(__file__).parents[3] / "docs/api.md"
 
 @pytest.fixture
 def examples(live_server):
-    """The blocks of code of the section, by their language, with the address of the server."""
+    """Return the REST section's code blocks by language, pointed at the live server."""
     section = PAGE.read_text("utf-8").partition("## REST\n")[2].partition("\n## ")[0]
     section = section.replace("https://plans.example.com", live_server.url)
     blocks = re.findall(r"```(\w+)\n(.*?)```", section, re.DOTALL)

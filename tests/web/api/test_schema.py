@@ -1,4 +1,4 @@
-"""Generated requests for every operation: no answer that the description does not know."""
+"""Schemathesis test that checks every API operation against the OpenAPI schema."""
 
 import hypothesis
 import pytest
@@ -30,7 +30,7 @@ CHECKS = (
 
 @pytest.fixture
 def _one_connection():
-    """Keep the connection of the test, as Django's own test client does."""
+    """Keep the test's database connection open between requests, as Django's test client does."""
     request_started.disconnect(close_old_connections)
     request_finished.disconnect(close_old_connections)
     yield

@@ -1,4 +1,4 @@
-"""Who may open the pages of Build; see ``support.policy_row``."""
+"""Access rules for the Build routes; see ``support.policy_row``."""
 
 from tests.support.policy_row import EDIT, READ, RELEASE, SHARE, plan
 

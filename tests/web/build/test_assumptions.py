@@ -1,4 +1,4 @@
-"""Assumed values on the page of questions, by who can confirm them."""
+"""Tests for listing and confirming assumed values on the Questions page."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""Documents: created on request, awaited, downloaded, tried again; who may."""
+"""Tests for the Documents page: requesting, polling, downloading and retrying documents."""
 
 import io
 import re
@@ -47,7 +47,7 @@ def url(name, row, *more):
 
 
 def ask(row, by, state="waiting", data=b"%PDF-1.7"):
-    """A job in some state."""
+    """Request a document and return its ``Export`` after advancing the job to ``state``."""
     export = exports.request_document(row=row, by=by)
     if state != "waiting":
         claim = jobs.claim_job(export)
@@ -63,19 +63,19 @@ def later(row, by, title="Later"):
 
 
 def shown(web, row, **options):
-    """The row of the build plan, as text."""
+    """Return the HTML of the build plan's table row on the Documents page."""
     html = web.get(url("plan-documents", row), **options).content.decode()
     start = html.index('<tr id="build-plan"')
     return html[start : html.find("</tr>", start)]
 
 
 def click(web, row, **data):
-    """Press Download PDF with JavaScript."""
+    """Send the htmx request of the Download PDF button."""
     return web.post(url("plan-documents-make", row), data, headers=FRAGMENT)
 
 
 def poll(web, status):
-    """Send the request with which a status asks for its next state."""
+    """Send the htmx polling request found in the ``status`` response."""
     address = unescape(re.search(r'hx-get="([^"]+)"', status.text)[1])
     return web.get(address, headers=FRAGMENT)
 

@@ -1,4 +1,4 @@
-"""The question which hardware is ordered: one answer for all devices of a model."""
+"""Tests for the hardware questions, where one answer applies to all devices of a model."""
 
 from dataclasses import replace
 
@@ -30,7 +30,7 @@ def row(team, alice):
 
 @pytest.fixture
 def send(sign_in, alice):
-    """Answer a question; values are named by their labels."""
+    """Return a function that submits a hardware question, with values keyed by field label."""
 
     def sent(row, question, page=None, **values):
         web, address = sign_in(alice), reverse("plan-questions", args=[row.code])

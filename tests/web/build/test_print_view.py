@@ -1,4 +1,4 @@
-"""The build plan as a web page."""
+"""Tests for the print view, which shows the build plan as a web page."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""Build progress: records of the scripts are read, other steps are ticked by hand."""
+"""Tests for build progress: uploading the scripts' build logs and completing steps manually."""
 
 import re
 from dataclasses import replace
@@ -49,7 +49,7 @@ def open_page(web, row):
 
 
 def row_of(page, step):
-    """The text of a step's row."""
+    """Return the text of a build step's table row, without tags."""
     found = page.text.partition(f'id="step-{step.number.replace(".", "-")}"')[2]
     return " ".join(re.sub("<[^>]*>", " ", found.partition("</tr>")[0]).split())
 
@@ -79,7 +79,7 @@ def test_steps_are_done_where_a_record_says_so(sign_in, alice, row):
 
 @pytest.mark.slow
 def test_a_file_that_has_grown_adds_only_what_is_new(sign_in, alice, row):
-    """Also where a spreadsheet took the seconds, and two attempts were within a minute."""
+    """This holds even if a spreadsheet dropped the seconds and two attempts share a minute."""
     web, step = sign_in(alice), a_step()
     failed = a_line(row, step, Result="failed", Message="No such adapter")
     upload(web, row, a_record(failed, failed))
@@ -114,7 +114,7 @@ def test_a_step_done_once_is_done_where_one_node_did_it(sign_in, alice, row):
 
 
 def test_records_of_others_are_refused_in_words(sign_in, alice, row):
-    """What is of this plan is taken, whatever else is in the file or beside it."""
+    """Valid lines are still imported, even if other lines or files in the upload are rejected."""
     step = a_step()
     lines = (a_line(row, step), a_line(row, step, "HV77"), a_line(row, step, Plan="cd" * 32))
     readme = SimpleUploadedFile("README.txt", b"How to use these scripts")
@@ -154,7 +154,7 @@ def test_a_plan_has_a_bounded_record(sign_in, alice, row, monkeypatch):
 
 
 def test_a_record_of_an_older_plan_is_taken_and_says_so(sign_in, alice, row):
-    """Its nodes are those of that time, and its steps are found by their titles."""
+    """The log is checked against that revision's nodes, and its steps are matched by title."""
     web, step = sign_in(alice), STEPS[-1]
     save_plan(row=row, plan=replace(PLAN, title="Another title"), version=1, by=alice)
 
@@ -194,7 +194,7 @@ def test_an_acceptance_test_is_ticked(sign_in, alice, row):
 
 
 def test_the_lines_of_a_file_can_be_removed(sign_in, alice, row):
-    """A build in the lab is no build at the client."""
+    """The log of a trial build in the lab must not count as progress at the client's site."""
     web, step = sign_in(alice), a_step()
     page = upload(web, row, a_record(a_line(row, step)))
     assert f"record-{NODE}.csv: 1 line," in page.text

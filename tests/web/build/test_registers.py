@@ -1,4 +1,4 @@
-"""Registers are downloaded, filled in on site, and imported after a preview."""
+"""Tests for downloading the build workbook and importing the completed copy after a preview."""
 
 import io
 import zipfile
@@ -36,7 +36,7 @@ def web(sign_in, alice):
 
 
 def filled_in(web, row, head, value):
-    """The downloaded workbook with a value for the first node."""
+    """Download the workbook and return it with ``value`` set in a column of the first node."""
     answer = web.get(reverse("plan-registers", args=[row.code]))
     book = openpyxl.load_workbook(io.BytesIO(answer.content))
     sheet = book["Nodes"]
@@ -91,7 +91,7 @@ def test_values_that_were_not_shown_are_not_saved(row, web):
 
 
 def a_plan_for(client, row, **changes):
-    """Another plan of the team with the same design and, by default, the same title."""
+    """Create a copy of the plan for ``client`` in the same team, with ``changes`` applied."""
     plan = replace(snapshot(row), client=Client(name=client), **changes)
     return create_plan(team=row.team, plan=plan, by=row.changed_by)
 
@@ -102,7 +102,7 @@ def changed(row, **changes):
 
 
 def kit_workbook(row):
-    """The workbook without the plan's ID, as build kits of earlier releases have it."""
+    """Return the workbook without a plan ID, as older Clusterwright build kits contain it."""
     return register_workbook(snapshot(row), "2026-12-23", row.version)
 
 
@@ -115,7 +115,7 @@ def edited(data, edit):
 
 
 def as_released(data):
-    """The workbook as version 1.0.0 wrote it, with only the title and the revision."""
+    """Return the workbook in the version 1.0.0 format, without the client and plan ID."""
 
     def remove_new_rows(book):
         for cell in reversed(book["About"]["A"]):

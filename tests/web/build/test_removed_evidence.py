@@ -1,4 +1,4 @@
-"""The activity log records who removed evidence from a plan."""
+"""Tests that the activity log records who removed evidence from a plan."""
 
 import pytest
 from django.urls import reverse

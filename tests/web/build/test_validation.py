@@ -1,4 +1,4 @@
-"""Validation: the forecast of every test, then the report of the cluster beside it."""
+"""Tests for the Validation page: the Test-Cluster forecast and uploaded validation reports."""
 
 import html
 import re
@@ -64,7 +64,7 @@ def test_the_forecast_has_every_test_and_its_reasons(sign_in, alice, example, na
 
 
 def test_expected_problems_come_first_with_links_to_their_fields(sign_in, alice, example):
-    """Those of tests that only run on the finished cluster count as well."""
+    """The counts include tests that run only on the finished cluster."""
     row = example("broken-everything")
 
     page = sign_in(alice).get(reverse("plan-validation", args=[row.code]))

@@ -1,4 +1,4 @@
-"""Who may open the pages of Design; see ``support.policy_row``."""
+"""Access rules for the Design routes; see ``support.policy_row``."""
 
 from tests.support.policy_row import EDIT, READ, plan
 

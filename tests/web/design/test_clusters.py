@@ -1,4 +1,4 @@
-"""One cluster or several: the comparison, and a plan for each."""
+"""Tests for comparing one cluster with several and creating a plan for each cluster."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""Which servers: from the VMs of a plan to its nodes, and to a whole plan."""
+"""Tests for the Find servers page, which sizes servers for the VMs and creates the nodes."""
 
 from dataclasses import replace
 
@@ -41,9 +41,10 @@ def stored(row):
 
 
 def test_the_cheapest_servers_with_what_limits_them_and_where_vms_restart(web, row):
-    """768 GiB with growth on 229.4 GiB a node are 3.3; 192 vCPUs on 128 are 1.5.
+    """Memory needs 3.3 nodes (768 GiB with growth at 229.4 GiB each), and CPU needs only 1.5.
 
-    With one node down each runs 10 VMs, 12 with growth, so that Datacenter is cheaper.
+    The CPU figure is 192 vCPUs at 128 per node. With one node down, each node runs 10 VMs, or 12
+    with growth, so Datacenter is the cheaper edition.
     """
     page = web.post(address(row), SMALL, follow=True)
 
@@ -80,7 +81,7 @@ def test_rows_of_a_price_list_that_are_left_out_are_told(web, row):
 
 
 def test_the_price_list_of_the_team_needs_no_typing(web, row, team):
-    """Configurations of one model differ by size; the currency is that of the servers."""
+    """Configurations of one model are named by size, and totals use the servers' currency."""
     for at, (cores, memory_gib, cents) in enumerate([(32, 256, 1_000_000), (64, 1024, 3_000_000)]):
         price = ListedPrice(
             kind="server",
@@ -258,11 +259,11 @@ def test_names_below_the_bars_do_not_touch_each_other(names, room, labels):
 
 @pytest.mark.slow
 def test_processors_may_be_sized_by_measured_use(web, team, alice):
-    """160 vCPUs, of which 80 are measured.
+    """The VMs have 160 vCPUs, and use was measured for 80 of them.
 
-    At a peak of 35 % these need 80 x 0.35 / 0.7 = 40 cores, and the others 80 / 4 = 20: 160 / 60
-    are 2.66 vCPUs per core. Servers of 16 cores then run 42.6 of them: 4 nodes and a spare one
-    instead of 3 and one. Memory stays 640 GiB.
+    At a peak of 35%, the measured vCPUs need 80 x 0.35 / 0.7 = 40 cores, and the others need 80 / 4
+    = 20. That gives 160 / 60 = 2.66 vCPUs per core, so a 16-core server runs 42.6 vCPUs. The
+    cluster therefore needs 4 nodes plus a spare instead of 3 plus a spare. Memory stays at 640 GiB.
     """
     use = SourceUse(peak_cpu_percent=35, peak_memory_gib=8)
     app = SourceVm(row=2, name="APP", count=20, vcpus=4, memory_gib=16, guest_os="Debian", use=use)

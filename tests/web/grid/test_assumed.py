@@ -1,4 +1,4 @@
-"""Assumed values where they are edited: marked, counted, confirmed one by one or all at once."""
+"""Tests for marking, counting and confirming assumed values in plan forms and grids."""
 
 import re
 from dataclasses import replace
@@ -149,7 +149,7 @@ def test_a_button_of_a_node_confirms_what_is_assumed_of_this_node(web, row):
 
 @pytest.mark.slow
 def test_what_was_typed_is_saved_with_a_confirmed_field(web, row):
-    """Also where the confirmed item gets a new name in the same step."""
+    """This holds even when the same request renames the confirmed item."""
     url = reverse("plan-item", args=[row.code, "servers", "nodes", 2])
     name = snapshot(row).nodes[1].name
     place = f"nodes/{name}/memory_gib"

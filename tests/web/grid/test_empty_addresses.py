@@ -1,4 +1,4 @@
-"""Empty address fields show a free address; a button fills them in, and nothing else does."""
+"""Tests that empty IP address fields suggest a free address, which only a button fills in."""
 
 import pytest
 

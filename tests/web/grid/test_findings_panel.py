@@ -1,4 +1,4 @@
-"""The findings panel of a section: counts, meters, diagram, questions, and accepting findings."""
+"""Tests for a section's findings panel: counts, meters, diagram, questions and acceptance."""
 
 import json
 from dataclasses import replace
@@ -95,7 +95,7 @@ def test_questions_of_later_stages_stand_apart_with_their_stage(web, stored):
 
 @pytest.fixture
 def sized(stored):
-    """Two nodes of 100 GiB for VMs, and one VM of 50 GiB."""
+    """Return a stored plan with one 50 GiB VM and two nodes that each have 100 GiB for VMs."""
     nodes = [a_node(name, memory_gib=104) for name in ("HV01", "HV02")]
     capacity = CapacityPolicy(host_reserve_gib=4)
     vms = (a_vm(memory_gib=50, vcpus=2),)

@@ -1,4 +1,4 @@
-"""Forms generated from the classes of the plan: every field exists, every notation is parsed."""
+"""Tests for the forms generated from the plan's classes: field coverage and input parsing."""
 
 import re
 
@@ -68,7 +68,7 @@ def part(*args, **typed):
 
 
 def asked():
-    """Every (class, field) with an input on some page of the wizard."""
+    """Return every (class name, field name) pair that has an input on some wizard page."""
     found = set()
     for step in PLAN_SECTIONS:
         blocks = [*step.blocks, *(Block.of_item(spec, 0, a_plan()) for spec in step.lists)]

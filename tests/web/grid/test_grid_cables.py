@@ -1,4 +1,4 @@
-"""Cables in the grid of NICs: proposed on demand, stored where entered, and right everywhere."""
+"""Tests for suggested and entered cable values in the grids, and their effect on exports."""
 
 import pytest
 
@@ -76,7 +76,7 @@ def test_filling_down_a_proposal_enters_nothing(web, row):
 
 
 def test_a_cable_that_was_moved_is_right_everywhere(web, row):
-    """HV01 reaches its storage over both SAN switches, until both cables end in one of them."""
+    """HV01 reaches its storage over both SAN switches until both cables go to the same switch."""
     before = now(row)
     page = tab_url(row.code, "adapters/nics")
     at = next(at for at, nic in enumerate(before.nodes[0].nics) if nic.name == "iSCSI-A")

@@ -1,4 +1,4 @@
-"""The columns of a grid: the usual ones first, the others on demand; shared values stand above."""
+"""Tests for grid columns: default and optional columns, and values that all rows share."""
 
 import re
 

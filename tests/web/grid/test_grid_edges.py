@@ -1,4 +1,4 @@
-"""Edge cases of grids: swapped names, unusual names, manipulated forms."""
+"""Tests for edge cases in grids: swapped names, unusual names and tampered forms."""
 
 from dataclasses import replace
 
@@ -42,7 +42,7 @@ def url(row, slug):
 
 
 def sent(web, address, button="stay", **values):
-    """Send the form of a page with some values changed; names with ``__`` for dashes."""
+    """Submit a page's form with changed ``values``; ``__`` in a key stands for a hyphen."""
     data = form_data(web.get(address))
     data.update({key.replace("__", "-"): value for key, value in values.items()})
     return web.post(address, {**data, button: "1"})

@@ -1,4 +1,4 @@
-"""Grids: lists edited on a section's page: pasted, copied, removed, paged."""
+"""Tests for editing, pasting, copying, removing and paginating rows in a section's grids."""
 
 from dataclasses import replace
 
@@ -43,7 +43,7 @@ def url(row, slug, query=""):
 
 
 def sent(web, address, button="stay", **values):
-    """Send the form of a page with some values changed; names with ``__`` for dashes."""
+    """Submit a page's form with changed ``values``; ``__`` in a key stands for a hyphen."""
     data = form_data(web.get(address))
     data.update({key.replace("__", "-"): value for key, value in values.items()})
     return web.post(address, {**data, button: "1"})
@@ -485,7 +485,7 @@ def test_the_fullest_page_of_vms_can_be_saved(web, stored):
 
 @pytest.mark.parametrize("spec", [spec for each in PLAN_SECTIONS for spec in each.grids])
 def test_no_page_can_send_more_fields_than_are_taken(spec, settings):
-    """A grid as full as a page takes it, each cell of several boxes with all of them ticked."""
+    """The worst case is ``MAX_ROWS`` rows with every checkbox of each multi-select cell checked."""
     cells = len(spec.columns) + 3 + 8 * any(c.key == "purposes" for c in spec.columns)
 
     assert MAX_ROWS * cells + 200 <= settings.DATA_UPLOAD_MAX_NUMBER_FIELDS

@@ -1,4 +1,4 @@
-"""Two people on the pages of one plan: the chooser, the saved message, and its undo button."""
+"""Tests for concurrent edits of one plan: the conflict chooser, the save message and undo."""
 
 import re
 from dataclasses import replace
@@ -46,7 +46,7 @@ def stored():
 
 
 def plain(answer):
-    """The text of a page, without tags and with single spaces."""
+    """Return a response's text without HTML tags and with whitespace collapsed."""
     text = re.sub(r"<[^>]*>", " ", answer.content.decode())
     return " ".join(text.replace("&#x27;", "'").split())
 
@@ -235,7 +235,7 @@ def test_cells_of_a_grid_go_together_and_a_cell_changed_by_both_is_asked_for(web
 
 
 def undo_form(answer):
-    """Address and fields of the undo button of a page, None without one."""
+    """Return the URL, fields and label of a page's Undo or Redo form, or ``None`` if absent."""
     page = answer.content.decode()
     found = re.search(
         r'<form method="post" action="([^"]*/undo/)">.*?name="version" value="(\d+)">'
@@ -341,7 +341,7 @@ def test_undo_needs_the_token_of_a_form(row, alice):
 
 
 def test_a_save_into_a_plan_that_was_just_deleted_is_not_found(web, row, network, monkeypatch):
-    """The plan goes between opening it and the save."""
+    """The plan is deleted after the view loads it and before the view saves it."""
     data = {**form_data(web.get(network)), "item-vlan": "12", "stay": "1"}
     applied = PageForm.applied
 
@@ -355,7 +355,7 @@ def test_a_save_into_a_plan_that_was_just_deleted_is_not_found(web, row, network
 
 
 def test_findings_beside_the_chooser_are_those_of_both_changes(web, row, network, bob):
-    """Bob gave HV01 an address outside of the subnet that Alice enters meanwhile."""
+    """Bob gives HV01 an address outside the subnet that Alice is entering at the same time."""
     mine = {**form_data(web.get(network)), "item-vlan": "12", "item-subnet": "10.0.0.0/24"}
     nic = a_nic("NIC1")
     node = a_node("HV01", nics=(nic,), interfaces=(an_interface("LAN", "NIC1", "10.9.9.9"),))

@@ -1,4 +1,4 @@
-"""Names that the plan does not have yet: one press creates the object and saves the page."""
+"""Tests for creating a missing object when a form refers to a name that is not in the plan."""
 
 import html
 import re
@@ -32,7 +32,10 @@ def item(row, *where):
 
 
 def refused(web, address, typed):
-    """The form of a page that was not saved, and what it offers to create."""
+    """Submit a form that will be rejected, and return its data and Create buttons.
+
+    The buttons are returned as a dict that maps each label to the button's value.
+    """
     answer = web.post(address, {**form_data(web.get(address)), **typed, "stay": "1"})
     assert answer.status_code == 200
     offers = {
@@ -42,7 +45,7 @@ def refused(web, address, typed):
 
 
 def create(web, address, typed, words):
-    """Type, save in vain, and press what is offered."""
+    """Submit ``typed``, expect a rejection, and then press the Create button with ``label``."""
     data, offers = refused(web, address, typed)
     answer = web.post(address, {**data, "create": offers[words]})
     assert answer.status_code == 302, answer.text[:3000]
@@ -80,7 +83,7 @@ def test_a_nic_brings_its_node_along(web, row):
 
 
 def test_two_unknown_names_are_created_one_after_the_other(web, row):
-    """The first press cannot save yet; the second one keeps what was agreed to."""
+    """The first click cannot save the page yet, so the second must create both switches."""
     address = section(row, "adapters")
     data, offers = refused(web, address, {"nics-0-switch": "SW-A", "nics-1-switch": "SW-B"})
     assert list(offers) == ["Create switch SW-A", "Create switch SW-B", "Create all 2"]

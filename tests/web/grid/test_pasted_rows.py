@@ -1,4 +1,7 @@
-"""Rows of spreadsheets in grids: units, several disks, heads in three languages, places."""
+"""Tests for pasting spreadsheet rows into grids: units, disks, headers and target cells.
+
+Headers are recognized in English, German and French.
+"""
 
 import pytest
 from django.http import QueryDict
@@ -17,7 +20,7 @@ ROWS = "Look, then save."
 
 
 def put(text, spec=lists.VMS, plan=None, **posted):
-    """The values of a grid by input after the text was pasted, and the messages."""
+    """Paste ``text`` into a grid and return its non-empty values by input name, and messages."""
     plan = plan or a_plan(a_node("HV01"))
     data = QueryDict(mutable=True)
     data.update({f"{spec.name}-total": "0", f"{spec.name}-text": text})

@@ -1,4 +1,4 @@
-"""Recommended values: one button answers the open questions of a section with a single answer."""
+"""Tests for the button that answers a section's open questions with recommended values."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""The wizard: every section with every example, rows, items, conflicts, unsaved text."""
+"""Tests for a plan's section and item pages: saving, row actions, conflicts and unsaved input."""
 
 import re
 from dataclasses import replace
@@ -43,7 +43,7 @@ def item_url(row, slug, kind, number):
 
 
 def pages_of(row):
-    """Pages with a form: each tab, and the first, middle and last items."""
+    """Yield the URL of each tab and of the first, second, middle and last item of each list."""
     plan = snapshot(row)
     for step in PLAN_SECTIONS:
         yield from (step.url(row.code, tab) for tab in step.tabs)
@@ -234,7 +234,7 @@ def test_the_number_of_rows_is_bounded(web, stored, total, status):
     answer = save(web, item_url(row, "networks", "nodes", 1), **{"nics-total": total})
 
     assert answer.status_code == status
-    assert now(row) == before  # rows that were added and left empty are none
+    assert now(row) == before  # empty new rows are ignored
 
 
 def table_post(web, row, slug, kind, number, action, **extra):
@@ -499,7 +499,7 @@ def test_save_and_next_leads_from_item_to_item_and_from_the_last_to_its_section(
 
 
 def page_texts(web, row):
-    """Every page of a plan, by its title."""
+    """Return the HTML of every page of a plan, keyed by page title."""
     return {page.title: web.get(page.url(row.code)).text for page in PAGES.values()}
 
 

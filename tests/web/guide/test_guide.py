@@ -1,4 +1,4 @@
-"""The user guide as a page, and the links to it."""
+"""Tests for rendering the user guide as a page and for the help links that point to it."""
 
 import re
 
@@ -48,7 +48,7 @@ def test_anchors_are_unique_and_links_lead_to_them():
 
 
 def test_tables_have_two_columns():
-    """A phone shows the second cell below the first, without its heading."""
+    """On a phone, the second cell appears below the first without its column header."""
     rows = re.findall(r"<tr>(.*?)</tr>", user_guide().html, re.DOTALL)
 
     assert {len(re.findall(r"<t[hd]", row)) for row in rows} == {2}
@@ -66,7 +66,7 @@ def test_help_leads_to_sections_of_the_guide():
     [
         ("/guide/", "/guide/"),
         ("/rules/", "/guide/#findings"),
-        ("/rules/no.such-rule/", "/guide/"),  # pages that are not found are all the same
+        ("/rules/no.such-rule/", "/guide/"),  # all 404 pages are identical
     ],
 )
 def test_header_links_to_the_guide(client, db, page, address):

@@ -1,4 +1,4 @@
-"""Bold words of the guide are names that users see: of pages, sections, buttons and fields."""
+"""Tests that bold text in the user guide matches real page, section, button and field labels."""
 
 import ast
 import re
@@ -14,7 +14,7 @@ from markdown_it import MarkdownIt
 from planner.web.guide.views import GUIDE
 
 ROOT = Path(__file__).parents[3]
-VALUE = "…"  # for any text of the page: **Confirm all …**
+VALUE = "…"  # stands for variable text, as in **Confirm all …**
 NAMED = {
     *("a", "button", "caption", "dt", "figcaption", "h1", "h2", "h3", "h4"),
     *("label", "legend", "option", "span", "strong", "summary", "th"),
@@ -22,7 +22,7 @@ NAMED = {
 MODULES = ("web/**/*.py", "core/*.py", "models/*.py", "analysis/failures/effects.py")
 
 
-# Where several pages have a button or link of one name: the page that the guide means.
+# Labels that appear on several pages, mapped to the template that the guide refers to.
 MEANT = {
     "Active sessions": "templates/account/account.html",
     "Activity": "templates/teams/team.html",
@@ -52,7 +52,7 @@ MEANT = {
 
 
 class ElementTexts(HTMLParser):
-    """The texts of a template that are names: those of buttons, links, headings, labels."""
+    """Parser that collects the text of a template's buttons, links, headings and labels."""
 
     def __init__(self, template):
         super().__init__()
@@ -61,7 +61,7 @@ class ElementTexts(HTMLParser):
         self.feed(re.sub(r"{%.*?%}|{#.*?#}", "\0", template, flags=re.DOTALL))
 
     def handle_starttag(self, tag, attrs):
-        if tag not in ("br", "img", "input"):  # these never end
+        if tag not in ("br", "img", "input"):  # void elements have no end tag
             self.open.append(tag)
 
     def handle_endtag(self, tag):
@@ -75,7 +75,7 @@ class ElementTexts(HTMLParser):
 
 
 def strings(module):
-    """Every string of a module as it is shown: labels, titles, texts of a table."""
+    """Yield each string literal in Python source code as displayed, with its line number."""
     tree = ast.parse(module)
     for node in ast.walk(tree):
         if isinstance(node, ast.JoinedStr):
@@ -84,12 +84,12 @@ def strings(module):
             )
             yield "".join(map(str, parts)), node.lineno
         elif isinstance(node, ast.Constant) and isinstance(node.value, str):
-            yield node.value.split(" | ")[0], node.lineno  # labels with their unit and help
+            yield node.value.split(" | ")[0], node.lineno  # drop the label's unit and help text
 
 
 @cache
 def names():
-    """Every name on a page, with the places that it is written in."""
+    """Map each UI label in the templates and modules to its ``file:line`` locations."""
     found = defaultdict(list)
     for path in sorted((ROOT / "templates").rglob("*.html")):
         for text, line in ElementTexts(path.read_text()).found.items():
@@ -101,7 +101,7 @@ def names():
 
 
 def bold(markdown):
-    """Bold words with the line of their paragraph."""
+    """Yield each bold phrase in the Markdown with the line number of its paragraph."""
     for token in MarkdownIt("commonmark").enable("table").parse(markdown):
         name = None
         for child in token.children or ():
@@ -115,7 +115,10 @@ def bold(markdown):
 
 
 def renamed(markdown, known, meant=MEANT):
-    """A line for each bold word that its page no longer has, with what it may be called now."""
+    """Yield an error message for each bold phrase that matches no label in the UI.
+
+    The message suggests similar labels, in case the label was renamed.
+    """
     for name, line in bold(markdown):
         page = meant.get(name, "")
         there = {

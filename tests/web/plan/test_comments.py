@@ -1,4 +1,4 @@
-"""Comments: their places, who may write, who is notified, and their later changes."""
+"""Tests for comments on a plan: targets, permissions, notifications, editing and deletion."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -366,5 +366,5 @@ def test_guests_read_the_comments_on_the_options_that_they_see(team, alice, mall
     Guest.objects.create(plan=deal["B"], user=mallory, role="viewer")
     page = web_of(mallory).get(address(deal["A"])).text
     assert ["On A" in page, "On B" in page] == [True, True]
-    assert page.count('value="resolve"') == 1  # they only read the other one
+    assert page.count('value="resolve"') == 1  # the guest is only a viewer of option B
     assert web_of(mallory).post(where, {"do": "resolve"}).status_code == 404

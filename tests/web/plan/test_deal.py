@@ -1,4 +1,4 @@
-"""A deal from the first draft to operation: its stage and next step, on page and list."""
+"""Tests for a deal's stage and next step, as shown on the plan page and in the plan list."""
 
 import datetime
 import re
@@ -40,7 +40,7 @@ def web(sign_in, alice, team):
 
 @pytest.fixture
 def release(alice, monkeypatch):
-    """Release the proposal of a plan; its PDF does not matter here."""
+    """Return a function that releases a plan's proposal with a stub PDF."""
     monkeypatch.setattr(releases, "sign_pdf", lambda pdf, release: pdf)
     monkeypatch.setattr("planner.services.offers.drafts.Draft.file", lambda *_: b"%PDF")
 
@@ -54,13 +54,16 @@ def release(alice, monkeypatch):
 
 @pytest.fixture
 def complete(team, alice):
-    """A plan without an open question."""
+    """A plan that has no open questions."""
     plan = example("iscsi-2node-2025")
     return create_plan(team=team, plan=plan, by=alice)
 
 
 def state(web, row):
-    """Whose turn it is, the stage and the next step, which the list has as well."""
+    """Return whose turn it is, the deal stage and the next step from the plan page.
+
+    Also assert that the plan list shows the same values.
+    """
     page = web.get(reverse("plan", args=[row.code]))
     whose = re.search(r'class="eyebrow">([^<]+) since ', page.text)[1]
     stage = re.search(r'aria-current="step">([^<]+)<', page.text)[1]
@@ -72,7 +75,7 @@ def state(web, row):
 
 
 def price(web):
-    """The price in the list, with the heading of its column."""
+    """Return the price column's header and the plan's price from the plan list."""
     page = web.get(reverse("plans"))
     ((_, _, (line,)),) = page.context["groups"]
     return re.search(r'class="num">([^<]+)</th>', page.text)[1], line.price

@@ -1,4 +1,4 @@
-"""The history of a plan: its revisions, two of them compared, an old one brought back."""
+"""Tests for a plan's history: listing, comparing, undoing and restoring revisions."""
 
 from dataclasses import replace
 
@@ -23,7 +23,10 @@ FIRST = example("article-fc")
 
 @pytest.fixture
 def row(team, alice, bob):
-    """Four revisions: made by Alice, and three titles by Bob; Alice released the second."""
+    """A plan with four revisions, of which Alice released the second.
+
+    Alice created the plan, and Bob changed its title three times.
+    """
     row = create_plan(team=team, plan=FIRST, by=alice)
     for version, title in enumerate(("Second", "Third", "Fourth"), start=1):
         row = save_plan(row=row, plan=replace(FIRST, title=title), version=version, by=bob)
@@ -43,7 +46,7 @@ def test_every_save_is_told(row, sign_in, alice):
     assert told == [
         (4, "Bob", "Title: Third \u2192 Fourth"),
         (3, "Bob", "Title: Second \u2192 Third"),
-        (2, "Bob", "Title changed"),  # the first one is too long for the summary
+        (2, "Bob", "Title changed"),  # the original title is too long for the summary
         (1, "Alice", "Created"),
     ]
     assert [release.number for entry in day.entries for release in entry.releases] == [1]

@@ -1,4 +1,4 @@
-"""A plan has one verdict, wherever it is shown: that for the stage of its newest release."""
+"""Tests that every page shows the same verdict, based on the stage of the plan's latest release."""
 
 import re
 from dataclasses import replace
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def row(team, alice):
-    """A complete design whose servers nobody has looked up yet, at its second revision."""
+    """A plan at revision 2 that is complete except for the nodes' certification status."""
     plan = example("iscsi-2node-2025")
     nodes = tuple(replace(node, certification=None) for node in plan.nodes)
     plan = replace(plan, nodes=nodes)
@@ -27,7 +27,7 @@ def row(team, alice):
 
 
 def verdicts(web, row, team):
-    """The verdict on each page, by the name of its route."""
+    """Return the set of verdicts shown on each page, keyed by a short page name."""
     client = client_key(row.client_name)
     addresses = {
         "plan": reverse("plan", args=[row.code]),

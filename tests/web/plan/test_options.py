@@ -1,4 +1,4 @@
-"""Options on pages: in the plan, in the list of plans, in the search and in the recycle bin."""
+"""Tests for a deal's options on the plan page and in the plan list, search and recycle bin."""
 
 import json
 from dataclasses import replace
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def deal(team, alice):
-    """Option B has two nodes."""
+    """A deal's plans by option letter, where option B has two nodes."""
     deal = a_deal(team, alice)
     nodes = (a_node("HV01", serial="CZ1"), a_node("HV02", memory_gib=64))
     save_plan(row=deal["B"], plan=replace(snapshot(deal["B"]), nodes=nodes), version=1, by=alice)
@@ -170,7 +170,7 @@ def test_accepted_prices_hold_whatever_becomes_of_the_draft(sign_in, alice, deal
 
 
 def test_an_acceptance_without_its_option_is_completed(sign_in, alice, deal):
-    """Earlier versions did not ask for the option."""
+    """Earlier versions of the app did not record which option the client accepted."""
     web, mark = sign_in(alice), reverse("plan-stage", args=[deal["A"].code])
     release(deal["A"], alice)
     at = timezone.now()

@@ -1,4 +1,4 @@
-"""The plan's own page: verdict, next step, places, open questions, and what happened."""
+"""Tests for the plan overview page: verdict, next step, summaries, open questions and activity."""
 
 import html
 import re
@@ -295,7 +295,7 @@ def test_questions_that_may_cost_the_verdict_come_first_in_the_order_of_the_form
 
 
 def a_sized_plan(vm_gib, *, failures=1, growth=0):
-    """Two nodes of 104 GiB, of which 4 are the host's."""
+    """Return a plan with one VM and two 104 GiB nodes, each with a 4 GiB host reserve."""
     nodes = [a_node(name, memory_gib=104) for name in ("HV01", "HV02")]
     capacity = CapacityPolicy(
         host_reserve_gib=4, node_failures_to_tolerate=failures, growth_percent=growth
@@ -355,7 +355,11 @@ def test_an_empty_plan_names_what_the_sum_needs():
 
 @pytest.mark.slow
 def test_frequent_tasks_are_two_clicks_from_the_page_of_a_plan(web, team, alice):
-    """Change a VLAN, let a switch fail, read off serial numbers, send the client a question."""
+    """Cover four tasks that users perform often.
+
+    They are changing a VLAN, simulating a switch failure, looking up serial numbers and sending the
+    client a question.
+    """
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
     start = reverse("plan", args=[row.code])
 

@@ -1,4 +1,4 @@
-"""A document brings its plan back: an old revision, or one that was never here."""
+"""Tests for restoring a plan from an uploaded PDF or JSON file."""
 
 from dataclasses import replace
 

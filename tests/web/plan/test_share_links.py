@@ -1,4 +1,4 @@
-"""Share links: what they show, to whom, until when, and what they never reveal."""
+"""Tests for share links: content, passwords, expiry, permissions and keeping the token secret."""
 
 import logging
 from dataclasses import replace
@@ -30,7 +30,7 @@ def row(team, alice):
 
 @pytest.fixture
 def share(row, alice):
-    """Make a link and return its row and its address."""
+    """Return a function that creates a share link and returns the link and its URL."""
 
     def made(**options):
         values = {"label": "For the client", "days": 30, **options}
@@ -41,12 +41,12 @@ def share(row, alice):
 
 
 def dead(client, address):
-    """The response for an invalid address."""
+    """Return the status code, headers and body of the response to an invalid share link."""
     answer = client.get(address)
     return answer.status_code, dict(answer.headers.items()), answer.content
 
 
-# Opening
+# Opening a link
 
 
 def test_anybody_with_the_address_reads_the_plan_and_gets_no_cookie(client, share):
@@ -291,7 +291,7 @@ def test_a_visitor_does_not_begin_again_what_just_failed(client, share, row):
     assert export.state == "waiting"
 
 
-# Making and ending
+# Creating and revoking links
 
 
 @pytest.mark.slow
@@ -489,7 +489,7 @@ def test_the_server_logs_no_token(tmp_path):
             each.removeHandler(handler)
 
 
-# Content about the plan
+# What the shared page says about the plan
 
 
 @pytest.mark.parametrize("shows", ["design", "all"])

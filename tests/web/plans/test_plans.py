@@ -1,4 +1,7 @@
-"""Pages around a plan: list, new, hub, review, documents, copies, deletion; who may see them."""
+"""Tests for listing, creating, importing, copying and deleting plans, and for their findings.
+
+These tests also check who may open the plan pages.
+"""
 
 import json
 import re
@@ -126,7 +129,7 @@ def test_queries_of_the_list_do_not_grow(
     web, stored, django_assert_num_queries, django_assert_max_num_queries
 ):
     stored()
-    web.get(reverse("plans"))  # stores what the list needs to know
+    web.get(reverse("plans"))  # caches the values that the list shows
     with django_assert_max_num_queries(10) as queries:
         web.get(reverse("plans"))
     number = len(queries)

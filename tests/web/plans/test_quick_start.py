@@ -1,4 +1,4 @@
-"""The quick start: twelve answers on one page, the resulting plan, and errors."""
+"""Tests for the quick start form, which creates a plan from twelve answers."""
 
 import re
 from dataclasses import replace
@@ -67,7 +67,7 @@ def send(web, team):
 
 @pytest.fixture
 def answers(monkeypatch):
-    """The answers of the form, without deriving a plan."""
+    """Stub out plan derivation and return the list of ``Answers`` that the form submits."""
     given = []
 
     def derive(answers):
@@ -115,7 +115,7 @@ def test_answers_are_what_was_typed(send, answers):
     assert (given.array_vendor, given.array_model) == ("Dell", "PowerStore 500T")
     assert (given.gateway, given.vlan, given.failures) == ("10.20.10.254", 10, 0)
     assert given.growth_percent == 12.5
-    assert round(given.usable_gib) == 1397  # as vendors of storage count
+    assert round(given.usable_gib) == 1397  # storage vendors use decimal TB
     assert given.vms == (VmKind(name="Small", count=30, vcpus=2, memory_gib=8, disk_gib=80),)
     assert given.dns_servers == ("10.20.4.11", "10.20.4.12")
     assert given.server == Server()
@@ -157,7 +157,7 @@ def test_the_lan_may_have_ipv6(send, answers):
 
 
 def test_fields_out_of_view_do_not_count(send, answers):
-    """Somebody typed into them, and took the other choice then."""
+    """A user can fill in these fields and then select a choice that hides them."""
     send(server="Dell R660", memory="much", storage="storage_spaces_direct")
 
     assert answers[0].server == Server()

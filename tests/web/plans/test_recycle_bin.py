@@ -1,4 +1,4 @@
-"""The recycle bin of a team: permissions, retention, and what is deleted with a plan."""
+"""Tests for a team's recycle bin: permissions, retention and permanent deletion."""
 
 from datetime import timedelta
 

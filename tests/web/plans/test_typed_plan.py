@@ -1,4 +1,4 @@
-"""A plan of the quick start can also be entered manually: the pages create the same one."""
+"""Tests that a plan from the quick start can be reproduced by filling in the forms manually."""
 
 import re
 from dataclasses import replace
@@ -19,11 +19,15 @@ from tests.support.pages import form_data
 pytestmark = pytest.mark.django_db
 
 TWO_NODES = replace(THREE_NODES, nodes=2)
-ORIGIN = re.compile(r"(?:(?P<row>.+-\d+)-)?(?P<key>was|of)")  # what a row or page was made from
+# fields that identify a row's or page's object
+ORIGIN = re.compile(r"(?:(?P<row>.+-\d+)-)?(?P<key>was|of)")
 
 
 def typed(shown, empty):
-    """The data for entering everything of one page on the same page of another plan."""
+    """Return POST data that copies the form values in ``shown`` into another plan's form.
+
+    \\n``empty`` is the current form data of the same page in the other plan.
+    """
     sent = dict(shown)
     for name, value in shown.items():
         found = ORIGIN.fullmatch(name)
@@ -43,7 +47,7 @@ def item_url(section, table, number, code):
 
 
 def fill(web, address, wanted, row):
-    """Type what a page of the one plan shows into that of the other, and save it."""
+    """Copy the values on a page of plan ``wanted`` to the same page of plan ``row`` and save."""
     shown, empty = (form_data(web.get(address(each.code))) for each in (wanted, row))
     page = web.post(address(row.code), {**typed(shown, empty), "stay": "1"})
     said = page.context["errors"] if page.context else []
@@ -61,7 +65,8 @@ def test_a_derived_plan_is_the_same_as_one_typed_page_by_page(web, alice, team, 
     web.post(reverse("plan-new"), new)
     row = PlanRow.objects.exclude(pk=wanted.pk).get()
 
-    # Everything names networks, and VMs name volumes and virtual switches.
+    # Enter networks first because other sections refer to them, and VMs last because they refer to
+    # volumes and virtual switches.
     for section in sorted(PLAN_SECTIONS, key=lambda e: (e.slug == "vms", e.slug != "networks")):
         for tab in sorted(section.tabs, key=lambda each: each.slug in ("nics", "interfaces")):
             fill(web, partial(section.url, tab=tab), wanted, row)

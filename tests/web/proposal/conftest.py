@@ -1,4 +1,4 @@
-"""Plans to make proposals of."""
+"""Plan fixtures for the proposal tests."""
 
 import pytest
 
@@ -22,7 +22,7 @@ def at(row):
 
 @pytest.fixture
 def moving(team, alice):
-    """A plan with an export of VMware, and servers for it."""
+    """A plan with two nodes and twelve VMs imported from an RVTools export."""
     nodes = tuple(a_node(name, memory_gib=256) for name in ("HV01", "HV02"))
     plan = create_plan(team=team, plan=a_plan(*nodes), by=alice)
     export = rvtools([vm_row(f"web{at:02}") for at in range(12)])

@@ -1,4 +1,4 @@
-"""Who may open the pages of Proposal; see ``support.policy_row``."""
+"""Permissions for the proposal routes; see ``support.policy_row``."""
 
 from tests.support.policy_row import APPROVE, EDIT, READ, RELEASE, plan
 

@@ -1,4 +1,4 @@
-"""What it costs: staying on VMware against moving, by the prices of the proposal."""
+"""Tests for comparing the cost of staying on VMware with the proposal's cost of migrating."""
 
 from dataclasses import replace
 from datetime import date
@@ -52,7 +52,7 @@ def address(row, name):
 
 @pytest.fixture
 def priced(web, row):
-    """Servers that were found, in the plan and in a proposal with all prices."""
+    """A plan with servers from the server search and a fully priced proposal."""
     web.post(address(row, "servers-choice"), SERVER)
     web.post(address(row, "servers-create"), {"version": row.version, "server": "Small", **SITE})
     at = address(row, "proposal")
@@ -69,7 +69,7 @@ def total_of(row, web):
 
 @pytest.mark.slow
 def test_prices_that_found_the_servers_are_in_the_proposal(web, row):
-    """Nobody enters them twice, and new storage is listed as missing."""
+    """Server prices need to be entered only once, and new storage is listed as missing."""
     assert web.get(address(row, "proposal")).context["costs"] is None
     web.post(address(row, "servers-choice"), SERVER)
 
@@ -85,12 +85,15 @@ def test_prices_that_found_the_servers_are_in_the_proposal(web, row):
 
 @pytest.mark.slow
 def test_costs_compare_the_renewal_with_the_prices_of_the_proposal(web, priced):
-    """64 cores at 315 for five years, or at 395 for the one until the last VM has moved."""
+    """Staying costs 315 per core and year for 64 cores over five years.
+
+    Migrating adds a one-year renewal at 395 per core, until the last VM is migrated.
+    """
     at = address(priced, "proposal")
     page = web.get(at)
     assert "Open: Backup, Server support, Electricity" in page.text
 
-    left_out = {"leave-out": "backup support power"}  # one button for all that is open
+    left_out = {"leave-out": "backup support power"}  # one button excludes all unpriced items
     page = web.post(at, form_data(page, "inputs") | left_out, follow=True)
 
     last = page.context["costs"].last
@@ -106,7 +109,7 @@ def test_costs_compare_the_renewal_with_the_prices_of_the_proposal(web, priced):
 
 @pytest.mark.slow
 def test_proposal_tells_the_same_costs_with_their_sources(web, priced, alice):
-    """The price of backup is in the list of the team."""
+    """The backup price comes from the team's price list."""
     at = address(priced, "proposal")
     items = ("Backup for Hyper-V", "Backup for VMware")
     listed = [ListedPrice(kind="yearly", name=each, cents=90_000, currency="USD") for each in items]
@@ -121,7 +124,7 @@ def test_proposal_tells_the_same_costs_with_their_sources(web, priced, alice):
     assert f"saves USD {costs.periods[1].saved:,} in three years" in told
     assert "USD 400 per core and year (Quote 7, " in told
     assert "Backup for VMware: USD 900 per year, in total (price list, " in told
-    assert "Staying, 5 years" not in told  # VMware has made no quote for them
+    assert "Staying, 5 years" not in told  # there is no five-year quote from VMware
 
 
 @pytest.mark.slow
@@ -131,7 +134,7 @@ def test_plan_that_is_not_on_vmware_compares_only_if_asked(web, team, alice):
     before = web.post(at, follow=True)
     sent = form_data(web.get(at, {"costs": ""}), "inputs") | {"vmware_cores": "64"}
 
-    page = web.post(at.replace("proposal", "costs"), sent, follow=True)  # as an open form does
+    page = web.post(at.replace("proposal", "costs"), sent, follow=True)  # the former URL
 
     assert before.context["costs"] is None
     assert 'href="?costs#costs"' in before.text
@@ -158,7 +161,7 @@ def test_cores_that_the_export_does_not_have_are_asked_for(web, add_plan):
 
 @pytest.mark.slow
 def test_replaced_hosts_pay_vmware_for_the_new_cores(web, priced):
-    """Two new servers with 32 cores each, and a minimum order of 72."""
+    """Two new servers have 32 cores each, and the minimum order is 72 cores."""
     sent = form_data(web.get(address(priced, "proposal")), "inputs") | {"replaces_hosts": "on"}
 
     page = web.post(address(priced, "proposal"), {**sent, "least_order": "on"}, follow=True)

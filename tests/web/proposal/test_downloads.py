@@ -1,4 +1,4 @@
-"""The files of a proposal: printed ahead when its page opens, and downloaded with one click."""
+"""Tests for proposal downloads, including the PDF that is pre-rendered when the page opens."""
 
 import pytest
 from django.urls import reverse

@@ -1,4 +1,4 @@
-"""A price belongs to a configuration: once that changes, the total is open, whoever looks at it."""
+"""Tests that the proposal total becomes incomplete ("open") when a priced configuration changes."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -33,7 +33,7 @@ REASON = f"{NOW}: the price is for 512 GiB of memory"
 
 
 def save_nodes(row, by, number=6, **values):
-    """Save a plan with fewer or other nodes."""
+    """Save the plan with only its first ``number`` nodes, applying ``values`` to each node."""
     plan = kept_snapshot(row)
     nodes = tuple(replace(node, **values) for node in plan.nodes[:number])
     save_plan(row=row, plan=replace(plan, nodes=nodes), version=row.version, by=by)
@@ -109,7 +109,7 @@ def test_price_follows_the_number_of_servers(row, at, alice, sign_in):
 
 @pytest.mark.slow
 def test_price_that_a_colleague_changed_the_design_for_is_not_for_others(row, at, alice, sign_in):
-    """What is entered for 512 GiB stays a price for 512 GiB."""
+    """A price entered for servers with 512 GiB applies only to servers with 512 GiB."""
     web = sign_in(alice)
     sent = form_data(priced(web, at))
     save_nodes(row, alice, memory_gib=2048)
@@ -174,7 +174,7 @@ def test_proposal_with_an_open_total_is_not_released(row, at, alice, sign_in):
 
 @pytest.mark.slow
 def test_option_without_work_says_so_below_its_total(row, at, alice, sign_in):
-    """Days that were entered for one option are easily forgotten for the other."""
+    """It is easy to enter work days for one option and forget them for the other."""
     web = sign_in(alice)
     priced(web, at)
     web.post(reverse("plan-option-add", args=[row.code]))
@@ -194,7 +194,7 @@ def test_price_of_a_day_is_open_while_the_terms_name_it(row, at, alice, sign_in)
 
     page = web.post(at, sent | {"day_rate": "", "days-2-A": ""}, follow=True)
 
-    assert page.context["hurdles"] == []  # the price table says it
+    assert page.context["hurdles"] == []  # the price table already shows the missing rate
     assert ">1 price is open</a>" in page.text
     assert "A day of work has no price yet." in web.get(f"{at}send/").text
 
@@ -216,7 +216,7 @@ def test_licences_without_cores_are_open_and_nobody_has_to_price_them(row, at, a
 
 
 def earlier_version(row, by, **quantity):
-    """Store the offer as earlier versions did: with typed quantities, without configurations."""
+    """Store the offer in the legacy format, with manual quantities and no configurations."""
     offer = offer_of(row)
     former = tuple(
         replace(each, piece=None, counts="x", source=None, priced_on=None) for each in offer.prices

@@ -1,4 +1,4 @@
-"""Send: who was asked for approval, what was approved, and what that allows."""
+"""Tests for the Send page: requesting and giving approval, and releasing or withdrawing a plan."""
 
 import re
 from dataclasses import replace
@@ -66,7 +66,7 @@ def test_colleagues_are_asked_by_email(
         date(2027, 1, 31),
         1,
     )
-    assert f'<a href="{page(row)}">' in sign_in(carol).get("/plans/").text  # on top of the list
+    assert f'<a href="{page(row)}">' in sign_in(carol).get("/plans/").text  # above the plan list
     event = Event.objects.get(kind="review.asked")
     assert event.words == "requested approval of revision 1 from Alice, Carol"
 

@@ -1,4 +1,4 @@
-"""Who may open the pages of Requirements; see ``support.policy_row``."""
+"""Permissions for the requirements routes; see ``support.policy_row``."""
 
 from tests.support.policy_row import EDIT, READ, plan
 

@@ -1,4 +1,4 @@
-"""Other answers to the quick start: previewed, then saved, with edits and assumptions kept."""
+"""Tests for previewing and saving changed quick start answers, keeping edits and assumptions."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -153,7 +153,7 @@ def test_a_change_has_the_prices_of_the_team(web, row, team, plan):
 
 @pytest.mark.slow
 def test_more_of_what_the_client_has_needs_a_price(web, row, plan, alice):
-    """A line with the price 0 is for what is there already."""
+    """A price of 0 marks items that the client already owns."""
     lines = [
         Price(
             group=group_of(piece),
@@ -188,7 +188,7 @@ def test_prices_of_earlier_proposals_are_known_by_their_names(web, row, plan, al
 
     told = web.get(url(row), {"nodes": "4"}).context["told"]
 
-    assert told.price.cents == 200_000  # a server and its licences
+    assert told.price.cents == 200_000  # one server and its licenses
 
 
 @pytest.mark.slow
@@ -252,12 +252,12 @@ def test_readers_may_preview_and_not_save(sign_in, row, team, mallory):
     assert web.post(url(row), {"nodes": "4", "version": "1"}).status_code == 404
 
 
-# "Local NVMe instead of the array, 5 more VMs"
+# Two typical change requests: local NVMe instead of the array, and 5 more VMs.
 NVME, MORE_VMS = {"storage": "storage_spaces_direct"}, {"vms_0": "35"}
 
 
 def press(web, row, sent, button="", **changed):
-    """Preview answers and press a button of the preview, as a browser does."""
+    """Preview the answers in ``sent``, then submit the preview form as a browser would."""
     data = form_data(web.get(url(row), sent), "apply") | changed
     return web.post(url(row), data | ({button: "B"} if button else {}), follow=True)
 

@@ -1,4 +1,4 @@
-"""Import of VMs from a file, in a browser without JavaScript."""
+"""Tests for importing VMs from a file or pasted rows, without JavaScript."""
 
 import datetime
 from dataclasses import replace
@@ -34,14 +34,14 @@ def web(alice, sign_in):
 
 
 def upload(web, row, **sent):
-    """Send files or rows, and let the worker read them; return the resulting page."""
+    """Post a file or pasted rows, run the worker and return the resulting page."""
     page = web.post(f"/plans/{row.code}/requirements/import-vms/", sent, follow=True)
     run_batch()
     return web.get(page.request["PATH_INFO"], follow=True) if page.redirect_chain else page
 
 
 def bring_in(web, page, **choices):
-    """Press the button of the page, with other choices."""
+    """Submit the import review form, overriding its values with ``choices``."""
     data = {**form_data(page, "apply"), **choices}
     return web.post(page.request["PATH_INFO"], data, follow=True)
 

@@ -1,4 +1,4 @@
-"""The public rule catalogue."""
+"""Tests for the public rule catalog and its rule pages."""
 
 import pytest
 from django.utils.html import escape

@@ -1,4 +1,4 @@
-"""Search across plans: what people find, and that nobody finds the plans of others."""
+"""Tests for searching across plans and hardware without exposing other teams' plans."""
 
 import csv
 import io
@@ -74,7 +74,7 @@ def test_terms_follow_a_save_and_are_written_for_older_plans(row, alice):
 
 @pytest.mark.slow
 def test_many_terms_are_left_to_the_worker(row, alice, monkeypatch):
-    """A save of thousands of VMs would keep others waiting."""
+    """Indexing thousands of VMs during a save would keep other users waiting."""
     monkeypatch.setattr(searchable, "MAX_AT_ONCE", 3)
     monkeypatch.setattr(searchable, "STEP", 2)
     names = [f"VM-{at}" for at in range(9)]

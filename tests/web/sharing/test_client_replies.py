@@ -1,4 +1,4 @@
-"""What a client answers on the shared page of a release, and how the team hears of it."""
+"""Tests for client replies on a shared release and how the team is notified of them."""
 
 import pytest
 from django.urls import reverse

@@ -1,6 +1,7 @@
-"""PDF, Word, Excel and the client's page of a release say the same figures, dates and names.
+"""Tests that a release's PDF, Word file, Excel file and shared page agree with each other.
 
-They are read from the files, so that a writer that rounds or formats on its own is found.
+Figures, dates and names are read back from the generated files, so the test catches a writer that
+does its own rounding or formatting.
 """
 
 import io
@@ -41,7 +42,7 @@ MOVE = Migration(
         MoveWave(name="Web and SQL", day="2027-04-06", systems=36, downtime="up to 9 hours"),
     ),
 )
-# Amounts with fractions of a cent, which have to be rounded in one place.
+# These quantities produce fractions of a cent, which all formats must round the same way.
 CABLES = Price(
     group="hardware",
     name="Cables",
@@ -55,7 +56,10 @@ DAY = r"(\d+[A-Z][a-z]+\d{4})"
 
 
 class Reading:
-    """The tables of a file, and all of its text; without blanks, as lines break anywhere."""
+    """The table rows and full text of a document, with all whitespace removed.
+
+    Whitespace is removed because lines can break anywhere.
+    """
 
     def __init__(self, rows, text):
         self.rows = [tuple(map(squeezed, row)) for row in rows]
@@ -81,7 +85,7 @@ def read_word(data):
     file = docx.Document(io.BytesIO(data))
     body = file.element.body
     tables = [Table(each, file) for each in body.iter(qn("w:tbl"))]
-    rows = [  # merged cells are one
+    rows = [  # count merged cells only once
         [cell.text for cell in {id(cell._tc): cell for cell in row.cells}.values()]
         for table in tables
         for row in table.rows
@@ -90,25 +94,28 @@ def read_word(data):
 
 
 def read_page(text):
-    """A bar separates an amount from the note below it."""
+    """Parse an HTML page into a ``Reading``.
+
+    Text nodes are joined with ``|`` to separate an amount from the note below it.
+    """
     page = html.fromstring(text)
     rows = [["|".join(filter(str.strip, cell.itertext())) for cell in r] for r in page.iter("tr")]
     return Reading(rows, "|".join(filter(str.strip, page.find("body").itertext())))
 
 
 def number(text):
-    """An amount or a quantity without its unit: ``4pieces``."""
+    """Return the leading number of a text such as ``4pieces`` as a ``Decimal``."""
     return Decimal(re.match(AMOUNT, text)[1].replace(",", ""))
 
 
 def price_lines(reading):
-    """Quantity, price and total of each line of the recommended option."""
+    """Return the quantity, unit price and total of each line of the recommended option."""
     lines = [r for r in reading.rows if len(r) == 4 and all(re.fullmatch(AMOUNT, e) for e in r[2:])]
     return {name: tuple(map(number, amounts)) for name, *amounts in lines}
 
 
 def steps(reading):
-    """The last day of each phase: ``Delivery`` ends on ``12Mar``."""
+    """Return each phase's last day by phase name, such as ``{"Delivery": "12Mar"}``."""
     rows = [row for row in reading.rows if len(row) == 3]
     ends = {name[1:]: re.fullmatch(r"\d+\w{3}to(\d+\w{3})", days) for name, days, _ in rows}
     return {name: day[1] for name, day in ends.items() if day}
@@ -116,7 +123,10 @@ def steps(reading):
 
 @pytest.fixture
 def files(client, team, alice):
-    """The files and the page of one release with two options and a move from VMware."""
+    """The parsed PDF, Word file, workbook and shared page of one release.
+
+    The release has two options and a migration from VMware.
+    """
     plans = {"A": example("s2d-4node-2022"), "B": example("iscsi-6node-2022")}
     rows = {key: create_plan(team=team, plan=plan, by=alice) for key, plan in plans.items()}
     offer = offer_for(plans, migration=MOVE, vat_percent=8.1)
@@ -166,7 +176,7 @@ def test_files_and_page_of_a_release_agree(files):
         first, other = (each.found(rf"Way{key}(?:\(recommended\))?EUR{AMOUNT}") for key in "AB")
         assert [*map(number, (*first, *tax, *other))] == [*(e[0] for e in totals), totals[0][1]]
 
-    # Costs and waves of the move stand in the same tables; VMware ends nowhere else.
+    # The PDF, Word file and page have the same tables of migration costs and waves.
     moves = [
         [r for r in each.rows if r[0] in MOVED and len(r) > 3 and r[1]]
         for each in (pdf, word, page)

@@ -1,4 +1,4 @@
-"""The client's page of a released proposal: what it says, and what stays after a new release."""
+"""Tests for the client's page of a released proposal, including changes between releases."""
 
 from dataclasses import replace
 
@@ -69,7 +69,7 @@ def test_client_reads_what_the_proposal_says(client, team, address, release):
 
 
 def test_options_are_compared_where_they_differ(client, team, alice):
-    """Drives in the servers are the storage of one option, and an array that of the other."""
+    """One option uses the servers' local drives for storage, and the other uses an array."""
     plans = {"A": example("iscsi-2node-2025"), "B": example("s2d-4node-2022")}
     rows = {key: create_plan(team=team, plan=plan, by=alice) for key, plan in plans.items()}
 
@@ -84,7 +84,7 @@ def test_options_are_compared_where_they_differ(client, team, alice):
 
 
 def test_price_is_that_of_the_release(client, address, release, rows, alice):
-    """Earlier versions named no configuration: counted today, these prices would be open."""
+    """Legacy prices have no configuration, so recalculating would leave the total incomplete."""
     offer = offer_json.loads(release().document)
     lines = tuple(replace(e, piece=None, name=f"Line {at}") for at, e in enumerate(offer.prices))
     store_release(rows, replace(offer, prices=lines), alice)

@@ -1,4 +1,4 @@
-"""The verification page of a released document: is it genuine, what differs, what stays private."""
+"""Tests for the page that verifies whether an uploaded PDF is a genuine, unchanged release."""
 
 import io
 import zlib
@@ -30,7 +30,10 @@ def row(team, alice):
 
 
 def issued(row, by):
-    """A release with its document: three pages, the plan attached, the seal."""
+    """Release the plan and return the release and its signed PDF.
+
+    The PDF has three pages and the plan as an attachment.
+    """
     release = release_plan(row=row, by=by, status="approval")
     pdf = pikepdf.new()
     for number in range(3):
@@ -62,7 +65,7 @@ def changed(data, change=lambda pdf: None, **options):
 
 @pytest.fixture
 def told(client):
-    """The result of the verification page for a file."""
+    """Return a function that uploads a file for verification and returns the page's HTML."""
 
     def text(release, data):
         file = SimpleUploadedFile("plan.pdf", data)

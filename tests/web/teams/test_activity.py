@@ -1,4 +1,4 @@
-"""The activity of a team: complete, readable, and not for everybody."""
+"""Tests for a team's activity log: entries, search, .csv export and redaction of secrets."""
 
 import csv
 import io
@@ -84,7 +84,7 @@ def test_only_owners_read_who_was_invited(sign_in, team, alice, bob):
 
 
 def test_address_of_a_webhook_stays_on_its_page(sign_in, team, alice, bob, settings):
-    """Whoever has it may write to the channel behind it."""
+    """Anyone who knows the full webhook URL can post to its channel."""
     settings.WEBHOOK_HOSTS = frozenset({"hooks.example.com"})
     webhook, _ = create_webhook(team=team, url="https://hooks.example.com/T1/GEHEIM", by=alice)
     remove_webhook(webhook=webhook, by=alice)

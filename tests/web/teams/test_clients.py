@@ -1,4 +1,4 @@
-"""Folders of clients: which plans lie in one, and who finds it."""
+"""Tests for the client pages and for grouping and filtering plans by client."""
 
 import pytest
 
@@ -22,7 +22,7 @@ def place(team, name, more=""):
 
 @pytest.fixture
 def acme(team, alice):
-    """Two plans of one client, and one of another."""
+    """Two plans for the client Acme. A third plan, for Globex, is created but not returned."""
     plan_for(team, alice, "Globex", "Elbow")
     return [plan_for(team, alice, "Acme Ltd", "Heart"), plan_for(team, alice, "ACME  ltd", "Liver")]
 

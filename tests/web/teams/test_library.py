@@ -1,4 +1,4 @@
-"""The library of a team: hardware saved, added to plans, exported and imported."""
+"""Tests for the team's hardware library: saving, applying, exporting and importing models."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -57,7 +57,7 @@ def nodes_of(row):
 
 @pytest.fixture
 def entry(team, alice):
-    """The server above, saved from a plan."""
+    """The library entry for ``SERVER``, saved from a plan."""
     noted = replace(SERVER, certification=replace(FOUND, note="Found for ACME"))
     use(alice, a_row(team, alice, noted, windows_server="2022"), keep="0")
     return LibraryEntry.objects.get()
@@ -167,7 +167,7 @@ def test_models_of_another_team_are_not_taken(alice, mallory, entry):
     assert nodes_of(row)[0].model == "Own"
 
 
-# Lists
+# Importing and exporting .csv files
 
 
 def read(user, team, text):

@@ -1,4 +1,4 @@
-"""House rules of a team, and verdicts that other rules changed."""
+"""Tests for the team policy and for verdicts that change after a rule or policy update."""
 
 import pytest
 from django.core.management import call_command
@@ -12,7 +12,7 @@ from planner.services.team_policy import policy_of_team
 from tests.support.builders import example
 
 pytestmark = pytest.mark.django_db
-RULE = "lifecycle.in-extended-support"  # advice about the plan below
+RULE = "lifecycle.in-extended-support"  # yields a recommendation for the plan below
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-"""The price list of a team: typed, pasted, saved, and used for a new offer."""
+"""Tests for entering, importing and exporting a team's price list and using it in new offers."""
 
 from dataclasses import replace
 
@@ -33,7 +33,10 @@ Consultant\tDay rate\t\t\tday\t1,280\t\t
 
 @pytest.fixture
 def post(team, alice):
-    """Sends the page of the price list what a browser would, and returns the answer."""
+    """Return a function that submits the price list form as a browser would.
+
+    The function returns the response.
+    """
     CompanyDetails.objects.create(team=team, currency="EUR", vat_percent=19)
     web = Client()
     web.force_login(alice)
@@ -64,7 +67,7 @@ def test_pasted_prices_are_those_of_a_new_offer(team, alice, post):
         (1548050, "A"),
         (2260000, "B"),
         (None, "C"),  # no price for this configuration
-        (None, "A", "B", "C"),  # nor for storage
+        (None, "A", "B", "C"),  # no price for storage
         (520000, "A", "B", "C"),
     }
     assert (offer.day_rate_cents, offer.currency, offer.vat_percent) == (128000, "EUR", 19)

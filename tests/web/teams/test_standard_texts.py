@@ -1,4 +1,4 @@
-"""Standard texts and company details of a team, as new offers have them."""
+"""Tests for a team's standard texts and company details, and their use in new offers."""
 
 import pytest
 from django.test import Client
@@ -21,7 +21,7 @@ def web(alice):
 
 
 def send(web, name, team, **sent):
-    """Save a page as it is shown, with some values changed."""
+    """Submit a team page's form with its current values, overridden by ``sent``."""
     address = reverse(name, args=[team.pk])
     return web.post(address, form_data(web.get(address)) | sent, follow=True)
 
@@ -30,7 +30,7 @@ def test_examples_become_the_texts_of_the_team(team, web):
     plans = {"A": a_plan(a_node("HV01"), capacity=CapacityPolicy(growth_percent=0))}
     examples = new_offer(team=team, plans=plans)
     assert "Have a lawyer review the terms" in web.get(reverse("team-texts", args=[team.pk])).text
-    assert not any("{growth}" in text for text in examples.assumptions)  # the plan has none
+    assert not any("{growth}" in text for text in examples.assumptions)  # the plan has no growth
 
     wrong = send(web, "team-texts", team, **{"term-0-text": "Valid to {valid_to}."})
     assert "Validity: {valid_to} is no placeholder. Use {client}, " in wrong.text

@@ -1,4 +1,4 @@
-"""Teams, roles, and one-time links into them."""
+"""Tests for teams, member roles and single-use invitation links."""
 
 import re
 from datetime import timedelta
@@ -42,7 +42,7 @@ def test_a_new_team_belongs_to_its_creator(sign_in, mallory):
 
 
 def test_each_control_has_an_id_of_its_own(sign_in, alice, bob, team):
-    """A choice of the invitation had the id of a member's role, and with it no name."""
+    """An invitation field once shared its ID with a member's role field and lost its label."""
     page = sign_in(alice).get(f"/teams/{team.pk}/").content.decode()
 
     ids = re.findall(r' id="([^"]+)"', page)
@@ -396,7 +396,7 @@ def test_a_weak_password_keeps_the_link_open(client, token):
 def test_an_address_that_joined_through_another_link_a_moment_ago_is_asked_to_sign_in(
     client, team, token, monkeypatch
 ):
-    """Both looked for an account before the other had created it."""
+    """Two requests both checked for an account before either of them had created it."""
     User.objects.create_user(CAROL, PASSWORD, name="Carol")
     with monkeypatch.context() as patched:
         patched.setattr(teams, "user_by_address", lambda email: None)

@@ -1,4 +1,4 @@
-"""Templates in a library: plans, networks, nodes and VMs."""
+"""Tests for plan, network, node and VM templates in the team library."""
 
 from dataclasses import replace
 
