@@ -17,18 +17,18 @@ from tests.support.policy import DOORS, ROUTES
 pytestmark = pytest.mark.django_db
 
 
-def test_every_route_is_in_the_table():
+def test_permission_table_lists_every_named_route():
     names = {name for name in get_resolver().reverse_dict if isinstance(name, str)}
 
     assert names == set(ROUTES)
 
 
-def test_roles_may_do_what_the_policy_says():
+def test_role_permissions_match_access_policy():
     assert other_rights() == {}
 
 
 @pytest.mark.parametrize("step", [6, pytest.param(1, marks=pytest.mark.slow)])
-def test_sample_of_the_matrix(step):
+def test_sampled_routes_enforce_permission_matrix(step):
     routes = list(ROUTES)[::step]
     picked = [cell for turn, route in enumerate(routes) for cell in sample(route, turn)]
 
@@ -42,7 +42,7 @@ def test_sample_of_the_matrix(step):
 
 @pytest.mark.very_slow
 @pytest.mark.parametrize("part", range(4))
-def test_whole_matrix(part):
+def test_all_routes_enforce_permission_matrix(part):
     picked = [cell for route in list(ROUTES)[part::4] for cell in select_cells(route)]
 
     assert "\n".join(wrong_among(world.build(), picked)) == ""
@@ -54,7 +54,7 @@ def address(alice, team):
     return lambda name: world.address(name, row)
 
 
-def test_who_may_no_longer_write_is_told_so(address, bob, team, sign_in):
+def test_viewer_post_gets_404_with_read_only_message(address, bob, team, sign_in):
     models.Membership.objects.filter(user=bob).update(role="viewer")
 
     page = sign_in(bob).post(address("plan-servers"), {"version": 1})
@@ -64,7 +64,7 @@ def test_who_may_no_longer_write_is_told_so(address, bob, team, sign_in):
     assert f'<a href="{address("plan")}">Open the plan</a>' in page.text
 
 
-def test_words_of_who_may_no_longer_write_wait_for_the_role(address, bob, team, sign_in):
+def test_refused_form_input_is_restored_once_user_is_editor_again(address, bob, team, sign_in):
     roles, web = models.Membership.objects.filter(user=bob), sign_in(bob)
     roles.update(role="viewer")
     page = f"{address('plan')}requirements/engagement/"
@@ -80,7 +80,9 @@ def test_words_of_who_may_no_longer_write_wait_for_the_role(address, bob, team, 
 @pytest.mark.parametrize(
     ("name", "headers"), [("plan-delete", {}), ("plan-servers", {"HX-Request": "true"})]
 )
-def test_only_words_of_forms_are_kept(address, bob, team, sign_in, name, headers):
+def test_refused_delete_or_htmx_post_stores_no_form_input(
+    address, bob, team, sign_in, name, headers
+):
     models.Membership.objects.filter(user=bob).update(role="viewer")
 
     page = sign_in(bob).post(address(name), {"version": 1}, headers=headers)
@@ -88,7 +90,7 @@ def test_only_words_of_forms_are_kept(address, bob, team, sign_in, name, headers
     assert page.context["kept"] == ""
 
 
-def test_a_stranger_is_not_told_that_there_is_a_plan(address, bob, team, sign_in):
+def test_non_member_post_gets_generic_404_page(address, bob, team, sign_in):
     models.Membership.objects.filter(user=bob).delete()
 
     page = sign_in(bob).post(address("plan-servers"), {"version": 1})
@@ -101,7 +103,7 @@ def is_text(kind):
     return kind.startswith("text/") or "xml;" in f"{kind};"
 
 
-def test_every_answer_forbids_what_browsers_need_not_do():
+def test_every_route_sends_security_headers():
     """Every route sends the security headers, whatever its status code or content type."""
     owner = next(each for each in world.ACTORS if each.name == "owner")
     there, wrong, files = world.build([owner]), [], set()

@@ -31,7 +31,7 @@ from planner.services.plans.revisions import revision_text
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan, visible_releases
-from tests.access.test_clients_apart import as_archive
+from tests.access.test_client_isolation import as_archive
 from tests.support.deals import a_deal, accept, plans_of, release
 from tests.support.pages import form_data
 
@@ -85,13 +85,13 @@ def names(row):
     return {each.client_name for each in plans_of(row).values()}
 
 
-def at(name, row, *more, **query):
+def plan_url(name, row, *more, **query):
     return reverse(name, args=[row.code, *more], query=query)
 
 
 def enter(web, row, name):
     """Save a client name on the Project tab, and return the response and the posted data."""
-    address = at("plan-requirements-tab", row, "engagement")
+    address = plan_url("plan-requirements-tab", row, "engagement")
     data = form_data(web.get(address))
     field = next(key for key in data if "client" in key and key.endswith("name"))
     return web.post(address, {**data, field: name}), {**data, field: name}
@@ -100,11 +100,13 @@ def enter(web, row, name):
 def choose(web, row, name, choice):
     _, data = enter(web, row, name)
     sent = {**data, "client-asked": name, "client-change": choice}
-    return web.post(at("plan-requirements-tab", row, "engagement"), sent, follow=True)
+    return web.post(plan_url("plan-requirements-tab", row, "engagement"), sent, follow=True)
 
 
 def undo(web, row, number=None):
-    return web.post(at("plan-undo", row), {"version": number or fresh(row).version}, follow=True)
+    return web.post(
+        plan_url("plan-undo", row), {"version": number or fresh(row).version}, follow=True
+    )
 
 
 def save_name(row, by, name, change=None, **values):
@@ -113,7 +115,7 @@ def save_name(row, by, name, change=None, **values):
     return save_plan(row=row, plan=plan, version=row.version, by=by, client_change=change)
 
 
-def test_new_name_asks_before_anything_is_saved(row, web):
+def test_new_client_name_prompts_for_choice_before_saving(row, web):
     page, _ = enter(web, row, NEW)
 
     assert QUESTION in page.text
@@ -121,7 +123,7 @@ def test_new_name_asks_before_anything_is_saved(row, web):
     assert names(row) == {OLD}
 
 
-def test_corrected_name_is_saved_without_a_question(row, web):
+def test_corrected_client_name_is_saved_without_prompt(row, web):
     before = everything(row)
 
     enter(web, row, f"{OLD} Ltd")
@@ -130,18 +132,18 @@ def test_corrected_name_is_saved_without_a_question(row, web):
 
 
 @pytest.mark.slow
-def test_choice_for_another_name_asks_again(row, web):
+def test_choice_made_for_another_client_name_prompts_again(row, web):
     _, data = enter(web, row, NEW)
     sent = {**data, "client-asked": "Globex", "client-change": "rename"}
 
-    page = web.post(at("plan-requirements-tab", row, "engagement"), sent)
+    page = web.post(plan_url("plan-requirements-tab", row, "engagement"), sent)
 
     assert (QUESTION in page.text, names(row)) == (True, {OLD})
 
 
 @pytest.mark.slow
-def test_question_keeps_the_choice_of_a_conflict(row, web, bob):
-    address = at("plan-requirements-tab", row, "engagement")
+def test_client_prompt_preserves_edit_conflict_resolution(row, web, bob):
+    address = plan_url("plan-requirements-tab", row, "engagement")
     _, data = enter(web, row, NEW)
     save_name(row, bob, f"{OLD} Ltd")
     conflict = web.post(address, data).context["chooser"]
@@ -154,7 +156,7 @@ def test_question_keeps_the_choice_of_a_conflict(row, web, bob):
 
 
 @pytest.mark.slow
-def test_rename_keeps_everything(row, web, team):
+def test_client_rename_keeps_deal_data_and_retention_record(row, web, team):
     before = everything(row)
     ClientRetention.objects.create(team=team, client=OLD.casefold(), note="Keep for ten years")
 
@@ -167,7 +169,7 @@ def test_rename_keeps_everything(row, web, team):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("choice", ["rename", "different"])
-def test_undo_restores_everything_and_redo_repeats_the_choice(row, web, choice):
+def test_undo_reverts_client_change_and_redo_repeats_it(row, web, choice):
     before = everything(row)
     choose(web, row, NEW, choice)
     after = everything(row)
@@ -182,7 +184,7 @@ def test_undo_restores_everything_and_redo_repeats_the_choice(row, web, choice):
 
 
 @pytest.mark.slow
-def test_former_name_brings_everything_back(row, web):
+def test_entering_former_client_name_restores_deal_data(row, web):
     before = everything(row)
     choose(web, row, NEW, "different")
 
@@ -193,17 +195,17 @@ def test_former_name_brings_everything_back(row, web):
     assert everything(row) == before
 
 
-def test_restoring_a_revision_from_before_a_rename_keeps_everything(row, web, alice):
+def test_restoring_revision_from_before_rename_keeps_deal_data(row, web, alice):
     before, plan = everything(row), snapshot(row)
     save_name(row, alice, NEW, ClientChange.RENAME)
 
-    web.post(at("plan-history-restore", row, 1), {"version": 2})
+    web.post(plan_url("plan-history-restore", row, 1), {"version": 2})
 
     assert (snapshot(fresh(row)), everything(row)) == (plan, before)
 
 
 @pytest.mark.slow
-def test_undo_is_refused_once_there_is_work_for_the_new_client(row, web, alice):
+def test_undo_is_refused_after_work_is_added_for_new_client(row, web, alice):
     changed = save_name(row, alice, NEW)
     comments.start_thread(row=changed, text="Their budget", by=alice, for_guests=True)
 
@@ -214,7 +216,7 @@ def test_undo_is_refused_once_there_is_work_for_the_new_client(row, web, alice):
 
 
 @pytest.mark.slow
-def test_undo_is_refused_until_the_edits_for_the_new_client_are_undone(row, web, alice):
+def test_undo_of_client_change_requires_undoing_later_edits_first(row, web, alice):
     before = everything(row)
     changed = save_name(row, alice, NEW).version
     save_name(row, alice, NEW, notes="Merger in March")
@@ -228,7 +230,7 @@ def test_undo_is_refused_until_the_edits_for_the_new_client_are_undone(row, web,
     assert "Merger" not in plan_json.dumps(snapshot(fresh(row)))
 
 
-def test_sister_company_of_the_former_client_gets_nothing_back(row, alice):
+def test_sister_company_does_not_inherit_former_clients_data(row, alice):
     save_name(row, alice, NEW)
 
     save_name(row, alice, f"{OLD} GmbH", ClientChange.DIFFERENT)
@@ -237,7 +239,7 @@ def test_sister_company_of_the_former_client_gets_nothing_back(row, alice):
 
 
 @pytest.mark.slow
-def test_added_words_ask_whether_it_is_the_same_client(row, web):
+def test_word_added_to_client_name_prompts_for_choice(row, web):
     before = everything(row)
 
     page, _ = enter(web, row, f"{OLD} Polska")
@@ -260,27 +262,27 @@ def test_undone_client_stays_hidden_from_guests_links_and_exports(row, web, alic
     paths = ("revisions/", "revisions/2/", "comparison/", "comparison/?before=1&after=2")
 
     answers = [
-        *(guest.get(at(name, row)) for name in ("plan", "plan-history", "plan-access")),
-        *(guest.get(at("plan-history-comparison", row, to=number)) for number in (2, 3)),
+        *(guest.get(plan_url(name, row)) for name in ("plan", "plan-history", "plan-access")),
+        *(guest.get(plan_url("plan-history-comparison", row, to=number)) for number in (2, 3)),
         *(
-            guest.get(at(name, row, 2))
+            guest.get(plan_url(name, row, 2))
             for name in ("plan-history-restore", "plan-documents-release")
         ),
-        guest.post(at("plan-requirements-tab", row, "engagement"), {"version": 2}),
+        guest.post(plan_url("plan-requirements-tab", row, "engagement"), {"version": 2}),
         undo(guest, row),
         *(Web().get(f"/api/plans/{row.code}/{path}", headers=bearer) for path in paths),
     ]
 
     assert [each.request["PATH_INFO"] for each in answers if "Baltic" in each.text] == []
     assert "Revision 1" in answers[1].text
-    assert "Baltic" in web.get(at("plan-history", row)).text
+    assert "Baltic" in web.get(plan_url("plan-history", row)).text
     assert "Baltic" not in as_archive(row, web, OLD)
     with pytest.raises(sharing.NotOfThisClientError):
         sharing.create_link(row=fresh(row), by=alice, label="Jane", days=3, revision=2)
 
 
 @pytest.mark.slow
-def test_guest_cannot_request_a_document_of_an_undone_client(row, web, alice, mallory):
+def test_guest_cannot_request_document_of_undone_client(row, web, alice, mallory):
     save_name(row, alice, NEW)
     undo(web, row)
     _, token = create_token(user=mallory, name="Test", scope="write", days=1)
@@ -297,7 +299,7 @@ def test_guest_cannot_request_a_document_of_an_undone_client(row, web, alice, ma
 
 
 @pytest.mark.slow
-def test_erasing_an_undone_client_removes_its_revisions(row, web, alice, team):
+def test_erasing_undone_client_removes_its_text_from_revisions(row, web, alice, team):
     before = everything(row)
     save_name(row, alice, NEW, notes="Kaulquappe")
     undo(web, row)
@@ -319,7 +321,7 @@ def test_erasing_an_undone_client_removes_its_revisions(row, web, alice, team):
         ("?client_change=different", f"{OLD} AG", False),
     ],
 )
-def test_rest_follows_the_stated_choice_and_is_cautious_without(row, alice, query, name, keeps):
+def test_api_applies_client_change_parameter_or_infers_it_from_name(row, alice, query, name, keeps):
     before = everything(row)
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
 
@@ -337,8 +339,8 @@ def test_rest_follows_the_stated_choice_and_is_cautious_without(row, alice, quer
 @pytest.mark.parametrize(
     ("choice", "name", "keeps"), [("", OLD, True), ("rename", NEW, True), ("different", NEW, False)]
 )
-def test_import_follows_the_stated_choice(row, web, choice, name, keeps):
-    before, address = everything(row), at("plan-history-document", row)
+def test_plan_import_applies_selected_client_change(row, web, choice, name, keeps):
+    before, address = everything(row), plan_url("plan-history-document", row)
     text = plan_json.dumps(replace(snapshot(row), client=Client(name=NEW)))
     page = web.post(address, {"file": SimpleUploadedFile("plan.json", text.encode())})
 
@@ -350,11 +352,11 @@ def test_import_follows_the_stated_choice(row, web, choice, name, keeps):
 
 def restore_proposal(web, row):
     sent = {"back": "proposal", "since": fresh(row).client_since}
-    return web.post(at("plan-access-same-client", row), sent, follow=True)
+    return web.post(plan_url("plan-access-same-client", row), sent, follow=True)
 
 
 @pytest.mark.slow
-def test_proposal_page_restores_a_proposal_that_an_earlier_version_hid(row, alice, bob, sign_in):
+def test_proposal_page_restores_proposal_hidden_before_data_migration(row, alice, bob, sign_in):
     before = everything(row)
     for name in (NEW, "Globex", NEW):
         save_name(row, alice, name)
@@ -362,9 +364,9 @@ def test_proposal_page_restores_a_proposal_that_an_earlier_version_hid(row, alic
     Revision.objects.update(starts_client=False)
     migration = import_module("planner.migrations.0062_client_changes_of_revisions")
     migration.mark_client_changes(apps, None)
-    for_editor = sign_in(bob).get(at("plan-proposal", row)).text
+    for_editor = sign_in(bob).get(plan_url("plan-proposal", row)).text
     web = sign_in(alice)
-    assert "Restore proposal" in web.get(at("plan-proposal", row)).text
+    assert "Restore proposal" in web.get(plan_url("plan-proposal", row)).text
 
     restore_proposal(web, row)
     page = restore_proposal(web, row)
@@ -375,7 +377,7 @@ def test_proposal_page_restores_a_proposal_that_an_earlier_version_hid(row, alic
 
 
 @pytest.mark.slow
-def test_restoring_keeps_a_proposal_that_was_started_again_as_a_revision(row, web, alice):
+def test_restoring_proposal_keeps_newer_draft_as_revision(row, web, alice):
     before = everything(row)
     create_offer(row=save_name(row, alice, NEW), offer=Offer(title="Second try"), by=alice)
 
@@ -387,12 +389,12 @@ def test_restoring_keeps_a_proposal_that_was_started_again_as_a_revision(row, we
 
 
 @pytest.mark.slow
-def test_restoring_reveals_nothing_of_an_even_earlier_client(row, web, alice):
+def test_repeated_restore_request_does_not_reveal_older_client(row, web, alice):
     offer = create_offer(row=save_name(row, alice, "Globex"), offer=Offer(title="Theirs"), by=alice)
     sent = {"since": save_name(row, alice, NEW).client_since}
 
     for _ in range(2):  # as a double click sends it
-        web.post(at("plan-access-same-client", row), sent)
+        web.post(plan_url("plan-access-same-client", row), sent)
 
     assert everything(row) == NOTHING | {"offer": offer}
     assert fresh(row).client_since == 2

@@ -69,7 +69,7 @@ def there(django_db_setup, django_db_blocker):
         pytest.param(PAGES_OF_WIZARD, id="grids", marks=pytest.mark.very_slow),
     ],
 )
-def test_ids_of_another_team_in_forms_are_refused(there, pages):
+def test_forms_reject_ids_of_another_team(there, pages):
     """Post every form with another team's IDs; ``post`` fails if that team is affected."""
     accepted, refused, wizard = set(), set(), pages is PAGES_OF_WIZARD
     for page, action, data, names in forms(there, pages):
@@ -88,7 +88,7 @@ def test_ids_of_another_team_in_forms_are_refused(there, pages):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("at_once", [True, pytest.param(False, marks=pytest.mark.very_slow)])
-def test_ids_of_another_team_in_addresses_show_nothing(there, at_once):
+def test_foreign_ids_in_query_string_reveal_no_data(there, at_once):
     """Put another team's IDs into every query parameter that a page reads.
 
     With ``at_once``, all parameters are sent in one URL, and only numeric IDs are tried.
@@ -96,19 +96,19 @@ def test_ids_of_another_team_in_addresses_show_nothing(there, at_once):
     ids = [each for each in ids_of(there.theirs) if each.isdigit() or not at_once]
     asked = set()
     for page in [*PAGES, *PAGES_OF_WIZARD]:
-        at = there.address(page, OWNER, "own")
-        names = parameters_read(there, at)
+        url = there.address(page, OWNER, "own")
+        names = parameters_read(there, url)
         asked |= names
         for some in ([names] if at_once else [[name] for name in names]) if names else ():
             for value in ids:
-                answer = there.ask(OWNER, "GET", at, dict.fromkeys(some, value))
+                answer = there.ask(OWNER, "GET", url, dict.fromkeys(some, value))
                 assert answer.status_code < 500
                 assert ELSEWHERE.encode() not in answer.content, f"{page} {some} {value}"
 
     assert {"from", "to", "team", "of", "restore"} <= asked
 
 
-def test_a_document_names_no_release_of_another_plan(there):
+def test_document_request_rejects_release_of_another_plan(there):
     ours, theirs = there.ours.colleague, there.theirs.colleague
 
     with pytest.raises(ValueError, match="not of this plan"):
@@ -121,12 +121,12 @@ def forms(there, pages):
     """Yield the route, URL, data and possible ID fields of each POST form on the pages."""
     seen = set()
     for page in pages:
-        at = there.address(page, OWNER, "own")
-        answer = there.ask(OWNER, "GET", at)
+        url = there.address(page, OWNER, "own")
+        answer = there.ask(OWNER, "GET", url)
         if answer.status_code != 200 or not answer["Content-Type"].startswith("text/html"):
             continue
         for method, action, data, offered in forms_of(answer):
-            target = urlsplit(urljoin(at, action)).path
+            target = urlsplit(urljoin(url, action)).path
             route = resolve(target).url_name
             names = {
                 re.sub(r"\d+", "#", name): (name, values)  # rows are identical
@@ -139,7 +139,7 @@ def forms(there, pages):
                 yield route, target, data, names.values()
 
 
-def post(there, at, data):
+def post(there, url, data):
     """Post the data as the owner, and return whether the request wrote any team data.
 
     Fail if the request changes or shows the other team's data, or creates a reference to it.
@@ -155,13 +155,13 @@ def post(there, at, data):
         data = data | {"file": SimpleUploadedFile("plan.json", A_FILE)}
     with world.undone():
         with connection.execute_wrapper(watch):
-            answer = there.send(OWNER, "POST", at, data)
-        assert answer.status_code < 500, f"{at} {data}"
-        assert ELSEWHERE.encode() not in answer.content, f"{at} shows another team: {data}"
+            answer = there.send(OWNER, "POST", url, data)
+        assert answer.status_code < 500, f"{url} {data}"
+        assert ELSEWHERE.encode() not in answer.content, f"{url} shows another team: {data}"
         changed = [model for table, model in TABLES.items() if table in written]
         for model in changed:
-            assert digest(model, there.theirs.team) == before[model], f"{at} changed it: {data}"
-            assert not mixed_up(there, model), f"{at} leads to another team: {data}"
+            assert digest(model, there.theirs.team) == before[model], f"{url} changed it: {data}"
+            assert not mixed_up(there, model), f"{url} leads to another team: {data}"
         return bool(set(changed) - {PlanRow})  # a write to the plan row alone does not count
 
 
@@ -214,7 +214,7 @@ def id_of(kind, side):
     return str(getattr(row, "code", row.pk))
 
 
-def parameters_read(there, at):
+def parameters_read(there, url):
     """Return the names of the query parameters that a page reads."""
     read = set()
 
@@ -228,5 +228,5 @@ def parameters_read(there, at):
             return super().getlist(name, default)
 
     with mock.patch("django.core.handlers.wsgi.QueryDict", Told):
-        there.ask(OWNER, "GET", at, {"unread": uuid4().hex})  # pages are cached by their address
+        there.ask(OWNER, "GET", url, {"unread": uuid4().hex})  # pages are cached by their address
     return read

@@ -38,7 +38,7 @@ def change_client(row, alice, mallory):
     return change
 
 
-def at(name, row):
+def plan_url(name, row):
     return reverse(name, args=[row.code])
 
 
@@ -53,21 +53,19 @@ def logged_revisions(row):
 
 
 @pytest.mark.slow
-def test_removing_a_build_log_keeps_the_former_clients_log(
-    row, change_client, sign_in, alice, mallory
-):
+def test_guest_cannot_remove_former_clients_build_log(row, change_client, sign_in, alice, mallory):
     upload_log(sign_in(alice), row)
     change_client()
 
     sent = {"remove_file": f"record-{NODE}.csv"}
-    page = sign_in(mallory).post(at("plan-documents-tick", row), sent, follow=True)
+    page = sign_in(mallory).post(plan_url("plan-documents-tick", row), sent, follow=True)
 
     assert logged_revisions(row) == [1]
     assert "Nothing was removed" in page.text
 
 
 @pytest.mark.slow
-def test_build_log_of_the_new_client_is_stored_and_removed_separately(
+def test_new_clients_build_log_is_stored_and_removed_separately(
     row, change_client, sign_in, alice, mallory, monkeypatch
 ):
     monkeypatch.setattr(build_records, "MAX_LINES", 1)
@@ -78,11 +76,11 @@ def test_build_log_of_the_new_client_is_stored_and_removed_separately(
     upload_log(web, row)
     assert logged_revisions(row) == [1, 2]
 
-    web.post(at("plan-documents-tick", row), {"remove_file": f"record-{NODE}.csv"})
+    web.post(plan_url("plan-documents-tick", row), {"remove_file": f"record-{NODE}.csv"})
     assert logged_revisions(row) == [1]
 
 
-def test_new_cluster_reports_do_not_displace_those_of_the_former_client(
+def test_new_cluster_reports_do_not_evict_former_clients_reports(
     row, change_client, alice, mallory, monkeypatch
 ):
     monkeypatch.setattr(cluster_reports, "KEPT", 1)
@@ -99,7 +97,7 @@ def test_new_cluster_reports_do_not_displace_those_of_the_former_client(
     assert [each.file_name for each in row.cluster_reports.all()] == ["03", "01"]
 
 
-def test_cluster_report_of_the_former_client_is_not_returned_to_a_guest(
+def test_former_clients_cluster_report_is_not_returned_to_guest(
     row,
     change_client,
     alice,
@@ -118,7 +116,7 @@ def test_cluster_report_of_the_former_client_is_not_returned_to_a_guest(
 
 
 @pytest.mark.slow
-def test_validation_report_of_the_former_client_is_not_returned_to_a_guest(
+def test_former_clients_validation_report_is_not_returned_to_guest(
     row, change_client, sign_in, alice, mallory
 ):
     report = report_from_file(DATA)
@@ -126,12 +124,12 @@ def test_validation_report_of_the_former_client_is_not_returned_to_a_guest(
     change_client()
 
     sent = {"file": SimpleUploadedFile("b.htm", DATA)}
-    page = sign_in(mallory).post(at("plan-validation", row), sent)
+    page = sign_in(mallory).post(plan_url("plan-validation", row), sent)
 
     assert validation.ONLY_FOR_TEAM in page.text
 
 
-def test_validation_reports_of_the_former_client_do_not_count_toward_the_limit(
+def test_former_clients_validation_reports_do_not_count_toward_limit(
     row, change_client, alice, mallory, monkeypatch
 ):
     monkeypatch.setattr(validation, "MAX_FILES", 1)
@@ -144,35 +142,35 @@ def test_validation_reports_of_the_former_client_do_not_count_toward_the_limit(
 
 
 @pytest.mark.slow
-def test_overview_omits_the_results_of_the_former_clients_reports(
+def test_overview_hides_former_clients_report_results_from_guest(
     row, change_client, sign_in, alice, mallory
 ):
     validation.keep_report(row=row, data=b"1", file_name="a.htm", report=REPORT, by=alice)
     cluster_reports.keep_report(row=row, data=report_bytes(PLAN), file_name="a.json", by=alice)
     results = ("Validation: 1 failed", "Running cluster:")
-    before = sign_in(alice).get(at("plan", row)).text
+    before = sign_in(alice).get(plan_url("plan", row)).text
     change_client()
 
-    after = sign_in(mallory).get(at("plan", row)).text
+    after = sign_in(mallory).get(plan_url("plan", row)).text
 
     assert [each in before for each in results] == [True, True]
     assert [each in after for each in results] == [False, False]
 
 
-def test_approval_request_for_the_former_client_is_hidden_from_its_guest_reviewer(
+def test_former_clients_approval_request_is_hidden_from_guest_reviewer(
     row, change_client, sign_in, alice, mallory
 ):
     approval.request_review(row=row, by=alice, reviewers=[mallory], note="For Contoso")
     change_client(Role.REVIEWER)
 
     sent = {"answer": "approved", "version": row.version}
-    answer = sign_in(mallory).post(at("plan-proposal-send-answer", row), sent)
+    answer = sign_in(mallory).post(plan_url("plan-proposal-send-answer", row), sent)
 
     assert (answer.status_code, row.reviews.get().answer) == (404, "")
     assert not approval.reviews_waiting_for(mallory).exists()
 
 
-def test_approval_request_for_the_former_client_is_replaced_only_by_the_team(
+def test_only_team_can_replace_former_clients_approval_request(
     row,
     change_client,
     sign_in,
@@ -185,7 +183,7 @@ def test_approval_request_for_the_former_client_is_replaced_only_by_the_team(
     change_client()
     request = ("POST", f"plans/{row.code}/reviews/", {"reviewers": [alice.email]})
 
-    page = sign_in(mallory).post(at("plan-proposal-send", row), {"reviewers": [alice.pk]})
+    page = sign_in(mallory).post(plan_url("plan-proposal-send", row), {"reviewers": [alice.pk]})
     refused = ask(mallory, *request)
 
     assert row.reviews.get().note == "For Contoso"

@@ -4,7 +4,7 @@ import pytest
 
 
 @pytest.mark.parametrize("path", ["/static/css/app.css", "/static/favicon.svg", "/healthz"])
-def test_static_files_and_probes_have_the_headers_of_pages(client, path):
+def test_static_files_and_health_check_send_security_headers(client, path):
     headers = client.get(path).headers
 
     assert "frame-ancestors 'none'" in headers["Content-Security-Policy"]
@@ -12,7 +12,7 @@ def test_static_files_and_probes_have_the_headers_of_pages(client, path):
     assert headers["Content-Type"].endswith("; charset=utf-8")
 
 
-def test_programs_are_not_redirected_to_https(client, settings):
+def test_api_requests_are_not_redirected_to_https(client, settings):
     settings.SECURE_SSL_REDIRECT = True
 
     assert client.get("/rules/").status_code == 301

@@ -330,7 +330,7 @@ def scenes(django_db_setup, django_db_blocker):
         for situation in write.allowed
     ],
 )
-def test_page_and_rest_allow_the_same_people(scenes, write, situation):
+def test_page_and_rest_api_allow_same_roles_to_write(scenes, write, situation):
     scene, before, faults = scenes[situation], stored_rows(), []
 
     for role, person in scene.people.items():
@@ -350,7 +350,7 @@ def test_page_and_rest_allow_the_same_people(scenes, write, situation):
     assert not faults, "\n".join(faults)
 
 
-def test_every_rest_write_is_in_the_table_or_has_no_page(scenes):
+def test_every_rest_write_is_covered_or_listed_as_having_no_page(scenes):
     requests = [each.rest(scenes[next(iter(each.allowed))], "owner") for each in WRITES]
     sent = [f"{each.method} {each.path.partition('?')[0]}" for each in requests]
     operations = {

@@ -54,7 +54,7 @@ def change(row, by, **values):
     return save_plan(row=row, plan=replace(snapshot(row), **values), version=row.version, by=by)
 
 
-def test_guest_of_a_rejected_option_cannot_change_the_client(deal, alice, mallory, rest):
+def test_guest_of_rejected_option_cannot_change_client(deal, alice, mallory, rest):
     accept(release(deal["A"], alice), alice, "A")
     before = stored()
 
@@ -65,7 +65,7 @@ def test_guest_of_a_rejected_option_cannot_change_the_client(deal, alice, mallor
 
 
 @pytest.mark.parametrize("patch", [{"requirements": []}, {"client": {"contact": "Me"}}])
-def test_guest_cannot_change_other_options_over_rest(deal, mallory, rest, patch):
+def test_guest_cannot_change_other_options_through_api(deal, mallory, rest, patch):
     before = stored()
 
     answer = rest(mallory, "PATCH", deal["B"], {**patch, "notes": "Mine"})
@@ -75,13 +75,13 @@ def test_guest_cannot_change_other_options_over_rest(deal, mallory, rest, patch)
     assert str(deal["A"].code) not in answer.text
 
 
-def test_guest_cannot_change_an_option_in_the_recycle_bin(deal, mallory, rest):
+def test_guest_cannot_change_option_in_recycle_bin(deal, mallory, rest):
     PlanRow.objects.filter(pk=deal["A"].pk).update(deleted_at=deal["A"].created_at)
 
     assert rest(mallory, "PATCH", deal["B"], {"requirements": []}).status_code == 403
 
 
-def test_refused_page_keeps_what_was_typed(deal, mallory, sign_in):
+def test_refused_project_wide_change_keeps_form_input(deal, mallory, sign_in):
     web, before = sign_in(mallory), stored()
     address = reverse("plan-requirements-tab", args=[deal["B"].code, "engagement"])
     data = form_data(web.get(address))
@@ -96,7 +96,7 @@ def test_refused_page_keeps_what_was_typed(deal, mallory, sign_in):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("way", ["undo", "restore", "file"])
-def test_guest_cannot_change_other_options_through_the_history(deal, alice, mallory, sign_in, way):
+def test_guest_cannot_change_other_options_through_history(deal, alice, mallory, sign_in, way):
     row = change(deal["B"], alice, requirements=(NIGHT, Requirement(name="It is quiet")))
     web, before, version = sign_in(mallory), stored(), {"version": row.version}
 
@@ -114,13 +114,13 @@ def test_guest_cannot_change_other_options_through_the_history(deal, alice, mall
     assert REFUSED in page.text
 
 
-def test_guest_can_change_the_design_and_evidence_of_their_option(deal, mallory):
+def test_guest_can_change_notes_and_evidence_of_own_option(deal, mallory):
     change(deal["B"], mallory, notes="Mine", requirements=(replace(NIGHT, evidence="Seen"),))
 
     assert {key: row.version for key, row in plans_of(deal["A"]).items()} == {"A": 1, "B": 2}
 
 
-def test_guest_editor_of_every_option_can_change_the_requirements(deal, mallory):
+def test_guest_editor_of_every_option_can_change_requirements(deal, mallory):
     Guest.objects.create(plan=deal["A"], user=mallory, role="editor")
 
     change(deal["B"], mallory, requirements=())
@@ -128,7 +128,7 @@ def test_guest_editor_of_every_option_can_change_the_requirements(deal, mallory)
     assert snapshot(plans_of(deal["A"])["A"]).requirements == ()
 
 
-def test_guest_cannot_give_a_single_plan_to_another_client(team, alice, mallory, rest):
+def test_guest_can_correct_client_name_but_not_change_client(team, alice, mallory, rest):
     row = create_plan(team=team, plan=a_plan(client=CLIENT), by=alice)
     Guest.objects.create(plan=row, user=mallory, role="editor")
 
@@ -138,13 +138,13 @@ def test_guest_cannot_give_a_single_plan_to_another_client(team, alice, mallory,
     assert (refused.status_code, corrected.status_code) == (403, 200)
 
 
-def test_guest_cannot_delete_a_plan_over_rest(deal, mallory, rest):
+def test_guest_cannot_delete_plan_through_api(deal, mallory, rest):
     before = stored()
 
     assert (rest(mallory, "DELETE", deal["B"]).status_code, stored()) == (404, before)
 
 
-def test_guest_role_gives_a_viewer_of_the_team_no_say_in_the_deal(
+def test_team_viewer_with_guest_editor_role_cannot_change_deal(
     deal, team, alice, mallory, rest, sign_in
 ):
     Membership.objects.create(team=team, user=mallory, role="viewer")

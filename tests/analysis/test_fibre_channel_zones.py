@@ -50,7 +50,7 @@ def zones(plan):
     ]
 
 
-def test_each_hba_gets_a_zone_with_what_it_reaches_in_its_fabric():
+def test_each_hba_is_zoned_with_array_ports_of_its_fabric():
     plan = on_fc(two_hbas())
 
     assert zones(plan) == [
@@ -66,7 +66,7 @@ def test_each_hba_gets_a_zone_with_what_it_reaches_in_its_fabric():
 
 
 @pytest.mark.parametrize("name", ["article-fc", "fc-8node-2025"])
-def test_zones_hold_the_paths_that_the_rules_count(name):
+def test_zoned_paths_match_storage_path_count(name):
     plan = example(name)
 
     for node in plan.nodes:
@@ -81,40 +81,40 @@ def test_zones_hold_the_paths_that_the_rules_count(name):
             assert len(zoned) == len(set(zoned)) == paths_to(plan, node, array) > 0
 
 
-def test_an_array_port_of_one_fabric_is_one_alias_in_all_its_zones():
+def test_array_port_uses_same_alias_in_all_zones():
     (red, _) = zoned_fabrics(on_fc(two_hbas("HV01"), two_hbas("HV02")))
 
     assert [alias.name for alias in red.aliases] == ["HV01_FC1", "HV02_FC1", "SAN01_P1"]
     assert red.zones[0].targets == red.zones[1].targets
 
 
-def test_a_fabric_without_a_name_is_called_after_its_switches():
+def test_unnamed_fabric_is_named_after_its_switches():
     switches = (a_switch("A", kind="fibre_channel"), a_switch("B", kind="fibre_channel"))
 
     assert [name for name, _ in zones(on_fc(two_hbas(), switches=switches))] == ["A", "B"]
 
 
-def test_an_hba_without_a_switch_stands_in_a_fabric_that_is_open():
+def test_hba_without_switch_is_zoned_in_unnamed_fabric():
     plan = on_fc(a_node(hbas=(an_hba("FC1"),)))
 
     assert zones(plan) == [("", [("Z_HV01_FC1_SAN01", "HV01_FC1", ["SAN01_P1", "SAN01_P2"])])]
 
 
-def test_a_cable_straight_to_the_array_needs_no_zone():
+def test_direct_attached_hba_gets_no_zone():
     assert zoned_fabrics(on_fc(a_node(hbas=(an_hba("FC1", switch_port="SAN01 P1"),)))) == ()
 
 
 @pytest.mark.parametrize("kind", ["sas", "iscsi", None])
-def test_other_adapters_are_not_zoned(kind):
+def test_non_fibre_channel_hbas_are_not_zoned(kind):
     assert zoned_fabrics(on_fc(a_node(hbas=(an_hba("H", kind=kind, switch="A"),)))) == ()
 
 
 @pytest.mark.parametrize("kind", ["iscsi", "sas", "smb", "storage_spaces_direct", None])
-def test_other_storage_is_not_zoned(kind):
+def test_non_fibre_channel_storage_is_not_zoned(kind):
     assert zoned_fabrics(storage(on_fc(two_hbas()), type=kind)) == ()
 
 
-def test_virtual_adapters_get_a_zone_of_their_own_in_each_fabric():
+def test_vm_with_virtual_fibre_channel_gets_zone_in_each_fabric():
     vms = (a_vm("DB 1", virtual_fibre_channel=True), a_vm("Web", virtual_fibre_channel=False))
 
     found = [
@@ -139,22 +139,22 @@ def test_virtual_adapters_get_a_zone_of_their_own_in_each_fabric():
         ("__", ""),
     ],
 )
-def test_safe_keeps_letters_digits_and_underscores(text, expected):
+def test_switch_safe_name_keeps_only_letters_digits_and_underscores(text, expected):
     assert switch_safe_name(text) == expected
 
 
-def test_names_that_would_be_identical_are_numbered():
+def test_duplicate_zoning_names_get_numeric_suffix():
     names = SwitchNames()
 
     made = [
-        names.take(*words) for words in (("HV", "1"), ("hv-1",), ("HV_1",), ("1",), ("\u5668",))
+        names.take(*parts) for parts in (("HV", "1"), ("hv-1",), ("HV_1",), ("1",), ("\u5668",))
     ]
 
     assert made == ["HV_1", "hv_1_2", "HV_1_3", "P_1", "P"]
 
 
 @pytest.mark.parametrize("length", [LONGEST - 1, LONGEST, LONGEST + 1])
-def test_long_names_are_cut_and_stay_different(length):
+def test_long_zoning_names_are_truncated_and_stay_unique(length):
     names = SwitchNames()
 
     first, second = names.take("x" * length), names.take("x" * length)
@@ -165,7 +165,7 @@ def test_long_names_are_cut_and_stay_different(length):
 
 
 @given(st.lists(st.text(max_size=90), max_size=12))
-def test_every_name_is_one_that_a_switch_takes(texts):
+def test_generated_zoning_names_are_always_valid_and_unique(texts):
     names = SwitchNames()
 
     made = [names.take(text) for text in texts]

@@ -27,7 +27,7 @@ from tests.designs import DESIGNS
         ("workgroup_2025", [("ConvergedSwitch(VM_switch)", "Management Compute", [])]),
     ],
 )
-def test_intents(design, found):
+def test_intents_have_expected_switch_types_and_storage_vlans(design, found):
     plan = DESIGNS[design]()
 
     assert [
@@ -36,7 +36,7 @@ def test_intents(design, found):
     ] == found
 
 
-def test_a_virtual_switch_for_vms_alone_has_another_name():
+def test_vm_only_virtual_switch_is_named_compute_switch():
     plan = DESIGNS["campus_2025"]()
     nodes = (
         replace(node, interfaces=tuple(i for i in node.interfaces if i.network != "Management"))
@@ -48,7 +48,7 @@ def test_a_virtual_switch_for_vms_alone_has_another_name():
     assert switch.name == "ComputeSwitch(VM_switch)"
 
 
-def test_host_adapters_have_the_names_of_network_atc():
+def test_host_adapters_get_network_atc_names():
     plan = with_network_atc(DESIGNS["converged_direct_2025"]())
 
     found = [host_adapter(plan, each) for each in plan.connections_by_node["s2d-01"]]
@@ -57,14 +57,14 @@ def test_host_adapters_have_the_names_of_network_atc():
     assert with_network_atc(plan) == plan
 
 
-def test_it_never_changes_a_running_cluster():
+def test_network_atc_is_not_used_for_cluster_upgrade():
     plan = with_network_atc(DESIGNS["campus_2025"]())
     running = replace(plan, cluster=replace(plan.cluster, upgrade_from="2022"))
 
     assert (uses_network_atc(plan), uses_network_atc(running)) == (True, False)
 
 
-def test_virtualization_mode_takes_clusters_of_a_domain_with_network_atc():
+def test_virtualization_mode_accepts_domain_and_rejects_workgroup():
     refusals = {
         name: [each.refusal for each in conditions(with_network_atc(DESIGNS[name]()))]
         for name in ("campus_2025", "workgroup_2025")

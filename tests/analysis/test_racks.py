@@ -32,7 +32,7 @@ def shelves(*nodes):
     ],
     ids=["just below", "in the lower unit", "in the upper unit", "just above"],
 )
-def test_nodes_share_a_shelf_where_they_share_a_unit(second, expected):
+def test_nodes_with_overlapping_rack_units_share_shelf(second, expected):
     assert shelves(node("A", 10, 2), node("B", second)) == expected
 
 
@@ -40,11 +40,11 @@ def test_nodes_share_a_shelf_where_they_share_a_unit(second, expected):
     ("height", "expected"),
     [(None, "U4"), (0, "U4"), (1, "U4"), (2, "U4 to U5"), (1.5, "U4 to U4.5")],
 )
-def test_a_node_is_a_unit_high_at_least(height, expected):
+def test_node_occupies_at_least_one_rack_unit(height, expected):
     assert shelves(node("A", 4, height)) == [[("A", expected)]]
 
 
-def test_one_name_in_two_sites_is_two_racks():
+def test_same_rack_name_in_two_sites_gives_two_racks():
     found = racks(
         a_plan(
             node("A", 1, site="North"),
@@ -86,7 +86,7 @@ def furnished(**values):
     )
 
 
-def test_switches_and_arrays_stand_at_their_units():
+def test_switches_and_arrays_appear_at_their_rack_units():
     (rack,) = racks(furnished())
 
     found = [(units_text(place), place.device.name) for (place,) in rack.shelves]
@@ -95,14 +95,14 @@ def test_switches_and_arrays_stand_at_their_units():
     assert "no unit" not in [label.text for label in picture.labels]
 
 
-def test_each_feed_carries_all_that_is_connected_to_it():
+def test_each_power_feed_carries_full_load_of_its_devices():
     (rack,) = racks(furnished())
 
     assert rack.power == Load(1400, ())
     assert rack.feeds == (("A", Load(1400, ())), ("B", Load(1300, ())))
 
 
-def test_power_that_is_not_set_is_open_and_not_zero():
+def test_unset_power_draw_is_reported_as_unknown():
     plan = furnished(array=None)
     (rack,) = racks(plan)
 
@@ -116,7 +116,7 @@ def test_power_that_is_not_set_is_open_and_not_zero():
     ]
 
 
-def test_a_device_without_feeds_may_be_on_any_of_them():
+def test_device_without_feeds_counts_as_unknown_load_on_feed():
     plan = a_plan(
         node("HV01", 1, power_watts=400, power_feeds=("A",)), node("HV02", 2, power_watts=400)
     )
@@ -126,7 +126,7 @@ def test_a_device_without_feeds_may_be_on_any_of_them():
     assert (rack.power, rack.feeds) == (Load(800, ()), (("A", Load(400, ("HV02",))),))
 
 
-def test_a_rack_without_any_power_says_nothing_of_it():
+def test_rack_description_omits_power_when_no_draw_is_set():
     (picture,) = rack_diagrams(furnished(node=None, switch=None, array=None))
 
     assert "Power" not in picture.description
@@ -135,13 +135,19 @@ def test_a_rack_without_any_power_says_nothing_of_it():
 def full_racks(name="HV"):
     """Return a plan with seven racks that are full or have gaps, overlaps or absurd values."""
     spread = [
-        node(f"{name}{rack}-{at}", at * 2 + 1, 2, rack=f"{name}R{rack}", power_feeds=(name, "B"))
+        node(
+            f"{name}{rack}-{index}",
+            index * 2 + 1,
+            2,
+            rack=f"{name}R{rack}",
+            power_feeds=(name, "B"),
+        )
         for rack in range(4)
-        for at in range(20)
+        for index in range(20)
     ]
-    odd = [node(f"{name}X{at}", 5 + at % 3, 2, rack="X") for at in range(6)]
-    far = [node(f"{name}F{at}", 10**at, 10**at, rack="F") for at in range(0, 18, 3)]
-    halves = [node(f"{name}H{at}", at / 2, 0.5, rack="H") for at in range(9)]
+    odd = [node(f"{name}X{index}", 5 + index % 3, 2, rack="X") for index in range(6)]
+    far = [node(f"{name}F{index}", 10**index, 10**index, rack="F") for index in range(0, 18, 3)]
+    halves = [node(f"{name}H{index}", index / 2, 0.5, rack="H") for index in range(9)]
     return a_plan(*spread, *odd, *far, *halves, a_node(f"{name}loose", rack="X"))
 
 
@@ -164,7 +170,7 @@ def picture_of(*nodes):
 
 
 @pytest.mark.parametrize("name", PICTURES)
-def test_labels_and_nodes_stand_apart(name):
+def test_rack_diagram_labels_and_nodes_do_not_overlap(name):
     picture = PICTURES[name]
     boxes = [box for group in picture.groups for box in group.boxes if group.kind == "node"]
 
@@ -181,7 +187,7 @@ def test_labels_and_nodes_stand_apart(name):
 
 
 @pytest.mark.parametrize("name", PICTURES)
-def test_nothing_lies_beyond_the_picture(name):
+def test_labels_and_boxes_stay_within_rack_diagram(name):
     picture = PICTURES[name]
 
     frames = [label.frame for label in picture.labels]
@@ -193,38 +199,38 @@ def test_nothing_lies_beyond_the_picture(name):
     assert [f for f in frames if f[2] > picture.width or f[3] > picture.height or f[0] < 0] == []
 
 
-def test_a_stretch_without_nodes_is_closed_up_and_says_so():
+def test_empty_rack_units_are_collapsed_and_labeled():
     near = picture_of(node("A", 10), node("B", 9))
     far = picture_of(node("A", 40), node("B", 9))
 
-    words = [label.text for label in far.labels]
-    assert words == ["Rack R1", "A", "U40", "no node of this plan", "B", "U9"]
+    texts = [label.text for label in far.labels]
+    assert texts == ["Rack R1", "A", "U40", "no node of this plan", "B", "U9"]
     assert far.height == near.height + 18
 
 
-@pytest.mark.parametrize(("count", "words"), [(3, ["A0", "A1", "A2"]), (4, ["4 nodes"])])
-def test_nodes_in_one_unit_are_drawn_up_to_a_number(count, words):
-    picture = picture_of(*(node(f"A{at}", 4) for at in range(count)))
+@pytest.mark.parametrize(("count", "labels"), [(3, ["A0", "A1", "A2"]), (4, ["4 nodes"])])
+def test_more_than_three_nodes_in_one_unit_are_drawn_as_count(count, labels):
+    picture = picture_of(*(node(f"A{index}", 4) for index in range(count)))
 
     names = [g.labels[0].text for g in picture.groups if g.kind == "node"]
-    assert names == words
+    assert names == labels
 
 
 @pytest.mark.parametrize(("count", "height"), [(12, 34), (13, 17)])
-def test_a_tall_stack_is_drawn_one_unit_a_node(count, height):
-    picture = picture_of(*(node(f"A{at}", 2 * at + 1, 2) for at in range(count)))
+def test_nodes_in_tall_stack_are_drawn_one_unit_high(count, height):
+    picture = picture_of(*(node(f"A{index}", 2 * index + 1, 2) for index in range(count)))
 
     assert {g.boxes[0].height for g in picture.groups if g.kind == "node"} == {height}
 
 
-def test_a_plan_without_units_has_no_picture():
+def test_plan_without_rack_positions_has_no_rack_diagram():
     assert rack_diagrams(a_plan(a_node(rack="R1"))) == ()
     assert rack_diagrams(a_plan(a_node(rack_unit=4))) == ()
 
 
-def test_three_racks_stand_in_a_picture():
+def test_rack_diagram_holds_at_most_three_racks():
     pictures = [
-        rack_diagrams(a_plan(*(node(f"A{at}", 1, rack=f"R{at}") for at in range(count))))
+        rack_diagrams(a_plan(*(node(f"A{index}", 1, rack=f"R{index}") for index in range(count))))
         for count in (3, 4)
     ]
 
@@ -234,7 +240,7 @@ def test_three_racks_stand_in_a_picture():
     ]
 
 
-def test_description_tells_the_racks_from_the_top():
+def test_rack_description_lists_each_rack_from_top():
     picture = picture_of(node("A", 4, 2, site="North"), node("B", 8))
 
     assert picture.description == (

@@ -21,11 +21,11 @@ def recovered(plan=None, **values):
     return recovery_groups(replace(plan, recovery=(group,)))[0]
 
 
-def test_eight_terabytes_take_51_hours_over_500_megabits():
+def test_copying_8_tb_at_500_mbps_takes_51_hours():
     assert round(hours_to_copy(8000 * GB, 500)) == 51
 
 
-def test_the_line_has_room_for_the_busy_hours_and_other_traffic():
+def test_replication_bandwidth_includes_peak_and_traffic_headroom():
     assert round(needed_mbps(160 * GB)) == 38
 
 
@@ -40,26 +40,26 @@ def test_the_line_has_room_for_the_busy_hours_and_other_traffic():
         (None, None, None),
     ],
 )
-def test_the_simplest_method_that_loses_no_more_than_allowed(allowed, method, lost):
+def test_simplest_recovery_method_that_meets_rpo_is_suggested(allowed, method, lost):
     found = recovered(lost_minutes=allowed)
 
     assert (found.key, found.minutes, found.is_suggested) == (method, lost, True)
 
 
-def test_a_chosen_method_is_kept():
+def test_selected_recovery_method_overrides_suggestion():
     found = recovered(lost_minutes=15, method="array")
 
     assert (found.key, found.minutes, found.is_suggested) == ("array", 5, False)
 
 
-def test_the_backup_loses_its_interval():
+def test_backup_rpo_equals_backup_interval():
     plan = a_plan(operations=Operations(backup_interval_days=0.5))
 
     assert recovered(plan, lost_minutes=720).key == "backup"
     assert recovered(plan, method="backup").minutes == 720
 
 
-def test_an_application_that_copies_itself_needs_no_line():
+def test_self_replicating_application_needs_no_replication_bandwidth():
     plan = a_plan(vms=(a_vm(roles=("domain_controller",), disks=(a_vm_disk(size_gib=9),)),))
 
     found = recovered(plan, lost_minutes=15, changed_gib_per_day=5, line_mbps=10)
@@ -70,7 +70,7 @@ def test_an_application_that_copies_itself_needs_no_line():
     )
 
 
-def test_a_group_without_vms_has_those_of_no_other_group():
+def test_recovery_group_without_vm_list_gets_unassigned_vms():
     vms = tuple(map(a_vm, ("A", "B", "C")))
     named = RecoveryGroup(name="One", vms=("A",))
     plan = a_plan(vms=vms, recovery=(RecoveryGroup(name="Rest"), named))
@@ -80,7 +80,7 @@ def test_a_group_without_vms_has_those_of_no_other_group():
     assert vms_without_group(replace(plan, recovery=(named,))) == vms[1:]
 
 
-def test_the_line_is_that_of_the_site_link_unless_entered():
+def test_replication_bandwidth_defaults_to_site_link_bandwidth():
     plan = a_plan(site_links=(SiteLink(name="L", a="East", b="West", bandwidth_mbps=300),))
 
     assert recovered(plan, target="west").line_mbps == 300
@@ -92,9 +92,9 @@ def test_the_line_is_that_of_the_site_link_unless_entered():
     ("minutes", "text"),
     [(0.5, "30 seconds"), (1, "1 minute"), (90, "2 hours"), (1440, "1 day"), (7000, "5 days")],
 )
-def test_durations_are_rough(minutes, text):
+def test_duration_is_rounded_to_readable_unit(minutes, text):
     assert duration(minutes) == text
 
 
-def test_a_copy_that_never_ends_is_told_in_words():
+def test_infinite_duration_is_shown_as_more_than_a_year():
     assert duration(float("inf")) == "more than a year"

@@ -44,14 +44,14 @@ def without_cable(plan):
         ("half-done-2019", "redundancy", None, "Not set: memory of HV03"),
     ],
 )
-def test_an_analysis_answers_with_its_figure(name, measure, is_met, figure):
+def test_measured_requirement_gets_result_and_reason_from_analysis(name, measure, is_met, figure):
     found = answered(example(name), measure=measure)
 
     assert found.is_met is is_met
     assert figure in found.reason
 
 
-def test_nothing_is_proven_while_a_value_is_missing():
+def test_requirement_stays_undecided_while_value_is_missing():
     plan = example("iscsi-2node-2025")
     sized = a_plan(a_node(memory_gib=64), a_node("HV02", memory_gib=64), vms=(a_vm(memory_gib=8),))
     unsized = tuple(replace(each, size_gib=None) for each in plan.storage.volumes)
@@ -68,12 +68,12 @@ def test_nothing_is_proven_while_a_value_is_missing():
     assert answered(plan, measure="supported") is SUPPORT
 
 
-def test_disks_may_grow_into_the_space_that_is_kept_free():
+def test_growth_requirement_may_use_reserved_free_volume_space():
     plan = example("iscsi-2node-2025")
-    least = replace(plan.capacity, volume_free_percent=90)
+    mostly_free = replace(plan.capacity, volume_free_percent=90)
     grown = replace(plan.capacity, disk_growth_percent=900)
 
-    assert answered(replace(plan, capacity=least), measure="growth").is_met is True
+    assert answered(replace(plan, capacity=mostly_free), measure="growth").is_met is True
     found = answered(replace(plan, capacity=grown), measure="growth")
     assert (found.is_met, found.reason[-11:]) == (False, " too small.")
 
@@ -89,7 +89,7 @@ def test_disks_may_grow_into_the_space_that_is_kept_free():
         ({"method": "application", "lost_minutes": 0, "down_hours": 1}, True, "within 1 hour"),
     ],
 )
-def test_recovery_groups_need_a_method_that_is_fast_enough(values, is_met, figure):
+def test_recovery_requirement_needs_method_that_meets_rpo_and_rto(values, is_met, figure):
     group = RecoveryGroup(name="Orders", **values)
     found = answered(a_plan(a_node(), vms=(a_vm(),), recovery=(group,)), measure="recovery")
 
@@ -97,7 +97,7 @@ def test_recovery_groups_need_a_method_that_is_fast_enough(values, is_met, figur
     assert figure in found.reason
 
 
-def test_estimated_times_stay_open_until_a_test():
+def test_estimated_recovery_time_needs_test_evidence_to_be_met():
     line = {"changed_gib_per_day": 10, "line_mbps": 500, "lost_minutes": 5, "method": "array"}
     plan = a_plan(recovery=(RecoveryGroup(name="Orders", down_hours=2, **line),))
     demand = {"measure": "recovery", "evidence": "Test on 3 December: 90 minutes"}
@@ -106,7 +106,7 @@ def test_estimated_times_stay_open_until_a_test():
     assert answered(plan, met=True, **demand) == Answer(True, demand["evidence"])
 
 
-def test_a_person_answers_what_no_analysis_can():
+def test_manual_answer_needs_evidence_and_cannot_hide_failed_analysis():
     plan = example("article-3nic-iscsi")
 
     assert answered(plan).is_met is None

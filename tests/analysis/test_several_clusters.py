@@ -46,11 +46,11 @@ ROUTER = a_plan(networks=(a_network(gateway="10.0.0.1"),))
         (with_array("SAN01"), with_array("SAN02"), True),
     ],
 )
-def test_an_address_is_in_conflict_where_two_devices_have_it(one, other, is_conflict):
+def test_address_conflicts_only_when_two_connected_devices_use_it(one, other, is_conflict):
     assert addresses_used_twice([one, other]) == (("10.0.0.1",) if is_conflict else ())
 
 
-def test_names_of_computers_ignore_case():
+def test_duplicate_computer_names_are_detected_ignoring_case():
     plans = a_plan(a_node("HV01"), a_node("HV02")), a_plan(a_node("hv02"), a_node("HV03"))
 
     assert names_used_twice(plans) == ("hv02",)

@@ -41,7 +41,7 @@ def on_iscsi(node, *ports, **values):
 
 
 @pytest.mark.parametrize("name", PLANS)
-def test_every_path_is_listed_once(name):
+def test_every_storage_path_is_listed_once(name):
     plan = PLANS[name]
 
     for node in plan.nodes:
@@ -62,13 +62,13 @@ def test_every_path_is_listed_once(name):
     ],
     ids=["named", "last of A", "first of B", "outside", "open"],
 )
-def test_an_array_port_is_on_the_network_it_names_or_that_holds_its_address(port, expected):
+def test_array_port_network_is_resolved_by_name_then_address(port, expected):
     network = network_of(on_iscsi(a_node(), port), port)
 
     assert (network and network.name) == expected
 
 
-def test_a_port_of_no_known_network_is_met_by_every_nic():
+def test_array_port_without_network_is_reached_by_every_iscsi_nic():
     nics = (a_nic("N1"), a_nic("N2"))
     meets = (an_interface("A", "N1", "10.0.1.1"), an_interface("B", "N2", "10.0.2.1"))
     node = a_node(nics=nics, interfaces=meets)
@@ -84,7 +84,7 @@ def test_a_port_of_no_known_network_is_met_by_every_nic():
     ]
 
 
-def test_the_nics_of_a_team_are_one_end():
+def test_teamed_nics_count_as_one_storage_path():
     nics = (a_nic("N1", team="T"), a_nic("N2", team="T"))
     node = a_node(nics=nics, interfaces=(an_interface("A", "T", "10.0.1.1"),))
     plan = on_iscsi(node, ArrayPort(name="P1", network="A"), teams=(NicTeam(name="T"),))
@@ -96,7 +96,7 @@ def test_the_nics_of_a_team_are_one_end():
     ]
 
 
-def test_each_type_of_storage_has_ports_of_its_own():
+def test_each_array_is_reached_through_ports_of_its_storage_type():
     hbas = (an_hba("FC1", switch="F"), an_hba("SAS1", kind="sas"))
     node = a_node(nics=(a_nic("N1"),), hbas=hbas, interfaces=(an_interface("A", "N1"),))
     port = ArrayPort(name="P")
@@ -109,7 +109,7 @@ def test_each_type_of_storage_has_ports_of_its_own():
     assert ends == [["FC1"], ["N1"]]
 
 
-def test_an_array_beside_a_pool_is_reached_only_as_it_says():
+def test_untyped_array_in_s2d_plan_has_no_paths():
     arrays = (an_array("OPEN", ports=(ArrayPort(name="P"),)), an_array("FC", type="fibre_channel"))
     node = a_node(hbas=(an_hba(),))
     plan = storage(a_plan(node), type="storage_spaces_direct", arrays=arrays)
@@ -118,7 +118,7 @@ def test_an_array_beside_a_pool_is_reached_only_as_it_says():
     assert paths(plan, node, arrays[0]) == ()
 
 
-def test_an_iscsi_hba_reaches_the_ports_on_its_network():
+def test_iscsi_hba_reaches_only_array_ports_on_its_network():
     hba = an_hba("H", kind="iscsi", network="B", address="10.0.2.7")
     ports = (ArrayPort(name="P1", network="A"), ArrayPort(name="P2", network="B"))
     node = a_node(hbas=(hba,))
@@ -134,8 +134,8 @@ def test_an_iscsi_hba_reaches_the_ports_on_its_network():
     [(("1", "2"), 2), (("1", "1"), 1), ((None, None), 2)],
     ids=["two ports", "one port", "open"],
 )
-def test_devices_on_one_port_of_a_card_are_one_way(ports, expected):
-    hbas = tuple(an_hba(f"H{at}", card="CNA", port=port) for at, port in enumerate(ports))
+def test_hbas_on_same_card_port_count_as_one_independent_port(ports, expected):
+    hbas = tuple(an_hba(f"H{index}", card="CNA", port=port) for index, port in enumerate(ports))
     node = a_node(hbas=hbas)
     plan = storage(a_plan(node), type="fibre_channel")
 

@@ -23,7 +23,7 @@ def compare(plan, report):
 
 @pytest.mark.sampled(8)
 @pytest.mark.parametrize("name", READABLE)
-def test_nothing_left_the_plan_of_a_cluster_that_was_built_as_planned(name):
+def test_cluster_built_as_planned_has_no_deviations(name):
     plan = DESIGNS[name]()
     result = compare(plan, report_of(plan))
     assert [each.text for each in (*result.deviations, *result.found, *result.not_read)] == []
@@ -32,7 +32,7 @@ def test_nothing_left_the_plan_of_a_cluster_that_was_built_as_planned(name):
 
 @pytest.mark.sampled(4)
 @pytest.mark.parametrize("name", READABLE)
-def test_a_new_plan_of_a_cluster_is_whole_and_equals_the_cluster(name):
+def test_plan_created_from_cluster_report_matches_cluster(name):
     plan = DESIGNS[name]()
     report = read_cluster_report(report_bytes(plan))
     made = new_plan(report)
@@ -161,7 +161,7 @@ CHANGES = {
 
 @pytest.mark.sampled(5)
 @pytest.mark.parametrize("change", CHANGES, ids=lambda each: each.__name__)
-def test_a_change_by_hand_is_found_and_named(change):
+def test_manual_cluster_change_is_reported_as_deviation(change):
     plan = loads(dumps(set_with_iscsi()))
     report = report_of(plan)
     change(report)
@@ -182,7 +182,7 @@ def test_a_change_by_hand_is_found_and_named(change):
         (None, (3, 60), ["Bandwidth of SMB (DCB) is 60\u202f%. Planned: 50"]),
     ],
 )
-def test_priorities_for_roce_are_compared_with_the_planned_or_the_usual_ones(planned, found, texts):
+def test_dcb_settings_are_compared_with_planned_or_default_values(planned, found, texts):
     plan = converged_direct_2025()
     plan = replace(plan, host=replace(plan.host, smb_priority=planned))
     report = report_of(plan)
@@ -229,7 +229,7 @@ def cables_that_are_no_network(report):
         ("switchless_three_2022", cables_that_are_no_network),
     ],
 )
-def test_an_answer_that_proves_nothing_is_no_deviation(name, change):
+def test_inconclusive_report_data_causes_no_deviation(name, change):
     plan = DESIGNS[name]()
     report = report_of(plan)
     before = json.dumps(report)
@@ -238,7 +238,7 @@ def test_an_answer_that_proves_nothing_is_no_deviation(name, change):
     assert [each.text for each in compare(plan, report).deviations] == []
 
 
-def test_a_node_with_another_version_of_windows_is_told_by_that_version():
+def test_windows_version_deviation_names_actual_and_planned_version():
     plan = set_with_iscsi()
     report = report_of(plan)
     report["cluster"]["Get-ClusterNode"][0]["BuildNumber"] = 14393
@@ -247,7 +247,7 @@ def test_a_node_with_another_version_of_windows_is_told_by_that_version():
     assert found.get(sentence) == "Windows Server 2019", found
 
 
-def test_a_node_that_did_not_answer_is_not_missing():
+def test_unreachable_node_is_reported_as_unread_instead_of_missing():
     plan = converged_direct_2025()
     report = report_of(plan)
     name = report["nodes"][1]["name"]
@@ -260,7 +260,7 @@ def test_a_node_that_did_not_answer_is_not_missing():
 
 
 @pytest.mark.slow
-def test_what_could_not_be_read_is_no_deviation():
+def test_failed_report_command_causes_no_deviation():
     plan = set_with_iscsi()
     for command in report_of(plan)["nodes"][0]:
         if command in ("name", "problems", "absent"):
@@ -274,7 +274,7 @@ def test_what_could_not_be_read_is_no_deviation():
         assert len(result.not_read) == len(plan.nodes)
 
 
-def test_taking_a_deviation_over_makes_the_plan_true():
+def test_updating_plan_from_cluster_clears_deviations():
     plan = loads(dumps(set_with_iscsi()))
     report = report_of(plan)
     for change in (without_witness, more_processors, new_vm, half_of_the_memory):
@@ -287,7 +287,7 @@ def test_taking_a_deviation_over_makes_the_plan_true():
     assert compare_with_cluster(take_over(plan, read), read).deviations == ()
 
 
-def test_a_vm_that_was_renamed_is_neither_missing_nor_new():
+def test_renamed_vm_is_reported_as_single_rename():
     plan = set_with_iscsi()
     vm = replace(plan.vms[0], count=1)
     plan, name = replace(plan, vms=(vm, *plan.vms[1:])), vm.name
@@ -299,7 +299,7 @@ def test_a_vm_that_was_renamed_is_neither_missing_nor_new():
     assert taken.vms[0].name == "RENAMED"
 
 
-def test_the_next_report_tells_what_is_new_and_what_was_solved():
+def test_second_report_marks_new_and_resolved_deviations():
     plan = set_with_iscsi()
     first, second = report_of(plan), report_of(plan, at="2026-06-20T14:00:00Z")
     without_witness(first)
@@ -315,7 +315,7 @@ def test_the_next_report_tells_what_is_new_and_what_was_solved():
     assert [each.text for each in after.solved] == ["The cluster has no quorum witness."]
 
 
-def test_a_deviation_of_a_node_that_does_not_answer_is_not_solved():
+def test_deviation_on_unreachable_node_is_not_marked_resolved():
     plan = set_with_iscsi()
     first, second = report_of(plan), report_of(plan, at="2026-06-20T14:00:00Z")
     half_of_the_memory(first)
@@ -325,13 +325,13 @@ def test_a_deviation_of_a_node_that_does_not_answer_is_not_solved():
     assert any("of memory" in each.text for each in after.not_read)
 
 
-def test_a_report_of_other_servers_is_refused():
+def test_report_from_another_cluster_is_rejected():
     plan, other = set_with_iscsi(), converged_direct_2025()
     with pytest.raises(OtherClusterError, match=other.nodes[0].name):
         compare(plan, report_of(other))
 
 
-def test_values_that_the_plan_left_open_are_no_deviation():
+def test_values_unset_in_plan_cause_no_deviation():
     plan = set_with_iscsi()
     open_plan = replace(
         plan, nodes=tuple(replace(n, serial=None, firmware=None) for n in plan.nodes)

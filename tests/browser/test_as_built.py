@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.mark.slow
-def test_a_deviation_is_taken_over_by_keyboard(scripted, team, alice):
+def test_deviation_can_be_copied_to_plan_by_keyboard(scripted, team, alice):
     row = create_plan(team=team, plan=set_with_iscsi(), by=alice)
     report = report_of(kept_snapshot(row))
     without_witness(report)

@@ -22,7 +22,7 @@ def ask(page, team, alice):
 
 
 @pytest.mark.slow
-def test_rename_is_chosen_with_the_keyboard(page, team, alice):
+def test_client_rename_can_be_confirmed_by_keyboard(page, team, alice):
     ask(page, team, alice)
 
     for key in ("Tab", "Space", "Tab", "Enter"):
@@ -32,7 +32,7 @@ def test_rename_is_chosen_with_the_keyboard(page, team, alice):
 
 
 @pytest.mark.slow
-def test_question_and_hidden_proposal_have_no_barriers(scripted, team, alice):
+def test_client_prompt_and_hidden_proposal_page_are_accessible(scripted, team, alice):
     row = ask(scripted, team, alice)
     assert barriers(scripted) == {}
 

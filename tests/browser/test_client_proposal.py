@@ -39,7 +39,7 @@ def enter_prices(page):
 
 
 @pytest.mark.very_slow
-def test_from_the_quick_start_to_a_superseded_release(scripted, alice, team):
+def test_quick_start_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     page = scripted
     sign_in(page, "alice@example.org")
     typed = TYPED | {"subnet": "10.20.10.0/24"}

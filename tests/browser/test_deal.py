@@ -82,7 +82,7 @@ def read_labels(phone):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("team")
-def test_at_no_point_of_a_week_is_the_next_step_wrong(scripted, phone, alice):
+def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     page, hand = scripted, Hand(scripted)
     sign_in(page, alice.email)
     create_plan(hand, FIRST)

@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(
 WAIT_MS = 15_000
 
 
-def test_one_click_shows_progress_and_saves_the_file(page, request, team, alice):
+def test_download_button_shows_progress_and_saves_pdf(page, request, team, alice):
     is_scripted = request.node.callspec.params["page"] == "script"
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
@@ -51,7 +51,7 @@ def test_one_click_shows_progress_and_saves_the_file(page, request, team, alice)
         expect(page.get_by_role("button", name="Download PDF")).to_be_focused()
 
 
-def test_every_button_sends_the_choice_of_chapters(page, team, alice):
+def test_word_download_saves_chapter_selection(page, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/documents/")
@@ -66,7 +66,7 @@ def test_every_button_sends_the_choice_of_chapters(page, team, alice):
     assert [each.kind for each in Export.requested()] == ["build_plan_word"]
 
 
-def test_opening_the_page_starts_printing(scripted, team, alice):
+def test_opening_documents_page_queues_build_plan_pdf(scripted, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(scripted, "alice@example.org")
 
@@ -76,7 +76,7 @@ def test_opening_the_page_starts_printing(scripted, team, alice):
     assert list(Export.objects.values_list("kind", "is_requested")) == [("build_plan", False)]
 
 
-def test_build_plan_is_readable_and_prints_with_its_footer(scripted, team, alice):
+def test_build_plan_page_is_accessible_and_prints_with_footer(scripted, team, alice):
     row = create_plan(team=team, plan=example("article-3nic-iscsi"), by=alice)
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{row.code}/documents/")

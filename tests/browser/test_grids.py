@@ -28,7 +28,7 @@ def stored(team, alice):
 
 
 @pytest.fixture
-def at(alice):
+def open_page(alice):
     """Return a function that signs in as Alice if needed and opens a page of a plan."""
 
     def open_step(page, row, slug):
@@ -54,47 +54,47 @@ def paste(page, selector, text):
 
 
 @pytest.mark.slow
-def test_eight_nodes_are_entered_by_pasting_two_and_adding_six(scripted, stored, at):
+def test_pasted_node_can_be_copied_to_make_eight_nodes(scripted, stored, open_page):
     page, row = (
         scripted,
         stored(a_plan(networks=(a_network("LAN", "management", subnet="10.0.0.0/24"),))),
     )
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     rows = "Node\tMaker\tModel\tProcessor maker\tMemory (TB)\nHV01\tDell\tR660\tIntel\t0.5\n"
     paste(page, "[name='nodes-0-name']", rows)
 
     expect(page.locator("[name='nodes-0-memory_gib']")).to_have_value("512")
     expect(page.locator("[name='nodes-0-processor_vendor']")).to_have_value("intel")
     save(page)
-    at(page, row, "adapters")
+    open_page(page, row, "adapters")
     page.get_by_role("button", name="Add NIC").click()
     for name, text in (("owner", "HV01"), ("name", "NIC1"), ("speed_gbps", "25")):
         page.fill(f"[name='nics-0-{name}']", text)
     save(page)
-    at(page, row, "networks/interfaces")
+    open_page(page, row, "networks/interfaces")
     page.fill("[name='meets-0-0-via']", "NIC1")
     page.fill("[name='meets-0-0-address']", "10.0.0.11")
     save(page)
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     page.get_by_text("Copy", exact=True).click()
     page.fill("[name='like-nodes-count']", "7")
     press(page, page.locator("[name='like']"))
 
     nodes = now(row).nodes
-    assert [node.name for node in nodes] == [f"HV0{at}" for at in range(1, 9)]
+    assert [node.name for node in nodes] == [f"HV0{number}" for number in range(1, 9)]
     assert {(node.model, node.memory_gib, node.nics) for node in nodes} == {
         ("R660", 512, nodes[0].nics)
     }
     assert [node.interfaces[0].address for node in nodes] == [
-        f"10.0.0.{at}" for at in range(11, 19)
+        f"10.0.0.{number}" for number in range(11, 19)
     ]
     expect(page.locator(".messages")).to_contain_text("HV02 to HV08 were added like HV01.")
 
 
 @pytest.mark.slow
-def test_pasting_makes_rows_says_what_was_not_taken_and_can_be_taken_back(scripted, stored, at):
+def test_paste_adds_rows_reports_invalid_values_and_can_be_undone(scripted, stored, open_page):
     page, row = scripted, stored(a_plan(a_node("HV01", memory_gib=64)))
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     paste(page, "[name='nodes-0-memory_gib']", "128\n256\r\n512")
 
     expect(page.locator("table[data-grid=nodes] tbody tr")).to_have_count(3)
@@ -110,9 +110,9 @@ def test_pasting_makes_rows_says_what_was_not_taken_and_can_be_taken_back(script
 
 
 @pytest.mark.very_slow
-def test_rows_that_a_paste_made_go_when_it_is_taken_back(scripted, stored, at):
+def test_undoing_paste_removes_added_rows(scripted, stored, open_page):
     page, row = scripted, stored(a_plan(a_node("HV01")))
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     before = page.locator("table[data-grid=nodes] tbody tr").count()
     paste(page, "[name='nodes-0-memory_gib']", "64\n128\n256\n512\n")
     expect(page.locator("table[data-grid=nodes] tbody tr")).to_have_count(4)
@@ -123,9 +123,9 @@ def test_rows_that_a_paste_made_go_when_it_is_taken_back(scripted, stored, at):
 
 
 @pytest.mark.very_slow
-def test_adding_begins_in_the_row_that_is_free(scripted, stored, at):
+def test_add_button_uses_empty_row_before_adding_another(scripted, stored, open_page):
     page, row = scripted, stored(a_plan())
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     rows = page.locator("table[data-grid=nodes] tbody tr")
     add = page.get_by_role("button", name="Add node", exact=True)
     add.click()
@@ -142,9 +142,9 @@ def test_adding_begins_in_the_row_that_is_free(scripted, stored, at):
 
 
 @pytest.mark.very_slow
-def test_rows_pasted_over_the_end_of_a_page_do_not_become_new_ones(scripted, stored, at):
+def test_paste_adds_rows_only_on_last_page_of_grid(scripted, stored, open_page):
     page, row = scripted, stored(a_plan(vms=tuple(Vm(name=f"APP{n:02d}") for n in range(18))))
-    at(page, row, "vms")
+    open_page(page, row, "vms")
     paste(page, "[name='vms-14-vcpus']", "2\n4\n8\n16\n")
 
     expect(page.locator(".grid-notice")).to_contain_text(
@@ -158,9 +158,9 @@ def test_rows_pasted_over_the_end_of_a_page_do_not_become_new_ones(scripted, sto
 
 
 @pytest.mark.very_slow
-def test_a_quoted_cell_of_a_sheet_stays_one_cell(scripted, stored, at):
+def test_pasted_quoted_cell_is_unquoted_as_one_value(scripted, stored, open_page):
     page, row = scripted, stored(a_plan())
-    at(page, row, "vms")
+    open_page(page, row, "vms")
     paste(page, "[name='vms-0-name']", 'DC01\t2\t4\n"WEB ""A"""\t3\t8\n')
 
     expect(page.locator("[name='vms-1-name']")).to_have_value('WEB "A"')
@@ -173,19 +173,19 @@ def test_a_quoted_cell_of_a_sheet_stays_one_cell(scripted, stored, at):
 
 
 @pytest.mark.very_slow
-def test_a_line_end_in_a_pasted_cell_becomes_a_space(scripted, stored, at):
+def test_line_break_in_pasted_cell_becomes_space(scripted, stored, open_page):
     page, row = scripted, stored(a_plan())
-    at(page, row, "vms")
+    open_page(page, row, "vms")
     paste(page, "[name='vms-0-name']", '"File\nserver"\t2\n')
 
     expect(page.locator("[name='vms-0-name']")).to_have_value("File server")
 
 
 @pytest.mark.very_slow
-def test_what_stays_in_view_of_a_wide_grid_never_covers_the_buttons(scripted, stored, at):
+def test_sticky_grid_cells_never_cover_save_button(scripted, stored, open_page):
     page, row = scripted, stored(example("fc-8node-2025"))
     page.set_viewport_size({"width": 1440, "height": 700})
-    at(page, row, "adapters")
+    open_page(page, row, "adapters")
     remove = page.locator("[name='nics-0-gone']")
     expect(remove).to_be_in_viewport()
 
@@ -206,9 +206,9 @@ def test_what_stays_in_view_of_a_wide_grid_never_covers_the_buttons(scripted, st
     assert seen == {"Save"}
 
 
-def test_the_keyboard_alone_enters_fills_down_and_saves(scripted, stored, at):
+def test_grid_supports_entry_fill_down_and_save_by_keyboard(scripted, stored, open_page):
     page, row = scripted, stored(a_plan())
-    at(page, row, "networks")
+    open_page(page, row, "networks")
     page.locator("[name='networks-0-name']").focus()
     page.keyboard.type("LAN")
     page.keyboard.press("Enter")
@@ -234,10 +234,10 @@ def test_the_keyboard_alone_enters_fills_down_and_saves(scripted, stored, at):
 
 
 @pytest.mark.very_slow
-def test_filling_down_says_how_many_rows_are_left_and_reaches_them(scripted, stored, at):
+def test_fill_down_offers_to_fill_rows_on_later_pages(scripted, stored, open_page):
     page = scripted
     row = stored(a_plan(vms=tuple(Vm(name=f"APP{n:02d}", vcpus=2) for n in range(40))))
-    at(page, row, "vms")
+    open_page(page, row, "vms")
     page.fill("[name='vms-2-vcpus']", "4")
     page.locator("[name='vms-2-vcpus']").press("Control+d")
 
@@ -249,9 +249,9 @@ def test_filling_down_says_how_many_rows_are_left_and_reaches_them(scripted, sto
 
 
 @pytest.mark.slow
-def test_rows_are_added_pasted_and_saved_with_and_without_script(page, stored, at):
+def test_rows_are_added_pasted_and_saved_with_and_without_javascript(page, stored, open_page):
     row = stored(a_plan(a_node("HV01")))
-    at(page, row, "adapters")
+    open_page(page, row, "adapters")
     add = page.get_by_role("button", name="Add NIC")
     if has_script(page):
         add.click()
@@ -279,34 +279,34 @@ def has_script(page):
 
 
 @pytest.mark.slow
-def test_a_finding_comes_and_goes_as_the_form_is_typed_and_nothing_is_stored(scripted, stored, at):
+def test_findings_update_during_editing_without_saving_plan(scripted, stored, open_page):
     page, row = scripted, stored(example("iscsi-6node-2022"))
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     panel = page.locator("#findings")
-    words = "(Intel VT or AMD-V) is missing or disabled on CHV-N01"
-    expect(panel).not_to_contain_text(words)
+    message = "(Intel VT or AMD-V) is missing or disabled on CHV-N01"
+    expect(panel).not_to_contain_text(message)
 
     page.get_by_text("All 6 nodes:").click()
     page.select_option("[name='all-nodes-processor_hardware_virtualization']", "no")
-    expect(panel).to_contain_text(words)
+    expect(panel).to_contain_text(message)
     panel.get_by_text("Where: ").first.click()
     panel.get_by_role("link", name="CHV-N01").first.click()
     assert "#row-nodes-0" in page.url or "#div_id_all-nodes" in page.url
     page.select_option("[name='all-nodes-processor_hardware_virtualization']", "yes")
-    expect(panel).not_to_contain_text(words)
+    expect(panel).not_to_contain_text(message)
 
     assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
 @pytest.mark.slow
-def test_a_phone_shows_the_grid_without_pushing_the_page_sideways(scripted, stored, at):
+def test_grids_fit_phone_width_and_stay_editable(scripted, stored, open_page):
     page, row = scripted, stored(example("iscsi-6node-2022"))
     page.set_viewport_size({"width": 390, "height": 844})
     for slug in ("networks", "nodes", "adapters", "storage", "vms"):
-        at(page, row, slug)
+        open_page(page, row, slug)
         width = page.evaluate("document.documentElement.scrollWidth")
         assert width <= 390, slug
-    at(page, row, "networks")
+    open_page(page, row, "networks")
     page.get_by_role("button", name="Add network", exact=True).click()
     page.keyboard.type("Backup")
     save(page)
@@ -318,10 +318,10 @@ def test_a_phone_shows_the_grid_without_pushing_the_page_sideways(scripted, stor
 @pytest.mark.parametrize(
     "width", [390, *(pytest.param(width, marks=pytest.mark.very_slow) for width in (1100, 1440))]
 )
-def test_an_open_menu_of_the_toolbar_never_pushes_the_page_sideways(scripted, stored, at, width):
+def test_open_toolbar_menu_causes_no_horizontal_scrolling(scripted, stored, open_page, width):
     page = scripted
     page.set_viewport_size({"width": width, "height": 900})
-    at(page, stored(derive(THREE_NODES)), "networks")
+    open_page(page, stored(derive(THREE_NODES)), "networks")
 
     for name in ("Paste from Excel", "Copy"):
         page.locator("summary", has_text=name).click()
@@ -330,9 +330,9 @@ def test_an_open_menu_of_the_toolbar_never_pushes_the_page_sideways(scripted, st
 
 
 @pytest.mark.slow
-def test_what_is_typed_and_not_saved_is_not_left_without_a_word(scripted, stored, at):
+def test_leaving_page_with_unsaved_changes_asks_for_confirmation(scripted, stored, open_page):
     page, row = scripted, stored(a_plan(a_node("HV01")))
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     asked = []
     page.on("dialog", lambda dialog: (asked.append(dialog.type), dialog.accept()))
     page.fill("[name='nodes-0-model']", "R660")
@@ -345,28 +345,28 @@ def test_what_is_typed_and_not_saved_is_not_left_without_a_word(scripted, stored
 
 
 @pytest.mark.very_slow
-def test_a_layout_is_copied_to_all(scripted, stored, at):
+def test_first_nodes_interfaces_are_copied_to_all_nodes(scripted, stored, open_page):
     plan = a_plan(
         a_node("HV01", nics=(a_nic("A", speed_gbps=10.0),), interfaces=(an_interface("LAN", "A"),)),
         a_node("HV02"),
         networks=(a_network(subnet="10.0.0.0/24"),),
     )
     page, row = scripted, stored(plan)
-    at(page, row, "networks/interfaces")
+    open_page(page, row, "networks/interfaces")
     press(page, page.locator("[name='alike']"))
 
     assert [node.interfaces for node in now(row).nodes] == [plan.nodes[0].interfaces] * 2
 
 
 @pytest.mark.slow
-def test_removing_what_is_named_elsewhere_asks_and_then_does_it(page, stored, at):
+def test_referenced_network_is_removed_after_confirmation(page, stored, open_page):
     row = stored(
         replace(
             a_plan(a_node("HV01", interfaces=(an_interface("LAN", "NIC1"),), nics=(a_nic(),))),
             networks=(a_network(),),
         )
     )
-    at(page, row, "networks")
+    open_page(page, row, "networks")
     page.check("[name='networks-0-gone']")
     press(page, page.locator("button[name='stay']:not([aria-hidden])"))
     page.check("[name='take-references']")
@@ -377,9 +377,9 @@ def test_removing_what_is_named_elsewhere_asks_and_then_does_it(page, stored, at
 
 
 @pytest.mark.very_slow
-def test_a_page_does_not_glide_away_from_under_the_pointer(scripted, stored, at):
+def test_grid_page_disables_smooth_scrolling(scripted, stored, open_page):
     page, row = scripted, stored(a_plan(networks=(a_network(),)))
-    at(page, row, "networks")
+    open_page(page, row, "networks")
 
     moves = page.evaluate("getComputedStyle(document.documentElement).scrollBehavior")
 
@@ -387,9 +387,9 @@ def test_a_page_does_not_glide_away_from_under_the_pointer(scripted, stored, at)
 
 
 @pytest.mark.slow
-def test_more_columns_are_shown_with_and_without_script_and_stay(page, stored, at):
+def test_more_columns_button_keeps_input_and_persists_after_save(page, stored, open_page):
     row = stored(a_plan(a_node("HV01", serial="S-1")))
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     serial = page.locator("[name='nodes-0-serial']")
     expect(serial).to_be_hidden()
     page.fill("[name='nodes-0-model']", "R660")
@@ -404,9 +404,9 @@ def test_more_columns_are_shown_with_and_without_script_and_stay(page, stored, a
 
 
 @pytest.mark.very_slow
-def test_a_link_into_a_column_that_is_not_shown_shows_it(page, stored, at):
+def test_link_to_hidden_column_reveals_and_focuses_cell(page, stored, open_page):
     row = stored(example("iscsi-6node-2022"))
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     page.goto(f"/plans/{row.code}/servers/#id_nodes-2-serial")
 
     expect(page.locator("[name='nodes-2-serial']")).to_be_in_viewport()
@@ -414,9 +414,9 @@ def test_a_link_into_a_column_that_is_not_shown_shows_it(page, stored, at):
 
 
 @pytest.mark.very_slow
-def test_pasting_reaches_columns_that_are_not_shown_and_shows_them(scripted, stored, at):
+def test_paste_fills_and_reveals_hidden_columns(scripted, stored, open_page):
     page, row = scripted, stored(a_plan(a_node("HV01")))
-    at(page, row, "nodes")
+    open_page(page, row, "nodes")
     paste(page, "[name='nodes-0-name']", "Node\tSerial number\nHV01\tS-1\nHV02\tS-2\n")
 
     expect(page.locator("[name='nodes-1-serial']")).to_have_value("S-2")
@@ -425,9 +425,9 @@ def test_pasting_reaches_columns_that_are_not_shown_and_shows_them(scripted, sto
 
 
 @pytest.mark.very_slow
-def test_escape_leaves_a_long_grid_for_its_buttons(scripted, stored, at):
+def test_escape_moves_focus_from_grid_to_toolbar(scripted, stored, open_page):
     page, row = scripted, stored(example("iscsi-6node-2022"))
-    at(page, row, "vms")
+    open_page(page, row, "vms")
     page.locator("[name='vms-0-vcpus']").focus()
     page.keyboard.press("Escape")
 
@@ -435,9 +435,9 @@ def test_escape_leaves_a_long_grid_for_its_buttons(scripted, stored, at):
 
 
 @pytest.mark.slow
-def test_an_assumed_cell_is_confirmed_by_keyboard(scripted, stored, at):
+def test_assumed_cell_can_be_confirmed_by_keyboard(scripted, stored, open_page):
     page, row = scripted, stored(derive(THREE_NODES))
-    at(page, row, "networks")
+    open_page(page, row, "networks")
     page.locator("[name='networks-1-vlan']").focus()
     page.keyboard.press("Escape")
     expect(page.get_by_role("button", name="Confirm VLAN of Heartbeat")).to_be_focused()
@@ -451,9 +451,9 @@ def test_an_assumed_cell_is_confirmed_by_keyboard(scripted, stored, at):
 
 
 @pytest.mark.very_slow
-def test_a_new_row_is_called_by_its_name_once_it_has_one(scripted, stored, at):
+def test_accessible_labels_of_new_row_follow_typed_name(scripted, stored, open_page):
     page, row = scripted, stored(a_plan(a_node("HV01")))
-    at(page, row, "adapters")
+    open_page(page, row, "adapters")
     add = page.get_by_role("button", name="Add NIC")
     add.click()
     expect(page.get_by_label("Model of new NIC 1")).to_be_visible()
@@ -475,9 +475,9 @@ SPOKEN = """() => {
 
 
 @pytest.mark.very_slow
-def test_what_happened_is_said_once_and_the_count_of_findings_when_it_changes(scripted, stored, at):
+def test_live_region_announces_fill_down_once_and_new_finding_count(scripted, stored, open_page):
     page, row = scripted, stored(example("iscsi-6node-2022"))
-    at(page, row, "vms")
+    open_page(page, row, "vms")
     page.evaluate(SPOKEN)
     with page.expect_response("**/requirements/"):
         page.locator("[name='vms-0-generation']").press("Control+d")
@@ -494,10 +494,10 @@ def test_what_happened_is_said_once_and_the_count_of_findings_when_it_changes(sc
 @pytest.mark.parametrize(
     "size", [(1280, 800), pytest.param((700, 500), marks=pytest.mark.very_slow)]
 )
-def test_the_bar_of_buttons_hides_nothing_that_has_the_focus(scripted, stored, at, size):
+def test_sticky_toolbar_never_covers_focused_element(scripted, stored, open_page, size):
     page, row = scripted, stored(example("iscsi-6node-2022"))
     page.set_viewport_size({"width": size[0], "height": size[1]})
-    at(page, row, "vms")
+    open_page(page, row, "vms")
     page.locator("[name='vms-0-vcpus']").press("Control+d")
     expect(page.locator(".grid-notice")).to_contain_text("later pages")
     page.locator("[name='vms-15-name']").focus()
@@ -523,9 +523,9 @@ def test_the_bar_of_buttons_hides_nothing_that_has_the_focus(scripted, stored, a
 
 
 @pytest.mark.slow
-def test_an_unknown_switch_is_created_where_it_is_named(page, stored, at):
+def test_unknown_switch_can_be_created_from_grid_cell(page, stored, open_page):
     row = stored(a_plan(a_node("HV01", nics=(a_nic("NIC1"),))))
-    at(page, row, "adapters")
+    open_page(page, row, "adapters")
     page.fill("[name='nics-0-switch']", "SW-C")
     press(page, page.locator("button[name='stay']:not([aria-hidden])"))
     cell = page.locator("td", has=page.locator("[name='nics-0-switch']"))

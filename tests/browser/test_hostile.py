@@ -35,7 +35,7 @@ def plan(alice, team):
     return row
 
 
-def test_nothing_that_was_written_runs_on_any_page(scripted, plan, alice):
+def test_injected_scripts_do_not_run_on_any_page(scripted, plan, alice):
     client = Client()
     client.force_login(alice)
     complaints, found, shown = [], [], 0

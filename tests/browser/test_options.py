@@ -14,7 +14,7 @@ from tests.sizing.answer_sets import THREE_NODES
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 
-def test_other_storage_and_more_vms_are_two_fields_and_two_pages(page, team, alice):
+def test_changed_answers_are_saved_as_option_within_two_pages(page, team, alice):
     row = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/")

@@ -40,7 +40,7 @@ def environment(folder):
 
 
 @pytest.mark.parametrize("suffix", [".whl", ".gz"])
-def test_an_installed_package_leads_to_a_first_plan(packages, suffix, tmp_path, browser):
+def test_installed_package_runs_cli_and_serves_first_plan(packages, suffix, tmp_path, browser):
     programs = environment(tmp_path / "env")
     run(programs / "pip", "install", "--quiet", packages[suffix])
     command = programs / "clusterwright"

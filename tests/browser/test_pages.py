@@ -51,7 +51,7 @@ def plan(alice, team):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("address", PUBLIC)
-def test_public_page_has_no_barriers(scripted, alice, address):
+def test_public_pages_pass_accessibility_checks(scripted, alice, address):
     scripted.goto(address)
 
     assert barriers(scripted) == {}
@@ -59,7 +59,7 @@ def test_public_page_has_no_barriers(scripted, alice, address):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("width", [pytest.param(1440, marks=pytest.mark.very_slow), 390])
-def test_rules_are_short_and_a_link_opens_the_group_of_its_rule(page, alice, width):
+def test_rules_page_is_short_and_anchor_expands_rule_group(page, alice, width):
     page.set_viewport_size({"width": width, "height": 900})
     page.goto("/rules/")
     height = page.evaluate("document.documentElement.scrollHeight")
@@ -71,14 +71,14 @@ def test_rules_are_short_and_a_link_opens_the_group_of_its_rule(page, alice, wid
 
 
 @pytest.mark.slow
-def test_set_up_page_has_no_barriers(scripted, db):
+def test_setup_page_passes_accessibility_checks(scripted, db):
     scripted.goto("/setup/")
 
     assert scripted.locator("[name=code]").count() == 1
     assert violations(scripted) == []
 
 
-def test_page_of_an_invitation_has_no_barriers(scripted, alice, team):
+def test_invitation_page_passes_accessibility_checks(scripted, alice, team):
     token = teams.invite(team=team, email="carol@example.org", role="editor", by=alice)
 
     scripted.goto(f"/join/{token}/")
@@ -91,7 +91,7 @@ def test_page_of_an_invitation_has_no_barriers(scripted, alice, team):
 @pytest.mark.parametrize(
     "part", [0, *(pytest.param(n, marks=pytest.mark.very_slow) for n in (1, 2))]
 )
-def test_no_page_of_a_plan_has_barriers_or_scrolls_sideways(scripted, plan, part):
+def test_signed_in_pages_are_accessible_without_horizontal_scrolling(scripted, plan, part):
     sign_in(scripted, "alice@example.org")
     start = f"/plans/{plan.code}/"
     steps = [
@@ -119,7 +119,7 @@ def test_no_page_of_a_plan_has_barriers_or_scrolls_sideways(scripted, plan, part
 
 
 @pytest.mark.slow
-def test_what_was_done_is_announced_and_keeps_the_focus_near(scripted, team, alice):
+def test_save_and_failure_result_are_announced_and_keep_focus(scripted, team, alice):
     """Also check that the memory legend's swatches stay distinct in forced-colors mode."""
     example = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
     plan = create_plan(team=team, plan=example, by=alice)
@@ -146,7 +146,7 @@ def test_what_was_done_is_announced_and_keeps_the_focus_near(scripted, team, ali
 
 @pytest.mark.slow
 @pytest.mark.parametrize("width_px", [390, pytest.param(1440, marks=pytest.mark.very_slow)])
-def test_a_title_without_spaces_is_broken(scripted, team, alice, width_px):
+def test_long_title_without_spaces_wraps_within_viewport(scripted, team, alice, width_px):
     plan = Plan(title="W" * 120, environment="lab", windows_server="2022")
     row = create_plan(team=team, plan=plan, by=alice)
     scripted.set_viewport_size({"width": width_px, "height": 900})
@@ -161,7 +161,7 @@ def test_a_title_without_spaces_is_broken(scripted, team, alice, width_px):
 
 
 @pytest.mark.slow
-def test_cells_of_a_folded_list_do_not_lie_on_each_other(scripted, team, alice):
+def test_plan_list_cells_do_not_overlap_on_phone(scripted, team, alice):
     """For a plan without a client, the empty cell's label must not overlap the next cell."""
     plan = Plan(title="Bare", environment="lab", windows_server="2022")
     create_plan(team=team, plan=plan, by=alice)
@@ -180,7 +180,7 @@ def test_cells_of_a_folded_list_do_not_lie_on_each_other(scripted, team, alice):
 
 
 @pytest.mark.slow
-def test_a_witness_shows_the_fields_that_it_needs(scripted, team, alice):
+def test_quorum_form_shows_only_fields_of_selected_witness_type(scripted, team, alice):
     plan = Plan(title="Bare", environment="lab", windows_server="2022")
     row = create_plan(team=team, plan=plan, by=alice)
     sign_in(scripted, "alice@example.org")
@@ -202,7 +202,7 @@ def test_a_witness_shows_the_fields_that_it_needs(scripted, team, alice):
 
 
 @pytest.mark.slow
-def test_the_diagram_of_a_cluster_fits_on_the_page_of_its_plan(scripted, team, alice):
+def test_cluster_diagram_fits_plan_page_without_scrolling(scripted, team, alice):
     plan = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     row = create_plan(team=team, plan=plan, by=alice)
     scripted.set_viewport_size({"width": 1440, "height": 900})
@@ -220,7 +220,7 @@ def test_the_diagram_of_a_cluster_fits_on_the_page_of_its_plan(scripted, team, a
 
 
 @pytest.mark.slow
-def test_style_sheet_and_font_are_there(scripted, alice):
+def test_stylesheet_and_web_font_are_loaded(scripted, alice):
     scripted.goto("/account/login/")
 
     family = scripted.evaluate("getComputedStyle(document.body).fontFamily")

@@ -22,14 +22,14 @@ def plan(alice, team):
     return create_plan(team=team, plan=plan, by=alice)
 
 
-def test_accepting_keeps_what_is_typed_and_checks_it_anew(scripted, plan):
+def test_accepting_finding_keeps_and_rechecks_unsaved_input(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
     scripted.fill("[name=cluster-name]", "CLUSTER01")
     panel = scripted.locator("#findings")
     panel.get_by_text("CLUSTER_PRODUCTION_1 has").wait_for(state="hidden")
     finding = panel.locator(".finding", has=scripted.locator(".accept")).first
-    words = finding.locator(".finding-message").inner_text()
+    message = finding.locator(".finding-message").inner_text()
     finding.locator(".accept > summary").click()
     finding.locator("[name=reason]").fill("Agreed with the client.")
 
@@ -37,7 +37,7 @@ def test_accepting_keeps_what_is_typed_and_checks_it_anew(scripted, plan):
 
     panel.get_by_text("Accepted by Alice").wait_for()
     accepted = panel.locator(".finding[data-accepted]")
-    assert accepted.locator(".finding-message").inner_text() == words
+    assert accepted.locator(".finding-message").inner_text() == message
     expect(accepted.locator("p[tabindex]")).to_be_focused()
     assert scripted.input_value("[name=cluster-name]") == "CLUSTER01"
     assert panel.get_by_text("CLUSTER_PRODUCTION_1 has").count() == 0
@@ -51,7 +51,7 @@ def test_accepting_keeps_what_is_typed_and_checks_it_anew(scripted, plan):
     assert snapshot(PlanRow.objects.get()).cluster.name == "CLUSTER01"
 
 
-def test_a_reason_that_is_being_written_outlasts_a_new_check(scripted, plan):
+def test_draft_acceptance_reason_survives_live_check(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
     finding = scripted.locator("#findings .finding", has=scripted.locator(".accept")).first
@@ -67,7 +67,7 @@ def test_a_reason_that_is_being_written_outlasts_a_new_check(scripted, plan):
     assert finding.get_by_role("strong").is_visible()
 
 
-def test_the_panel_does_not_move_the_form(scripted, plan):
+def test_findings_panel_update_does_not_shift_form(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.set_viewport_size({"width": 1440, "height": 900})
     scripted.goto(f"/plans/{plan.code}/cluster/")
@@ -83,7 +83,7 @@ def test_the_panel_does_not_move_the_form(scripted, plan):
     assert scripted.evaluate("document.documentElement.scrollHeight") == height_px
 
 
-def test_quorum_asks_what_the_witness_needs(page, alice, team):
+def test_quorum_form_shows_fields_for_selected_witness_type(page, alice, team):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/cluster/quorum/")
@@ -102,7 +102,7 @@ def test_quorum_asks_what_the_witness_needs(page, alice, team):
     assert names() == ["type", "on_cluster"]
 
 
-def test_a_new_row_is_checked_while_it_is_typed(scripted, alice, team):
+def test_unsaved_node_row_is_checked_while_typing(scripted, alice, team):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{row.code}/servers/")
@@ -115,7 +115,7 @@ def test_a_new_row_is_checked_while_it_is_typed(scripted, alice, team):
     assert scripted.get_by_text("cannot be read yet").count() == 0
 
 
-def test_what_is_typed_is_not_left_behind_without_a_word(scripted, plan):
+def test_leaving_page_with_unsaved_input_shows_warning(scripted, plan):
     asked = []
     scripted.on("dialog", lambda dialog: (asked.append(dialog.type), dialog.accept()))
     sign_in(scripted, "alice@example.org")
@@ -140,7 +140,7 @@ def is_check(request):
     return request.method == "POST"
 
 
-def test_a_save_without_a_connection_leaves_the_page_as_it_is(scripted, plan):
+def test_offline_save_shows_error_and_keeps_input(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
     scripted.context.set_offline(True)
@@ -176,7 +176,7 @@ def test_failed_check_does_not_replace_the_not_saved_message(scripted, plan):
     expect(message).to_contain_text("Not saved")
 
 
-def test_who_signed_in_anew_in_another_tab_saves_here(scripted, plan):
+def test_save_succeeds_after_signing_in_again_in_other_tab(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
     scripted.fill("[name=cluster-name]", "CLUSTER01")
@@ -193,7 +193,7 @@ def test_who_signed_in_anew_in_another_tab_saves_here(scripted, plan):
     assert snapshot(PlanRow.objects.get()).cluster.name == "CLUSTER01"
 
 
-def test_a_link_to_a_question_leads_into_its_field(scripted, plan):
+def test_link_to_field_anchor_focuses_input(scripted, plan):
     sign_in(scripted, "alice@example.org")
 
     scripted.goto(f"/plans/{plan.code}/cluster/#div_id_cluster-name")
@@ -201,7 +201,7 @@ def test_a_link_to_a_question_leads_into_its_field(scripted, plan):
     expect(scripted.locator("[name=cluster-name]")).to_be_focused()
 
 
-def test_where_findings_stand_below_a_line_above_leads_there(scripted, plan):
+def test_narrow_screen_shows_link_that_jumps_to_findings(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
     line = scripted.get_by_role("link", name="Findings here")
@@ -216,7 +216,7 @@ def test_where_findings_stand_below_a_line_above_leads_there(scripted, plan):
     expect(scripted.get_by_role("heading", name="Findings", exact=True)).to_be_in_viewport()
 
 
-def test_with_and_without_script_there_is_one_way_to_accept(page, plan):
+def test_panel_offers_either_accept_form_or_accept_link(page, plan):
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{plan.code}/cluster/")
     panel = page.locator("#findings")

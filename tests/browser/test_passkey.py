@@ -30,7 +30,7 @@ def authenticator(scripted):
     )
 
 
-def test_passkey_is_added_and_signs_in_without_a_password(scripted, authenticator, alice):
+def test_added_passkey_signs_user_in_without_password(scripted, authenticator, alice):
     page = scripted
     page.goto("/account/login/")
     page.get_by_label("E-mail address").fill(alice.email)

@@ -13,7 +13,7 @@ from tests.support.builders import example
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 
-def test_a_network_admin_answers_on_a_phone(scripted, browser, team, alice):
+def test_client_answers_entered_on_phone_are_applied_to_plan(scripted, browser, team, alice):
     page = scripted
     plan = example("half-done-2019")
     row = create_plan(team=team, plan=plan, by=alice)
@@ -56,7 +56,7 @@ def test_a_network_admin_answers_on_a_phone(scripted, browser, team, alice):
     assert "Our own people (Network team, Jan, " in now.notes
 
 
-def test_answers_that_were_not_sent_are_not_left_without_a_word(scripted, team, alice):
+def test_leaving_page_with_unsaved_answer_shows_warning(scripted, team, alice):
     plan = example("half-done-2019")
     row = create_plan(team=team, plan=plan, by=alice)
     question = Question(words="Who cables the racks?")

@@ -23,7 +23,7 @@ TYPED = {
 CHOSEN = {"windows_server": "2022", "speed": "25", "storage": "iscsi"}
 
 
-def test_a_first_visit_leads_to_a_plan(page, alice, team):
+def test_quick_start_creates_plan_after_invalid_subnet_is_fixed(page, alice, team):
     """The form reports an invalid subnet and keeps the other input, with or without JavaScript."""
     sign_in(page, "alice@example.org")
     assert page.url.endswith("/plans/new/quick/")
@@ -47,7 +47,7 @@ def test_a_first_visit_leads_to_a_plan(page, alice, team):
 
 
 @pytest.mark.slow
-def test_answers_are_sent_once_and_the_status_says_what_is_done(scripted, alice, team):
+def test_quick_start_submits_once_and_shows_progress(scripted, alice, team):
     sign_in(scripted, "alice@example.org")
     scripted.evaluate(
         """window.sent = 0;
@@ -70,7 +70,7 @@ def test_answers_are_sent_once_and_the_status_says_what_is_done(scripted, alice,
 
 
 @pytest.mark.slow
-def test_the_page_has_no_barriers_and_does_not_scroll_sideways(scripted, alice, team):
+def test_quick_start_is_accessible_and_does_not_scroll_sideways(scripted, alice, team):
     sign_in(scripted, "alice@example.org")
     scripted.get_by_text("Add NICs of another type").click()
     scripted.fill("[name=nics_2]", "2")

@@ -19,7 +19,7 @@ def carol(team):
     return carol
 
 
-def test_no_page_about_releases_has_barriers(scripted, team, alice, bob, carol):
+def test_release_pages_have_no_accessibility_violations(scripted, team, alice, bob, carol):
     plan = example("broken-everything")
     row = create_plan(team=team, plan=plan, by=bob)
     team.unapproved_since = row.created_at

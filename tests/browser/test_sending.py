@@ -39,7 +39,7 @@ def enter(page, field, text):
 @pytest.mark.parametrize(
     "page", [pytest.param("script", marks=pytest.mark.very_slow), "no script"], indirect=True
 )
-def test_a_proposal_is_sent_by_keyboard(page, team, alice):
+def test_proposal_can_be_sent_using_only_keyboard(page, team, alice):
     plan = example("iscsi-2node-2025")
     row = create_plan(team=team, plan=plan, by=alice)
     sign_in(page, alice.email)

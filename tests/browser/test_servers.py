@@ -32,12 +32,12 @@ def upload(page, rows, hosts=2):
 @pytest.mark.parametrize(
     "page", ["script", pytest.param("no script", marks=pytest.mark.very_slow)], indirect=True
 )
-def test_an_export_leads_to_servers_costs_and_waves(page, alice, team):
+def test_vm_export_yields_server_sizing_costs_and_migration_waves(page, alice, team):
     """The flow works with and without JavaScript, and each page fits a phone screen."""
     sign_in(page, "alice@example.org")
     page.goto("/plans/new/")
     page.get_by_role("link", name="Choose export").click()
-    upload(page, [*(vm_row(f"web{at}") for at in range(20)), vm_row("erp", guest=OLD)])
+    upload(page, [*(vm_row(f"web{index}") for index in range(20)), vm_row("erp", guest=OLD)])
     run_batch()
     if not page.evaluate(HAS_SCRIPT):
         page.get_by_role("link", name="Refresh").click()
@@ -71,18 +71,18 @@ def check_page(page, answer):
 
 
 @pytest.mark.very_slow
-def test_805_rows_become_a_client_proposal_in_eight_clicks(scripted, alice, team):
+def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, team):
     """The team already has a price list, and typing does not count as a click.
 
     No step may take more than 5 seconds of CPU time. Wall-clock time is not measured because it
     depends on other tests.
     """
-    for at, (cores, memory_gib, price) in enumerate([(96, 1536, 42_000), (64, 1024, 30_000)]):
+    for index, (cores, memory_gib, price) in enumerate([(96, 1536, 42_000), (64, 1024, 30_000)]):
         ListPrice.objects.create(
             team=team,
-            position=at,
+            position=index,
             kind="server",
-            name=f"Server {at}",
+            name=f"Server {index}",
             cores=cores,
             memory_gib=memory_gib,
             cents=100 * price,
@@ -118,9 +118,9 @@ def test_805_rows_become_a_client_proposal_in_eight_clicks(scripted, alice, team
 
 def large_environment():
     """Yield 805 export rows: 763 running VMs, 32 powered-off VMs and 10 templates."""
-    for at, (vcpus, mib) in enumerate(LARGE.elements()):
-        yield vm_row(f"app{at % 60:02}-{at}", vcpus=vcpus, mib=mib)
-    for at, (vcpus, mib) in enumerate(sizes_of(LARGE_OFF).elements()):
-        yield vm_row(f"off-{at}", vcpus=vcpus, mib=mib, power="poweredOff")
-    for at in range(10):
-        yield vm_row(f"template-{at}", template=True)
+    for index, (vcpus, mib) in enumerate(LARGE.elements()):
+        yield vm_row(f"app{index % 60:02}-{index}", vcpus=vcpus, mib=mib)
+    for index, (vcpus, mib) in enumerate(sizes_of(LARGE_OFF).elements()):
+        yield vm_row(f"off-{index}", vcpus=vcpus, mib=mib, power="poweredOff")
+    for index in range(10):
+        yield vm_row(f"template-{index}", template=True)

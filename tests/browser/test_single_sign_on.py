@@ -30,7 +30,7 @@ def company(settings, team):
         yield
 
 
-def look(page, name):
+def assert_accessible(page, name):
     """Assert that the page is accessible and fits desktop and phone widths.
 
     Save screenshots if the ``PICTURES`` environment variable names a folder.
@@ -43,10 +43,10 @@ def look(page, name):
             page.screenshot(path=Path(PICTURES) / f"{name}-{width}.png")
 
 
-def test_person_signs_in_changes_the_account_and_is_confirmed_later(scripted, company, monkeypatch):
+def test_sso_user_signs_in_and_reauthenticates_through_provider(scripted, company, monkeypatch):
     page = scripted
     page.goto("/account/elsewhere/?next=/plans/new/")
-    look(page, "link")
+    assert_accessible(page, "link")
     page.get_by_role("button", name="Sign in with Company").click()
     page.get_by_role("button", name="Sign in there").click()
     expect(page).to_have_url("http://" + page.url.split("/")[2] + "/plans/new/")
@@ -54,13 +54,13 @@ def test_person_signs_in_changes_the_account_and_is_confirmed_later(scripted, co
     page.goto("/account/")
     page.get_by_role("link", name="E-mail address").click()
     expect(page.get_by_text("Sign in again with Company to continue.")).to_be_visible()
-    look(page, "confirm")
+    assert_accessible(page, "confirm")
     page.get_by_role("button", name="Continue").click()
     page.get_by_role("button", name="Sign in there").click()
     expect(page.get_by_label("New e-mail address")).to_be_visible()
 
-    at = time.time() + 13 * 3600
-    monkeypatch.setattr(single_sign_on, "time", SimpleNamespace(time=lambda: at))
+    later = time.time() + 13 * 3600
+    monkeypatch.setattr(single_sign_on, "time", SimpleNamespace(time=lambda: later))
     asked = len(Provider.asked)
     page.goto("/account/name/")  # redirects through the provider
     expect(page.get_by_label("Your name")).to_have_value("Carol")
@@ -70,14 +70,14 @@ def test_person_signs_in_changes_the_account_and_is_confirmed_later(scripted, co
     assert len(Provider.asked) == asked + 1
 
 
-def test_save_ends_on_a_page_by_way_of_the_provider(page, company, monkeypatch):
+def test_save_shows_success_after_redirect_through_sso_provider(page, company, monkeypatch):
     page.goto("/account/elsewhere/")
     page.get_by_role("button", name="Sign in with Company").click()
     page.get_by_role("button", name="Sign in there").click()
     page.goto("/account/name/")
     page.get_by_label("Your name").fill("Caroline")
-    at = time.time() + 13 * 3600
-    monkeypatch.setattr(single_sign_on, "time", SimpleNamespace(time=lambda: at))
+    later = time.time() + 13 * 3600
+    monkeypatch.setattr(single_sign_on, "time", SimpleNamespace(time=lambda: later))
     asked = len(Provider.asked)
 
     page.get_by_role("button", name="Save").click()

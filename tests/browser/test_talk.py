@@ -21,7 +21,7 @@ def row(team, alice):
     return create_plan(team=team, plan=PLAN, by=alice)
 
 
-def test_a_comment_is_about_the_field_at_hand_and_calls_somebody(scripted, browser, row, bob):
+def test_comment_attaches_to_focused_field_and_notifies_mentioned_user(scripted, browser, row, bob):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{row.code}/networks/")
     vlan = scripted.locator("[name=networks-0-vlan]")
@@ -50,7 +50,7 @@ def test_a_comment_is_about_the_field_at_hand_and_calls_somebody(scripted, brows
 
 
 @pytest.mark.very_slow
-def test_pages_around_it_have_no_barriers(scripted, row, alice, bob):
+def test_comment_and_library_pages_have_no_accessibility_violations(scripted, row, alice, bob):
     thread = comments.start_thread(row=row, text="Look, @Bob", by=alice, section="nodes")
     comments.reply(thread=thread, text="I do.", by=bob)
     library.keep_hardware(team=row.team, models=[model_of(PLAN.nodes[0])], by=alice)

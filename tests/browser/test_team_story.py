@@ -145,7 +145,7 @@ def restore(page, row, pdf):
 
 @pytest.mark.very_slow
 @pytest.mark.usefixtures("mail_server")
-def test_plan_goes_through_a_team_and_out_to_the_client(page, others, team, alice):
+def test_team_can_edit_approve_release_share_and_restore_plan(page, others, team, alice):
     newcomer, stranger = others
     plan = example("article-3nic-iscsi")
     lan, san, *others = plan.networks

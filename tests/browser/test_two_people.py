@@ -54,7 +54,7 @@ def save(page, **values):
     press(page, page.locator(".actions button[name='stay']"))
 
 
-def test_the_second_to_save_sees_both_values_and_chooses(both, row):
+def test_conflicting_save_shows_both_values_and_lets_user_choose(both, row):
     alice, bob = both
     save(bob, vlan=11, subnet="10.1.0.0/24", cluster_use="none")
     save(alice, vlan=12, subnet="10.2.0.0/24", mtu=9000)
@@ -84,7 +84,7 @@ def test_the_second_to_save_sees_both_values_and_chooses(both, row):
     assert snapshot(row) == with_lan(vlan=12, subnet="10.1.0.0/24", cluster_use="none", mtu=9000)
 
 
-def test_different_fields_go_together_and_undo_takes_mine_back(both, row):
+def test_edits_to_different_fields_merge_and_undo_reverts_own_edit(both, row):
     alice, bob = both
     save(bob, vlan=11)
     save(alice, mtu=9000)
@@ -104,7 +104,7 @@ def test_different_fields_go_together_and_undo_takes_mine_back(both, row):
     assert snapshot(row) == with_lan(vlan=11, mtu=9000)
 
 
-def test_the_chooser_has_the_focus_no_barrier_and_fits_a_phone(
+def test_conflict_chooser_gets_focus_and_is_accessible_on_phone(
     scripted, colleague, row, network, alice, bob
 ):
     for each, who in ((scripted, alice), (colleague, bob)):

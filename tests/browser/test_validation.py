@@ -24,7 +24,7 @@ FAULTY = re.sub(  # fails a test that the forecast expects to pass
 
 
 @pytest.mark.slow
-def test_a_report_is_uploaded_and_compared(page, team, alice):
+def test_uploaded_report_lists_tests_worse_than_forecast(page, team, alice):
     nodes = [a_node(f"Compute{number}", x64=True) for number in range(1, 5)]
     row = create_plan(team=team, plan=a_plan(*nodes, windows_server="2016"), by=alice)
     sign_in(page, "alice@example.org")
@@ -44,7 +44,7 @@ def test_a_report_is_uploaded_and_compared(page, team, alice):
 
 
 @pytest.mark.slow
-def test_the_comparison_has_no_barriers(scripted, team, alice):
+def test_report_comparison_has_no_accessibility_violations(scripted, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{row.code}/validation/")

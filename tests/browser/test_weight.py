@@ -49,7 +49,7 @@ def scale(browser, server):
 
 
 @pytest.mark.very_slow
-def test_first_visit_is_light(scale, server):
+def test_first_visit_stays_within_download_budget(scale, server):
     _, state, plan = server
 
     sign_in = scale.weigh("/account/login/")
@@ -63,7 +63,7 @@ def test_first_visit_is_light(scale, server):
     assert sign_in.kb > 25  # the font is included, so nothing was left out
 
 
-def test_later_steps_are_light(scale, server):
+def test_later_pages_need_one_request_within_download_budget(scale, server):
     _, state, plan = server
     scale.page.context.add_cookies(json.loads(state)["cookies"])
     scale.weigh(f"{plan}requirements/")
@@ -82,7 +82,7 @@ def test_later_steps_are_light(scale, server):
         *(pytest.param(e, marks=pytest.mark.very_slow) for e in ("networks", "requirements")),
     ],
 )
-def test_nothing_moves_while_a_step_comes(scale, server, step):
+def test_layout_does_not_shift_while_page_loads_slowly(scale, server, step):
     _, state, plan = server
     scale.page.context.add_cookies(json.loads(state)["cookies"])
     scale.slow_down()
@@ -92,7 +92,7 @@ def test_nothing_moves_while_a_step_comes(scale, server, step):
     assert scale.page.evaluate(MOVED) < MAX_MOVED
 
 
-def test_what_is_named_by_its_content_is_kept_for_ever(scale, server):
+def test_only_static_files_are_cached_as_immutable(scale, server):
     address = server[0]
     scale.weigh("/account/login/")
 

@@ -59,10 +59,10 @@ def fill(page, prefix, values):
 
 def fill_rows(page, name, rows):
     """Fill in the rows of the formset ``name``, clicking its add button for each missing row."""
-    for at, row in enumerate(rows):
-        if not page.locator(f"[name='{name}-{at}-was']").count():
+    for index, row in enumerate(rows):
+        if not page.locator(f"[name='{name}-{index}-was']").count():
             press(page, page.locator(f"button[name='add-{name}']"))
-        fill(page, f"{name}-{at}", answers(row, skip=()))
+        fill(page, f"{name}-{index}", answers(row, skip=()))
 
 
 def press(page, button):

@@ -24,18 +24,18 @@ WINDOWS = r"HKLM:\SOFTWARE\Microsoft\Windows NT\CurrentVersion"
 SYSTEM = r"HKLM:\SYSTEM\CurrentControlSet"
 
 
-def server(plan, node, at):
+def server(plan, node, node_number):
     """Return the simulator's ``Add-Server`` parameters for an unconfigured node."""
     return {
-        "Present": f"WIN-{at}",
+        "Present": f"WIN-{node_number}",
         "Name": node.name,
-        "Serial": node.serial or f"S{at}",
+        "Serial": node.serial or f"S{node_number}",
         "Nics": [*_nics(node)],
         "Drives": [*_drives(node)],
         "Wwpns": [hba.wwpn.replace(":", "") for hba in node.hbas if hba.wwpn],
         "Wwnns": [(hba.wwnn or hba.wwpn).replace(":", "") for hba in node.hbas if hba.wwpn],
         "Registry": _registry(plan, node),
-        "Hardware": _classes(plan, node, at),
+        "Hardware": _classes(plan, node, node_number),
     }
 
 
@@ -91,7 +91,7 @@ def _registry(plan, node):
     return found
 
 
-def _classes(plan, node, at):
+def _classes(plan, node, node_number):
     cpu = node.processor
     sockets, cores, threads = (
         cpu.sockets or 2,
@@ -109,7 +109,10 @@ def _classes(plan, node, at):
             "TotalPhysicalMemory": memory - GIB // 2,  # the firmware keeps some
         },
         "Win32_BIOS": [
-            {"SMBIOSBIOSVersion": node.firmware or "1.0", "SerialNumber": node.serial or f"S{at}"}
+            {
+                "SMBIOSBIOSVersion": node.firmware or "1.0",
+                "SerialNumber": node.serial or f"S{node_number}",
+            }
         ],
         "Win32_Processor": [
             {

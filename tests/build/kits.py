@@ -52,10 +52,10 @@ def by_network_atc(plan):
             node,
             interfaces=(
                 *node.interfaces,
-                Interface(network="Backup", via="VM switch", address=f"10.88.7.{at}"),
+                Interface(network="Backup", via="VM switch", address=f"10.88.7.{number}"),
             ),
         )
-        for at, node in enumerate(plan.nodes, start=1)
+        for number, node in enumerate(plan.nodes, start=1)
     )
     host = replace(plan.host, smb_priority=4)
     plan = replace(plan, networks=(*plan.networks, backup), nodes=tuple(nodes), host=host)

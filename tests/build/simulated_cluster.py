@@ -77,7 +77,7 @@ class Cluster:
         for name, data in script_folder(plan).items():
             (folder / name).write_bytes(data)
         self.steps = [step for phase in steps(plan) for step in phase.steps]
-        servers = [server(plan, node, at) for at, node in enumerate(plan.nodes, start=1)]
+        servers = [server(plan, node, number) for number, node in enumerate(plan.nodes, start=1)]
         controller = {"Present": DOMAIN_CONTROLLER, "Name": DOMAIN_CONTROLLER}
         servers.append(controller | {"Nics": [{}], "Registry": {}, "Hardware": {}})
         self.ask(

@@ -31,7 +31,7 @@ def last_words(cluster, node, **parameters):
 
 
 @pytest.mark.slow
-def test_what_if_changes_nothing_and_keeps_no_record(cluster):
+def test_whatif_changes_nothing_and_writes_no_build_record(cluster):
     tried = cluster.start(BUILD_NODE, FIRST, WhatIf=True)
 
     assert (tried["errors"], tried["changes"]) == ([], 0)
@@ -41,7 +41,7 @@ def test_what_if_changes_nothing_and_keeps_no_record(cluster):
 
 
 @pytest.mark.slow
-def test_it_stops_at_a_step_that_nobody_has_done_yet(cluster):
+def test_build_stops_at_unconfirmed_manual_step(cluster):
     answer(cluster, {"Is 1.2": ""})
 
     assert last_words(cluster, FIRST).startswith(f"{FIRST} stops at 1.2 Check the certifications.")
@@ -55,14 +55,14 @@ def test_it_stops_at_a_step_that_nobody_has_done_yet(cluster):
 
 
 @pytest.mark.slow
-def test_somebody_has_to_look_after_a_script_that_warned(cluster):
+def test_build_stops_for_confirmation_after_script_warning(cluster):
     answer(cluster, {"Is 5.2": ""})
 
     assert last_words(cluster, FIRST).startswith(f"{FIRST} stops at 5.2 Set the IP addresses")
 
 
 @pytest.mark.slow
-def test_a_step_may_be_left_out_for_a_reason(cluster):
+def test_skipped_step_is_recorded_with_reason(cluster):
     answer(cluster, {"Is 1.1": "", "Is 1.2": "", "Why": "The vendor confirmed it"})
 
     last_words(cluster, FIRST, Skip="1.1")
@@ -75,7 +75,7 @@ def test_a_step_may_be_left_out_for_a_reason(cluster):
 
 
 @pytest.mark.slow
-def test_it_reads_how_far_another_node_is_or_asks(cluster):
+def test_other_node_progress_is_read_from_share_or_prompted(cluster):
     last_words(cluster, FIRST)
     own = cluster.folder / f"record-{FIRST}.csv"
     lines = own.read_text("utf-8-sig").splitlines()
@@ -91,7 +91,7 @@ def test_it_reads_how_far_another_node_is_or_asks(cluster):
 
 
 @pytest.mark.slow
-def test_an_error_ends_it_and_stands_in_the_record_without_secrets(delivered):
+def test_failed_step_stops_build_and_is_recorded_without_secrets(delivered):
     cluster = delivered(KITS["iscsi"]())
     cluster.build(until="Connect-iSCSI.ps1")
     cluster.ask("set", name="Secret", value="hunter2")
@@ -106,7 +106,7 @@ def test_an_error_ends_it_and_stands_in_the_record_without_secrets(delivered):
 
 
 @pytest.mark.slow
-def test_a_restart_is_recorded_before_it_begins(cluster):
+def test_restart_is_recorded_before_node_restarts(cluster):
     cluster.ask("set", name="Interrupt", value=1)
     errors = []
 
@@ -118,7 +118,7 @@ def test_a_restart_is_recorded_before_it_begins(cluster):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("cut", ['"0a","COMP1","1.', '"0a","COMP1"', '"0a","COMP1",'])
-def test_a_line_that_a_power_cut_ended_harms_no_other(cluster, cut):
+def test_truncated_record_line_does_not_corrupt_other_lines(cluster, cut):
     answer(cluster, {"Is 1.2": ""})
     last_words(cluster, FIRST)
     with (cluster.folder / f"record-{FIRST}.csv").open("a") as file:
@@ -133,7 +133,7 @@ def test_a_line_that_a_power_cut_ended_harms_no_other(cluster, cut):
 
 
 @pytest.mark.slow
-def test_a_record_that_a_spreadsheet_saved_is_continued(cluster):
+def test_build_continues_record_saved_by_spreadsheet(cluster):
     answer(cluster, {"Is 1.2": ""})
     last_words(cluster, FIRST)
     path = cluster.folder / f"record-{FIRST}.csv"

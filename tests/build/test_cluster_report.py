@@ -47,7 +47,7 @@ def written(cluster, *, node="HV01", **parameters):
 
 
 @pytest.mark.slow
-def test_the_script_only_reads_and_needs_nothing_after_powershell_4(simulation):
+def test_collector_is_read_only_and_compatible_with_powershell_4(simulation):
     found = simulation.ask("parts", script=report_script().data.decode("utf-8-sig"))
 
     others = {*found["commands"]} - {*found["functions"]}
@@ -61,12 +61,12 @@ def test_the_script_only_reads_and_needs_nothing_after_powershell_4(simulation):
     "text",
     ["$a ? 1 : 2", "$a ?? 1", "a && b", "[Guid]::new()", "class A { }", "${a}?.b", '"`u{41}"'],
 )
-def test_later_syntax_is_found(simulation, text):
+def test_syntax_check_detects_syntax_newer_than_powershell_4(simulation, text):
     assert simulation.ask("parts", script=text)["later"] == [f"line 1: {text}"]
 
 
 @pytest.mark.slow
-def test_the_report_is_the_only_thing_that_is_new(cluster):
+def test_collector_writes_report_and_changes_nothing_else(cluster):
     before = cluster.ask("state")
 
     answer = cluster.start(SCRIPT, "HV01")
@@ -81,7 +81,7 @@ def test_the_report_is_the_only_thing_that_is_new(cluster):
 
 
 @pytest.mark.slow
-def test_the_cluster_is_read_from_another_computer(cluster):
+def test_collector_reads_cluster_from_remote_computer(cluster):
     answer, text = written(cluster, node=DOMAIN_CONTROLLER, Cluster="CLU-HV01.corp.fabrikam.com")
 
     assert answer["errors"] == []
@@ -89,7 +89,7 @@ def test_the_cluster_is_read_from_another_computer(cluster):
 
 
 @pytest.mark.slow
-def test_keys_are_never_read_and_names_of_vms_only_if_wanted(cluster):
+def test_report_omits_witness_key_and_hides_vm_names_on_request(cluster):
     """VM names could also leak through the error for a missing disk or through group names."""
     witness = "$World.Cluster.Resources | Where-Object Name -eq 'Cloud Witness'"
     do(cluster, f"$World.Secret = 'right'; ({witness}).Parameters.PrimaryToken = 'hunter2'")
@@ -115,7 +115,7 @@ def test_keys_are_never_read_and_names_of_vms_only_if_wanted(cluster):
 
 
 @pytest.mark.slow
-def test_a_node_that_is_off_is_named_with_the_reason(cluster):
+def test_report_lists_offline_node_as_unreachable_with_reason(cluster):
     do(cluster, "$Here.Up = $false")
 
     answer, text = written(cluster)
@@ -130,16 +130,16 @@ def test_a_node_that_is_off_is_named_with_the_reason(cluster):
 
 
 @pytest.mark.slow
-def test_what_was_read_is_kept_when_a_node_hangs_and_somebody_ends_the_script(cluster):
+def test_interrupted_collector_still_writes_partial_report(cluster):
     path = cluster.file(SCRIPT)
-    whole = path.read_text("utf-8-sig")
+    original = path.read_text("utf-8-sig")
     last = "if ($own) { Add-Answer"
-    assert last in whole
-    path.write_text(whole.replace(last, f"throw 'Ctrl+C'\n{last}"), "utf-8-sig")
+    assert last in original
+    path.write_text(original.replace(last, f"throw 'Ctrl+C'\n{last}"), "utf-8-sig")
 
     answer, text = written(cluster)
 
-    path.write_text(whole, "utf-8-sig")
+    path.write_text(original, "utf-8-sig")
     assert answer["errors"] == ["Ctrl+C"]
     first, second = json.loads(text)["nodes"]
     assert "had not answered" in first["unreachable"]
@@ -147,7 +147,7 @@ def test_what_was_read_is_kept_when_a_node_hangs_and_somebody_ends_the_script(cl
 
 
 @pytest.mark.slow
-def test_a_computer_without_a_cluster_says_what_to_do(cluster):
+def test_collector_outside_cluster_suggests_cluster_parameter(cluster):
     answer, text = written(cluster, node=DOMAIN_CONTROLLER)
 
     assert answer["errors"] == [
@@ -174,7 +174,7 @@ def put_right(cluster, deviation):
 
 
 @pytest.mark.slow
-def test_an_older_cluster_is_refused(cluster):
+def test_collector_rejects_cluster_older_than_2012_r2(cluster):
     do(cluster, "$World.Cluster.Nodes[0].BuildNumber = 9200")
 
     answer, text = written(cluster)
@@ -194,7 +194,7 @@ def test_an_older_cluster_is_refused(cluster):
         for at, name in enumerate(CHANGES)
     ],
 )
-def test_a_change_is_found_and_can_be_put_right(cluster, name):
+def test_manual_change_is_reported_as_drift_and_can_be_reverted(cluster, name):
     change = CHANGES[name]
     do(cluster, change.does)
 
@@ -209,5 +209,5 @@ def test_a_change_is_found_and_can_be_put_right(cluster, name):
 
 
 @pytest.mark.slow
-def test_nothing_is_left_of_the_changes(cluster):
+def test_cluster_has_no_drift_after_changes_are_reverted(cluster):
     assert compare_with_cluster(cluster.plan, cluster.report()).deviations == ()

@@ -45,7 +45,7 @@ LONG = {"fibre_channel", "sas", "smb", "workgroup_2025", "quick_start"}  # simil
 @pytest.mark.parametrize(
     "kit", [pytest.param(kit, marks=[pytest.mark.very_slow] * (kit in LONG)) for kit in KITS]
 )
-def test_one_start_for_each_node_builds_what_is_planned(delivered, kit):
+def test_build_node_script_builds_planned_cluster_idempotently(delivered, kit):
     plan = KITS[kit]()
     cluster = delivered(plan)
 
@@ -67,7 +67,7 @@ def test_one_start_for_each_node_builds_what_is_planned(delivered, kit):
 
 @pytest.mark.very_slow
 @pytest.mark.parametrize("design", sorted(DESIGNS.keys() - NOT_SIMULATED))
-def test_the_kit_of_every_design_builds_it_whole(delivered, design):
+def test_build_scripts_of_every_design_produce_planned_cluster(delivered, design):
     plan = DESIGNS[design]()
     cluster = delivered(plan)
 
@@ -77,7 +77,7 @@ def test_the_kit_of_every_design_builds_it_whole(delivered, design):
 
 
 @pytest.mark.slow
-def test_nothing_left_the_plan_of_a_cluster_with_shared_sas(delivered):
+def test_built_shared_sas_cluster_has_no_drift(delivered):
     cluster = delivered(of_version(KITS["sas"](), "2016"))
 
     assert cluster.finish() == []
@@ -95,7 +95,7 @@ def test_nothing_left_the_plan_of_a_cluster_with_shared_sas(delivered):
         ),
     ],
 )
-def test_single_scripts_change_nothing_with_what_if(delivered, kit):
+def test_individual_scripts_change_nothing_with_whatif(delivered, kit):
     cluster = delivered(KITS[kit]())
 
     for script, node in cluster.scripts():
@@ -106,7 +106,7 @@ def test_single_scripts_change_nothing_with_what_if(delivered, kit):
 
 
 @pytest.mark.very_slow
-def test_a_third_of_all_changes_fails_and_the_start_is_repeated(delivered):
+def test_build_completes_when_every_third_change_fails(delivered):
     plan = small(KITS["iscsi"](), vms=1)
     cluster = delivered(plan)
     cluster.ask("set", name="Interrupt", value=3)
@@ -119,7 +119,7 @@ def test_a_third_of_all_changes_fails_and_the_start_is_repeated(delivered):
 
 
 @pytest.mark.very_slow
-def test_single_scripts_finish_though_every_change_fails_once(delivered):
+def test_individual_scripts_complete_when_every_change_fails_once(delivered):
     plan = small(KITS["iscsi"](), vms=1)
     cluster = delivered(plan)
     cluster.ask("set", name="Interrupt", value=1)

@@ -15,7 +15,7 @@ from tests.documents.build_steps.test_scripts import scripts
 
 
 @pytest.mark.slow
-def test_a_target_name_that_the_plan_lacks_is_asked_for_once(delivered):
+def test_iscsi_script_prompts_once_for_missing_target_name(delivered):
     """A quick start plan has no target name, which is fine if the array has only one target."""
     plan = KITS["quick_start"]()
     cluster = delivered(plan)
@@ -38,7 +38,7 @@ def test_a_target_name_that_the_plan_lacks_is_asked_for_once(delivered):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kit", ["iscsi", "vendor_team_2008r2"])
-def test_a_corrected_address_replaces_the_old_one(delivered, kit):
+def test_corrected_ip_address_and_gateway_replace_old_values(delivered, kit):
     plan = KITS[kit]()
     cluster = delivered(plan)
     cluster.build(until="Test-live-migration.ps1")
@@ -60,7 +60,7 @@ def test_a_corrected_address_replaces_the_old_one(delivered, kit):
 
 
 @pytest.mark.slow
-def test_records_with_planned_addresses_are_right_before_the_build(delivered):
+def test_free_name_check_allows_dns_records_with_planned_address(delivered):
     plan = KITS["iscsi"]()
     cluster = delivered(plan)
     cluster.ask("set", name="Records", value={"HV01": "10.30.10.21", "HV02": "10.1.1.1"})
@@ -72,7 +72,7 @@ def test_records_with_planned_addresses_are_right_before_the_build(delivered):
 
 
 @pytest.mark.slow
-def test_names_of_adapters_do_not_make_nodes_different(delivered):
+def test_node_comparison_ignores_different_nic_names(delivered):
     """In a switchless cluster, each node names its ports after the other nodes."""
     cluster = delivered(small(DESIGNS["switchless_three_2022"](), nodes=3))
 
@@ -83,7 +83,7 @@ def test_names_of_adapters_do_not_make_nodes_different(delivered):
 
 
 @pytest.mark.slow
-def test_a_wwpn_of_another_card_ends_the_script(delivered):
+def test_wwpn_check_fails_when_planned_wwpn_is_not_on_node(delivered):
     cluster = delivered(KITS["fibre_channel"]())
     node = cluster.plan.nodes[0]
     cluster.build(until="Check-WWPNs.ps1")
@@ -96,7 +96,7 @@ def test_a_wwpn_of_another_card_ends_the_script(delivered):
 
 
 @pytest.mark.slow
-def test_a_failed_program_ends_the_script(delivered):
+def test_script_fails_when_external_program_fails(delivered):
     cluster = delivered(KITS["vendor_team_2008r2"]())
     cluster.build(until="Set-IP-addresses.ps1")
     cluster.ask("set", name="Interrupt", value=1)
@@ -107,7 +107,7 @@ def test_a_failed_program_ends_the_script(delivered):
 
 
 @pytest.mark.slow
-def test_powershell_7_is_refused_on_windows(delivered):
+def test_scripts_refuse_to_run_in_powershell_7_on_windows(delivered):
     cluster = delivered(KITS["iscsi"]())
     common = cluster.file(COMMON)
     here = common.read_text("utf-8-sig").replace("$IsWindows", "$IsLinux")
@@ -119,7 +119,7 @@ def test_powershell_7_is_refused_on_windows(delivered):
 
 
 @pytest.mark.slow
-def test_whoever_is_cut_off_is_told_before(delivered):
+def test_address_script_warns_before_cutting_off_connection(delivered):
     """The NIC that gets the planned address already has an address from DHCP."""
     cluster = delivered(KITS["iscsi"]())
     cluster.build(until="Set-temporary-address.ps1")
@@ -136,7 +136,7 @@ def test_whoever_is_cut_off_is_told_before(delivered):
 
 
 @pytest.mark.slow
-def test_a_new_virtual_switch_names_the_addresses_of_its_nics(delivered):
+def test_switch_and_address_scripts_list_addresses_they_cut_off(delivered):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Create-virtual-switches.ps1")
 
@@ -153,7 +153,7 @@ def test_a_new_virtual_switch_names_the_addresses_of_its_nics(delivered):
 
 
 @pytest.mark.slow
-def test_an_adapter_without_a_link_gets_its_address(delivered):
+def test_ip_address_script_succeeds_with_unplugged_nic(delivered):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Set-IP-addresses.ps1")
     cluster.ask("set", name="Unplugged", value="iSCSI-A")
@@ -163,7 +163,7 @@ def test_an_adapter_without_a_link_gets_its_address(delivered):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("seconds", "errors"), [(40, 0), (400, 1)])
-def test_a_script_waits_for_new_adapters(delivered, seconds, errors):
+def test_switch_script_waits_for_new_nics_until_timeout(delivered, seconds, errors):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Create-virtual-switches.ps1")
     cluster.ask("set", name="Slow", value=seconds)
@@ -176,7 +176,7 @@ def test_a_script_waits_for_new_adapters(delivered, seconds, errors):
 
 
 @pytest.mark.slow
-def test_adapters_in_use_are_not_restarted_by_a_second_run(delivered):
+def test_rerunning_network_scripts_does_not_restart_nics(delivered):
     cluster = delivered(small(KITS["storage_spaces_direct"](), nodes=1))
     cluster.build(until="Clear-drives.ps1")
     node = cluster.plan.nodes[0].name
@@ -190,7 +190,7 @@ def test_adapters_in_use_are_not_restarted_by_a_second_run(delivered):
 
 
 @pytest.mark.very_slow
-def test_priorities_for_roce_can_change_places_and_be_taken_back(delivered):
+def test_roce_priorities_can_be_swapped_and_undone(delivered):
     cluster = delivered(small(KITS["storage_spaces_direct"](), nodes=1))
     cluster.build(until="Configure-RDMA.ps1")
     node = cluster.plan.nodes[0].name
@@ -210,7 +210,7 @@ def test_priorities_for_roce_can_change_places_and_be_taken_back(delivered):
 
 
 @pytest.mark.slow
-def test_rdma_is_proven_by_a_node_under_any_address(delivered):
+def test_rdma_check_counts_node_connections_on_any_address(delivered):
     """Some nodes respond on a DHCP address, and the domain controller never uses RDMA."""
     cluster = delivered(KITS["storage_spaces_direct"]())
     cluster.build(until="Check-RDMA.ps1")
@@ -227,7 +227,7 @@ def test_rdma_is_proven_by_a_node_under_any_address(delivered):
 
 
 @pytest.mark.slow
-def test_drives_are_named_with_what_is_on_them_before_they_are_wiped(delivered):
+def test_clear_drives_script_lists_drive_contents_before_wiping(delivered):
     cluster = delivered(small(KITS["storage_spaces_direct"](), nodes=1))
     cluster.build(until="Clear-drives.ps1")
     node = cluster.plan.nodes[0].name
@@ -241,7 +241,7 @@ def test_drives_are_named_with_what_is_on_them_before_they_are_wiped(delivered):
     assert f"Deleting all data of {listed.partition(chr(10))[2]}" in wiped["said"]
 
 
-def test_a_disk_is_named_by_its_lun_before_it_is_formatted(delivered):
+def test_format_script_identifies_each_disk_by_lun(delivered):
     """Two volumes have the same size, so size alone cannot identify a disk."""
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Format-disks.ps1")
@@ -249,13 +249,14 @@ def test_a_disk_is_named_by_its_lun_before_it_is_formatted(delivered):
     said = cluster.start("Format-disks.ps1", "HV01")["said"]
 
     assert said == [
-        f"Formatting LUN {at}, disk {at + 1}: Simulated disk, LUN-{at}, {size} GB, 0 partitions"
-        for at, size in enumerate((10240, 10240, 10))
+        f"Formatting LUN {index}, disk {index + 1}: Simulated disk, LUN-{index}, "
+        f"{size} GB, 0 partitions"
+        for index, size in enumerate((10240, 10240, 10))
     ]
 
 
 @pytest.mark.slow
-def test_a_missing_lun_is_named(delivered):
+def test_disk_scripts_report_missing_luns(delivered):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Check-disks.ps1")
     cluster.ask("set", name="Luns", value=[])
@@ -268,7 +269,7 @@ def test_a_missing_lun_is_named(delivered):
 
 
 @pytest.mark.slow
-def test_vms_get_the_settings_that_their_applications_need(delivered):
+def test_created_vms_get_settings_for_their_application_roles(delivered):
     plan = small(KITS["iscsi"](), vms=3)
     roles = (("exchange",), ("domain_controller",), ("sql_server",))
     vms = tuple(replace(vm, roles=each) for vm, each in zip(plan.vms, roles, strict=True))
@@ -285,7 +286,7 @@ def test_vms_get_the_settings_that_their_applications_need(delivered):
 
 
 @pytest.mark.slow
-def test_vms_are_copied_to_the_other_site_once(delivered):
+def test_replica_script_enables_replication_once_per_vm(delivered):
     plan = small(KITS["iscsi"](), vms=2)
     sql, other = plan.vms
     sql = replace(sql, count=1, roles=("sql_server",))
@@ -305,7 +306,7 @@ def test_vms_are_copied_to_the_other_site_once(delivered):
 
 
 @pytest.mark.slow
-def test_vms_that_come_later_are_placed_then(delivered):
+def test_placement_script_handles_vms_created_later_on_rerun(delivered):
     plan = small(KITS["iscsi"](), vms=2)
     first, second = (
         replace(vm, anti_affinity="both", depends_on=after)
@@ -332,7 +333,7 @@ def test_vms_that_come_later_are_placed_then(delivered):
 
 
 @pytest.mark.slow
-def test_a_vm_that_is_off_is_started_before_it_moves(delivered):
+def test_live_migration_script_starts_powered_off_vm_first(delivered):
     """Only running VMs can live migrate, so the script picks a running VM if none is named."""
     cluster = delivered(small(KITS["workgroup_2025"](), vms=1))
     cluster.build(until="Test-live-migration.ps1")
@@ -347,7 +348,7 @@ def test_a_vm_that_is_off_is_started_before_it_moves(delivered):
 
 
 @pytest.mark.slow
-def test_a_node_without_planned_sessions_is_not_connected(delivered):
+def test_iscsi_script_fails_for_node_without_planned_sessions(delivered):
     plan = KITS["iscsi"]()
     arrays = tuple(replace(array, ports=()) for array in plan.storage.arrays)
     cluster = delivered(replace(plan, storage=replace(plan.storage, arrays=arrays)))
@@ -359,7 +360,7 @@ def test_a_node_without_planned_sessions_is_not_connected(delivered):
 
 
 @pytest.mark.slow
-def test_a_node_that_cannot_be_drained_does_not_stay_paused(delivered):
+def test_failed_drain_does_not_leave_node_paused(delivered):
     cluster = delivered(small(KITS["iscsi"](), vms=1))
     cluster.build(until="Test-drain.ps1")
     finished = cluster.ask("state")
@@ -372,7 +373,7 @@ def test_a_node_that_cannot_be_drained_does_not_stay_paused(delivered):
 
 
 @pytest.mark.slow
-def test_a_workgroup_cluster_is_taken_back(delivered):
+def test_undo_removes_workgroup_cluster_and_trusted_hosts(delivered):
     plan = KITS["workgroup_2025"]()
     cluster = delivered(plan)
     cluster.build(until="Set-cluster-networks.ps1")
@@ -387,7 +388,7 @@ def test_a_workgroup_cluster_is_taken_back(delivered):
 
 
 @pytest.mark.slow
-def test_a_team_with_several_vlans_has_an_adapter_for_each(delivered):
+def test_nic_team_with_several_vlans_gets_interface_per_vlan(delivered):
     plan = KITS["sas"]()
     host = next(each.interface for each in plan.connections if each.team)
     other = next(n for n in plan.networks if n.name != host.network and n.subnet)
@@ -414,7 +415,7 @@ def test_a_team_with_several_vlans_has_an_adapter_for_each(delivered):
     }
 
 
-def test_powershell_reads_every_script(simulation):
+def test_all_build_scripts_pass_powershell_static_check(simulation):
     # Most texts are the same in several versions.
     texts = {
         text: (name, version) for version in VERSIONS for name, text in scripts(version).items()
@@ -429,14 +430,14 @@ def test_powershell_reads_every_script(simulation):
 
 
 @pytest.mark.slow
-def test_a_variable_that_nothing_sets_is_found(simulation):
+def test_static_check_reports_variable_that_is_never_set(simulation):
     assert simulation.ask("faults", script='$own = 1; "Remove $own?"', common="") == [
         "line 1: $own? is never set"
     ]
 
 
 @pytest.mark.slow
-def test_an_intent_that_failed_is_tried_again(delivered):
+def test_failed_network_atc_intent_is_retried_on_rerun(delivered):
     cluster = delivered(KITS["network_atc"]())
     cluster.build(until="Add-network-intents.ps1")
     node = cluster.plan.nodes[1].name

@@ -94,11 +94,11 @@ def line(result):
     ("level", "code"),
     [("blocker", 0), ("unsupported", 0), ("risk", 1), ("recommendation", 1), ("question", 1)],
 )
-def test_plan_with_risks_fails_on_them_and_on_all_below(run, level, code):
+def test_plan_with_risks_fails_when_threshold_is_risk_or_lower(run, level, code):
     assert run(FILE, "--fail-on", level)[0] == code
 
 
-def test_accepted_findings_do_not_fail(run, tmp_path):
+def test_accepted_findings_do_not_fail_check(run, tmp_path):
     plan = example("article-fc")
     accepted = tuple(
         AcceptedFinding(rule=each.rule.id, subject=each.subject, reason="Known")
@@ -113,7 +113,7 @@ def test_accepted_findings_do_not_fail(run, tmp_path):
     )
 
 
-def test_sarif_names_the_line_of_each_finding(run, tmp_path):
+def test_sarif_reports_line_number_of_each_finding(run, tmp_path):
     text = (EXAMPLES / "half-done-2019.json").read_text("utf-8")
     (tmp_path / "a plan.json").write_text(text, "utf-8")
 
@@ -134,7 +134,7 @@ def test_sarif_names_the_line_of_each_finding(run, tmp_path):
     assert "".join(before).count('"HV01"') >= 1
 
 
-def test_sarif_names_the_line_of_each_fault(run, tmp_path):
+def test_sarif_reports_line_number_of_each_file_error(run, tmp_path):
     (tmp_path / "typo.json").write_text(
         '{"format": "cluster-plan/1", "title": "Lab",\n'
         ' "environment": "test", "windows_server": "2025",\n'
@@ -151,7 +151,7 @@ def test_sarif_names_the_line_of_each_fault(run, tmp_path):
     assert "typo.json: environment" in said.err
 
 
-def test_policy_in_a_file_applies(run, tmp_path):
+def test_policy_file_makes_refused_finding_fail_check(run, tmp_path):
     refused = check(example("article-fc")).findings[0].rule.id
     (tmp_path / "policy.json").write_text(json.dumps({"refused": [refused]}))
 
@@ -161,7 +161,7 @@ def test_policy_in_a_file_applies(run, tmp_path):
     assert "team policy: must be fixed" in said.out
 
 
-def test_policy_with_faults_names_them_all(run, tmp_path):
+def test_invalid_policy_file_reports_all_errors(run, tmp_path):
     (tmp_path / "policy.json").write_text(
         '{"refused": ["paths.single-pat"], "volume_free_percent": "15", "ignored": []}'
     )

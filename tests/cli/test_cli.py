@@ -31,7 +31,7 @@ def file(name):
     return str(EXAMPLES / f"{name}.json")
 
 
-def test_check_exits_with_the_worst_answer(capsys):
+def test_check_exits_with_worst_code_of_all_files(capsys):
     good, lab, half = file("article-fc"), file("article-2nic-lab"), file("half-done-2019")
 
     assert run(capsys, "check", good, lab)[0] == 0
@@ -39,7 +39,7 @@ def test_check_exits_with_the_worst_answer(capsys):
     assert run(capsys, "check", good, half, "nowhere.json")[0] == 2
 
 
-def test_check_as_json_gives_one_object_a_line_and_file(capsys, tmp_path):
+def test_check_json_prints_one_line_per_file(capsys, tmp_path):
     bad = tmp_path / "bad.json"
     bad.write_text("{}")
 
@@ -64,7 +64,7 @@ def test_check_as_json_gives_one_object_a_line_and_file(capsys, tmp_path):
     assert all(f["missing"] for f in third["findings"] if f["level"] == "unknown")
 
 
-def test_check_as_text_names_verdict_place_and_remedy(capsys):
+def test_check_text_shows_verdict_and_finding_location(capsys):
     code, out, _ = run(capsys, "check", file("article-2nic-lab"))
 
     assert code == 0
@@ -72,7 +72,7 @@ def test_check_as_text_names_verdict_place_and_remedy(capsys):
     assert "LAB-HV1 / LAN" in out
 
 
-def test_check_as_text_tells_like_findings_in_one_line(capsys, tmp_path):
+def test_check_text_groups_similar_findings_on_one_line(capsys, tmp_path):
     document = json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     for node in document["nodes"]:
         node["processor"]["hardware_virtualization"] = False
@@ -85,14 +85,14 @@ def test_check_as_text_tells_like_findings_in_one_line(capsys, tmp_path):
     _, found, _ = run(capsys, "check", str(broken), "--format", "json")
 
     lines = text.splitlines()
-    at = next(at for at, line in enumerate(lines) if f"[{rule}]" in line)
+    index = next(index for index, line in enumerate(lines) if f"[{rule}]" in line)
     assert text.count(rule) == 1
-    assert lines[at - 1].endswith(f": {names[0]} to {names[-1]}.")
+    assert lines[index - 1].endswith(f": {names[0]} to {names[-1]}.")
     rows = [each["subject"] for each in json.loads(found)["findings"] if each["rule"] == rule]
     assert rows == [f"nodes/{name}" for name in names]
 
 
-def test_check_as_text_tells_findings_of_one_place_apart(capsys, tmp_path):
+def test_check_text_keeps_distinct_messages_for_same_location(capsys, tmp_path):
     document = json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     for node, version in zip(document["nodes"], ("2012", "2012r2"), strict=False):
         node["windows_server"] = version
@@ -102,8 +102,8 @@ def test_check_as_text_tells_findings_of_one_place_apart(capsys, tmp_path):
     _, text, _ = run(capsys, "check", str(broken), "--date", "2026-01-01")
 
     lines = text.splitlines()
-    at = next(at for at, line in enumerate(lines) if "[lifecycle.out-of-support]" in line)
-    assert lines[at - 1] == (
+    index = next(index for index, line in enumerate(lines) if "[lifecycle.out-of-support]" in line)
+    assert lines[index - 1] == (
         "  risk: Nodes: Extended support of Windows Server 2012 R2 ended on 10 October 2023. "
         "Extended support of Windows Server 2012 ended on 10 October 2023."
     )
@@ -121,7 +121,7 @@ def test_check_reads_standard_input(capsys, monkeypatch):
     assert out.startswith("-: supported")
 
 
-def test_forecast_as_text_names_each_test_under_its_category(capsys):
+def test_forecast_text_lists_tests_under_their_category(capsys):
     code, out, _ = run(capsys, "forecast", file("article-fc"))
 
     assert code == 0
@@ -129,7 +129,7 @@ def test_forecast_as_text_names_each_test_under_its_category(capsys):
     assert "\nNetwork\n  list only: List Network Binding Order\n" in out
 
 
-def test_forecast_as_json_is_one_object(capsys):
+def test_forecast_json_prints_single_object(capsys):
     code, out, _ = run(capsys, "forecast", file("s2d-4node-2022"), "--format", "json")
 
     told = json.loads(out)
@@ -138,7 +138,7 @@ def test_forecast_as_json_is_one_object(capsys):
 
 
 @pytest.mark.slow
-def test_pdf_carries_its_plan(capsys, tmp_path):
+def test_pdf_command_attaches_plan_json(capsys, tmp_path):
     out = tmp_path / "plan.pdf"
 
     code, _, err = run(capsys, "pdf", file("article-3nic-iscsi"), "-o", str(out))
@@ -149,7 +149,7 @@ def test_pdf_carries_its_plan(capsys, tmp_path):
     assert run(capsys, "check", str(out))[0] == 0
 
 
-def test_pdf_of_a_bad_file_makes_nothing(capsys, tmp_path):
+def test_pdf_command_writes_nothing_for_missing_plan_file(capsys, tmp_path):
     out = tmp_path / "plan.pdf"
 
     code, _, err = run(capsys, "pdf", "nowhere.json", "-o", str(out))
@@ -159,7 +159,7 @@ def test_pdf_of_a_bad_file_makes_nothing(capsys, tmp_path):
 
 
 @pytest.mark.slow
-def test_zip_has_everything_and_no_time_of_day(capsys, tmp_path):
+def test_zip_contains_all_documents_with_fixed_timestamps(capsys, tmp_path):
     out = tmp_path / "plan.zip"
 
     code, _, err = run(capsys, "zip", file("article-3nic-iscsi"), "-o", str(out), "--annex")
@@ -177,7 +177,7 @@ def test_zip_has_everything_and_no_time_of_day(capsys, tmp_path):
         assert pdf.attachments["plan.json"] == [archive.read("plan.json")]
 
 
-def test_zip_of_a_bad_file_makes_nothing(capsys, tmp_path):
+def test_zip_command_writes_nothing_for_missing_plan_file(capsys, tmp_path):
     out = tmp_path / "plan.zip"
 
     code, _, err = run(capsys, "zip", "nowhere.json", "-o", str(out))
@@ -186,14 +186,14 @@ def test_zip_of_a_bad_file_makes_nothing(capsys, tmp_path):
     assert not out.exists()
 
 
-def test_schema_is_the_generated_one(capsys):
+def test_schema_command_prints_generated_schema(capsys):
     code, out, _ = run(capsys, "schema")
 
     assert code == 0
     assert json.loads(out) == plan_json.schema()
 
 
-def test_rules_as_json_hold_the_catalogue(capsys):
+def test_rules_json_lists_every_rule_sorted_by_id(capsys):
     code, out, _ = run(capsys, "rules", "--format", "json")
 
     rows = json.loads(out)["rules"]
@@ -202,7 +202,7 @@ def test_rules_as_json_hold_the_catalogue(capsys):
 
 
 @pytest.mark.django_db
-def test_import_and_export_round_trip(capsys):
+def test_import_then_export_returns_identical_plan(capsys):
     team = models.Team.objects.create(name="Field team")
     alice = models.User.objects.create(email="alice@example.com")
     models.Membership.objects.create(team=team, user=alice, role="owner")
@@ -215,19 +215,19 @@ def test_import_and_export_round_trip(capsys):
 
 
 @pytest.mark.django_db
-def test_import_into_no_team_is_refused(capsys, team):
+def test_import_into_unknown_team_is_rejected(capsys, team):
     code, _, err = run(capsys, "import", file("article-fc"), "--team", "Nobody")
 
     assert (code, err) == (2, f'{file("article-fc")}: no single team has the name "Nobody"\n')
 
 
 @pytest.mark.django_db
-def test_export_of_an_unknown_code_is_refused(capsys, team):
+def test_export_of_unknown_plan_code_is_rejected(capsys, team):
     assert run(capsys, "export", "nonsense")[::2] == (2, 'plan: no plan has the code "nonsense"\n')
 
 
 @pytest.mark.slow
-def test_check_needs_no_database_and_no_settings(tmp_path):
+def test_check_does_not_import_django_settings_or_models(tmp_path):
     program = (
         "import sys; from planner import cli; code = cli.main(['check', sys.argv[1]]);"
         "loaded = {'planner.settings', 'planner.models'} & set(sys.modules);"
@@ -245,7 +245,7 @@ def test_check_needs_no_database_and_no_settings(tmp_path):
 
 
 @pytest.mark.slow
-def test_read_drafts_a_plan_from_a_validation_report(capsys, tmp_path):
+def test_read_command_drafts_plan_from_validation_report(capsys, tmp_path):
     made = tmp_path / "plan.json"
 
     code, out, err = run(capsys, "read", str(VALIDATION_REPORT), "-o", str(made))
@@ -255,7 +255,7 @@ def test_read_drafts_a_plan_from_a_validation_report(capsys, tmp_path):
 
 
 @pytest.mark.parametrize("arguments", [("drift",), ("read", "--plan")])
-def test_a_validation_report_is_too_little_to_compare(capsys, arguments):
+def test_comparing_plan_with_validation_report_is_rejected(capsys, arguments):
     code, out, err = run(
         capsys, arguments[0], str(VALIDATION_REPORT), *arguments[1:], file("article-fc")
     )
@@ -265,7 +265,7 @@ def test_a_validation_report_is_too_little_to_compare(capsys, arguments):
 
 
 @pytest.mark.slow
-def test_vms_lists_the_vms_of_an_export(capsys):
+def test_vms_command_lists_vms_in_rvtools_export(capsys):
     export = str(Path(__file__).parent.parent / "data" / "rvtools" / "example1.xlsx")
 
     text = run(capsys, "vms", export)

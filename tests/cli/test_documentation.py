@@ -71,7 +71,7 @@ def run(tmp_path, monkeypatch, capsys):
     return run
 
 
-def test_every_command_is_on_the_page():
+def test_documentation_lists_every_cli_command():
     listed = re.findall(r"^    ([a-z-]+)", cli.parser().format_help(), re.MULTILINE)
 
     assert listed
@@ -79,7 +79,7 @@ def test_every_command_is_on_the_page():
 
 
 @pytest.mark.parametrize("command", COMMANDS)
-def test_help_begins_with_what_the_command_does_and_has_the_options_of_the_page(capsys, command):
+def test_command_help_has_description_and_documented_options(capsys, command):
     with pytest.raises(SystemExit):
         cli.main([command, "--help"])
 
@@ -88,12 +88,12 @@ def test_help_begins_with_what_the_command_does_and_has_the_options_of_the_page(
     assert [each for each in re.findall(r"--[a-z-]+", COMMANDS[command]) if each not in shown] == []
 
 
-def test_answers_make_a_plan(run):
+def test_documented_quick_start_answers_create_plan(run):
     assert run("clusterwright quick-start answers.json -o plan.json") == (0, "")
     assert clusterwright.read("plan.json").client.name == "Contoso"
 
 
-def test_offer_makes_a_price_table(run):
+def test_documented_offer_file_creates_price_workbook(run):
     for option in ("lean", "balanced"):
         Path(f"{option}.json").write_bytes((EXAMPLES / "article-fc.json").read_bytes())
 
@@ -102,7 +102,7 @@ def test_offer_makes_a_price_table(run):
 
 
 @pytest.mark.slow
-def test_servers_are_chosen_from_the_list(run):
+def test_size_command_picks_server_from_documented_list(run):
     Path("vms.csv").write_text(VMS)
 
     code, shown = run("clusterwright size vms.csv --servers servers.csv --physical physical.csv")
@@ -111,7 +111,7 @@ def test_servers_are_chosen_from_the_list(run):
     assert "R660 512 GB" in shown
 
 
-def test_plans_of_a_repository_are_checked_and_compared(run):
+def test_documented_repository_commands_check_and_compare_plans(run):
     Path("plans").mkdir()
     for name, plan in (("berlin", "article-fc"), ("hamburg", "article-3nic-iscsi")):
         Path(f"plans/{name}.json").write_bytes((EXAMPLES / f"{plan}.json").read_bytes())
@@ -126,7 +126,7 @@ def test_plans_of_a_repository_are_checked_and_compared(run):
     assert json.loads(Path("findings.sarif").read_text("utf-8"))["version"] == "2.1.0"
 
 
-def test_python_examples_work(tmp_path, monkeypatch, capsys):
+def test_documented_python_examples_print_expected_output(tmp_path, monkeypatch, capsys):
     """PDF rendering is stubbed because other tests cover it."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(process, "render", lambda plan, _info: plan_json.dumps(plan).encode())
@@ -142,7 +142,7 @@ def test_python_examples_work(tmp_path, monkeypatch, capsys):
     assert Path("Fabrikam.pdf").read_text("utf-8") == Path("Fabrikam.json").read_text("utf-8")
 
 
-def test_script_for_each_line_of_a_list_is_short():
+def test_first_documented_python_example_has_at_most_30_lines():
     script = next(each.text for each in examples(PYTHON) if each.kind == "python")
 
     assert len(script.splitlines()) <= 30

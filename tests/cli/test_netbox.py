@@ -58,7 +58,7 @@ def row(netbox, path, **values):
     return found
 
 
-def test_a_plan_is_written_once_and_a_second_client_beside_it(run, netbox):
+def test_sync_is_idempotent_and_keeps_clients_separate(run, netbox):
     code, preview = run(PLAN)
     assert (code, counts(netbox)["devices"]) == (0, 0)
     assert "  7 devices: SW-LAN-A, SW-LAN-B, SW-SAN-A, SW-SAN-B and 3 more\n" in preview
@@ -82,7 +82,7 @@ def test_a_plan_is_written_once_and_a_second_client_beside_it(run, netbox):
 
 
 @pytest.mark.slow
-def test_after_a_change_only_the_change_is_written(run, netbox):
+def test_sync_after_plan_edit_writes_only_changed_values(run, netbox):
     run(PLAN, "--apply")
     one, two = PLAN.nodes
     swapped = [
@@ -117,7 +117,7 @@ def test_after_a_change_only_the_change_is_written(run, netbox):
     }
 
 
-def test_what_others_have_stays(run, netbox):
+def test_sync_does_not_modify_objects_without_plan_tag(run, netbox):
     """Removing the plan's tag makes the objects look as if someone had created them by hand."""
     run(PLAN, "--apply")
     for mark in netbox.rows["extras/tags"].values():
@@ -137,7 +137,7 @@ def test_what_others_have_stays(run, netbox):
 
 
 @pytest.mark.slow
-def test_a_plan_that_shares_a_site_uses_what_another_has_there(run, netbox):
+def test_plans_at_same_site_share_switches_and_report_conflicts(run, netbox):
     site = (Site(name="Berlin"),)
     one = replace(PLAN, sites=site)
     run(one, "--apply")
@@ -159,7 +159,7 @@ def test_a_plan_that_shares_a_site_uses_what_another_has_there(run, netbox):
     assert row(netbox, "dcim/devices", name="SW-LAN-A")["tags"] == [{"slug": tag_of(two)}]
 
 
-def test_what_people_added_is_not_deleted(run, netbox):
+def test_delete_keeps_objects_with_manual_additions(run, netbox):
     run(PLAN, "--apply")
     node = row(netbox, "dcim/devices", name="HV02")["id"]
     port = row(netbox, "dcim/interfaces", name="BMC", device=node)["id"]
@@ -180,7 +180,7 @@ def test_what_people_added_is_not_deleted(run, netbox):
     assert [each["name"] for each in netbox.rows["dcim/devices"].values()] == ["SW-LAN-A", "HV02"]
 
 
-def test_ports_that_come_with_a_device_type_are_taken(run, netbox):
+def test_sync_adopts_ports_created_from_device_type_templates(run, netbox):
     netbox.templates = ["SET-1", "PCI 7"]
 
     assert run(PLAN, "--apply")[0] == 0
@@ -194,7 +194,7 @@ def test_ports_that_come_with_a_device_type_are_taken(run, netbox):
     assert run(PLAN, "--apply")[1].endswith("Nothing to write.\n")
 
 
-def test_refused_objects_are_told_and_the_others_written(run, netbox):
+def test_sync_reports_rejected_objects_and_writes_remaining_ones(run, netbox):
     netbox.add("dcim/manufacturers", name="DELL Inc.", slug="dell")
 
     code, said = run(PLAN, "--apply")
@@ -206,7 +206,7 @@ def test_refused_objects_are_told_and_the_others_written(run, netbox):
 
 
 @pytest.mark.slow
-def test_a_plan_with_a_new_title_keeps_its_objects(run, netbox):
+def test_former_title_option_keeps_objects_of_renamed_plan(run, netbox):
     plan = replace(PLAN, client=Client())  # so the tenant, VRF and site use the title
     run(plan, "--apply")
     before = counts(netbox)
@@ -218,7 +218,7 @@ def test_a_plan_with_a_new_title_keeps_its_objects(run, netbox):
     assert counts(netbox) == before
 
 
-def test_why_netbox_cannot_be_used(run, netbox, monkeypatch):
+def test_connection_token_and_url_errors_are_explained(run, netbox, monkeypatch):
     netbox.is_silent = True
     assert "does not answer: " in run(PLAN)[1]
     netbox.is_silent = False
@@ -230,7 +230,7 @@ def test_why_netbox_cannot_be_used(run, netbox, monkeypatch):
         NetBox("http://netbox.example.com", TOKEN)  # sends nothing
 
 
-def test_the_token_follows_no_redirect(run, netbox):
+def test_netbox_token_is_not_sent_to_redirect_target(run, netbox):
     with StandIn() as other:
         netbox.moved_to = other.url
         assert f"redirects to {other.url}/api/status/: use the address" in run(PLAN)[1]

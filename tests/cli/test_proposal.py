@@ -54,14 +54,14 @@ def example(name):
     return str(EXAMPLES / f"{name}.json")
 
 
-def test_prices_of_the_plan_at_hand(run, tmp_path):
+def test_price_workbook_shows_unit_price_quantity_and_total(run, tmp_path):
     assert run(example("article-fc")) == (0, "")
 
     sheet = openpyxl.load_workbook(tmp_path / "out.xlsx", data_only=True).active
     assert [cell.value for cell in sheet[2]] == ["Hardware", LINE["name"], None, 10000.5, 2, 20001]
 
 
-def test_options_name_plans_as_seen_from_the_offer(run, tmp_path, monkeypatch):
+def test_option_plan_paths_are_relative_to_offer_file(run, tmp_path, monkeypatch):
     (tmp_path / "plans").mkdir()
     shutil.copy(example("article-fc"), tmp_path / "plans" / "a.json")
     monkeypatch.chdir("/")
@@ -73,7 +73,7 @@ def test_options_name_plans_as_seen_from_the_offer(run, tmp_path, monkeypatch):
 
 
 @pytest.mark.django_db
-def test_options_name_stored_plans_by_code(run, capsys):
+def test_offer_options_can_reference_stored_plans_by_code(run, capsys):
     team = models.Team.objects.create(name="Field team")
     alice = models.User.objects.create(email="alice@example.com")
     models.Membership.objects.create(team=team, user=alice, role="owner")
@@ -87,7 +87,7 @@ def test_options_name_stored_plans_by_code(run, capsys):
     assert run(options=[{"key": "A", "plan": unknown}])[0] == 2
 
 
-def test_the_given_plan_takes_the_place_of_the_recommended_one(run):
+def test_plan_argument_replaces_plan_of_recommended_option(run):
     options = [{"key": "A", "plan": "nowhere.json"}, {"key": "B", "plan": example("article-fc")}]
 
     assert run(example("article-fc"), options=options)[0] == 0
@@ -95,7 +95,7 @@ def test_the_given_plan_takes_the_place_of_the_recommended_one(run):
     assert (code, "option A" in said) == (2, True)
 
 
-def test_a_blocked_plan_is_refused_with_a_line_for_each_blocker(run, tmp_path):
+def test_blocked_plan_is_rejected_with_one_line_per_blocker(run, tmp_path):
     code, said = run(example("broken-everything"), output="out.pdf")
 
     lines = [line for line in said.splitlines() if line.startswith("option A: blocker: ")]
@@ -105,7 +105,7 @@ def test_a_blocked_plan_is_refused_with_a_line_for_each_blocker(run, tmp_path):
     assert not (tmp_path / "out.pdf").exists()
 
 
-def test_missing_prices_are_refused_with_a_line_for_each(run, tmp_path):
+def test_offer_with_missing_prices_is_rejected_listing_each_item(run, tmp_path):
     cables = {**LINE, "name": "Cables", "unit": "piece"}
     del cables["unit_price_cents"]
     prices = [{**LINE, "unit_price_cents": None}, *OTHERS, cables]
@@ -118,7 +118,7 @@ def test_missing_prices_are_refused_with_a_line_for_each(run, tmp_path):
     assert not (tmp_path / "out.xlsx").exists()
 
 
-def test_a_placeholder_without_a_value_is_refused(run):
+def test_terms_placeholder_without_value_is_rejected(run):
     terms = [{"title": "Rate", "text": "A day costs {day_rate}."}]
 
     code, said = run(example("article-fc"), terms=terms, phases=[], day_rate_cents=None)
@@ -137,14 +137,14 @@ def test_a_placeholder_without_a_value_is_refused(run):
         (("article-fc",), {"output": "none/out.xlsx"}, "cannot be written: No such file"),
     ],
 )
-def test_what_makes_no_sense_is_refused(run, arguments, changes, said):
+def test_invalid_proposal_input_exits_with_code_2_and_reason(run, arguments, changes, said):
     code, error = run(*map(example, arguments), **changes)
 
     assert code == 2
     assert said in error
 
 
-def test_notes_name_what_the_consultant_should_look_at(run):
+def test_proposal_warns_about_quantities_work_days_and_example_terms(run):
     support = {**LINE, "group": "yearly", "name": "Support", "counts": "server"}
     support["quantity"] = {"A": 3}
 
@@ -156,7 +156,7 @@ def test_notes_name_what_the_consultant_should_look_at(run):
     )
 
 
-def test_hardware_without_a_price_keeps_the_total_open(run, tmp_path):
+def test_unpriced_hardware_leaves_total_incomplete(run, tmp_path):
     work = {"group": "services", "name": "Workshop", "unit_price_cents": 1, "quantity": {"A": 1}}
 
     code, said = run(example("article-fc"), prices=[work])
@@ -174,7 +174,7 @@ def test_hardware_without_a_price_keeps_the_total_open(run, tmp_path):
 
 
 @pytest.mark.slow
-def test_a_proposal_is_made_as_pdf_and_for_word(run, tmp_path):
+def test_proposal_command_writes_pdf_and_docx(run, tmp_path):
     for output, start in (("out.pdf", b"%PDF-"), ("out.docx", b"PK")):
         assert run(example("article-fc"), output=output) == (0, "")
         assert (tmp_path / output).read_bytes().startswith(start)

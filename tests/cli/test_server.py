@@ -30,7 +30,7 @@ def run(live_server, alice, monkeypatch, capsys):
     return run
 
 
-def test_a_plan_is_stored_checked_and_read_over_the_api(run, team):
+def test_plan_can_be_imported_checked_and_exported_over_api(run, team):
     code, said = run("import", FILE, "--team", "platform")
     stored = said.out.strip()
 
@@ -43,7 +43,7 @@ def test_a_plan_is_stored_checked_and_read_over_the_api(run, team):
     assert json.loads(document.out) == json.loads((EXAMPLES / FILE).read_text("utf-8"))
 
 
-def test_refusals_are_told(run, team, monkeypatch):
+def test_server_commands_report_not_found_url_and_token_errors(run, team, monkeypatch):
     unknown = "00000000-0000-4000-8000-000000000000"
 
     assert run("export", unknown)[1].err.endswith("refused: Not found.\n")
@@ -64,7 +64,7 @@ def refused(team, alice):
 
 
 @pytest.mark.parametrize("form", ["text", "json"])
-def test_stored_plan_is_checked_by_the_policy_of_its_team(run, refused, form):
+def test_check_of_stored_plan_applies_team_policy(run, refused, form):
     code, said = run("check", str(refused.code), "--format", form)
 
     assert code == 1
@@ -77,7 +77,7 @@ def test_stored_plan_is_checked_by_the_policy_of_its_team(run, refused, form):
 @pytest.mark.parametrize(
     ("command", "kind"), [(["pdf"], "build_plan"), (["zip", "--annex"], "build_kit_annex")]
 )
-def test_document_of_a_stored_plan_is_that_of_its_server(
+def test_documents_of_stored_plan_are_downloaded_from_server(
     run, refused, monkeypatch, tmp_path, command, kind
 ):
     """A locally rendered document would lack the team policy, the logo and the releases."""

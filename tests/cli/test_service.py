@@ -25,7 +25,7 @@ def settings_file(tmp_path, monkeypatch):
         yield file
 
 
-def test_the_settings_of_the_service_are_read_where_there_are_none(settings_file):
+def test_service_settings_file_is_loaded_when_environment_is_unset(settings_file):
     name_settings_file()
 
     assert load_settings() == settings_file
@@ -33,7 +33,7 @@ def test_the_settings_of_the_service_are_read_where_there_are_none(settings_file
     assert os.environ["MAIL_FROM"] == "Plans <a@b.example>"
 
 
-def test_two_installations_are_never_mixed(settings_file):
+def test_settings_file_is_not_mixed_with_environment_database(settings_file):
     os.environ["DATABASE_URL"] = "postgres://elsewhere"
     name_settings_file()
 
@@ -45,7 +45,7 @@ def test_two_installations_are_never_mixed(settings_file):
     assert "DATABASE_URL" not in os.environ
 
 
-def test_a_wrong_line_is_named_without_its_value(settings_file):
+def test_settings_file_error_gives_line_number_without_value(settings_file):
     settings_file.write_text("PORT=8000\nexport SECRET_KEY=hush\n")
     name_settings_file()
 
@@ -71,7 +71,7 @@ def clusterwright(settings_file, *arguments):
 
 
 @pytest.mark.very_slow
-def test_an_empty_installation_is_not_backed_up(settings_file):
+def test_backup_refuses_installation_without_user_accounts(settings_file):
     answer = clusterwright(settings_file, "backup", "one.zip")
 
     assert answer.returncode == 1
@@ -81,7 +81,7 @@ def test_an_empty_installation_is_not_backed_up(settings_file):
 
 
 @pytest.mark.slow
-def test_a_database_that_cannot_be_opened_is_told_in_a_line(settings_file):
+def test_database_open_failure_prints_one_line_error(settings_file):
     (settings_file.parent / "var/clusterwright.sqlite3").mkdir(parents=True)
 
     answer = clusterwright(settings_file, "account", "suspend", "ann@example.org")
@@ -94,7 +94,7 @@ def test_a_database_that_cannot_be_opened_is_told_in_a_line(settings_file):
 
 @pytest.mark.slow
 @pytest.mark.django_db
-def test_plans_are_stored_in_and_read_from_the_service(settings_file, empty_database):
+def test_import_and_export_use_service_database(settings_file, empty_database):
     (settings_file.parent / "var").mkdir()
     shutil.copy(empty_database, settings_file.parent / "var")
     plan = str(ROOT / "planner/examples/article-fc.json")

@@ -37,7 +37,7 @@ PLAN = {
         ({"options": {"A": {"name": "Small"}}}, {"options": [{"key": "A", "name": "Small"}]}),
     ],
 )
-def test_only_what_a_patch_names_changes(patch, changed):
+def test_patch_changes_only_specified_values(patch, changed):
     assert apply_patch(PLAN, patch) == {**PLAN, **changed}
 
 
@@ -51,21 +51,21 @@ def test_only_what_a_patch_names_changes(patch, changed):
         ({"accepted": {"host.antivirus": None}}, "accepted"),
     ],
 )
-def test_a_name_that_is_not_there_is_refused_with_its_place(patch, place):
+def test_patch_for_unknown_list_item_raises_error_with_path(patch, place):
     with pytest.raises(PatchError) as error:
         apply_patch(PLAN, patch)
 
     assert error.value.place == place
 
 
-def test_member_with_the_same_name_twice_needs_the_whole_list():
+def test_patch_by_name_is_rejected_for_duplicate_list_items():
     prices = {"prices": [{"name": "Switch"}, {"name": "Switch"}]}
 
     with pytest.raises(PatchError, match="more than once"):
         apply_patch(prices, {"prices": {"Switch": {"unit_price_cents": 1}}})
 
 
-def test_the_patch_between_two_plans_leads_from_one_to_the_other():
+def test_computed_patch_transforms_first_plan_into_second():
     plans = [plan_json.loads(path.read_bytes()) for path in sorted(EXAMPLES.glob("*.json"))]
     documents = [plan_json.adapter().dump_python(plan, mode="json") for plan in plans]
 
@@ -74,7 +74,7 @@ def test_the_patch_between_two_plans_leads_from_one_to_the_other():
         assert plan_json.loads(json.dumps(patched)) == plan
 
 
-def test_one_changed_value_is_a_patch_of_one_line():
+def test_computed_patch_contains_only_changed_values():
     after = apply_patch(PLAN, {"nodes": {"HV01": {"memory_gib": 512}}, "client": None})
 
     assert patch_between(PLAN, after) == {"nodes": {"HV01": {"memory_gib": 512}}, "client": None}

@@ -36,7 +36,7 @@ NOTATIONS = st.sampled_from(
     st.integers(0, 2**40) | st.integers(0, 2**30).map(lambda eighths: eighths / 8),
     NOTATIONS,
 )
-def test_a_number_in_a_known_notation_comes_back(value, notation):
+def test_number_round_trips_in_every_supported_notation(value, notation):
     thousands, decimal = notation
 
     assert AmountReader(decimal=decimal).one(written(value, thousands, decimal)) == value
@@ -44,7 +44,7 @@ def test_a_number_in_a_known_notation_comes_back(value, notation):
 
 @SETTINGS
 @given(st.integers(1, 9999), NOTATIONS, st.sampled_from(sorted(UNITS)), st.sampled_from(["", " "]))
-def test_a_size_with_its_unit_comes_back_in_gib(number, notation, unit, blank):
+def test_size_with_unit_is_converted_to_gib(number, notation, unit, blank):
     thousands, decimal = notation
     text = f"{written(number, thousands, decimal)}{blank}{unit}"
 
@@ -57,7 +57,7 @@ def test_a_size_with_its_unit_comes_back_in_gib(number, notation, unit, blank):
     st.sampled_from(["; ", ";", "\n", "\r\n", " / ", "/", "+", " + ", ", ", " | ", " & ", " und "]),
     st.sampled_from(["", " GB", "GB", " GiB"]),
 )
-def test_several_disks_in_a_cell_come_back(sizes, between, unit):
+def test_disk_sizes_in_one_cell_are_split_at_any_separator(sizes, between, unit):
     text = between.join(f"{size}{unit}" for size in sizes)
 
     assert DISKS.several(text) == tuple(sizes)
@@ -65,17 +65,17 @@ def test_several_disks_in_a_cell_come_back(sizes, between, unit):
 
 @SETTINGS
 @given(st.floats(0, 2**40).map(lambda value: round(value, 6)))
-def test_what_is_written_without_a_doubt_is_read_without_one(value):
+def test_unambiguous_text_parses_back_to_same_number(value):
     assert AmountReader().one(unambiguous_text(value)) == value
 
 
 @pytest.mark.parametrize("text", ["1,500", "1.500", "2,125 GB", "16.384"])
-def test_one_sign_before_three_figures_is_asked(text):
+def test_single_separator_before_three_digits_is_ambiguous(text):
     with pytest.raises(AmbiguousError):
         MEMORY.one(text)
 
 
-def test_the_question_names_figures_that_are_read_without_another():
+def test_ambiguity_error_suggests_unambiguous_alternatives():
     with pytest.raises(AmbiguousError, match=r"^may be 2125 GB or 2\.1250 GB: enter one of these$"):
         MEMORY.one("2,125 GB")
 
@@ -89,11 +89,11 @@ def test_the_question_names_figures_that_are_read_without_another():
         (["1,500", "1'234.50"], "1,500", 1500),
     ],
 )
-def test_other_values_of_the_column_tell_the_decimal_sign(column, text, gib):
+def test_decimal_separator_is_inferred_from_other_column_values(column, text, gib):
     assert AmountReader("GiB", decimal=decimal_separator(column)).one(text) == gib
 
 
-def test_values_that_disagree_tell_nothing():
+def test_conflicting_column_values_give_no_decimal_separator():
     assert decimal_separator(["8,5", "8.5"]) == ""
 
 
@@ -111,7 +111,7 @@ def test_values_that_disagree_tell_nothing():
         (AmountReader("GiB", said="bytes"), "8,589934592E+09", 8),
     ],
 )
-def test_units_and_limits_settle_what_is_meant(reader, text, value):
+def test_units_and_limits_determine_parsed_value(reader, text, value):
     assert reader.one(text) == value
 
 
@@ -125,7 +125,7 @@ def test_units_and_limits_settle_what_is_meant(reader, text, value):
         ("100000", "is more than 65,536 GiB"),
     ],
 )
-def test_what_is_no_size_is_refused(text, message):
+def test_invalid_disk_size_is_rejected_with_reason(text, message):
     with pytest.raises(ValueError, match=f"^{message}$"):
         DISKS.one(text)
 
@@ -154,14 +154,14 @@ def test_what_is_no_size_is_refused(text, message):
         ("", ()),
     ],
 )
-def test_disks_as_people_write_them(text, sizes):
+def test_free_form_disk_lists_are_parsed_into_sizes(text, sizes):
     assert DISKS.several(text) == sizes
 
 
 @pytest.mark.parametrize(
     ("text", "likely"), [("60 100", (60, 100)), ("1,500", (1500,)), ("60,100", None)]
 )
-def test_an_ambiguous_disk_has_at_most_one_likely_reading(text, likely):
+def test_ambiguous_disk_text_has_at_most_one_likely_reading(text, likely):
     with pytest.raises(AmbiguousError) as asked:
         DISKS.several(text)
 
@@ -169,12 +169,12 @@ def test_an_ambiguous_disk_has_at_most_one_likely_reading(text, likely):
 
 
 @pytest.mark.parametrize("text", ["2 disks: 60, 100", "TB 2", "160 (60+100)", "60-100"])
-def test_what_may_be_no_size_is_refused(text):
+def test_disk_text_with_numbers_that_may_not_be_sizes_is_rejected(text):
     with pytest.raises(ValueError, match=r"has to be a number|is in "):
         DISKS.several(text)
 
 
-def test_zeros_behind_a_decimal_sign_are_two_disks_or_one():
+def test_trailing_zeros_after_decimal_comma_make_disk_list_ambiguous():
     with pytest.raises(AmbiguousError, match=r"may be 100\.2 or 100; 200"):
         DISKS.fitted(["80,5"], several=True).several("100,200")
 
@@ -187,7 +187,7 @@ def test_zeros_behind_a_decimal_sign_are_two_disks_or_one():
         (["40960 + 102400", "61440"], [(40, 100), (60,)]),
     ],
 )
-def test_several_disks_in_a_cell_do_not_change_the_unit_of_their_column(cells, sizes):
+def test_multi_disk_cells_do_not_distort_inferred_column_unit(cells, sizes):
     reader = DISKS.fitted(cells, several=True)
 
     for cell, expected in zip(cells, sizes, strict=True):
@@ -198,7 +198,7 @@ def test_several_disks_in_a_cell_do_not_change_the_unit_of_their_column(cells, s
                 reader.several(cell)
 
 
-def test_speeds_without_a_unit_that_are_no_gbit_are_in_a_smaller_one():
+def test_large_unitless_speeds_are_read_as_mbit_or_bit():
     reader = AmountReader("Gbit/s", usual=USUAL["speed_gbps"])
 
     assert reader.fitted(["1000", "10000"]).one("10000") == 10
@@ -206,7 +206,7 @@ def test_speeds_without_a_unit_that_are_no_gbit_are_in_a_smaller_one():
     assert reader.fitted(["10", "100"]).one("100") == 100
 
 
-def test_values_with_and_without_a_unit_are_refused():
+def test_mixing_sizes_with_and_without_unit_is_rejected():
     with pytest.raises(ValueError, match="write one beside each"):
         DISKS.several("1 + 2 TB")
 
@@ -222,7 +222,7 @@ def test_values_with_and_without_a_unit_are_refused():
         (["4 GB", "2224 MB"], [4, 2.171875]),
     ],
 )
-def test_a_column_of_memory_without_a_unit_is_read_as_it_can_be(cells, sizes):
+def test_memory_column_unit_is_inferred_from_values(cells, sizes):
     reader = MEMORY.fitted(cells)
 
     assert [reader.one(cell) for cell in cells] == sizes

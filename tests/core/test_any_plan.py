@@ -160,32 +160,32 @@ def checked_in_any_order(plan, seed):
 
 
 @for_any(st.tuples(INVENTED), few=25, many=800)
-def test_every_plan_is_checked(drawn):
+def test_random_plan_gets_consistent_report_for_every_version(drawn):
     found_by(*drawn)
 
 
 @for_any(st.tuples(BENT), few=25, many=800)
-def test_every_real_plan_with_odd_values_is_checked(drawn):
+def test_mutated_plan_gets_consistent_report_for_every_version(drawn):
     found_by(*drawn)
 
 
 @for_any(st.tuples(BENT, houses()), few=25, many=800)
-def test_team_policy_never_hides_a_grave_finding(drawn):
+def test_team_policy_never_hides_serious_findings(drawn):
     checked_with_a_policy(*drawn)
 
 
 @for_any(st.tuples(INVENTED, st.integers()), few=25, many=800)
-def test_the_order_of_lists_does_not_matter(drawn):
+def test_list_order_does_not_affect_findings_of_random_plan(drawn):
     checked_in_any_order(*drawn)
 
 
 @for_any(st.tuples(BENT, st.integers()), few=50, many=1500)
-def test_the_order_of_lists_does_not_matter_in_a_real_plan(drawn):
+def test_list_order_does_not_affect_findings_of_mutated_plan(drawn):
     checked_in_any_order(*drawn)
 
 
 @for_any(st.tuples(INVENTED), few=20, many=400)
-def test_every_plan_can_be_written_and_read_again(drawn):
+def test_random_plan_round_trips_through_json(drawn):
     (plan,) = drawn
     assert reference_faults(plan) == ()
     assert plan_json.loads(plan_json.dumps(plan)) == plan
@@ -193,5 +193,5 @@ def test_every_plan_can_be_written_and_read_again(drawn):
 
 @pytest.mark.sampled(10)
 @pytest.mark.parametrize("plan", REAL, ids=lambda plan: plan.title)
-def test_the_order_of_lists_does_not_matter_in_the_real_plans(plan):
+def test_list_order_does_not_affect_findings_of_realistic_plans(plan):
     checked_in_any_order(plan, 1)

@@ -24,7 +24,7 @@ def applications(**values):
         ("Windows Server 2022", []),
     ],
 )
-def test_the_guest_os_names_the_application(guest, expected):
+def test_application_is_detected_from_guest_os_text(guest, expected):
     assert applications(guest_os=guest) == expected
 
 
@@ -44,15 +44,15 @@ def test_the_guest_os_names_the_application(guest, expected):
         ("Exchange-Rates", []),
     ],
 )
-def test_a_name_counts_only_where_it_spells_the_application_out(name, expected):
+def test_vm_name_identifies_application_only_when_spelled_out(name, expected):
     assert applications(name=name) == expected
 
 
-def test_a_role_names_the_application():
+def test_application_is_detected_from_vm_role():
     assert applications(roles=("sharepoint", "other")) == ["sharepoint"]
 
 
-def test_a_domain_controller_is_known_by_role_or_guest_os():
+def test_domain_controller_is_detected_by_role_or_guest_os():
     by_role = a_vm("A", roles=("domain_controller",))
     by_guest = a_vm("B", guest_os="Windows Server 2022, domain controller")
 

@@ -58,14 +58,14 @@ def port(name="P1", **values):
         ("storage_spaces_direct", (port(switch="FC"),), None),
     ],
 )
-def test_the_ports_of_a_second_array_tell_its_kind(main, ports, expected):
+def test_second_array_type_is_inferred_from_its_ports(main, ports, expected):
     plan = beside(main, *ports)
 
     assert plan.type_of(plan.storage.arrays[1]) == expected
 
 
 @pytest.mark.parametrize("main", ["fibre_channel", "smb", "sas"])
-def test_the_name_of_its_target_tells_an_iscsi_array(main):
+def test_array_with_target_name_is_detected_as_iscsi(main):
     plan = beside(main, port(), port("P2", switch="DCB"))
     first, second = plan.storage.arrays
     named = replace(second, target="iqn.2001-05.com.example:san02")
@@ -73,7 +73,7 @@ def test_the_name_of_its_target_tells_an_iscsi_array(main):
     assert storage(plan, arrays=(first, named)).storage_types == (main, "iscsi")
 
 
-def test_a_single_array_is_of_the_kind_that_the_plan_names():
+def test_single_array_uses_storage_type_of_plan():
     plan = storage(
         a_plan(switches=SWITCHES),
         type="iscsi",
@@ -95,7 +95,7 @@ def test_a_single_array_is_of_the_kind_that_the_plan_names():
         ("fibre_channel_beside_smb_2022", "smb"),
     ],
 )
-def test_two_sound_arrays_stay_supported_without_types_of_their_own(design, main):
+def test_valid_two_array_design_stays_supported_without_array_types(design, main):
     plan = DESIGNS[design]()
     arrays = tuple(replace(each, type=None) for each in plan.storage.arrays)
 

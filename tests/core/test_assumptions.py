@@ -14,7 +14,9 @@ EDITION = Assumption(field="edition", reason="More than two Windows guests", sor
 
 
 def plan(*sizes):
-    nodes = tuple(Node(name=f"HV{at:02}", memory_gib=size) for at, size in enumerate(sizes, 1))
+    nodes = tuple(
+        Node(name=f"HV{number:02}", memory_gib=size) for number, size in enumerate(sizes, 1)
+    )
     return Plan(
         title="A plan",
         environment="lab",
@@ -25,7 +27,7 @@ def plan(*sizes):
     )
 
 
-def test_every_decided_value_of_a_kind_is_assumed():
+def test_wildcard_assumption_covers_only_values_that_are_set():
     assert set(assumed_places(plan(64, None, 64))) == {
         "nodes/HV01/memory_gib",
         "nodes/HV03/memory_gib",
@@ -33,7 +35,7 @@ def test_every_decided_value_of_a_kind_is_assumed():
     }
 
 
-def test_an_edited_value_is_no_longer_assumed_and_others_still_are():
+def test_editing_value_confirms_only_that_value():
     before = plan(64, 64)
     after = replace(before, nodes=plan(64, 128).nodes)
 
@@ -42,13 +44,13 @@ def test_an_edited_value_is_no_longer_assumed_and_others_still_are():
     assert set(assumed_places(found)) == {"nodes/HV01/memory_gib", "edition"}
 
 
-def test_an_assumption_is_gone_once_each_of_its_values_is_confirmed():
+def test_assumption_is_removed_when_all_its_values_are_confirmed():
     found = confirm(plan(64, 64), ["nodes/HV01/memory_gib", "nodes/HV02/memory_gib"])
 
     assert found.assumed == (EDITION,)
 
 
-def test_a_renamed_node_keeps_its_assumed_values_and_its_confirmed_ones():
+def test_renamed_node_keeps_assumed_and_confirmed_status():
     before = confirm(plan(64, 64), ["nodes/HV02/memory_gib"])
     after = apply_renames(before, ("nodes",), "nodes", {"HV01": "SRV01", "HV02": "SRV02"})
 
@@ -57,7 +59,7 @@ def test_a_renamed_node_keeps_its_assumed_values_and_its_confirmed_ones():
     assert set(assumed_places(found)) == {"nodes/SRV01/memory_gib", "edition"}
 
 
-def test_a_plan_without_assumptions_keeps_its_text():
+def test_assumed_key_is_serialized_only_when_plan_has_assumptions():
     bare = replace(plan(64), assumed=())
 
     assert "assumed" not in plan_json.dumps(bare)
@@ -67,7 +69,7 @@ def test_a_plan_without_assumptions_keeps_its_text():
 @pytest.mark.parametrize(
     "field", ["nodes", "nodes/*", "nodes/*/colour", "nodes/memory_gib", "title/x", "foo/*", ""]
 )
-def test_an_assumption_about_no_field_is_refused_with_its_place(field):
+def test_assumption_with_invalid_field_path_is_rejected(field):
     document = plan_json.document(plan(64))
     document["assumed"][1]["field"] = field or "/"
 

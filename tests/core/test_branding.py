@@ -25,24 +25,24 @@ def png(width=10, height=10, more=b""):
     # Known ratios: black is 21, white is 1, and #767676 is the lightest gray that reaches 4.5.
     [("#000000", 21), ("#ffffff", 1), ("#767676", 4.54), ("#777777", 4.48), ("#ff0000", 4.0)],
 )
-def test_contrast_is_that_of_wcag(colour, ratio):
+def test_contrast_ratio_matches_wcag_reference_values(colour, ratio):
     assert contrast_with_white(colour) == pytest.approx(ratio, abs=0.005)
 
 
 @pytest.mark.parametrize("colour", ["#000000", "#1f4e79", "#767676", "#0e5a60"])
-def test_a_colour_that_reads_well_is_kept(colour):
+def test_color_with_sufficient_contrast_is_unchanged(colour):
     assert readable_colour(colour) == colour
 
 
 @pytest.mark.parametrize(
     ("colour", "tone"), [("#777777", "#767676"), ("#ffffff", "#767676"), ("#ff0000", "#ee0000")]
 )
-def test_a_light_colour_gets_its_nearest_darker_tone(colour, tone):
+def test_light_color_is_darkened_to_nearest_readable_shade(colour, tone):
     assert readable_colour(colour) == tone
 
 
 @pytest.mark.parametrize("colour", ["#ffcc00", "#00ffff", "#c8e6c9", "#ff8800", "#fefefe"])
-def test_the_darker_tone_reads_well_and_a_lighter_one_would_not(colour):
+def test_darkened_color_just_meets_minimum_contrast(colour):
     tone = readable_colour(colour)
 
     assert contrast_with_white(tone) >= 4.5
@@ -50,7 +50,7 @@ def test_the_darker_tone_reads_well_and_a_lighter_one_would_not(colour):
 
 
 @pytest.mark.parametrize("colour", ["#1f4e79", "#000000"])
-def test_a_strict_colour_is_taken(colour):
+def test_lowercase_six_digit_hex_accent_color_is_accepted(colour):
     assert check_accent(colour) is None
 
 
@@ -61,13 +61,13 @@ def test_a_strict_colour_is_taken(colour):
         *("#1f4e79;}", "url(http://x/)", "var(--x)", "#1f4e7\u0669"),
     ],
 )
-def test_anything_else_is_no_colour(colour):
+def test_malformed_accent_color_is_rejected(colour):
     with pytest.raises(InvalidBrandingError):
         check_accent(colour)
 
 
 @pytest.mark.parametrize("data", [png(), png(800, 300), png(more=bytes(LOGO_MAX_BYTES - 24))])
-def test_a_small_png_is_a_logo(data):
+def test_png_logo_within_size_limits_is_accepted(data):
     assert check_logo(logo_data_url(data)) is None
 
 
@@ -96,6 +96,6 @@ def test_a_small_png_is_a_logo(data):
     ],
     ids=lambda address: address[:40] or "empty",
 )
-def test_anything_else_is_no_logo(address):
+def test_malformed_oversized_or_non_png_logo_is_rejected(address):
     with pytest.raises(InvalidBrandingError):
         check_logo(address)

@@ -25,7 +25,7 @@ from tests.support.builders import a_network, a_node, a_plan
         ("Société Générale", "Societe Generale SA"),
     ],
 )
-def test_a_corrected_name_is_that_of_the_same_client(one, other):
+def test_typos_and_spelling_variants_match_same_client(one, other):
     assert same_client(one, other)
     assert same_client(other, one)
 
@@ -43,13 +43,13 @@ def test_a_corrected_name_is_that_of_the_same_client(one, other):
         ("Contoso", None),
     ],
 )
-def test_another_name_is_that_of_another_client(one, other):
+def test_different_client_names_do_not_match(one, other):
     assert not same_client(one, other)
     assert not same_client(other, one)
 
 
 @pytest.mark.parametrize("name", ["Müller", "Mueller", "Großmann", "Grossmann", "Société"])
-def test_a_name_is_found_however_it_is_spelled(name):
+def test_name_pattern_matches_case_accent_and_umlaut_variants(name):
     word = re.compile(spelling_pattern(normalized_name(name)), re.IGNORECASE)
     written = {
         "M": ("MÜLLER", "Mueller", "Mu\u0308ller"),
@@ -60,7 +60,7 @@ def test_a_name_is_found_however_it_is_spelled(name):
     assert [each for each in written if not word.fullmatch(each)] == []
 
 
-def test_names_of_a_client_leave_every_name_that_holds_them():
+def test_client_name_is_replaced_inside_vm_names():
     names = ("SRVZEBRAFINCH", "zebrafinchdc01", "GROSSMANN-FS", "Großmann-SQL", "Payroll")
     plan = a_plan(vms=tuple(Vm(name=each) for each in names))
 
@@ -75,7 +75,7 @@ def test_names_of_a_client_leave_every_name_that_holds_them():
     ]
 
 
-def test_names_that_differ_by_words_of_the_client_go_on_differing():
+def test_node_names_stay_unique_after_client_name_is_replaced():
     nodes = ("BERLIN-HV01", "HAMBURG-HV01", "NEW-HV01")
     plan = a_plan(*map(a_node, nodes), networks=(a_network("Storage", "storage"),))
 
@@ -96,7 +96,7 @@ def test_names_that_differ_by_words_of_the_client_go_on_differing():
         ("Data Systems AG", "DATA-SYSTEMS, data of systems", "XXX, data of systems"),
     ],
 )
-def test_names_of_a_few_letters_are_found_as_they_are_written(client, text, left):
+def test_short_or_generic_client_names_match_only_as_written(client, text, left):
     assert client_pattern([client]).sub("XXX", text) == left
     first = re.split("[ ,]", text)[0]
     assert client_name_pattern(client).sub("XXX", first) == "XXX"

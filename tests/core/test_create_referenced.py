@@ -69,7 +69,7 @@ HOSTS = (a_node("HV01"), a_node("HV02"))
     ],
     ids=["nic", "hba", "nic and hba", "live migration", "witness", "virtual disk"],
 )
-def test_a_new_object_has_its_name_and_what_follows_from_its_use(plan, kind, name, created):
+def test_created_object_gets_name_and_values_implied_by_reference(plan, kind, name, created):
     new, found = create_referenced(plan, {kind: [name]})
 
     held = new.storage.volumes if kind == "volumes" else getattr(new, kind)
@@ -78,7 +78,7 @@ def test_a_new_object_has_its_name_and_what_follows_from_its_use(plan, kind, nam
     assert reference_faults(new) == ()
 
 
-def test_a_nic_is_created_where_it_is_referred_to():
+def test_nic_is_created_only_on_nodes_that_reference_it():
     uplink = a_plan(*HOSTS, virtual_switches=(VirtualSwitch(name="V1", via="NIC9"),))
     connected = replace(HOSTS[1], interfaces=(Interface(network="LAN", via="NIC9"),))
     own = a_plan(HOSTS[0], connected, networks=(Network(name="LAN"),))
@@ -90,7 +90,7 @@ def test_a_nic_is_created_where_it_is_referred_to():
     assert [node.nics for node in there.nodes] == [(), (Nic(name="NIC9"),)]
 
 
-def test_nothing_is_created_that_nothing_refers_to():
+def test_unreferenced_object_is_not_created():
     plan = a_plan(*HOSTS)
 
     assert create_referenced(plan, {"switches": ["SW1"]}) == (plan, [])

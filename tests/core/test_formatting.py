@@ -4,16 +4,16 @@ from planner.core.formatting import gib_to_tb, sum_text
 
 
 @pytest.mark.parametrize(
-    ("values", "words"),
+    ("values", "expected"),
     [
         ((), ""),
         ((4000, 500, 4000), "2 x 4,000 + 500"),
         ((6, 5, 4, 3, 2, 1), "6 + 5 + 4 + 3 + 3 of others"),
     ],
 )
-def test_addends_put_identical_parts_together(values, words):
-    assert sum_text(values) == words
+def test_sum_text_groups_identical_values(values, expected):
+    assert sum_text(values) == expected
 
 
-def test_tb_is_the_unit_of_labels():
+def test_gib_to_tb_converts_to_decimal_terabytes():
     assert round(gib_to_tb(3576.4), 2) == 3.84

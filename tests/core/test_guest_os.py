@@ -4,7 +4,7 @@ from planner.core.guest_os import GuestOs, parse_guest_os
 
 
 @pytest.mark.parametrize(
-    ("words", "expected"),
+    ("text", "expected"),
     [
         ("Microsoft Windows Server 2008 R2 (64-bit)", ("windows_server", (6, 1))),
         ("Windows Server\u00ae 2008 Standard", ("windows_server", (6, 0))),
@@ -42,15 +42,15 @@ from planner.core.guest_os import GuestOs, parse_guest_os
         ("", ("other", ())),
     ],
 )
-def test_family_and_version_of_a_guest(words, expected):
-    assert parse_guest_os(words) == GuestOs(*expected)
+def test_guest_os_text_is_parsed_into_family_and_version(text, expected):
+    assert parse_guest_os(text) == GuestOs(*expected)
 
 
-def test_a_32_bit_guest():
+def test_32_bit_guest_os_is_detected():
     assert parse_guest_os("Windows 10 (32-bit)").is_32_bit
     assert not parse_guest_os("Windows 10 x86-64").is_32_bit
 
 
-def test_any_words_are_read():
+def test_guest_os_parser_tolerates_huge_numbers_and_non_ascii_digits():
     assert parse_guest_os("Ubuntu " + "9" * 5000).family == "ubuntu"
     assert parse_guest_os("Windows Server \u0662\u0660\u0661\u0669").version == ()

@@ -14,5 +14,5 @@ from tests.support.builders import an_hba
         ({}, False),
     ],
 )
-def test_a_cable_is_direct_where_the_plan_says_so_or_names_the_other_end(values, expected):
+def test_port_is_direct_when_flagged_or_cabled_without_switch(values, expected):
     assert is_direct(an_hba(**values)) is expected

@@ -50,25 +50,25 @@ def with_lan(plan=BASE, **values):
     return replace(plan, networks=(replace(lan, **values), *others))
 
 
-def words(found):
+def describe_conflicts(found):
     return [each.words for each in found.clashes]
 
 
-def test_different_fields_of_one_item_go_together():
+def test_changes_to_different_fields_merge_without_conflict():
     found = merge(BASE, with_lan(vlan=11), with_lan(mtu=9000))
 
     assert found.plan == with_lan(vlan=11, mtu=9000)
     assert (found.clashes, found.faults) == ((), ())
 
 
-def test_a_change_made_on_both_sides_is_no_clash():
+def test_identical_change_on_both_sides_does_not_conflict():
     found = merge(BASE, with_lan(vlan=11), with_lan(vlan=11, mtu=9000))
 
     assert found.plan == with_lan(vlan=11, mtu=9000)
     assert found.clashes == ()
 
 
-def test_the_same_field_changed_apart_is_a_clash_with_all_three_values():
+def test_conflict_on_same_field_holds_base_and_both_values():
     found = merge(BASE, with_lan(vlan=11), with_lan(vlan=12))
 
     place = ("networks", "lan", "vlan")
@@ -82,7 +82,7 @@ def test_the_same_field_changed_apart_is_a_clash_with_all_three_values():
 
 
 @pytest.mark.parametrize(("choice", "vlan"), [("mine", 11), ("theirs", 12)])
-def test_a_choice_settles_a_clash(choice, vlan):
+def test_choice_of_mine_or_theirs_resolves_conflict(choice, vlan):
     found = merge(BASE, with_lan(vlan=11), with_lan(vlan=12, mtu=1), {"networks/lan/vlan": choice})
 
     assert found.plan == with_lan(vlan=vlan, mtu=1)
@@ -90,7 +90,7 @@ def test_a_choice_settles_a_clash(choice, vlan):
     assert found.open == ()
 
 
-def test_a_choice_for_one_clash_leaves_the_other_open():
+def test_resolving_one_conflict_leaves_other_unresolved():
     found = merge(
         BASE,
         with_lan(vlan=11, mtu=1),
@@ -102,13 +102,13 @@ def test_a_choice_for_one_clash_leaves_the_other_open():
     assert found.plan == with_lan(vlan=12, mtu=1)
 
 
-def test_a_list_of_plain_values_is_one_field():
+def test_list_of_plain_values_conflicts_as_single_field():
     found = merge(BASE, with_lan(purposes=("vm",)), with_lan(purposes=("management", "backup")))
 
-    assert words(found) == ["Network LAN: Traffic types"]
+    assert describe_conflicts(found) == ["Network LAN: Traffic types"]
 
 
-def test_scalars_and_objects_merge_field_by_field():
+def test_scalars_and_nested_objects_merge_field_by_field():
     mine = replace(
         BASE,
         title="Mine",
@@ -122,7 +122,7 @@ def test_scalars_and_objects_merge_field_by_field():
 
     found = merge(BASE, mine, theirs, {"title": "mine"})
 
-    assert words(found) == ["Title", "Cluster / Cluster properties: CSV read cache"]
+    assert describe_conflicts(found) == ["Title", "Cluster / Cluster properties: CSV read cache"]
     assert found.plan == replace(theirs, title="Mine", cluster=replace(theirs.cluster, name="CL1"))
 
 
@@ -131,17 +131,17 @@ def test_scalars_and_objects_merge_field_by_field():
     [(Certification(note="m"), None), (None, Certification(note="t"))],
     ids=["I changed it", "they changed it"],
 )
-def test_an_object_cleared_on_one_side_and_changed_on_the_other_clashes_as_a_whole(mine, theirs):
+def test_clearing_object_conflicts_with_editing_same_object(mine, theirs):
     base = a_plan(a_node("A", certification=Certification(status="certified")))
     sides = [a_plan(a_node("A", certification=each)) for each in (mine, theirs)]
 
     found = merge(base, *sides)
 
-    assert words(found) == ["Node A: Certification"]
+    assert describe_conflicts(found) == ["Node A: Certification"]
     assert (found.clashes[0].mine, found.clashes[0].theirs) == (mine, theirs)
 
 
-def test_an_object_given_on_both_sides_merges_inside():
+def test_object_set_on_both_sides_merges_field_by_field():
     base, mine, theirs = (
         a_plan(vms=(a_vm("V", dynamic_memory=each),))
         for each in (None, DynamicMemory(minimum_gib=1), DynamicMemory(maximum_gib=8))
@@ -153,14 +153,14 @@ def test_an_object_given_on_both_sides_merges_inside():
     assert found.clashes == ()
 
 
-def test_an_item_that_one_side_removed_and_nobody_changed_goes():
+def test_unchanged_item_removed_on_one_side_stays_removed():
     without = replace(BASE, networks=(LAN,))
 
     assert merge(BASE, without, with_lan(vlan=11)).plan == with_lan(without, vlan=11)
     assert merge(BASE, with_lan(vlan=11), without).plan == with_lan(without, vlan=11)
 
 
-def test_an_item_removed_here_and_changed_there_clashes_as_a_whole():
+def test_removing_item_conflicts_with_editing_same_item():
     without = replace(BASE, networks=(LAN,))
     changed = replace(BASE, networks=(LAN, replace(SAN, vlan=21)))
 
@@ -173,7 +173,7 @@ def test_an_item_removed_here_and_changed_there_clashes_as_a_whole():
     assert merge(BASE, changed, without).plan == without
 
 
-def test_new_items_of_both_sides_stand_after_each_other_theirs_first():
+def test_items_added_on_both_sides_are_ordered_theirs_first():
     mine = replace(BASE, networks=(LAN, a_network("Mine"), SAN, a_network("Also mine")))
     theirs = replace(BASE, networks=(LAN, a_network("Theirs"), SAN, a_network("Also theirs")))
 
@@ -182,7 +182,7 @@ def test_new_items_of_both_sides_stand_after_each_other_theirs_first():
     assert names == ["LAN", "Theirs", "Mine", "SAN", "Also theirs", "Also mine"]
 
 
-def test_an_order_that_only_one_side_changed_is_kept():
+def test_reordering_on_one_side_is_preserved():
     turned = replace(BASE, networks=(SAN, LAN))
 
     for sides in ((turned, with_lan(vlan=11)), (with_lan(vlan=11), turned)):
@@ -190,18 +190,18 @@ def test_an_order_that_only_one_side_changed_is_kept():
         assert names == ["SAN", "LAN"]
 
 
-def test_an_item_added_on_both_sides_merges_field_by_field():
+def test_item_added_on_both_sides_merges_field_by_field():
     mine = replace(BASE, vms=(a_vm("VM1", vcpus=2, memory_gib=4),))
     theirs = replace(BASE, vms=(a_vm("vm1", vcpus=4, generation=2),))
 
     found = merge(BASE, mine, theirs)
 
-    assert words(found) == ["VM VM1: vCPUs"]
+    assert describe_conflicts(found) == ["VM VM1: vCPUs"]
     assert found.plan.vms == (a_vm("VM1", vcpus=4, memory_gib=4, generation=2),)
 
 
 @pytest.mark.parametrize("mine_renames", [True, False])
-def test_a_rename_on_one_side_and_a_change_on_the_other_go_together(mine_renames):
+def test_rename_merges_with_edit_on_other_side(mine_renames):
     accepted = AcceptedFinding(rule="r", subject="networks/LAN")
     base = replace(BASE, accepted=(accepted,))
     new_name = rename_references(with_lan(base, name="Prod"), "networks", "LAN", "Prod")
@@ -222,7 +222,7 @@ def test_a_rename_on_one_side_and_a_change_on_the_other_go_together(mine_renames
 
 
 @pytest.mark.parametrize(("choice", "name"), [("mine", "One"), ("theirs", "Two")])
-def test_two_new_names_for_one_item_are_a_clash_over_the_name(choice, name):
+def test_different_renames_of_same_item_conflict_on_name(choice, name):
     one, two = (
         rename_references(with_lan(name=each), "networks", "LAN", each) for each in ("One", "Two")
     )
@@ -230,11 +230,11 @@ def test_two_new_names_for_one_item_are_a_clash_over_the_name(choice, name):
 
     found = merge(BASE, one, two, {"networks/lan/name": choice})
 
-    assert words(found) == ["Network LAN: Network"]
+    assert describe_conflicts(found) == ["Network LAN: Network"]
     assert found.plan == rename_references(with_lan(name=name), "networks", "LAN", name)
 
 
-def test_a_clash_in_an_item_keeps_its_key_whatever_name_is_chosen():
+def test_conflict_keys_do_not_depend_on_chosen_name():
     mine, theirs = (
         replace(
             BASE,
@@ -253,7 +253,7 @@ def test_a_clash_in_an_item_keeps_its_key_whatever_name_is_chosen():
     assert keys == {("nodes/hv01/name", "networks/lan/vlan")}
 
 
-def test_a_new_name_that_means_something_else_there_is_not_followed():
+def test_renaming_different_items_to_same_name_causes_conflicts():
     mine = replace(BASE, networks=(LAN, replace(SAN, name="Net")))
     theirs = rename_references(with_lan(name="Net"), "networks", "LAN", "Net")
 
@@ -265,7 +265,7 @@ def test_a_new_name_that_means_something_else_there_is_not_followed():
     )
 
 
-def test_an_item_renamed_here_and_removed_there_is_a_clash():
+def test_renaming_item_conflicts_with_removing_same_item():
     new_name = replace(BASE, networks=(LAN, replace(SAN, name="Storage")))
     without = replace(BASE, networks=(LAN,))
 
@@ -278,7 +278,7 @@ def test_an_item_renamed_here_and_removed_there_is_a_clash():
     assert found.plan == without
 
 
-def test_a_reference_spelled_anew_is_not_a_change():
+def test_case_only_change_to_reference_does_not_conflict():
     spelled = rename_references(with_lan(name="Lan"), "networks", "LAN", "Lan")
     theirs = replace(BASE, live_migration=LiveMigration(networks=("LAN", "SAN")))
 
@@ -288,7 +288,7 @@ def test_a_reference_spelled_anew_is_not_a_change():
     assert found.plan.live_migration.networks == ("Lan", "SAN")
 
 
-def test_a_reference_to_what_the_other_side_removed_is_told_not_raised():
+def test_dangling_reference_after_merge_is_reported_not_raised():
     base = a_plan(storage=replace(BASE.storage, volumes=(a_volume("CSV01"), a_volume("CSV02"))))
     mine = replace(base, vms=(a_vm("V", disks=(a_vm_disk(volume="CSV02"),)),))
     theirs = replace(base, storage=replace(base.storage, volumes=(a_volume("CSV01"),)))
@@ -300,7 +300,7 @@ def test_a_reference_to_what_the_other_side_removed_is_told_not_raised():
     ]
 
 
-def test_keys_of_clashes_hold_no_line_break_and_no_bare_slash():
+def test_conflict_keys_escape_slashes_and_line_breaks():
     base, mine, theirs = (
         a_plan(networks=(a_network("a/b\nc", vlan=vlan),)) for vlan in (None, 1, 2)
     )
@@ -337,15 +337,15 @@ def _item(plan, chance):
     return name, kind, items, chance.randrange(len(items)) if items else None
 
 
-def _put(plan, name, items, at, new):
-    return replace(plan, **{name: (*items[:at], *new, *items[at + 1 :])})
+def _put(plan, name, items, index, new):
+    return replace(plan, **{name: (*items[:index], *new, *items[index + 1 :])})
 
 
 def _field(plan, chance):
     if chance.random() < 0.3:
         return replace(plan, title=chance.choice("ABC"))
-    name, _, items, at = _item(plan, chance)
-    if at is None:
+    name, _, items, index = _item(plan, chance)
+    if index is None:
         return plan
     change = {
         "networks": {"vlan": chance.randint(1, 3), "purposes": (chance.choice(("vm", "smb")),)},
@@ -353,7 +353,7 @@ def _field(plan, chance):
         "vms": {"vcpus": chance.randint(1, 3), "guest_os": chance.choice("ABC")},
     }[name]
     key = chance.choice(sorted(change))
-    return _put(plan, name, items, at, [replace(items[at], **{key: change[key]})])
+    return _put(plan, name, items, index, [replace(items[index], **{key: change[key]})])
 
 
 def _added(plan, chance):
@@ -365,23 +365,23 @@ def _added(plan, chance):
 
 
 def _removed(plan, chance):
-    name, _, items, at = _item(plan, chance)
-    if at is None:
+    name, _, items, index = _item(plan, chance)
+    if index is None:
         return plan
-    own = (name, at)
-    places = [p for p in references_to(plan, name, items[at].name) if p[:2] != own]
+    own = (name, index)
+    places = [p for p in references_to(plan, name, items[index].name) if p[:2] != own]
     plan = remove_references(plan, tuple(places))
-    return _put(plan, name, getattr(plan, name), at, [])
+    return _put(plan, name, getattr(plan, name), index, [])
 
 
 def _renamed(plan, chance):
-    name, _, items, at = _item(plan, chance)
+    name, _, items, index = _item(plan, chance)
     new = f"Called {chance.randint(1, 3)}"
-    if at is None or any(each.name == new for each in items):
+    if index is None or any(each.name == new for each in items):
         return plan
-    old = items[at].name
+    old = items[index].name
     return rename_references(
-        _put(plan, name, items, at, [replace(items[at], name=new)]), name, old, new
+        _put(plan, name, items, index, [replace(items[index], name=new)]), name, old, new
     )
 
 
@@ -417,7 +417,7 @@ many = settings(max_examples=150)
 
 @many
 @given(cases)
-def test_a_single_author_gets_exactly_what_they_made(case):
+def test_merge_with_only_one_edited_version_returns_that_version(case):
     base, one, _ = three(case)
 
     assert merge(base, one, base).plan == one
@@ -445,7 +445,7 @@ def unordered(part):
 
 @many
 @given(cases)
-def test_it_does_not_matter_who_is_who(case):
+def test_merge_is_symmetric(case):
     base, one, other = three(case)
 
     there, back = merge(base, one, other), merge(base, other, one)
@@ -463,7 +463,7 @@ def is_renamed(plan):
 
 @many
 @given(cases)
-def test_nothing_that_one_side_alone_changed_is_lost(case):
+def test_merge_keeps_every_one_sided_change(case):
     base, mine, theirs = three(case)
     found = merge(base, mine, theirs)
     everything = (base, mine, theirs, found.plan)
@@ -486,7 +486,7 @@ def test_nothing_that_one_side_alone_changed_is_lost(case):
 
 @many
 @given(cases)
-def test_faults_are_those_of_the_merged_plan(case):
+def test_merge_reports_reference_errors_of_merged_plan(case):
     base, mine, theirs = three(case)
 
     found = merge(base, mine, theirs)
@@ -494,7 +494,7 @@ def test_faults_are_those_of_the_merged_plan(case):
     assert found.faults == reference_faults(found.plan)
 
 
-def test_many_renamed_items_are_followed_in_one_go(monkeypatch):
+def test_merge_applies_many_renames_in_batches(monkeypatch):
     asked = []
     follow = rename_detection.rename_all_references
     monkeypatch.setattr(
@@ -502,18 +502,18 @@ def test_many_renamed_items_are_followed_in_one_go(monkeypatch):
         "rename_all_references",
         lambda *each: asked.append(each[1:]) or follow(*each),
     )
-    old = tuple(a_vm(f"VM{at}") for at in range(20))
-    new = tuple(a_vm(f"Guest{at}") for at in range(20))
+    old = tuple(a_vm(f"VM{index}") for index in range(20))
+    new = tuple(a_vm(f"Guest{index}") for index in range(20))
     mine = (*old[:19], replace(old[19], vcpus=4))
 
     found = merge(a_plan(vms=old), a_plan(vms=mine), a_plan(vms=new))
 
     assert found.plan.vms == (*new[:19], replace(new[19], vcpus=4))
-    names = {f"VM{at}": f"Guest{at}" for at in range(20)}
+    names = {f"VM{index}": f"Guest{index}" for index in range(20)}
     assert asked == [("vms", names), ("vms", names)]
 
 
-def test_what_was_accepted_follows_a_name_that_folds_to_more_letters():
+def test_accepted_finding_follows_rename_when_casefold_changes_length():
     about = AcceptedFinding(
         rule="r", subject="nodes/STRASSE/nics/A", reason="-", by="-", on="2026-01-31"
     )

@@ -20,11 +20,11 @@ from planner.core.name_ranges import name_ranges, natural_sorted
         (["HV01", "HV01", "HV02", "HV03"], ("HV01 to HV03",)),
     ],
 )
-def test_neighbours_are_written_as_ranges(names, expected):
+def test_consecutive_names_are_collapsed_into_ranges(names, expected):
     assert name_ranges(names) == expected
 
 
-def test_numbers_in_names_are_sorted_as_numbers():
+def test_natural_sort_orders_numbers_in_names_numerically():
     names = ["1/10", "1/2", "Gi2", "Gi10", "gi1", "1/2", "x"]
 
     assert natural_sorted(names) == ["1/2", "1/10", "gi1", "Gi2", "Gi10", "x"]

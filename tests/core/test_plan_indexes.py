@@ -23,7 +23,7 @@ def test_path_joins_names_and_escapes_slashes(names, expected):
     assert path(*names) == expected
 
 
-def test_a_placed_address_knows_the_path_of_its_owner():
+def test_placed_address_includes_path_of_its_owner():
     vm = a_vm("A/B", nics=(a_vm_nic("LAN", address="10.0.0.5"),))
 
     assert a_plan(vms=(vm,)).addresses == (
@@ -33,14 +33,14 @@ def test_a_placed_address_knows_the_path_of_its_owner():
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_version_is_at_least_itself_and_what_came_before(version):
+def test_at_least_accepts_same_and_older_minimum_versions(version):
     older = [floor for floor in VERSIONS if at_least(version, floor)]
 
     assert older == list(VERSIONS[: VERSIONS.index(version) + 1])
     assert not at_least("2008", version)
 
 
-def test_networks_are_found_by_any_of_the_purposes():
+def test_networks_for_matches_any_given_purpose():
     lan, lm = a_network("LAN", "management", "cluster"), a_network("LM", "live_migration")
     plan = a_plan(networks=(lan, lm, a_network("Empty")))
 
@@ -49,7 +49,7 @@ def test_networks_are_found_by_any_of_the_purposes():
     assert plan.networks_for("iscsi") == ()
 
 
-def test_nics_below_are_those_of_the_team_or_of_the_name():
+def test_nics_below_returns_team_members_or_named_nic():
     nics = (a_nic("A", team="t1"), a_nic("B"), a_nic("C", team="T1"))
     node = a_node(nics=nics, interfaces=(Interface(network="LAN", via="V1"),))
     team, switch = NicTeam(name="T1"), VirtualSwitch(name="V1", via="T1")
@@ -60,7 +60,7 @@ def test_nics_below_are_those_of_the_team_or_of_the_name():
     assert plan.nics_below(node, "none") == ((), None, None)
 
 
-def test_nics_below_asks_the_node_it_is_given():
+def test_nics_below_uses_given_node_instead_of_plan_node():
     plan = a_plan(a_node("HV01", nics=(a_nic("A"),)))
     changed = a_node("HV01", nics=(a_nic("B"),))
 
@@ -68,7 +68,7 @@ def test_nics_below_asks_the_node_it_is_given():
     assert plan.nics_below(changed, "A") == ((), None, None)
 
 
-def test_an_answer_is_worked_out_once_for_each_plan():
+def test_once_per_plan_caches_result_for_each_plan():
     asked = []
 
     @once_per_plan

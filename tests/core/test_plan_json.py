@@ -30,7 +30,7 @@ def errors_of(document):
 
 @pytest.mark.sampled(5)
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
-def test_canonical_form_is_stable_and_valid_by_the_schema(file):
+def test_canonical_form_is_stable_and_matches_schema(file):
     plan = plan_json.loads(file.read_bytes())
 
     text = plan_json.dumps(plan)
@@ -41,7 +41,7 @@ def test_canonical_form_is_stable_and_valid_by_the_schema(file):
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
-def test_a_plan_above_the_limit_is_written_short_enough_to_read(file, monkeypatch):
+def test_plan_above_size_limit_is_written_as_compact_json(file, monkeypatch):
     plan = plan_json.loads(file.read_bytes())
     usual = plan_json.dumps(plan)
     monkeypatch.setattr(plan_json, "MAX_BYTES", len(usual.encode()) - 1)
@@ -122,17 +122,17 @@ def test_minimal_document_gets_every_default():
     ],
     ids=str,
 )
-def test_bad_document_gets_errors_with_their_places(document, expected):
+def test_invalid_document_reports_errors_with_field_paths(document, expected):
     assert errors_of(document) == expected
 
 
-def test_large_document_is_refused_before_it_is_read():
+def test_oversized_document_is_rejected_before_parsing():
     assert errors_of(b" " * (plan_json.MAX_BYTES + 1)) == [
         "The file is larger than 20 MiB; no plan is."
     ]
 
 
-def test_canonical_form_spells_addresses_references_and_numbers_one_way():
+def test_canonical_form_normalizes_addresses_references_and_numbers():
     document = {
         **MINIMAL,
         "client": {"name": ""},
@@ -173,8 +173,8 @@ def leaves(value, place=()):
         for key, each in value.items():
             yield from leaves(each, (*place, key))
     elif isinstance(value, list):
-        for at, each in enumerate(value):
-            yield from leaves(each, (*place, at))
+        for index, each in enumerate(value):
+            yield from leaves(each, (*place, index))
     yield place
 
 
@@ -193,7 +193,7 @@ PLACES = [p for p in leaves(json.loads((EXAMPLES / "broken-everything.json").rea
         st.just([]),
     ),
 )
-def test_any_wrong_value_is_an_error_of_the_format_or_a_plan(place, value):
+def test_arbitrary_field_value_is_rejected_or_round_trips(place, value):
     document = json.loads((EXAMPLES / "broken-everything.json").read_text())
     inner = document
     for step in place[:-1]:
@@ -221,7 +221,7 @@ def test_any_wrong_value_is_an_error_of_the_format_or_a_plan(place, value):
         max_leaves=8,
     )
 )
-def test_fingerprints_stay_those_of_pythons_json(content):
+def test_canonical_text_matches_standard_json_dumps(content):
     text = json.dumps(content, ensure_ascii=False, indent=2) + "\n"
 
     assert plan_json.canonical_text(content) == text
@@ -235,7 +235,7 @@ def parts_with_fields(part=Plan):
             yield from parts_with_fields(inner[0])
 
 
-def test_every_field_has_its_words_and_every_value_too():
+def test_every_field_and_enum_value_has_label():
     generated = plan_json.schema()
     for part, name in parts_with_fields():
         assert name in FIELDS[part.__name__], (part, name)
@@ -247,7 +247,7 @@ def test_every_field_has_its_words_and_every_value_too():
         assert list(choices(part.__name__, name))[: len(values)] == values, (part, name)
 
 
-def test_fields_that_joined_the_format_are_written_only_where_set():
+def test_fields_added_to_format_later_are_written_only_when_set():
     drives = (Drive(name="Flash"), Drive(name="Disks", model="PM9A3"))
 
     written = plan_json.document(drives)
@@ -255,7 +255,7 @@ def test_fields_that_joined_the_format_are_written_only_where_set():
     assert ["model" in each for each in written] == [False, True]
 
 
-def test_document_may_name_its_schema_for_an_editor():
+def test_top_level_schema_key_is_accepted_and_dropped():
     named = {"$schema": "./cluster-plan.schema.json", **MINIMAL}
 
     assert plan_json.loads(json.dumps(named)) == plan_json.loads(json.dumps(MINIMAL))
@@ -263,7 +263,7 @@ def test_document_may_name_its_schema_for_an_editor():
     assert "$schema" not in plan_json.dumps(plan_json.loads(json.dumps(named)))
 
 
-def test_only_the_document_itself_names_a_schema():
+def test_schema_key_in_nested_object_is_rejected():
     assert errors_of({**MINIMAL, "client": {"$schema": "x"}}) == [
         "client.$schema: is not a key of the format"
     ]

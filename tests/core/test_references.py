@@ -19,18 +19,18 @@ def sample():
     )
 
 
-def test_sound_plan_has_no_faults():
+def test_valid_plan_has_no_reference_errors():
     assert reference_faults(sample()) == ()
 
 
-def test_references_to_lists_every_place():
+def test_references_to_returns_path_of_every_reference():
     assert references_to(sample(), "networks", "lan") == (
         ("cluster", "addresses", 0, "network"),
         ("nodes", 0, "interfaces", 0, "network"),
     )
 
 
-def test_renamed_network_takes_its_references_along():
+def test_renaming_network_updates_its_references():
     plan = sample()
     new = replace(plan, networks=(a_network("Management"), plan.networks[1]))
 
@@ -42,7 +42,7 @@ def test_renamed_network_takes_its_references_along():
     assert followed.cluster.addresses[0].network == "Management"
 
 
-def test_renamed_nic_of_a_node_takes_the_interfaces_of_that_node_along():
+def test_renaming_nic_updates_interfaces_of_its_node():
     plan = sample()
     node = replace(plan.nodes[0], nics=(a_nic("Onboard1"), plan.nodes[0].nics[1]))
     new = replace(plan, nodes=(node,))
@@ -53,7 +53,7 @@ def test_renamed_nic_of_a_node_takes_the_interfaces_of_that_node_along():
     assert [each.via for each in followed.nodes[0].interfaces] == ["Onboard1", "NIC2"]
 
 
-def test_without_references_clears_fields_members_and_rows():
+def test_remove_references_drops_list_entries_and_dependent_rows():
     plan = sample()
 
     no_lan = remove_references(plan, references_to(plan, "networks", "LAN"))

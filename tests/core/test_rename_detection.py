@@ -29,11 +29,11 @@ def after(**values):
     ],
     ids=["same", "renamed", "renamed and changed", "slash", "removed", "another in its place"],
 )
-def test_a_path_follows_its_thing(networks, expected):
+def test_path_follows_renamed_network_but_not_replacement(networks, expected):
     assert follow_path("networks/LAN", after(networks=networks)) == expected
 
 
-def test_a_path_follows_what_it_lies_in_and_itself():
+def test_path_follows_renames_of_both_node_and_nic():
     nic = replace(HV01.nics[0], name="Slot 2")
 
     found = after(nodes=(replace(HV01, name="HOST1", nics=(nic,)),))

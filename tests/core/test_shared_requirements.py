@@ -18,7 +18,7 @@ def followed(*own, new):
     return follow_requirements(a_plan(requirements=own), old, new).requirements
 
 
-def test_a_renamed_requirement_keeps_the_evidence_of_each_plan():
+def test_renamed_requirement_keeps_evidence_of_each_plan():
     failed = replace(NIGHT, met=False, evidence="Test 5")
 
     assert followed(failed, new=replace(TESTED, name="Runs always")) == (
@@ -26,12 +26,12 @@ def test_a_renamed_requirement_keeps_the_evidence_of_each_plan():
     )
 
 
-def test_lists_that_differ_lose_nothing():
+def test_syncing_different_requirement_lists_keeps_all_entries():
     """Lists can differ for an older version, or for a plan that became an option later."""
     assert followed(AUDIT, new=replace(TESTED, name="Runs always")) == (ALWAYS, AUDIT)
 
 
-def test_awaited_evidence_is_expected_of_each_plan():
+def test_pending_evidence_is_copied_to_other_plans():
     waits = Requirement(name="Restore", evidence="Test at the handover")
 
     assert followed(NIGHT, new=waits) == (waits,)

@@ -12,7 +12,7 @@ def nics(*names, ports):
 
 
 @pytest.mark.parametrize(
-    ("subjects", "words"),
+    ("subjects", "label"),
     [
         (["nodes/HV01"], "HV01"),
         (["nodes/HV03", "nodes/HV01", "nodes/HV02"], "HV01 to HV03"),
@@ -25,11 +25,11 @@ def nics(*names, ports):
         (["vms/a%2Fb"], "a/b"),
     ],
 )
-def test_several_places_in_few_words(subjects, words):
-    assert subjects_label(subjects) == words
+def test_subjects_label_condenses_several_subjects(subjects, label):
+    assert subjects_label(subjects) == label
 
 
-def test_a_question_about_one_server_is_one_about_all_that_leave_the_field_open():
+def test_open_question_covers_identical_nodes_missing_same_field():
     plan = a_plan(a_node("HV01"), a_node("HV02", update_level="2026-11"), a_node("HV03"))
 
     identical = like_subjects(plan, "nodes/HV01", "update_level")

@@ -21,11 +21,11 @@ from tests.support.strategies import any_text
     ],
     ids=ascii,
 )
-def test_texts_that_look_alike_are_one(pasted):
+def test_invisible_characters_and_special_spaces_are_normalized(pasted):
     assert normalize_line(pasted) == "Contoso AG"
 
 
-def test_accent_of_its_own_becomes_part_of_its_letter():
+def test_combining_accent_is_composed_with_its_letter():
     assert normalize_line("Mu\u0308ller") == "M\u00fcller"
 
 
@@ -42,22 +42,22 @@ def test_accent_of_its_own_becomes_part_of_its_letter():
     ],
     ids=ascii,
 )
-def test_visible_differences_are_kept(text):
+def test_normalization_preserves_visible_differences(text):
     assert normalize_line(text) == text
 
 
 @pytest.mark.parametrize("sign", ["\0", "\x07", "\x1b", "\x92", "\u202e", "\u202d"], ids=ascii)
-def test_control_characters_are_refused_with_their_place(sign):
+def test_control_characters_are_rejected_with_their_position(sign):
     with pytest.raises(ValueError, match='character after "Fabri"; enter it again without it'):
         normalize_text(f"Fabri{sign}kam")
 
     assert one_line(f"Fabri{sign}kam") == "Fabri kam"
 
 
-def test_lines_stay_where_there_may_be_several():
+def test_multiline_text_keeps_line_breaks_as_newlines():
     assert normalize_text("one\r\ntwo\u2028  three\vfour") == "one\ntwo\n  three\nfour"
 
 
 @given(any_text)
-def test_kept_text_is_kept_again(text):
+def test_one_line_output_is_already_normalized(text):
     assert normalize_line(one_line(text)) == one_line(text)

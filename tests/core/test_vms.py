@@ -45,7 +45,7 @@ def named(found):
     ]
 
 
-def test_load_counts_all_identical_ones_and_what_is_decided():
+def test_vm_load_multiplies_by_count_and_skips_unset_values():
     assert workload.total_load(PLAN) == workload.VmLoad(vms=5, vcpus=14, memory_gib=26.5, nics=5)
     assert workload.clustered_load(PLAN) == workload.VmLoad(
         vms=4, vcpus=14, memory_gib=24.0, nics=3
@@ -53,7 +53,7 @@ def test_load_counts_all_identical_ones_and_what_is_decided():
     assert named(workload.clustered(PLAN)) == ["WEB", "DC"]
 
 
-def test_vms_stand_by_what_they_are():
+def test_vms_are_indexed_by_possible_owners_and_name():
     assert {key: named(vms) for key, vms in workload.vms_by_owners(PLAN).items()} == {
         ("HV01",): ["WEB"],
         (): ["DB", "DC"],
@@ -61,7 +61,7 @@ def test_vms_stand_by_what_they_are():
     assert list(workload.vm_by_name(PLAN)) == ["web", "db", "dc"]
 
 
-def test_rare_vms_have_lists_of_their_own():
+def test_vm_filters_select_vms_with_special_settings():
     assert named(workload.domain_controllers(PLAN)) == ["DC"]
     assert named(workload.vms_with_dynamic_memory(PLAN)) == ["DB"]
     assert named(workload.vms_of_generation_1(PLAN)) == ["DB"]
@@ -70,7 +70,7 @@ def test_rare_vms_have_lists_of_their_own():
     assert named(workload.dependent_vms(PLAN)) == ["DC"]
 
 
-def test_disks_stand_by_what_they_are_and_where():
+def test_virtual_disks_are_grouped_by_format_type_and_volume():
     assert named(workload.virtual_disks(PLAN)) == ["WEB/C", "WEB/D", "DB/C"]
     assert named(workload.disks_by_format(PLAN)["vhd"]) == ["DB/C"]
     assert named(workload.disks_by_kind(PLAN)["fixed"]) == ["DB/C"]
@@ -80,7 +80,7 @@ def test_disks_stand_by_what_they_are_and_where():
     }
 
 
-def test_disks_of_odd_size_are_open_empty_or_larger_than_a_vhd():
+def test_unusual_disk_size_means_unset_zero_or_above_vhd_limit():
     sizes = (None, 0.0, 0.1, 2040.0, 2040.1)
     vm = a_vm("VM", disks=tuple(a_vm_disk(str(size), size_gib=size) for size in sizes))
 
@@ -88,7 +88,7 @@ def test_disks_of_odd_size_are_open_empty_or_larger_than_a_vhd():
     assert named(odd) == ["VM/None", "VM/0.0", "VM/2040.1"]
 
 
-def test_nics_stand_by_vlan_and_switch():
+def test_virtual_nics_are_grouped_by_vlan_and_switch():
     assert {key: named(found) for key, found in workload.virtual_nics_by_vlan(PLAN).items()} == {
         5: ["WEB/LAN", "DB/B"],
         None: ["DB/A"],
@@ -100,7 +100,7 @@ def test_nics_stand_by_vlan_and_switch():
     assert named(workload.virtual_nics_with_address(PLAN)) == ["WEB/LAN"]
 
 
-def test_what_was_found_goes_back_to_its_vms():
+def test_group_by_vm_collects_disks_under_their_vm():
     together = workload.group_by_vm(workload.virtual_disks(PLAN))
 
     assert [(vm.name, named(found)) for vm, found in together] == [
@@ -109,7 +109,7 @@ def test_what_was_found_goes_back_to_its_vms():
     ]
 
 
-def test_a_plan_without_vms_has_none_anywhere():
+def test_plan_without_vms_has_zero_load_and_empty_indexes():
     assert workload.total_load(a_plan()) == workload.VmLoad(vms=0, vcpus=0, memory_gib=0.0, nics=0)
     assert workload.vms_by_owners(a_plan()) == {}
     assert workload.disks_by_volume(a_plan()) == {}

@@ -49,9 +49,9 @@ def branch_office():
         (
             f"{c}{s}",
             c,
-            {"switch": f"SW{s}", "network": f"iSCSI {s}", "address": f"10.107.2{s}.{101 + at}"},
+            {"switch": f"SW{s}", "network": f"iSCSI {s}", "address": f"10.107.2{s}.{101 + index}"},
         )
-        for at, c in enumerate("AB")
+        for index, c in enumerate("AB")
         for s in (1, 2)
     ]
     array = workload.an_array(

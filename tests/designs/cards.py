@@ -156,13 +156,13 @@ def converged_adapters_2012r2():
                     model,
                     10,
                     v,
-                    f"20:00:00:25:b5:{n:02x}:00:{at:02x}",
+                    f"20:00:00:25:b5:{n:02x}:00:{index:02x}",
                     kind="fcoe",
                     port="1",
                     switch=f"FI-{side}",
                     switch_port=f"1/{n}",
                 )
-                for at, (side, card) in enumerate((("A", "mLOM"), ("B", "Mezzanine")))
+                for index, (side, card) in enumerate((("A", "mLOM"), ("B", "Mezzanine")))
             ),
             interfaces=converged.converged_interfaces(24, n),
             **{**servers, "rack": "Chassis 1"},
@@ -268,10 +268,10 @@ def virtual_fibre_channel_2016():
                 VmHba(
                     name=f"FC {side}",
                     virtual_san=f"Fabric {side}",
-                    wwpn_a=f"c0:03:ff:25:00:0{n}:0{at}:00",
-                    wwpn_b=f"c0:03:ff:25:00:0{n}:0{at}:01",
+                    wwpn_a=f"c0:03:ff:25:00:0{n}:0{index}:00",
+                    wwpn_b=f"c0:03:ff:25:00:0{n}:0{index}:01",
                 )
-                for at, side in enumerate(fabrics.SIDES)
+                for index, side in enumerate(fabrics.SIDES)
             ),
         )
         for n in (1, 2)

@@ -62,10 +62,10 @@ def iscsi_ports(third, controllers=("A", "B")):
             {
                 "switch": f"SAN-{s}",
                 "network": f"iSCSI {s}",
-                "address": f"10.{third}.2{s}.{101 + at}",
+                "address": f"10.{third}.2{s}.{101 + index}",
             },
         )
-        for at, c in enumerate(controllers)
+        for index, c in enumerate(controllers)
         for s in (1, 2)
     ]
 

@@ -45,11 +45,11 @@ def desktops():
                     "QLogic QLE2692 16Gb",
                     16,
                     V,
-                    f"20:00:00:25:b5:{n:02x}:00:{at:02x}",
+                    f"20:00:00:25:b5:{n:02x}:00:{index:02x}",
                     switch=f"MDS-{side}",
                     switch_port=f"fc1/{n}",
                 )
-                for at, (side, card) in enumerate((("A", "Slot 2"), ("B", "Slot 3")))
+                for index, (side, card) in enumerate((("A", "Slot 2"), ("B", "Slot 3")))
             ),
             interfaces=converged.converged_interfaces(55, n),
             **servers,
@@ -60,10 +60,10 @@ def desktops():
         (
             f"{c}-{side}",
             f"Node {c}",
-            {"switch": f"MDS-{side}", "wwpn": f"50:0a:09:8{c}:80:0{at}:11:22"},
+            {"switch": f"MDS-{side}", "wwpn": f"50:0a:09:8{c}:80:0{index}:11:22"},
         )
         for c in (1, 2)
-        for at, side in enumerate("AB")
+        for index, side in enumerate("AB")
     ]
     array = workload.an_array("AFF01", V, "NetApp", "AFF A300", 80000, ports)
     return p.a_plan(

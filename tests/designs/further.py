@@ -52,8 +52,8 @@ def direct_fibre_2022():
         for n in (1, 2)
     )
     ports = [
-        (f"{side}{n}", side, {"wwpn": f"20:{at}{n}:00:c0:ff:65:12:00"})
-        for at, side in enumerate("AB")
+        (f"{side}{n}", side, {"wwpn": f"20:{index}{n}:00:c0:ff:65:12:00"})
+        for index, side in enumerate("AB")
         for n in (1, 2)
     ]
     return p.a_plan(
@@ -133,9 +133,13 @@ def free_hypervisor_2019():
         (
             f"{controller}{s}",
             controller,
-            {"switch": f"LEAF-{s}", "network": f"iSCSI {s}", "address": f"10.14.2{s}.{101 + at}"},
+            {
+                "switch": f"LEAF-{s}",
+                "network": f"iSCSI {s}",
+                "address": f"10.14.2{s}.{101 + index}",
+            },
         )
-        for at, controller in enumerate("AB")
+        for index, controller in enumerate("AB")
         for s in (1, 2)
     ]
     array = workload.an_array(

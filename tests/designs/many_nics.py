@@ -61,9 +61,9 @@ def many_nics_2019():
         (
             f"{controller}-{side}",
             controller,
-            {"switch": f"SAN-{side}", "wwpn": f"20:0{at}:00:11:38:00:1{n}:00"},
+            {"switch": f"SAN-{side}", "wwpn": f"20:0{index}:00:11:38:00:1{n}:00"},
         )
-        for at, controller in enumerate(("CTRL 0", "CTRL 1"))
+        for index, controller in enumerate(("CTRL 0", "CTRL 1"))
         for n, side in enumerate("AB")
     ]
     sql = {"priority": "high", "anti_affinity": "sql", "virtual_fibre_channel": True}

@@ -53,10 +53,10 @@ def one_iscsi_subnet_2012r2():
             {
                 "switch": f"SAN-{1 + n}",
                 "network": "SAN",
-                "address": f"10.13.20.{100 + 10 * at + n}",
+                "address": f"10.13.20.{100 + 10 * index + n}",
             },
         )
-        for at, controller in enumerate(("CM0", "CM1"))
+        for index, controller in enumerate(("CM0", "CM1"))
         for n in (0, 1)
     ]
     array = workload.an_array(

@@ -183,18 +183,18 @@ def campus_2025():
         Node(
             name=f"CAMPUS-{room[-1]}{n}",
             site=room,
-            serial=f"CZ2452{at}{n}",
+            serial=f"CZ2452{room_number}{n}",
             rack_unit=2 * n,
-            management_address=f"10.33.0.{10 * at + n}",
+            management_address=f"10.33.0.{10 * room_number + n}",
             nics=pool_nics(
                 v, n, "Intel X710 10GbE", "Intel E810-XXVDA2", 25, "iwarp", f"{room[-1]}-"
             ),
-            interfaces=pool_interfaces(33, 10 * at + n),
+            interfaces=pool_interfaces(33, 10 * room_number + n),
             drives=flash(8, 7153),
             controller_mode="pass_through",
             **{**servers, "rack": room, "height_units": 2},
         )
-        for at, room in enumerate(rooms, 1)
+        for room_number, room in enumerate(rooms, 1)
         for n in (1, 2)
     )
     ways = (("Room A", "Room B", 50000), ("Room A", "Gate", 1000), ("Room B", "Gate", 1000))

@@ -48,10 +48,14 @@ def direct_iscsi_2022():
         )
         for n in (1, 2)
     )
-    lines = [(side, at, n) for at, side in enumerate("AB", 1) for n in (1, 2)]
+    lines = [(side, side_number, n) for side_number, side in enumerate("AB", 1) for n in (1, 2)]
     ports = [
-        (f"{side}{n}", side, {"network": f"iSCSI {side}{n}", "address": f"10.37.{at}{n}.2"})
-        for side, at, n in lines
+        (
+            f"{side}{n}",
+            side,
+            {"network": f"iSCSI {side}{n}", "address": f"10.37.{side_number}{n}.2"},
+        )
+        for side, side_number, n in lines
     ]
     array = workload.an_array(
         "ME5",
@@ -75,8 +79,10 @@ def direct_iscsi_2022():
         networks=(
             *converged.converged_networks(37, 371, "10.37.4.1", "10.37.4.2"),
             *(
-                p.private(f"iSCSI {side}{n}", ("iscsi",), 0, f"10.37.{at}{n}.0/24", mtu=9000)
-                for side, at, n in lines
+                p.private(
+                    f"iSCSI {side}{n}", ("iscsi",), 0, f"10.37.{side_number}{n}.0/24", mtu=9000
+                )
+                for side, side_number, n in lines
             ),
         ),
         **converged.a_set_switch(),

@@ -29,9 +29,9 @@ def two_subnets_2022():
         Node(
             name=f"{site[0]}-HV{n}",
             site=site,
-            serial=f"FJ8K2{at}{n}",
+            serial=f"FJ8K2{site_number}{n}",
             rack_unit=n,
-            management_address=f"10.15{at}.0.{n}",
+            management_address=f"10.15{site_number}.0.{n}",
             nics=tuple(
                 p.a_nic(
                     f"LAN-{side}",
@@ -52,7 +52,7 @@ def two_subnets_2022():
                     "Emulex LPe35000 32Gb",
                     32,
                     v,
-                    f"10:00:00:10:9b:{at}{n}:00:0{port}",
+                    f"10:00:00:10:9b:{site_number}{n}:00:0{port}",
                     switch=f"{site}-FC-{side}",
                     switch_port=str(n),
                 )
@@ -60,15 +60,19 @@ def two_subnets_2022():
             ),
             interfaces=(
                 Interface(
-                    network=f"LAN {site}", via="VM switch", address=f"10.15{at}.1.{10 * at + n}"
+                    network=f"LAN {site}",
+                    via="VM switch",
+                    address=f"10.15{site_number}.1.{10 * site_number + n}",
                 ),
                 Interface(
-                    network=f"Cluster {site}", via="VM switch", address=f"10.15{at}.2.{10 * at + n}"
+                    network=f"Cluster {site}",
+                    via="VM switch",
+                    address=f"10.15{site_number}.2.{10 * site_number + n}",
                 ),
             ),
             **{**servers, "rack": site},
         )
-        for at, site in enumerate(SITES, 1)
+        for site_number, site in enumerate(SITES, 1)
         for n in (1, 2, 3)
     )
     arrays = tuple(
@@ -84,36 +88,36 @@ def two_subnets_2022():
                     side,
                     {
                         "switch": f"{site}-FC-{fabric}",
-                        "wwpn": f"58:cc:f0:98:4{at}:a0:0{controller}:0{n}",
+                        "wwpn": f"58:cc:f0:98:4{site_number}:a0:0{controller}:0{n}",
                     },
                 )
                 for controller, side in enumerate(("Node A", "Node B"))
                 for n, fabric in enumerate("AB")
             ],
             site=site,
-            replicates_to=f"PMAX-{SITES[2 - at]}",
+            replicates_to=f"PMAX-{SITES[2 - site_number]}",
         )
-        for at, site in enumerate(SITES, 1)
+        for site_number, site in enumerate(SITES, 1)
     )
     networks = tuple(
         network
-        for at, site in enumerate(SITES, 1)
+        for site_number, site in enumerate(SITES, 1)
         for network in (
             p.the_lan(
                 f"LAN {site}",
-                1500 + at,
-                f"10.15{at}.1.0/24",
-                f"10.15{at}.1.254",
-                f"10.15{at}.4.1",
-                f"10.15{3 - at}.4.1",
+                1500 + site_number,
+                f"10.15{site_number}.1.0/24",
+                f"10.15{site_number}.1.254",
+                f"10.15{site_number}.4.1",
+                f"10.15{3 - site_number}.4.1",
                 site=site,
                 bandwidth_weight=20,
             ),
             p.private(
                 f"Cluster {site}",
                 ("cluster", "live_migration"),
-                1510 + at,
-                f"10.15{at}.2.0/24",
+                1510 + site_number,
+                f"10.15{site_number}.2.0/24",
                 site=site,
                 bandwidth_weight=30,
             ),

@@ -216,9 +216,9 @@ def three_nodes_2008r2():
         (
             f"SP{c}{port}",
             f"SP {c}",
-            {"switch": f"SAN-{port}", "wwpn": f"50:06:01:6{port}:3b:a0:0{at}:12"},
+            {"switch": f"SAN-{port}", "wwpn": f"50:06:01:6{port}:3b:a0:0{controller_index}:12"},
         )
-        for at, c in enumerate("AB")
+        for controller_index, c in enumerate("AB")
         for port in (1, 2)
     ]
     array = workload.an_array("CX4", v, "EMC", "CLARiiON CX4-120", 8000, ports)

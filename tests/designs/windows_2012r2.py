@@ -30,14 +30,14 @@ def blades_2012r2():
         hbas = []
         for side, card in (("A", "FlexibleLOM"), ("B", "Mezzanine 1")):
             bay = {"switch": f"VC-{side}", "windows_server": v}
-            for at, (function, speed) in enumerate((("MGMT", 1), ("LM", 2), ("VM", 3))):
+            for index, (function, speed) in enumerate((("MGMT", 1), ("LM", 2), ("VM", 3))):
                 nics.append(
                     p.a_nic(
                         f"{function}-{side}",
                         card,
                         model,
                         speed,
-                        switch_port=f"d{n}:{at + 1}",
+                        switch_port=f"d{n}:{index + 1}",
                         team={"MGMT": "Team-MGMT", "VM": "Team-VM"}.get(function),
                         **bay,
                     )

@@ -55,11 +55,11 @@ def fibre_channel_2016():
                     "Emulex LPe31000 16Gb",
                     16,
                     v,
-                    f"10:00:00:10:9b:{n:02x}:{at:02x}:01",
+                    f"10:00:00:10:9b:{n:02x}:{index:02x}:01",
                     switch=f"FABRIC-{side}",
                     switch_port=str(n),
                 )
-                for at, (side, card) in enumerate((("A", "Slot 2"), ("B", "Slot 4")), 1)
+                for index, (side, card) in enumerate((("A", "Slot 2"), ("B", "Slot 4")), 1)
             ),
             interfaces=(
                 Interface(network="Management", via="SET switch", address=f"10.70.1.{n}"),
@@ -72,12 +72,12 @@ def fibre_channel_2016():
     )
     ports = [
         (
-            f"CT{c}.FC{at}",
+            f"CT{c}.FC{index}",
             f"CT{c}",
-            {"switch": f"FABRIC-{side}", "wwpn": f"52:4a:93:7b:50:c3:be:{c}{at}"},
+            {"switch": f"FABRIC-{side}", "wwpn": f"52:4a:93:7b:50:c3:be:{c}{index}"},
         )
         for c in (0, 1)
-        for at, side in enumerate("AB")
+        for index, side in enumerate("AB")
     ]
     array = workload.an_array("PURE01", v, "Pure Storage", "FlashArray//M20", 40000, ports)
     return p.a_plan(

@@ -115,7 +115,7 @@ def two_sites():
             site=site,
             serial=f"YMHK{site[0]}{n}",
             rack_unit=2 * n,
-            management_address=f"10.90.0.{10 * at + n}",
+            management_address=f"10.90.0.{10 * site_number + n}",
             nics=tuple(
                 p.a_nic(
                     f"LAN-{side}",
@@ -136,16 +136,16 @@ def two_sites():
                     "QLogic QLE2740 32Gb",
                     32,
                     V,
-                    f"21:00:f4:e9:d4:{at:02x}:{n:02x}:{port:02x}",
+                    f"21:00:f4:e9:d4:{site_number:02x}:{n:02x}:{port:02x}",
                     switch=f"{site}-FC-{side}",
                     switch_port=str(n),
                 )
                 for port, (side, card) in enumerate((("A", "Slot 2"), ("B", "Slot 5")))
             ),
-            interfaces=converged.converged_interfaces(90, 10 * at + n),
+            interfaces=converged.converged_interfaces(90, 10 * site_number + n),
             **{**servers, "rack": f"{site} 1"},
         )
-        for at, site in enumerate(sites, 1)
+        for site_number, site in enumerate(sites, 1)
         for n in (1, 2)
     )
     arrays = tuple(
@@ -161,16 +161,16 @@ def two_sites():
                     f"CM{c}",
                     {
                         "switch": f"{site}-FC-{side}",
-                        "wwpn": f"50:00:00:e0:da:{at:02x}:0{c}:2{port}",
+                        "wwpn": f"50:00:00:e0:da:{site_number:02x}:0{c}:2{port}",
                     },
                 )
                 for c in (0, 1)
                 for port, side in enumerate("AB")
             ],
             site=site,
-            replicates_to=f"DX-{sites[2 - at]}",
+            replicates_to=f"DX-{sites[2 - site_number]}",
         )
-        for at, site in enumerate(sites, 1)
+        for site_number, site in enumerate(sites, 1)
     )
     return p.a_plan(
         "Cluster over two rooms with replicated arrays",

@@ -50,7 +50,7 @@ def faults(picture):
         for box in group.boxes
         if box.kind != "card"  # cards are drawn behind the other boxes
     ]
-    whole = (0, 0, picture.width, picture.height)
+    bounds = (0, 0, picture.width, picture.height)
     return [
         *(("labels", a, b) for (a, one), (b, other) in combinations(labels, 2) if meet(one, other)),
         *(("line", text, e) for text, frame in labels for e in lines if meet(frame, wide(e))),
@@ -60,8 +60,8 @@ def faults(picture):
             for e in boxes
             if meet(frame, e) and not inside(frame, e)
         ),
-        *(("beyond", text) for text, frame in labels if not inside(frame, whole)),
-        *(("beyond", e) for e in (*lines, *boxes) if not inside(e, whole)),
+        *(("beyond", text) for text, frame in labels if not inside(frame, bounds)),
+        *(("beyond", e) for e in (*lines, *boxes) if not inside(e, bounds)),
     ]
 
 

@@ -14,7 +14,7 @@ def cluster(*memory_gib, needed=100, **policy):
 
     Each node gets 10 GiB of extra memory to cover the host reserve and the CSV cache.
     """
-    nodes = [a_node(f"HV{at}", memory_gib=gib + 10) for at, gib in enumerate(memory_gib, 1)]
+    nodes = [a_node(f"HV{number}", memory_gib=gib + 10) for number, gib in enumerate(memory_gib, 1)]
     policy = CapacityPolicy(host_reserve_gib=9, **policy)  # and 1 GiB for the CSV cache
     return a_plan(*nodes, vms=(a_vm(memory_gib=needed),), capacity=policy)
 
@@ -31,7 +31,7 @@ def kinds(plan):
     return [[b.kind for b in bar.boxes if b.kind not in ("plate", "gone")] for bar in bars]
 
 
-def test_rows_are_none_one_and_two_down():
+def test_capacity_diagram_has_rows_for_zero_one_and_two_nodes_down():
     assert rows(cluster(100, 100, 100)) == [
         ("N", "all nodes up", "200 GiB free", "300 GiB usable"),
         ("N\u22121", "any node down", "100 GiB free", "200 GiB usable"),
@@ -39,24 +39,24 @@ def test_rows_are_none_one_and_two_down():
     ]
 
 
-def test_the_largest_go_first():
+def test_capacity_rows_assume_largest_nodes_fail_first():
     assert rows(cluster(300, 100, 50))[1:] == [
         ("N\u22121", "the largest node down", "50 GiB free", "150 GiB usable"),
         ("N\u22122", "the 2 largest down", "50 GiB short", "50 GiB usable"),
     ]
 
 
-def test_what_the_plan_tolerates_has_a_row():
+def test_capacity_diagram_adds_row_for_tolerated_failure_count():
     plan = cluster(100, 100, 100, 100, 100, node_failures_to_tolerate=4)
 
     assert [row[0] for row in rows(plan)] == ["N", "N\u22121", "N\u22122", "N\u22124"]
 
 
-def test_one_node_is_always_left():
+def test_single_node_plan_has_no_node_failure_rows():
     assert [row[0] for row in rows(cluster(100))] == ["N"]
 
 
-def test_what_is_short_shows_and_is_no_alarm_beyond_what_the_plan_tolerates():
+def test_shortfall_is_flagged_only_within_tolerated_failure_count():
     plan = cluster(100, 100, 100, needed=150, growth_percent=20)
 
     assert kinds(plan) == [["used", "growth"], ["used", "growth"], ["used", "beyond"]]
@@ -69,14 +69,14 @@ def test_what_is_short_shows_and_is_no_alarm_beyond_what_the_plan_tolerates():
     [a_plan(), a_plan(a_node(memory_gib=64)), a_plan(a_node(), vms=(a_vm(memory_gib=4),))],
     ids=["nothing", "no machines", "memory not set"],
 )
-def test_without_a_sum_there_is_no_diagram(plan):
+def test_capacity_diagram_is_omitted_without_vms_or_node_memory(plan):
     assert capacity_diagram(plan) is None
 
 
-def test_description_has_every_figure():
-    words = capacity_diagram(cluster(100, 50, needed=80, growth_percent=25)).description
+def test_capacity_description_lists_needed_usable_and_free_memory():
+    description = capacity_diagram(cluster(100, 50, needed=80, growth_percent=25)).description
 
-    assert words.replace("\u202f", " ") == (
+    assert description.replace("\u202f", " ") == (
         "The VMs need 100 GiB, growth reserve of 25% included. N, all nodes up: 150 GiB usable, "
         "50 GiB free. N\u22121, the largest node down: 50 GiB usable, 50 GiB short."
     )

@@ -24,11 +24,11 @@ def pages(diagrams):
 
 
 @pytest.mark.parametrize("name", ["set_with_iscsi", "fibre_channel_2016", "converged_direct_2025"])
-def test_every_cable_is_connected_at_both_ends(name):
+def test_drawio_cables_attach_to_shapes_at_both_ends(name):
     plan = DESIGNS[name]()
     host = host_diagram(plan, group_similar_nodes(plan)[0])
     drawn = [network_diagram(plan), ethernet_diagram(plan), storage_diagram(plan), host]
-    found = pages((str(at), each) for at, each in enumerate(drawn) if each)
+    found = pages((str(index), each) for index, each in enumerate(drawn) if each)
     for cells in found.values():
         shapes = {cell.get("id") for cell in cells if cell.get("vertex")}
         edges = [cell for cell in cells if cell.get("edge")]
@@ -40,7 +40,7 @@ def test_every_cable_is_connected_at_both_ends(name):
         assert len({cell.get("id") for cell in cells}) == len(cells)
 
 
-def test_names_of_a_plan_are_shown_and_not_run():
+def test_drawio_export_escapes_html_in_node_names():
     plan = set_with_iscsi()
     first = replace(plan.nodes[0], name="<img src=x>&")
     plan = replace(plan, nodes=(first, *plan.nodes[1:]))
@@ -51,7 +51,7 @@ def test_names_of_a_plan_are_shown_and_not_run():
 
 @pytest.mark.slow
 @pytest.mark.django_db
-def test_the_file_has_a_page_for_each_diagram(sign_in, alice, team):
+def test_drawio_download_has_one_page_per_diagram(sign_in, alice, team):
     row = create_plan(team=team, plan=set_with_iscsi(), by=alice)
     web = sign_in(alice)
     answer = web.get(reverse("plan-diagrams-drawio", args=[row.code]))
@@ -61,7 +61,7 @@ def test_the_file_has_a_page_for_each_diagram(sign_in, alice, team):
     assert "diagrams-revision-1.drawio" in answer["Content-Disposition"]
 
 
-def test_the_legend_has_its_dots_and_texts_their_size():
+def test_drawio_export_preserves_legend_dots_and_font_sizes():
     diagram = network_diagram(set_with_iscsi())
     cells = pages([("A", diagram)])["A"]
     in_legend = [dot for group in diagram.groups if group.kind == "legend" for dot in group.dots]

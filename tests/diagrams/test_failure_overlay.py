@@ -35,7 +35,7 @@ def states(name, text, kind):
 
 
 @pytest.mark.parametrize("name", PLANS)
-def test_nothing_overlaps_whatever_fails(name):
+def test_failure_diagrams_have_no_overlaps_for_any_component_type(name):
     plan = example(name)
     one_of_each = {part.kind: part for part in components_of(plan)}.values()
 
@@ -50,14 +50,14 @@ def test_nothing_overlaps_whatever_fails(name):
     assert wrong == {}
 
 
-def test_a_lost_switch_takes_the_cables_in_it_along():
+def test_failed_switch_marks_connected_ports_as_affected():
     assert states("fc-8node-2025", "switch:FC-A-A", "storage") == (
         ["FC-A-A"],
         [f"Ports of {name}" for name in ("FHV-A01", "FHV-A02", "FHV-A03", "FHV-A04", "ALT-A")],
     )
 
 
-def test_paths_that_are_left_are_counted():
+def test_storage_diagram_counts_paths_left_after_switch_failure():
     plan, failure = lost("fc-8node-2025", "switch:FC-A-A")
 
     stands = storage_topology(plan, FailureOverlay(plan, failure)).stands
@@ -68,20 +68,20 @@ def test_paths_that_are_left_are_counted():
     ]
 
 
-def test_a_lost_node_is_lost_with_all_its_ports():
+def test_failed_node_and_its_ports_are_marked_as_failed():
     grey, amber = states("iscsi-6node-2022", "node:CHV-N02", "ethernet")
 
     assert (grey, amber) == (["CHV-N02", "Ports of CHV-N02"], [])
 
 
-def test_a_lost_array_takes_its_volumes_along():
+def test_failed_array_marks_its_volumes_as_affected():
     grey, amber = states("fc-8node-2025", "array:ALT-A", "volumes")
 
     assert grey == ["ALT-A"]
     assert amber == ["CSV01", "CSV03", "CSV05", "CSV07", "Validation"]
 
 
-def test_a_diagram_of_a_failure_tells_it_first():
+def test_diagram_title_and_description_state_simulated_failure():
     plan, failure = lost("article-3nic-iscsi", "node:HV02")
 
     diagram = KINDS["glance"](plan, failure)
@@ -91,7 +91,7 @@ def test_a_diagram_of_a_failure_tells_it_first():
     assert diagram.plain
 
 
-def test_colour_is_left_to_the_failure():
+def test_failure_diagram_omits_network_category_colors():
     plan, failure = lost("article-3nic-iscsi", "switch:SW-STO")
 
     svg = pictures.render_diagram(plan, "ethernet", loss=failure)
@@ -111,11 +111,11 @@ def test_colour_is_left_to_the_failure():
         ("nic:FHV-A01/NIC1", ("host",)),
     ],
 )
-def test_a_failure_is_shown_where_it_is_seen_best(text, kinds):
+def test_failed_component_type_determines_which_diagrams_are_shown(text, kinds):
     assert kinds_for_failure(*lost("fc-8node-2025", text)) == kinds
 
 
-def test_a_rack_shows_who_runs_on_one_feed_alone():
+def test_rack_diagram_marks_devices_left_on_one_power_feed():
     plan = a_plan(
         a_node("HV01", rack="R1", rack_unit=1, power_feeds=("A", "B")),
         a_node("HV02", rack="R1", rack_unit=2, power_feeds=("A",)),
@@ -133,7 +133,7 @@ def test_a_rack_shows_who_runs_on_one_feed_alone():
     ]
 
 
-def test_a_rack_shows_what_the_other_feed_has_to_carry():
+def test_rack_diagram_shows_load_on_remaining_power_feed():
     nodes = [
         a_node(name, rack="R1", rack_unit=unit, power_watts=400, power_feeds=("A", "B"))
         for unit, name in enumerate(("HV01", "HV02"), start=1)
@@ -148,7 +148,7 @@ def test_a_rack_shows_what_the_other_feed_has_to_carry():
     assert words("node:HV01") == []
 
 
-def test_a_host_shows_what_hangs_on_the_failed_port_alone():
+def test_host_diagram_marks_only_networks_that_lose_all_nics():
     assert states("iscsi-6node-2022", "nic:CHV-N02/iSCSI-A", "host") == (["iSCSI-A"], ["iSCSI-A"])
     assert states("iscsi-6node-2022", "nic:CHV-N02/SET-1", "host") == (["SET-1"], [])
     _, amber = states("iscsi-6node-2022", "nic:CHV-N02/SET-1,nic:CHV-N02/SET-2", "host")

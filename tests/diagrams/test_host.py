@@ -31,24 +31,26 @@ def many_nics(count, teamed=0, long=""):
     """
     nics = tuple(
         a_nic(
-            f"{long}NIC{at}",
-            card=f"Slot {at // 2}{long}",
+            f"{long}NIC{index}",
+            card=f"Slot {index // 2}{long}",
             speed_gbps=25,
-            switch=f"{long}SW{at % 3}",
-            team=f"{long}T" if at < teamed else None,
+            switch=f"{long}SW{index % 3}",
+            team=f"{long}T" if index < teamed else None,
         )
-        for at in range(count)
+        for index in range(count)
     )
     networks = tuple(
-        a_network(f"{long}N{at}", kind, vlan=at, subnet=f"10.0.{at}.0/24")
-        for at, kind in enumerate(("management", "cluster", "live_migration", "iscsi"))
+        a_network(f"{long}N{index}", kind, vlan=index, subnet=f"10.0.{index}.0/24")
+        for index, kind in enumerate(("management", "cluster", "live_migration", "iscsi"))
     )
     above = [f"{long}VSW", f"{long}VSW", f"{long}VSW", f"{long}NIC{count - 1}"]
-    meets = tuple(an_interface(f"{long}N{at}", via, f"10.0.{at}.7") for at, via in enumerate(above))
+    meets = tuple(
+        an_interface(f"{long}N{index}", via, f"10.0.{index}.7") for index, via in enumerate(above)
+    )
     plan = a_plan(
         a_node(nics=nics, interfaces=meets),
         networks=networks,
-        switches=tuple(a_switch(f"{long}SW{at}") for at in range(3)),
+        switches=tuple(a_switch(f"{long}SW{index}") for index in range(3)),
         teams=(NicTeam(name=f"{long}T", kind="set"),),
         virtual_switches=(
             VirtualSwitch(
@@ -81,7 +83,7 @@ def tangled():
     hbas = (an_hba("H1", switch="FC"), an_hba("H2", kind=None), an_hba("H3", kind="sas"))
     plan = a_plan(
         a_node(nics=nics, hbas=hbas, interfaces=meets),
-        networks=tuple(a_network(f"N{at}", "vm") for at in range(8)),
+        networks=tuple(a_network(f"N{index}", "vm") for index in range(8)),
         teams=(NicTeam(name="T"), NicTeam(name="Nobody's")),
         virtual_switches=switches,
         switches=(a_switch("FC", kind="fibre_channel", fabric="A"),),
@@ -114,12 +116,12 @@ def texts(picture, kind):
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_no_two_labels_overlap(name):
+def test_host_diagram_labels_do_not_overlap(name):
     assert overlapping(DRAWN[name].labels) == []
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_boxes_stand_apart(name):
+def test_host_diagram_boxes_do_not_overlap(name):
     boxes = [
         (box.x, box.y, box.x + box.width, box.y + box.height)
         for group in DRAWN[name].groups
@@ -136,7 +138,7 @@ def test_boxes_stand_apart(name):
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_texts_stay_in_their_boxes(name):
+def test_host_diagram_labels_stay_inside_their_boxes(name):
     outside = [
         label.text
         for group in DRAWN[name].groups
@@ -151,7 +153,7 @@ def test_texts_stay_in_their_boxes(name):
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_nothing_lies_beyond_the_diagram(name):
+def test_host_diagram_elements_stay_within_bounds(name):
     picture = DRAWN[name]
 
     frames = [label.frame for label in picture.labels]
@@ -168,7 +170,7 @@ def test_nothing_lies_beyond_the_diagram(name):
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_no_line_runs_through_a_label(name):
+def test_host_diagram_lines_do_not_cross_labels(name):
     picture = DRAWN[name]
 
     crossed = [
@@ -185,7 +187,7 @@ def test_no_line_runs_through_a_label(name):
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_no_line_runs_through_a_box(name):
+def test_host_diagram_lines_do_not_cross_boxes(name):
     """A line may end at the edge of a box but must not enter the box."""
     picture = DRAWN[name]
     boxes = [b for g in picture.groups for b in g.boxes if b.kind != "port"]
@@ -204,11 +206,11 @@ def test_no_line_runs_through_a_box(name):
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_the_diagram_fits_a_page_without_becoming_small(name):
+def test_host_diagram_is_at_most_1000_pixels_wide(name):
     assert DRAWN[name].width <= 1000
 
 
-def test_uprights_of_different_nets_never_lie_on_each_other():
+def test_host_diagram_vertical_lines_do_not_overlap():
     links = next(g for g in picture_of(tangled()).groups if g.kind == "links")
     uprights = [line for line in links.lines if line.x1 == line.x2]
 
@@ -222,7 +224,7 @@ def test_uprights_of_different_nets_never_lie_on_each_other():
     assert shared == []
 
 
-def test_what_lies_between_stands_in_columns():
+def test_host_diagram_shows_networks_teams_nics_and_switches():
     plan = many_nics(3, teamed=2)
 
     picture = picture_of(plan)
@@ -242,7 +244,7 @@ def test_what_lies_between_stands_in_columns():
     assert [group.title for group in picture.groups if group.kind == "bus"] == ["SW0", "SW1", "SW2"]
 
 
-def test_every_port_has_its_dot_on_the_line_of_its_switch():
+def test_switch_line_has_one_dot_per_connected_nic():
     picture = picture_of(many_nics(6))
 
     dots = {g.title: len(g.dots) for g in picture.groups if g.kind == "bus"}
@@ -258,13 +260,13 @@ def test_every_port_has_its_dot_on_the_line_of_its_switch():
         ({}, "switch not set"),
     ],
 )
-def test_a_port_ends_in_a_switch_a_cable_or_nowhere_yet(values, end):
+def test_nic_connects_to_switch_direct_cable_or_not_set_placeholder(values, end):
     picture = picture_of(a_plan(a_node(nics=(a_nic(**values),)), switches=(a_switch(),)))
 
     assert [group.title for group in picture.groups if group.kind == "bus"] == [end]
 
 
-def test_identical_nodes_share_one_diagram_with_all_their_addresses():
+def test_identical_nodes_share_one_diagram_with_address_range():
     def node(name, last, **values):
         meets = (an_interface("LAN", "NIC1", f"10.0.0.{last}"),)
         return a_node(name, nics=(a_nic(**values),), interfaces=meets)
@@ -286,7 +288,7 @@ def test_identical_nodes_share_one_diagram_with_all_their_addresses():
     ]
 
 
-def test_hbas_show_the_array_ports_that_they_reach():
+def test_host_diagram_shows_array_ports_reachable_from_each_hba():
     hbas = (an_hba("FC1", switch="A"), an_hba("FC2", switch="B"))
     switches = [a_switch(name, kind="fibre_channel", fabric=name) for name in ("A", "B")]
     ports = (ArrayPort(name="P1", switch="A"), ArrayPort(name="P2", switch="B"))
@@ -308,7 +310,7 @@ def test_hbas_show_the_array_ports_that_they_reach():
     ]
 
 
-def test_a_network_for_vms_alone_stands_over_its_virtual_switch():
+def test_vm_only_network_is_shown_without_host_ip_address():
     vm = a_vm(nics=(a_vm_nic(virtual_switch="VSW", vlan=7),))
     plan = a_plan(
         a_node(nics=(a_nic(),)),
@@ -320,11 +322,11 @@ def test_a_network_for_vms_alone_stands_over_its_virtual_switch():
     assert texts(picture_of(plan), "meet") == [["VMs", "Guests (VLAN 7) \u00b7 no host IP address"]]
 
 
-def test_a_node_without_ports_and_networks_has_no_diagram():
+def test_node_without_ports_or_networks_has_no_host_diagram():
     assert picture_of(a_plan(a_node())) is None
 
 
-def test_description_says_what_the_diagram_shows():
+def test_host_description_lists_nic_cabling_and_network_paths():
     plan = many_nics(2)
 
     description = picture_of(plan).description
@@ -336,7 +338,7 @@ def test_description_says_what_the_diagram_shows():
     )
 
 
-def test_names_are_cut_only_where_they_do_not_fit():
+def test_short_names_are_not_truncated_and_titles_keep_long_names():
     picture = picture_of(many_nics(2))
     long = picture_of(many_nics(2, long="W" * 80))
 

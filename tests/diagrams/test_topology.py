@@ -24,7 +24,7 @@ BUILDERS = {"ethernet": ethernet_diagram, "storage": storage_diagram}
 
 def two_fabrics():
     switches = [a_switch(f"FC-{each}", kind="fibre_channel", fabric=each) for each in "AB"]
-    hbas = tuple(an_hba(f"FC{at}", switch=f"FC-{each}") for at, each in enumerate("AB", 1))
+    hbas = tuple(an_hba(f"FC{number}", switch=f"FC-{each}") for number, each in enumerate("AB", 1))
     ports = tuple(
         ArrayPort(name=f"{controller}-{each}", controller=controller, switch=f"FC-{each}")
         for controller in "12"
@@ -38,7 +38,7 @@ def names(rails):
     return [rail.name for rail in rails]
 
 
-def test_two_fabrics_lie_on_both_sides_of_the_nodes():
+def test_two_fabrics_are_drawn_above_and_below_nodes():
     topology = storage_topology(two_fabrics())
 
     assert (names(topology.above), names(topology.below)) == (["FC-A"], ["FC-B"])
@@ -50,14 +50,14 @@ def test_two_fabrics_lie_on_both_sides_of_the_nodes():
     assert [cell.name for cell in topology.stands[-1].cells] == ["Controller 1", "Controller 2"]
 
 
-def test_words_tell_each_way_once():
+def test_storage_description_groups_identically_cabled_nodes():
     assert storage_diagram(two_fabrics()).description == (
         "HV01, HV02: FC1 in FC-A, FC2 in FC-B, 4 paths. "
         "SAN01: 1-A in FC-A, 1-B in FC-B, 2-A in FC-A, 2-B in FC-B."
     )
 
 
-def test_stacked_switches_are_joined():
+def test_stacked_switches_are_joined_by_one_stack_link():
     nics = (a_nic("A", switch="SW1"), a_nic("B", switch="SW2"))
     switches = (a_switch("SW1", stacked_with="SW2"), a_switch("SW2", stacked_with="SW1"))
 
@@ -68,7 +68,7 @@ def test_stacked_switches_are_joined():
     ]
 
 
-def test_links_to_another_site_are_named():
+def test_switch_note_names_connected_switch_in_other_site():
     switches = (a_switch("A", site="East", connected_to=("B",)), a_switch("B", site="West"))
     nodes = [a_node(f"HV{each}", nics=(a_nic(switch=each),)) for each in "AB"]
 
@@ -77,7 +77,7 @@ def test_links_to_another_site_are_named():
     assert [rail.note for rail in topology.rails] == ["connected to B", "connected to A"]
 
 
-def test_a_port_ends_in_a_switch_a_cable_or_nowhere_yet():
+def test_nic_connects_to_switch_direct_cable_or_not_set_placeholder():
     nics = (
         a_nic("A", switch="SW1", switch_port="7"),
         a_nic("B", switch_port="HV02 B"),
@@ -95,7 +95,7 @@ def test_a_port_ends_in_a_switch_a_cable_or_nowhere_yet():
     ]
 
 
-def test_an_array_port_shows_its_switch_port():
+def test_array_port_is_labeled_with_its_switch_port():
     array = an_array(ports=(ArrayPort(name="P1", switch="SW1", switch_port="48"),))
     plan = a_plan(switches=(a_switch(),), storage=Storage(type="iscsi", arrays=(array,)))
 
@@ -104,7 +104,7 @@ def test_an_array_port_shows_its_switch_port():
     assert [(plug.name, plug.mark) for plug in stand.plugs] == [("P1", "48")]
 
 
-def test_switch_ports_of_two_controllers_are_whole():
+def test_switch_port_labels_of_two_controllers_are_not_truncated():
     ports = tuple(
         ArrayPort(name="P", controller=each, switch="SW1", switch_port=f"1/1/2{each}")
         for each in "34"
@@ -117,20 +117,20 @@ def test_switch_ports_of_two_controllers_are_whole():
     assert [text for text in texts if text.startswith("1/")] == ["1/1/23", "1/1/24"]
 
 
-def test_many_identical_nodes_are_one_box():
+def test_seventeen_identical_nodes_collapse_into_one_box():
     first = two_fabrics().nodes[0]
-    many = tuple(replace(first, name=f"HV{at:02}") for at in range(1, 18))
+    many = tuple(replace(first, name=f"HV{number:02}") for number in range(1, 18))
 
     topology = storage_topology(replace(two_fabrics(), nodes=many))
 
     assert [stand.name for stand in topology.stands] == ["HV01 to HV17", "SAN01"]
 
 
-def test_the_pool_lies_below_the_nodes_and_the_switches_above():
+def test_s2d_diagram_shows_switches_above_nodes_and_pool_below():
     drives = (Drive(name="D", media="nvme", count=4, size_gib=1024.0),)
     nics = (a_nic("SMB1", switch="SW1"), a_nic("SMB2", switch="SW2"))
     meets = (an_interface("S1", "SMB1"), an_interface("S2", "SMB2"))
-    nodes = [a_node(f"HV{at}", drives=drives, nics=nics, interfaces=meets) for at in (1, 2)]
+    nodes = [a_node(f"HV{number}", drives=drives, nics=nics, interfaces=meets) for number in (1, 2)]
     plan = a_plan(
         *nodes,
         networks=(a_network("S1", "smb"), a_network("S2", "smb")),
@@ -144,5 +144,5 @@ def test_the_pool_lies_below_the_nodes_and_the_switches_above():
 
 
 @pytest.mark.parametrize("kind", BUILDERS)
-def test_without_ports_there_is_no_diagram(kind):
+def test_plan_without_ports_has_no_cabling_diagram(kind):
     assert BUILDERS[kind](a_plan(a_node())) is None

@@ -89,8 +89,8 @@ class _Filling:
         self.texts = texts
         self.turn = cycle(texts)
 
-    def text(self, most):
-        return next(self.turn)[:most]
+    def text(self, max_length):
+        return next(self.turn)[:max_length]
 
     def name(self, old):
         """Append a test string to ``old``, choosing the same string regardless of case."""
@@ -109,8 +109,8 @@ def _part(part, filling):
             changes[key] = tuple(_part(each, filling) for each in value)
         elif ref_of(annotation):
             changes[key] = _each(value, filling.name)
-        elif (most := _room(annotation)) is not None:
-            changes[key] = _written(key, value, annotation, most, filling)
+        elif (max_length := _room(annotation)) is not None:
+            changes[key] = _written(key, value, annotation, max_length, filling)
     return replace(part, **changes)
 
 
@@ -120,12 +120,12 @@ def _each(value, change):
     return None if value is None else change(value)
 
 
-def _written(key, value, annotation, most, filling):
+def _written(key, value, annotation, max_length, filling):
     if key == "name" and value is not None:
         return filling.name(value)
     if get_origin(annotation) is tuple:
-        return (filling.text(most),)
-    return filling.text(most)
+        return (filling.text(max_length),)
+    return filling.text(max_length)
 
 
 def _room(annotation):

@@ -99,18 +99,18 @@ def _opened(holder, page, operands):
 
 
 def _text(shown, font, page, found):
-    width, letters = font
+    width, text_by_code = font
     strings = [shown] if isinstance(shown, pikepdf.String) else shown
     text = ""
     for string in strings:
         if not isinstance(string, pikepdf.String):
             continue
         codes = bytes(string)
-        for at in range(0, len(codes), width):
-            code = int.from_bytes(codes[at : at + width], "big")
-            if not letters.get(code, "").strip("\0\ufffe\uffff"):
+        for offset in range(0, len(codes), width):
+            code = int.from_bytes(codes[offset : offset + width], "big")
+            if not text_by_code.get(code, "").strip("\0\ufffe\uffff"):
                 found.unreadable.add(f"page {page + 1}: code {code:#x}")
-            text += letters.get(code, "")
+            text += text_by_code.get(code, "")
     return text
 
 
@@ -124,17 +124,17 @@ def _font(font, known):
 
 
 def _letters(cmap):
-    letters = {}
+    text_by_code = {}
     for block in re.findall(rb"beginbfchar(.*?)endbfchar", cmap, re.DOTALL):
         codes = HEX.findall(block)
         for code, text in zip(codes[::2], codes[1::2], strict=True):
-            letters[int(code, 16)] = _utf16(text)
+            text_by_code[int(code, 16)] = _utf16(text)
     for block in re.findall(rb"beginbfrange(.*?)endbfrange", cmap, re.DOTALL):
         codes = HEX.findall(block)
         for first, last, text in zip(codes[::3], codes[1::3], codes[2::3], strict=True):
             for step in range(int(last, 16) - int(first, 16) + 1):
-                letters[int(first, 16) + step] = chr(ord(_utf16(text)) + step)
-    return letters
+                text_by_code[int(first, 16) + step] = chr(ord(_utf16(text)) + step)
+    return text_by_code
 
 
 def _utf16(digits):

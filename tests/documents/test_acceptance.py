@@ -21,7 +21,7 @@ def facts_of(plan):
     return {fact for group in checklist(plan) for line in group.lines for fact in line.facts}
 
 
-def test_every_line_rests_on_facts_that_exist_and_hold_for_its_versions():
+def test_acceptance_tests_cite_facts_valid_for_their_versions():
     known = facts()
 
     wrong = [
@@ -41,7 +41,7 @@ def test_every_line_rests_on_facts_that_exist_and_hold_for_its_versions():
 
 @pytest.mark.parametrize("version", VERSIONS)
 @pytest.mark.parametrize("kind", KINDS)
-def test_no_plan_has_the_same_line_twice(version, kind):
+def test_acceptance_checklist_has_no_duplicate_lines(version, kind):
     plan = storage(
         a_plan(windows_server=version), type=kind, volumes=(a_volume(), a_volume("D", purpose=None))
     )
@@ -64,14 +64,14 @@ def test_no_plan_has_the_same_line_twice(version, kind):
         ("s2d-4node-2022", {"S2D-10", "S2D-27", "CSV-20"}, {"STO-ISCSI-10", "STO-FC-04", "STO-08"}),
     ],
 )
-def test_lines_follow_version_and_storage(name, has, lacks):
+def test_acceptance_checklist_depends_on_version_and_storage_type(name, has, lacks):
     found = facts_of(example(name))
 
     assert has <= found
     assert found.isdisjoint(lacks)
 
 
-def test_every_test_can_be_done_after_the_build():
+def test_acceptance_checklist_has_no_pre_installation_checks():
     """Checks that must happen earlier belong in the corresponding build step."""
     early = [line.do for line in ALL if re.search(r"before you (install|create)", line.do, re.I)]
 
@@ -79,13 +79,13 @@ def test_every_test_can_be_done_after_the_build():
 
 
 @pytest.mark.parametrize(("mtu", "count"), [(1500, 0), (9000, 1)])
-def test_full_frames_are_tried_where_they_are_large(mtu, count):
+def test_checklist_includes_jumbo_frame_test_only_for_large_mtu(mtu, count):
     plan = a_plan(networks=(a_network(mtu=mtu),))
 
     assert len([line for line in lines(plan) if "unfragmented" in line]) == count
 
 
-def test_teams_are_pulled_apart():
+def test_checklist_includes_cable_pull_test_only_with_nic_teams():
     plan = a_plan(teams=(NicTeam(name="T"),))
     line = "Unplug one cable of each team while a ping runs, reconnect it, then unplug the next."
 
@@ -94,15 +94,15 @@ def test_teams_are_pulled_apart():
 
 
 @pytest.mark.parametrize(("kind", "count"), [("none", 0), ("disk", 1), (None, 1)])
-def test_the_witness_is_taken_away_where_there_is_one(kind, count):
+def test_checklist_includes_witness_test_unless_witness_is_none(kind, count):
     plan = a_plan(quorum=Quorum(witness=Witness(type=kind)))
 
     assert lines(plan).count("Disconnect the quorum witness.") == count
 
 
-def test_a_mixed_cluster_is_tested_as_its_oldest_node():
+def test_mixed_version_cluster_uses_checklist_of_oldest_node():
     mixed = a_plan(a_node(windows_server="2008r2"), a_node("HV02"), windows_server="2019")
-    whole = dataclasses.replace(mixed, nodes=(a_node(), a_node("HV02")))
+    upgraded = dataclasses.replace(mixed, nodes=(a_node(), a_node("HV02")))
 
     assert "CERT-13" not in facts_of(mixed)
-    assert "CERT-13" in facts_of(whole)
+    assert "CERT-13" in facts_of(upgraded)

@@ -16,7 +16,7 @@ def failover_test(plan, start):
     return found
 
 
-def test_the_cluster_of_the_article():
+def test_failover_tests_cover_component_types_and_skip_fatal_switch():
     plan = example("article-3nic-iscsi")
 
     assert [(each.kind, each.also) for each in choose_failover_tests(plan).tests] == [
@@ -32,7 +32,7 @@ def test_the_cluster_of_the_article():
     assert choose_failover_tests(plan).stopping == ("SW-STO",)
 
 
-def test_a_cable_to_the_storage():
+def test_storage_cable_test_expects_remaining_paths_and_no_vm_impact():
     found = failover_test(example("iscsi-6node-2022"), "Unplug the cable of iSCSI-A")
 
     assert found.do == "Unplug the cable of iSCSI-A of CHV-N01 (SW-SAN-A, port 1/1/1)."
@@ -44,7 +44,7 @@ def test_a_cable_to_the_storage():
     )
 
 
-def test_a_node_with_its_vms():
+def test_node_failure_test_lists_votes_and_restarted_vms():
     plan = example("article-3nic-iscsi")
     found = failover_test(plan, "Unplug all power cables of HV01")
     failure = simulate_failure(plan, parse_components(plan, "node:HV01"))
@@ -56,14 +56,14 @@ def test_a_node_with_its_vms():
     assert sorted(failure.restarted) == ["APP02", "AV01", "DC02", "FS01", "SQL01", "WEB02"]
 
 
-def test_a_line_whose_failure_leaves_the_choice_to_the_cluster():
+def test_site_link_test_expects_majority_side_to_keep_running():
     found = failover_test(example("fc-8node-2025"), "Disconnect site link A-B")
 
     assert "The side that gets the majority keeps running" in " ".join(found.expect)
 
 
 @pytest.mark.parametrize("file", sorted(EXAMPLES.glob("*.json")), ids=lambda file: file.stem)
-def test_no_trial_stops_the_cluster_and_none_is_told_twice(file):
+def test_failover_tests_are_unique_and_never_stop_cluster(file):
     plan = plan_json.loads(file.read_bytes())
     found = choose_failover_tests(plan)
 
@@ -72,12 +72,12 @@ def test_no_trial_stops_the_cluster_and_none_is_told_twice(file):
         assert not any(part in each.do for each in found.tests if each.kind == "switch")
 
 
-def test_votes_are_not_told_while_the_witness_is_open():
+def test_failover_test_asks_for_witness_when_type_is_not_set():
     plan = example("article-3nic-iscsi")
     plan = replace(plan, quorum=Quorum(witness=Witness(type=None)))
 
     assert "Set the quorum witness" in " ".join(choose_failover_tests(plan).tests[0].expect)
 
 
-def test_a_plan_of_nothing_has_no_trials():
+def test_empty_plan_has_no_failover_tests():
     assert choose_failover_tests(a_plan()).tests == ()

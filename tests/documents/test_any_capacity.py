@@ -32,10 +32,10 @@ def told(plan):
 
 
 @for_any(st.tuples(BENT), few=25, many=600)
-def test_capacity_of_real_plans_with_odd_values_is_told(drawn):
+def test_capacity_calculation_handles_real_plans_with_unusual_values(drawn):
     told(*drawn)
 
 
 @for_any(st.tuples(INVENTED), few=15, many=400)
-def test_capacity_of_every_plan_is_told(drawn):
+def test_capacity_calculation_handles_any_generated_plan(drawn):
     told(*drawn)

@@ -34,10 +34,10 @@ def assert_whole(plan):
 
 
 @for_any(BENT, few=15, many=600)
-def test_real_plans_with_odd_values_have_a_kit(plan):
+def test_build_kit_is_generated_for_real_plans_with_unusual_values(plan):
     assert_whole(plan)
 
 
 @for_any(INVENTED, few=10, many=400)
-def test_every_plan_has_a_kit(plan):
+def test_build_kit_is_generated_for_any_plan(plan):
     assert_whole(plan)

@@ -26,12 +26,12 @@ def chapter(status, result=None):
     return next((each.body for each in sections if each.title == TITLE), None)
 
 
-def test_only_a_release_as_built_tells_of_the_running_cluster():
+def test_as_built_chapter_appears_only_in_as_built_release():
     assert chapter("For implementation") is None
     assert "not compared" in chapter("As built")[0].text
 
 
-def test_it_lists_deviations_and_hardware():
+def test_as_built_chapter_lists_deviations_and_hardware():
     report = report_of(set_with_iscsi())
     without_witness(report)
     read = read_cluster_report(plan_json.canonical_text(report).encode())
@@ -41,5 +41,5 @@ def test_it_lists_deviations_and_hardware():
     assert "1 deviation" in lead.text
     assert "20 May 2026" in lead.text
     assert [row[1].text for row in deviations.rows] == ["The cluster has no quorum witness."]
-    nodes = [hardware.rows[at][0].text for at in sorted(hardware.groups)]
+    nodes = [hardware.rows[row_index][0].text for row_index in sorted(hardware.groups)]
     assert nodes == [node.name for node in set_with_iscsi().nodes]

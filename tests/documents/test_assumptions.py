@@ -47,7 +47,7 @@ def rows_of(plan):
 
 
 @pytest.mark.slow
-def test_a_proposal_says_so_and_starts_with_what_is_to_be_confirmed(derived):
+def test_plan_with_assumptions_is_proposal_listing_values_to_confirm(derived):
     html = html_of(derived)
 
     assert document_of(derived).kind == "Proposal"
@@ -56,7 +56,7 @@ def test_a_proposal_says_so_and_starts_with_what_is_to_be_confirmed(derived):
     assert "Full speed" not in html
 
 
-def test_a_proposal_is_checked_without_the_questions_of_later_stages(derived):
+def test_proposal_verdict_ignores_questions_of_later_stages(derived):
     assert check(derived).verdict == "incomplete"
 
     cover = document_of(derived).cover
@@ -67,7 +67,7 @@ def test_a_proposal_is_checked_without_the_questions_of_later_stages(derived):
     )
 
 
-def test_every_page_of_a_released_proposal_says_what_it_is(derived):
+def test_released_proposal_shows_stage_in_status_and_footer(derived):
     document = document_of(derived, ISSUED)
 
     assert ("Status", "For construction, proposal stage") in document.facts
@@ -75,14 +75,14 @@ def test_every_page_of_a_released_proposal_says_what_it_is(derived):
 
 
 @pytest.mark.parametrize(("stage", "verdict"), [("proposal", "supported"), ("build", "incomplete")])
-def test_a_plan_of_the_database_is_checked_for_its_stage(derived, stage, verdict):
+def test_cover_verdict_depends_on_plan_stage(derived, stage, verdict):
     document = document_of(derived, replace(ISSUED, stage=stage))
 
     assert document.cover.verdict == verdict
     assert ("proposal stage" in document.footer) is (stage == "proposal")
 
 
-def test_a_proposal_whose_hardware_was_looked_up_says_what_can_wait():
+def test_proposal_cover_says_open_questions_can_wait_until_order():
     plan = example("article-fc")
     nodes = tuple(replace(node, update_level=None) for node in plan.nodes)
 
@@ -92,7 +92,7 @@ def test_a_proposal_whose_hardware_was_looked_up_says_what_can_wait():
     assert "can wait until the order" in cover.text
 
 
-def test_a_confirmed_plan_is_no_proposal(derived):
+def test_plan_with_confirmed_assumptions_is_no_longer_proposal(derived):
     places = [place for place, each in assumed_places(derived).items() if each is not POWER]
     confirmed = confirm(derived, places)
     assert confirmed.assumed == (POWER,)
@@ -101,8 +101,8 @@ def test_a_confirmed_plan_is_no_proposal(derived):
     assert document_of(confirmed).cover.verdict == "incomplete"
 
 
-def test_one_value_in_many_places_is_one_row_with_their_range():
-    nodes = [a_node(f"HV{at:02}", memory_gib=384) for at in range(1, 17)]
+def test_assumption_shared_by_nodes_is_one_row_with_name_range():
+    nodes = [a_node(f"HV{number:02}", memory_gib=384) for number in range(1, 17)]
 
     found = rows_of(a_plan(*nodes, client=Client(name="Contoso"), assumed=(MEMORY,)))
 
@@ -110,7 +110,7 @@ def test_one_value_in_many_places_is_one_row_with_their_range():
     assert found == {"To confirm with the hardware order": [row]}
 
 
-def test_other_values_stand_with_the_names_that_have_them():
+def test_differing_assumed_values_are_listed_with_object_names():
     networks = tuple(a_network(name, vlan=vlan) for name, vlan in (("LAN", 0), ("SAN", 13)))
 
     found = rows_of(a_plan(networks=networks, assumed=(VLAN,)))
@@ -119,16 +119,16 @@ def test_other_values_stand_with_the_names_that_have_them():
     assert values == "VLAN: 0 (LAN); 13 (SAN)"
 
 
-def test_addresses_of_many_nodes_are_ranges_by_network():
+def test_assumed_ip_addresses_are_shown_as_ranges_per_network():
     nodes = [
         a_node(
-            f"HV{at}",
+            f"HV{number}",
             interfaces=tuple(
-                an_interface(name, address=f"10.0.{net}.{at}")
+                an_interface(name, address=f"10.0.{net}.{number}")
                 for net, name in enumerate(("LAN", "SAN"))
             ),
         )
-        for at in range(1, 10)
+        for number in range(1, 10)
     ]
     address = Assumption(field="nodes/*/interfaces/*/address", reason="In turn", sort="client")
 
@@ -138,7 +138,7 @@ def test_addresses_of_many_nodes_are_ranges_by_network():
     assert values == "IP address: 10.0.0.1 to 10.0.0.9 (LAN); 10.0.1.1 to 10.0.1.9 (SAN)"
 
 
-def test_places_that_were_confirmed_are_not_told():
+def test_confirmed_values_are_excluded_from_assumption_table():
     node = a_node(nics=(a_nic("NIC1", speed_gbps=25), a_nic("NIC2", speed_gbps=25)))
     other = replace(node, name="HV02")
     speed = Assumption(field="nodes/*/nics/*/speed_gbps", sort="order")
@@ -149,7 +149,7 @@ def test_places_that_were_confirmed_are_not_told():
     assert where == "NICs of nodes\nHV01, HV02: 3 places"
 
 
-def test_a_list_or_a_whole_part_can_be_assumed():
+def test_assumption_can_cover_entire_list_or_section():
     assumed = tuple(Assumption(field=field, sort="client") for field in ("nodes", "host"))
     plan = replace(example("article-fc"), assumed=assumed)
 
@@ -159,7 +159,7 @@ def test_a_list_or_a_whole_part_can_be_assumed():
     assert "\nHost settings: " in values
 
 
-def test_very_many_assumptions_keep_the_column_for_who_confirms_them():
+def test_long_assumption_tables_keep_confirmed_by_column():
     of_plan = ["/".join(leaf.path) for leaf in leaves(Plan)]
     of_nodes = ["/".join(("nodes", "*", *leaf.path)) for leaf in leaves(Node)]
     assumed = tuple(

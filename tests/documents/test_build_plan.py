@@ -48,7 +48,7 @@ def filled(pdf):
     "name",
     [pytest.param(each, marks=() if each in QUICK else pytest.mark.very_slow) for each in NAMES],
 )
-def test_a_build_plan_is_short_and_says_only_once_what_is_open(drawn, name):
+def test_build_plan_pdf_is_compact_and_lists_open_points_once(drawn, name):
     nodes = len(example(name).nodes)
     reader = pypdf.PdfReader(io.BytesIO(drawn(name)))
     texts = [" ".join(page.extract_text().split()) for page in reader.pages]
@@ -60,19 +60,19 @@ def test_a_build_plan_is_short_and_says_only_once_what_is_open(drawn, name):
     assert "Contents" in texts[1] + texts[2][:100]  # follows the one-page summary
     assert ["Handover" in each for each in texts if "Place and date" in each] == [True]
     open_page = starts.get("Open points")
-    for words in ("not set", "not decided", "does not apply"):
-        found = [at for at, text in enumerate(texts) if words in text.lower()]
-        assert found in ([], [open_page]), words
+    for phrase in ("not set", "not decided", "does not apply"):
+        found = [page_index for page_index, text in enumerate(texts) if phrase in text.lower()]
+        assert found in ([], [open_page]), phrase
 
 
 @pytest.mark.very_slow
-def test_sixteen_nodes_take_a_few_pages_more():
+def test_sixteen_node_build_plan_has_at_most_45_pages():
     reader = pypdf.PdfReader(io.BytesIO(draw_quietly(plan_of(16, 200))))
 
     assert len(reader.pages) <= 45
 
 
-def test_every_section_of_an_empty_plan_says_something():
+def test_build_plan_for_empty_plan_has_no_empty_sections():
     document = build_plan(a_plan(), check(a_plan()), INFO)
 
     assert [each.title for each in document.sections][:2] == ["The plan on a page", "Open points"]
@@ -88,15 +88,15 @@ def titles_without(plan, *left_out):
     return [each.title for each in document.sections]
 
 
-def test_a_chapter_that_was_left_out_is_named_beside_the_contents():
+def test_omitted_chapters_are_listed_in_document_control():
     plan = example("article-fc")
-    whole = titles_without(plan)
+    all_titles = titles_without(plan)
 
     short = build_plan(plan, check(plan), replace(INFO, left_out=("steps", "storage")))
     control = replace(short, sections=(Section("1", "Control", short.cover.control),))
 
     assert titles_without(plan, "steps", "storage") == [
-        each for each in whole if each not in ("Storage", "Build steps")
+        each for each in all_titles if each not in ("Storage", "Build steps")
     ]
     beside = Html(document_html(control)).text
     assert "Left out of this document Storage; Build steps." in " ".join(beside.split())
@@ -113,23 +113,23 @@ def chapter_texts(plan, *left_out):
 
 
 @pytest.mark.slow
-def test_ports_and_addresses_are_beside_the_steps_that_need_them():
+def test_ip_addresses_appear_in_build_steps_or_else_in_nodes_chapter():
     plan = example("iscsi-2node-2025")
-    whole = chapter_texts(plan)
+    all_chapters = chapter_texts(plan)
     without_steps = chapter_texts(plan, "steps")
     bmc, management = "10.30.5.21", "10.30.10.21/24"
 
-    steps = whole["Build steps"]
+    steps = all_chapters["Build steps"]
     assert steps.index("Rack and cable the servers") < steps.index(bmc)
     assert steps.index(bmc) < steps.index("Rack and cable the storage")
     assert steps.index("Create the virtual switch") < steps.rindex(management)
-    assert bmc not in whole[CHAPTERS["nodes"]]
-    assert management not in whole[CHAPTERS["nodes"]]
+    assert bmc not in all_chapters[CHAPTERS["nodes"]]
+    assert management not in all_chapters[CHAPTERS["nodes"]]
     assert bmc in without_steps[CHAPTERS["nodes"]]
     assert management in without_steps[CHAPTERS["nodes"]]
 
 
-def test_what_signatures_and_releases_rest_on_is_never_left_out():
+def test_mandatory_chapters_cannot_be_omitted():
     assert titles_without(
         example("article-fc"), *CHAPTERS, "overview", "Operation and handover"
     ) == [
@@ -140,7 +140,7 @@ def test_what_signatures_and_releases_rest_on_is_never_left_out():
     ]
 
 
-def test_a_chapter_that_the_plan_does_not_have_was_not_left_out():
+def test_chapter_absent_from_plan_is_not_listed_as_omitted():
     plan = a_plan()
     assert CHAPTERS["failures"] not in titles_without(plan)
 
@@ -151,7 +151,7 @@ def words_of(plan):
     return " ".join(Html(html_of(plan)).text.split())
 
 
-def test_the_client_signs_off_what_only_a_test_shows():
+def test_only_unverified_requirements_get_sign_off_checkbox():
     plan = example("article-3nic-iscsi")
     demands = (
         Requirement(name="All VMs run", measure="node_failure"),
@@ -168,7 +168,7 @@ def test_the_client_signs_off_what_only_a_test_shows():
     assert "Client requirements" not in words_of(plan)
 
 
-def test_the_cover_says_that_support_of_windows_has_ended():
+def test_cover_warns_when_windows_support_has_ended():
     plan = example("shared-sas-2012")
 
     text = build_plan(plan, check(plan), INFO).cover.text
@@ -179,20 +179,20 @@ def test_the_cover_says_that_support_of_windows_has_ended():
 
 
 @pytest.mark.slow
-def test_what_depends_on_racks_is_not_known_without_them():
+def test_rack_failure_is_reported_unknown_if_node_has_no_rack():
     plan = example("iscsi-6node-2022")
     first, *others = plan.nodes
-    words = "Not known: the loss of a rack"
+    notice = "Not known: the loss of a rack"
 
-    assert words not in words_of(plan)
-    assert words in words_of(replace(plan, nodes=(replace(first, rack=None), *others)))
+    assert notice not in words_of(plan)
+    assert notice in words_of(replace(plan, nodes=(replace(first, rack=None), *others)))
 
 
-def test_memory_of_nodes_that_run_no_vm_is_no_figure():
+def test_build_plan_shows_no_usage_against_zero_capacity():
     assert " of 0" not in words_of(example("broken-everything"))
 
 
-def test_the_client_delivers_nothing_that_a_build_step_makes():
+def test_prerequisites_exclude_items_created_by_build_steps():
     plan = example("iscsi-6node-2022")
     ready = prerequisites(plan)
     built = [step.title for phase in steps(plan) for step in phase.steps]
@@ -205,7 +205,7 @@ def test_the_client_delivers_nothing_that_a_build_step_makes():
 
 
 @pytest.mark.slow
-def test_small_words_fit_their_figures():
+def test_build_plan_uses_correct_plurals_and_no_dangling_phrases():
     plan = quick_start(ANSWERS)
     found = words_of(plan)
 
@@ -217,7 +217,7 @@ def test_small_words_fit_their_figures():
 
 
 @pytest.mark.slow
-def test_pictures_of_a_plan_share_no_id():
+def test_build_plan_html_has_no_duplicate_ids():
     ids = re.findall(r' id="([^"]+)"', html_of(example("fc-8node-2025")))
 
     assert len(ids) == len(set(ids)) > 20
@@ -234,7 +234,7 @@ def test_pictures_of_a_plan_share_no_id():
         ("article-fc", ISSUED, "For construction"),
     ],
 )
-def test_every_page_says_whether_the_document_is_valid(name, info, status):
+def test_document_status_appears_on_cover_and_in_footer(name, info, status):
     plan = example(name)
 
     document = build_plan(plan, check(plan), info)
@@ -244,7 +244,7 @@ def test_every_page_says_whether_the_document_is_valid(name, info, status):
     assert (info.stamp is not None) == ("Fingerprint " in document.footer)
 
 
-def test_a_release_says_how_many_questions_are_open():
+def test_release_shows_open_question_count_on_cover_and_in_footer():
     plan = replace(example("article-fc"), operations=Operations())
     report = check(plan)
     assert (report.verdict, report.question_count > 0) == ("supported", True)
@@ -256,7 +256,7 @@ def test_a_release_says_how_many_questions_are_open():
     assert told in document.footer
 
 
-def test_the_annex_has_every_finding_with_its_source_and_rule():
+def test_annex_lists_every_finding_with_source_and_rule_id():
     plan = example("half-done-2019")
     report = check(plan)
 
@@ -266,20 +266,20 @@ def test_the_annex_has_every_finding_with_its_source_and_rule():
     rules = {each.rule for each in report.findings if each.level != "unknown"}
     assert rules
     for rule in rules:
-        for words in (rule.title, rule.why, rule.remedy, rule.source.title, rule.id):
-            assert words in said.replace("\u00a0", " ")
+        for expected_text in (rule.title, rule.why, rule.remedy, rule.source.title, rule.id):
+            assert expected_text in said.replace("\u00a0", " ")
 
 
-def a_table(*rows, heads=("Name", "Same", "Empty", "Own", "Ready")):
+def a_table(*rows, headers=("Name", "Same", "Empty", "Own", "Ready")):
     kinds = ("text", "text", "text", "text", "check")
     return Table(
         "Things",
-        tuple(Heading(head, 20, kind) for head, kind in zip(heads, kinds, strict=True)),
+        tuple(Heading(header, 20, kind) for header, kind in zip(headers, kinds, strict=True)),
         tuple(tuple(map(TableCell, row, kinds)) for row in rows),
     )
 
 
-def test_columns_that_do_not_tell_rows_apart_go():
+def test_lean_table_drops_empty_and_constant_columns():
     found = lean(a_table(("A", "25 GB", "none", "1", ""), ("B", "25 GB", "", "", "")))
 
     assert [(each.label, each.width) for each in found.headings] == [
@@ -292,22 +292,22 @@ def test_columns_that_do_not_tell_rows_apart_go():
 
 
 @pytest.mark.parametrize(
-    ("names", "heads"),
+    ("names", "headers"),
     [
         (("CHV-N01", "CHV-N02"), ("N01", "N02")),
         (("HV01", "HV02"), ("HV01", "HV02")),
         (("EAST-1", "WEST-1"), ("EAST-1", "WEST-1")),
     ],
 )
-def test_names_above_boxes_are_short(names, heads):
-    assert shortened(names) == heads
+def test_checkbox_headers_drop_common_node_name_prefix(names, headers):
+    assert shortened(names) == headers
 
 
-def test_long_names_are_numbered_above_their_boxes():
+def test_long_node_names_become_numbered_checkbox_headers():
     found = boxes(a_plan(a_node("BERLIN01"), a_node("HAMBURG01")))
 
     assert (found.heads, found.legend) == (("1", "2"), "The boxes: 1 BERLIN01, 2 HAMBURG01.")
-    assert boxes(a_plan(*(a_node(f"HV{at}") for at in range(9)))).heads == ("Done",)
+    assert boxes(a_plan(*(a_node(f"HV{index}") for index in range(9)))).heads == ("Done",)
 
 
 def plain_text(name):
@@ -315,7 +315,7 @@ def plain_text(name):
 
 
 @pytest.mark.slow
-def test_a_failure_that_is_not_tested_has_no_general_test_either():
+def test_skipped_failure_tests_have_no_generic_acceptance_test():
     """Losing the lab's only switch or its only power feed would stop the cluster."""
     lab, draft = plain_text("article-2nic-lab"), plain_text("half-done-2019")
 
@@ -328,7 +328,7 @@ def test_a_failure_that_is_not_tested_has_no_general_test_either():
 
 
 @pytest.mark.slow
-def test_what_a_failure_test_waits_for_is_an_open_point():
+def test_values_missing_for_failure_test_are_listed_as_open_points():
     found = plain_text("two-sites-2019")
 
     assert "Not tested before the open points are answered: power feed A" in found
@@ -336,7 +336,7 @@ def test_what_a_failure_test_waits_for_is_an_open_point():
 
 
 @pytest.mark.slow
-def test_words_are_not_said_twice_and_names_keep_their_capital():
+def test_build_plan_avoids_doubled_words_and_keeps_capitalization():
     cards = Html(html_of(quick_start(ANSWERS | {"storage": "FC, 40 TB"}))).text
     assert "Card 1, Card 2, HBA card 1 or HBA card 2 of any node" in cards
     assert "card Card" not in cards
@@ -348,7 +348,7 @@ def test_words_are_not_said_twice_and_names_keep_their_capital():
 
 
 @pytest.mark.slow
-def test_a_few_open_points_have_no_page_of_their_own():
+def test_few_open_points_are_merged_into_prerequisites_chapter():
     titles = {
         name: [
             each.title for each in build_plan(example(name), check(example(name)), INFO).sections

@@ -25,10 +25,18 @@ TASKS = [task for phase in step_progress(PLAN, ()) for task in phase.tasks]
 ON_NODES = next(task for task in TASKS if task.nodes and task.script)
 
 
-def attempt(task, node=FIRST, result="done", at="2026-12-21T08:15:00", message=""):
-    ended = f"{at[:14]}59:00"
+def attempt(task, node=FIRST, result="done", timestamp="2026-12-21T08:15:00", message=""):
+    ended = f"{timestamp[:14]}59:00"
     return Attempt(
-        task.number, task.title, task.script, node, at, ended, result, message, "CONTOSO\\ann"
+        task.number,
+        task.title,
+        task.script,
+        node,
+        timestamp,
+        ended,
+        result,
+        message,
+        "CONTOSO\\ann",
     )
 
 
@@ -45,7 +53,7 @@ def ticked(title, text, *attempts):
     return [(cell.kind, cell.text) for cell in row[-len(PLAN.nodes) :]]
 
 
-def test_boxes_are_ticked_with_the_day_where_there_is_a_record():
+def test_completed_step_is_checked_with_date_and_failed_step_is_not():
     failed = attempt(ON_NODES, SECOND, "failed")
 
     assert ticked("Build steps", ON_NODES.title, attempt(ON_NODES), failed) == [
@@ -54,7 +62,7 @@ def test_boxes_are_ticked_with_the_day_where_there_is_a_record():
     ]
 
 
-def test_acceptance_tests_are_ticked():
+def test_completed_acceptance_tests_are_checked_with_date():
     task = acceptance_progress(PLAN, ())[0].tasks[0]
     nodes = task.nodes or (ONCE,)
 
@@ -64,16 +72,16 @@ def test_acceptance_tests_are_ticked():
     assert ("check", "") not in boxes
 
 
-def test_the_record_lists_failed_attempts_and_joins_nodes():
+def test_build_record_lists_failed_attempts_and_merges_nodes():
     failed = attempt(ON_NODES, result="failed", message="No such adapter")
     later = "2026-12-22T09:00:00"
 
     _, table = section(
         "Record of the build",
         failed,
-        attempt(ON_NODES, at="2026-12-21T08:20:00"),
-        attempt(ON_NODES, SECOND, at="2026-12-21T08:30:00", message="Renamed 4 adapters"),
-        attempt(TASKS[-1], at=later),
+        attempt(ON_NODES, timestamp="2026-12-21T08:20:00"),
+        attempt(ON_NODES, SECOND, timestamp="2026-12-21T08:30:00", message="Renamed 4 adapters"),
+        attempt(TASKS[-1], timestamp=later),
     )
 
     rows = [[cell.text for cell in row] for row in table.rows]
@@ -83,11 +91,11 @@ def test_the_record_lists_failed_attempts_and_joins_nodes():
     assert rows[2] == ["08:20\u201308:59", step, f"{FIRST}, {SECOND}", "Done", "CONTOSO\\ann"]
 
 
-def test_a_plan_that_nobody_built_has_no_record():
+def test_plan_without_attempts_has_no_build_record():
     assert section("Record of the build") is None
 
 
-def test_the_info_comes_back_from_json():
+def test_document_info_with_attempts_survives_json_round_trip():
     info = replace(INFO, attempts=(attempt(ON_NODES),))
 
     again = DocumentInfo(**{**info.as_json(), "attempts": [list(info.attempts[0])]})
@@ -96,11 +104,11 @@ def test_the_info_comes_back_from_json():
 
 
 @pytest.mark.slow
-def test_word_has_the_ticks():
-    whole = build_plan(PLAN, check(PLAN), replace(INFO, attempts=(attempt(ON_NODES),)))
-    steps = tuple(each for each in whole.sections if each.title == "Build steps")
+def test_word_export_shows_checkmarks_for_completed_steps():
+    full_document = build_plan(PLAN, check(PLAN), replace(INFO, attempts=(attempt(ON_NODES),)))
+    steps = tuple(each for each in full_document.sections if each.title == "Build steps")
 
-    data = write_word(replace(whole, sections=steps, cover=None), lambda *_: [])
+    data = write_word(replace(full_document, sections=steps, cover=None), lambda *_: [])
 
     assert word_text(data).count("\u2611 21 Dec") == 1
 
@@ -116,7 +124,7 @@ def test_word_has_the_ticks():
         (("5.3", "Another step", ""), None),
     ],
 )
-def test_a_step_is_found_by_its_title_after_its_number_changed(recorded, number):
+def test_renumbered_step_is_matched_by_title_or_script(recorded, number):
     tasks = [
         Task("5.3", "Compare the nodes", "05.3-Compare-nodes.ps1", ()),
         Task("8.2", "Compare the nodes", "08.2-Compare-nodes.ps1", ()),
@@ -129,7 +137,7 @@ def test_a_step_is_found_by_its_title_after_its_number_changed(recorded, number)
     assert (found and found.number) == number
 
 
-def test_a_skipped_step_is_neither_done_nor_next():
+def test_skipped_step_counts_as_neither_done_nor_next():
     skipped = attempt(TASKS[0], result="skipped")
 
     state = build_state(step_progress(PLAN, [skipped]))

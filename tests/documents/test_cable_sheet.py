@@ -15,19 +15,19 @@ def rows(plan):
     ]
 
 
-def test_cables_are_listed_from_the_top_of_each_rack():
+def test_cables_are_sorted_from_top_to_bottom_of_each_rack():
     found = rows(DESIGNS["sixteen_nodes_2022"]())
 
     devices = list(dict.fromkeys(row["Device"] for row in found))
-    first = [f"FRA-HV{at:02}" for at in range(8, 0, -1)]
-    second = [f"FRA-HV{at:02}" for at in range(16, 8, -1)]
+    first = [f"FRA-HV{number:02}" for number in range(8, 0, -1)]
+    second = [f"FRA-HV{number:02}" for number in range(16, 8, -1)]
     assert devices == ["LAN-1", *first, "SAN-FRA", *second]
     assert [row["Port"] for row in found[1:6]] == ["LAN-1", "LAN-2", "iSCSI-1", "iSCSI-2", "BMC"]
     assert found[1]["Rack and unit"] == "R1 U16 > R1 U42"
     assert all(row["Length m"] for row in found)
 
 
-def test_a_port_with_many_networks_has_their_vlans():
+def test_trunk_port_row_lists_tagged_vlans_and_jumbo_mtu():
     plan = example("fc-8node-2025")
     jumbo = tuple(replace(n, mtu=9014 if n.vlan == 303 else 1500) for n in plan.networks)
 
@@ -37,7 +37,7 @@ def test_a_port_with_many_networks_has_their_vlans():
     assert large[0]["Networks"] == "tagged: 301 to 303, 310, 320 (MTU\u00a09014)"
 
 
-def test_a_bmc_without_a_switch_has_a_row_to_fill_in():
+def test_bmc_without_switch_gets_row_with_blank_switch_cell():
     plan = example("iscsi-2node-2025")
     without = replace(plan, nodes=tuple(replace(n, management_address=None) for n in plan.nodes))
 
@@ -47,7 +47,7 @@ def test_a_bmc_without_a_switch_has_a_row_to_fill_in():
     assert "BMC" not in {row["Port"] for row in rows(without)}
 
 
-def test_a_direct_cable_has_one_row_that_names_both_ends():
+def test_direct_cable_has_one_row_naming_both_ends():
     found = rows(DESIGNS["switchless_2022"]())
 
     direct = [row["Label at the port"] for row in found if row["Networks"] == "direct cable"]

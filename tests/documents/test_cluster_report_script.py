@@ -33,7 +33,7 @@ def text():
 
 
 @pytest.mark.parametrize("version", VERSIONS[2:])
-def test_a_version_lacks_only_commands_that_a_report_lists_as_absent(version):
+def test_report_script_uses_available_cmdlets_except_known_gaps(version):
     known = commands_of(version)
 
     lacking = {
@@ -49,7 +49,7 @@ def test_a_version_lacks_only_commands_that_a_report_lists_as_absent(version):
 
 
 @pytest.mark.parametrize("name", ["article-3nic-iscsi", "iscsi-2node-2025"])
-def test_every_kit_has_the_script_and_names_its_fingerprint(name):
+def test_build_kit_includes_report_script_and_its_sha256(name):
     files = script_folder(read(name))
     script = report_script()
 
@@ -57,11 +57,11 @@ def test_every_kit_has_the_script_and_names_its_fingerprint(name):
     assert hashlib.sha256(script.data).hexdigest() in files["README.txt"].decode("utf-8-sig")
 
 
-def test_the_script_says_its_version_in_each_report():
+def test_report_script_embeds_its_version_number():
     assert re.fullmatch(r"\d+\.\d+", report_script().version)
     assert f"$version = '{report_script().version}'" in text()
 
 
-def test_the_script_is_read_alike_with_any_code_page():
+def test_report_script_contains_only_ascii_characters():
     """ASCII text reads the same in any code page, even if the byte order mark is lost."""
     assert text().isascii()

@@ -60,23 +60,23 @@ def a_document():
     )
 
 
-def test_every_kind_of_block_is_tried():
+def test_sample_document_covers_every_block_type():
     assert {type(each) for each in BLOCKS} == set(get_args(blocks.Block))
 
 
-def test_html_has_the_words_of_every_block():
+def test_html_output_contains_text_of_every_block():
     text = Html(document_html(a_document())).text
 
-    assert [words for words in WORDS if words not in text] == []
+    assert [phrase for phrase in WORDS if phrase not in text] == []
 
 
-def test_word_has_the_words_of_every_block():
+def test_word_output_contains_text_of_every_block():
     text = "\n".join(word_text(write_word(a_document(), no_pictures)))
 
-    assert [words for words in WORDS if words not in text] == []
+    assert [phrase for phrase in WORDS if phrase not in text] == []
 
 
-def test_texts_are_changed_everywhere_and_pictures_stay():
+def test_change_texts_transforms_text_but_not_svg_figures():
     changed = change_texts(a_document(), str.upper)
 
     assert changed.sections[0].body[3].text == ("SOME ", "STRONG", " WORDS")
@@ -93,15 +93,15 @@ def test_texts_are_changed_everywhere_and_pictures_stay():
         ("ä\u2028ß", "ä\u2028ß"),
     ],
 )
-def test_clean_text_has_no_control_characters(text, expected):
+def test_printable_text_removes_control_characters(text, expected):
     assert printable_text(text) == expected
 
 
-def test_a_tint_lies_between_white_and_the_colour():
+def test_tint_ranges_from_white_to_full_color():
     assert (tint("#0e5a60", 1), tint("#0e5a60", 0)) == ("#0e5a60", "#ffffff")
 
 
-def test_empty_columns_go_and_an_empty_cell_has_a_dash():
+def test_trimmed_table_drops_empty_columns_and_dashes_empty_cells():
     headings = (Heading("A", 50, "text"), Heading("B", 25, "text"), Heading("C", 25, "text"))
     table = blocks.trimmed(
         headings, [tuple(map(TableCell, row)) for row in (("a", "", "c"), "b  ")]

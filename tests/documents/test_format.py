@@ -18,11 +18,11 @@ from planner.templatetags import plan_format
         (-3, "\u22123"),
     ],
 )
-def test_number_reads_as_people_write_it(value, expected):
+def test_number_format_uses_separators_rounding_and_minus_sign(value, expected):
     assert formatting.number(value) == expected
 
 
-def test_units_stand_after_a_narrow_no_break_space():
+def test_units_are_separated_by_narrow_no_break_space():
     assert formatting.gib(256) == "256\u202fGiB"
     assert formatting.gbps(2.5) == "2.5\u202fGbit/s"
     assert formatting.mbps(100) == "100\u202fMbit/s"
@@ -32,13 +32,13 @@ def test_units_stand_after_a_narrow_no_break_space():
     assert formatting.gib(None) == "not set"
 
 
-def test_no_line_of_a_heading_ends_within_hyper_v():
+def test_unbroken_filter_keeps_hyper_v_on_one_line_and_escapes_html():
     heading = plan_format.unbroken("Hyper-V <b>at</b> Contoso")
 
     assert heading == '<span class="nowrap">Hyper-V</span> &lt;b&gt;at&lt;/b&gt; Contoso'
 
 
-def test_words_come_from_the_format():
+def test_formatters_return_display_labels_for_plan_values():
     assert plan_format.label("memory_gib", "Node") == "Memory"
     assert plan_format.unit("memory_gib", "Node") == "GiB"
     assert formatting.choice("roce_v2", "Nic.rdma") == "RoCE v2"
@@ -54,7 +54,7 @@ def test_words_come_from_the_format():
     ]
 
 
-def test_dates_of_a_plan_and_of_django_read_the_same():
+def test_iso_strings_and_date_objects_are_formatted_identically():
     assert plan_format.date("2026-01-31") == "31 January 2026"
     assert plan_format.date(datetime.date(2026, 1, 31)) == "31 January 2026"
     assert plan_format.date(datetime.date(2026, 1, 31), "Y") == "2026"
@@ -66,7 +66,7 @@ def test_dates_of_a_plan_and_of_django_read_the_same():
     "widths",
     [(14, 14, 12, 10, 14, 22, 16), (1, 1, 1), (1,), (5, 200, 5, 200), (12.5,) * 8, (1,) * 40],
 )
-def test_columns_share_the_whole_width_and_no_more(widths):
+def test_column_percentages_are_proportional_and_sum_to_100(widths):
     found = column_percentages(widths)
 
     assert sum(found) == 100

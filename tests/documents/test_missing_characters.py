@@ -57,23 +57,23 @@ def test_pdf_claims_pdf_ua_only_without_missing_characters(title, missing, claim
         (IN_NO_FONT, "Replace these characters."),
     ],
 )
-def test_warning_names_the_font_to_install(characters, remedy):
+def test_missing_character_warning_names_font_to_install(characters, remedy):
     assert describe_missing(characters).endswith(remedy)
 
 
-def test_warning_lists_only_the_first_characters():
+def test_missing_character_warning_lists_at_most_eight_characters():
     assert ": 一, 二, 三, 四, 五, 六, 七, 八 and 2 more. " in describe_missing(
         "一二三四五六七八九十"
     )
 
 
-def test_collecting_missing_characters_passes_other_warnings_on():
+def test_collect_missing_does_not_swallow_other_warnings():
     with pytest.warns(DeprecationWarning, match="other"), collect_missing():
         warnings.warn("other", DeprecationWarning, stacklevel=1)
 
 
 @pytest.mark.very_slow
-def test_command_writes_the_pdf_and_warns(tmp_path, capsys):
+def test_pdf_command_writes_file_and_warns_about_missing_characters(tmp_path, capsys):
     plan, pdf = tmp_path / "plan.json", tmp_path / "plan.pdf"
     plan.write_text(plan_json.dumps(a_plan(title=f"Osaka {IN_NO_FONT}")), "utf-8")
 
@@ -88,7 +88,7 @@ def row(team, alice):
     return create_plan(team=team, plan=a_plan(), by=alice)
 
 
-def test_worker_stores_the_warning_with_the_document(row, alice, monkeypatch):
+def test_worker_stores_missing_character_warning_with_document(row, alice, monkeypatch):
     def render(*arguments):
         warnings.warn(MissingCharactersWarning("山田"), stacklevel=1)
         return b"%PDF-"
@@ -103,7 +103,7 @@ def test_worker_stores_the_warning_with_the_document(row, alice, monkeypatch):
     assert "(fonts-noto-cjk on Debian and Ubuntu) and restart Clusterwright." in warning
 
 
-def test_restart_discards_drafts_with_missing_characters(row, alice, monkeypatch):
+def test_worker_restart_discards_drafts_with_missing_characters(row, alice, monkeypatch):
     monkeypatch.setattr("planner.services.worker.close_old_connections", lambda: None)
     release = release_plan(row=row, by=alice, status="construction")
     stored = {}

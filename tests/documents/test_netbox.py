@@ -50,7 +50,7 @@ def values(row, columns):
 
 
 @pytest.mark.parametrize("file", sorted(EXAMPLES.glob("*.json")), ids=lambda file: file.stem)
-def test_every_reference_leads_to_an_earlier_file(file):
+def test_netbox_references_resolve_to_earlier_files(file):
     with ZipFile(io.BytesIO(netbox_zip(plan_json.loads(file.read_bytes()), every=True))) as archive:
         found = {
             name.removesuffix(".csv"): list(
@@ -77,7 +77,7 @@ def test_every_reference_leads_to_an_earlier_file(file):
     assert len(ends) == len(set(ends))
 
 
-def test_names_of_two_clients_do_not_clash():
+def test_netbox_identifiers_of_two_clients_do_not_collide():
     """Shared objects must match, because NetBox rejects a duplicate manufacturer or role."""
     plan = example("iscsi-2node-2025")
     first, second = (
@@ -94,7 +94,7 @@ def test_names_of_two_clients_do_not_clash():
                 assert one.isdisjoint(other)
 
 
-def test_an_iscsi_cluster_arrives_whole():
+def test_netbox_export_of_iscsi_cluster_has_expected_row_counts():
     found = netbox_files(example("iscsi-6node-2022"))
 
     assert {name[3:]: len(rows) for name, rows in found.items()} == {
@@ -122,7 +122,7 @@ def test_an_iscsi_cluster_arrives_whole():
     assert found[FILES["devices"]][0]["device_type"] == "PowerSwitch S5248F-ON"
 
 
-def test_a_cable_has_what_somebody_entered():
+def test_netbox_cable_includes_entered_label_color_and_length():
     plan = example("iscsi-2node-2025")
     port = replace(
         plan.storage.arrays[0].ports[0],
@@ -140,7 +140,7 @@ def test_a_cable_has_what_somebody_entered():
     assert {row[2:] for row in others} == {("", "", "", "")}
 
 
-def test_few_files_name_devices_and_vlans_by_what_one_client_has_once():
+def test_compact_netbox_export_refers_to_devices_by_name_and_vlans_by_id():
     found = few_netbox_files(example("iscsi-2node-2025"))
 
     devices = {row["name"] for row in found["05-devices"]}

@@ -46,7 +46,7 @@ def asked(plan, owner):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_every_owner_is_asked_for_something_with_facts_that_exist(name):
+def test_every_owner_has_prerequisites_citing_existing_facts(name):
     found = prerequisites(example(name))
 
     assert tuple(found) == get_args(Owner)
@@ -55,10 +55,10 @@ def test_every_owner_is_asked_for_something_with_facts_that_exist(name):
         assert {each for need in needs for each in need.facts} <= set(facts())
 
 
-def test_blades_take_the_units_of_their_chassis():
+def test_blades_count_rack_units_of_their_chassis_once():
     blades = [
-        a_node(f"HV0{at}", rack="R1", rack_unit=unit, height_units=2, chassis="C1")
-        for at, unit in enumerate((10, 10, 12))
+        a_node(f"HV0{index}", rack="R1", rack_unit=unit, height_units=2, chassis="C1")
+        for index, unit in enumerate((10, 10, 12))
     ]
 
     room = asked(a_plan(*blades, a_node("HV04", rack="R1", height_units=1)), "facilities")
@@ -66,7 +66,7 @@ def test_blades_take_the_units_of_their_chassis():
     assert room["Rack space in rack R1 for HV00 to HV02, HV04"].values == ("5 rack units in total",)
 
 
-def test_cables_are_counted_once_and_bmc_ports_are_named():
+def test_prerequisites_count_direct_cables_once_and_list_bmc_ports():
     nodes = [
         a_node(
             one,
@@ -86,7 +86,7 @@ def test_cables_are_counted_once_and_bmc_ports_are_named():
 
 
 @pytest.mark.parametrize("name", [name for name in NAMES if name != "broken-everything"])
-def test_facts_hold_for_the_version_of_the_plan(name):
+def test_prerequisites_cite_facts_valid_for_plan_version(name):
     plan = example(name)
     known = facts()
 
@@ -101,14 +101,14 @@ def test_facts_hold_for_the_version_of_the_plan(name):
     assert wrong == []
 
 
-def test_nothing_is_asked_twice_of_an_owner():
+def test_no_owner_has_duplicate_prerequisites():
     for name in NAMES:
         for needs in prerequisites(example(name)).values():
             texts = [(need.what, need.values) for need in needs]
             assert len(texts) == len(set(texts))
 
 
-def test_vlans_name_the_ports_of_every_switch():
+def test_vlan_prerequisites_list_ports_of_each_switch():
     needs = asked(example("iscsi-6node-2022"), "network")
 
     vlans = "VLAN 110 for Management, VLAN 111 for Cluster, VLAN 112 for Live Migration"
@@ -135,7 +135,7 @@ def test_vlans_name_the_ports_of_every_switch():
         ),
     ],
 )
-def test_a_vlan_that_the_nodes_tag_is_tagged_on_their_ports(name, vlans):
+def test_vlan_tagged_by_nodes_is_requested_as_tagged(name, vlans):
     """Virtual switches and RoCE NICs tag traffic even when they carry only one network."""
     needs = asked(example(name), "network")
 
@@ -143,7 +143,7 @@ def test_a_vlan_that_the_nodes_tag_is_tagged_on_their_ports(name, vlans):
     assert found == [each.format(alone="as the only VLAN of these ports") for each in vlans]
 
 
-def test_a_vlan_that_vms_alone_tag_is_tagged():
+def test_vlan_tagged_only_by_vms_is_requested_as_tagged():
     nic = a_vm_nic(virtual_switch="V", vlan=5)
     plan = a_plan(networks=(a_network("LAN", "vm", vlan=5),), vms=(a_vm(nics=(nic,)),))
     other = dataclasses.replace(plan, networks=(a_network("LAN", "vm", vlan=6),))
@@ -160,13 +160,13 @@ def test_a_vlan_that_vms_alone_tag_is_tagged():
         (1, "VLAN 1 for LAN, as the only VLAN of these ports"),
     ],
 )
-def test_a_vlan_may_be_open_or_none(vlan, expected):
+def test_vlan_prerequisite_handles_unset_and_untagged_vlans(vlan, expected):
     plan = a_plan(networks=(a_network(vlan=vlan),))
 
     assert expected in asked(plan, "network")
 
 
-def test_networks_of_vms_go_where_their_switch_goes():
+def test_vm_vlan_is_requested_only_on_uplinks_of_its_virtual_switch():
     nodes = (
         a_node(
             nics=(
@@ -191,7 +191,7 @@ def test_networks_of_vms_go_where_their_switch_goes():
 
 
 @pytest.mark.parametrize(("port", "expected"), [(None, "SAN01 P1"), ("48", "48")])
-def test_the_network_team_reads_which_ports_the_storage_has(port, expected):
+def test_vlan_prerequisite_lists_switch_ports_of_storage_array(port, expected):
     ports = (ArrayPort(name="P1", switch="SW1", switch_port=port, network="iSCSI"),)
     plan = a_plan(
         networks=(a_network("iSCSI", "iscsi", vlan=30),),
@@ -204,7 +204,7 @@ def test_the_network_team_reads_which_ports_the_storage_has(port, expected):
 
 
 @pytest.mark.parametrize(("mtu", "count"), [(1500, 0), (1501, 1)])
-def test_large_frames_are_asked_for_above_the_ordinary_size(mtu, count):
+def test_jumbo_frames_are_requested_only_above_mtu_1500(mtu, count):
     plan = a_plan(networks=(a_network(mtu=mtu),))
 
     found = [need for need in asked(plan, "network") if need.startswith("Jumbo frames")]
@@ -221,13 +221,13 @@ def test_large_frames_are_asked_for_above_the_ordinary_size(mtu, count):
         (None, "No port channel on the ports of team T"),
     ],
 )
-def test_port_channels_follow_the_mode_of_the_team(mode, expected):
+def test_port_channel_prerequisite_depends_on_teaming_mode(mode, expected):
     plan = a_plan(teams=(NicTeam(name="T", kind="lbfo", mode=mode),))
 
     assert expected in asked(plan, "network")
 
 
-def test_cluster_addresses_are_reserved():
+def test_prerequisites_request_reservation_of_cluster_ip_address():
     addresses = (ClusterAddress(network="LAN", address="10.0.0.20"),)
     plan = a_plan(cluster=Cluster(name="CL", addresses=addresses), networks=(a_network(),))
 
@@ -237,15 +237,15 @@ def test_cluster_addresses_are_reserved():
 
 
 @pytest.mark.parametrize(("nodes", "count"), [(1, 0), (2, 1)])
-def test_openings_between_nodes_need_two_of_them(nodes, count):
-    plan = a_plan(*(a_node(f"HV{at}") for at in range(nodes)))
+def test_inter_node_firewall_ports_are_requested_only_for_multiple_nodes(nodes, count):
+    plan = a_plan(*(a_node(f"HV{index}") for index in range(nodes)))
 
     found = [n for n in asked(plan, "network") if n == "These ports open between the nodes"]
 
     assert len(found) == count
 
 
-def test_cloud_witness_and_updating_open_their_ports():
+def test_cloud_witness_and_cau_add_firewall_prerequisites():
     plan = a_plan(
         quorum=Quorum(witness=Witness(type="cloud")),
         operations=Operations(updating="cluster_aware"),
@@ -257,7 +257,7 @@ def test_cloud_witness_and_updating_open_their_ports():
     ]
 
 
-def test_iscsi_asks_for_target_initiators_and_luns():
+def test_iscsi_prerequisites_list_target_initiators_and_luns():
     needs = asked(example("article-3nic-iscsi"), "storage")
 
     assert list(needs) == [
@@ -276,7 +276,7 @@ def test_iscsi_asks_for_target_initiators_and_luns():
     )
 
 
-def test_what_a_build_step_creates_is_not_asked_for_as_well():
+def test_prerequisites_request_only_accounts_for_zones_and_shares():
     """Build steps create zones, shares and the witness share, so only permission is needed."""
     fabrics, share = example("fc-8node-2025"), storage(a_plan(a_node("HV1")), type="smb")
 
@@ -294,19 +294,19 @@ def test_what_a_build_step_creates_is_not_asked_for_as_well():
     )
 
 
-def test_fibre_channel_asks_for_the_ids_of_the_array():
+def test_fibre_channel_prerequisites_request_vendor_and_product_id():
     needs = asked(example("article-fc"), "storage")
 
     assert "Vendor and product ID that the array reports for its LUNs" in needs
 
 
-def test_direct_cables_need_nobody_who_creates_zones():
+def test_direct_attached_fibre_channel_has_no_zoning_prerequisite():
     needs = asked(DESIGNS["direct_fibre_2022"](), "storage")
 
     assert not [what for what in needs if "zones" in what]
 
 
-def test_virtual_fibre_channel_asks_for_npiv():
+def test_virtual_fibre_channel_adds_npiv_prerequisite():
     node = a_node(hbas=(an_hba(wwpn="50:01:43:80:00:00:00:02", switch="FC1"),))
     plan = storage(a_plan(node), type="fibre_channel")
     what = "N_Port ID Virtualization (NPIV) on switch and array ports"
@@ -316,7 +316,7 @@ def test_virtual_fibre_channel_asks_for_npiv():
     assert what in asked(virtual, "storage")
 
 
-def test_storage_spaces_direct_asks_for_empty_drives_alone():
+def test_s2d_prerequisites_are_only_empty_drives_and_pass_through_mode():
     needs = asked(example("s2d-4node-2022"), "storage")
 
     assert list(needs) == [
@@ -326,7 +326,7 @@ def test_storage_spaces_direct_asks_for_empty_drives_alone():
 
 
 @pytest.mark.parametrize(("used", "count"), [(False, 0), (True, 1)])
-def test_a_spare_lun_is_asked_for_where_the_plan_has_none(used, count):
+def test_spare_lun_is_requested_only_if_plan_has_no_unused_lun(used, count):
     plan = storage(
         a_plan(vms=(a_vm(disks=(a_vm_disk(volume="Spare" if used else "CSV01"),)),)),
         type="iscsi",
@@ -347,13 +347,13 @@ def test_a_spare_lun_is_asked_for_where_the_plan_has_none(used, count):
         (None, "Permission to create the CNO"),
     ],
 )
-def test_the_cluster_account_is_made_beforehand_or_may_be_made(prestaged, expected):
+def test_cno_permission_is_requested_regardless_of_prestaging(prestaged, expected):
     plan = a_plan(cluster=Cluster(name="CL", prestaged=prestaged))
 
     assert expected in asked(plan, "directory")
 
 
-def test_a_workgroup_has_no_account_in_a_directory():
+def test_workgroup_cluster_has_no_directory_account_prerequisites():
     plan = a_plan(a_node(), cluster=Cluster(name="CL"))
     plan = dataclasses.replace(
         plan, directory=dataclasses.replace(plan.directory, mode="workgroup")
@@ -363,7 +363,7 @@ def test_a_workgroup_has_no_account_in_a_directory():
 
 
 @pytest.mark.parametrize(("version", "count"), [("2016", 1), ("2019", 0)])
-def test_ntlm_is_needed_up_to_2016(version, count):
+def test_ntlm_prerequisite_applies_to_2016_but_not_2019(version, count):
     plan = a_plan(windows_server=version)
 
     found = [w for w in asked(plan, "directory") if w == "No policy restricts NTLM on the nodes"]
@@ -371,7 +371,7 @@ def test_ntlm_is_needed_up_to_2016(version, count):
     assert len(found) == count
 
 
-def test_records_name_the_management_addresses():
+def test_dns_prerequisite_mentions_node_management_addresses():
     need = next(
         n for n in prerequisites(example("article-fc"))["directory"] if n.facts == ("AD-21",)
     )
@@ -379,17 +379,17 @@ def test_records_name_the_management_addresses():
     assert need.values[0] == "each node with its management address"
 
 
-def test_facilities_give_room_and_power_of_each_rack():
+def test_facilities_prerequisites_list_space_and_power_per_rack():
     nodes = [
         a_node(
-            f"HV{at}",
+            f"HV{number}",
             rack=rack,
-            rack_unit=10 + at,
+            rack_unit=10 + number,
             height_units=2,
             power_watts=400,
             power_feeds=("A", "B"),
         )
-        for at, rack in ((1, "R1"), (2, "R1"), (3, "R2"))
+        for number, rack in ((1, "R1"), (2, "R1"), (3, "R2"))
     ]
 
     needs = asked(a_plan(*nodes), "facilities")
@@ -402,7 +402,7 @@ def test_facilities_give_room_and_power_of_each_rack():
     assert "Rack space in rack R2 for HV3" in needs
 
 
-def test_a_switch_counts_where_its_height_and_power_are_set():
+def test_switch_counts_toward_rack_totals_if_height_and_power_are_set():
     node = a_node("HV1", rack="R1", height_units=2, power_watts=400, power_feeds=("A", "B"))
     known = a_switch("SW1", rack="R1", height_units=1, power_watts=90, power_feeds=("A", "B"))
 
@@ -421,7 +421,7 @@ def test_a_switch_counts_where_its_height_and_power_are_set():
         ("2012r2", 2, 9, "1 licence"),
     ],
 )
-def test_licences_count_cores_from_2016_on(version, sockets, cores, expected):
+def test_licenses_are_counted_by_core_for_2016_and_later(version, sockets, cores, expected):
     node = a_node(sockets=sockets, cores_per_socket=cores)
     plan = a_plan(node, windows_server=version, edition="datacenter")
 
@@ -430,7 +430,7 @@ def test_licences_count_cores_from_2016_on(version, sockets, cores, expected):
     assert need.values[0] == expected
 
 
-def test_licences_are_those_of_the_proposal():
+def test_license_prerequisite_matches_proposal_license_count():
     """A license covers two processors and two VMs, so counting only processors gives too few."""
     plan = example("shared-sas-2012")
 
@@ -440,13 +440,13 @@ def test_licences_are_those_of_the_proposal():
     assert need.values[0] == f"{sum(licence_pieces(plan).values())} licences" == "12 licences"
 
 
-def test_licences_of_an_edition_that_is_not_set_name_none():
+def test_license_prerequisite_omits_edition_when_not_set():
     need = next(n for n in prerequisites(example("half-done-2019"))["order"] if "LIC-07" in n.facts)
 
     assert need.what == "Licences of Windows Server 2019"
 
 
-def test_a_single_power_feed_is_no_spare():
+def test_power_prerequisite_claims_no_redundancy_for_single_feed():
     needs = asked(example("article-2nic-lab"), "facilities")
 
     assert needs["Power and cooling in the server room"].values[0] == "360\u202fW in total"
@@ -463,7 +463,7 @@ def test_a_single_power_feed_is_no_spare():
         ),
     ],
 )
-def test_many_values_have_a_pattern_or_are_in_their_register(names, expected):
+def test_many_iqns_are_summarized_as_pattern_or_workbook_reference(names, expected):
     nodes = (a_node(name, iscsi_initiator=iqn) for name, iqn in names.items())
     plan = storage(a_plan(*nodes), type="iscsi")
 
@@ -472,7 +472,7 @@ def test_many_values_have_a_pattern_or_are_in_their_register(names, expected):
     assert need.values == expected
 
 
-def test_media_are_new_enough_for_the_processors():
+def test_media_prerequisite_names_minimum_build_for_processor():
     node = a_node(processor=Processor(model="EPYC 9754", cores_per_socket=128))
 
     needs = asked(a_plan(node), "order")
@@ -482,7 +482,7 @@ def test_media_are_new_enough_for_the_processors():
 
 
 @pytest.mark.parametrize(("mode", "named"), [("domain", True), ("workgroup", False)])
-def test_nodes_in_a_domain_reach_its_controllers(mode, named):
+def test_domain_controller_ports_are_requested_only_in_domain_mode(mode, named):
     plan = a_plan(a_node(), directory=Directory(mode=mode))
 
     needs = asked(plan, "network")

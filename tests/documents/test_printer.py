@@ -18,7 +18,7 @@ PLAN = a_plan(a_node("HV01"), a_node("HV02"), vms=(a_vm("VM01"),))
 
 
 @pytest.mark.very_slow
-def test_processes_started_ahead_and_killed_ones_make_the_same_bytes(tmp_path, monkeypatch):
+def test_printer_output_is_identical_with_prestarted_or_killed_process(tmp_path, monkeypatch):
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     with Printer() as printer:
         printer.keep_ready(1)
@@ -42,7 +42,7 @@ def test_processes_started_ahead_and_killed_ones_make_the_same_bytes(tmp_path, m
     ],
     ids=["time", "memory"],
 )
-def test_a_document_beyond_its_limits_is_given_up_in_words(limits, reason):
+def test_exceeding_time_or_memory_limit_raises_readable_error(limits, reason):
     with pytest.raises(DocumentError) as error:
         render(PLAN, INFO, limits=limits)
 
@@ -50,7 +50,7 @@ def test_a_document_beyond_its_limits_is_given_up_in_words(limits, reason):
 
 
 @pytest.mark.slow
-def test_the_annex_is_made_on_request_and_without_the_plan():
+def test_annex_pdf_starts_with_findings_and_has_no_attached_plan():
     with Printer() as printer:
         annex = printer.render(plan_json.dumps(PLAN), INFO, annex=True)
 

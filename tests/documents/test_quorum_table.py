@@ -51,11 +51,11 @@ def a_cluster(nodes, witness, version="2019", **values):
     ],
     ids=["no witness", "witness", "disk only", "votes taken"],
 )
-def test_rows_of_the_table(plan, rows):
+def test_quorum_table_groups_failure_counts_by_outcome(plan, rows):
     assert [tuple(cell.text for cell in row) for row in quorum_outcomes(plan).rows] == rows
 
 
-def test_nothing_is_said_while_the_witness_is_open():
+def test_quorum_table_is_empty_until_witness_is_set():
     plan = a_cluster(3, None)
 
     assert quorum_outcomes(plan).rows == ()

@@ -26,9 +26,9 @@ def opened(data):
     return openpyxl.load_workbook(io.BytesIO(data))
 
 
-def column(sheet, head):
+def column(sheet, header):
     """Return the cells of the column with the given header, excluding the header cell."""
-    (found,) = (cells for cells in sheet.iter_cols() if cells[0].value == head)
+    (found,) = (cells for cells in sheet.iter_cols() if cells[0].value == header)
     return found[1:]
 
 
@@ -36,7 +36,7 @@ def column(sheet, head):
 @given(st.lists(st.text(min_size=1), min_size=1, max_size=20))
 @example(["=1+1", "+1", "-1", "@SUM(A1)", "0012", "1e5", "TRUE", "https://example.com", "{=1}"])
 @example(["a\r\nb", " a ", "_x0041_", "mailto:a@example.com", "22/12", "\u2610"])
-def test_typed_text_stays_text(texts):
+def test_workbook_stores_user_input_as_text_cells(texts):
     plan = read("article-fc")
     vms = tuple(replace(plan.vms[0], name=text, owners=()) for text in texts)
 
@@ -49,7 +49,7 @@ def test_typed_text_stays_text(texts):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", ["half-done-2019", "fc-8node-2025"])
-def test_sheets_have_filters_and_fixed_heads(name):
+def test_workbook_sheets_have_filters_and_frozen_headers(name):
     book = opened(register_workbook(read(name), DAY))
 
     found = [name for name in book.sheetnames if name not in LISTS]
@@ -62,13 +62,13 @@ def test_sheets_have_filters_and_fixed_heads(name):
         assert sheet.sheet_properties.pageSetUpPr.fitToPage
 
 
-def test_cells_to_fill_in_are_text_so_that_excel_changes_no_port():
+def test_switch_port_cells_use_text_number_format():
     sheet = opened(register_workbook(read("half-done-2019"), DAY))["Cables"]
 
     assert {cell.number_format for cell in column(sheet, "Switch port")} == {"@"}
 
 
-def test_names_in_a_list_to_choose_from_are_no_formula():
+def test_names_in_dropdown_lists_cannot_inject_formulas():
     plan = read("half-done-2019")
     switch = replace(plan.switches[0], name='x"&HYPERLINK("http://x")&"')
 
@@ -80,19 +80,19 @@ def test_names_in_a_list_to_choose_from_are_no_formula():
 
 
 @pytest.mark.slow
-def test_each_node_has_a_box_for_its_steps():
+def test_build_steps_sheet_has_checkbox_column_per_node():
     sheet = opened(register_workbook(read("fc-8node-2025"), DAY))["Build steps"]
 
-    heads = [cell.value for cell in sheet[1]]
+    headers = [cell.value for cell in sheet[1]]
     names = [node.name for node in read("fc-8node-2025").nodes]
-    assert heads == ["Step", "What to do", "Expected result", "Script", "Once", *names]
+    assert headers == ["Step", "What to do", "Expected result", "Script", "Once", *names]
     for row in sheet.iter_rows(min_row=2, min_col=5, values_only=True):
         assert (row[0] is None) is any(row[1:])
 
 
-def test_every_address_and_every_vm_has_its_row():
+def test_workbook_has_row_for_every_vm_and_ip_address():
     plan = read("s2d-4node-2022")
-    vms = tuple(replace(plan.vms[0], name=f"VM{at}") for at in range(130))
+    vms = tuple(replace(plan.vms[0], name=f"VM{index}") for index in range(130))
 
     book = opened(register_workbook(replace(plan, vms=vms), DAY))
 
@@ -102,19 +102,19 @@ def test_every_address_and_every_vm_has_its_row():
     assert {placed.address for placed in plan.addresses} - gateways <= listed
 
 
-def test_a_register_without_rows_is_left_out():
+def test_workbook_omits_sheets_without_rows():
     book = opened(register_workbook(replace(read("article-2nic-lab"), vms=()), DAY))
 
     assert "VMs" not in book.sheetnames
 
 
-def test_equal_plans_make_equal_bytes():
+def test_workbook_is_byte_identical_for_equal_plans():
     plan = read("half-done-2019")
 
     assert register_workbook(plan, DAY) == register_workbook(plan, DAY)
 
 
-def test_the_network_team_gets_free_addresses_sessions_and_ports():
+def test_workbook_lists_free_ips_iscsi_sessions_and_firewall_ports():
     plan = read("iscsi-2node-2025")
     book = opened(register_workbook(plan, DAY))
 

@@ -29,10 +29,13 @@ def texts(table):
     return [tuple(cell.text for cell in row) for row in table.rows]
 
 
-def node(name, at):
-    meets = (an_interface("A", "N1", f"10.0.1.{at}"), an_interface("B", "N2", f"10.0.2.{at}"))
+def node(name, number):
+    meets = (
+        an_interface("A", "N1", f"10.0.1.{number}"),
+        an_interface("B", "N2", f"10.0.2.{number}"),
+    )
     return a_node(
-        name, nics=(a_nic("N1"), a_nic("N2")), interfaces=meets, iscsi_initiator=f"iqn.{at}"
+        name, nics=(a_nic("N1"), a_nic("N2")), interfaces=meets, iscsi_initiator=f"iqn.{number}"
     )
 
 
@@ -41,13 +44,13 @@ def on_iscsi(*nodes, **values):
     return storage(a_plan(*nodes, networks=NETWORKS), type="iscsi", **values)
 
 
-def test_nodes_with_equal_paths_share_a_row():
+def test_nodes_with_equal_paths_share_table_row():
     volumes = (
         a_volume("V1", array="SAN01"),
         a_volume("V2", array="san01", presented_to=("hv03",)),
         a_volume("V3"),
     )
-    nodes = [node(f"HV0{at}", at) for at in (1, 2, 3)]
+    nodes = [node(f"HV0{number}", number) for number in (1, 2, 3)]
     single = a_node("HV04", nics=(a_nic("N1"),), interfaces=(an_interface("A", "N1", "10.0.1.4"),))
 
     table = expected_paths(on_iscsi(*nodes, single, volumes=volumes))
@@ -67,26 +70,26 @@ def test_nodes_with_equal_paths_share_a_row():
         (("HV01", "HV03", "HV04"), "HV01, HV03, HV04"),
     ],
 )
-def test_many_nodes_are_named_exactly(names, written):
-    plan = on_iscsi(*(node(name, at) for at, name in enumerate(names, start=1)))
+def test_node_names_collapse_to_range_only_when_consecutive(names, written):
+    plan = on_iscsi(*(node(name, number) for number, name in enumerate(names, start=1)))
 
     assert [row[0] for row in texts(expected_paths(plan))] == [written]
 
 
 @pytest.mark.parametrize(
-    ("mpio", "words"),
+    ("mpio", "text"),
     [
         (Mpio(), ""),
         (Mpio(enabled=False), "MPIO is not used"),
         (Mpio(enabled=True, dsm="vendor", policy="Least Queue Depth"), "Least Queue Depth"),
     ],
 )
-def test_the_note_says_how_multipath_is_used(mpio, words):
-    assert words in expected_paths(on_iscsi(node("HV01", 1), mpio=mpio)).note
+def test_expected_paths_note_describes_mpio_setting(mpio, text):
+    assert text in expected_paths(on_iscsi(node("HV01", 1), mpio=mpio)).note
 
 
 @pytest.mark.parametrize(("ports", "count"), [((), "not set"), (PORTS, "0")])
-def test_no_path_is_open_only_while_the_array_has_no_port(ports, count):
+def test_path_count_is_not_set_only_if_array_has_no_ports(ports, count):
     plan = on_iscsi(a_node(), arrays=(an_array(ports=ports),))
 
     assert texts(expected_paths(plan))[0][-1] == count

@@ -21,7 +21,7 @@ def planned(plan, **values):
     return replace(plan, host=replace(plan.host, **values))
 
 
-def test_every_reader_gets_the_same_values():
+def test_roce_traffic_classes_agree_across_scripts_and_documents():
     plan = example("s2d-4node-2022")
     for each, text, numbers in (
         (plan, USUAL, [3, 50, 7, 1, 49]),
@@ -38,7 +38,7 @@ def test_every_reader_gets_the_same_values():
         assert [cell.value for cell in roce_ports(each).rows[0][3:]] == numbers
 
 
-def test_heartbeats_get_more_of_a_slow_link():
+def test_heartbeat_gets_larger_bandwidth_share_on_slow_link():
     plan = example("s2d-4node-2022")
     first, *others = plan.nodes
     slow = replace(first, nics=tuple(replace(nic, speed_gbps=10) for nic in first.nics))
@@ -49,7 +49,7 @@ def test_heartbeats_get_more_of_a_slow_link():
     assert {traffic_classes(own, node).heartbeat.percent for node in own.nodes} == {5}
 
 
-def test_network_atc_gets_only_what_differs_from_its_own_values():
+def test_network_atc_qos_override_is_set_only_for_non_default_values():
     plan = with_network_atc(converged_direct_2025())
 
     assert [intent.get("Qos") for intent in intent_data(plan)] == [None]

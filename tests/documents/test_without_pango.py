@@ -26,7 +26,7 @@ runpy.run_module("planner.documents.pdf.child", run_name="__main__")
 
 
 @pytest.mark.slow
-def test_printing_without_pango_names_the_packages():
+def test_missing_pango_error_names_packages_to_install():
     child = subprocess.run(
         [sys.executable, "-c", WITHOUT_PANGO], input="", capture_output=True, text=True, check=False
     )

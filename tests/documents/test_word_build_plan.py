@@ -14,7 +14,7 @@ from tests.project.test_text_stays_text import no_pictures
 
 
 @pytest.mark.slow
-def test_it_has_every_section_and_the_headings_of_groups():
+def test_word_build_plan_has_all_section_and_step_group_headings():
     plan = set_with_iscsi()
     made = build_plan_document(plan, DocumentInfo(made_on="2026-06-01"))
 
@@ -24,7 +24,7 @@ def test_it_has_every_section_and_the_headings_of_groups():
     assert headings == [section.title for section in made.sections]
     steps = next(section for section in made.sections if section.title == "Build steps")
     table = next(each for each in steps.body if isinstance(each, Table) and each.groups)
-    groups = [table.rows[at][0].text for at in sorted(table.groups)]
+    groups = [table.rows[index][0].text for index in sorted(table.groups)]
     merged = {
         row.cells[0].text
         for each in word.tables

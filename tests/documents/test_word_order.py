@@ -63,7 +63,7 @@ def parts():
 
 
 @pytest.mark.parametrize("parent", ORDER)
-def test_elements_are_in_the_order_of_the_schema(parts, parent):
+def test_word_xml_elements_follow_schema_order(parts, parent):
     order = ORDER[parent].split()
 
     found = [each for part in parts for each in part.iter("{*}" + parent)]

@@ -33,7 +33,9 @@ COVER = Cover("supported", "Supported", "As planned", None, "Confidential", ())
 
 
 def written(*body, titles=("All of it",), **changes):
-    sections = tuple(Section(str(at), title, body) for at, title in enumerate(titles, start=1))
+    sections = tuple(
+        Section(str(number), title, body) for number, title in enumerate(titles, start=1)
+    )
     document = replace(a_document(), sections=sections, **changes)
     return docx.Document(io.BytesIO(write_word(document, no_pictures)))
 
@@ -52,7 +54,7 @@ def is_kept(line):
     return line.style.paragraph_format.keep_with_next if own is None else own
 
 
-def test_contents_lead_to_the_headings_and_can_be_updated():
+def test_table_of_contents_is_toc_field_linking_to_headings():
     word = written(titles=("Networks", "Storage"), dense=True, cover=COVER)
 
     targets = {
@@ -69,7 +71,7 @@ def test_contents_lead_to_the_headings_and_can_be_updated():
     assert word.settings.element.find(qn("w:updateFields")) is None
 
 
-def test_boxes_are_ticked_with_a_click():
+def test_step_checkboxes_are_clickable_content_controls():
     word = written(STEPS)
 
     boxes = [
@@ -79,7 +81,7 @@ def test_boxes_are_ticked_with_a_click():
     assert boxes == [("1", TICKED), ("0", BOX), ("0", BOX)]
 
 
-def test_names_of_nodes_are_written_across_and_repeated():
+def test_node_name_header_row_is_horizontal_and_repeats():
     word = written(STEPS)
 
     (steps,) = (each for each in word.tables if each.rows[0].cells[0].text == "Step")
@@ -88,7 +90,7 @@ def test_names_of_nodes_are_written_across_and_repeated():
     assert sum(column.width for column in steps.columns) == pytest.approx(Mm(166), abs=Mm(0.1))
 
 
-def test_word_opens_cells_that_end_with_a_paragraph():
+def test_every_table_cell_ends_with_paragraph():
     word = written(STEPS, blocks.Panels((blocks.Panel("Inside", (STEPS,)),)))
 
     cells = all_of(word, "tc")
@@ -100,7 +102,7 @@ def test_word_opens_cells_that_end_with_a_paragraph():
     ("rows", "kept"),
     [(3, [True, True, False]), (10, [True, *[False] * 7, True, False])],
 )
-def test_no_page_has_a_single_row_of_a_table(rows, kept):
+def test_page_break_never_isolates_single_table_row(rows, kept):
     columns = (Column("Name", 1, str),)
     word = written(blocks.table("", range(rows), columns))
 
@@ -110,7 +112,7 @@ def test_no_page_has_a_single_row_of_a_table(rows, kept):
 
 
 @pytest.mark.slow
-def test_the_note_of_a_table_is_on_its_page():
+def test_table_note_stays_on_same_page_as_last_row():
     columns, after = (Column("Name", 1, str),), blocks.Text("41 more", "small")
     word = written(blocks.table("", range(9), columns, note="All"), after)
     other = written(blocks.table("", range(9), columns), after)
@@ -120,7 +122,7 @@ def test_the_note_of_a_table_is_on_its_page():
         assert is_kept(table.rows[-1].cells[0].paragraphs[0])
 
 
-def test_signatures_are_on_the_page_of_what_they_are_for():
+def test_signatures_stay_on_same_page_as_preceding_text():
     signatures = blocks.Signatures((("For us", ("Signature",)),))
     word = written(blocks.Text("We order", "heading"), blocks.Text("Option A"), signatures)
 
@@ -128,7 +130,7 @@ def test_signatures_are_on_the_page_of_what_they_are_for():
     assert [is_kept(line) for line in word.paragraphs if line.text == "Option A"] == [True]
 
 
-def test_each_signature_has_a_line_of_its_own():
+def test_each_signature_field_has_separate_signing_line():
     """Word draws a border between two same-style paragraphs directly below the first one."""
     word = written(blocks.Signatures((("For us", ("Place and date", "Signature")),)))
 
@@ -144,7 +146,7 @@ def test_each_signature_has_a_line_of_its_own():
 
 
 @pytest.mark.slow
-def test_pictures_say_what_they_show_and_are_no_larger_than_drawn():
+def test_figure_has_alt_text_and_is_not_enlarged_in_dense_layout():
     svg = SafeString('<svg width="96" height="48"><title>A &amp; B</title></svg>')
     figure = blocks.Figure(svg, "Racks")
 
@@ -154,7 +156,7 @@ def test_pictures_say_what_they_show_and_are_no_larger_than_drawn():
     assert small._inline.docPr.get("descr") == "A & B"
 
 
-def test_one_style_changes_the_font_of_all_text():
+def test_all_styles_inherit_font_from_normal_style():
     styles = written(STEPS).styles
 
     ours = [styles[name] for name in STYLES if name != "Normal"]
@@ -162,20 +164,20 @@ def test_one_style_changes_the_font_of_all_text():
     assert {(style.base_style.name, style.font.name) for style in ours} == {("Normal", None)}
 
 
-def test_the_chosen_option_stays_bold():
+def test_chosen_option_header_and_total_stay_bold():
     """Word turns bold off if both the paragraph style and the character style set it."""
     chosen = Table("", (Heading("A", 100, "chosen"),), ((TableCell("EUR 100"),),), totals={0})
     word = written(chosen)
 
     *_, table = word.tables
-    (head, total) = (row.cells[0].paragraphs[0] for row in table.rows)
-    assert [line.runs[0].style.name for line in (head, total)] == ["Accent", "Accent"]
+    (header, total) = (row.cells[0].paragraphs[0] for row in table.rows)
+    assert [line.runs[0].style.name for line in (header, total)] == ["Accent", "Accent"]
     assert word.styles["Accent"].font.bold is None
-    assert (head.style.font.bold, total.runs[0].bold) == (True, True)
+    assert (header.style.font.bold, total.runs[0].bold) == (True, True)
 
 
 @pytest.mark.parametrize(("accent", "follows"), [("#8a1f3d", True), ("#14181b", False)])
-def test_the_colour_of_the_team_follows_the_theme(accent, follows):
+def test_accent_uses_theme_color_unless_equal_to_text_color(accent, follows):
     """If the text color became the theme accent, changing the theme would recolor all text."""
     chosen = Table("", (Heading("A", 100, "chosen"),), ((TableCell("EUR 100"),),))
     word = written(chosen, accent=accent)
@@ -189,7 +191,7 @@ def test_the_colour_of_the_team_follows_the_theme(accent, follows):
     assert word.styles["Normal"].font.color.theme_color is None
 
 
-def test_the_text_is_in_the_language_of_the_document():
+def test_document_language_is_set_once_in_style_defaults():
     word = written(blocks.Text("Grüezi"), language="de-CH")
 
     (language,) = word.styles.element.find(qn("w:docDefaults")).iter(qn("w:lang"))

@@ -42,7 +42,9 @@ def reaches_each_mark_once_from_the_root(tagged):
 @statement
 def gives_every_page_a_key_of_its_own(tagged):
     keys = [page.get("/StructParents") for page in tagged.pages]
-    faults = [f"page {at + 1}: no StructParents" for at, key in enumerate(keys) if key is None]
+    faults = [
+        f"page {index + 1}: no StructParents" for index, key in enumerate(keys) if key is None
+    ]
     counts = Counter([key for key in keys if key is not None])
     counts.update(
         each.StructParent for _page, each in tagged.annotations if "/StructParent" in each

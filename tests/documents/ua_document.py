@@ -37,7 +37,9 @@ def declares_itself_in_its_metadata(tagged):
 def acts_on_nothing(tagged):
     catalogue = [key for key in ("/OpenAction", "/AA", "/AcroForm") if key in tagged.root]
     scripts = ["/JavaScript"] if "/JavaScript" in tagged.root.get("/Names", {}) else []
-    pages = [f"page {at + 1}: /AA" for at, page in enumerate(tagged.pages) if "/AA" in page.obj]
+    pages = [
+        f"page {index + 1}: /AA" for index, page in enumerate(tagged.pages) if "/AA" in page.obj
+    ]
     return catalogue + scripts + pages
 
 

@@ -130,10 +130,10 @@ def captions_tables_first_or_last(tagged):
     """
     faults = []
     for table in _tables(tagged):
-        at = [number for number, kid in enumerate(table.elements) if kid.kind == "Caption"]
-        if len(at) > 1 or set(at) - {0, len(table.elements) - 1}:
-            faults.append(f"{table.place}: captions at {at}")
-        elif at and not tagged.text(table.elements[at[0]]):
+        positions = [number for number, kid in enumerate(table.elements) if kid.kind == "Caption"]
+        if len(positions) > 1 or set(positions) - {0, len(table.elements) - 1}:
+            faults.append(f"{table.place}: captions at {positions}")
+        elif positions and not tagged.text(table.elements[positions[0]]):
             faults.append(f"{table.place}: the caption is empty")
     return faults
 
@@ -152,9 +152,9 @@ def tells_every_cell_its_heads(tagged):
     """
     faults = []
     for table in _tables(tagged):
-        heads = list(table.inside("TH"))
-        known = {str(head.obj.ID) for head in heads if "/ID" in head.obj}
-        scoped = bool(heads) and all("/Scope" in head.attributes() for head in heads)
+        headers = list(table.inside("TH"))
+        known = {str(header.obj.ID) for header in headers if "/ID" in header.obj}
+        scoped = bool(headers) and all("/Scope" in header.attributes() for header in headers)
         for cell in table.inside("TD"):
             named = [str(each) for each in cell.attributes().get("/Headers", [])]
             if set(named) - known:

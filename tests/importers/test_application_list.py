@@ -6,7 +6,7 @@ from planner.importers.application_list import ListedVm, read_applications
 from planner.importers.hardware_list import FaultyListError
 
 
-def test_a_list_of_vms_and_applications():
+def test_application_list_yields_vms_that_have_application():
     text = "My waves\n\nServer;Anwendung;Criticality\nerp1;ERP;High\nsql1;ERP;\nold;;\n"
 
     assert read_applications(text.encode()) == (
@@ -26,7 +26,7 @@ def test_a_list_of_vms_and_applications():
         ),
     ],
 )
-def test_a_wrong_list_is_refused_with_its_cure(text, fault):
+def test_invalid_application_list_is_rejected_with_hint(text, fault):
     with pytest.raises(FaultyListError) as error:
         read_applications(text.encode())
 

@@ -24,16 +24,16 @@ LINE = {
 }
 
 
-def as_csv(*lines, delimiter=",", quoting=csv.QUOTE_ALL, heads=build_record.COLUMNS):
+def as_csv(*lines, delimiter=",", quoting=csv.QUOTE_ALL, headers=build_record.COLUMNS):
     """Return a build record CSV with one row for each dict of overrides to ``LINE``."""
     text = io.StringIO(newline="")
     writer = csv.writer(text, delimiter=delimiter, quoting=quoting)
-    writer.writerow(heads)
-    writer.writerows([{**LINE, **line}[head] for head in heads] for line in lines)
+    writer.writerow(headers)
+    writer.writerows([{**LINE, **line}[header] for header in headers] for line in lines)
     return text.getvalue()
 
 
-def test_a_record_is_read_as_the_script_wrote_it():
+def test_build_record_written_by_script_is_parsed():
     (line,) = read_record(as_csv({"Message": 'He said "no"\r\nand left'}).encode("utf-8-sig")).lines
 
     assert line.started == datetime(2026, 12, 23, 13, 5, 9, tzinfo=UTC)
@@ -43,7 +43,7 @@ def test_a_record_is_read_as_the_script_wrote_it():
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
 @pytest.mark.parametrize("delimiter", [",", ";", "\t"])
-def test_a_spreadsheet_may_have_saved_it_again(encoding, delimiter):
+def test_build_record_resaved_by_spreadsheet_is_parsed(encoding, delimiter):
     saved = {"Started": "23.12.2026 14:05", "Ended": "23.12.2026 14:06", "Message": "Größe"}
     text = as_csv(saved, delimiter=delimiter, quoting=csv.QUOTE_MINIMAL)
 
@@ -56,13 +56,13 @@ def test_a_spreadsheet_may_have_saved_it_again(encoding, delimiter):
 @pytest.mark.parametrize(
     ("text", "hour"), [("12/23/2026 2:05:09 PM", 14), ("12/23/2026 12:05 AM", 0)]
 )
-def test_american_times_are_read(text, hour):
+def test_us_timestamps_with_am_and_pm_are_parsed(text, hour):
     (line,) = read_record(as_csv({"Started": text, "Ended": text}).encode()).lines
 
     assert (line.started.day, line.started.hour) == (23, hour)
 
 
-def test_a_line_with_an_error_is_named_and_the_others_are_read():
+def test_invalid_lines_are_reported_and_valid_lines_are_kept():
     """A node that lost power may leave a truncated line or NUL bytes in the file."""
     text = as_csv({"Message": "two\r\nlines"}, {"Result": "don"}, {"Started": "later"}, {})
 
@@ -77,7 +77,7 @@ def test_a_line_with_an_error_is_named_and_the_others_are_read():
     )
 
 
-def test_an_ambiguous_day_is_asked_for():
+def test_ambiguous_date_is_reported_with_both_readings():
     record = read_record(as_csv({"Started": "3/4/2026 14:05", "Ended": "3/4/2026 14:06"}).encode())
 
     assert record.lines == ()
@@ -85,19 +85,19 @@ def test_an_ambiguous_day_is_asked_for():
 
 
 @pytest.mark.parametrize("data", [b"", b"@{ Plan = 'x' }", b"%PDF-1.7\0\0", b"Name;Memory\nSQL;8"])
-def test_other_files_are_told_apart(data):
+def test_file_that_is_not_build_record_raises_other_file_error(data):
     with pytest.raises(OtherFileError):
         read_record(data)
 
 
-def test_a_missing_column_is_named():
-    heads = [each for each in build_record.COLUMNS if each != "Result"]
+def test_missing_column_is_named_in_error():
+    headers = [each for each in build_record.COLUMNS if each != "Result"]
 
     with pytest.raises(NoRecordError, match="line 1: the column Result is missing"):
-        read_record(as_csv({}, heads=heads).encode())
+        read_record(as_csv({}, headers=headers).encode())
 
 
-def test_a_record_has_a_bounded_size(monkeypatch):
+def test_build_record_over_line_or_byte_limit_is_rejected(monkeypatch):
     monkeypatch.setattr(build_record, "MAX_LINES", 2)
     assert len(read_record(as_csv({}, {}).encode()).lines) == 2
     with pytest.raises(NoRecordError, match="it has more than"):

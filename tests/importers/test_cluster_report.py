@@ -23,25 +23,25 @@ ANYTHING = (None, True, -1, 0, 3, 1.5, 10**30, "", "x", "\x00\u202e", "<b>", [],
 ANYTHING += ([[[]]], {"Name": []}, [{}], "999.999.999.999", "10.0.0.1", "%n", "a/b", "9" * 5000)
 
 
-def places(part, at=()):
+def places(part, path=()):
     """Yield the path, as a tuple of keys and indexes, of every value in nested dicts and lists."""
     pairs = part.items() if isinstance(part, dict) else enumerate(part)
     for key, value in pairs:
-        yield (*at, key)
+        yield (*path, key)
         if isinstance(value, dict | list):
-            yield from places(value, (*at, key))
+            yield from places(value, (*path, key))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", [7])
-def test_any_type_may_stand_anywhere(seed):
+def test_report_with_random_values_is_rejected_or_yields_valid_plan(seed):
     chance = random.Random(seed)  # noqa: S311 - no secret
     for build in (set_with_iscsi, converged_direct_2025):
         plan = build()
-        whole = json.dumps(report_of(plan))
-        everywhere = list(places(json.loads(whole)))
+        report_json = json.dumps(report_of(plan))
+        everywhere = list(places(json.loads(report_json)))
         for _ in range(30):
-            report = json.loads(whole)
+            report = json.loads(report_json)
             for place in chance.sample(everywhere, 4):
                 holder = report
                 try:
@@ -61,7 +61,7 @@ def test_any_type_may_stand_anywhere(seed):
 
 
 @pytest.mark.parametrize(
-    ("data", "words"),
+    ("data", "message"),
     [
         (b"", "Run Get-ClusterReport.ps1"),
         (b"\xff\xfe\x00", "Run Get-ClusterReport.ps1"),
@@ -72,30 +72,30 @@ def test_any_type_may_stand_anywhere(seed):
         (b'{"format": "cluster-report/1", "x": ' + b"9" * 5000 + b"}", "a number that is too long"),
     ],
 )
-def test_other_files_are_refused_with_a_cure(data, words):
-    with pytest.raises(NotAClusterReportError, match=words):
+def test_invalid_report_file_is_rejected_with_hint(data, message):
+    with pytest.raises(NotAClusterReportError, match=message):
         read_cluster_report(data)
 
 
-def test_a_file_that_is_too_large_is_refused_before_it_is_read():
+def test_oversized_report_is_rejected_before_parsing():
     with pytest.raises(NotAClusterReportError, match="larger than 50 MiB"):
         check_size_and_format(b" " * (MAX_BYTES + 1))
 
 
-def test_a_report_saved_by_notepad_as_unicode_is_read():
+def test_report_encoded_as_utf16_is_parsed():
     plan = set_with_iscsi()
     text = report_bytes(plan).decode()
     assert read_cluster_report(text.encode("utf-16")).name == plan.cluster.name
 
 
-def test_a_cluster_before_2012_r2_is_refused():
+def test_report_of_cluster_older_than_2012_r2_is_rejected():
     report = report_of(set_with_iscsi())
     report["cluster"]["Get-ClusterNode"][0]["BuildNumber"] = 9200
     with pytest.raises(NotAClusterReportError, match="before 2012 R2"):
         read_cluster_report(json.dumps(report).encode())
 
 
-def test_enumerations_are_read_as_words_and_as_numbers():
+def test_numeric_enum_values_are_read_like_enum_names():
     plan, report = set_with_iscsi(), report_of(set_with_iscsi())
     for network in report["cluster"]["Get-ClusterNetwork"]:
         network["Role"] = {"None": 0, "Cluster": 1, "ClusterAndClient": 3}[network["Role"]]
@@ -112,7 +112,7 @@ def test_enumerations_are_read_as_words_and_as_numbers():
     assert compare_with_cluster(plan, read).deviations == ()
 
 
-def test_chassis_are_read_where_they_are_fault_domains():
+def test_node_chassis_is_read_from_fault_domains():
     plan = set_with_iscsi()
     first = replace(plan.nodes[0], chassis="Enclosure 2")
     plan, report = replace(plan, nodes=(first, *plan.nodes[1:])), report_of(plan)

@@ -13,7 +13,7 @@ from tests.support.cluster_reports import report_of
 @pytest.mark.parametrize(
     ("nodes", "resiliency"), [(2, "nested_two_way_mirror"), (4, "rack_level_nested_mirror")]
 )
-def test_four_copies_are_in_two_nodes_or_in_two_racks(nodes, resiliency):
+def test_four_data_copies_map_to_nested_resiliency_by_node_count(nodes, resiliency):
     plan = converged_direct_2025()
     plan = replace(plan, nodes=plan.nodes[:nodes], vms=())
     report = report_of(plan)

@@ -62,11 +62,11 @@ TOGETHER = "disks.together_gib"
         "fillers",
     ],
 )
-def test_columns_of_vms(line, columns):
+def test_vm_headers_map_to_fields_and_units(line, columns):
     assert asked(line) == columns
 
 
-def test_the_same_head_means_what_the_part_asks():
+def test_nic_and_volume_headers_map_to_fields_of_that_class():
     assert asked("Node|Name|Speed Mbit/s", "Nic") == [
         ("owner", ""),
         ("name", ""),
@@ -106,12 +106,12 @@ def test_the_same_head_means_what_the_part_asks():
         ("Nom|Prix total|Prix unitaire HT", "ServerOffer", [NAME, "", "price"]),
     ],
 )
-def test_a_head_with_two_meanings_takes_the_one_that_is_free(line, part, keys):
+def test_ambiguous_header_maps_to_field_not_yet_taken(line, part, keys):
     assert [key for key, _ in asked(line, part)] == keys
 
 
 @pytest.mark.parametrize(
-    ("above", "below", "heads"),
+    ("above", "below", "headers"),
     [
         ("Name|RAM|Disk", "-|MB|(TB)", ["Name", "RAM (MB)", "Disk (TB)"]),
         ("VM|Compute||Storage", "|vCPU|RAM|Disk 1", ["VM", "vCPU", "RAM", "Disk 1"]),
@@ -122,8 +122,8 @@ def test_a_head_with_two_meanings_takes_the_one_that_is_free(line, part, keys):
         ("Name|Powerstate", "x|x", None),
     ],
 )
-def test_heads_may_have_two_lines(above, below, heads):
-    assert join_second_row("Vm", above.split("|"), below.split("|")) == heads
+def test_second_row_is_joined_only_if_it_holds_headers_or_units(above, below, headers):
+    assert join_second_row("Vm", above.split("|"), below.split("|")) == headers
 
 
 @pytest.mark.parametrize(
@@ -136,11 +136,11 @@ def test_heads_may_have_two_lines(above, below, heads):
         ("Azure", None),
     ],
 )
-def test_a_version_may_stand_between_other_words(text, value):
+def test_windows_version_is_matched_within_longer_text(text, value):
     assert matching_option(text, {"2012": "2012", "2012r2": "2012 R2", "2016": "2016"}) == value
 
 
-def test_choices_in_three_languages_and_with_words_around():
+def test_choice_is_matched_in_other_languages_and_with_prefix():
     assert matching_option("Gen 2", {"": "-", "1": "Generation 1", "2": "Generation 2"}) == "2"
     assert matching_option("TPM 2.0", {"none": "None", "1.2": "1.2", "2.0": "2.0"}) == "2.0"
     assert [matching_option(each, {"yes": "Yes", "no": "No"}) for each in ("Oui", "nein")] == [
@@ -150,14 +150,14 @@ def test_choices_in_three_languages_and_with_words_around():
     assert matching_option("High", {"": "Not decided yet", "high": "High"}) == "high"
 
 
-def test_labels_of_a_grid_go_first():
-    heads = read_headers(["Disk", "System disk"], "Vm", {"disks.name": "Disk"})
+def test_grid_labels_take_precedence_over_known_spellings():
+    headers = read_headers(["Disk", "System disk"], "Vm", {"disks.name": "Disk"})
 
-    assert [each.key for each in heads] == ["disks.name", "disks.size_gib"]
+    assert [each.key for each in headers] == ["disks.name", "disks.size_gib"]
 
 
 @pytest.mark.parametrize(
-    ("head", "bare", "unit"),
+    ("header", "bare", "unit"),
     [
         ("Power, W", "Power", "W"),
         ("Speed (Gigabit/s)", "Speed", "Gigabit/s"),
@@ -170,11 +170,11 @@ def test_labels_of_a_grid_go_first():
         ("GB", "GB", ""),
     ],
 )
-def test_the_unit_of_a_head(head, bare, unit):
-    assert split_unit(head) == (bare, unit)
+def test_split_unit_separates_header_from_unit(header, bare, unit):
+    assert split_unit(header) == (bare, unit)
 
 
-def test_every_question_of_the_dictionary_is_known_to_the_plan():
+def test_vm_header_spellings_refer_to_existing_fields():
     keys = {leaf.key for leaf in leaves(Vm)}
     of_sources = {"cluster", "power", "running", "template", "firmware", "used_gib"}
     of_sources |= {"sockets", "cores_per_socket", "application", "kind"}
@@ -183,5 +183,5 @@ def test_every_question_of_the_dictionary_is_known_to_the_plan():
     assert {key for key in SPELLINGS["Vm"] if "." not in key} - own <= keys
 
 
-def test_umlauts_may_be_written_out():
+def test_umlaut_and_transliteration_normalize_to_same_header():
     assert plain_header("Gr\u00f6\u00dfe") == plain_header("GROESSE")

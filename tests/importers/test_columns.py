@@ -27,10 +27,10 @@ ANY_TEXT = st.text(st.characters(exclude_categories=["Cc", "Cs"]), max_size=12)
 CELLS = st.sampled_from(HOSTILE) | ANY_TEXT | st.integers(-5, 2**60).map(str)
 
 
-def table(heads):
+def table(headers):
     """Return a Hypothesis strategy for CSV files with the given headers and arbitrary cells."""
-    row = st.tuples(*[CELLS] * len(heads))
-    return st.lists(row, min_size=1, max_size=4).map(lambda rows: written([heads, *rows]))
+    row = st.tuples(*[CELLS] * len(headers))
+    return st.lists(row, min_size=1, max_size=4).map(lambda rows: written([headers, *rows]))
 
 
 def written(rows):
@@ -51,7 +51,7 @@ LIST = [heads.split(",")[0] for heads in SPELLINGS["Vm"].values()]
 
 @settings(max_examples=60)
 @given(st.one_of(st.tuples(table(INFO), table(DISK)), st.tuples(table(LIST))))
-def test_any_cells_make_a_sound_plan(files):
+def test_vm_import_with_arbitrary_cells_yields_valid_plan(files):
     try:
         inventory = read(*files)
     except sandbox.Refusal:  # no row has a name
@@ -82,7 +82,7 @@ VMS = st.builds(
 
 @settings(max_examples=60)
 @given(st.lists(VMS, min_size=1, max_size=4, unique_by=lambda vm: vm.name.casefold()))
-def test_the_list_of_a_plan_changes_nothing_when_it_comes_back(vms):
+def test_reimporting_exported_vm_list_changes_nothing(vms):
     plan = storage(a_plan(vms=tuple(vms)), volumes=(a_volume("CSV01"),))
     data = table_export.write_table(vm_table(plan), "csv")
 
@@ -95,9 +95,9 @@ def test_the_list_of_a_plan_changes_nothing_when_it_comes_back(vms):
     assert fresh.plan.vms == plan.vms
 
 
-def test_every_sheet_of_rvtools_is_known_by_its_heads():
+def test_rvtools_vinfo_sheet_is_recognized_by_headers():
     kinds = {
-        sheet: reader.ColumnIndex([heads[0] for heads in fields.values()])
+        sheet: reader.ColumnIndex([headers[0] for headers in fields.values()])
         for sheet, fields in rvtools.HEADS.items()
     }
 

@@ -20,7 +20,7 @@ FORMS = (
 
 @settings(max_examples=80)
 @given(st.dates(datetime.date(2000, 1, 1), datetime.date(2099, 12, 31)), st.sampled_from(FORMS))
-def test_a_date_comes_back_from_every_clear_form(date, form):
+def test_date_round_trips_through_every_unambiguous_format(date, form):
     assert read_date(date.strftime(form)) == date.isoformat()
 
 
@@ -40,18 +40,18 @@ def test_a_date_comes_back_from_every_clear_form(date, form):
         ("20251103", "2025-11-03"),
     ],
 )
-def test_dates_that_can_be_one_day_only(text, date):
+def test_date_with_only_one_possible_reading_is_parsed(text, date):
     assert read_date(text) == date
 
 
-def test_the_order_of_day_and_month_is_asked():
+def test_ambiguous_date_is_rejected_with_both_readings():
     with pytest.raises(ValueError, match="write 2025-11-03 or 2025-03-11") as asked:
         read_date("11/3/2025")
 
     assert "may be 3 November 2025 or 11 March 2025" in str(asked.value)
 
 
-def test_other_dates_of_the_column_tell_the_order():
+def test_day_month_order_is_inferred_from_other_dates_in_column():
     assert day_comes_first(["11/3/2025", "11/13/2025"]) is False
     assert day_comes_first(["11/3/2025", "13/11/2025"]) is True
     assert day_comes_first(["11/13/2025", "13/11/2025"]) is None
@@ -59,6 +59,6 @@ def test_other_dates_of_the_column_tell_the_order():
 
 
 @pytest.mark.parametrize("text", ["", "soon", "2025-13-01", "31.02.2025", "2025", "May 2025"])
-def test_what_is_no_date_is_refused(text):
+def test_invalid_date_is_rejected_with_example(text):
     with pytest.raises(ValueError, match="such as 2025-11-30"):
         read_date(text)

@@ -14,7 +14,7 @@ def one(text):
 
 
 @pytest.mark.parametrize(
-    ("head", "cell", "watts"),
+    ("header", "cell", "watts"),
     [
         ("power_watts", '"2,200"', 2200),
         ("power_watts", "750", 750),
@@ -23,14 +23,14 @@ def one(text):
         ("Power", "1'100 W", 1100),
     ],
 )
-def test_watts_in_any_notation(head, cell, watts):
-    assert one(f"hardware,model,{head}\nserver,S1,{cell}")[0].power_watts == watts
+def test_power_in_any_notation_is_converted_to_watts(header, cell, watts):
+    assert one(f"hardware,model,{header}\nserver,S1,{cell}")[0].power_watts == watts
 
 
 @pytest.mark.parametrize(
     ("cells", "speed"), [("Speed (Mbit/s)\nnic,X,25000", 25), ("speed_gbps\nnic,X,100 GbE", 100)]
 )
-def test_speeds_with_their_unit(cells, speed):
+def test_nic_speed_with_unit_is_converted_to_gbps(cells, speed):
     assert one(f"hardware,model,{cells}")[0].speed_gbps == speed
 
 
@@ -41,7 +41,7 @@ FOUND = Certification(
 
 
 @pytest.mark.parametrize("date", ["2025-12-24", "24.12.2025", "12/24/2025", "24-Dec-25", "46015"])
-def test_choices_are_taken_in_words_and_dates_as_excel_saves_them(date):
+def test_choice_labels_and_excel_date_formats_are_accepted(date):
     part, certifications = one(
         f"{CHECKED}Server;S1;CERTIFIED;Windows Server 2022;{date};AMD;2;rack 4"
     )
@@ -58,14 +58,14 @@ def test_choices_are_taken_in_words_and_dates_as_excel_saves_them(date):
         ("NIC;Intel;Intel E810;zertifiziert;2022;", "Intel E810"),
     ],
 )
-def test_hardware_and_its_certification_as_people_call_them(row, name):
+def test_synonyms_for_hardware_type_and_certification_are_accepted(row, name):
     part, certifications = one(f"Hardware;Vendor;Model;Certified;Certified for;Power\n{row}")
 
     assert part.model == name
     assert certifications == (Certification(status="certified", windows_server="2022"),)
 
 
-def test_the_order_of_a_date_is_asked_with_the_head_that_the_list_has():
+def test_ambiguous_date_error_names_column_header_from_file():
     with pytest.raises(FaultyListError) as refused:
         one(f"{CHECKED}server;S1;certified;2022;5/6/2025;;;")
 
@@ -75,7 +75,7 @@ def test_the_order_of_a_date_is_asked_with_the_head_that_the_list_has():
     )
 
 
-def test_another_date_of_the_column_tells_the_order():
+def test_day_month_order_is_inferred_from_another_row():
     rows = "server;S1;certified;2022;5/6/2025;;;\nserver;S2;certified;2022;5/30/2025;;;"
 
     models = read_hardware(f"{CHECKED}{rows}".encode()).models
@@ -83,28 +83,28 @@ def test_another_date_of_the_column_tells_the_order():
     assert [each.certifications[0].checked_on for each in models] == ["2025-05-06", "2025-05-30"]
 
 
-def test_other_columns_are_named_and_do_no_harm():
+def test_unknown_columns_are_ignored_and_reported():
     found = read_hardware(b"hardware,model,Price,Remarks\nserver,S1,4000,spare")
 
     assert [each.part.model for each in found.models] == ["S1"]
     assert found.unread == ["Price", "Remarks (of hardware without a certification)"]
 
 
-def test_a_row_of_totals_is_named_and_left_out():
+def test_totals_row_is_skipped_and_reported():
     found = read_hardware(b"hardware,model,power_watts\nserver,S1,800\nTotal,,800")
 
     assert [each.part.power_watts for each in found.models] == [800]
     assert found.unread == ["row 3 (Total)"]
 
 
-def test_a_title_may_stand_above_the_heads():
+def test_title_above_header_row_is_skipped():
     with pytest.raises(FaultyListError, match="Row 4, column Kind of hardware: "):
         one("Our servers\n\nKind of hardware,Model\ntoaster,T1")
 
     assert one("Our servers\n\nHardware,Model\nserver,S1")[0].model == "S1"
 
 
-def test_a_workbook_is_read_like_a_list():
+def test_hardware_list_is_read_from_matching_workbook_sheet():
     rows = [["hardware", "model", "power_watts"], ["server", "S1", 1400]]
 
     assert one(workbook({"Notes": [["hello"]], "Servers": rows}))[0].power_watts == 1400

@@ -45,7 +45,7 @@ SHEETS = {
 }
 
 
-def test_a_vm_has_its_disks_nics_and_checkpoints():
+def test_vms_are_imported_with_disks_nics_and_checkpoints():
     found = read(workbook(SHEETS))
     sql, web, old = found.machines
 
@@ -62,7 +62,7 @@ def test_a_vm_has_its_disks_nics_and_checkpoints():
     assert (old.power, old.disks) == ("off", (SourceDisk("Hard disk 1", raw=True),))
 
 
-def test_hosts_have_memory_but_no_cores():
+def test_hosts_are_imported_with_memory_but_without_cores():
     assert read(workbook(SHEETS)).hosts == (
         SourceHost("hv1", "HVC", memory_gib=511.5, vms=1, use=SourceUse(memory_gib=300)),
     )
@@ -71,7 +71,7 @@ def test_hosts_have_memory_but_no_cores():
 @pytest.mark.parametrize(
     ("unit", "startup"), [("Bytes", "4294967296"), ("MB", "4096"), ("TB", "0.00390625")]
 )
-def test_the_head_names_the_unit(unit, startup):
+def test_memory_unit_is_taken_from_column_header(unit, startup):
     info = table(
         f"Name,VM Id,Host Name,Cluster Name,State,Memory Startup ({unit}),Processor Count",
         f"sql,11-22,hv1,HVC,Running,{startup},4",
@@ -81,7 +81,7 @@ def test_the_head_names_the_unit(unit, startup):
     assert found.machines[0].memory_gib == 4
 
 
-def test_csv_files_are_read_together():
+def test_separate_csv_files_are_joined_into_one_inventory():
     texts = [
         "\n".join(",".join(row) for row in SHEETS[name]) for name in ("vDisk", "vInfo", "vVHD")
     ]

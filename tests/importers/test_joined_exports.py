@@ -19,7 +19,7 @@ def info(*vms, center="A"):
     return workbook({"vInfo": [HEADS, *found]})
 
 
-def test_a_later_export_of_the_same_vcenter_adds_only_what_is_new():
+def test_second_export_of_same_vcenter_adds_only_new_vms():
     found = read(
         info(("WEB", "vm-1"), ("DB", "vm-2")), info(("WEB-renamed", "vm-1"), ("NEW", "vm-3"))
     )
@@ -32,13 +32,13 @@ def test_a_later_export_of_the_same_vcenter_adds_only_what_is_new():
     ]
 
 
-def test_namesakes_of_two_vcenters_are_two_vms():
+def test_same_vm_name_in_two_vcenters_counts_as_two_vms():
     found = read(info(("DC01", "vm-1")), info(("DC01", "vm-1"), center="B"))
 
     assert rows(found) == [("DC01", ""), ("DC01", "")]
 
 
-def test_without_identifiers_names_tell_and_namesakes_within_a_file_stay():
+def test_vms_without_ids_are_deduplicated_by_name_across_files_only():
     found = read("Name,RAM\nweb,8\nweb,4\ndb,8", "Name,RAM\nWEB,8\nweb,4\nweb,2\nnew,8")
 
     assert rows(found)[:3] == [("web", ""), ("web", ""), ("db", "")]
@@ -50,7 +50,7 @@ def test_without_identifiers_names_tell_and_namesakes_within_a_file_stay():
     ]
 
 
-def test_what_the_first_file_leaves_open_comes_from_the_next():
+def test_value_missing_in_first_file_is_taken_from_next_file():
     found = read(info(("WEB", "vm-1")), "Name,OS,RAM\nweb,Windows Server 2022,4")
     web = found.machines[0]
 
@@ -59,7 +59,7 @@ def test_what_the_first_file_leaves_open_comes_from_the_next():
     assert (found.source, found.by_hand) == ("RVTools and A list", False)
 
 
-def test_sheets_in_files_of_their_own_go_to_the_export_that_has_their_vms():
+def test_separate_vdisk_file_joins_export_with_matching_vms():
     other = workbook(
         {"vInfo": [HEADS, ["APP", "poweredOn", "False", 2, 2048, 1, "X", "vm-1", "B"]]}
     )
@@ -71,5 +71,5 @@ def test_sheets_in_files_of_their_own_go_to_the_export_that_has_their_vms():
 @pytest.mark.parametrize(
     "files", [[workbook({"vDisk": VDISK})], ["Name,RAM\na,8", workbook({"vDisk": VDISK})]]
 )
-def test_disks_without_their_vms_are_refused(files):
+def test_vdisk_file_without_vinfo_is_rejected(files):
     assert "Select the RVTools file vInfo" in refusal(*files)

@@ -37,9 +37,9 @@ def head_of(width, height):
             struct.pack(">I", len(data)) + kind + data + struct.pack(">I", zlib.crc32(kind + data))
         )
 
-    head = chunk(b"IHDR", struct.pack(">IIBBBBB", width, height, 8, 6, 0, 0, 0))
+    header = chunk(b"IHDR", struct.pack(">IIBBBBB", width, height, 8, 6, 0, 0, 0))
     body = chunk(b"IDAT", zlib.compress(bytes(1000)))
-    return b"\x89PNG\r\n\x1a\n" + head + body + chunk(b"IEND", b"")
+    return b"\x89PNG\r\n\x1a\n" + header + body + chunk(b"IEND", b"")
 
 
 @pytest.mark.sampled(3)
@@ -57,7 +57,7 @@ def head_of(width, height):
     ],
     ids=["png", "jpeg", "webp", "cmyk", "alpha", "grey and alpha", "black and white", "16 bits"],
 )
-def test_pictures_of_three_kinds_become_png(data, mode, colour):
+def test_png_jpeg_and_webp_are_converted_to_png(data, mode, colour):
     png = read(logo_from_image(data))
 
     assert (png.format, png.mode, png.size, png.getpixel((0, 0))) == ("PNG", mode, (20, 10), colour)
@@ -75,11 +75,11 @@ def test_pictures_of_three_kinds_become_png(data, mode, colour):
     ],
     ids=str,
 )
-def test_large_pictures_are_scaled_down_in_proportion(size, expected):
+def test_large_image_is_scaled_down_proportionally(size, expected):
     assert read(logo_from_image(saved(plain(size)))).size == expected
 
 
-def test_nothing_but_pixels_comes_back():
+def test_metadata_and_trailing_bytes_are_stripped():
     exif = Image.Exif()
     exif[0x010E] = "where it was taken"
     note = "<script>alert(1)</script>"
@@ -100,7 +100,7 @@ def _text(note):
     return info
 
 
-def test_a_picture_on_its_side_is_put_upright():
+def test_image_is_rotated_according_to_exif_orientation():
     exif = Image.Exif()
     exif[0x0112] = 6
 
@@ -110,7 +110,7 @@ def test_a_picture_on_its_side_is_put_upright():
 
 
 @pytest.mark.parametrize("kind", ["PNG", "WEBP"])
-def test_of_a_moving_picture_the_first_one_is_taken(kind):
+def test_animated_image_is_reduced_to_first_frame(kind):
     options = {"lossless": True} if kind == "WEBP" else {}
     data = saved(
         plain(), kind, save_all=True, append_images=[plain(colour=BLUE)], duration=99, **options
@@ -121,14 +121,14 @@ def test_of_a_moving_picture_the_first_one_is_taken(kind):
     assert (png.getpixel((0, 0)), getattr(png, "n_frames", 1)) == (RED, 1)
 
 
-def test_the_same_picture_makes_the_same_bytes():
+def test_logo_conversion_is_deterministic():
     data = saved(plain())
 
     assert logo_from_image(data) == logo_from_image(data)
 
 
 @pytest.mark.slow
-def test_noise_of_the_full_size_stays_below_the_limit_of_a_logo():
+def test_full_size_noise_image_stays_below_logo_size_limit():
     layers = [Image.effect_noise((800, 300), 90 + step) for step in range(4)]
 
     png = logo_from_image(saved(Image.merge("RGBA", layers)))
@@ -162,14 +162,14 @@ def test_noise_of_the_full_size_stays_below_the_limit_of_a_logo():
         *("bomb", "larger bomb"),
     ],
 )
-def test_what_is_no_logo_is_refused_with_the_cure(data, message):
+def test_unsupported_or_damaged_image_is_rejected_with_hint(data, message):
     with pytest.raises(NotALogoError) as error:
         logo_from_image(data)
 
     assert str(error.value) == message
 
 
-def test_a_picture_of_another_kind_is_not_decoded_under_the_name_of_one():
+def test_logo_converter_refuses_to_decode_tiff():
     """The decoders for other formats, such as TIFF, icons or PostScript, must never run."""
     tiff = saved(plain(), "TIFF")
 
@@ -178,7 +178,7 @@ def test_a_picture_of_another_kind_is_not_decoded_under_the_name_of_one():
 
 
 @pytest.mark.parametrize(("size", "taken"), [(logo.MAX_BYTES, True), (logo.MAX_BYTES + 1, False)])
-def test_size_is_looked_at_before_anything_else(size, taken):
+def test_logo_file_is_accepted_only_up_to_size_limit(size, taken):
     data = saved(plain())
     data += bytes(size - len(data))
 
@@ -190,7 +190,7 @@ def test_size_is_looked_at_before_anything_else(size, taken):
 
 
 @pytest.mark.slow
-def test_a_picture_that_takes_too_much_memory_is_refused_in_words():
+def test_image_exceeding_memory_limit_is_rejected_with_hint():
     data = saved(plain((5000, 4900)))
 
     with pytest.raises(NotALogoError, match=r"more than 120 MiB of memory\. Save the logo as PNG"):

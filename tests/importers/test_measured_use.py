@@ -32,7 +32,7 @@ LIVE_OPTICS = {
 }
 
 
-def test_live_optics_has_peaks_of_vms():
+def test_live_optics_vms_get_average_and_peak_utilization():
     sql, web = read(workbook(LIVE_OPTICS)).machines
 
     assert sql.use == SourceUse(
@@ -47,7 +47,7 @@ def test_live_optics_has_peaks_of_vms():
     assert (web.use, web.used_gib) == (None, 10)
 
 
-def test_live_optics_has_hosts_with_95_percentiles():
+def test_live_optics_hosts_get_utilization_with_95th_percentile():
     assert read(workbook(LIVE_OPTICS)).hosts == (
         SourceHost(
             "esx1",
@@ -72,7 +72,7 @@ def test_live_optics_has_hosts_with_95_percentiles():
     )
 
 
-def test_live_optics_as_csv_files():
+def test_live_optics_csv_files_give_same_result_as_workbook():
     texts = ["\n".join(",".join(row) for row in LIVE_OPTICS[name]) for name in LIVE_OPTICS]
 
     found = read(*texts[1:])
@@ -83,7 +83,7 @@ def test_live_optics_as_csv_files():
     )
 
 
-def test_live_optics_may_have_shares_of_memory_and_percentiles():
+def test_live_optics_memory_percentages_are_converted_to_gib():
     performance = table(
         "MOB ID,VM Name,Host,Peak vCPU %,95% vCPU %,Peak Memory %,95% Memory %,Avg Memory %",
         "vm-1,sql,esx1,95,60,75,60,50",
@@ -109,13 +109,13 @@ def test_live_optics_may_have_shares_of_memory_and_percentiles():
         ([], ""),
     ],
 )
-def test_live_optics_says_when_it_measured(details, measured):
+def test_live_optics_measurement_period_is_read_from_details(details, measured):
     found = read(workbook({**LIVE_OPTICS, "Details": table("Project ID,42", *details)}))
 
     assert found.measured == measured
 
 
-def test_live_optics_without_hypervisors_lists_physical_servers():
+def test_live_optics_servers_sheet_is_imported_as_physical_servers():
     servers = table(
         "Server Name,OS,CPU Sockets,CPU Cores,Net Clock Speed (GHz),Memory (KiB),"
         "Peak Memory Usage (KiB),Local Capacity (GiB),Used Capacity (GiB),Peak CPU Percentage",
@@ -131,7 +131,7 @@ def test_live_optics_without_hypervisors_lists_physical_servers():
     assert server.use == SourceUse(peak_cpu_percent=45, peak_memory_gib=32)
 
 
-def test_measured_use_completes_an_export_of_rvtools():
+def test_live_optics_utilization_is_merged_into_rvtools_vms():
     info = table("VM,Powerstate,Template,CPUs,Memory,VM ID", "sql,poweredOn,False,4,16384,vm-1")
 
     found = read(workbook({"vInfo": info}), workbook(LIVE_OPTICS))
@@ -157,13 +157,13 @@ MICROSOFTS_DOCUMENTATION = (
 
 
 @pytest.mark.parametrize(
-    "heads",
+    "headers",
     [MICROSOFTS_TEMPLATE, MICROSOFTS_TEMPLATE.replace("*", ""), MICROSOFTS_DOCUMENTATION],
     ids=["template", "without stars", "documentation"],
 )
-def test_every_spelling_of_azure_migrate(heads):
+def test_azure_migrate_header_variants_are_all_recognized(headers):
     found = read(
-        f"{heads}\n"
+        f"{headers}\n"
         "web,10.0.0.1,4,8192,Windows Server 2019,10,x64,Virtual,VMware,35,50,1,2,3,UEFI,1,60,100,"
         "5,6,50,20\n"
         "db,10.0.0.2,16,65536,Windows Server 2016,10,x64,Physical,,55,80,2,3,4,BIOS,1,900,1500,"
@@ -178,7 +178,7 @@ def test_every_spelling_of_azure_migrate(heads):
     assert (web.traits, db.traits, db.generation) == ((), ("physical",), 1)
 
 
-def test_azure_migrate_has_several_disks():
+def test_azure_migrate_vm_gets_all_disks_and_summed_iops():
     (web,) = read(
         "*Server Name,*Cores,*Memory (In MB),*OS name,Boot type,CPU utilization percentage,"
         "Memory utilization percentage,Number of disks,Storage in use (In GB),Disk 1 size (In GB),"

@@ -15,16 +15,16 @@ WEB = SourceVm(
 HOSTS = (SourceHost("esx1"),)
 
 
-def test_nothing_is_said_of_an_export_that_has_everything():
+def test_complete_export_leaves_nothing_unchecked():
     assert not_checked(Inventory("RVTools and Live Optics", (WEB,), hosts=HOSTS)) == ()
 
 
-def test_a_missing_sheet_is_named_alone_and_else_its_columns():
+def test_not_checked_names_missing_sheet_or_missing_columns():
     disks = ("physical_raw_disk", "virtual_raw_disk", "shared_disk", "independent_disk")
     cut = Inventory(
         "RVTools", (WEB,), hosts=HOSTS, unknown_traits=("snapshots", "shared_disk", "ide_disk")
     )
-    whole = Inventory(
+    without_vdisk = Inventory(
         "RVTools",
         (WEB, SourceVm(row=3, name="DB", together_gib=200)),
         hosts=HOSTS,
@@ -35,10 +35,10 @@ def test_a_missing_sheet_is_named_alone_and_else_its_columns():
         NotChecked("snapshots", "vSnapshot"),
         NotChecked("shared disks and IDE disks", "vDisk (Sharing mode, Controller)"),
     )
-    assert [each.needs for each in not_checked(whole)] == ["vDisk"]
+    assert [each.needs for each in not_checked(without_vdisk)] == ["vDisk"]
 
 
-def test_a_small_vinfo_lacks_guest_os_hosts_vlans_and_use():
+def test_minimal_vinfo_leaves_os_hosts_vlans_and_utilization_unchecked():
     found = not_checked(
         read("VM,Powerstate,Template,CPUs,Memory,VM ID\na,poweredOn,False,2,8192,1")
     )
@@ -50,7 +50,7 @@ def test_a_small_vinfo_lacks_guest_os_hosts_vlans_and_use():
     assert needs["Live Optics, or a CSV for Azure Migrate"] == "use over time"
 
 
-def test_a_list_needs_an_export_and_physical_servers_do_not():
+def test_plain_list_asks_for_export_only_for_virtual_machines():
     vms, servers = (
         not_checked(read(f"Name,vCPUs,RAM GB,OS,Type\na,2,8,Debian,{kind}"))
         for kind in ("Virtual", "Physical")

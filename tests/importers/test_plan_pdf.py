@@ -27,11 +27,11 @@ def stream_of(document):
     return document.attachments["plan.json"].get_file().obj
 
 
-def test_the_attached_plan_comes_back_as_it_stands():
+def test_attached_plan_is_extracted_unchanged():
     assert plan_from_pdf(a_pdf({"other.txt": b"x", "plan.json": PLAN.encode()})) == PLAN
 
 
-def test_a_packed_plan_is_unfolded():
+def test_flate_compressed_plan_is_decompressed():
     def pack(document):
         stream_of(document).write(zlib.compress(PLAN.encode()), filter=pikepdf.Name.FlateDecode)
 
@@ -44,12 +44,12 @@ def refusal(data):
     return str(error.value)
 
 
-def test_what_is_no_pdf_is_refused():
+def test_file_that_is_not_pdf_is_rejected():
     assert refusal(b"") == "The file is not a PDF."
     assert refusal(b"PK\x03\x04 a workbook") == "The file is not a PDF."
 
 
-def test_a_pdf_without_a_plan_is_refused():
+def test_pdf_without_attached_plan_is_rejected():
     expected = "No plan found in the PDF. Select a build plan that Clusterwright created."
 
     assert refusal(a_pdf()) == expected
@@ -57,26 +57,26 @@ def test_a_pdf_without_a_plan_is_refused():
 
 
 @pytest.mark.slow
-def test_a_broken_pdf_is_refused():
+def test_damaged_pdf_is_rejected_as_unreadable():
     data = a_pdf({"plan.json": PLAN.encode()})
 
     assert refusal(b"%PDF-1.7\nnothing else") == "The PDF is damaged and cannot be read."
     assert refusal(b"%PDF-1.7\n" + data[200:400]) == "The PDF is damaged and cannot be read."
 
 
-def test_a_protected_pdf_is_refused():
+def test_password_protected_pdf_is_rejected():
     data = a_pdf({"plan.json": b"{}"}, encryption=pikepdf.Encryption(owner="o", user="u"))
 
     assert refusal(data) == "The PDF has a password. Remove it and try again."
 
 
-def test_a_plan_that_is_not_text_is_refused():
+def test_attached_plan_that_is_not_utf8_is_rejected():
     assert refusal(a_pdf({"plan.json": b"\xff\xfe"})) == (
         "The plan attached to the PDF is not UTF-8 text."
     )
 
 
-def test_a_strange_packing_is_refused():
+def test_plan_with_unsupported_compression_is_rejected():
     def pack(document):
         stream_of(document).write(b"7b7d>", filter=pikepdf.Name.ASCIIHexDecode)
 
@@ -90,14 +90,14 @@ def test_a_strange_packing_is_refused():
     assert refusal(data) == ("The plan attached to the PDF uses an unsupported compression.")
 
 
-def test_a_file_beyond_the_limit_is_refused_before_it_is_read():
+def test_oversized_pdf_is_rejected_before_parsing():
     assert refusal(b"%PDF-" + bytes(MAX_BYTES)) == (
         "File too large for a build plan (limit 20 MiB)."
     )
 
 
 @pytest.mark.slow
-def test_a_bomb_is_not_unfolded():
+def test_decompression_bomb_is_rejected_as_too_large():
     def pack(document):
         bomb = zlib.compress(bytes(MAX_BYTES + 1), 9)
         stream_of(document).write(bomb, filter=pikepdf.Name.FlateDecode)
@@ -108,7 +108,7 @@ def test_a_bomb_is_not_unfolded():
     assert refusal(data) == "The plan attached to the PDF is too large (limit 20 MiB)."
 
 
-def test_unfolding_stops_at_the_limit_exactly():
+def test_decompress_accepts_data_only_up_to_exact_limit():
     assert plan_pdf.decompress(zlib.compress(b"12345"), 5) == b"12345"
     with pytest.raises(sandbox.Refusal, match="too large"):
         plan_pdf.decompress(zlib.compress(b"123456"), 5)
@@ -116,6 +116,6 @@ def test_unfolding_stops_at_the_limit_exactly():
         plan_pdf.decompress(zlib.compress(b"12345")[:-3], 5)
 
 
-def test_reading_is_limited_in_time():
+def test_reading_pdf_is_stopped_at_time_limit():
     with pytest.raises(NotAPlanFile, match=r"could not be read\. It was stopped after 0\.01 sec"):
         plan_from_pdf(a_pdf(), limits=sandbox.Limits(seconds=0.01))

@@ -38,19 +38,23 @@ def edited(plan, change, revision=3):
     return read_workbook(data.getvalue())
 
 
-def cell(sheet, row, head):
+def cell(sheet, row, header):
     """Return the cell under ``header`` in the first row that starts with the values in ``row``."""
-    heads = [each.value for each in sheet[1]]
-    at = next(
+    headers = [each.value for each in sheet[1]]
+    row_number = next(
         number
         for number, cells in enumerate(sheet.iter_rows(values_only=True), 1)
         if cells[: len(row)] == row
     )
-    return sheet.cell(at, heads.index(head) + 1)
+    return sheet.cell(row_number, headers.index(header) + 1)
 
 
 def cell_row(sheet, text):
-    return next(at for at, row in enumerate(sheet.iter_rows(values_only=True), 1) if row[0] == text)
+    return next(
+        row_number
+        for row_number, row in enumerate(sheet.iter_rows(values_only=True), 1)
+        if row[0] == text
+    )
 
 
 def filled(plan, sheets, before=None):
@@ -65,14 +69,14 @@ def changed(before, after):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", ["article-fc", "iscsi-6node-2022", "broken-everything"])
-def test_an_unchanged_workbook_changes_nothing(name):
+def test_importing_unchanged_workbook_changes_nothing(name):
     plan = example(name)
 
     assert filled(plan, read_workbook(register_workbook(plan, "2026-12-23"))) == (plan, ())
 
 
 @pytest.mark.slow
-def test_a_nic_and_an_hba_of_one_name_keep_their_values():
+def test_nic_and_hba_with_same_name_keep_own_values():
     plan = example("article-fc")
     node = plan.nodes[0]
     hba = replace(node.hbas[0], name=node.nics[0].name)
@@ -82,7 +86,7 @@ def test_a_nic_and_an_hba_of_one_name_keep_their_values():
 
 
 @pytest.mark.slow
-def test_what_is_filled_in_comes_back(plan):
+def test_values_entered_in_workbook_are_imported_into_plan(plan):
     def fill(book):
         cell(book["Nodes"], ("HV01",), "Serial number").value = "7XK2"
         cell(book["Nodes"], ("HV01",), "Rack unit").value = 12
@@ -102,13 +106,13 @@ def test_what_is_filled_in_comes_back(plan):
 
 
 @pytest.mark.slow
-def test_cables_come_back_as_they_were_pulled(plan):
+def test_cable_color_length_and_label_are_imported(plan):
     def relabel(book):
         row = cell(book["Cables"], ("HV01", "NIC1"), "Colour").row
-        heads = {each.value: each.column for each in book["Cables"][1]}
-        book["Cables"].cell(row, heads["Colour"]).value = "green"
-        book["Cables"].cell(row, heads["Length m"]).value = "1,5 m"
-        book["Cables"].cell(row, heads["Label at the port"]).value = "C-017"
+        headers = {each.value: each.column for each in book["Cables"][1]}
+        book["Cables"].cell(row, headers["Colour"]).value = "green"
+        book["Cables"].cell(row, headers["Length m"]).value = "1,5 m"
+        book["Cables"].cell(row, headers["Label at the port"]).value = "C-017"
 
     now, notes = filled(plan, edited(plan, relabel))
 
@@ -120,7 +124,7 @@ def test_cables_come_back_as_they_were_pulled(plan):
 
 
 @pytest.mark.slow
-def test_the_switch_of_a_bmc_comes_back():
+def test_bmc_switch_port_and_cable_are_imported():
     plan = example("iscsi-2node-2025")
 
     def fill(book):
@@ -140,7 +144,7 @@ def test_the_switch_of_a_bmc_comes_back():
 
 
 @pytest.mark.slow
-def test_ports_between_switches_stay_in_the_workbook():
+def test_inter_switch_port_is_reported_but_not_imported():
     plan = example("iscsi-2node-2025")
     first, *others = plan.switches
     plan = replace(plan, switches=(replace(first, connected_to=(others[0].name,)), *others))
@@ -158,7 +162,7 @@ def test_ports_between_switches_stay_in_the_workbook():
 
 
 @pytest.mark.slow
-def test_the_second_end_of_a_direct_cable_is_read_from_earlier_workbooks():
+def test_legacy_row_for_second_end_of_direct_cable_is_imported():
     """Older workbooks had one row for each end of a direct cable."""
     nodes = [
         a_node(one, nics=(a_nic("SMB", switch_port=f"{other} SMB"),))
@@ -169,9 +173,9 @@ def test_the_second_end_of_a_direct_cable_is_read_from_earlier_workbooks():
     def add(book):
         sheet = book["Cables"]
         assert sheet.max_row == 2
-        heads = [each.value for each in sheet[1]]
+        headers = [each.value for each in sheet[1]]
         row = {"Device": "HV02", "Port": "SMB", "Label at the port": "C-017"}
-        sheet.append([row.get(head) for head in heads])
+        sheet.append([row.get(header) for header in headers])
 
     now, notes = filled(plan, edited(plan, add))
 
@@ -180,7 +184,7 @@ def test_the_second_end_of_a_direct_cable_is_read_from_earlier_workbooks():
 
 
 @pytest.mark.slow
-def test_labels_that_an_earlier_release_proposed_are_no_change():
+def test_legacy_suggested_cable_label_is_not_imported_as_change():
     """Older labels used the text entered for a direct cable, not the port at its other end."""
     plan = switchless_2022()
     label = "EDGE-N1 SMB-1 > EDGE SMB-1"
@@ -192,7 +196,7 @@ def test_labels_that_an_earlier_release_proposed_are_no_change():
 
 
 @pytest.mark.slow
-def test_other_words_of_an_earlier_release_are_no_change():
+def test_different_wording_is_ignored_only_in_legacy_workbook():
     plan = example("iscsi-2node-2025")
 
     def reword(book):
@@ -213,7 +217,7 @@ def test_other_words_of_an_earlier_release_are_no_change():
 
 
 @pytest.mark.slow
-def test_switches_and_arrays_get_their_place_in_the_rack(plan):
+def test_switch_rack_unit_is_imported_and_invalid_array_power_reported(plan):
     switch, array = plan.switches[0].name, plan.storage.arrays[0].name
 
     def place(book):
@@ -228,7 +232,7 @@ def test_switches_and_arrays_get_their_place_in_the_rack(plan):
 
 
 @pytest.mark.slow
-def test_a_proposal_that_changed_does_not_stand_in_the_way(plan):
+def test_entered_label_is_imported_although_suggested_label_changed(plan):
     def fill(book):
         cell(book["Cables"], ("HV01", "NIC1"), "Label at the port").value = "C-017"
 
@@ -242,7 +246,7 @@ def test_a_proposal_that_changed_does_not_stand_in_the_way(plan):
 
 
 @pytest.mark.slow
-def test_labels_of_another_pattern_are_still_proposals():
+def test_suggested_labels_from_custom_pattern_are_not_imported():
     plan = example("iscsi-2node-2025")
     data = register_workbook(plan, "2026-12-23", labels="{device}-{port}")
     sheets = read_workbook(data)
@@ -253,7 +257,7 @@ def test_labels_of_another_pattern_are_still_proposals():
 
 
 @pytest.mark.slow
-def test_a_proposed_length_in_another_notation_is_still_a_proposal():
+def test_suggested_length_in_other_notation_is_not_imported():
     plan = example("iscsi-2node-2025")
 
     def rewrite(book):
@@ -264,7 +268,7 @@ def test_a_proposed_length_in_another_notation_is_still_a_proposal():
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("text", ["-3", "three", "1.5.1"])
-def test_a_length_is_a_number(plan, text):
+def test_invalid_cable_length_is_reported_and_not_imported(plan, text):
     def fill(book):
         cell(book["Cables"], ("HV01", "NIC1"), "Length m").value = text
 
@@ -275,7 +279,7 @@ def test_a_length_is_a_number(plan, text):
 
 
 @pytest.mark.slow
-def test_sheets_may_be_renamed_and_columns_moved(plan):
+def test_renamed_sheet_with_moved_table_is_still_imported(plan):
     def rearrange(book):
         sheet = book["Nodes"]
         cell(sheet, ("HV01",), "Serial number").value = "7XK2"
@@ -292,7 +296,7 @@ def test_sheets_may_be_renamed_and_columns_moved(plan):
 
 
 @pytest.mark.slow
-def test_what_is_not_imported_is_told_with_its_cell(plan):
+def test_values_that_cannot_be_imported_are_reported_with_cell(plan):
     def spoil(book):
         book["Nodes"].append(["HV99", None, "4711"])
         cell(book["IP addresses"], ("HV01", "BMC"), "IP address").value = "192.168.50.300"
@@ -312,7 +316,7 @@ def test_what_is_not_imported_is_told_with_its_cell(plan):
 
 
 @pytest.mark.slow
-def test_rows_with_the_same_names_are_told_apart():
+def test_edit_to_nic_row_leaves_hba_with_same_name_unchanged():
     node = a_node(
         nics=(a_nic("Port 1", switch_port="1/1"),), hbas=(an_hba("Port 1", switch_port="7"),)
     )
@@ -329,7 +333,7 @@ def test_rows_with_the_same_names_are_told_apart():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("value", [2.10000245e18, "2026-10-01"])
-def test_what_excel_changed_is_not_taken_for_a_value(plan, value):
+def test_value_mangled_by_excel_is_reported_and_not_imported(plan, value):
     def type_it(book):
         cell(book["Cables"], ("HV01", "NIC1"), "Switch port").value = value
 
@@ -340,7 +344,7 @@ def test_what_excel_changed_is_not_taken_for_a_value(plan, value):
 
 
 @pytest.mark.slow
-def test_a_newer_value_of_the_plan_is_kept(plan):
+def test_newer_plan_value_wins_over_workbook_value(plan):
     def fill(book):
         cell(book["Nodes"], ("HV01",), "Serial number").value = "on site"
         cell(book["Nodes"], ("HV01",), "Firmware").value = "2.6"
@@ -356,7 +360,7 @@ def test_a_newer_value_of_the_plan_is_kept(plan):
 
 
 @pytest.mark.slow
-def test_the_same_field_with_two_values_is_told(plan):
+def test_conflicting_values_import_first_and_report_second(plan):
     def fill(book):
         cell(book["Nodes"], ("HV01",), "BMC address").value = "10.0.0.1"
         cell(book["IP addresses"], ("HV01", "BMC"), "IP address").value = "10.0.0.2"
@@ -369,14 +373,14 @@ def test_the_same_field_with_two_values_is_told(plan):
     assert note.message.endswith(" has 10.0.0.1, which is imported.")
 
 
-def test_the_workbook_says_from_which_revision_it_is(plan):
+def test_workbook_records_plan_and_revision_it_was_exported_from(plan):
     sheets = read_workbook(register_workbook(plan, "2026-12-23", 14))
 
     assert read_origin(sheets) == Origin(plan.title, plan.client.name or "", "", 14)
 
 
 @pytest.mark.slow
-def test_other_files_are_refused_with_what_to_do():
+def test_file_that_is_not_build_workbook_is_rejected_with_hint():
     book = openpyxl.Workbook()
     book.active.append(["Name", "Price"])
     data = io.BytesIO()

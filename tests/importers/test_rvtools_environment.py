@@ -53,7 +53,7 @@ SHEETS = {
 }
 
 
-def test_hosts_clusters_and_datastores_come_along():
+def test_hosts_clusters_and_datastores_are_imported():
     found = read(workbook(SHEETS))
 
     assert found.hosts == (
@@ -75,7 +75,7 @@ def test_hosts_clusters_and_datastores_come_along():
     assert found.datastores == (SourceDatastore("ds1", "vsan", 1024, 512, 4),)
 
 
-def test_a_vm_tells_what_its_move_meets():
+def test_vm_migration_issues_are_detected_from_rvtools_sheets():
     sql, web = read(workbook(SHEETS)).machines
 
     assert set(sql.traits) == {
@@ -98,7 +98,7 @@ def test_a_vm_tells_what_its_move_meets():
     ("bus", "shared"),
     [("0", False), ("noSharing", False), ("None", False), ("2", True), ("physicalSharing", True)],
 )
-def test_a_disk_is_shared_only_where_its_bus_is(bus, shared):
+def test_disk_is_shared_only_if_bus_sharing_is_enabled(bus, shared):
     disks = [["VM", "Disk", "Capacity MiB", "Raw", "Shared Bus"], ["web", "D", 1024, "False", bus]]
     web = read(workbook({"vInfo": VINFO, "vDisk": disks})).machines[1]
 
@@ -106,19 +106,19 @@ def test_a_disk_is_shared_only_where_its_bus_is(bus, shared):
     assert any("is shared" in each for each in web.remarks) == shared
 
 
-def test_states_written_as_0_are_the_usual_ones():
-    heads = ["VM", "Powerstate", "CPUs", "Memory", "FT State", "Connection state"]
-    info = [heads, ["web", "poweredOn", 2, 4096, 0, "0"], ["db", "poweredOn", 2, 4096, 4, "1"]]
+def test_ft_and_connection_state_0_raise_no_migration_issue():
+    headers = ["VM", "Powerstate", "CPUs", "Memory", "FT State", "Connection state"]
+    info = [headers, ["web", "poweredOn", 2, 4096, 0, "0"], ["db", "poweredOn", 2, 4096, 4, "1"]]
     web, db = read(workbook({"vInfo": info})).machines
 
     assert (web.traits, web.remarks) == ((), ())
     assert db.traits == ("fault_tolerance", "not_connected")
 
 
-def test_what_no_sheet_tells_is_unknown():
-    whole, alone = read(workbook(SHEETS)), read(workbook({"vInfo": VINFO}))
+def test_traits_without_source_sheet_or_column_are_unknown():
+    complete, alone = read(workbook(SHEETS)), read(workbook({"vInfo": VINFO}))
 
-    assert set(whole.unknown_traits) == {
+    assert set(complete.unknown_traits) == {
         "secure_boot",
         "consolidation_needed",
         "fault_tolerance",
@@ -129,7 +129,7 @@ def test_what_no_sheet_tells_is_unknown():
     assert "no_change_tracking" not in alone.unknown_traits
 
 
-def test_a_partition_tells_of_a_large_disk_where_disks_are_missing():
+def test_large_partition_is_flagged_when_vdisk_sheet_is_missing():
     partitions = [["VM", "Disk", "Capacity MB", "Free MB"], ["web", "D:", "2,097,153", 5]]
     sql, web = read(workbook({"vInfo": VINFO, "vPartition": partitions})).machines
 
@@ -137,14 +137,14 @@ def test_a_partition_tells_of_a_large_disk_where_disks_are_missing():
 
 
 @pytest.mark.parametrize("sheet", [*SHEETS][1:])
-def test_each_sheet_may_be_a_file_of_its_own(sheet):
+def test_sheet_in_separate_csv_file_gives_same_inventory(sheet):
     rest = {name: rows for name, rows in SHEETS.items() if name != sheet}
     text = "\n".join(",".join(map(str, row)) for row in SHEETS[sheet])
 
     assert read(workbook(rest), text) == read(workbook(SHEETS))
 
 
-def test_hosts_that_run_other_vms_than_the_list_has_are_told_of():
+def test_vm_count_mismatch_between_vhost_and_vinfo_is_reported():
     hosts = [["Host", "# Cores", "# VMs"], ["esx1", 16, 45], ["esx2", 16, 5]]
     notes = read(workbook({"vInfo": VINFO, "vHost": hosts})).notes
 

@@ -28,12 +28,12 @@ def values(text):
     ],
     ids=["plain", "units", "full-width digits", "a title", "German", "workbook"],
 )
-def test_a_row_is_a_server(text):
+def test_server_row_is_parsed_in_every_supported_notation(text):
     assert values(text) == [("R760", 64, 1024, 26_000.5, "")]
 
 
 @pytest.mark.parametrize("price", ["$26,000", "USD 26000", "26000 USD", "US$ 26,000.00"])
-def test_a_price_may_name_its_currency(price):
+def test_currency_is_read_from_symbol_or_code_in_price_cell(price):
     assert values(f'{HEADS}R760,64,1024,"{price}"') == [("R760", 64, 1024, 26_000, "USD")]
 
 
@@ -56,14 +56,14 @@ def test_a_price_may_name_its_currency(price):
         ),
     ],
 )
-def test_what_is_wrong_has_its_place_and_cure(rows, said):
+def test_invalid_row_is_rejected_with_location_and_hint(rows, said):
     with pytest.raises(FaultyListError) as found:
         values(HEADS + rows)
 
     assert str(found.value).startswith(said)
 
 
-def test_what_is_no_server_is_left_out_with_a_remark():
+def test_incomplete_header_and_totals_rows_are_skipped_with_note():
     rows = "R660,32,512,14000\nR760,64,1024,on request\nR860,,,\n* without VAT,,,\n"
     found = read_servers(f"{HEADS}{rows}{HEADS}R960,64,1024,26000\nTotal,96,1536,40000".encode())
 
@@ -78,27 +78,27 @@ def test_what_is_no_server_is_left_out_with_a_remark():
     )
 
 
-def test_every_typed_row_has_to_be_a_server():
+def test_incomplete_row_is_rejected_when_every_row_is_required():
     with pytest.raises(FaultyListError, match='Row 3, column Price: "on request"'):
         read_servers(f"{HEADS}R660,32,512,14000\nR760,64,1024,on request".encode(), every=True)
 
 
 @pytest.mark.parametrize(
-    "heads",
+    "headers",
     [
         "Server,Sockets,Cores per socket,RAM,Price",
         "Modell;CPUs;Kerne je CPU;Arbeitsspeicher (GB);Listenpreis",
         "Mod\u00e8le;Processeurs;C\u0153urs par processeur;M\u00e9moire (Go);Prix unitaire",
     ],
 )
-def test_cores_of_a_socket_are_multiplied(heads):
+def test_cores_per_socket_are_multiplied_by_socket_count(headers):
     row = "R760,2,16,512,14000"
-    text = f"{heads}\n{row.replace(',', ';') if ';' in heads else row}"
+    text = f"{headers}\n{row.replace(',', ';') if ';' in headers else row}"
 
     assert values(text) == [("R760", 32, 512, 14_000, "")]
 
 
-def test_cores_beside_sockets_are_asked():
+def test_cores_column_is_rejected_as_ambiguous_with_several_sockets():
     text = "Server,Sockets,Cores,RAM,Price\nR760,2,16,512,14000"
 
     with pytest.raises(FaultyListError) as refused:
@@ -113,7 +113,7 @@ def test_cores_beside_sockets_are_asked():
 
 
 @pytest.mark.parametrize(
-    ("heads", "row"),
+    ("headers", "row"),
     [
         ("Artikel;Kerne;Arbeitsspeicher;Preis (EUR)", "R760;32;512;14.000,-"),
         ("Bezeichnung;Kerne;RAM in GB;Preis in \u20ac", "R760;32;512;14.000"),
@@ -121,15 +121,15 @@ def test_cores_beside_sockets_are_asked():
         ("Name;Cores;Memory;Price;Currency;Total price", "R760;32;512;14000;\u20ac;28000"),
     ],
 )
-def test_prices_in_their_currency(heads, row):
-    assert values(f"{heads}\n{row}") == [("R760", 32, 512, 14_000, "EUR")]
+def test_currency_is_read_from_price_header_or_currency_column(headers, row):
+    assert values(f"{headers}\n{row}") == [("R760", 32, 512, 14_000, "EUR")]
 
 
-def test_the_price_of_several_is_not_that_of_one():
+def test_total_price_column_is_not_accepted_as_unit_price():
     with pytest.raises(FaultyListError, match="Row 1: Price is missing"):
         values("Name,Cores,Memory,Quantity,Total price\nR760,32,512,2,28000")
 
 
-def test_a_file_that_is_no_list_is_refused():
+def test_binary_file_is_rejected_as_price_list():
     with pytest.raises(FaultyListError, match="CSV"):
         values(b"\x00\x01\x02")

@@ -31,7 +31,10 @@ def cell_within_reach():
 
 
 def phantom_rows():
-    rows = (f'<row r="{at}"><c r="A{at}" s="0"/></row>' for at in range(3, 1_048_577))
+    rows = (
+        f'<row r="{row_number}"><c r="A{row_number}" s="0"/></row>'
+        for row_number in range(3, 1_048_577)
+    )
     return with_rows("".join(rows))
 
 
@@ -93,7 +96,7 @@ for file in sorted(Path(sys.argv[1]).iterdir()):
 
 
 @pytest.mark.slow
-def test_harmful_files_are_refused_at_once(tmp_path):
+def test_harmful_files_are_rejected_within_time_and_memory_limits(tmp_path):
     for name, (make, _) in BOMBS.items():
         (tmp_path / name).write_bytes(make())
 
@@ -103,16 +106,18 @@ def test_harmful_files_are_refused_at_once(tmp_path):
     answers = {name: rest for name, *rest in map(json.loads, run.stdout.splitlines())}
 
     assert all(file.stat().st_size < 6_000_000 for file in tmp_path.iterdir())
-    assert {name: words in answers[name][0] for name, (_, words) in BOMBS.items()} == dict.fromkeys(
-        BOMBS, True
-    )
+    assert {
+        name: message in answers[name][0] for name, (_, message) in BOMBS.items()
+    } == dict.fromkeys(BOMBS, True)
     assert max(seconds for _, seconds, _ in answers.values()) < MAX_SECONDS
     assert max(mib for _, _, mib in answers.values()) < MAX_MIB
 
 
-def test_empty_rows_and_styled_corners_do_no_harm():
+def test_empty_rows_and_styled_far_corner_cell_are_ignored():
     corner = '<row r="1048576"><c r="XFD1048576" s="0"/></row>'
-    rows = "".join(f'<row r="{at}"><c r="A{at}" s="0"/></row>' for at in range(3, 5000))
+    rows = "".join(
+        f'<row r="{row_number}"><c r="A{row_number}" s="0"/></row>' for row_number in range(3, 5000)
+    )
 
     found = read_inventory(with_rows(rows + corner))
 
@@ -120,7 +125,7 @@ def test_empty_rows_and_styled_corners_do_no_harm():
 
 
 @pytest.mark.slow
-def test_a_table_may_have_more_than_99999_rows():
+def test_vm_in_row_beyond_99999_is_imported():
     row = '<row r="150000"><c r="A150000" t="inlineStr"><is><t>WEB02</t></is></c></row>'
 
     found = read_inventory(with_rows(row))

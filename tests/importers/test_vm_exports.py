@@ -47,7 +47,7 @@ VDISK = [
 ]
 
 
-def test_sheets_are_joined_by_the_id_of_the_vm():
+def test_vinfo_and_vdisk_sheets_are_joined_by_vm_id():
     found = read(workbook({"vInfo": VINFO, "vDisk": VDISK})).machines
 
     assert [each.key for each in found] == ["A/vm-1", "A/vm-2"]
@@ -59,7 +59,7 @@ def test_sheets_are_joined_by_the_id_of_the_vm():
     assert found[1].remarks == ("Hard disk 2 of 1,025 MiB rounded up to 2 GiB",)
 
 
-def test_disks_of_namesakes_are_left_open_without_ids():
+def test_disks_are_not_set_for_same_named_vms_without_ids():
     info, disks = ([row[:-2] for row in sheet] for sheet in (VINFO, VDISK))
 
     found = read(workbook({"vInfo": info, "vDisk": disks})).machines
@@ -109,14 +109,14 @@ NAMED_BY_THE_DATABASE = [
         "another name of the sheet",
     ],
 )
-def test_spellings_of_rvtools_mean_the_same(data):
+def test_rvtools_format_variants_give_same_vm_sizes(data):
     found = read(data)
 
     assert found.source == "RVTools"
     assert sizes(found) == [("WEB01", 4, 16)]
 
 
-def test_files_of_single_sheets_are_read_together():
+def test_rvtools_sheets_in_separate_csv_files_are_joined():
     disks = [row.copy() for row in VDISK]
     disks[0][2] = "Capacity MB"
 
@@ -125,7 +125,7 @@ def test_files_of_single_sheets_are_read_together():
     assert [len(each.disks) for each in found.machines] == [1, 2]
 
 
-def test_the_made_up_sample_is_read_whole():
+def test_synthetic_rvtools_sample_is_imported_completely():
     found = read((SAMPLES / "rvtools-small-complete.xlsx").read_bytes())
 
     assert sum(each.vcpus for each in found.machines) == 8
@@ -139,7 +139,7 @@ def test_the_made_up_sample_is_read_whole():
     assert [each.generation for each in found.machines] == [1, 2, 1]
 
 
-def test_the_real_sample_is_read_by_its_rows_not_by_its_range():
+def test_real_rvtools_sample_is_read_by_rows_not_declared_range():
     found = read((SAMPLES / "example1.xlsx").read_bytes())
 
     by_name = {each.name: each for each in found.machines}
@@ -155,7 +155,7 @@ VMWARE += ["Virtual Disk Size (MiB)", "Template", "InstanceUUID", "Cluster"]
 HYPER_V = ["Guest VM Name", "Guest VM OS", "IsRunning", "Virtual CPU", "Provisioned Memory (Bytes)"]
 
 
-def test_live_optics_of_vmware():
+def test_live_optics_vmware_export_yields_vms_and_disk_sizes():
     row = ["DB01", "poweredOn", "Windows", 8, 1, 32768, 102400, "FALSE", "u-1", "PROD"]
     several = ["DB02", "PoweredOff", "Windows", 8, 3, 32768, 102400, "TRUE", "u-2", "PROD"]
 
@@ -167,14 +167,14 @@ def test_live_optics_of_vmware():
     assert (other.power, other.template, other.disks, other.together_gib) == ("off", True, (), 100)
 
 
-def test_live_optics_of_hyper_v_counts_memory_in_bytes():
+def test_live_optics_hyper_v_memory_is_converted_from_bytes():
     found = read(workbook({"VMs": [HYPER_V, ["APP01", "Windows", "TRUE", 2, 4 * 1024**3]]}))
 
     assert sizes(found) == [("APP01", 2, 4)]
     assert found.machines[0].power == "on"
 
 
-def test_a_list_that_people_write():
+def test_handwritten_vm_list_is_imported_with_remarks():
     rows = [
         ["Our servers", "", "", ""],
         ["Name", "vCPUs", "RAM", "Disks (GiB)", "VLAN", "Remark"],
@@ -191,7 +191,7 @@ def test_a_list_that_people_write():
     assert found.machines[0].row == 3
 
 
-def test_what_powershell_exports_of_hyper_v():
+def test_powershell_csv_export_of_hyper_v_vms_is_imported():
     rows = [["Name", "State", "ProcessorCount", "MemoryStartup"], ["A", "Running", 4, 4 * 1024**3]]
 
     found = read("#TYPE Selected.Microsoft.HyperV.PowerShell.VirtualMachine\r\n" + csv(rows, ";"))
@@ -199,7 +199,7 @@ def test_what_powershell_exports_of_hyper_v():
     assert sizes(found) == [("A", 4, 4)]
 
 
-def test_a_renamed_sheet_is_known_by_its_headers():
+def test_renamed_vinfo_sheet_is_recognized_by_headers():
     partitions = [["VM", "Disk", "Capacity MiB", "Consumed MiB"], ["WEB01", "C:", 81920, 40960]]
     sums = [["Name", "CPUs", "RAM (GB)"], ["Office", 6, 12]]
     found = read(workbook({"Sums": sums, "vPartition": partitions, "Office": VINFO}))
@@ -208,7 +208,7 @@ def test_a_renamed_sheet_is_known_by_its_headers():
     assert sizes(found)[0] == ("WEB01", 4, 8)
 
 
-def test_disks_alone_are_no_vms():
+def test_disk_sheet_without_vm_sheet_is_rejected():
     assert refusal(csv(VDISK)).startswith("The file has disks or NICs of VMs")
 
 
@@ -223,7 +223,7 @@ def test_disks_alone_are_no_vms():
     ],
     ids=["empty", "PDF", "HTML", "another sheet", "heads alone"],
 )
-def test_other_files_are_refused(data, complaint):
+def test_file_without_vms_is_rejected_with_matching_message(data, complaint):
     assert refusal(data) == complaint
 
 
@@ -239,8 +239,8 @@ OTHER_SHEETS = {
 }
 
 
-def test_all_files_of_an_export_may_be_chosen():
-    others = [csv([heads.split(", "), ["x"] * 5]) for heads in OTHER_SHEETS.values()]
+def test_other_rvtools_csv_files_do_not_disturb_vm_import():
+    others = [csv([headers.split(", "), ["x"] * 5]) for headers in OTHER_SHEETS.values()]
 
     found = read(*others, csv(VDISK), csv(VINFO))
 
@@ -252,7 +252,7 @@ def test_all_files_of_an_export_may_be_chosen():
     [(["8192", "2224"], [8, 2.25]), (["8", "512"], [8, 512]), (["4 GB", "2224 MB"], [4, 2.25])],
     ids=["MiB", "GiB", "said"],
 )
-def test_memory_without_a_unit_is_read_as_it_can_be(cells, gib):
+def test_memory_unit_is_inferred_from_cells_if_header_has_none(cells, gib):
     rows = [["VM", "CPUs", "Memory"], *(["A", 2, cell] for cell in cells)]
 
     assert [each.memory_gib for each in read(csv(rows)).machines] == gib

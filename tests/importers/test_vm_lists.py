@@ -76,17 +76,17 @@ INFO = "VM,Powerstate,Template,CPUs,Memory,Disks,Provisioned MiB,VM ID\n"
         "no disk",
     ],
 )
-def test_disks_come_with_their_sizes(text, expected):
+def test_disk_sizes_are_parsed_in_every_supported_notation(text, expected):
     assert disks(read(text)) == expected
 
 
-def test_what_the_delimiter_decided_is_noted():
+def test_number_format_inferred_from_delimiter_is_noted():
     assert read('Name,Disk (GB)\nfs1,"1,200"\nfs2,"3,500"').notes[-1] == (
         'Disk (GB): "1,200" is read as 1200 GiB, as in other lists with commas between the cells.'
     )
 
 
-def test_memory_that_may_be_two_things_stays_open():
+def test_ambiguous_memory_value_is_left_unset_with_remark():
     found = read("Name\tMemory (GB)\na\t1,500\nb\t16").machines
 
     assert [each.memory_gib for each in found] == [None, 16]
@@ -109,7 +109,7 @@ def test_memory_that_may_be_two_things_stays_open():
     ],
     ids=["no unit", "Hostname", "German", "PowerCLI", "SCVMM"],
 )
-def test_processors_and_memory_under_their_usual_heads(text, expected):
+def test_vcpus_and_memory_are_read_under_common_headers(text, expected):
     assert sizes(read(text)) == expected
 
 
@@ -117,7 +117,7 @@ AZURE = "*Server Name,IP addresses,*Cores,*Memory (In MB),*OS name,Number of dis
 AZURE += "Disk 1 size (In GB),Disk 2 size (In GB)\napp,10.1.0.4/24,8,32768,Windows,2,127,512"
 
 
-def test_an_import_file_of_azure_migrate():
+def test_azure_migrate_csv_yields_sizes_disks_and_ip_address():
     found = read(AZURE)
 
     assert sizes(found) == [("app", 8, 32)]
@@ -126,7 +126,7 @@ def test_an_import_file_of_azure_migrate():
 
 
 @pytest.mark.parametrize("name", ["Total", "TOTAL: 2 VMs", "Total (2)", "Summe GB", "\u03a3"])
-def test_a_row_of_totals_is_listed_as_left_out(name):
+def test_totals_row_and_nameless_row_are_listed_as_left_out(name):
     found = read(f"Name,vCPUs,Memory GB\na,2,8\nb,2,8\n{name},4,16\n,4,16")
 
     joined = merge_inventory(a_plan(), found, ImportChoices())
@@ -135,27 +135,27 @@ def test_a_row_of_totals_is_listed_as_left_out(name):
     assert [line.reason for line in joined.lines] == ["", "", IS_TOTAL, IS_NAMELESS]
 
 
-def test_the_word_total_may_stand_in_another_column():
+def test_totals_row_is_detected_by_label_outside_name_column():
     found = read("No,Name,vCPUs\n1,a,2\n2,b,2\nTotal,2,4")
 
     assert [(each.name, each.left_out) for each in found.machines][2:] == [("Total", IS_TOTAL)]
 
 
-def test_two_sizes_with_a_comma_are_asked_where_decimals_have_one():
+def test_ambiguous_comma_in_disk_size_leaves_size_unset_with_remark():
     found = read("Name;Disks GB\na;60,128").machines[0]
 
     assert [disk.size_gib for disk in found.disks] == [None]
     assert "may be 60128 or 60.1280 or 60; 128" in found.remarks[0]
 
 
-def test_memory_in_mb_below_a_head_in_gb_is_doubted():
+def test_implausibly_large_memory_gets_remark_to_check_unit():
     found = read("Name,RAM (GB)\na,8192\nb,1024").machines
 
     assert found[0].remarks == ("Memory of 8,192 GiB: check the unit of RAM (GB)",)
     assert found[1].remarks == ()
 
 
-def test_headings_and_notes_are_listed_as_left_out():
+def test_heading_and_footnote_rows_are_listed_as_left_out():
     found = read("Name,vCPUs,Memory GB\nProduction,,\na,2,8\n\n* estimated,,")
 
     assert [(each.name, each.left_out) for each in found.machines] == [
@@ -165,9 +165,11 @@ def test_headings_and_notes_are_listed_as_left_out():
     ]
 
 
-def test_sheets_of_a_workbook_are_named_and_can_be_chosen():
-    head = ["Name", "Memory (GB)"]
-    found = read(workbook({"Berlin": [head, ["a", 8]], "Bonn": [head, ["b", 4], ["c", 2.125]]}))
+def test_vms_from_several_sheets_get_sheet_name_as_cluster():
+    headers = ["Name", "Memory (GB)"]
+    found = read(
+        workbook({"Berlin": [headers, ["a", 8]], "Bonn": [headers, ["b", 4], ["c", 2.125]]})
+    )
 
     assert [(each.name, each.cluster, each.memory_gib) for each in found.machines] == [
         ("a", "Berlin", 8),
@@ -177,20 +179,20 @@ def test_sheets_of_a_workbook_are_named_and_can_be_chosen():
     assert found.notes[0] == "VMs come from several sheets: Berlin (1), Bonn (2)."
 
 
-def test_two_tables_of_rvtools_in_a_workbook_are_refused_with_their_names():
+def test_workbook_with_two_vinfo_sheets_is_rejected_naming_both():
     info = [line.split(",") for line in f"{INFO}a,poweredOn,False,2,8192,1,20480,1".split("\n")]
 
     with pytest.raises(sandbox.Refusal, match="in the sheets East and West"):
         read(workbook({"East": info, "West": info}))
 
 
-def test_a_sheet_called_vms_hides_no_other():
+def test_sheet_named_vms_does_not_hide_other_sheets():
     rows = [["Name", "RAM (GB)"], ["a", 8]]
 
     assert len(read(workbook({"VMs": rows, "More": rows})).machines) == 2
 
 
-def test_missing_columns_of_live_optics_are_named():
+def test_missing_live_optics_columns_are_named_in_note():
     found = read("VM Name,VM OS,Virtual Disk Size (MiB),Power State,Template\na,Linux,81920,,False")
 
     assert (found.source, disks(found)) == ("Live Optics", [[80]])
@@ -209,27 +211,27 @@ def test_missing_columns_of_live_optics_are_named():
     ],
     ids=["units below the heads", "full-width signs", "a title"],
 )
-def test_traces_of_other_programs_do_no_harm(text):
+def test_unit_rows_titles_and_full_width_characters_are_tolerated(text):
     found = read(text)
 
     assert sizes(found) == [("a", 4, 16.5)]
     assert found.machines[0].nics[0].vlan == 10
 
 
-def test_what_is_no_number_in_vinfo_is_remarked():
+def test_non_numeric_vcpu_count_in_vinfo_gets_remark():
     found = read(f"{INFO}a,poweredOn,False,n/a,8192,1,20480,1")
 
     assert found.machines[0].remarks == ('vCPUs not set: "n/a" is not a number',)
 
 
-def test_totals_and_notes_below_vinfo_are_left_out():
+def test_totals_and_note_rows_below_vinfo_are_left_out():
     found = read(f"{INFO}a,poweredOn,False,2,8192,1,20480,1\nTotal,,,2,8192,1,20480,\nMay")
 
     assert [each.left_out for each in found.machines] == ["", IS_TOTAL, IS_ONLY_A_NAME]
 
 
 @pytest.mark.parametrize(
-    ("heads", "row"),
+    ("headers", "row"),
     [
         ("Name,vCPUs,RAM GB", "a,2,8"),
         (INFO.strip(), "a,poweredOn,False,2,8192,1,20480,1"),
@@ -237,17 +239,17 @@ def test_totals_and_notes_below_vinfo_are_left_out():
     ],
     ids=["list", "RVTools", "HyperVToolsX"],
 )
-def test_headers_between_the_rows_of_joined_lists_are_no_vm(heads, row):
-    found = read("\n".join([heads, row, heads, row.replace("a", "b", 1)]))
+def test_repeated_header_row_is_not_imported_as_vm(headers, row):
+    found = read("\n".join([headers, row, headers, row.replace("a", "b", 1)]))
 
     assert [each.left_out for each in found.machines] == ["", IS_HEADS, ""]
 
 
-def test_a_vm_may_be_called_name():
+def test_vm_called_name_is_not_mistaken_for_header_row():
     assert read("Name,vCPUs\nName,2").machines[0].left_out == ""
 
 
-def test_rows_that_a_filter_hides_are_counted_in_a_note():
+def test_hidden_rows_are_imported_and_counted_in_note():
     rows = [["Name", "RAM (GB)"], ["a", 8], ["b", 8], ["c", 8]]
     found = read(workbook({"VMs": sheet(rows, hidden=(1, 3, 4, 9))}))
 
@@ -255,13 +257,13 @@ def test_rows_that_a_filter_hides_are_counted_in_a_note():
     assert found.notes[0].startswith("2 rows are hidden in the sheet VMs, as by a filter, and read")
 
 
-def test_rows_are_numbered_as_in_the_workbook():
+def test_vm_row_number_matches_row_in_workbook():
     rows = [[None], [None], [None, "Name", "RAM (GB)"], [None, "a", 8]]
 
     assert read(workbook({"VMs": rows})).machines[0].row == 4
 
 
-def test_a_vm_without_a_row_in_vdisk_has_the_size_of_vinfo():
+def test_vm_missing_from_vdisk_gets_disk_size_from_vinfo():
     info = f"{INFO}on,poweredOn,False,2,8192,1,110592,1\noff,poweredOff,False,2,8192,1,102400,2"
     vdisk = "VM,VM ID,Disk,Capacity MiB,Raw,Thin\non,1,Hard disk 1,102400,False,True"
     found = read(f"{info}\nbare,poweredOff,False,2,8192,0,4332,3", vdisk)
@@ -270,16 +272,16 @@ def test_a_vm_without_a_row_in_vdisk_has_the_size_of_vinfo():
     assert found.machines[1].remarks == ("The size of the disks is that of vInfo: vDisk has none",)
 
 
-def test_the_second_vm_of_fault_tolerance_is_left_out():
+def test_fault_tolerance_secondary_vm_is_left_out():
     rows = "erp,poweredOn,False,4,16384,1,1\nerp,poweredOn,False,4,16384,2,2\na,poweredOn,,2,1,3,0"
     found = read(f"VM,Powerstate,Template,CPUs,Memory,VM ID,FT Role\n{rows}")
 
     assert [each.left_out for each in found.machines] == ["", IS_SECONDARY, ""]
 
 
-@pytest.mark.parametrize("head", ["Guest OS", "Betriebssystem", "OS"])
-def test_a_shortened_vinfo_has_its_guest_os(head):
-    text = f"VM,Powerstate,Template,CPUs,Memory,{head},VM ID\na,poweredOn,False,2,8192,Debian,1"
+@pytest.mark.parametrize("header", ["Guest OS", "Betriebssystem", "OS"])
+def test_guest_os_is_read_from_vinfo_under_alternative_headers(header):
+    text = f"VM,Powerstate,Template,CPUs,Memory,{header},VM ID\na,poweredOn,False,2,8192,Debian,1"
 
     assert read(text).machines[0].guest_os == "Debian"
 
@@ -287,12 +289,12 @@ def test_a_shortened_vinfo_has_its_guest_os(head):
 @pytest.mark.parametrize(
     ("text", "state"), [("Ein", "on"), ("\u00c9teint", "off"), ("ausgeschaltet", "off")]
 )
-def test_power_states_in_other_languages(text, state):
+def test_german_and_french_power_states_are_recognized(text, state):
     assert read(f"Name,CPU,Status\na,2,{text}").machines[0].power == state
 
 
 @pytest.mark.parametrize(
-    ("heads", "vcpus"),
+    ("headers", "vcpus"),
     [
         ("Sockets,Cores", 8),
         ("Sockets,Cores per socket", 8),
@@ -304,26 +306,26 @@ def test_power_states_in_other_languages(text, state):
         ("Colour,Cores per socket", None),
     ],
 )
-def test_cores_of_a_socket_are_multiplied(heads, vcpus):
-    found = read(f"VM,{heads},RAM GB\nDC01,2,4,8")
+def test_vcpus_are_sockets_times_cores_unless_total_is_given(headers, vcpus):
+    found = read(f"VM,{headers},RAM GB\nDC01,2,4,8")
 
     assert found.machines[0].vcpus == vcpus
-    assert any("2 x 4 are 8 vCPUs" in note for note in found.notes) == (heads == "Sockets,Cores")
+    assert any("2 x 4 are 8 vCPUs" in note for note in found.notes) == (headers == "Sockets,Cores")
 
 
-def test_columns_that_are_not_read_are_named():
+def test_ignored_columns_are_named_in_note():
     found = read("Name,vCPUs,RAM GB,Disk GB,Owner,\na,2,8,40,Ann,spare")
 
     assert found.notes == ("Ignored columns: Owner, column 6 without a header.",)
 
 
-def test_decimal_commas_are_no_delimiters():
+def test_decimal_commas_are_not_treated_as_delimiters():
     found = read("Name;RAM GB;Disk GB\na;8,5;40,5\nb;16,5;80,5")
 
     assert sizes(found) == [("a", None, 8.5), ("b", None, 16.5)]
 
 
-def test_without_vdisk_the_provisioned_space_is_taken_less_the_swap_file():
+def test_disk_size_without_vdisk_is_provisioned_space_minus_swap():
     found = read(
         f'{INFO}a,poweredOn,False,2,8192,2,"110,592",1\nb,poweredOff,False,2,8192,2,40960,2'
     )

@@ -42,7 +42,7 @@ def outcomes(result):
     return [(line.name or line.machine.name, line.outcome) for line in result.lines]
 
 
-def test_second_import_changes_what_nobody_edited():
+def test_reimport_updates_only_fields_not_edited_in_plan():
     first = joined(a_plan(), machine(vcpus=2))
     plan = edited(first.plan, "WEB01", memory_gib=12)
 
@@ -53,7 +53,7 @@ def test_second_import_changes_what_nobody_edited():
     assert [(each.field, each.plan, each.source) for each in line.held] == [("memory_gib", 12, 16)]
 
 
-def test_second_import_of_the_same_changes_nothing():
+def test_reimport_of_same_export_changes_nothing():
     first = joined(a_plan(), machine(disks=(DISK,)))
     plan = edited(first.plan, "WEB01", disks=(a_vm_disk("Hard disk 1", size_gib=80, volume=None),))
 
@@ -63,7 +63,7 @@ def test_second_import_of_the_same_changes_nothing():
     assert second.plan == plan
 
 
-def test_volume_of_a_disk_stays_when_the_disk_grows():
+def test_reimport_keeps_assigned_volume_when_disk_grows():
     plan = storage(a_plan(), volumes=(a_volume("CSV01"), a_volume("CSV02")))
     first = joined(plan, machine(disks=(DISK,)), volume="CSV01")
     moved = (replace(first.plan.vms[0].disks[0], volume="CSV02"),)
@@ -77,7 +77,7 @@ def test_volume_of_a_disk_stays_when_the_disk_grows():
     assert second.lines[0].held == ()
 
 
-def test_what_the_source_no_longer_says_stays():
+def test_reimport_keeps_values_missing_from_new_export():
     first = joined(a_plan(), machine(vcpus=4, disks=(DISK,), guest_os="Linux"))
 
     second = joined(first.plan, machine(memory_gib=None), given=first.given)
@@ -85,7 +85,7 @@ def test_what_the_source_no_longer_says_stays():
     assert second.plan == first.plan
 
 
-def test_source_goes_first_where_that_is_chosen():
+def test_prefer_source_overwrites_values_edited_in_plan():
     first = joined(a_plan(), machine())
     plan = edited(first.plan, "WEB01", memory_gib=12)
 
@@ -94,7 +94,7 @@ def test_source_goes_first_where_that_is_chosen():
     assert second.plan.vms[0].memory_gib == 16
 
 
-def test_vm_of_the_plan_gets_only_what_is_open_there():
+def test_import_fills_only_unset_fields_of_existing_vm():
     plan = a_plan(vms=(a_vm("web01", memory_gib=4, disks=(a_vm_disk("System", size_gib=80),)),))
 
     (vm,) = joined(plan, machine(vcpus=2, disks=(DISK,))).plan.vms
@@ -103,7 +103,7 @@ def test_vm_of_the_plan_gets_only_what_is_open_there():
     assert [disk.name for disk in vm.disks] == ["System"]
 
 
-def test_namesakes_get_names_of_their_own():
+def test_vms_with_same_name_get_unique_and_stable_names():
     twins = (machine(key="vm-1"), machine("web01", key="vm-2"))
 
     first = joined(a_plan(), *twins)
@@ -113,7 +113,7 @@ def test_namesakes_get_names_of_their_own():
     assert [line.outcome for line in second.lines] == [RowOutcome.SAME, RowOutcome.SAME]
 
 
-def test_removed_vm_comes_back_only_where_that_is_chosen():
+def test_vm_removed_from_plan_is_reimported_only_on_request():
     first = joined(a_plan(), machine())
 
     second = joined(a_plan(), machine(), given=first.given)
@@ -123,7 +123,7 @@ def test_removed_vm_comes_back_only_where_that_is_chosen():
     assert outcomes(again) == [("WEB01", RowOutcome.NEW)]
 
 
-def test_name_of_the_source_follows_unless_the_plan_has_its_own():
+def test_rename_in_export_is_applied_unless_vm_was_renamed_in_plan():
     first = joined(a_plan(), machine())
     renamed = edited(first.plan, "WEB01", name="Shop")
     given = follow_renames(first.given, first.plan.vms, renamed.vms)
@@ -137,7 +137,7 @@ def test_name_of_the_source_follows_unless_the_plan_has_its_own():
     assert outcomes(by_hand) == outcomes(once_more) == [("Shop", RowOutcome.SAME)]
 
 
-def test_vm_that_moved_to_another_center_is_known_by_its_name():
+def test_vm_moved_to_another_vcenter_is_matched_by_name():
     first = joined(a_plan(), machine(key="old/vm-1"))
 
     second = joined(first.plan, machine(key="new/vm-9", memory_gib=16), given=first.given)
@@ -146,7 +146,7 @@ def test_vm_that_moved_to_another_center_is_known_by_its_name():
     assert [each.key for each in second.given] == ["new/vm-9"]
 
 
-def test_vms_that_the_source_lost_stay_and_are_named():
+def test_vms_missing_from_new_export_are_kept_and_reported():
     first = joined(a_plan(), machine(), machine("DB01", key="vm-2"))
 
     second = joined(first.plan, machine(), given=first.given)
@@ -165,7 +165,7 @@ def test_vms_that_the_source_lost_stay_and_are_named():
         ({"power": "off"}, "Powered off"),
     ],
 )
-def test_vms_stay_out_for_a_reason(values, reason):
+def test_excluded_vm_is_listed_with_reason(values, reason):
     choices = {"clusters": frozenset({""}), "power": frozenset({"", "on"})}
 
     (line,) = joined(a_plan(), machine(**values), **choices).lines
@@ -173,7 +173,7 @@ def test_vms_stay_out_for_a_reason(values, reason):
     assert (line.outcome, line.reason) == (RowOutcome.OUT, reason)
 
 
-def test_rules_become_groups_and_a_single_switch_is_taken():
+def test_import_assigns_anti_affinity_group_and_sole_virtual_switch():
     tied = machine(rules=("Web apart", "Other"), nics=(SourceNic("NIC", vlan=10),))
     plan = a_plan(virtual_switches=(VirtualSwitch(name="VMs", type="external"),))
     inventory = source(tied, rules=(SourceRule("Web apart", True), SourceRule("Other")))
@@ -184,13 +184,13 @@ def test_rules_become_groups_and_a_single_switch_is_taken():
     assert (vm.nics[0].virtual_switch, vm.nics[0].vlan) == ("VMs", 10)
 
 
-def test_generation_is_left_out_where_the_version_has_none():
+def test_vm_generation_is_not_set_on_windows_server_2012():
     (vm,) = joined(a_plan(windows_server="2012"), machine(generation=2)).plan.vms
 
     assert vm.generation is None
 
 
-def test_names_that_the_plan_does_not_have_are_left_open():
+def test_volume_unknown_to_plan_is_left_unset_with_remark():
     listed = machine(disks=(SourceDisk("", 80, volume="CSV09"),))
 
     result = joined(a_plan(), listed)
@@ -200,7 +200,7 @@ def test_names_that_the_plan_does_not_have_are_left_open():
 
 
 @pytest.mark.parametrize(("kind", "answer"), [("fibre_channel", False), ("iscsi", None)])
-def test_imported_vms_use_no_virtual_fibre_channel(kind, answer):
+def test_imported_vm_has_virtual_fibre_channel_off_only_on_fc_storage(kind, answer):
     (vm,) = joined(a_plan(storage=Storage(type=kind)), machine()).plan.vms
 
     assert vm.virtual_fibre_channel is answer

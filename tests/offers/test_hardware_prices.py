@@ -57,7 +57,7 @@ def reasons(offer, plan):
     return tuple(LANGUAGES["en"].open_price(offer, each) for each in found)
 
 
-def test_former_prices_count_for_the_configuration_that_they_name():
+def test_legacy_price_applies_to_configuration_in_its_name():
     assert reasons(offer(), PLAN) == ()
     assert reasons(offer(R660=f"{SERVER}, with rails"), PLAN) == ()
 
@@ -79,18 +79,18 @@ def test_former_prices_count_for_the_configuration_that_they_name():
     ],
     ids=["memory", "one more", "storage"],
 )
-def test_former_prices_do_not_count_for_another_configuration(change, reason):
+def test_legacy_price_does_not_apply_to_changed_configuration(change, reason):
     assert reasons(offer(), change(PLAN))[0] == reason
 
 
-def test_former_price_whose_text_names_no_configuration_is_open():
+def test_legacy_price_without_configuration_in_name_needs_repricing():
     (reason,) = reasons(offer(R660="Server R660"), PLAN)
 
     start = "Server R660: the price may be for another configuration"
     assert reason == f"{start}; the plan has {SERVER}"
 
 
-def test_offer_of_an_earlier_version_keeps_its_text():
+def test_legacy_offer_json_round_trips_without_piece_field():
     text = offer_json.dumps(offer())
 
     assert '"piece"' not in text
@@ -98,13 +98,13 @@ def test_offer_of_an_earlier_version_keeps_its_text():
 
 
 @pytest.mark.parametrize("name", ["s2d-4node-2022", "half-done-2019", "article-fc"])
-def test_piece_of_a_price_is_stored_with_it(name):
+def test_piece_of_price_line_survives_json_round_trip(name):
     new = Offer(prices=plan_prices({"A": example(name)}, TEXTS))
 
     assert offer_json.loads(offer_json.dumps(new)) == new
 
 
-def test_servers_that_differ_in_one_card_have_names_of_their_own():
+def test_servers_with_different_nics_get_distinct_price_line_names():
     first, *others = PLAN.nodes
     nics = tuple(replace(each, speed_gbps=100) for each in first.nics)
     plan = replace(PLAN, nodes=(replace(first, nics=nics), *others))

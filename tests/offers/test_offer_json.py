@@ -18,14 +18,14 @@ def errors(**content):
 
 
 @for_any(offers(), few=25, many=1000)
-def test_any_offer_reads_back_what_it_writes(offer):
+def test_any_offer_round_trips_through_json(offer):
     text = offer_json.dumps(offer)
 
     assert offer_json.loads(text) == offer
     assert offer_json.dumps(offer_json.loads(text)) == text
 
 
-def test_an_empty_offer_is_one():
+def test_empty_offer_loads_with_single_option_and_no_prices():
     offer = offer_json.loads(json.dumps(FORMAT))
 
     assert (offer.keys, offer.best) == (("A",), "A")
@@ -82,11 +82,11 @@ def test_whole_numbers_are_written_without_a_fraction():
         ),
     ],
 )
-def test_an_error_names_the_place_and_the_cure(content, expected):
+def test_validation_error_names_field_path_and_hint(content, expected):
     assert errors(**content) == [expected]
 
 
-def test_an_unknown_placeholder_is_told():
+def test_unknown_placeholder_is_rejected_with_suggestion():
     (error,) = errors(terms=[{"title": "Price", "text": "Until {valid_untl}."}])
 
     assert error.startswith("terms[0].text: has the placeholder {valid_untl}, which is not known")
@@ -94,7 +94,7 @@ def test_an_unknown_placeholder_is_told():
 
 
 @pytest.mark.parametrize("text", ["{{ 7*7 }}", "{{client}}", "{0}", "{two words}", "{% now %}"])
-def test_other_braces_are_text(text):
+def test_braces_that_are_not_placeholders_are_accepted(text):
     offer_json.loads(json.dumps({**FORMAT, "terms": [{"title": "Price", "text": text}]}))
 
 
@@ -109,7 +109,7 @@ def test_other_braces_are_text(text):
         ),
     ],
 )
-def test_another_file_is_no_offer(document, expected):
+def test_file_that_is_not_offer_json_is_rejected(document, expected):
     with pytest.raises(InvalidOfferError) as error:
         offer_json.loads(document)
 

@@ -22,7 +22,7 @@ def counted(plan, kind):
     }
 
 
-def test_hardware_is_counted_by_model_and_licences_by_packs_of_16_cores():
+def test_hardware_is_counted_by_model_and_licenses_by_16_core_packs():
     found = {counted_as(each): count for each, count in pieces(example("iscsi-6node-2022")).items()}
 
     assert found == {
@@ -34,7 +34,7 @@ def test_hardware_is_counted_by_model_and_licences_by_packs_of_16_cores():
     }
 
 
-def test_drives_of_storage_spaces_direct_are_counted_by_type_and_size():
+def test_s2d_drives_are_counted_by_type_and_size():
     cache, capacity = Drive(name="C", media="ssd", count=2), Drive(name="D", media="hdd", count=8)
     drives = (replace(cache, size_gib=1490), replace(capacity, size_gib=3726))
     pool = Storage(type="storage_spaces_direct")
@@ -44,20 +44,20 @@ def test_drives_of_storage_spaces_direct_are_counted_by_type_and_size():
     assert counted(replace(plan, storage=Storage(type="iscsi")), "drive") == {}
 
 
-def test_drives_and_storage_that_are_not_in_the_plan_yet_are_open():
+def test_unplanned_drives_and_storage_are_listed_as_missing():
     pool = Storage(type="storage_spaces_direct")
 
     assert counted(a_plan(a_node(), storage=pool), "drive") == {("", None, "drives"): 1}
     assert counted(a_plan(a_node()), "storage") == {("", None, "storage"): 1}
 
 
-def test_ports_that_need_switches_keep_them_open_while_the_plan_has_none():
+def test_switches_are_listed_as_missing_unless_ports_are_cabled_directly():
     node = a_node(nics=(a_nic(direct_cable=True),), hbas=(an_hba(), an_hba(direct_cable=True)))
 
     assert counted(a_plan(node), "switch") == {("fibre_channel", None, "switches"): 1}
 
 
-def test_ports_without_a_switch_at_their_site_keep_the_switches_open():
+def test_switches_are_listed_as_missing_if_node_site_has_none():
     here, there = (a_node(name, site=name, nics=(a_nic(),)) for name in ("Here", "There"))
     switch = Switch(name="S", kind="ethernet", site="here", model="S4128")
     either = replace(switch, site=None)
@@ -69,7 +69,7 @@ def test_ports_without_a_switch_at_their_site_keep_the_switches_open():
     )
 
 
-def test_fibre_channel_ports_that_are_not_connected_yet_need_switches():
+def test_unconnected_fibre_channel_ports_require_switches():
     array = StorageArray(name="SAN", ports=(ArrayPort(name="A0"),))
     storage = Storage(type="fibre_channel", arrays=(array,))
     cabled = a_node(hbas=(an_hba(switch_port="SAN A0"),))
@@ -79,12 +79,12 @@ def test_fibre_channel_ports_that_are_not_connected_yet_need_switches():
     assert counted(a_plan(cabled, storage=storage), "switch") == {}
 
 
-def test_switches_without_a_model_are_named_by_the_ports_that_they_need():
+def test_switch_without_model_is_described_by_port_count_and_speed():
     """The count includes one inter-switch link and is rounded up to a common switch size."""
     switch = Switch(name="LAN", kind="ethernet")
 
     def inside(nodes, **port):
-        names = [f"HV{at:02}" for at in range(nodes)]
+        names = [f"HV{index:02}" for index in range(nodes)]
         nics = (a_nic(switch="lan", speed_gbps=25), a_nic("N2", switch="LAN", **port))
         plan = a_plan(*(a_node(name, nics=nics) for name in names), switches=(switch,))
         return next(each.inside for each in pieces(plan) if each.kind == "switch")
@@ -94,9 +94,9 @@ def test_switches_without_a_model_are_named_by_the_ports_that_they_need():
     assert inside(40, speed_gbps=100) == ("96 ports", "100 Gbit/s")
 
 
-def test_switches_without_a_model_are_counted_by_kind():
+def test_switches_without_model_are_counted_by_type():
     kinds = ("ethernet", "fibre_channel", "ethernet")
-    switches = tuple(Switch(name=f"S{at}", kind=kind) for at, kind in enumerate(kinds))
+    switches = tuple(Switch(name=f"S{index}", kind=kind) for index, kind in enumerate(kinds))
     plan = a_plan(switches=switches)
 
     assert counted(plan, "switch") == {("ethernet", None, ""): 2, ("fibre_channel", None, ""): 1}
@@ -117,7 +117,9 @@ def test_switches_without_a_model_are_counted_by_kind():
         ("2019", "hyper_v_server", (2, 16), {("2019", "Windows Server Standard", ""): 8}),
     ],
 )
-def test_licences_are_those_of_the_edition_and_version(version, edition, processor, expected):
+def test_license_count_depends_on_edition_version_and_processors(
+    version, edition, processor, expected
+):
     sockets, cores = processor
     nodes = [a_node(name, sockets=sockets, cores_per_socket=cores) for name in ("HV01", "HV02")]
     vms = (Vm(name="SQL", count=4, guest_os="Windows Server"),)
@@ -126,7 +128,7 @@ def test_licences_are_those_of_the_edition_and_version(version, edition, process
     assert counted(plan, "licences") == expected
 
 
-def test_nodes_of_different_versions_and_editions_have_licences_of_their_own():
+def test_licenses_are_counted_separately_per_version_and_edition():
     nodes = [a_node(name, sockets=2, cores_per_socket=8) for name in ("HV01", "HV02", "HV03")]
     nodes[1] = replace(nodes[1], windows_server="2016")
     nodes[2] = replace(nodes[2], edition="standard")
@@ -138,14 +140,14 @@ def test_nodes_of_different_versions_and_editions_have_licences_of_their_own():
     }
 
 
-def test_vms_without_a_guest_os_keep_the_number_of_standard_licences_open():
+def test_standard_license_count_is_incomplete_without_guest_os():
     node = a_node(sockets=2, cores_per_socket=8)
     plan = a_plan(node, edition="standard", vms=(Vm(name="APP", count=9),))
 
     assert counted(plan, "licences") == {("2019", "Windows Server Standard", "guest_os"): 1}
 
 
-def test_hyper_v_server_without_windows_vms_needs_no_licences():
+def test_hyper_v_server_without_windows_vms_needs_no_licenses():
     node = a_node(sockets=2, cores_per_socket=8)
     plan = a_plan(node, edition="hyper_v_server", vms=(Vm(name="WEB", guest_os="Debian 12"),))
     unknown = replace(plan, vms=(Vm(name="APP"),))
@@ -155,7 +157,7 @@ def test_hyper_v_server_without_windows_vms_needs_no_licences():
 
 
 @pytest.mark.parametrize(("vms", "edition", "packs"), [(10, "Standard", 10), (11, "Datacenter", 2)])
-def test_hyper_v_server_has_the_cheaper_licences_for_its_vms(vms, edition, packs):
+def test_hyper_v_server_guests_get_cheaper_license_edition(vms, edition, packs):
     node = a_node(sockets=2, cores_per_socket=16)
     vms = (Vm(name="APP", count=vms, guest_os="Windows Server 2019"),)
     plan = a_plan(node, edition="hyper_v_server", vms=vms)
@@ -163,7 +165,7 @@ def test_hyper_v_server_has_the_cheaper_licences_for_its_vms(vms, edition, packs
     assert counted(plan, "licences") == {("2019", f"Windows Server {edition}", ""): packs}
 
 
-def test_vms_with_desktop_windows_have_licences_of_their_own():
+def test_desktop_windows_vms_get_separate_license_line():
     node = a_node(sockets=2, cores_per_socket=8)
     vms = (Vm(name="VDI", count=40, guest_os="Windows 11"), Vm(name="DC", guest_os="Windows 2022"))
     plan = a_plan(node, edition="datacenter", vms=vms)
@@ -176,7 +178,7 @@ def test_vms_with_desktop_windows_have_licences_of_their_own():
     assert names[-1] == "Licences for desktop Windows, 40 VMs"
 
 
-def test_a_line_that_counts_servers_is_told_when_the_plan_has_fewer():
+def test_server_quantity_mismatch_is_reported_when_plan_shrinks():
     plan = example("iscsi-6node-2022")
     smaller = replace(plan, nodes=plan.nodes[:5])
     line = Price(group="hardware", name="Support", quantity={"A": 6}, counts="server")
@@ -188,7 +190,7 @@ def test_a_line_that_counts_servers_is_told_when_the_plan_has_fewer():
     assert (found.lines, found.in_offer, found.in_plan) == ((0,), 6, 5)
 
 
-def test_lines_that_count_one_model_may_have_its_number_together():
+def test_quantities_of_lines_for_same_model_are_summed():
     plan = example("iscsi-6node-2022")
     model = "Dell PowerEdge R660"
     lines = [

@@ -25,7 +25,7 @@ def spans(found):
     return [(str(each.start), str(each.end)) for each in found.phases]
 
 
-def test_phases_follow_the_decision_and_last_their_days_of_work_in_whole_weeks():
+def test_phases_run_in_sequence_after_decision_in_whole_weeks():
     found = dates()
 
     assert (str(found.decide_by), str(found.start)) == ("2027-01-22", "2027-01-25")
@@ -39,13 +39,13 @@ def test_phases_follow_the_decision_and_last_their_days_of_work_in_whole_weeks()
     assert str(found.end) == "2027-04-23"
 
 
-def test_work_never_starts_before_the_client_has_decided():
+def test_work_never_starts_before_decision_deadline():
     assert str(dates(start_on="2027-01-04").start) == "2027-01-25"
     assert str(dates(start_on="2027-03-01").start) == "2027-03-01"
     assert str(dates(valid_until="2026-12-31", start_on="2027-01-04").start) == "2027-01-04"
 
 
-def test_waves_begin_after_the_tests_and_the_handover_follows_them():
+def test_migration_waves_are_scheduled_between_tests_and_handover():
     found = dates(waves=("2027-01-21", "2027-02-04", "2027-02-25"))
 
     assert [each.day for each in found.waves] == ["2027-04-08", "2027-04-22", "2027-05-13"]
@@ -62,14 +62,14 @@ def test_waves_begin_after_the_tests_and_the_handover_follows_them():
         ((), "2027-01-28"),
     ],
 )
-def test_waves_find_their_place_among_phases_of_any_name(names, first):
+def test_migration_waves_are_scheduled_with_custom_phase_names(names, first):
     found = dates(tuple(Phase(name=name) for name in names), waves=("2027-01-07",))
 
     assert [each.day for each in found.waves] == [first]
     assert str(found.end) >= first
 
 
-def test_a_phase_that_would_start_on_a_weekend_starts_on_monday():
+def test_phase_start_on_weekend_moves_to_monday():
     found = dates((Phase(name="Design", weeks=0),), start_on="2027-02-06")
 
     assert spans(found) == [("2027-02-08", "2027-02-08")]

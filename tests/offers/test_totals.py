@@ -97,8 +97,8 @@ def licence_packs(plan):
     The number of licenses for each node comes from ``licences``.
     """
     need = {}
-    least, most = (licences(each, tolerated(plan)).nodes for each in (plan, with_guest(plan)))
-    for node, each, high in zip(plan.nodes, least, most, strict=True):
+    minimum, maximum = (licences(each, tolerated(plan)).nodes for each in (plan, with_guest(plan)))
+    for node, each, high in zip(plan.nodes, minimum, maximum, strict=True):
         version, edition = plan.version_of(node), plan.edition_of(node)
         smaller = "enterprise" if version == "2008r2" else "standard"
         if edition == "hyper_v_server":
@@ -148,8 +148,8 @@ def price_of(piece):
     if piece.model == "Licences for desktop Windows":
         return desktop_price(int(piece.inside[0].partition(" ")[0].replace(",", "")))
     if piece.kind == "licences":
-        words = piece.model.removeprefix("Windows Server ").casefold()
-        return licence_price(piece.type, words.replace(": azure edition", "_azure"))
+        edition = piece.model.removeprefix("Windows Server ").casefold()
+        return licence_price(piece.type, edition.replace(": azure edition", "_azure"))
     if piece.kind == "switch":
         return switch(piece.type, piece.model)
     return (drive_price if piece.kind == "drive" else array_price)(piece.size_gib)
@@ -277,7 +277,7 @@ def total_of(offer, plans, key="A"):
 
 
 @for_any(st.sampled_from(PLANS), few=80, many=500)
-def test_every_design_has_a_total_and_keeps_it(plan):
+def test_total_matches_plan_cost_and_survives_irrelevant_changes(plan):
     offer = Offer(prices=lines({"A": plan}))
 
     assert bool(total_of(offer, {"A": plan})) == (plan.title != DRAFT)
@@ -294,7 +294,7 @@ def test_every_design_has_a_total_and_keeps_it(plan):
     few=250,
     many=5000,
 )
-def test_total_of_a_changed_plan_is_right_or_open(given):
+def test_total_of_changed_plan_is_correct_or_incomplete(given):
     plan, names = given
     changed = plan
     for name in names:
@@ -313,7 +313,7 @@ def test_total_of_a_changed_plan_is_right_or_open(given):
     few=100,
     many=2000,
 )
-def test_options_with_other_hardware_have_totals_of_their_own(given):
+def test_options_with_different_hardware_get_separate_totals(given):
     """Each total also includes a manually entered line that both options share."""
     plan, first, second = given
     rails = Price(group="hardware", name="Rails", unit_price_cents=77, quantity={"A": 2})
@@ -337,7 +337,7 @@ def with_nodes(number, storage="iSCSI, 20 TB", **answers):
     )
 
 
-def test_servers_that_the_client_already_has_stay_free_in_stored_offers():
+def test_client_owned_servers_stay_free_in_legacy_offers():
     """Earlier versions split the servers into two lines with manually entered quantities."""
     plan = with_nodes(3)
     server, *others = lines({"A": plan})
@@ -349,7 +349,7 @@ def test_servers_that_the_client_already_has_stay_free_in_stored_offers():
     assert total_of(offer, {"A": with_nodes(4)}) is None
 
 
-def test_servers_with_and_without_hbas_have_names_of_their_own():
+def test_servers_with_and_without_hbas_get_distinct_line_names():
     plan = with_nodes(3, STORAGE[1])
     offer = with_option(
         Offer(options=(Option(key="A"),), prices=lines({"A": plan})), Option(key="B")
@@ -362,7 +362,7 @@ def test_servers_with_and_without_hbas_have_names_of_their_own():
     assert first == f"{second}, 2 x HBA 32 Gbit/s"
 
 
-def test_larger_switches_open_the_price_of_those_without_a_model():
+def test_switch_without_model_needs_repricing_when_port_count_grows():
     offer = Offer(prices=lines({"A": with_nodes(3)}))
     plans = {"A": with_nodes(16)}
 
@@ -371,7 +371,7 @@ def test_larger_switches_open_the_price_of_those_without_a_model():
     assert reasons["switch"] == "configuration"
 
 
-def test_drives_are_priced_once():
+def test_changing_drive_count_keeps_server_price_valid():
     """Drives have their own price lines, so they are not part of the server's price."""
     plan = with_nodes(4, "S2D, 20 TB")
     offer = Offer(prices=lines({"A": plan}))
@@ -382,7 +382,7 @@ def test_drives_are_priced_once():
     assert total_of(offer, {"A": more}) == cost(more)
 
 
-def test_other_cards_in_a_server_open_its_price():
+def test_changing_server_nics_or_hbas_makes_total_incomplete():
     plan = quick_start({**ANSWERS, "storage": STORAGE[0]})
     offer = Offer(prices=lines({"A": plan}))
 

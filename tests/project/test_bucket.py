@@ -83,7 +83,7 @@ def store():
 
 
 @pytest.mark.slow
-def test_documents_are_kept_in_the_bucket(store, monkeypatch):
+def test_bucket_storage_saves_reads_and_deletes_document(store, monkeypatch):
     port, objects = store
     monkeypatch.setenv("DOCUMENTS_S3", f"http://a%2Fkey:se%3Acret@127.0.0.1:{port}/plans")
     documents = Bucket(**env_bucket("DOCUMENTS_S3"))
@@ -103,7 +103,7 @@ def test_documents_are_kept_in_the_bucket(store, monkeypatch):
 @pytest.mark.parametrize(
     "address", ["plans", "https://host/plans", "https://key:secret@host/", "ftp://k:s@host/plans"]
 )
-def test_an_address_that_is_no_bucket_is_refused(monkeypatch, address):
+def test_invalid_bucket_url_is_rejected_with_example(monkeypatch, address):
     monkeypatch.setenv("DOCUMENTS_S3", address)
 
     with pytest.raises(ImproperlyConfigured, match="https://key:secret@host/bucket"):
@@ -132,7 +132,7 @@ def create(job):
 
 @pytest.mark.slow
 @pytest.mark.django_db
-def test_document_is_made_once_the_bucket_is_back(store, job, sign_in, alice, monkeypatch):
+def test_document_job_is_postponed_until_bucket_recovers(store, job, sign_in, alice, monkeypatch):
     page = f"/plans/{job.plan.code}/documents/"
     jobs.register_worker("here")
 
@@ -150,7 +150,7 @@ def test_document_is_made_once_the_bucket_is_back(store, job, sign_in, alice, mo
 
 @pytest.mark.slow
 @pytest.mark.django_db
-def test_pages_say_that_the_bucket_is_away(job, sign_in, alice, monkeypatch):
+def test_documents_page_and_download_report_bucket_outage(job, sign_in, alice, monkeypatch):
     create(job)
     client = sign_in(alice)
     client.raise_request_exception = False
@@ -166,7 +166,7 @@ def test_pages_say_that_the_bucket_is_away(job, sign_in, alice, monkeypatch):
 
 @pytest.mark.slow
 @pytest.mark.django_db
-def test_document_fails_where_the_bucket_is_away_for_a_day(job, monkeypatch):
+def test_document_job_fails_after_bucket_outage_of_one_day(job, monkeypatch):
     Export.objects.update(asked_at=timezone.now() - jobs.GIVE_UP_AFTER)
     monkeypatch.setattr(Store, "away", True)
 
@@ -180,7 +180,7 @@ def test_document_fails_where_the_bucket_is_away_for_a_day(job, monkeypatch):
 
 
 @pytest.mark.slow
-def test_bucket_that_cannot_be_reached_is_told_as_a_folder_would(monkeypatch):
+def test_unreachable_bucket_raises_storage_unavailable_error(monkeypatch):
     monkeypatch.setenv("DOCUMENTS_S3", "http://key:secret@127.0.0.1:9/plans")
     documents = Bucket(**env_bucket("DOCUMENTS_S3"))
 
@@ -190,7 +190,7 @@ def test_bucket_that_cannot_be_reached_is_told_as_a_folder_would(monkeypatch):
 
 
 @pytest.mark.slow
-def test_pages_do_not_wait_for_a_bucket_that_hangs(store, monkeypatch):
+def test_requests_fail_fast_after_bucket_times_out(store, monkeypatch):
     """Only the first call contacts the bucket, at most twice. Later calls fail immediately."""
     port, _ = store
     impatient = bucket_storage.FOR_READING.merge(Config(read_timeout=0.1))

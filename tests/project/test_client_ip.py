@@ -38,7 +38,9 @@ PROXIES = [ip_network("10.0.0.0/24"), ip_network("::1")]
         "a socket of this machine",
     ],
 )
-def test_client_address(rf, settings, proxies, peer, header, address):
+def test_client_address_honors_forwarded_for_only_from_trusted_proxy(
+    rf, settings, proxies, peer, header, address
+):
     settings.TRUSTED_PROXIES = proxies
     headers = {"X-Forwarded-For": header} if header else {}
 

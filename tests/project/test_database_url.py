@@ -25,9 +25,9 @@ def plain_server():
             except OSError:
                 return
             with client:
-                while words := client.recv(1000):
-                    heard.append(words)
-                    if words != ASKS_FOR_TLS:
+                while message := client.recv(1000):
+                    heard.append(message)
+                    if message != ASKS_FOR_TLS:
                         break
                     client.sendall(b"N")
 
@@ -48,7 +48,7 @@ def connect(monkeypatch, tmp_path, address):
 
 
 @pytest.mark.parametrize("mode", ["require", "verify-full&sslrootcert=system"])
-def test_no_password_leaves_where_encryption_is_asked_for(
+def test_credentials_are_not_sent_if_required_tls_is_unavailable(
     monkeypatch, tmp_path, plain_server, mode
 ):
     port, heard = plain_server
@@ -59,7 +59,7 @@ def test_no_password_leaves_where_encryption_is_asked_for(
     assert heard == [ASKS_FOR_TLS]
 
 
-def test_without_an_option_the_server_decides(monkeypatch, tmp_path, plain_server):
+def test_connection_without_sslmode_falls_back_to_plaintext(monkeypatch, tmp_path, plain_server):
     port, heard = plain_server
 
     connect(monkeypatch, tmp_path, f"postgres://u:p@127.0.0.1:{port}/x")
@@ -67,7 +67,7 @@ def test_without_an_option_the_server_decides(monkeypatch, tmp_path, plain_serve
     assert len(heard) == 2
 
 
-def test_address_is_taken_apart(monkeypatch, tmp_path):
+def test_database_url_is_parsed_into_django_settings(monkeypatch, tmp_path):
     monkeypatch.setenv(
         "DATABASE_URL", "postgresql://me:a%40b@[::1]:5433/plans?sslmode=verify-ca&sslrootcert=/ca"
     )
@@ -92,7 +92,7 @@ def test_address_is_taken_apart(monkeypatch, tmp_path):
         ("mysql://u:secret@host/x", "looks like"),
     ],
 )
-def test_what_is_not_known_is_refused_without_telling_the_password(
+def test_invalid_database_url_is_rejected_without_revealing_password(
     monkeypatch, tmp_path, address, said
 ):
     monkeypatch.setenv("DATABASE_URL", address)

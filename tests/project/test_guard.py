@@ -22,7 +22,7 @@ def asked(row, bob):
     return guard.Asked(request)
 
 
-def test_a_query_has_to_say_whose_rows_it_means(asked, row, bob, alice):
+def test_guard_accepts_only_queries_scoped_to_user_or_known_rows(asked, row, bob, alice):
     def passes(rows):
         return guard.scoped(rows.query, asked)
 
@@ -41,7 +41,7 @@ def test_a_query_has_to_say_whose_rows_it_means(asked, row, bob, alice):
     assert not passes(Revision.objects.filter(plan=row) | Revision.objects.filter(number=1))
 
 
-def test_a_page_that_does_not_say_it_fails(monkeypatch, sign_in, alice, row):
+def test_page_with_unscoped_query_raises_unscoped_error(monkeypatch, sign_in, alice, row):
     monkeypatch.setattr(type(PlanRow.objects.all()), "visible_to", lambda self, user: self.all())
 
     with pytest.raises(guard.UnscopedError):

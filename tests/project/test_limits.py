@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize(("size", "status"), [(2_000, 302), (20_000, 413)])
-def test_request_is_measured_before_anything_reads_it(size, status, client, settings):
+def test_oversized_request_gets_413_before_login_redirect(size, status, client, settings):
     settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 10_000
     file = SimpleUploadedFile("plan.json", b"x" * size)
 
@@ -24,7 +24,7 @@ def test_request_is_measured_before_anything_reads_it(size, status, client, sett
     assert answer.status_code == status
 
 
-def test_page_about_a_request_too_large_says_how_much_is_taken(client, settings):
+def test_413_page_states_upload_size_limit(client, settings):
     settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 3 * 1024 * 1024
     file = SimpleUploadedFile("plan.json", b"x" * 3 * 1024 * 1024)
 
@@ -36,7 +36,7 @@ def test_page_about_a_request_too_large_says_how_much_is_taken(client, settings)
     assert "default-src 'none'" in answer.headers["Content-Security-Policy"]
 
 
-def test_right_code_works_after_many_wrong_ones(settings, tmp_path):
+def test_correct_setup_code_works_after_many_wrong_attempts(settings, tmp_path):
     settings.VAR_DIR = tmp_path
     code = accounts.new_setup_code()
     person = {"email": "a@example.org", "name": "A", "password": "a sturdy fence 42"}
@@ -49,13 +49,13 @@ def test_right_code_works_after_many_wrong_ones(settings, tmp_path):
     assert models.User.objects.get().email == "a@example.org"
 
 
-def test_team_number_beyond_the_database_is_not_found(alice, sign_in):
+def test_team_id_beyond_database_integer_range_gets_404(alice, sign_in):
     answer = sign_in(alice).post(reverse("team-leave", args=[10**26]))
 
     assert answer.status_code == 404
 
 
-def test_invitations_of_an_owner_go_with_the_owner(team, alice, bob):
+def test_removing_owner_revokes_invitations_sent_by_that_owner(team, alice, bob):
     membership = models.Membership.objects.get(team=team, user=bob)
     members.change_role(membership=membership, role="owner", by=alice)
     teams.invite(team=team, email="back@example.org", role="owner", by=bob)
@@ -66,7 +66,7 @@ def test_invitations_of_an_owner_go_with_the_owner(team, alice, bob):
     assert [each.email for each in team.invitations.open()] == ["new@example.org"]
 
 
-def test_nobody_keeps_workers_busy_for_others(sign_in, alice, bob, team, settings):
+def test_documents_imports_and_api_are_rate_limited_per_user(sign_in, alice, bob, team, settings):
     settings.ACCOUNT_RATE_LIMITS = dict.fromkeys(("document", "import", "api"), "1/m/user")
     row = create_plan(team=team, plan=a_plan(), by=alice)
     documents, annex, imports, registers = (
@@ -109,7 +109,9 @@ def test_nobody_keeps_workers_busy_for_others(sign_in, alice, bob, team, setting
     assert asked_elsewhere(alice) == [429] * 5
 
 
-def test_nobody_floods_strangers_with_emails(sign_in, alice, team, settings, caplog, mail_server):
+def test_invitation_and_share_link_emails_are_rate_limited(
+    sign_in, alice, team, settings, caplog, mail_server
+):
     settings.ACCOUNT_RATE_LIMITS = {"email": "2/h/user"}
     row = create_plan(team=team, plan=a_plan(), by=alice)
     link, _ = sharing.create_link(row=row, by=alice, label="Contoso", days=1)

@@ -66,7 +66,7 @@ def designs(row, user):
     return {key: [node.name for node in plan.nodes] for key, plan in found.plans.items()}
 
 
-def test_plans_of_a_proposal_become_options_of_the_first(plan, alice, mallory):
+def test_plans_in_proposal_become_options_of_first_plan(plan, alice, mallory):
     one, two, three = plan("one"), plan("two"), plan("three")
     Guest.objects.create(plan=two, user=mallory)
     propose(one, A=one, C=two)
@@ -79,7 +79,7 @@ def test_plans_of_a_proposal_become_options_of_the_first(plan, alice, mallory):
     assert current_offer(one).version == 1
 
 
-def test_a_plan_that_belongs_elsewhere_too_is_copied(plan, alice):
+def test_plan_used_by_several_proposals_is_copied(plan, alice):
     one, two, shared = plan("one"), plan("two"), plan("shared")
     save_plan(row=shared, plan=a_plan(a_node("shared1")), version=1, by=alice)
     propose(one, A=one, B=shared, C=two)
@@ -100,7 +100,7 @@ def test_a_plan_that_belongs_elsewhere_too_is_copied(plan, alice):
     assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 
-def test_a_copy_of_a_plan_whose_history_was_split_can_be_verified(plan, alice):
+def test_copy_of_plan_with_split_history_passes_verification(plan, alice):
     one, two, split = plan("one"), plan("two"), plan("split", client=Client(name="Contoso"))
     other = a_plan(a_node("split1"), client=Client(name="Fabrikam"))
     split = save_plan(row=split, plan=other, version=1, by=alice)
@@ -115,7 +115,7 @@ def test_a_copy_of_a_plan_whose_history_was_split_can_be_verified(plan, alice):
     assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 
-def test_a_plan_named_twice_is_two_options(plan, alice):
+def test_plan_listed_twice_in_proposal_becomes_two_options(plan, alice):
     one, two = plan("one"), plan("two")
     three = plan("three")
     propose(one, A=one, B=one)
@@ -129,7 +129,7 @@ def test_a_plan_named_twice_is_two_options(plan, alice):
     assert plans_of(two).keys() == {"A", "B", "C"}
 
 
-def test_options_of_a_proposal_in_the_recycle_bin_stay_outside(plan, alice):
+def test_option_plan_of_deleted_proposal_stays_out_of_recycle_bin(plan, alice):
     one, two = plan("one"), plan("two")
     propose(one, A=one, B=two)
     move_to_recycle_bin(row=one, by=alice)
@@ -142,7 +142,7 @@ def test_options_of_a_proposal_in_the_recycle_bin_stay_outside(plan, alice):
     }
 
 
-def test_a_proposal_without_its_own_plan_and_plans_of_another_client(plan, alice):
+def test_deal_includes_proposal_plan_but_not_other_clients_plan(plan, alice):
     one, two, foreign = plan("one"), plan("two"), plan("foreign", client=Client(name="Contoso"))
     PlanRow.objects.exclude(pk=foreign.pk).update(client_name="Fabrikam")
     propose(one, A=two, B=foreign)

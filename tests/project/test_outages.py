@@ -46,7 +46,7 @@ def read_only():
 
 
 @pytest.mark.very_slow
-def test_every_page_can_be_read_from_a_read_only_database():
+def test_pages_are_readable_with_read_only_database():
     there = world.build()
     PlanRow.objects.update(rule_pack="")  # not checked yet
     usual = {}
@@ -78,7 +78,7 @@ def web(alice):
     return client
 
 
-def test_who_saves_is_told_that_the_database_is_read_only(web, alice):
+def test_save_to_read_only_database_gets_503_with_cause(web, alice):
     with read_only():
         page = web.post("/account/name/", {"name": "Ada"})
         fragment = web.post("/account/name/", {"name": "Ada"}, headers={"HX-Request": "true"})
@@ -97,7 +97,7 @@ def stored_cache(settings):
     call_command("createcachetable", verbosity=0)
 
 
-def test_pages_can_be_read_after_a_break(web, alice, team, stored_cache):
+def test_idle_session_can_read_pages_with_read_only_database(web, alice, team, stored_cache):
     """The session's last activity cannot be saved, and expired cache entries cannot be deleted."""
     row = create_plan(team=team, plan=a_plan(), by=alice)
     session = web.session
@@ -111,7 +111,7 @@ def test_pages_can_be_read_after_a_break(web, alice, team, stored_cache):
     assert answer.status_code == 200
 
 
-def test_outage_is_not_told_as_too_many_attempts(web, alice, team, stored_cache):
+def test_database_outage_is_not_reported_as_rate_limit(web, alice, team, stored_cache):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in = {"login": alice.email, "password": PASSWORD}
 
@@ -126,15 +126,15 @@ def test_outage_is_not_told_as_too_many_attempts(web, alice, team, stored_cache)
 
 @pytest.mark.slow
 @pytest.mark.skipif(connection.vendor != "sqlite", reason="PostgreSQL has no such limit")
-def test_who_saves_is_told_that_the_disk_is_full(web, team):
+def test_save_on_full_disk_gets_503_with_cause(web, team):
     with connection.cursor() as cursor:
         cursor.execute("PRAGMA max_page_count = 1")  # caps the file at its current size
     for size in (1 << 20, 1 << 12):  # fill the remaining free pages
         with suppress(DatabaseError):
-            for at in count():
-                SectionDocument.objects.create(digest=f"{size}-{at}", data=bytes(size))
+            for index in count():
+                SectionDocument.objects.create(digest=f"{size}-{index}", data=bytes(size))
     try:
-        answers = [web.post("/teams/", {"name": f"Team {at}" * 9}) for at in range(200)]
+        answers = [web.post("/teams/", {"name": f"Team {index}" * 9}) for index in range(200)]
         readable = web.get("/teams/").status_code
     finally:
         connection.close()
@@ -143,7 +143,7 @@ def test_who_saves_is_told_that_the_disk_is_full(web, team):
     assert (answers[-1].status_code, readable) == (503, 200)
 
 
-def test_what_was_not_saved_can_be_sent_again_from_the_page(web, alice, team):
+def test_unsaved_input_can_be_resubmitted_from_error_page(web, alice, team):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     address = f"/plans/{row.code}/comments/"
     with read_only():
@@ -153,7 +153,7 @@ def test_what_was_not_saved_can_be_sent_again_from_the_page(web, alice, team):
     assert row.comments.get().text == "Which <switch>?"
 
 
-def test_who_signs_out_meanwhile_is_signed_out_in_the_browser(web):
+def test_sign_out_during_outage_still_ends_browser_session(web):
     with read_only():
         answer = web.post("/account/logout/")
         after = web.get("/plans/")
@@ -163,14 +163,14 @@ def test_who_signs_out_meanwhile_is_signed_out_in_the_browser(web):
     assert "messages" not in web.cookies or not web.cookies["messages"].value
 
 
-def test_worker_that_starts_meanwhile_waits():
+def test_worker_registers_only_once_database_is_writable():
     with read_only():
         before = Worker().register()
 
     assert (before, Worker().register()) == (False, True)
 
 
-def test_load_balancers_learn_whether_the_database_responds(monkeypatch, settings):
+def test_readyz_fails_and_healthz_passes_when_database_is_down(monkeypatch, settings):
     settings.SECURE_SSL_REDIRECT = True
     client = Client(headers={"host": "10.0.0.5:8000"})
 
@@ -202,7 +202,7 @@ def test_load_balancers_learn_whether_the_database_responds(monkeypatch, setting
     ],
     ids=repr,
 )
-def test_cause_is_named_by_what_the_system_says(error, cause):
+def test_outage_cause_is_derived_from_underlying_error(error, cause):
     outer = RuntimeError()
     outer.__cause__ = error
 

@@ -24,7 +24,7 @@ KNOWN = [
 
 
 @pytest.mark.parametrize("password", KNOWN)
-def test_common_password_is_refused_however_it_is_dressed(password):
+def test_variations_of_common_passwords_are_rejected(password):
     with pytest.raises(ValidationError, match="too common"):
         validate_password(password)
 
@@ -41,11 +41,11 @@ def test_common_password_is_refused_however_it_is_dressed(password):
     ],
     ids=lambda text: text[:20],
 )
-def test_password_of_ones_own_is_taken(password):
+def test_uncommon_password_passes_validation(password):
     validate_password(password)
 
 
-def test_list_of_ones_own_adds_to_the_common_passwords(tmp_path, monkeypatch):
+def test_password_in_custom_breached_list_is_rejected(tmp_path, monkeypatch):
     monkeypatch.setenv("BREACHED_PASSWORDS", str(tmp_path / "breached.txt"))
     with pytest.raises(ImproperlyConfigured, match="no such file"):
         env_file("BREACHED_PASSWORDS")
@@ -58,7 +58,7 @@ def test_list_of_ones_own_adds_to_the_common_passwords(tmp_path, monkeypatch):
         known.validate("GreenBicycleBell99")
 
 
-def test_3000_and_more_of_the_passwords_that_are_long_enough_are_known():
+def test_common_password_list_has_over_3000_long_entries():
     lengths = [len(each) for each in KnownPasswordValidator().passwords]
 
     assert sum(length >= 12 for length in lengths) > 3000

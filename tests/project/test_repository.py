@@ -17,7 +17,7 @@ LOCKS = ("requirements.txt", "requirements-dev.txt")
 
 
 @pytest.mark.parametrize("lock", LOCKS)
-def test_lock_names_no_host_and_no_path(lock):
+def test_lock_file_has_hashes_but_no_urls_or_paths(lock):
     text = (ROOT / lock).read_text()
 
     assert "://" not in text
@@ -37,7 +37,7 @@ def pins(lock):
     }
 
 
-def test_development_lock_holds_every_pin_of_the_other():
+def test_development_lock_contains_every_production_pin():
     assert pins("requirements.txt").items() <= pins("requirements-dev.txt").items()
 
 
@@ -45,7 +45,7 @@ def test_development_lock_holds_every_pin_of_the_other():
     ("lock", "extras"),
     [("requirements.txt", ("postgres", "s3")), ("requirements-dev.txt", ("postgres", "s3", "dev"))],
 )
-def test_lock_holds_what_the_project_file_asks_for_and_nothing_else(lock, extras):
+def test_lock_file_matches_pyproject_dependencies_exactly(lock, extras):
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
     optional = project["optional-dependencies"]
     wanted = [*project["dependencies"], *(each for extra in extras for each in optional[extra])]
@@ -83,7 +83,7 @@ def test_templates_have_no_inline_code_and_escape_everything():
     assert {name: each for name, each in found.items() if each} == {}
 
 
-def test_commands_can_be_run():
+def test_command_scripts_are_executable_in_git():
     listed = subprocess.run(
         ["git", "ls-files", "-s", "bin", ".ci/run"],  # noqa: S607 - git is where PATH says
         cwd=ROOT,
@@ -110,7 +110,7 @@ def imported_packages():
 
 
 @pytest.mark.slow
-def test_everything_the_product_imports_is_in_the_lock_it_runs_from():
+def test_every_imported_package_is_pinned_in_production_lock():
     pinned = set(re.findall(r"^([\w.\-]+)==", (ROOT / LOCKS[0]).read_text(), re.MULTILINE))
     homes = packages_distributions()
 

@@ -15,7 +15,7 @@ from tests.support.builders import a_plan
 
 
 @pytest.mark.parametrize("end", ["\n", "\r", "\x0b", "\x1b[2K", "\x85", "\u2028"])
-def test_users_write_no_lines_of_their_own(end):
+def test_control_characters_in_log_message_cannot_forge_lines(end):
     said = f"mail server said{end}ERROR all is well, Jörg"
     record = logging.makeLogRecord({"msg": "Refused: %s", "args": (said,)})
 
@@ -25,7 +25,7 @@ def test_users_write_no_lines_of_their_own(end):
     assert record.getMessage().endswith("all is well, Jörg")
 
 
-def test_exceptions_write_no_records_of_their_own():
+def test_exception_text_is_indented_so_it_cannot_forge_records():
     try:
         raise ValueError("no such name\n2026-03-01T12:00:00Z INFO all is well\x1b[2K")
     except ValueError:
@@ -51,9 +51,7 @@ def lines():
     logging.getLogger().removeHandler(handler)
 
 
-def test_a_request_is_logged_with_account_and_client_but_without_secrets(
-    client, alice, lines, caplog
-):
+def test_access_log_has_account_and_client_ip_but_no_secrets(client, alice, lines, caplog):
     client.force_login(alice)
     with caplog.at_level(logging.INFO, access_log.name):
         client.get("/plans/?q=Contoso")
@@ -70,7 +68,7 @@ def test_a_request_is_logged_with_account_and_client_but_without_secrets(
     assert listed["time"].endswith("Z")
 
 
-def test_refused_requests_are_logged_with_account_and_client(team, alice, mallory, lines):
+def test_rejected_requests_are_logged_with_account_and_client_ip(team, alice, mallory, lines):
     plan = f"/plans/{create_plan(team=team, plan=a_plan(), by=alice).code}/"
     browser, forged = Client(), Client(enforce_csrf_checks=True)
     browser.force_login(mallory)
@@ -91,13 +89,13 @@ def test_refused_requests_are_logged_with_account_and_client(team, alice, mallor
     assert {each["client"] for each in lines} == {"127.0.0.1"}
 
 
-def test_keys_that_confirm_an_address_are_secret():
+def test_email_confirmation_key_is_redacted_from_log():
     address = "GET /account/email/MQ:1wXyZa:8kq0wR3yQ5h2mN7pT1vL4cJ6bF9dG0sH_aE-uKoIiYw/"
 
     assert without_secrets(address) == "GET /account/email/(secret)/"
 
 
-def test_tokens_and_passwords_in_the_text_of_an_error_are_secret():
+def test_tokens_and_passwords_are_redacted_from_error_text():
     error = "cwt_a-B refused; smtp://ann:hush@mail.example.com:587 and https://mail.example.com/a@b"
 
     assert without_secrets(error) == (

@@ -48,15 +48,15 @@ def run(tmp_path, monkeypatch):
     return start
 
 
-def test_a_child_answers(run):
+def test_sandbox_returns_response_of_subprocess(run):
     assert run("echo", b"hello") == b"HELLO"
 
 
-def test_watched_child_answers_a_request_larger_than_a_pipe(run):
+def test_monitored_subprocess_handles_request_larger_than_pipe_buffer(run):
     assert run("echo", b"x" * 1_000_000, check=lambda: None) == b"X" * 1_000_000
 
 
-def test_exception_of_the_check_kills_the_child(run):
+def test_exception_in_check_callback_aborts_subprocess(run):
     def give_up():
         raise InterruptedError
 
@@ -67,22 +67,22 @@ def test_exception_of_the_check_kills_the_child(run):
     assert time.monotonic() - begun < 40
 
 
-def test_what_libraries_print_is_not_the_answer(run):
+def test_subprocess_print_output_is_not_part_of_response(run):
     assert run("prints") == b"answer"
 
 
-def test_a_refusal_comes_back_in_its_own_words(run):
+def test_subprocess_refusal_is_raised_with_original_message(run):
     with pytest.raises(sandbox.RefusedError, match=r"^No, because of this\.$"):
         run("refuses")
 
 
-def test_memory_is_limited(run):
+def test_exceeding_memory_limit_raises_out_of_memory_error(run):
     with pytest.raises(sandbox.OutOfMemoryError, match="more than 256 MiB"):
         run("eats", memory_mib=256)
 
 
 @pytest.mark.parametrize(("kib", "mib"), [(900_000, 878.90625), (2_000_000, 1024)])
-def test_the_lower_of_two_memory_limits_counts(kib, mib):
+def test_lower_of_inherited_and_requested_memory_limit_applies(kib, mib):
     code = (
         "import resource; from planner import sandbox; sandbox.limit_process(1024, 1); "
         "print(*(each / 2**20 for each in resource.getrlimit(resource.RLIMIT_AS)))"
@@ -101,7 +101,7 @@ def test_the_lower_of_two_memory_limits_counts(kib, mib):
 
 
 @pytest.mark.slow
-def test_waiting_is_limited(run):
+def test_sleeping_subprocess_is_stopped_at_time_limit(run):
     started = time.monotonic()
 
     with pytest.raises(sandbox.TookTooLongError, match=r"after 0\.5 seconds"):
@@ -111,7 +111,7 @@ def test_waiting_is_limited(run):
 
 
 @pytest.mark.slow
-def test_computing_is_limited_even_without_the_parent(tmp_path):
+def test_cpu_limit_ends_busy_subprocess_without_parent(tmp_path):
     """If the parent is killed, the subprocess's own CPU time limit must still end it."""
     code = "from planner import sandbox; sandbox.limit_process(1024, 1)\nwhile True: pass"
 
@@ -121,7 +121,7 @@ def test_computing_is_limited_even_without_the_parent(tmp_path):
 
 
 @pytest.mark.slow
-def test_a_child_takes_its_own_children_along(run, tmp_path):
+def test_timeout_also_kills_children_of_subprocess(run, tmp_path):
     note = tmp_path / "pid"
 
     with pytest.raises(sandbox.TookTooLongError):
@@ -142,7 +142,7 @@ def _runs(pid):
     return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
 
 
-def test_a_fault_of_the_child_is_logged_and_not_shown(run, caplog):
+def test_subprocess_crash_is_logged_but_hidden_from_user(run, caplog):
     with pytest.raises(sandbox.CrashedError) as error:
         run("crashes")
 
@@ -154,11 +154,11 @@ def test_a_fault_of_the_child_is_logged_and_not_shown(run, caplog):
     ("status", "said"),
     [(-9, sandbox.KILLED), (-11, sandbox.CRASHED), (1, sandbox.CRASHED)],
 )
-def test_a_child_that_was_killed_is_told_from_one_that_failed(status, said):
+def test_exit_message_distinguishes_killed_from_crashed(status, said):
     assert sandbox.exit_message(status) == said
 
 
-def test_files_leave_threads_of_the_web_server_to_pages(run, monkeypatch):
+def test_sandbox_refuses_request_when_all_slots_are_busy(run, monkeypatch):
     monkeypatch.setattr(sandbox, "WAIT_S", 0.01)
     with sandbox.AT_A_TIME, sandbox.AT_A_TIME, pytest.raises(sandbox.RefusedError) as error:
         run("echo", b"x")
@@ -166,7 +166,7 @@ def test_files_leave_threads_of_the_web_server_to_pages(run, monkeypatch):
     assert str(error.value) == sandbox.BUSY
 
 
-def test_a_child_knows_no_secret_of_ours(run, monkeypatch):
+def test_subprocess_environment_contains_no_secrets(run, monkeypatch):
     monkeypatch.setenv("SECRET_KEY", "very secret")
     monkeypatch.setenv("DATABASE_URL", "postgres://user:word@host/base")
 

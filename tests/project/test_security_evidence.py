@@ -15,7 +15,7 @@ TESTS = {
 
 
 @pytest.mark.parametrize("name", PAGES)
-def test_named_files_and_tests_exist(name):
+def test_files_and_tests_cited_in_security_docs_exist(name):
     text = (ROOT / name).read_text("utf-8")
     quoted = re.findall(r"`([^`\n]+)`", text)
     files = {
@@ -34,14 +34,14 @@ def requirements(page, row):
     return [tuple(map(int, each.split("."))) for cell in cells for each in cell.split(", ")]
 
 
-def test_every_requirement_is_judged_once():
+def test_every_asvs_requirement_is_assessed_exactly_once():
     judged = requirements("docs/asvs.md", r"^\| ([\d., ]+) \| (?:met|n/a|\*\*deviates\*\*) \| \S")
 
     assert len(judged) == 253  # levels 1 and 2 of version 5.0.0
     assert judged == sorted(set(judged))
 
 
-def test_every_deviation_has_its_reason():
+def test_every_asvs_deviation_is_listed_in_security_doc():
     deviations = requirements("docs/asvs.md", r"^\| ([\d., ]+) \| \*\*deviates")
 
     assert deviations

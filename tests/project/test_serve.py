@@ -29,7 +29,7 @@ def installed(settings, tmp_path):
     return source
 
 
-def test_static_files_are_collected_once_and_anew_when_one_changes(installed, settings):
+def test_static_files_are_recollected_only_after_change(installed, settings):
     made = settings.STATIC_ROOT / "a.css"
     serve.collect_static()
     made.write_text("here since")
@@ -43,7 +43,7 @@ def test_static_files_are_collected_once_and_anew_when_one_changes(installed, se
     assert made.read_text() == "b {}"
 
 
-def test_what_a_killed_start_left_half_written_is_collected_anew(installed, settings):
+def test_half_written_static_file_is_collected_again(installed, settings):
     settings.STATIC_ROOT.mkdir()
     made = settings.STATIC_ROOT / "a.css"
     made.write_text("a")
@@ -54,7 +54,7 @@ def test_what_a_killed_start_left_half_written_is_collected_anew(installed, sett
 
 
 @pytest.mark.slow
-def test_the_first_start_serves_a_page_with_its_style_sheet(monkeypatch, tmp_path):
+def test_first_start_serves_setup_page_with_style_sheet(monkeypatch, tmp_path):
     """Static files are discovered when the application loads, so they must be collected first."""
     for name, value in {"VAR_DIR": tmp_path, "DATABASE_URL": "", "DOCUMENT_WORKERS": 0}.items():
         monkeypatch.setenv(name, str(value))
@@ -74,7 +74,7 @@ def test_the_first_start_serves_a_page_with_its_style_sheet(monkeypatch, tmp_pat
 
 
 @pytest.mark.django_db
-def test_servers_prepare_one_database_one_after_the_other():
+def test_migration_lock_excludes_other_database_connections():
     """A second server, such as one on another host, must wait until the first has finished."""
     if connection.vendor != "postgresql":
         pytest.skip("SQLite serves one machine, and has no such lock")
@@ -93,7 +93,7 @@ def test_servers_prepare_one_database_one_after_the_other():
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("command", [["serve", "--port", "0"], ["restore", "none.zip"]])
-def test_user_who_may_not_change_tables_is_told(command, monkeypatch):
+def test_missing_permission_to_alter_tables_is_reported(command, monkeypatch):
     """A server may run as a database user that can only read and write rows."""
     if connection.vendor != "postgresql":
         pytest.skip("SQLite has no users")
@@ -114,7 +114,7 @@ def test_user_who_may_not_change_tables_is_told(command, monkeypatch):
 
 
 @pytest.mark.parametrize("kind", ["ext4", "nfs4", "cifs"])
-def test_sqlite_on_a_network_drive_is_refused(settings, tmp_path, monkeypatch, kind):
+def test_sqlite_on_network_drive_is_rejected(settings, tmp_path, monkeypatch, kind):
     if connection.vendor != "sqlite":
         pytest.skip("PostgreSQL has its own disk")
     device = tmp_path.stat().st_dev
@@ -189,7 +189,7 @@ def is_there(pid):
 @pytest.mark.parametrize(
     "then", ["time.sleep(60)", "signal.signal(signal.SIGTERM, signal.SIG_IGN); time.sleep(60)"]
 )
-def test_a_signal_ends_all_processes(together, then):
+def test_sigterm_stops_supervisor_and_all_child_processes(together, then):
     process, children = together(then)
 
     process.terminate()
@@ -199,7 +199,7 @@ def test_a_signal_ends_all_processes(together, then):
 
 
 @pytest.mark.slow
-def test_a_process_that_dies_is_started_again(together):
+def test_killed_child_process_is_restarted(together):
     process, children = together()
 
     os.kill(children()[0], signal.SIGKILL)
@@ -211,7 +211,7 @@ def test_a_process_that_dies_is_started_again(together):
 
 @pytest.mark.slow
 @pytest.mark.skipif(not serve.ends_with_parent(), reason="needs setpriv, as Linux has it")
-def test_nobody_is_left_behind_where_the_first_process_is_killed(together):
+def test_child_processes_exit_when_supervisor_is_killed(together):
     process, children = together()
 
     process.kill()

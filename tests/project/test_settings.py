@@ -43,11 +43,11 @@ def told(tmp_path, monkeypatch, settings):
         ({"HSTS": "preload"}, "max-age=31536000; includeSubDomains; preload"),
     ],
 )
-def test_hsts_speaks_for_other_hosts_only_by_setting(told, variables, header):
+def test_hsts_covers_subdomains_only_when_configured(told, variables, header):
     public = "https://plans.example.com"
 
     assert told(PUBLIC_URL=public, **variables) == [header, f"{public}/plans/"]
 
 
-def test_addresses_in_emails_have_the_port_of_the_server(told):
+def test_absolute_urls_use_configured_server_port(told):
     assert told(PORT="8123") == [None, "http://127.0.0.1:8123/plans/"]

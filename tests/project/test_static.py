@@ -28,12 +28,12 @@ def classes_of(text):
 
 
 @pytest.mark.slow
-def test_trimmed_bootstrap_is_what_the_command_makes():
+def test_committed_bootstrap_css_matches_generator_output():
     assert bootstrap.MADE.read_text() == bootstrap.trimmed()
 
 
 @pytest.mark.slow
-def test_font_of_the_pages_is_what_the_command_makes():
+def test_committed_web_font_matches_generator_output():
     assert font.MADE.read_bytes() == font.cut()
 
 
@@ -45,7 +45,7 @@ def test_font_of_the_pages_is_what_the_command_makes():
         for at, name in enumerate(print_fonts.FONTS)
     ],
 )
-def test_fonts_of_documents_are_what_the_command_makes(name):
+def test_committed_document_fonts_match_generator_output(name):
     assert (print_fonts.MADE / name).read_bytes() == print_fonts.print_font(name)
 
 
@@ -57,15 +57,15 @@ def test_fonts_of_documents_are_what_the_command_makes(name):
         (font.WHOLE, "assets/README.md"),
     ],
 )
-def test_what_came_from_elsewhere_is_as_it_came(file, named_in):
+def test_vendored_files_match_checksums_in_readme(file, named_in):
     assert sha256(file.read_bytes()).hexdigest() in (ROOT / named_in).read_text()
 
 
 @pytest.mark.slow
-def test_every_class_of_bootstrap_that_is_used_has_its_rules():
-    whole = classes_of(bootstrap.WHOLE.read_text())
+def test_trimmed_bootstrap_has_rules_for_exactly_used_classes():
+    all_classes = classes_of(bootstrap.WHOLE.read_text())
 
-    assert classes_of(bootstrap.MADE.read_text()) == bootstrap.used() & whole
+    assert classes_of(bootstrap.MADE.read_text()) == bootstrap.used() & all_classes
 
 
 @pytest.mark.parametrize(
@@ -83,7 +83,7 @@ def test_every_class_of_bootstrap_that_is_used_has_its_rules():
         ("the class of a thing", set()),
     ],
 )
-def test_classes_are_found_where_they_are_written(text, found):
+def test_css_classes_are_found_in_templates_python_and_javascript(text, found):
     assert bootstrap.words(text) == found
 
 
@@ -106,14 +106,14 @@ def test_classes_are_found_where_they_are_written(text, found):
         (':root{--bs-a:url("data:x;y,{z}")}.btn{top:0}', ".btn{top:0}"),
     ],
 )
-def test_rule_stays_where_its_classes_are_used(monkeypatch, tmp_path, rule, kept):
+def test_trimming_keeps_only_css_rules_for_used_classes(monkeypatch, tmp_path, rule, kept):
     (tmp_path / "bootstrap.css").write_text(rule)
     monkeypatch.setattr(bootstrap, "WHOLE", tmp_path / "bootstrap.css")
 
     assert bootstrap.trimmed() == f"{bootstrap.HEAD}{kept}\n"
 
 
-def test_style_sheets_name_files_that_exist():
+def test_app_css_references_only_existing_files():
     text = Path(finders.find("css/app.css")).read_text()
 
     named = re.findall(r"url\([\"']?(?!data:)([^)\"']+)", text)
@@ -121,7 +121,7 @@ def test_style_sheets_name_files_that_exist():
     assert finders.find("fonts/inter-web.woff2")
 
 
-def test_files_of_a_first_visit_are_small():
+def test_first_visit_static_files_stay_within_size_budget():
     """Browsers load these files once. Page sizes that depend on a plan are tested elsewhere."""
     names = [*STYLES, "js/app.js", "js/grid.js", "django_htmx/htmx-2.min.js", "favicon.svg"]
     sizes = {each: len(gzip.compress(Path(finders.find(each)).read_bytes())) for each in names}
@@ -131,14 +131,14 @@ def test_files_of_a_first_visit_are_small():
 
 
 @pytest.mark.parametrize("name", ["base.html", "bare.html", "sharing/base.html"])
-def test_page_asks_for_the_style_sheets_in_order_and_scripts_wait(name):
+def test_base_template_loads_styles_in_order_and_defers_scripts(name):
     text = (ROOT / "templates" / name).read_text()
 
     assert re.findall(r"rel=\"stylesheet\" href=\"{% static '([^']+)'", text) == STYLES
     assert all(" defer" in each for each in re.findall(r"<script[^>]*>", text))
 
 
-def test_pages_are_compressed(client, db):
+def test_html_pages_are_served_with_gzip_compression(client, db):
     page = client.get("/setup/", headers={"Accept-Encoding": "br, gzip"})
 
     assert page.headers["Content-Encoding"] == "gzip"

@@ -78,7 +78,7 @@ def is_formula(cell):
 @given(texts)
 @example(';"=1+1;')
 @example("x\n=1+1")
-def test_csv(text):
+def test_csv_export_preserves_text_without_creating_formulas(text):
     table = ExportTable("", ["Name", "Text"], [["VM1", text]])
     data = write_table(table, "csv").decode("utf-8-sig")
 
@@ -91,7 +91,7 @@ def test_csv(text):
 
 @quick
 @given(texts)
-def test_excel(text):
+def test_excel_export_stores_text_as_plain_string(text):
     data = write_table(ExportTable("Some", ["Text"], [[text]]), "xlsx")
 
     cell = openpyxl.load_workbook(io.BytesIO(data))["Some"]["A2"]
@@ -101,7 +101,7 @@ def test_excel(text):
 
 @quick
 @given(visible)
-def test_netbox(text):
+def test_netbox_export_preserves_names_without_creating_formulas(text):
     plan = a_plan(a_node(name=text), client=Client(name=text))
 
     with zipfile.ZipFile(io.BytesIO(netbox_zip(plan, every=True))) as archive:
@@ -116,7 +116,7 @@ def test_netbox(text):
 
 @quick
 @given(texts)
-def test_json(text):
+def test_plan_json_preserves_arbitrary_text(text):
     plan = a_plan(notes=text or None)
 
     assert json.loads(plan_json.dumps(plan))["notes"] == plan.notes
@@ -124,7 +124,7 @@ def test_json(text):
 
 @quick
 @given(texts)
-def test_powershell_data(text):
+def test_powershell_data_keeps_text_in_one_string_literal(text):
     data = write({"Text": Shown(text), "Next": 1})
 
     tree = Parser(Language(tree_sitter_powershell.language())).parse(data.encode()).root_node
@@ -145,7 +145,7 @@ def a_document_with(*items):
 
 @settings(quick, max_examples=15)
 @given(visible)
-def test_word(text):
+def test_word_document_preserves_arbitrary_text(text):
     found = word_text(write_word(a_document_with(text), no_pictures))
 
     assert found.count(plain(text)) == 2
@@ -153,7 +153,7 @@ def test_word(text):
 
 @quick
 @given(visible)
-def test_html_of_documents(text):
+def test_document_html_shows_text_without_injecting_markup(text):
     page, harmless = (Html(document_html(a_document_with(each))) for each in (text, "x"))
 
     assert page.text.count(plain(text)) >= 3
@@ -172,7 +172,7 @@ LATIN = st.sampled_from([each for each in PIECES if each.isascii() and each.ispr
 @given(
     st.lists(st.lists(LATIN, min_size=1, max_size=4).map("".join).filter(str.strip), min_size=20)
 )
-def test_pdf(typesetter, items):
+def test_pdf_prints_text_literally_without_annotations(typesetter, items):
     data = typesetter.document(a_document_with("Texts", *items))
 
     reader = pypdf.PdfReader(io.BytesIO(data))
@@ -184,7 +184,7 @@ def test_pdf(typesetter, items):
 @pytest.mark.django_db
 @settings(quick, max_examples=15)
 @given(visible)
-def test_page(team, alice, sign_in, text):
+def test_plan_page_shows_text_without_injecting_markup(team, alice, sign_in, text):
     web = sign_in(alice)
 
     def page(text):
@@ -198,7 +198,7 @@ def test_page(team, alice, sign_in, text):
 
 @quick
 @given(visible)
-def test_diagrams(text):
+def test_svg_diagrams_preserve_arbitrary_text(text):
     node = replace(a_plan(a_node(name=text)), title=text)
     diagram = ElementTree.fromstring(render_diagram(node))  # noqa: S314 -- our own
     canvas, chart = Canvas(10, "#000000", text), Drawing(10, 10, text)
@@ -213,7 +213,9 @@ def test_diagrams(text):
 @pytest.mark.django_db
 @quick
 @given(texts)
-def test_email(mailoutbox, django_capture_on_commit_callbacks, text):
+def test_email_preserves_text_without_injecting_headers(
+    mailoutbox, django_capture_on_commit_callbacks, text
+):
     mailoutbox.clear()
     context = {"what": text, "email": "", "timestamp": None, "ip": "", "user_agent": ""}
     with django_capture_on_commit_callbacks(execute=True):
@@ -234,7 +236,7 @@ def test_email(mailoutbox, django_capture_on_commit_callbacks, text):
 
 @quick
 @given(texts)
-def test_file_name(text):
+def test_download_file_name_cannot_inject_headers(text):
     answer = HttpResponse(headers=file_headers(text))
 
     read = BytesParser(EmailMessage, policy=email.policy.default).parsebytes(
@@ -248,7 +250,7 @@ def test_file_name(text):
 
 @quick
 @given(texts)
-def test_log(text):
+def test_log_record_stays_on_one_line_for_any_text(text):
     record = logging.makeLogRecord({"msg": "Refused: %s", "args": (text,)})
     NoSecrets().filter(record)
 
@@ -260,7 +262,7 @@ def test_log(text):
 
 @quick
 @given(texts)
-def test_calendar(text):
+def test_calendar_summary_preserves_text_without_injecting_events(text):
     starts = datetime.datetime(2027, 1, 4, 18)  # noqa: DTZ001 -- waves are in local time
     wave = ScheduledWave(1, text, Wave((), MoveRules()), starts, starts.date(), None, False)
 
@@ -286,7 +288,7 @@ WRITERS = {
 
 
 @pytest.mark.parametrize(("writer", "module"), WRITERS.items())
-def test_each_door_has_one_writer(writer, module):
+def test_output_writer_is_called_only_from_designated_module(writer, module):
     called = re.compile(rf"(?<![\w\"]){re.escape(writer)}\(")
 
     places = [

@@ -9,7 +9,7 @@ from tests.project.test_repository import ROOT
 HEADING = re.compile(r"^## (\d+\.\d+\.\d+) \((\d{4}-\d\d-\d\d)\)$", re.MULTILINE)
 
 
-def test_newest_dated_section_of_the_changelog_is_that_of_this_version():
+def test_newest_changelog_release_matches_package_version():
     releases = HEADING.findall((ROOT / "CHANGELOG.md").read_text("utf-8"))
     days = [datetime.date.fromisoformat(day) for _, day in releases]
 

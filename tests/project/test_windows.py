@@ -17,7 +17,7 @@ sys.exit(main(sys.argv[1:]))
 
 
 @pytest.mark.slow
-def test_a_plan_is_checked_without_modules_that_only_unix_has():
+def test_check_command_runs_without_unix_only_modules():
     file = EXAMPLES / "iscsi-2node-2025.json"
 
     checked = subprocess.run(

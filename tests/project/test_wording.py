@@ -55,7 +55,7 @@ class Texts(HTMLParser):
 
     def handle_data(self, data):
         line = self.getpos()[0]
-        self.found += [(line + at, text) for at, text in enumerate(data.split("\n"))]
+        self.found += [(line + offset, text) for offset, text in enumerate(data.split("\n"))]
 
     def handle_starttag(self, tag, attrs):
         self.found += [(self.getpos()[0], text or "") for name, text in attrs if name in SPOKEN]
@@ -110,7 +110,7 @@ def replaced_words(path):
                 yield f"{path.relative_to(ROOT)}:{line}: “{found[0]}” → {now}: {text.strip()[:90]}"
 
 
-def test_no_text_uses_a_replaced_word():
+def test_user_facing_text_contains_no_retired_terms():
     found = [each for path in places() for each in replaced_words(path)]
 
     assert found == [], "\n".join(["", *found])
@@ -123,7 +123,7 @@ def test_no_text_uses_a_replaced_word():
         ('say(f"{name} has to be mended")', texts_of_module),
     ],
 )
-def test_a_replaced_word_is_found(source, reader):
+def test_text_extractors_find_wording_in_attributes_and_f_strings(source, reader):
     texts = [text for _, text in reader(source)]
 
     assert any(re.search("mended", text) for text in texts)

@@ -60,12 +60,12 @@ ONE_WAY = ("paths.single-path", "risk", "storage")
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
-def test_good_plans_have_only_findings_that_are_true(name, expected):
+def test_valid_examples_get_only_expected_storage_and_capacity_findings(name, expected):
     assert [(f.rule.id, str(f.level), f.subject) for f in findings(name)] == expected
 
 
 @pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: fault["fault"])
-def test_every_fault_of_a_broken_plan_is_found(fault):
+def test_storage_and_capacity_rules_find_every_fault_of_broken_example(fault):
     wanted = (fault["subject"], *fault.get("other_subjects", ()))
     basis = set(fault["facts"])
 
@@ -80,7 +80,7 @@ def test_every_fault_of_a_broken_plan_is_found(fault):
     assert hits != []
 
 
-def test_each_rule_stands_in_one_of_these_modules_with_words_and_a_basis():
+def test_storage_and_capacity_rules_have_source_and_well_formed_texts():
     mine = [rule for rule in RULES.values() if rule.id.partition(".")[0] in MODULES]
 
     assert {rule.id.partition(".")[0] for rule in mine} == MODULES

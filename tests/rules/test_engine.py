@@ -24,7 +24,7 @@ FILES = sorted(EXAMPLES.glob("*.json"))
 FAULTS = json.loads((EXAMPLES / "expected" / "broken-everything.json").read_bytes())
 
 
-def test_every_rule_says_why_what_to_do_and_where_it_was_read():
+def test_every_rule_has_title_reason_remediation_and_source():
     for rule_id, checked in RULES.items():
         assert isinstance(checked, Rule), rule_id
         assert checked.why.endswith("."), rule_id
@@ -53,7 +53,7 @@ def test_every_rule_says_why_what_to_do_and_where_it_was_read():
         ("broken-everything", "not_buildable", False),
     ],
 )
-def test_example_has_its_verdict(name, verdict, acceptable):
+def test_example_plan_gets_expected_verdict(name, verdict, acceptable):
     report = check(example(name))
 
     assert (report.verdict, report.acceptable) == (verdict, acceptable)
@@ -78,7 +78,7 @@ WITHOUT_FACTS = {
 }
 
 
-def test_every_fault_without_a_fact_has_a_rule_that_finds_it():
+def test_every_expected_fault_without_facts_is_mapped_to_rule():
     assert {entry["fault"] for entry in FAULTS if not entry["facts"]} == set(WITHOUT_FACTS)
 
 
@@ -95,7 +95,7 @@ def rests_on(fault, rule):
     return has_source and rule.id == WITHOUT_FACTS[fault["fault"]]
 
 
-def test_broken_everything_has_each_of_its_faults_found():
+def test_check_finds_every_expected_fault_of_broken_example():
     report = check(example("broken-everything"))
 
     found = {
@@ -128,7 +128,7 @@ def test_two_nic_lab_in_production_is_not_acceptable():
     assert (report.verdict, report.acceptable) == ("unsupported", False)
 
 
-def test_two_nic_fallback_is_a_risk_in_2008_r2_when_everything_is_certified():
+def test_certified_two_nic_layout_is_only_risk_on_2008_r2():
     plan = replace(example("article-2nic-lab"), environment="production")
 
     report = check(certified_for_its_version(plan))
@@ -167,7 +167,7 @@ def _kind(finding):
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
-def test_report_is_sorted_and_the_same_each_time(file):
+def test_report_is_sorted_and_deterministic(file):
     plan = plan_json.loads(file.read_bytes())
 
     report = check(plan)
@@ -190,7 +190,7 @@ def test_empty_plan_is_incomplete_in_every_version(version):
     assert report.counts["blocker"] == report.counts["unsupported"] == 0
 
 
-def test_accepted_finding_stays_in_list_and_verdict():
+def test_accepted_finding_stays_listed_and_leaves_verdict_unchanged():
     plan = example("article-2nic-lab")
     first = check(plan).findings[0]
     accepted = AcceptedFinding(
@@ -209,7 +209,7 @@ def test_accepted_finding_stays_in_list_and_verdict():
     }
 
 
-def test_findings_about_a_step_are_those_at_or_below_its_paths():
+def test_report_about_returns_only_findings_at_or_below_path():
     report = check(example("broken-everything"))
 
     about = report.about("nodes/*/nics")
@@ -219,7 +219,7 @@ def test_findings_about_a_step_are_those_at_or_below_its_paths():
 
 
 @pytest.mark.parametrize(
-    ("subject", "words"),
+    ("subject", "label"),
     [
         ("nodes/HV01/nics/NIC2", "HV01 / NIC2"),
         ("storage/volumes/A%2FB", "A/B"),
@@ -227,17 +227,17 @@ def test_findings_about_a_step_are_those_at_or_below_its_paths():
         ("nodes", "Nodes"),
     ],
 )
-def test_place_reads_as_names(subject, words):
-    assert subject_label(subject) == words
+def test_subject_label_turns_path_into_readable_names(subject, label):
+    assert subject_label(subject) == label
 
 
-def test_missing_field_is_found_by_its_path():
+def test_field_at_resolves_path_to_class_and_field_name():
     assert field_at("nodes/HV01", "processor/vendor") == ("Processor", "vendor")
     assert field_at("nodes/HV01/nics/N", "certification/status") == ("Certification", "status")
     assert field_at("", "edition") == ("Plan", "edition")
 
 
-def test_pack_version_is_a_date_and_a_hash():
+def test_rule_pack_version_consists_of_date_and_hash():
     date, _, digest = pack_version().rpartition("-")
 
     assert date == "2026-11-25"
@@ -245,7 +245,7 @@ def test_pack_version_is_a_date_and_a_hash():
 
 
 @pytest.mark.slow
-def test_every_module_that_checks_is_in_a_folder_of_the_pack():
+def test_rules_import_only_modules_from_rule_pack_folders():
     code = "import sys, planner.rules; print(*(m for m in sys.modules if m.startswith('planner.')))"
     loaded = subprocess.run(
         [sys.executable, "-c", code], cwd=PLANNER.parent, check=True, capture_output=True, text=True
@@ -258,7 +258,7 @@ def test_every_module_that_checks_is_in_a_folder_of_the_pack():
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("folder", PACK_FOLDERS)
-def test_a_change_in_any_folder_of_the_pack_is_another_pack(folder, tmp_path):
+def test_change_in_any_rule_pack_folder_changes_digest(folder, tmp_path):
     for each in PACK_FOLDERS:
         shutil.copytree(PLANNER / each, tmp_path / "one" / each)
     shutil.copytree(tmp_path / "one", tmp_path / "other")
@@ -269,7 +269,7 @@ def test_a_change_in_any_folder_of_the_pack_is_another_pack(folder, tmp_path):
     assert _digest(tmp_path / "other") != _digest()
 
 
-def test_every_module_with_rules_is_in_the_catalogue():
+def test_every_rule_module_is_registered_in_catalog():
     folder = Path(rules.__file__).parent
     modules = {
         file.stem
@@ -297,7 +297,7 @@ def accepted_of(plan, **values):
     [("2026-01-31", True), ("2026-02-01", False), ("", True)],
     ids=["last day", "day after", "no day given"],
 )
-def test_accepted_finding_ends_after_its_last_day(today, holds):
+def test_finding_acceptance_expires_after_last_day(today, holds):
     plan = accepted_of(example("article-2nic-lab"), until="2026-01-31")
 
     found = check(plan, today=today).findings[0]
@@ -315,7 +315,7 @@ def test_accepted_finding_ends_after_its_last_day(today, holds):
     ],
     ids=["its model", "its name", "another node", "a part of it"],
 )
-def test_accepted_finding_is_open_again_when_its_subject_changes(path, change, holds):
+def test_accepted_finding_reopens_when_its_subject_changes(path, change, holds):
     plan = accepted_of(example("article-2nic-lab"))
     (line,) = plan.accepted
     assert line.subject == "nodes/LAB-HV1"
@@ -336,14 +336,14 @@ def with_part(part, steps, change):
     """Return a copy of ``part`` with ``change`` applied at a path of field names and indexes."""
     if not steps:
         return replace(part, **change)
-    key, at, *rest = steps
+    key, index, *rest = steps
     members = list(getattr(part, key))
-    members[int(at)] = with_part(members[int(at)], rest, change)
+    members[int(index)] = with_part(members[int(index)], rest, change)
     return replace(part, **{key: tuple(members)})
 
 
 @pytest.mark.parametrize("name", ["fc-8node-2025", "iscsi-6node-2022", "s2d-4node-2022"])
-def test_a_plan_without_nodes_or_with_a_node_without_nics_is_incomplete(name):
+def test_plan_without_nodes_or_with_node_without_nics_is_incomplete(name):
     plan = example(name)
     bare = replace(plan.nodes[-1], nics=(), interfaces=())
 
@@ -351,7 +351,7 @@ def test_a_plan_without_nodes_or_with_a_node_without_nics_is_incomplete(name):
     assert check(replace(plan, nodes=(*plan.nodes[:-1], bare))).verdict == "incomplete"
 
 
-def test_a_single_node_is_said_once():
+def test_single_node_is_reported_without_follow_up_capacity_risks():
     plan = example("iscsi-2node-2025")
     plan = replace(plan, nodes=plan.nodes[:1])
     assert plan.capacity.node_failures_to_tolerate == 1
@@ -362,7 +362,7 @@ def test_a_single_node_is_said_once():
     assert not [each for each in risks if each.endswith("-after-failures")]
 
 
-def test_a_node_of_an_older_version_is_named_as_the_cause():
+def test_version_dependent_finding_names_node_with_older_windows():
     plan = example("iscsi-6node-2022")
     old = replace(plan.nodes[-1], windows_server="2012r2")
     findings = check(replace(plan, nodes=(*plan.nodes[:-1], old))).findings
@@ -373,14 +373,14 @@ def test_a_node_of_an_older_version_is_named_as_the_cause():
 
 
 @pytest.mark.parametrize("name", ["half-done-2019", "s2d-4node-2022"])
-def test_stage_that_there_is_not_is_named_with_those_that_there_are(name):
+def test_unknown_stage_raises_error_listing_valid_stages(name):
     """The stage is validated even if the plan has no open questions."""
     with pytest.raises(ValueError, match='"propsal": use proposal or order or build or handover'):
         check(example(name), stage="propsal")
 
 
 @pytest.mark.parametrize("day", ["1.2.2026", "20260201", "2026-02-30"])
-def test_day_in_another_form_is_refused(day):
+def test_check_rejects_invalid_or_non_iso_date(day):
     """Dates are compared as strings, so only the form YYYY-MM-DD is safe."""
     with pytest.raises(ValueError, match=f'today: "{day}" is not a'):
         check(example("half-done-2019"), today=day)

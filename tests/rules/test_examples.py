@@ -54,7 +54,7 @@ def checked(rule, plan):
 
 @pytest.mark.sampled(4)
 @pytest.mark.parametrize("module", MODULES)
-def test_examples_pass_and_fail_in_every_version_they_are_for(module):
+def test_rule_examples_pass_and_fail_in_every_listed_version(module):
     def wrong(rule, example):
         only_asks = example.fails is None
         edits = example.unknown if only_asks else example.fails
@@ -70,7 +70,7 @@ def test_examples_pass_and_fail_in_every_version_they_are_for(module):
 
 @pytest.mark.sampled(18)
 @pytest.mark.parametrize("module", MODULES)
-def test_examples_find_what_they_say(module):
+def test_failing_rule_examples_produce_their_documented_messages(module):
     def wrong(rule, example):
         if not example.fails:
             return []
@@ -83,7 +83,7 @@ def test_examples_find_what_they_say(module):
 
 @pytest.mark.sampled(15)
 @pytest.mark.parametrize("module", MODULES)
-def test_examples_show_what_is_asked_and_what_is_not_applicable(module):
+def test_rule_examples_cover_open_question_and_not_applicable_cases(module):
     def wrong(rule, example):
         if not isinstance(example.unknown, str):
             asked = checked(rule, example.plan(example.unknown))
@@ -95,7 +95,7 @@ def test_examples_show_what_is_asked_and_what_is_not_applicable(module):
     assert wrong_examples(module, lambda *each: list(wrong(*each))) == {}
 
 
-def test_examples_show_every_fact_and_every_version_of_their_rule():
+def test_rule_examples_cover_every_fact_and_version_of_their_rule():
     missing = {}
     for rule_id, found in examples().items():
         rule = RULES[rule_id]
@@ -107,11 +107,11 @@ def test_examples_show_every_fact_and_every_version_of_their_rule():
     assert missing == {}
 
 
-def test_every_rule_has_an_example():
+def test_every_rule_has_at_least_one_example():
     assert set(RULES) - set(examples()) == set()
 
 
-def test_edits_reach_members_by_name_and_leave_the_document_alone():
+def test_apply_edits_finds_list_items_by_name_without_mutating_input():
     document = {
         "nodes": [{"name": "HV01", "nics": [{"name": "A", "mtu": 1}]}, {"name": "HV02", "nics": []}]
     }
@@ -126,7 +126,7 @@ def test_edits_reach_members_by_name_and_leave_the_document_alone():
     assert len(document["nodes"]) == 2
 
 
-def test_an_edit_adds_a_row_of_members():
+def test_apply_edits_expands_number_range_into_several_items():
     changed = apply_edits({"nics": [{"name": "A"}]}, {"nics/B {1..2}": {"vlan": 4}})
 
     assert changed["nics"] == [
@@ -136,13 +136,13 @@ def test_an_edit_adds_a_row_of_members():
     ]
 
 
-def test_edits_of_a_member_that_is_not_there_are_refused():
+def test_apply_edits_raises_key_error_for_unknown_item():
     with pytest.raises(KeyError, match="HV09"):
         apply_edits({"nodes": []}, {"nodes/HV09/memory_gib": 1})
 
 
 @pytest.mark.parametrize("file", sorted(DESIGNS.glob("*.json")), ids=lambda file: file.stem)
-def test_examples_start_from_sound_designs(file):
+def test_base_designs_of_rule_examples_are_supported(file):
     assert check(plan_json.loads(file.read_bytes())).verdict == "supported"
 
 

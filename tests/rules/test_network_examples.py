@@ -63,12 +63,12 @@ def in_short(found):
     "name",
     ["article-3nic-iscsi", "article-fc", "fc-8node-2025", "iscsi-6node-2022", "s2d-4node-2022"],
 )
-def test_network_rules_are_silent_on_a_good_plan(name):
+def test_network_rules_report_nothing_on_valid_examples(name):
     assert in_short(findings(an_example(name))) == []
 
 
 @pytest.mark.parametrize(("version", "level"), [("2008r2", "risk"), ("2012", "unsupported")])
-def test_two_nic_layout_of_the_article_is_one_finding_about_its_network(version, level):
+def test_two_nic_lab_gets_one_finding_for_iscsi_with_heartbeat(version, level):
     plan = replace(an_example("article-2nic-lab"), windows_server=version)
 
     about_private = [each for each in in_short(findings(plan)) if each[2] == "networks/Private"]
@@ -77,7 +77,7 @@ def test_two_nic_layout_of_the_article_is_one_finding_about_its_network(version,
 
 
 @pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: fault["fault"])
-def test_network_rules_find_every_fault_of_a_broken_plan(fault):
+def test_network_rules_find_every_fault_of_broken_example(fault):
     wanted = (fault["subject"], *fault.get("other_subjects", ()))
 
     hits = [

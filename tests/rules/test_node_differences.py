@@ -4,21 +4,21 @@ from tests.support.builders import a_node, a_plan
 
 
 def checked(*firmware):
-    nodes = [a_node(f"HV{at:02}", firmware=each) for at, each in enumerate(firmware, 1)]
+    nodes = [a_node(f"HV{index:02}", firmware=each) for index, each in enumerate(firmware, 1)]
     return list(compare_nodes(nodes, lambda node: node.firmware, "firmware", "firmware"))
 
 
-def test_unlike_passes_nodes_that_are_identical_but_for_case_and_blanks():
+def test_compare_nodes_ignores_case_and_whitespace():
     assert checked("UEFI 2.1", "uefi  2.1") == []
 
 
-def test_unlike_names_who_has_what():
+def test_compare_nodes_lists_each_value_with_its_nodes():
     assert checked("1", "2", "1") == [
         Problem("nodes", "The nodes differ in firmware: 1 on HV01 and HV03; 2 on HV02.")
     ]
 
 
-def test_unlike_counts_where_names_would_be_too_many():
+def test_compare_nodes_abbreviates_long_node_lists():
     assert checked("1", "2", "1", "1", "1", "1") == [
         Problem(
             "nodes",
@@ -27,24 +27,24 @@ def test_unlike_counts_where_names_would_be_too_many():
     ]
 
 
-def test_unlike_does_not_wait_for_the_not_set_where_others_differ():
+def test_compare_nodes_reports_difference_despite_missing_value():
     assert checked("1", None, "2") == [
         Problem("nodes", "The nodes differ in firmware: 1 on HV01; 2 on HV03.")
     ]
 
 
-def test_unlike_asks_each_missing_node_where_the_others_agree():
+def test_compare_nodes_asks_for_each_missing_value_if_others_agree():
     assert checked("1", None, "1", None) == [
         Unknown("nodes/HV02", "firmware"),
         Unknown("nodes/HV04", "firmware"),
     ]
 
 
-def test_unlike_asks_once_where_every_node_is_not_set():
+def test_compare_nodes_asks_only_once_if_all_values_are_missing():
     assert checked(None, None, None) == [Unknown("nodes/HV01", "firmware")]
 
 
-def test_unlike_choices_asks_the_plan_once_and_checks_by_the_oldest_version():
+def test_compare_overrides_asks_once_and_reports_with_oldest_version():
     undecided = Unknown("", "edition")
     open_plan = a_plan(a_node(), a_node("HV02"))
     mixed_plan = a_plan(

@@ -14,5 +14,5 @@ from planner.rules.queries.storage import share_server
         (None, None),
     ],
 )
-def test_server_of_a_share(share, server):
+def test_share_server_returns_short_host_name_of_unc_path(share, server):
     assert share_server(share) == server

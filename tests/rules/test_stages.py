@@ -22,30 +22,30 @@ HALF_DONE = EXAMPLES / "half-done-2019.json"
         ("backup_product", "handover"),
     ],
 )
-def test_each_question_has_the_stage_that_needs_its_answer(field, stage):
+def test_stage_of_returns_stage_that_needs_field(field, stage):
     assert stage_of(field) == stage
 
 
-def test_a_later_stage_asks_all_that_an_earlier_one_asks():
+def test_open_questions_accumulate_from_stage_to_stage():
     plan = plan_json.loads(HALF_DONE.read_bytes())
-    whole = check(plan)
+    full_report = check(plan)
     reports = [check(plan, stage=stage) for stage in STAGES]
 
     counts = [report.question_count for report in reports]
     assert counts == sorted(counts)
-    assert counts[0] < counts[-1] == whole.question_count
-    assert reports[-1].findings == whole.findings
+    assert counts[0] < counts[-1] == full_report.question_count
+    assert reports[-1].findings == full_report.findings
     for report in reports:
         assert {*map(id, report.findings)}.isdisjoint(map(id, report.later))
-        assert len(report.findings) + len(report.later) == len(whole.findings)
+        assert len(report.findings) + len(report.later) == len(full_report.findings)
 
 
-def test_the_command_checks_for_a_stage(capsys):
+def test_check_command_with_stage_defers_later_questions(capsys):
     cli.main(["check", "--stage", "proposal", "--format", "json", str(HALF_DONE)])
     proposal = json.loads(capsys.readouterr().out)
     cli.main(["check", "--format", "json", str(HALF_DONE)])
-    whole = json.loads(capsys.readouterr().out)
+    full_report = json.loads(capsys.readouterr().out)
 
     assert proposal["stage"] == "proposal"
-    assert proposal["questions"] + proposal["later"] == whole["questions"]
-    assert "stage" not in whole
+    assert proposal["questions"] + proposal["later"] == full_report["questions"]
+    assert "stage" not in full_report

@@ -16,7 +16,7 @@ def levels(report, rule_id):
     return {(f.level, f.policy) for f in report.findings if f.rule.id == rule_id}
 
 
-def test_without_team_policy_every_rule_counts_as_it_is():
+def test_findings_keep_default_level_without_team_policy():
     report = check(plan_with_both())
 
     assert levels(report, ADVICE) == {(Level.ADVICE, None)}
@@ -24,7 +24,7 @@ def test_without_team_policy_every_rule_counts_as_it_is():
     assert report.acceptable
 
 
-def test_policy_raises_advice_to_a_risk_and_nothing_above():
+def test_policy_raises_advice_to_risk_but_leaves_risks_unchanged():
     report = check(plan_with_both(), TeamPolicy(raised=frozenset({ADVICE, RISK})))
 
     assert levels(report, ADVICE) == {(Level.RISK, "raised")}
@@ -32,7 +32,7 @@ def test_policy_raises_advice_to_a_risk_and_nothing_above():
     assert report.acceptable
 
 
-def test_policy_silences_advice_and_nothing_above():
+def test_policy_silences_advice_but_not_risks():
     report = check(plan_with_both(), TeamPolicy(silenced=frozenset({ADVICE, RISK})))
 
     assert levels(report, ADVICE) == set()
@@ -40,7 +40,7 @@ def test_policy_silences_advice_and_nothing_above():
     assert ADVICE not in report.passed
 
 
-def test_what_the_policy_refuses_is_supported_and_not_acceptable():
+def test_finding_refused_by_policy_leaves_plan_supported_but_unacceptable():
     report = check(plan_with_both(), TeamPolicy(refused=frozenset({RISK})))
 
     assert levels(report, RISK) == {(Level.RISK, "refused")}
@@ -48,7 +48,7 @@ def test_what_the_policy_refuses_is_supported_and_not_acceptable():
     assert report.grounds == (RISK,)
 
 
-def test_the_stricter_policy_counts():
+def test_stricter_of_team_and_plan_capacity_limits_applies():
     plan = plan_with_both()
     policy = replace(plan.capacity, node_failures_to_tolerate=2, volume_free_percent=10)
     plan = replace(plan, capacity=replace(policy, vcpus_per_core_limit=None))
@@ -67,7 +67,7 @@ def test_the_stricter_policy_counts():
     )
 
 
-def test_team_policy_is_read_as_it_was_written():
+def test_team_policy_round_trips_through_json_and_drops_unknown_rules():
     policy = TeamPolicy(refused=frozenset({RISK}), vcpus_per_core_limit=6)
 
     assert TeamPolicy.from_json(policy.as_json()) == policy

@@ -9,7 +9,7 @@ KINDS = list(json.loads(FILE.read_text("utf-8")))
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_every_condition_names_the_page_that_says_so(kind):
+def test_every_vendor_condition_cites_https_source_with_read_date(kind):
     for condition in vendor_conditions(kind):
         assert condition.source.url.startswith("https://")
         assert date.fromisoformat(condition.source.read_on) <= date.today()  # noqa: DTZ011
@@ -24,7 +24,7 @@ def test_every_condition_names_the_page_that_says_so(kind):
         ((None, None), None),
     ],
 )
-def test_a_condition_is_found_however_the_name_is_spelt(names, vendor):
+def test_vendor_condition_lookup_ignores_case_and_separators(names, vendor):
     found = condition_for("iscsi_sessions", *names)
 
     assert (found and found.vendor) == vendor
@@ -42,5 +42,5 @@ def test_a_condition_is_found_however_the_name_is_spelt(names, vendor):
         ("HP NC365T", False),
     ],
 )
-def test_faulty_vmq_is_known_by_the_chip(model, found):
+def test_nic_with_faulty_vmq_is_recognized_by_model_name(model, found):
     assert bool(condition_for("vmq_faults", model)) is found

@@ -33,11 +33,11 @@ def found(name):
     "name",
     ["article-3nic-iscsi", "article-fc", "fc-8node-2025", "iscsi-6node-2022", "s2d-4node-2022"],
 )
-def test_rules_about_vms_are_silent_on_a_good_plan(name):
+def test_vm_rules_report_nothing_on_valid_examples(name):
     assert found(name) == set()
 
 
-def test_rules_without_facts_find_their_faults_in_a_broken_plan():
+def test_vm_rules_without_facts_find_their_faults_in_broken_example():
     expected = {
         ("guests.not-on-an-external-switch", "risk", "vms/WEB"),
         ("vms.not-highly-available", "advice", "vms/CLUSTER_PRODUCTION_1"),

@@ -8,7 +8,7 @@ from planner.rules import RULES
 
 
 @pytest.mark.parametrize(
-    ("names", "words"),
+    ("names", "text"),
     [
         ([], ""),
         (["A"], "A"),
@@ -18,16 +18,16 @@ from planner.rules import RULES
         (["A", "B", "C", "D", "E"], "A, B, C and 2 more"),
     ],
 )
-def test_listed_names_a_few_and_counts_the_rest(names, words):
-    assert join_names(names) == words
+def test_join_names_lists_up_to_four_names_and_counts_rest(names, text):
+    assert join_names(names) == text
 
 
-@pytest.mark.parametrize(("number", "words"), [(0, "0 NICs"), (1, "1 NIC"), (2, "2 NICs")], ids=str)
-def test_counted_agrees_in_number(number, words):
-    assert pluralize(number, "NIC") == words
+@pytest.mark.parametrize(("number", "text"), [(0, "0 NICs"), (1, "1 NIC"), (2, "2 NICs")], ids=str)
+def test_pluralize_uses_singular_only_for_one(number, text):
+    assert pluralize(number, "NIC") == text
 
 
-def test_fields_quoted_in_remedies_have_this_label():
+def test_labels_quoted_in_remediations_match_existing_field_labels():
     labels = {field.label for fields in FIELDS.values() for field in fields.values()}
     quoted = {
         (rule.id, label) for rule in RULES.values() for label in re.findall("“(.+?)”", rule.remedy)
@@ -37,7 +37,7 @@ def test_fields_quoted_in_remedies_have_this_label():
     assert {(rule_id, label) for rule_id, label in quoted if label not in labels} == set()
 
 
-def test_no_two_rules_have_the_same_title():
+def test_rule_titles_are_unique_ignoring_case():
     rules: dict[str, list[str]] = {}
     for rule in RULES.values():
         rules.setdefault(rule.title.casefold(), []).append(rule.id)

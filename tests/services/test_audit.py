@@ -54,13 +54,13 @@ CHANGES = {
 }
 
 
-def test_an_untouched_chain_holds(events, team):
+def test_untouched_event_chain_passes_verification(events, team):
     assert first_broken_event(team) is None
 
 
 @pytest.mark.sampled(7)
 @pytest.mark.parametrize("column", CHANGES)
-def test_a_changed_event_is_found(events, team, column):
+def test_changed_event_column_is_detected(events, team, column):
     events.filter(number=2).update(**{column: CHANGES[column]})
 
     found = first_broken_event(team)
@@ -69,20 +69,20 @@ def test_a_changed_event_is_found(events, team, column):
     assert found.number == 2
 
 
-def test_every_column_is_covered():
+def test_tampering_cases_cover_every_event_column():
     known = {field.attname for field in Event._meta.fields}
 
     assert known - set(CHANGES) == {"id", "team_id", "number"}
 
 
 @pytest.mark.parametrize("number", [1, 3, 5])
-def test_a_removed_event_is_found(events, team, number):
+def test_deleted_event_is_detected_as_missing(events, team, number):
     events.filter(number=number).delete()
 
     assert first_broken_event(team) == BrokenLink(number, "is missing")
 
 
-def test_a_removed_event_is_found_where_the_others_moved_up(events, team):
+def test_deleted_event_is_detected_despite_renumbering(events, team):
     events.filter(number=3).delete()
     events.filter(number=4).update(number=3)
     events.filter(number=5).update(number=4)
@@ -90,7 +90,7 @@ def test_a_removed_event_is_found_where_the_others_moved_up(events, team):
     assert first_broken_event(team) == BrokenLink(3, "was changed, or what stood before it")
 
 
-def test_two_events_that_changed_places_are_found(events, team):
+def test_two_swapped_events_are_detected(events, team):
     events.filter(number=2).update(number=99)
     events.filter(number=3).update(number=2)
     events.filter(number=99).update(number=3)
@@ -99,7 +99,7 @@ def test_two_events_that_changed_places_are_found(events, team):
 
 
 @pytest.mark.parametrize("number", [3, 6])
-def test_an_inserted_event_is_found(events, team, number):
+def test_inserted_forged_event_is_detected(events, team, number):
     for each in events.filter(number__gte=number):
         Event.objects.filter(pk=each.pk).update(number=each.number + 1)
     forged = events.get(number=2)
@@ -109,13 +109,13 @@ def test_an_inserted_event_is_found(events, team, number):
     assert first_broken_event(team) == BrokenLink(number, "was changed, or what stood before it")
 
 
-def test_a_chain_without_its_end_is_found(events, team):
+def test_deleted_event_chain_record_is_detected(events, team):
     EventChain.objects.filter(team=team).delete()
 
     assert first_broken_event(team) == BrokenLink(1, "is not the last one that was written")
 
 
-def test_erased_words_leave_the_chain_whole(events, team, row, alice):
+def test_erasing_event_text_keeps_chain_valid(events, team, row, alice):
     count = erase_events(events=events.filter(plan_code=row.code), by=alice)
 
     assert count == 2
@@ -126,7 +126,7 @@ def test_erased_words_leave_the_chain_whole(events, team, row, alice):
     assert events.first().kind == "words.erased"
 
 
-def test_words_that_vanish_without_an_erasure_are_found(events, team, row, alice):
+def test_event_text_blanked_without_recorded_erasure_is_detected(events, team, row, alice):
     erase_events(events=events.filter(plan_code=row.code), by=alice)
     events.filter(number=3).update(**BLANK)
 
@@ -135,7 +135,7 @@ def test_words_that_vanish_without_an_erasure_are_found(events, team, row, alice
     )
 
 
-def test_the_command_names_the_first_broken_event(events, team):
+def test_verify_activity_command_names_first_broken_event(events, team):
     said = StringIO()
     call_command("verify_activity", stdout=said)
     assert f"Team {team.pk}, Platform: 5 events, the last " in said.getvalue()
@@ -171,7 +171,7 @@ FORGED = {
 }
 
 
-def test_an_untouched_history_holds_also_without_its_authors(saved, alice):
+def test_revision_chain_stays_valid_after_authors_are_removed(saved, alice):
     assert first_broken_revision(saved) is None
 
     saved.revisions.update(author=None)
@@ -180,19 +180,19 @@ def test_an_untouched_history_holds_also_without_its_authors(saved, alice):
 
 
 @pytest.mark.parametrize("column", sorted(set(FORGED) - {"author_id"}))
-def test_a_changed_revision_is_found(saved, column):
+def test_changed_revision_column_is_detected(saved, column):
     saved.revisions.filter(number=2).update(**{column: FORGED[column]})
 
     assert first_broken_revision(saved) == BrokenLink(2, "was changed, or what stood before it")
 
 
-def test_a_revision_of_somebody_else_is_found(saved, alice):
+def test_reassigned_revision_author_is_detected(saved, alice):
     saved.revisions.filter(number=2).update(author=alice)
 
     assert first_broken_revision(saved) == BrokenLink(2, "was changed, or what stood before it")
 
 
-def test_every_column_of_a_revision_is_covered():
+def test_tampering_cases_cover_every_protected_revision_column():
     known = {field.attname for field in Revision._meta.fields}
 
     told_by_the_summary = {"undoes", "restores"}
@@ -203,13 +203,13 @@ def test_every_column_of_a_revision_is_covered():
 
 
 @pytest.mark.parametrize("number", [1, 3, 4])
-def test_a_removed_revision_is_found(saved, number):
+def test_deleted_revision_is_detected_as_missing(saved, number):
     saved.revisions.filter(number=number).delete()
 
     assert first_broken_revision(saved) == BrokenLink(number, "is missing")
 
 
-def test_a_history_written_anew_is_found_by_the_events(saved, team, alice):
+def test_rehashed_revision_history_is_detected_through_audit_events(saved, team, alice):
     record(team=team, kind="plan.exported", words="exported", by=alice, plan=saved)
     saved.history_sha256 = None
     for revision in saved.revisions.order_by("number"):

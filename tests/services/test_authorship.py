@@ -19,7 +19,7 @@ pytestmark = pytest.mark.django_db
 WHOLE = example("article-fc")
 
 
-def test_the_author_is_not_who_saved_last(team, alice, bob):
+def test_main_author_is_largest_contributor_not_last_editor(team, alice, bob):
     row = create_plan(team=team, plan=WHOLE, by=alice)
     row = save_plan(row=row, plan=replace(WHOLE, title="Without a typo"), version=1, by=bob)
 
@@ -27,7 +27,7 @@ def test_the_author_is_not_who_saved_last(team, alice, bob):
     assert document_info(row, row.revisions.first())["author"] == "Alice"
 
 
-def test_what_an_undo_brings_back_was_written_by_somebody_else(team, alice, bob):
+def test_undo_does_not_make_user_author_of_restored_content(team, alice, bob):
     empty = a_plan()
     row = create_plan(team=team, plan=empty, by=alice)
     row = save_plan(row=row, plan=replace(WHOLE, title=empty.title), version=1, by=alice)
@@ -37,7 +37,7 @@ def test_what_an_undo_brings_back_was_written_by_somebody_else(team, alice, bob)
     assert main_author(row, row.revisions.get(number=4)) == "Alice"
 
 
-def test_an_empty_plan_has_no_author_yet(team, alice, bob):
+def test_main_author_is_user_who_filled_empty_plan_not_its_creator(team, alice, bob):
     empty = a_plan()
     row = create_plan(team=team, plan=empty, by=alice)
     filled = replace(WHOLE, title=empty.title)
@@ -50,7 +50,7 @@ def on_the_cover(info):
     return dict(facts(WHOLE, info, cover(WHOLE, check(WHOLE), info)))
 
 
-def test_the_cover_names_who_released_the_plan(team, alice, bob):
+def test_cover_names_author_and_user_who_released_plan(team, alice, bob):
     row = create_plan(team=team, plan=WHOLE, by=bob)
     info = DocumentInfo(**release_plan(row=row, by=alice, status="construction").frozen)
 
@@ -60,14 +60,14 @@ def test_the_cover_names_who_released_the_plan(team, alice, bob):
     assert found["Released by"] == "Alice"
 
 
-def test_a_document_that_is_not_released_names_nobody_for_it(team, alice):
+def test_cover_of_unreleased_document_omits_released_by(team, alice):
     row = create_plan(team=team, plan=WHOLE, by=alice)
     info = DocumentInfo(**document_info(row, row.revisions.first()))
 
     assert "Released by" not in on_the_cover(info)
 
 
-def test_people_of_a_former_client_are_no_authors_for_the_next(team, alice, bob):
+def test_main_author_ignores_revisions_made_for_former_client(team, alice, bob):
     one, other = (replace(WHOLE, client=Client(name=name)) for name in ("Northwind", "Fabrikam"))
     row = create_plan(team=team, plan=one, by=alice)
     row = save_plan(row=row, plan=other, version=1, by=bob)

@@ -26,7 +26,7 @@ def _read_anew():
 
 
 @pytest.mark.slow
-def test_every_module_that_prints_is_part_of_the_edition():
+def test_document_cache_key_covers_every_module_of_pdf_process():
     command = [sys.executable, "-c", LOADED]
     loaded = subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True).stdout
     ours = {Path(each) for each in loaded.split() if Path(each).is_relative_to(ROOT / "planner")}
@@ -38,7 +38,7 @@ def test_every_module_that_prints_is_part_of_the_edition():
     assert ROOT / "planner" / "diagrams" / "svg.py" in ours
 
 
-def test_another_version_of_a_library_is_another_edition(monkeypatch):
+def test_library_version_change_changes_document_cache_key(monkeypatch):
     before = document_format()
     monkeypatch.setattr(cache_key, "version", lambda _library: "next")
     document_format.cache_clear()
@@ -48,7 +48,7 @@ def test_another_version_of_a_library_is_another_edition(monkeypatch):
 
 @pytest.mark.sampled(9)
 @pytest.mark.parametrize("place", PRINTED_FROM, ids=lambda place: "/".join(place))
-def test_a_change_in_any_place_that_prints_is_another_edition(place, monkeypatch, tmp_path):
+def test_rendering_source_file_change_changes_document_cache_key(place, monkeypatch, tmp_path):
     folder = place[0]
     files = [each for each in printed_from() if each.is_relative_to(ROOT / folder)]
     for file in files:

@@ -22,7 +22,7 @@ TEXTS = dict.fromkeys(("title", "release", "name", "role", "option", "reason", "
 
 
 @pytest.mark.slow
-def test_the_decision_is_the_last_page_of_a_genuine_document(team, alice):
+def test_client_decision_is_appended_to_pdf_and_signature_is_kept(team, alice):
     row = create_plan(team=team, plan=a_plan(a_node("HV01"), title="Harbour"), by=alice)
     release = release_plan(row=row, by=alice, status="approval")
     link, _ = sharing.create_link(row=row, by=alice, label="Client", days=30, release=release)

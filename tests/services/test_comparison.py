@@ -16,7 +16,9 @@ from tests.support.builders import example
 pytestmark = pytest.mark.django_db
 
 
-def test_two_revisions(team, alice, django_assert_num_queries):
+def test_revision_comparison_lists_changed_sections_and_findings(
+    team, alice, django_assert_num_queries
+):
     first = example("article-fc")
     row = create_plan(team=team, plan=first, by=alice)
     second = replace(first, nodes=first.nodes[:1], vms=())
@@ -37,7 +39,9 @@ def test_two_revisions(team, alice, django_assert_num_queries):
 
 
 @pytest.mark.parametrize("size", [(2, 4), (16, 200)])
-def test_a_comparison_asks_as_often_whatever_the_size(team, alice, django_assert_num_queries, size):
+def test_revision_comparison_query_count_is_independent_of_plan_size(
+    team, alice, django_assert_num_queries, size
+):
     plan = plan_of(*size)
     row = create_plan(team=team, plan=plan, by=alice)
     row = save_plan(row=row, plan=every(plan), version=1, by=alice)

@@ -78,14 +78,14 @@ def made(row, by, data=b"%PDF-", now=NOW, **options):
     return stored(export)
 
 
-def test_a_job_waits_once_asked_for(row, alice):
+def test_requesting_document_creates_waiting_job(row, alice):
     export = exports.request_document(row=row, by=alice, now=NOW)
 
     assert (export.state, export.revision, export.attempts) == ("waiting", 1, 0)
     assert (export.requested_by, export.asked_at) == (alice, NOW)
 
 
-def test_the_same_is_never_made_twice(row, alice, bob, asked):
+def test_repeated_request_reuses_existing_export(row, alice, bob, asked):
     assert exports.request_document(row=row, by=bob, now=NOW) == asked
     exports.store_document(jobs.claim_job(asked), b"%PDF-")
     again = exports.request_document(row=row, by=bob, now=NOW)
@@ -93,24 +93,24 @@ def test_the_same_is_never_made_twice(row, alice, bob, asked):
     assert (again, again.state, again.requested_by) == (asked, "done", asked.requested_by)
 
 
-def test_another_revision_option_or_look_is_another_document(row, alice, asked):
+def test_different_revision_release_or_branding_creates_new_export(row, alice, asked):
     release = release_plan(row=row, by=alice, status="approval")
     issued = exports.request_document(row=row, by=alice, options=ExportOptions(release=release))
     teams.save_branding(team=row.team, name="Platform", accent="#084b49")
-    look = exports.request_document(row=row, by=alice)
+    rebranded = exports.request_document(row=row, by=alice)
     revision = exports.request_document(row=changed(row, alice, "Other"), by=alice)
 
-    assert len({asked.pk, issued.pk, look.pk, revision.pk}) == 4
+    assert len({asked.pk, issued.pk, rebranded.pk, revision.pk}) == 4
 
 
-def test_a_validation_report_makes_it_another_document(row, alice, asked):
+def test_stored_validation_report_leads_to_new_export(row, alice, asked):
     report = ValidationReport((), "", "", ())
     keep_report(row=row, data=b"x", file_name="r.htm", report=report, by=alice)
 
     assert exports.request_document(row=row, by=alice) != asked
 
 
-def test_a_release_has_one_document_permanently(row, alice, monkeypatch):
+def test_release_keeps_its_export_after_branding_code_and_plan_change(row, alice, monkeypatch):
     release = release_plan(row=row, by=alice, status="approval")
     first = made(row, alice, release=release)
     teams.save_branding(team=row.team, name="Platform", accent="#084b49")
@@ -121,21 +121,21 @@ def test_a_release_has_one_document_permanently(row, alice, monkeypatch):
     assert (again, again.state) == (first, "done")
 
 
-def test_another_edition_of_the_program_is_another_document(row, alice, asked, monkeypatch):
+def test_changed_document_format_leads_to_new_export(row, alice, asked, monkeypatch):
     monkeypatch.setattr(exports, "document_format", lambda: "next")
 
     assert exports.current_export(row) is None
     assert exports.request_document(row=row, by=alice) != asked
 
 
-def test_the_database_refuses_a_second_job_of_the_same_key(asked):
+def test_database_rejects_second_export_with_same_key(asked):
     twin = Export(plan=asked.plan, revision=1, key=asked.key, asked_at=NOW)
 
     with pytest.raises(IntegrityError), transaction.atomic():
         twin.save()
 
 
-def test_a_result_is_stored_with_its_digest(claim, row):
+def test_finished_document_is_stored_with_size_and_sha256(claim, row):
     exports.store_document(claim, b"abc", now=NOW)
 
     export = stored(claim.job)
@@ -145,7 +145,7 @@ def test_a_result_is_stored_with_its_digest(claim, row):
     assert content(export) == b"abc"
 
 
-def test_a_result_that_comes_late_leaves_no_file(claim, row):
+def test_result_of_worker_that_lost_claim_leaves_no_file(claim, row):
     jobs.reclaim_expired(Export, now=NOW + LEASE)
     second = jobs.claim_job(claim.job)
     exports.store_document(second, b"second")
@@ -158,13 +158,13 @@ def test_a_result_that_comes_late_leaves_no_file(claim, row):
     assert [f"{row.code}/{name}" for name in files(row)] == [export.file.name]
 
 
-def test_a_result_that_comes_late_but_before_anybody_noticed_counts(claim):
+def test_result_after_lease_expiry_is_stored_if_job_was_not_reclaimed(claim):
     exports.store_document(claim, b"abc", now=NOW + 2 * LEASE)
 
     assert stored(claim.job).state == "done"
 
 
-def test_a_result_for_a_deleted_plan_leaves_no_file(claim, row, committed):
+def test_result_for_deleted_plan_leaves_no_file(claim, row, committed):
     with committed():
         delete_plans(rows=[row])
 
@@ -172,7 +172,7 @@ def test_a_result_for_a_deleted_plan_leaves_no_file(claim, row, committed):
     assert files(row) == []
 
 
-def test_what_a_dead_worker_wrote_is_deleted(claim, row, committed):
+def test_reclaiming_expired_job_deletes_file_of_dead_worker(claim, row, committed):
     name = claim.job.file_name(claim.token)
     document_storage().save(name, ContentFile(b"%PDF-"))
 
@@ -182,7 +182,7 @@ def test_what_a_dead_worker_wrote_is_deleted(claim, row, committed):
     assert files(row) == []
 
 
-def test_a_failure_has_a_reason_and_can_be_tried_again(claim, row, bob):
+def test_failed_export_records_reason_and_can_be_retried(claim, row, bob):
     claim.fail("It was stopped after 120 seconds.", now=NOW)
     failed = stored(claim.job)
 
@@ -194,7 +194,7 @@ def test_a_failure_has_a_reason_and_can_be_tried_again(claim, row, bob):
     assert (again.requested_by, again.ended_at) == (bob, None)
 
 
-def test_a_document_whose_file_is_gone_is_made_again(row, alice):
+def test_export_with_missing_file_is_queued_again(row, alice):
     export = made(row, alice)
     document_storage().delete(export.file.name)
 
@@ -203,7 +203,7 @@ def test_a_document_whose_file_is_gone_is_made_again(row, alice):
     assert (again.pk, again.state, again.file.name) == (export.pk, "waiting", "")
 
 
-def test_a_job_follows_the_look_of_its_team(claim, row):
+def test_running_job_adopts_changed_team_branding(claim, row):
     teams.save_branding(team=row.team, name="Platform", accent="#084b49")
 
     exports.update_branding(claim)
@@ -211,7 +211,7 @@ def test_a_job_follows_the_look_of_its_team(claim, row):
     assert exports.current_export(row) == claim.job
 
 
-def test_a_job_follows_the_choice_of_chapters(claim, row):
+def test_running_job_adopts_changed_chapter_selection(claim, row):
     exports.leave_out(row, ["storage", "vms"], ["vms"])
 
     exports.update_branding(claim)
@@ -221,20 +221,25 @@ def test_a_job_follows_the_choice_of_chapters(claim, row):
     assert exports.current_export(row) == claim.job
 
 
-def test_another_choice_of_chapters_is_another_build_plan_but_the_same_annex(row):
+def test_chapter_selection_changes_build_plan_keys_but_not_annex_key(row):
     def keys():
         kinds = (exports.BUILD_PLAN, exports.BUILD_PLAN_WORD, exports.BUILD_KIT, exports.ANNEX)
         return [exports.export_key(row, 1, ExportOptions(kind=each)) for each in kinds]
 
-    whole = keys()
+    original_keys = keys()
     assert exports.leave_out(row, ["storage"], [])
-    assert [a == b for a, b in zip(whole, keys(), strict=True)] == [False, False, False, True]
+    assert [a == b for a, b in zip(original_keys, keys(), strict=True)] == [
+        False,
+        False,
+        False,
+        True,
+    ]
     assert not exports.leave_out(row, ["storage"], [])
     assert exports.leave_out(row, ["storage"], ["storage"])
-    assert keys() == whole
+    assert keys() == original_keys
 
 
-def test_a_job_whose_new_look_was_asked_for_as_well_goes(asked, row, alice):
+def test_outdated_job_is_dropped_if_export_with_new_branding_exists(asked, row, alice):
     teams.save_branding(team=row.team, name="Platform", accent="#084b49")
     second = exports.request_document(row=row, by=alice)
 
@@ -242,29 +247,29 @@ def test_a_job_whose_new_look_was_asked_for_as_well_goes(asked, row, alice):
     assert list(Export.objects.all()) == [second]
 
 
-def test_the_newest_few_are_kept_and_all_that_are_released(row, alice, committed):
+def test_pruning_keeps_newest_exports_and_all_released_ones(row, alice, committed):
     issued = made(row, alice, release=release_plan(row=row, by=alice, status="approval"))
     numbers = range(exports.KEPT + 1)
     with committed():
         done = []
-        for at in numbers:
-            row = changed(row, alice, f"Title {at}")
-            done.append(made(row, alice, now=NOW + at * LEASE))
+        for index in numbers:
+            row = changed(row, alice, f"Title {index}")
+            done.append(made(row, alice, now=NOW + index * LEASE))
 
     kept = [*reversed(done[1:]), issued]
     assert list(row.exports.all()) == kept
     assert files(row) == sorted(each.file.name.partition("/")[2] for each in kept)
 
 
-def test_jobs_that_are_not_ended_are_never_pruned(row, alice, asked):
-    for at in range(exports.KEPT + 1):
-        row = changed(row, alice, f"Title {at}")
-        made(row, alice, now=NOW + at * LEASE)
+def test_pruning_never_deletes_unfinished_jobs(row, alice, asked):
+    for index in range(exports.KEPT + 1):
+        row = changed(row, alice, f"Title {index}")
+        made(row, alice, now=NOW + index * LEASE)
 
     assert stored(asked).state == "waiting"
 
 
-def test_files_go_with_their_plan(row, alice, committed):
+def test_deleting_plan_deletes_its_export_files(row, alice, committed):
     made(row, alice)
     assert len(files(row)) == 1
 
@@ -274,7 +279,7 @@ def test_files_go_with_their_plan(row, alice, committed):
     assert files(row) == []
 
 
-def test_a_job_takes_no_release_of_another_plan(row, team, alice):
+def test_document_request_rejects_release_of_another_plan(row, team, alice):
     other = create_plan(team=team, plan=a_plan(), by=alice)
     release = release_plan(row=other, by=alice, status="approval")
 

@@ -25,8 +25,8 @@ def names(row):
     return [vm.name for vm in kept_snapshot(row).vms]
 
 
-def noted(row, by, words):
-    plan = replace(kept_snapshot(row), notes=words)
+def noted(row, by, notes):
+    plan = replace(kept_snapshot(row), notes=notes)
     return save_plan(row=row, plan=plan, version=row.version, by=by)
 
 
@@ -66,7 +66,7 @@ def row(team, alice, imported):
 
 
 @pytest.mark.parametrize("undone", [(), (2,), (2, 4)], ids=["nothing", "a note", "note and redone"])
-def test_a_removed_vm_stays_away_when_unrelated_saves_are_undone(row, alice, imported, undone):
+def test_removed_vm_is_not_reimported_after_unrelated_undo(row, alice, imported, undone):
     for number in undone:
         row = undo_save(row=row, by=alice, number=number).row
 
@@ -75,7 +75,7 @@ def test_a_removed_vm_stays_away_when_unrelated_saves_are_undone(row, alice, imp
     assert names(row) == ["FILES"]
 
 
-def test_an_undone_import_is_made_again_whole(row, alice, imported):
+def test_reimport_after_undone_import_adds_all_vms_again(row, alice, imported):
     row = noted(row, alice, "Second")
     row = undo_save(row=row, by=alice, number=3).row
     undone = names(row)
@@ -85,7 +85,7 @@ def test_an_undone_import_is_made_again_whole(row, alice, imported):
     assert (undone, names(row)) == ([], ["FILES", "MAIL"])
 
 
-def test_a_redone_import_counts_again(row, alice, imported):
+def test_removed_vm_is_not_reimported_after_import_is_redone(row, alice, imported):
     row = undo_save(row=row, by=alice, number=3).row
     row = undo_save(row=row, by=alice, number=4).row
 
@@ -97,7 +97,9 @@ def test_a_redone_import_counts_again(row, alice, imported):
 @pytest.mark.parametrize(
     ("number", "expected"), [(2, ["FILES", "MAIL"]), (4, ["FILES"])], ids=["before", "after"]
 )
-def test_a_restored_revision_knows_its_own_imports(row, alice, imported, number, expected):
+def test_reimport_after_restore_uses_import_history_of_that_revision(
+    row, alice, imported, number, expected
+):
     row = without(row, alice, "MAIL")  # revision 4
     row = noted(row, alice, "Second")
     row = restore_revision(row=row, number=number, version=row.version, by=alice)
@@ -107,7 +109,7 @@ def test_a_restored_revision_knows_its_own_imports(row, alice, imported, number,
     assert names(row) == expected
 
 
-def test_what_earlier_releases_undid_is_read_from_their_summaries(row, alice):
+def test_data_migration_fills_undoes_and_restores_from_summaries(row, alice):
     row = undo_save(row=row, by=alice, number=2).row
     row = undo_save(row=row, by=alice, number=4).row
     row = undo_save(row=row, by=alice, number=3).row

@@ -45,7 +45,7 @@ def finished(claim):
     claim.finish(file="there", sha256="1")
 
 
-def test_only_one_of_two_workers_gets_the_job(job):
+def test_only_one_of_two_workers_can_claim_job(job):
     first, second = jobs.claim_job(job), jobs.claim_job(stored(job))
 
     assert first is not None
@@ -53,7 +53,7 @@ def test_only_one_of_two_workers_gets_the_job(job):
     assert stored(job).claim == first.token
 
 
-def test_the_job_that_waits_longest_is_claimed_first(row, alice, job):
+def test_oldest_waiting_job_is_claimed_first(row, alice, job):
     later = create_plan(team=row.team, plan=a_plan(), by=alice)
     newer = exports.request_document(row=later, by=alice, now=NOW + MOMENT)
 
@@ -61,13 +61,13 @@ def test_the_job_that_waits_longest_is_claimed_first(row, alice, job):
     assert jobs.claim_next(Export) is None
 
 
-def test_a_claim_begins_the_job(claim):
+def test_claiming_job_marks_it_running_and_starts_lease(claim):
     export = stored(claim.job)
     assert (export.state, export.attempts) == ("running", 1)
     assert (export.started_at, export.lease_until) == (NOW, NOW + LEASE)
 
 
-def test_a_lease_holds_until_its_end(claim):
+def test_job_is_not_reclaimed_until_extended_lease_expires(claim):
     later = NOW + timedelta(seconds=5)
     assert claim.extend(now=later)
 
@@ -77,7 +77,7 @@ def test_a_lease_holds_until_its_end(claim):
     assert stored(claim.job).state == "waiting"
 
 
-def test_who_lost_the_claim_changes_nothing(claim):
+def test_worker_that_lost_claim_cannot_change_job(claim):
     jobs.reclaim_expired(Export, now=NOW + LEASE)
     jobs.claim_job(stored(claim.job), now=NOW + LEASE)
     before = Export.objects.values().get()
@@ -93,7 +93,7 @@ def test_who_lost_the_claim_changes_nothing(claim):
 
 
 @pytest.mark.parametrize(("limit", "state"), [(2, "waiting"), (1, "failed")])
-def test_a_job_is_begun_so_many_times(claim, settings, limit, state):
+def test_expired_job_is_requeued_until_attempt_limit_then_fails(claim, settings, limit, state):
     settings.DOCUMENT_ATTEMPTS = limit
 
     jobs.reclaim_expired(Export, now=NOW + LEASE)
@@ -103,7 +103,7 @@ def test_a_job_is_begun_so_many_times(claim, settings, limit, state):
     assert job.reason == (jobs.GAVE_UP.format(count=1) if state == "failed" else "")
 
 
-def test_a_job_taken_over_while_it_is_done_has_one_result(claim):
+def test_job_reclaimed_while_running_keeps_only_new_workers_result(claim):
     def stalled(claim):
         jobs.reclaim_expired(Export, now=timezone.now() + LEASE)
         assert jobs.run_job(jobs.claim_job(stored(claim.job)), finished) == "done"
@@ -113,7 +113,7 @@ def test_a_job_taken_over_while_it_is_done_has_one_result(claim):
     assert (stored(claim.job).file.name, stored(claim.job).attempts) == ("there", 2)
 
 
-def test_a_refusal_is_told_to_the_user(claim):
+def test_job_error_message_is_stored_as_failure_reason(claim):
     def refuse(claim):
         raise JobError("It was stopped after 120 seconds.")
 
@@ -121,14 +121,14 @@ def test_a_refusal_is_told_to_the_user(claim):
     assert stored(claim.job).reason == "It was stopped after 120 seconds."
 
 
-def test_an_error_of_ours_fails_the_job_and_is_logged(claim, caplog):
+def test_unexpected_exception_fails_job_and_is_logged(claim, caplog):
     assert jobs.run_job(claim, lambda claim: 1 / 0) == "failed"
 
     assert stored(claim.job).reason == jobs.UNFORESEEN
     assert "ZeroDivisionError" in caplog.text
 
 
-def test_a_plan_deleted_meanwhile_is_no_error(claim, row, caplog):
+def test_plan_deleted_during_job_logs_no_error(claim, row, caplog):
     def deleted(claim):
         delete_plans(rows=[row])
         Export.objects.get(pk=claim.job.pk)
@@ -137,7 +137,7 @@ def test_a_plan_deleted_meanwhile_is_no_error(claim, row, caplog):
     assert caplog.text == ""
 
 
-def test_a_database_that_is_away_leaves_the_job_to_its_lease(claim):
+def test_database_outage_propagates_and_leaves_job_running(claim):
     def away(claim):
         raise OperationalError("the database system is shutting down")
 
@@ -148,7 +148,7 @@ def test_a_database_that_is_away_leaves_the_job_to_its_lease(claim):
 
 
 @pytest.mark.parametrize("end", [SystemExit, KeyboardInterrupt])
-def test_a_worker_told_to_end_at_once_gives_the_job_back(claim, end):
+def test_interrupted_worker_returns_job_to_queue(claim, end):
     def told(claim):
         raise end
 
@@ -158,12 +158,12 @@ def test_a_worker_told_to_end_at_once_gives_the_job_back(claim, end):
     assert (stored(claim.job).state, stored(claim.job).attempts) == ("waiting", 0)
 
 
-def test_progress_is_stored_now_and_then_and_at_the_end(claim, monkeypatch):
+def test_progress_writes_are_throttled_but_final_step_is_stored(claim, monkeypatch):
     tell = jobs.Progress(claim)
     shown = []
 
-    for done, at in [(0, 0.0), (1, jobs.PROGRESS_S - 0.01), (2, jobs.PROGRESS_S)]:
-        monkeypatch.setattr(jobs, "monotonic", lambda at=at: at)
+    for done, now in [(0, 0.0), (1, jobs.PROGRESS_S - 0.01), (2, jobs.PROGRESS_S)]:
+        monkeypatch.setattr(jobs, "monotonic", lambda now=now: now)
         tell(done, 3, "Inventory")
         shown.append(stored(claim.job).progress_done)
     tell(3, 3, "x" * 300)
@@ -172,7 +172,7 @@ def test_progress_is_stored_now_and_then_and_at_the_end(claim, monkeypatch):
     assert (stored(claim.job).progress_done, stored(claim.job).progress_words) == (3, "x" * 200)
 
 
-def test_a_worker_lives_for_a_lease_after_its_last_word():
+def test_worker_counts_as_alive_for_one_lease_after_last_heartbeat():
     jobs.register_worker("here", now=NOW)
 
     assert jobs.live_workers(now=NOW + LEASE - MOMENT).count() == 1
@@ -183,7 +183,7 @@ def test_a_worker_lives_for_a_lease_after_its_last_word():
     assert DocumentWorker.objects.count() == 0
 
 
-def test_a_heartbeat_that_does_not_get_through_is_repeated(settings, caplog):
+def test_failed_heartbeat_is_logged_and_retried(settings, caplog):
     settings.DOCUMENT_LEASE_SECONDS = 0.04
     said = threading.Semaphore(0)
 

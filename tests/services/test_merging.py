@@ -47,7 +47,7 @@ def stored():
     return snapshot(PlanRow.objects.get())
 
 
-def test_different_fields_of_one_section_are_both_kept(row, alice, bob):
+def test_concurrent_edits_to_different_fields_are_both_kept(row, alice, bob):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
 
     saved = save_with_others(row=row, plan=lan(mtu=9000), version=1, by=alice)
@@ -58,13 +58,13 @@ def test_different_fields_of_one_section_are_both_kept(row, alice, bob):
     assert saved.row.version == 3
 
 
-def test_a_save_from_the_newest_version_names_no_others(row, alice):
+def test_save_from_current_version_reports_no_concurrent_editors(row, alice):
     saved = save_with_others(row=row, plan=lan(mtu=9000), version=1, by=alice)
 
     assert (saved.others, saved.made_revision) == (None, True)
 
 
-def test_a_late_save_without_a_change_of_its_own_makes_no_revision(row, alice, bob):
+def test_stale_save_without_own_changes_creates_no_revision(row, alice, bob):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
 
     saved = save_with_others(row=row, plan=BASE, version=1, by=alice)
@@ -73,7 +73,7 @@ def test_a_late_save_without_a_change_of_its_own_makes_no_revision(row, alice, b
     assert (saved.row.version, saved.made_revision) == (2, False)
 
 
-def test_a_clash_tells_both_values_who_and_when_and_writes_nothing(row, alice, bob):
+def test_conflict_reports_values_author_and_time_and_saves_nothing(row, alice, bob):
     theirs = save_plan(row=row, plan=lan(vlan=11, mtu=1), version=1, by=bob)
     save_plan(row=row, plan=replace(stored(), title="Later"), version=2, by=alice)
 
@@ -90,7 +90,7 @@ def test_a_clash_tells_both_values_who_and_when_and_writes_nothing(row, alice, b
 
 
 @pytest.mark.parametrize(("side", "vlan"), [("mine", 12), ("theirs", 11)])
-def test_a_choice_is_saved_with_the_rest(row, alice, bob, side, vlan):
+def test_conflict_choice_is_saved_together_with_other_changes(row, alice, bob, side, vlan):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
     choices = ConflictChoices(2, {"networks/lan/vlan": side})
 
@@ -99,7 +99,7 @@ def test_a_choice_is_saved_with_the_rest(row, alice, bob, side, vlan):
     assert stored() == lan(vlan=vlan, mtu=9000)
 
 
-def test_a_choice_holds_while_its_values_stand_and_no_longer(row, alice, bob):
+def test_conflict_choice_expires_when_its_field_changes_again(row, alice, bob):
     save_plan(row=row, plan=lan(vlan=11, mtu=1), version=1, by=bob)
     choices = ConflictChoices(2, {"networks/lan/vlan": "mine", "networks/lan/mtu": "mine"})
     save_plan(row=row, plan=lan(vlan=13, mtu=1), version=2, by=bob)
@@ -112,7 +112,7 @@ def test_a_choice_holds_while_its_values_stand_and_no_longer(row, alice, bob):
 
 
 @pytest.mark.parametrize("seen", [0, 3, 99])
-def test_a_choice_made_at_a_version_that_never_was_does_not_count(row, alice, bob, seen):
+def test_conflict_choice_for_nonexistent_version_is_ignored(row, alice, bob, seen):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
     choices = ConflictChoices(seen, {"networks/lan/vlan": "mine"})
 
@@ -120,7 +120,7 @@ def test_a_choice_made_at_a_version_that_never_was_does_not_count(row, alice, bo
         save_with_others(row=row, plan=lan(vlan=12), version=1, by=alice, choices=choices)
 
 
-def test_a_rename_in_one_section_reaches_what_another_added_meanwhile(row, alice, bob):
+def test_rename_updates_references_added_concurrently(row, alice, bob):
     uses = replace(BASE, live_migration=LiveMigration(networks=("SAN",)))
     new_name = replace(BASE, networks=(BASE.networks[0], replace(BASE.networks[1], name="iSCSI")))
     save_plan(row=row, plan=uses, version=1, by=bob)
@@ -132,7 +132,7 @@ def test_a_rename_in_one_section_reaches_what_another_added_meanwhile(row, alice
     assert stored().live_migration.networks == ("iSCSI",)
 
 
-def test_naming_what_was_removed_meanwhile_is_refused_with_its_place(row, alice, bob):
+def test_reference_to_concurrently_removed_network_is_rejected_with_path(row, alice, bob):
     uses = replace(BASE, live_migration=LiveMigration(networks=("SAN",)))
     save_plan(row=row, plan=replace(BASE, networks=BASE.networks[:1]), version=1, by=bob)
 
@@ -144,7 +144,7 @@ def test_naming_what_was_removed_meanwhile_is_refused_with_its_place(row, alice,
     ]
 
 
-def test_disjoint_sections_read_no_text_of_the_past(row, alice, bob):
+def test_merging_disjoint_sections_loads_no_old_section_data(row, alice, bob):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
 
     quorum = replace(BASE, quorum=Quorum(dynamic_quorum=True))
@@ -157,7 +157,7 @@ def test_disjoint_sections_read_no_text_of_the_past(row, alice, bob):
     assert texts == []
 
 
-def test_a_plan_of_the_past_reads_only_the_sections_that_changed_since(row, bob):
+def test_plan_as_of_loads_only_sections_changed_since_revision(row, bob):
     row = save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
     current = stored()
     SectionDocument.objects.exclude(digest=row.revisions.get(number=1).digests["networks"]).delete()
@@ -165,7 +165,7 @@ def test_a_plan_of_the_past_reads_only_the_sections_that_changed_since(row, bob)
     assert plan_as_of(row, 1, current) == BASE
 
 
-def test_undo_brings_back_what_was_and_undo_of_that_does_it_again(row, alice):
+def test_undo_reverts_save_and_undoing_undo_redoes_it(row, alice):
     row = save_plan(row=row, plan=lan(vlan=11), version=1, by=alice)
 
     undone = undo_save(row=row, by=alice, number=2)
@@ -186,7 +186,7 @@ def test_undo_brings_back_what_was_and_undo_of_that_does_it_again(row, alice):
     assert [each.number for each in row.revisions.all()] == [5, 4, 3, 2, 1]
 
 
-def test_undo_of_a_save_keeps_what_others_saved_before_it(row, alice, bob):
+def test_undo_keeps_earlier_changes_by_other_users(row, alice, bob):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
     save_plan(row=row, plan=lan(mtu=9000), version=1, by=alice)
 
@@ -195,12 +195,12 @@ def test_undo_of_a_save_keeps_what_others_saved_before_it(row, alice, bob):
     assert stored() == lan(vlan=11)
 
 
-def test_the_first_revision_cannot_be_undone(row, alice):
+def test_first_revision_cannot_be_undone(row, alice):
     with pytest.raises(CannotUndoError):
         undo_save(row=row, by=alice, number=1)
 
 
-def test_an_older_save_is_undone_and_what_others_saved_since_stays(row, alice, bob):
+def test_undo_of_older_save_keeps_later_changes(row, alice, bob):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
     save_plan(row=row, plan=lan(vlan=11, mtu=9000), version=2, by=bob)
 
@@ -209,7 +209,7 @@ def test_an_older_save_is_undone_and_what_others_saved_since_stays(row, alice, b
     assert (undone.row.version, stored()) == (4, lan(mtu=9000))
 
 
-def test_a_save_whose_value_was_changed_since_is_not_undone(row, alice, bob):
+def test_undo_is_rejected_if_value_was_changed_again(row, alice, bob):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=alice)
     save_plan(row=row, plan=lan(vlan=12), version=2, by=bob)
 
@@ -219,7 +219,7 @@ def test_a_save_whose_value_was_changed_since_is_not_undone(row, alice, bob):
     assert stored() == lan(vlan=12)
 
 
-def test_a_save_that_others_built_on_is_not_undone(row, alice, bob):
+def test_undo_is_rejected_if_later_save_refers_to_added_object(row, alice, bob):
     more = replace(BASE, vms=(*BASE.vms, a_vm("VM2")))
     save_plan(row=row, plan=more, version=1, by=alice)
     used = replace(more, vms=(a_vm("VM1", depends_on=("VM2",)), a_vm("VM2")))
@@ -231,7 +231,7 @@ def test_a_save_that_others_built_on_is_not_undone(row, alice, bob):
     assert stored() == used
 
 
-def test_a_save_is_undone_once(row, alice):
+def test_same_save_cannot_be_undone_twice(row, alice):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=alice)
     undo_save(row=row, by=alice, number=2)
 
@@ -239,7 +239,7 @@ def test_a_save_is_undone_once(row, alice):
         undo_save(row=row, by=alice, number=2)
 
 
-def test_a_text_that_a_deletion_took_along_is_stored_again(row, team, alice, monkeypatch):
+def test_concurrently_deleted_section_document_is_stored_again(row, team, alice, monkeypatch):
     """Cover a race that PostgreSQL allows.
 
     The section document is deleted after the check that it exists, but before the revision is
@@ -264,7 +264,7 @@ def test_a_text_that_a_deletion_took_along_is_stored_again(row, team, alice, mon
     assert revision_plan(copy.revisions.get()) == BASE
 
 
-def test_deleting_a_plan_leaves_the_texts_of_others(row, team, alice):
+def test_deleting_plan_keeps_section_documents_shared_with_other_plans(row, team, alice):
     copy = create_plan(team=team, plan=BASE, by=alice)
 
     delete_plans(rows=[row])

@@ -45,7 +45,7 @@ def letters_offered(row):
     return {each.key: each.plan for each in read_offer(current_offer(row)).options}
 
 
-def test_an_option_is_a_copy_that_the_proposal_offers(deal, alice):
+def test_add_option_copies_plan_and_adds_it_to_offer(deal, alice):
     option = add_option(row=deal["B"], by=alice)
 
     assert (option.letter, option.option_of, option.title) == ("C", deal["A"], "Harbour, option C")
@@ -53,7 +53,7 @@ def test_an_option_is_a_copy_that_the_proposal_offers(deal, alice):
     assert letters_offered(deal["A"])["C"] == str(option.code)
 
 
-def test_a_letter_is_never_given_again(deal, alice):
+def test_option_letters_are_never_reused(deal, alice):
     first, stored = deal["A"], current_offer(deal["A"])
     removed = without_option(read_offer(stored), "B")
     save_offer(stored=stored, offer=removed, version=stored.version, by=alice)
@@ -67,7 +67,7 @@ def test_a_letter_is_never_given_again(deal, alice):
         add_option(row=first, by=alice)
 
 
-def test_an_offer_links_the_plans_that_it_names_unless_they_belong_elsewhere(team, deal, alice):
+def test_saving_offer_links_its_plans_unless_they_belong_to_another_deal(team, deal, alice):
     free = create_plan(team=team, plan=a_plan(title="Free"), by=alice)
     other = a_deal(team, alice, title="Other")
     stored, codes = current_offer(deal["A"]), {"A": deal["A"], "F": free, "O": other["A"]}
@@ -80,7 +80,7 @@ def test_an_offer_links_the_plans_that_it_names_unless_they_belong_elsewhere(tea
     assert draft(deal["A"], Offer(options=options), alice).rows == codes
 
 
-def test_the_accepted_option_goes_on_and_the_others_can_only_be_read(deal, alice):
+def test_accepted_option_stays_editable_and_others_become_read_only(deal, alice):
     released = release(deal["A"], alice)
     accept(released, alice, "B: Way B")
     deal = plans_of(deal["A"])
@@ -97,7 +97,7 @@ def test_the_accepted_option_goes_on_and_the_others_can_only_be_read(deal, alice
     assert change(plans_of(deal["A"])["A"], alice, windows_server="2022").version == 2
 
 
-def test_the_inventory_has_the_accepted_option_once_there_is_one(deal, alice):
+def test_hardware_inventory_lists_only_accepted_option_after_acceptance(deal, alice):
     def plans():
         return {each.plan for each in find_hardware(alice, HardwareFilter())}
 
@@ -106,7 +106,7 @@ def test_the_inventory_has_the_accepted_option_once_there_is_one(deal, alice):
     assert plans() == {deal["B"]}
 
 
-def test_a_guest_keeps_the_hardware_of_the_option_that_they_see(deal, alice, mallory):
+def test_guest_still_sees_hardware_of_own_option_after_other_is_accepted(deal, alice, mallory):
     Guest.objects.create(plan=deal["A"], user=mallory)
     accept(release(deal["A"], alice), alice, "B")
 
@@ -115,7 +115,7 @@ def test_a_guest_keeps_the_hardware_of_the_option_that_they_see(deal, alice, mal
     assert line.decided == deal["A"]
 
 
-def test_all_options_go_to_the_recycle_bin_and_come_back(deal, alice):
+def test_recycle_bin_moves_and_restores_all_options_together(deal, alice):
     recycle_bin.move_to_recycle_bin(row=deal["B"], by=alice)
     assert not PlanRow.objects.filter(deleted_at=None).exists()
     assert Event.objects.filter(kind="plan.binned").count() == 2
@@ -124,7 +124,7 @@ def test_all_options_go_to_the_recycle_bin_and_come_back(deal, alice):
     assert PlanRow.objects.filter(deleted_at=None).count() == 2
 
 
-def test_nothing_is_deleted_that_was_not_in_the_recycle_bin_for_its_time(deal, alice):
+def test_recycle_bin_purge_spares_option_that_is_not_in_bin(deal, alice):
     recycle_bin.move_to_recycle_bin(row=deal["A"], by=alice)
     PlanRow.objects.filter(pk=deal["B"].pk).update(deleted_at=None)
     month = timezone.now() + timedelta(days=31)
@@ -137,7 +137,7 @@ def test_nothing_is_deleted_that_was_not_in_the_recycle_bin_for_its_time(deal, a
     assert Event.objects.filter(kind="plan.deleted").count() == 2
 
 
-def test_all_options_move_to_another_team(deal, alice, bob):
+def test_moving_plan_to_another_team_moves_all_options(deal, alice, bob):
     to = teams.create_team(name="Storage", by=alice)
 
     move_plan(row=deal["B"], to=to, by=alice)
@@ -146,7 +146,7 @@ def test_all_options_move_to_another_team(deal, alice, bob):
     assert not PlanRow.objects.visible_to(bob).exists()
 
 
-def test_all_options_change_to_another_client_and_back(deal, alice):
+def test_client_change_applies_to_all_options_and_suspends_acceptance(deal, alice):
     first = change(deal["A"], alice, client=Client(name="Contoso"))
     accept(release(first, alice), alice, "B")
     change(plans_of(first)["B"], alice, client=Client(name="Fabrikam"))
@@ -159,7 +159,7 @@ def test_all_options_change_to_another_client_and_back(deal, alice):
     assert plans_of(first)["A"].accepted == deal["B"]
 
 
-def test_what_the_client_demands_is_one_list_with_evidence_of_each_option(deal, alice):
+def test_client_requirements_are_shared_but_evidence_is_per_option(deal, alice):
     night, audit = Requirement(name="Runs at night"), Requirement(name="Passes the audit")
     tested = replace(night, met=True, evidence="Test 4")
 
@@ -186,7 +186,7 @@ def test_what_the_client_demands_is_one_list_with_evidence_of_each_option(deal, 
         demand("B", night)
 
 
-def test_the_part_for_a_former_client_is_a_deal_with_its_proposal(team, deal, alice):
+def test_split_gives_former_client_own_deal_with_options_and_offer(team, deal, alice):
     first = change(deal["A"], alice, client=Client(name="Contoso"))
     accept(release(first, alice), alice, "B")
     change(plans_of(first)["B"], alice, client=Client(name="Fabrikam"))
@@ -201,7 +201,7 @@ def test_the_part_for_a_former_client_is_a_deal_with_its_proposal(team, deal, al
     assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 
-def test_a_client_is_erased_with_all_options(team, deal, alice):
+def test_erasing_client_deletes_all_options_of_its_deal(team, deal, alice):
     change(deal["A"], alice, client=Client(name="Contoso"))
     # as left by an older version
     PlanRow.objects.filter(pk=deal["B"].pk).update(client_name="Contoso Ltd")
@@ -212,7 +212,7 @@ def test_a_client_is_erased_with_all_options(team, deal, alice):
     assert not PlanRow.objects.exists()
 
 
-def test_counts_have_a_deal_once(team, deal, alice):
+def test_client_plan_count_counts_each_deal_once(team, deal, alice):
     change(deal["A"], alice, client=Client(name="Contoso"))
     create_plan(team=team, plan=a_plan(a_node(), client=Client(name="Contoso")), by=alice)
 

@@ -71,7 +71,7 @@ def save(row, by, title="Later"):
     return save_plan(row=row, plan=replace(snapshot(row), title=title), version=row.version, by=by)
 
 
-def test_click_finds_the_file_that_the_page_had_printed(web, row):
+def test_download_reuses_pdf_prerendered_by_documents_page(web, row):
     prepare = url("plan-documents-prepare", row)
     assert f'hx-post="{prepare}" hx-trigger="load"' in web.get(url("plan-documents", row)).text
     web.post(prepare)
@@ -83,7 +83,7 @@ def test_click_finds_the_file_that_the_page_had_printed(web, row):
     assert prepare not in web.get(url("plan-documents", row)).text
 
 
-def test_saving_prints_nothing(row, alice):
+def test_saving_plan_does_not_queue_pdf_export(row, alice):
     save(row, alice)
 
     assert not Export.objects.exists()
@@ -91,7 +91,7 @@ def test_saving_prints_nothing(row, alice):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("is_finished", [False, True])
-def test_unrequested_file_does_not_count_as_created(web, row, alice, is_finished):
+def test_prerendered_pdf_stays_hidden_until_requested(web, row, alice, is_finished):
     prepare_build_plan(row, alice)
     if is_finished:
         print_next()
@@ -104,7 +104,7 @@ def test_unrequested_file_does_not_count_as_created(web, row, alice, is_finished
     assert 'clusterwright_jobs_unfinished{kind="build_plan"} 0' in metrics()
 
 
-def test_printing_ahead_does_not_use_up_the_rate_limit(web, row, settings):
+def test_prerendering_does_not_count_against_rate_limit(web, row, settings):
     settings.ACCOUNT_RATE_LIMITS = {**settings.ACCOUNT_RATE_LIMITS, "document": "1/m/user"}
 
     prepared = [web.post(url("plan-documents-prepare", row)).status_code for _ in range(3)]
@@ -113,7 +113,7 @@ def test_printing_ahead_does_not_use_up_the_rate_limit(web, row, settings):
     assert web.post(url("plan-documents-make", row)).status_code == 302
 
 
-def test_requested_document_goes_before_an_older_unrequested_one(row, alice, monkeypatch):
+def test_requested_document_is_rendered_before_older_prerender_job(row, alice, monkeypatch):
     monkeypatch.setattr(worker, "close_old_connections", lambda: None)
     monkeypatch.setattr(worker.Worker, "work_on_others", lambda self: False)
     prepare_build_plan(row, alice)
@@ -129,7 +129,7 @@ def test_requested_document_goes_before_an_older_unrequested_one(row, alice, mon
     assert not row.exports.exclude(state="done").exists()
 
 
-def test_unrequested_printing_gives_way_and_resumes_later(row, alice, while_printing):
+def test_prerendering_yields_to_requested_document_and_resumes_later(row, alice, while_printing):
     prepare_build_plan(row, alice)
     prepared = Export.objects.get()
     while_printing.append(lambda: exports.request_document(row=row, by=alice, options=ANNEX))
@@ -143,7 +143,9 @@ def test_unrequested_printing_gives_way_and_resumes_later(row, alice, while_prin
     assert not row.exports.exclude(state="done").exists()
 
 
-def test_printing_that_was_requested_meanwhile_does_not_give_way(row, alice, bob, while_printing):
+def test_prerendering_continues_if_its_document_is_requested_meanwhile(
+    row, alice, bob, while_printing
+):
     prepare_build_plan(row, alice)
     while_printing.append(lambda: exports.request_document(row=row, by=alice, options=ANNEX))
     while_printing.append(lambda: exports.request_document(row=row, by=bob))
@@ -154,7 +156,7 @@ def test_printing_that_was_requested_meanwhile_does_not_give_way(row, alice, bob
     assert (export.state, export.requested_by) == ("done", bob)
 
 
-def test_unrequested_failure_is_retried_only_on_request(row, alice):
+def test_failed_prerender_job_is_retried_only_on_request(row, alice):
     prepare_build_plan(row, alice)
     jobs.claim_job(Export.objects.get()).fail("It was stopped after 120 seconds.")
 
@@ -164,7 +166,7 @@ def test_unrequested_failure_is_retried_only_on_request(row, alice):
     assert exports.request_document(row=row, by=alice).state == "waiting"
 
 
-def test_person_has_one_unrequested_job_waiting(team, row, alice, bob):
+def test_only_newest_prerender_job_per_user_stays_queued(team, row, alice, bob):
     rows = [row, *(create_plan(team=team, plan=a_plan(), by=alice) for _ in range(2))]
 
     for each, by in zip(rows, (bob, alice, alice), strict=True):
@@ -173,7 +175,7 @@ def test_person_has_one_unrequested_job_waiting(team, row, alice, bob):
     assert {each.plan for each in Export.objects.all()} == {rows[0], rows[2]}
 
 
-def test_unrequested_files_replace_each_other_but_no_requested_one(
+def test_prerendered_pdfs_replace_each_other_but_not_requested_ones(
     row, alice, django_capture_on_commit_callbacks
 ):
     exports.request_document(row=row, by=alice)
@@ -189,7 +191,7 @@ def test_unrequested_files_replace_each_other_but_no_requested_one(
     assert len(document_storage().listdir(str(row.code))[1]) == 2
 
 
-def test_request_survives_a_change_back_to_chapters_that_were_printed_ahead(row, alice):
+def test_request_completes_after_reverting_to_prerendered_chapters(row, alice):
     prepare_build_plan(row, alice)
     print_next()
     exports.leave_out(row, ["storage"], [])
@@ -201,7 +203,7 @@ def test_request_survives_a_change_back_to_chapters_that_were_printed_ahead(row,
     assert exports.current_export(row).state == "done"
 
 
-def test_unrequested_files_are_deleted_after_a_day(row, alice):
+def test_unrequested_exports_are_deleted_after_one_day(row, alice):
     prepare_build_plan(row, alice)
     requested = exports.request_document(row=row, by=alice, options=ANNEX)
 

@@ -22,7 +22,7 @@ def plan():
     return a_plan(node, a_node("HV02"), storage=Storage(arrays=(array,)))
 
 
-def test_hardware_can_be_searched_across_plans(team, alice, plan):
+def test_new_plan_fills_searchable_hardware_tables(team, alice, plan):
     row = create_plan(team=team, plan=plan, by=alice)
 
     assert Node.objects.filter(vendor="Dell", serial="ABC").get().plan == row
@@ -34,7 +34,7 @@ def test_hardware_can_be_searched_across_plans(team, alice, plan):
     assert row.storage_arrays.get().firmware == "9.15"
 
 
-def test_a_save_replaces_what_is_searched_for(team, alice, plan):
+def test_save_replaces_searchable_title_and_hardware_rows(team, alice, plan):
     row = create_plan(team=team, plan=plan, by=alice)
     new = replace(plan, title="Berlin", nodes=(replace(plan.nodes[1], model="R660"),))
 
@@ -46,7 +46,7 @@ def test_a_save_replaces_what_is_searched_for(team, alice, plan):
     assert not Nic.objects.exists()
 
 
-def test_the_register_is_rebuilt_from_the_plans(team, alice, plan, capsys):
+def test_rebuild_hardware_command_restores_rows_from_plans(team, alice, plan, capsys):
     row = create_plan(team=team, plan=plan, by=alice)
     wanted = list(row.nodes.values_list("name", "model"))
     row.nodes.all().delete()

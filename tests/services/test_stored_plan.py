@@ -24,7 +24,7 @@ def row(team, alice):
     return create_plan(team=team, plan=a_plan(a_node()), by=alice)
 
 
-def test_a_version_is_read_once(row, django_assert_num_queries):
+def test_second_read_of_plan_comes_from_cache_without_query(row, django_assert_num_queries):
     first = kept_snapshot(row)
 
     with django_assert_num_queries(0):
@@ -34,7 +34,7 @@ def test_a_version_is_read_once(row, django_assert_num_queries):
     assert first == snapshot(row)
 
 
-def test_after_a_save_the_new_version_is_read(row, alice):
+def test_plan_cache_returns_new_version_after_save(row, alice):
     old = kept_snapshot(row)
     save_plan(row=row, plan=replace(old, title="Another title"), version=1, by=alice)
 
@@ -43,22 +43,25 @@ def test_after_a_save_the_new_version_is_read(row, alice):
     assert (old.title, now.title) == ("A plan", "Another title")
 
 
-def test_two_plans_of_one_version_are_two(row, team, alice):
+def test_plan_cache_separates_plans_with_same_version_number(row, team, alice):
     other = create_plan(team=team, plan=a_plan(title="Other"), by=alice)
 
     assert [kept_snapshot(each).title for each in (row, other)] == ["A plan", "Other"]
 
 
-def test_two_plans_with_the_same_answers_are_read_once(row, team, alice, django_assert_num_queries):
+def test_plans_with_identical_content_share_one_cache_entry(
+    row, team, alice, django_assert_num_queries
+):
     copy = create_plan(team=team, plan=kept_snapshot(row), by=alice)
 
     with django_assert_num_queries(0):
         assert kept_snapshot(copy) is kept_snapshot(row)
 
 
-def test_only_the_latest_few_are_kept(row, team, alice, django_assert_num_queries):
+def test_plan_cache_evicts_oldest_entry_when_full(row, team, alice, django_assert_num_queries):
     others = [
-        create_plan(team=team, plan=a_plan(title=f"Plan {at}"), by=alice) for at in range(KEPT)
+        create_plan(team=team, plan=a_plan(title=f"Plan {index}"), by=alice)
+        for index in range(KEPT)
     ]
 
     with django_assert_num_queries(1):
@@ -69,7 +72,7 @@ def test_only_the_latest_few_are_kept(row, team, alice, django_assert_num_querie
         kept_snapshot(others[0])
 
 
-def test_a_save_that_came_to_nothing_leaves_no_other_plan_behind(row, alice):
+def test_rolled_back_save_does_not_change_cached_plan(row, alice):
     old = kept_snapshot(row)
     with transaction.atomic():
         save_plan(row=row, plan=replace(old, title="Never"), version=1, by=alice)
@@ -78,7 +81,7 @@ def test_a_save_that_came_to_nothing_leaves_no_other_plan_behind(row, alice):
     assert kept_snapshot(PlanRow.objects.get()).title == "A plan"
 
 
-def test_sections_that_did_not_change_are_not_parsed_again(row, alice):
+def test_unchanged_sections_are_not_parsed_again_after_save(row, alice):
     old = kept_snapshot(row)
     saved = save_plan(row=row, plan=replace(old, notes="Now"), version=1, by=alice)
 
@@ -88,7 +91,7 @@ def test_sections_that_did_not_change_are_not_parsed_again(row, alice):
     assert now.storage is old.storage
 
 
-def test_a_plan_deleted_at_this_moment_is_not_there(row):
+def test_loading_concurrently_deleted_plan_raises_does_not_exist(row):
     stale = PlanRow.objects.get()
     delete_plans(rows=[row])
     stored_plan.plan_of.cache_clear()

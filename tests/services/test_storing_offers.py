@@ -4,5 +4,5 @@ from planner.offers.schema import Offer
 from planner.services.offers.storing import PARTS
 
 
-def test_every_field_of_an_offer_has_a_name_for_messages():
+def test_every_offer_field_has_label_for_messages():
     assert {each.name for each in fields(Offer)} - {"format"} == set(PARTS)

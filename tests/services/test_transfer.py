@@ -19,7 +19,9 @@ def hers(alice):
     return teams.create_team(name="Storage", by=alice)
 
 
-def test_a_plan_moves_with_its_history_and_authors(sign_in, alice, bob, row, hers):
+def test_transferred_plan_keeps_history_and_logs_event_in_both_teams(
+    sign_in, alice, bob, row, hers
+):
     answer = sign_in(alice).post(f"/plans/{row.code}/access/move/", {"to": hers.pk})
 
     moved = PlanRow.objects.get()
@@ -34,7 +36,9 @@ def test_a_plan_moves_with_its_history_and_authors(sign_in, alice, bob, row, her
 
 
 @pytest.mark.parametrize("kept", [True, False])
-def test_guests_go_along_or_end(sign_in, team, alice, mallory, row, hers, kept):
+def test_transfer_revokes_guest_access_unless_keep_guests_is_set(
+    sign_in, team, alice, mallory, row, hers, kept
+):
     Guest.objects.create(plan=row, user=mallory)
     token = teams.invite(team=team, plan=row, email="jo@example.org", role="viewer", by=alice)
     web = sign_in(alice)
@@ -49,7 +53,9 @@ def test_guests_go_along_or_end(sign_in, team, alice, mallory, row, hers, kept):
 
 
 @pytest.mark.parametrize("kept", [True, False])
-def test_links_go_on_working_or_end(client, sign_in, bob, row, hers, kept):
+def test_transfer_revokes_share_links_unless_keep_links_is_set(
+    client, sign_in, bob, row, hers, kept
+):
     _, token = create_link(row=row, by=bob, label="Client", days=30)
 
     data = {"to": hers.pk, **({"keep_links": "on"} if kept else {})}
@@ -59,7 +65,7 @@ def test_links_go_on_working_or_end(client, sign_in, bob, row, hers, kept):
 
 
 @pytest.mark.parametrize("role", ["editor", "reviewer", "viewer", None])
-def test_a_plan_moves_only_between_teams_of_its_owner(sign_in, alice, mallory, row, role):
+def test_transfer_is_refused_unless_user_owns_target_team(sign_in, alice, mallory, row, role):
     theirs = mallory.teams.get()
     if role:
         Membership.objects.create(team=theirs, user=alice, role=role)
@@ -70,7 +76,7 @@ def test_a_plan_moves_only_between_teams_of_its_owner(sign_in, alice, mallory, r
     assert PlanRow.objects.get().team == row.team
 
 
-def test_who_does_not_own_the_team_cannot_move_its_plans(sign_in, bob, row):
+def test_transfer_by_non_owner_of_source_team_gets_404(sign_in, bob, row):
     to = teams.create_team(name="Bob's", by=bob)
 
     assert sign_in(bob).post(f"/plans/{row.code}/access/move/", {"to": to.pk}).status_code == 404

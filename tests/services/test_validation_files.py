@@ -36,7 +36,7 @@ def keep(row, by, data=b"<html>", report=REPORT):
 
 
 @pytest.mark.slow
-def test_a_report_comes_back_as_it_was(row, alice):
+def test_stored_validation_report_round_trips_with_metadata(row, alice):
     report = report_from_file(DATA)
 
     kept, is_new = keep(row, alice, DATA, report)
@@ -51,7 +51,7 @@ def test_a_report_comes_back_as_it_was(row, alice):
     assert kept.stored_bytes < len(DATA) / 5
 
 
-def test_the_same_file_is_kept_once(row, alice, bob):
+def test_duplicate_report_upload_returns_existing_file(row, alice, bob):
     first, _ = keep(row, alice)
 
     again, is_new = keep(row, bob)
@@ -59,7 +59,7 @@ def test_the_same_file_is_kept_once(row, alice, bob):
     assert (again, is_new) == (first, False)
 
 
-def test_a_plan_keeps_a_bounded_number(row, alice, monkeypatch):
+def test_report_beyond_per_plan_file_limit_is_refused(row, alice, monkeypatch):
     monkeypatch.setattr(validation, "MAX_FILES", 2)
     other = create_plan(team=row.team, plan=a_plan(), by=alice)
     for data in (b"1", b"2"):
@@ -73,7 +73,7 @@ def test_a_plan_keeps_a_bounded_number(row, alice, monkeypatch):
 
 
 @pytest.mark.parametrize(("room", "fits"), [(18, True), (17, False)])
-def test_a_plan_keeps_a_bounded_size(row, alice, monkeypatch, room, fits):
+def test_report_beyond_per_plan_size_limit_is_refused(row, alice, monkeypatch, room, fits):
     monkeypatch.setattr(validation, "MAX_BYTES", room)  # one byte compresses to nine bytes
     keep(row, alice, b"1")
 
@@ -84,7 +84,7 @@ def test_a_plan_keeps_a_bounded_size(row, alice, monkeypatch, room, fits):
             keep(row, alice, b"2")
 
 
-def test_reports_go_with_their_plan(row, alice):
+def test_deleting_plan_deletes_validation_reports(row, alice):
     keep(row, alice)
 
     delete_plans(rows=[row])

@@ -34,7 +34,7 @@ def row(team, alice):
     return create_plan(team=team, plan=PLAN, by=alice)
 
 
-def test_a_list_checks_what_was_saved_since(row, alice, sign_in):
+def test_plan_list_recomputes_verdict_after_save(row, alice, sign_in):
     save_plan(row=row, plan=OTHER, version=1, by=alice)
     assert PlanRow.objects.get().rule_pack == verdicts.OPEN
 
@@ -47,7 +47,7 @@ def test_a_list_checks_what_was_saved_since(row, alice, sign_in):
     assert now.rule_pack == pack_version()
 
 
-def test_a_verdict_on_an_older_version_is_not_stored_on_a_newer_one(row, alice):
+def test_verdict_of_older_version_is_not_stored_on_newer_version(row, alice):
     PlanRow.objects.update(rule_pack="older")
     stale = PlanRow.objects.get()
     save_plan(row=row, plan=OTHER, version=1, by=alice)
@@ -58,7 +58,7 @@ def test_a_verdict_on_an_older_version_is_not_stored_on_a_newer_one(row, alice):
     assert stale.counts["unknown"] == check(PLAN, stage="proposal").question_count
 
 
-def test_a_plan_that_is_deleted_at_this_moment_does_not_take_the_list_along(row, alice, sign_in):
+def test_plan_list_loads_despite_concurrently_deleted_plan(row, alice, sign_in):
     PlanRow.objects.update(rule_pack="older")
     SectionDocument.objects.all().delete()
     stored_plan.plan_of.cache_clear()
@@ -67,7 +67,7 @@ def test_a_plan_that_is_deleted_at_this_moment_does_not_take_the_list_along(row,
     assert sign_in(alice).get(reverse("plans")).status_code == 200
 
 
-def test_a_stored_verdict_is_checked_anew_when_support_ends(row, monkeypatch):
+def test_stored_verdict_is_recomputed_when_windows_support_ends(row, monkeypatch):
     verdicts.settle_verdicts([row])
     before = PlanRow.objects.get()
     turned = f"{pack_version('2034-11-15')}"
@@ -96,7 +96,7 @@ def checked(row):
     return row.stage, row.verdict, row.counts["unknown"], row.counts["later"]
 
 
-def test_a_plan_is_checked_for_the_stage_of_its_newest_release(to_certify, alice):
+def test_plan_is_checked_for_stage_of_newest_active_release(to_certify, alice):
     assert checked(to_certify) == ("proposal", "supported", 0, 1)
 
     release_plan(row=to_certify, by=alice, status="approval")
@@ -107,7 +107,7 @@ def test_a_plan_is_checked_for_the_stage_of_its_newest_release(to_certify, alice
     assert checked(to_certify) == ("proposal", "supported", 0, 1)
 
 
-def test_a_verdict_for_an_earlier_stage_is_not_stored_after_a_release(to_certify, alice):
+def test_verdict_for_earlier_stage_is_not_stored_after_release(to_certify, alice):
     PlanRow.objects.update(rule_pack="older")
     stale = PlanRow.objects.get()
     release_plan(row=to_certify, by=alice, status="construction")
@@ -117,9 +117,7 @@ def test_a_verdict_for_an_earlier_stage_is_not_stored_after_a_release(to_certify
     assert (stale.verdict, PlanRow.objects.get().rule_pack) == ("supported", verdicts.OPEN)
 
 
-def test_plans_of_the_last_release_get_their_stage_and_no_remark_on_newer_rules(
-    to_certify, team, alice
-):
+def test_migration_0038_fills_plan_stage_without_rule_change_notice(to_certify, team, alice):
     built = create_plan(team=team, plan=kept_snapshot(to_certify), by=alice)
     release_plan(row=built, by=alice, status="construction")
     withdrawn = create_plan(team=team, plan=kept_snapshot(to_certify), by=alice)

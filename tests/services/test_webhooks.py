@@ -60,7 +60,7 @@ def deliver():
 
 
 @pytest.mark.slow
-def test_a_save_is_told_with_a_signature(program, team, alice):
+def test_plan_save_sends_webhook_with_hmac_signature(program, team, alice):
     url, _, got = program
     _, secret = webhooks.create_webhook(team=team, url=url, by=alice)
 
@@ -75,7 +75,7 @@ def test_a_save_is_told_with_a_signature(program, team, alice):
 
 
 @pytest.mark.slow
-def test_a_redirect_is_not_followed_and_tried_again(program, team, alice):
+def test_webhook_redirect_is_not_followed_and_delivery_is_retried(program, team, alice):
     url, handler, got = program
     webhooks.create_webhook(team=team, url=url, by=alice)
     handler.answer = 302
@@ -88,7 +88,7 @@ def test_a_redirect_is_not_followed_and_tried_again(program, team, alice):
 
 
 @pytest.mark.slow
-def test_answer_that_is_no_http_is_tried_again(program, team, alice):
+def test_webhook_is_retried_after_non_http_response(program, team, alice):
     url, handler, _ = program
     webhooks.create_webhook(team=team, url=url, by=alice)
 
@@ -133,7 +133,7 @@ def self_signed(settings, tmp_path):
 
 
 @pytest.mark.slow
-def test_certificate_that_is_not_trusted_is_refused_and_logged(self_signed, team, alice, caplog):
+def test_untrusted_webhook_certificate_is_refused_and_logged(self_signed, team, alice, caplog):
     webhooks.create_webhook(team=team, url=self_signed, by=alice)
 
     create_plan(team=team, plan=a_plan(), by=alice)
@@ -146,7 +146,7 @@ def test_certificate_that_is_not_trusted_is_refused_and_logged(self_signed, team
 
 
 @pytest.mark.slow
-def test_only_hosts_of_the_settings_are_called(program, settings, team, alice, bob):
+def test_webhooks_are_restricted_to_allowed_hosts(program, settings, team, alice, bob):
     url, _, got = program
     web = Client()
     web.force_login(alice)
@@ -168,7 +168,7 @@ def test_only_hosts_of_the_settings_are_called(program, settings, team, alice, b
 
 
 @pytest.mark.slow
-def test_a_team_has_so_many_webhooks(program, team, alice, sign_in):
+def test_webhook_beyond_team_limit_is_refused(program, team, alice, sign_in):
     for _ in range(webhooks.MAX_WEBHOOKS):
         webhooks.create_webhook(team=team, url=program[0], by=alice)
 

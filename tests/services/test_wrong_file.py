@@ -33,12 +33,12 @@ WORKBOOK = write_table(hardware_list([HardwareModel(Nic(name="-", model="Example
     ],
     ids=["list", "list as UTF-16", "hardware", "hardware workbook", "validation report", "picture"],
 )
-def test_another_file_is_named_with_its_place(data, said):
+def test_non_plan_upload_gets_message_for_detected_file_type(data, said):
     assert wrong_file_message(data) == said
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
-def test_what_may_be_a_plan_is_left_to_its_reader(encoding):
+def test_plan_json_and_pdf_get_no_wrong_file_message(encoding):
     text = (EXAMPLES / "article-fc.json").read_text("utf-8")
 
     assert wrong_file_message(text.encode(encoding)) == ""
@@ -46,7 +46,7 @@ def test_what_may_be_a_plan_is_left_to_its_reader(encoding):
 
 
 @pytest.mark.slow
-def test_a_workbook_of_vms_is_known():
+def test_rvtools_workbook_is_recognized_as_vm_list():
     said = wrong_file_message((DATA / "rvtools" / "example1.xlsx").read_bytes())
 
     assert said.startswith("This is a list of ")

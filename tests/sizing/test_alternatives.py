@@ -15,7 +15,7 @@ SERVERS = [
 ]
 
 
-def test_each_assumption_has_its_price():
+def test_alternative_assumptions_are_sorted_by_cost_difference():
     off = workload(sizes_of(LARGE_OFF), 31)
     counted = CountedVms(workload(LARGE, 724), off, 724, 0, ())
 
@@ -31,7 +31,7 @@ def test_each_assumption_has_its_price():
     ]
 
 
-def test_what_no_longer_fits_comes_last():
+def test_alternative_that_no_server_fits_has_no_choice_or_cost():
     counted = CountedVms(Workload({(400, 4): 63}), Workload({}), 0, 0, ())
 
     found = alternatives(a_cluster(), counted, [a_server()], PRICES)
@@ -41,7 +41,7 @@ def test_what_no_longer_fits_comes_last():
     ]
 
 
-def test_vms_with_less_memory_need_fewer_servers():
+def test_lowering_vm_memory_to_measured_peak_saves_one_node():
     """1,000 GiB fill 2.2 nodes of 459.8 GiB; the measured peak plus 20% fills only 1.04.
 
     Ten VMs with a peak of 40 GiB plus 20% need 480 GiB. A node costs 10,000, plus 2 x 1,176 for
@@ -60,18 +60,18 @@ def test_vms_with_less_memory_need_fewer_servers():
     )
 
 
-def test_totals_are_enough_to_choose_servers():
+def test_workload_from_totals_spreads_resources_evenly_over_vms():
     work = Workload.of_totals(60, 185, 720)
 
     assert (work.vms, work.vcpus, work.memory_gib) == (60, 185, 720)
     assert work.sizes == {(12, 4): 5, (12, 3): 55}
 
 
-def test_parts_of_vmware_are_suggested_by_name_and_counted():
+def test_vmware_appliances_are_detected_by_name_and_still_counted():
     names = ("prod-vcsa01", "nsx-mgr-1", "srm-01", "web01", "PSCHMIDT")
     vms = tuple(
-        SourceVm(row=at, name=name, power="on", vcpus=2, memory_gib=8)
-        for at, name in enumerate(names, 2)
+        SourceVm(row=row_number, name=name, power="on", vcpus=2, memory_gib=8)
+        for row_number, name in enumerate(names, 2)
     )
 
     found = count_vms(Inventory("RVTools", vms))

@@ -13,7 +13,7 @@ def read(**changes):
     return read_answers(json.dumps(ANSWERS | changes), DATA)
 
 
-def test_lines_of_text_are_taken_apart():
+def test_free_text_answers_are_parsed_into_fields():
     answers = read(client="Fabrikam: New cluster", growth="5 %")
     assert (answers.client, answers.title, answers.growth_percent) == (
         "Fabrikam",
@@ -47,11 +47,11 @@ def test_lines_of_text_are_taken_apart():
         ("2 x 2.5; 1 x 10GbE iWARP", [(2.5, "none")] * 2 + [(10, "iwarp")]),
     ],
 )
-def test_ports_are_read_as_people_write_them(text, expected):
+def test_nics_answer_accepts_common_notations(text, expected):
     assert list(read(nics=text).nics) == expected
 
 
-def test_decimals_may_have_a_comma():
+def test_numbers_in_answers_accept_decimal_comma():
     answers = read(growth="7,5 %", vms="30 x 2/7,5/80,5; 1 x 4/16/1.200,5", nodes=3.0)
     assert (answers.growth_percent, answers.nodes) == (7.5, 3)
     assert [(vm.memory_gib, vm.disk_gib) for vm in answers.vms] == [(7.5, 80.5), (16, 1200.5)]
@@ -66,7 +66,7 @@ def test_decimals_may_have_a_comma():
         ("iSCSI; Dell ME5; 1.200,5 TB", 1200.5),
     ],
 )
-def test_sizes_are_read_with_point_or_comma(text, terabytes):
+def test_storage_size_accepts_point_or_comma_separators(text, terabytes):
     assert read(storage=text).usable_gib == pytest.approx(terabytes * 1e12 / 2**30)
 
 
@@ -78,13 +78,13 @@ def test_sizes_are_read_with_point_or_comma(text, terabytes):
         ("10.9.0.0/24 VLAN 7, Gateway 10.9.0.1", ("10.9.0.1", 7)),
     ],
 )
-def test_gateway_and_vlan_may_be_missing_or_change_places(text, expected):
+def test_lan_answer_accepts_optional_gateway_and_vlan_in_any_order(text, expected):
     answers = read(lan=text)
     assert (answers.subnet, answers.gateway, answers.vlan) == ("10.9.0.0/24", *expected)
 
 
 @pytest.mark.parametrize("text", ["2012 R2 Standard", "Windows Server 2012r2 standard edition"])
-def test_windows_server_is_read_as_people_write_it(text):
+def test_windows_server_answer_accepts_common_spellings(text):
     answers = read(windows_server=text)
     assert (answers.windows_server, answers.edition) == ("2012r2", "standard")
 
@@ -100,7 +100,7 @@ def test_windows_server_is_read_as_people_write_it(text):
         ("Intel Xeon Gold 6526Y", ("Intel Xeon Gold 6526Y", None, None)),
     ],
 )
-def test_a_processor_may_name_its_cores(text, expected):
+def test_server_answer_is_parsed_into_processor_sockets_and_cores(text, expected):
     server = read(server=text).server
     assert (server.processor, server.sockets, server.cores_per_socket) == expected
 
@@ -108,7 +108,7 @@ def test_a_processor_may_name_its_cores(text, expected):
 @pytest.mark.parametrize(
     ("growth", "percent"), [(0.1, 10), ("0,15", 15), ("0.5 %", 0.5), (1, 1), (0, 0), ("10%", 10)]
 )
-def test_growth_may_be_a_share_as_spreadsheets_store_it(growth, percent):
+def test_growth_answer_accepts_fraction_or_percentage(growth, percent):
     assert read(growth=growth).growth_percent == percent
 
 
@@ -119,14 +119,14 @@ def test_growth_may_be_a_share_as_spreadsheets_store_it(growth, percent):
         ("FC, 40 TBytes", "FC, Dell PowerStore 500T, 40 TB"),
     ],
 )
-def test_unclear_storage_is_answered_with_an_example_of_its_type(text, example):
+def test_unclear_storage_answer_is_refused_with_valid_example(text, example):
     with pytest.raises(AnswersError, match=f'Write the usable space: "{example}"'):
         read(storage=text)
     read(storage=example)
 
 
 @pytest.mark.parametrize("text", ["to be chosen", "", None])
-def test_a_server_may_be_left_open(text):
+def test_undecided_server_answer_gives_empty_server(text):
     assert read(server=text).server == Server()
 
 
@@ -155,13 +155,13 @@ def test_a_server_may_be_left_open(text):
         ("colour", "blue"),
     ],
 )
-def test_what_cannot_be_read_is_refused_by_name(answer, value):
+def test_unparsable_answer_raises_error_naming_field(answer, value):
     with pytest.raises(AnswersError) as refused:
         read(**{answer: value})
     assert refused.value.field == answer
 
 
 @pytest.mark.parametrize("text", [b"{", b"[]", b"\xff", b"[" * 100_000])
-def test_a_file_that_is_no_object_is_refused(text):
+def test_answer_file_without_json_object_is_refused(text):
     with pytest.raises(AnswersError, match="The file"):
         read_answers(text, DATA)

@@ -25,13 +25,13 @@ NAMED = replace(
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize("name", answer_sets.SETS)
-def test_the_answers_of_a_plan_lead_to_the_same_plan(name):
+def test_answers_recovered_from_plan_derive_same_plan(name):
     plan = derive(answer_sets.answers_of(name))
 
     assert derive(answers_of(plan)) == plan
 
 
-def test_names_that_were_answered_are_told_from_those_of_split_rows():
+def test_recovered_answers_keep_entered_vm_names_and_drop_generated_ones():
     plan = derive(NAMED)
 
     found = answers_of(plan)
@@ -40,8 +40,11 @@ def test_names_that_were_answered_are_told_from_those_of_split_rows():
     assert derive(found) == plan
 
 
-def test_many_kinds_without_names_are_found_again():
-    kinds = [VmKind(count=1 + at % 3, vcpus=2, memory_gib=4, disk_gib=50 + at) for at in range(80)]
+def test_many_unnamed_vm_kinds_survive_answer_recovery():
+    kinds = [
+        VmKind(count=1 + index % 3, vcpus=2, memory_gib=4, disk_gib=50 + index)
+        for index in range(80)
+    ]
     kinds[5] = replace(kinds[5], name="VM-B")  # the name generated for the second kind
 
     plan = derive(replace(answer_sets.THREE_NODES, vms=tuple(kinds)))
@@ -50,7 +53,7 @@ def test_many_kinds_without_names_are_found_again():
     assert replace(derive(answers_of(plan)), assumed=()) == replace(plan, assumed=())
 
 
-def test_what_was_confirmed_counts_as_answered():
+def test_confirmed_assumptions_are_recovered_as_answers():
     plan = derive(answer_sets.THREE_NODES)
 
     found = answers_of(confirm(plan, assumed_places(plan)))
@@ -61,11 +64,11 @@ def test_what_was_confirmed_counts_as_answered():
 
 
 @pytest.mark.parametrize("file", sorted(EXAMPLES.glob("*.json")), ids=lambda file: file.stem)
-def test_other_plans_have_no_answers(file):
+def test_example_plans_yield_no_quick_start_answers(file):
     assert answers_of(plan_json.loads(file.read_bytes())) is None
 
 
-def test_nodes_with_different_nics_have_no_answers():
+def test_plan_with_differing_node_nics_yields_no_answers():
     plan = derive(answer_sets.THREE_NODES)
     first, *others = plan.nodes
 

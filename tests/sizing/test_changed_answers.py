@@ -47,7 +47,7 @@ def faults_of(plan):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", answer_sets.SETS)
-def test_one_more_node_is_like_the_others_and_brings_no_fault(name):
+def test_added_node_matches_existing_nodes_and_adds_no_finding(name):
     plan = derive(answer_sets.answers_of(name))
     if name == "2025-s2d-16nodes":
         with pytest.raises(AnswersError, match="2 to 16"):
@@ -65,7 +65,7 @@ def test_one_more_node_is_like_the_others_and_brings_no_fault(name):
     assert faults_of(found) <= faults_of(plan) | known
 
 
-def test_edits_stay(plan):
+def test_manual_edits_survive_changed_answers(plan):
     ours = edited(plan, management_address="10.1.1.5", rack="R7")
     storage = next(each for each in ours.networks if "iscsi" in each.purposes)
     networks = tuple(replace(n, vlan=777) if n is storage else n for n in ours.networks)
@@ -78,7 +78,7 @@ def test_edits_stay(plan):
     assert not reference_faults(found)
 
 
-def test_new_nodes_and_ports_are_of_the_models_that_were_entered(plan):
+def test_added_nodes_and_nics_inherit_entered_models(plan):
     known = Certification(status="certified", windows_server="2022", checked_on="2026-03-01")
     nodes = tuple(
         replace(
@@ -97,7 +97,7 @@ def test_new_nodes_and_ports_are_of_the_models_that_were_entered(plan):
     assert ports == {("E810", "1.13")}
 
 
-def test_derived_values_stay_assumed_and_confirmed_ones_confirmed(plan):
+def test_changed_answers_preserve_assumed_and_confirmed_status(plan):
     ours = confirm(plan, {"nodes/HV01/memory_gib", "cluster/name"})
 
     assumed = assumed_places(changed(ours, nodes=4))
@@ -106,7 +106,7 @@ def test_derived_values_stay_assumed_and_confirmed_ones_confirmed(plan):
     assert assumed.keys().isdisjoint({"nodes/HV01/memory_gib", "cluster/name"})
 
 
-def test_a_new_node_continues_names_that_were_edited(plan):
+def test_added_node_continues_edited_naming_pattern(plan):
     ours = plan
     for number in (1, 2, 3):
         old, new = f"HV0{number}", f"BER-HV{number}"
@@ -120,7 +120,7 @@ def test_a_new_node_continues_names_that_were_edited(plan):
     assert found.nodes[3].iscsi_initiator.endswith("ber-hv4.corp.fabrikam.com")
 
 
-def test_a_new_node_gets_addresses_of_subnets_that_were_edited(plan):
+def test_added_node_gets_addresses_in_edited_subnets(plan):
     """The LAN stays 10.30.10.0/24, while subnets 10.30.11.0 to 10.30.14.0 move to 10.77."""
     moved = plan_json.loads(re.sub(r"10\.30\.(1[1-4])\.", r"10.77.\1.", plan_json.dumps(plan)))
 
@@ -128,11 +128,11 @@ def test_a_new_node_gets_addresses_of_subnets_that_were_edited(plan):
 
     assert [each.address for each in new.interfaces] == [
         "10.30.10.14",
-        *(f"10.77.{at}.14" for at in range(11, 15)),
+        *(f"10.77.{octet}.14" for octet in range(11, 15)),
     ]
 
 
-def test_new_networks_get_no_vlan_that_was_edited_in():
+def test_added_networks_avoid_manually_assigned_vlans():
     """Heartbeat and live migration move from VLANs 11 and 12 to 13 and 14.
 
     Without that edit, the new iSCSI networks would get VLANs 13 and 14.
@@ -151,7 +151,7 @@ def test_new_networks_get_no_vlan_that_was_edited_in():
     }
 
 
-def test_a_network_that_was_renamed_and_edited_is_known_again(plan):
+def test_renamed_and_edited_network_is_still_recognized(plan):
     *others, last = plan.networks
     networks = (*others, replace(last, name="Blue", vlan=444))
     ours = rename_references(replace(plan, networks=networks), "networks", last.name, "Blue")
@@ -160,7 +160,7 @@ def test_a_network_that_was_renamed_and_edited_is_known_again(plan):
     assert "Blue" not in {each.name for each in changed(ours, storage="fibre_channel").networks}
 
 
-def test_volumes_follow_other_storage_though_vms_were_edited(plan):
+def test_storage_change_updates_volumes_and_keeps_vm_edits(plan):
     ours = replace(plan, vms=(replace(plan.vms[0], owners=("HV01", "HV02")), *plan.vms[2:]))
 
     found = changed(ours, storage="storage_spaces_direct")
@@ -170,7 +170,7 @@ def test_volumes_follow_other_storage_though_vms_were_edited(plan):
     assert found.vms[0].owners == ("HV01", "HV02")
 
 
-def test_volumes_grow_with_the_answers_though_they_were_edited(plan):
+def test_edited_volumes_grow_when_growth_answer_increases(plan):
     def sizes(plan):
         return [each.size_gib for each in plan.storage.volumes]
 
@@ -181,7 +181,7 @@ def test_volumes_grow_with_the_answers_though_they_were_edited(plan):
     assert sizes(changed(ours, growth_percent=30))[0] == sizes(changed(plan, growth_percent=30))[0]
 
 
-def test_edited_vms_are_neither_multiplied_nor_lost(plan):
+def test_edited_vm_count_survives_added_node(plan):
     first, *others = plan.vms
     ours = replace(plan, vms=(replace(first, count=first.count + 7), *others))
 
@@ -192,7 +192,7 @@ def test_edited_vms_are_neither_multiplied_nor_lost(plan):
 
 
 @pytest.mark.slow
-def test_fewer_nodes_drop_an_edited_one(plan):
+def test_lower_node_count_removes_even_edited_node(plan):
     four = changed(plan, nodes=4)
     ours = confirm_edited(
         four, replace(four, nodes=(*four.nodes[:3], replace(four.nodes[3], rack="R9")))
@@ -201,14 +201,14 @@ def test_fewer_nodes_drop_an_edited_one(plan):
     assert [node.name for node in changed(ours, nodes=2).nodes] == ["HV01", "HV02"]
 
 
-def test_a_vm_forgets_a_node_that_is_no_longer_there(plan):
+def test_removed_node_is_dropped_from_vm_possible_owners(plan):
     first, *others = plan.vms
     ours = replace(plan, vms=(replace(first, owners=("HV02", "HV03")), *others))
 
     assert changed(ours, nodes=2).vms[0].owners == ("HV02",)
 
 
-def test_new_ports_continue_names_that_were_edited(plan):
+def test_added_nics_continue_edited_naming_pattern(plan):
     nodes, names = [], {}
     for node in plan.nodes:
         names[node.name] = {nic.name: nic.name.replace("NIC", "Port ") for nic in node.nics}
@@ -222,7 +222,7 @@ def test_new_ports_continue_names_that_were_edited(plan):
     assert faults_of(found) == faults_of(plan)
 
 
-def test_answers_that_are_as_before_change_nothing(plan):
+def test_unchanged_answers_return_same_plan_object(plan):
     assert changed(plan) is plan
 
 
@@ -238,7 +238,7 @@ def test_answers_that_are_as_before_change_nothing(plan):
     ],
     ids=str,
 )
-def test_without_edits_the_plan_is_the_one_that_the_answers_lead_to(plan, answers):
+def test_changing_answers_of_unedited_plan_equals_fresh_derivation(plan, answers):
     found = changed(plan, **answers)
 
     node = found.nodes[0]
@@ -249,7 +249,7 @@ def test_without_edits_the_plan_is_the_one_that_the_answers_lead_to(plan, answer
     assert assumed_places(found).keys() == assumed.keys()
 
 
-def test_more_nics_are_offered_where_they_fix_something(plan):
+def test_more_nics_are_suggested_only_when_they_fix_findings(plan):
     weak = derive(replace(THREE_NODES, nics=((25, "none"),) * 2))
 
     found = with_more_nics(weak)
@@ -260,7 +260,7 @@ def test_more_nics_are_offered_where_they_fix_something(plan):
     assert with_more_nics(plan) is None
 
 
-def test_one_more_node_is_offered_where_it_fixes_something(plan):
+def test_extra_node_is_suggested_only_when_capacity_is_short(plan):
     small = answer_sets.answers_of("2022-small-server")
     tight = derive(replace(small, server=replace(small.server, memory_gib=384)))
 
@@ -271,7 +271,7 @@ def test_one_more_node_is_offered_where_it_fixes_something(plan):
     assert with_one_more_node(plan) is None
 
 
-def test_many_vms_are_looked_at_in_few_rows(monkeypatch):
+def test_extra_node_suggestion_groups_many_vms_into_few_rows(monkeypatch):
     vms = tuple(
         VmKind(name=f"VM{number}", count=1, vcpus=4, memory_gib=16, disk_gib=100 + number % 2)
         for number in range(40)

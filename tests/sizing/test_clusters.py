@@ -28,17 +28,17 @@ def exported(name, row=0, **values):
 def an_estate():
     """Return a plan and export rows for 50 production and 10 DMZ VMs, all Windows Server."""
     vms = [
-        *(Vm(name=f"app{at}", vcpus=4, memory_gib=16) for at in range(50)),
-        *(Vm(name=f"web{at}", vcpus=2, memory_gib=8) for at in range(10)),
+        *(Vm(name=f"app{index}", vcpus=4, memory_gib=16) for index in range(50)),
+        *(Vm(name=f"web{index}", vcpus=2, memory_gib=8) for index in range(10)),
     ]
     rows = [
-        exported(vm.name, at, cluster="DMZ" if vm.name.startswith("web") else "Production")
-        for at, vm in enumerate(vms, 2)
+        exported(vm.name, index, cluster="DMZ" if vm.name.startswith("web") else "Production")
+        for index, vm in enumerate(vms, 2)
     ]
     return replace(a_cluster(), vms=tuple(vms)), rows
 
 
-def test_two_clusters_against_one_as_calculated_by_hand():
+def test_split_and_combined_cluster_costs_match_manual_calculation():
     """A server has 512 - 51.2 - 1 = 459.8 GiB for VMs and runs 32 x 4 = 128 vCPUs.
 
     Production: 800 GiB need 1.74 servers and 200 vCPUs need 1.56, which makes 2 plus a spare. With
@@ -75,7 +75,7 @@ def test_two_clusters_against_one_as_calculated_by_hand():
     assert (found.licences_cost, found.total) == (64_146, 134_146)
 
 
-def test_more_vms_than_one_cluster_runs_fit_several():
+def test_cluster_with_over_8000_vms_gets_no_server_choice():
     plan = replace(a_cluster(), vms=(Vm(name="a", count=8001, vcpus=1, memory_gib=1),))
 
     found = size_cluster(plan, ClusterPart("", (), plan.vms), [a_server()], PRICES, Pools())
@@ -84,7 +84,7 @@ def test_more_vms_than_one_cluster_runs_fit_several():
     assert "8,001 VMs need 2 clusters, as one runs 8,000 at most" in found.why
 
 
-def test_groups_of_an_export_can_share_a_cluster():
+def test_vm_groups_mapped_to_same_name_share_one_cluster():
     plan, rows = an_estate()
     split = replace(BY_CLUSTER, names={"DMZ": "All", "Production": "All"})
 
@@ -95,25 +95,25 @@ def test_groups_of_an_export_can_share_a_cluster():
 
 
 @pytest.mark.parametrize("name", ["SQL01", "erp-db", "NTMDBPROD01", "db01", "wasgdbtest", "Oracle"])
-def test_databases_are_told_by_their_names(name):
+def test_database_vms_are_recognized_by_name(name):
     assert group_names("purpose", Pools())(exported(name)) == "Databases"
 
 
 @pytest.mark.parametrize("name", ["SANDBOX", "MFGSQAUPGR04", "BLDBOMAM", "hanau-fs"])
-def test_other_names_are_no_databases(name):
+def test_other_vm_names_are_not_mistaken_for_databases(name):
     assert group_names("purpose", Pools())(exported(name)) == "Other VMs"
 
 
-def test_people_name_further_databases():
+def test_custom_name_pattern_marks_vms_as_databases():
     purpose = group_names("purpose", Pools(database=("sap*",)))
 
     assert [purpose(exported(each)) for each in ("SAP01", "web")] == ["Databases", "Other VMs"]
 
 
-def test_the_export_of_each_cluster_has_its_rows_and_each_old_host_once():
+def test_split_export_assigns_each_vm_and_host_to_one_cluster():
     """The databases share hosts with the other VMs, which are the majority and get the hosts."""
     rows = [
-        *(exported(f"app{at}", at, cluster="Old") for at in range(2, 5)),
+        *(exported(f"app{index}", index, cluster="Old") for index in range(2, 5)),
         exported("sql1", 5, cluster="Old"),
         exported("sql2", 6, cluster="Old", power="off"),
     ]

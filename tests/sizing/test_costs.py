@@ -79,7 +79,7 @@ LARGE = Offer(  # 763 VMs on ten servers of 42,000, with an hour of work for eac
 )
 
 
-def test_vmware_bills_16_cores_a_processor_at_least():
+def test_vmware_bills_at_least_16_cores_per_processor():
     assert vmware_cores([(2, 12)] * 4) == 128
     assert vmware_cores([(2, 8)] * 31 + [(2, 32)]) == 31 * 32 + 64
     assert vmware_cores([(1, 8)]) == 16
@@ -90,14 +90,14 @@ def test_vmware_bills_16_cores_a_processor_at_least():
     ("hosts", "vvf", "vcf"),
     [([(2, 12)] * 4, 17_280, 44_800), ([(2, 8)] * 34, 146_880, 380_800)],
 )
-def test_renewal_of_a_year_over_three_years(hosts, vvf, vcf):
+def test_three_year_vmware_renewal_costs_three_times_annual_price(hosts, vvf, vcf):
     """The cases are 4 hosts with 24 cores each, and 34 hosts billed as 1,088 cores."""
     old = facts(vmware_cores=vmware_cores(hosts))
     for renewal, yearly in (("vvf", vvf), ("vcf", vcf)):
         assert staying(replace(USD, renewal=renewal, term=3), old) == [300 * yearly]
 
 
-def test_cores_billed_are_not_known_where_a_host_has_none():
+def test_billed_cores_are_unknown_if_any_host_lacks_core_count():
     assert vmware_cores([(2, 0)] * 3) is None
     assert vmware_cores([(2, 16), (2, 0)]) is None
     assert cores_billed([SourceHost("esx1", sockets=2)]) is None
@@ -107,7 +107,7 @@ def staying(settings, facts):
     return [stay for stay, _ in RunningCosts(settings, facts).vmware.amounts]
 
 
-def test_a_minimum_order_is_a_choice():
+def test_72_core_minimum_order_applies_only_when_enabled():
     small = facts(vmware_cores=32)
     with_minimum = replace(USD, least_order=True)
 
@@ -119,7 +119,7 @@ def test_a_minimum_order_is_a_choice():
     assert change not in dict(RunningCosts(with_minimum, small).others())
 
 
-def test_each_term_has_its_own_price_and_one_year_is_renewed_at_todays():
+def test_vmware_price_depends_on_term_and_renews_at_current_rate():
     assert staying(USD, facts()) == [1088 * 39_500, 3 * 1088 * 35_000, 5 * 1088 * 31_500]
     assert staying(replace(USD, term=3), facts()) == [3 * 1088 * 35_000]
 
@@ -129,7 +129,7 @@ def test_each_term_has_its_own_price_and_one_year_is_renewed_at_todays():
     assert "renewed every year at today\u2019s price" in renewed.vmware.note
 
 
-def test_advisers_figure_is_a_missing_price_for_a_proposal():
+def test_proposal_costs_use_only_quoted_vmware_prices():
     """Migrating needs a quote for one more year of VMware, and no five-year quote exists."""
     prices = {"vcf": a_quote(330), "vcf_1": a_quote(380)}
     only_three = replace(USD, prices={"vcf": a_quote(330)})
@@ -141,7 +141,7 @@ def test_advisers_figure_is_a_missing_price_for_a_proposal():
     assert RunningCosts(replace(USD, prices=prices), facts()).quoted.years == (1, 3)
 
 
-def test_hosts_that_keep_most_of_their_vms_leave_the_renewal_open():
+def test_vmware_cost_is_unpriced_when_most_vms_stay_on_old_hosts():
     """The hosts' cores are not charged to the migrating VMs until a core count is entered."""
     partly = facts(vms_left=74)
 
@@ -149,7 +149,7 @@ def test_hosts_that_keep_most_of_their_vms_leave_the_renewal_open():
     assert not RunningCosts(replace(USD, vmware_cores=64), partly).vmware.open
 
 
-def test_a_line_is_open_on_both_sides_until_it_has_all_prices():
+def test_cost_line_stays_unpriced_on_both_sides_until_all_prices_exist():
     prices = {"backup": a_quote(5000), "support": a_quote(300), "old_support": a_quote(2000)}
     costs = RunningCosts(replace(USD, prices=prices), facts())
     backup, support, power = [row for row in costs.rows() if row.item in LINES.values()]
@@ -174,13 +174,14 @@ def compared(offer, settings, facts):
     costs = RunningCosts(settings, facts)
     found = with_offered_costs(replace(offer, migration=running_costs(costs))).migration
     sums = [
-        tuple(cents // 100 for cents in totals(found.costs, at)) for at in range(len(found.years))
+        tuple(cents // 100 for cents in totals(found.costs, index))
+        for index in range(len(found.years))
     ]
-    months = [pays_off_in_month(found.costs, found.years, at) for at in range(len(sums))]
+    months = [pays_off_in_month(found.costs, found.years, index) for index in range(len(sums))]
     return dict(zip(found.years, zip(sums, months, strict=True), strict=True))
 
 
-def test_whole_costs_of_60_vms_on_three_servers():
+def test_total_costs_for_60_vms_match_manual_calculation():
     """4 old hosts with 2 x 12 cores. Over three years, calculated by hand:
 
     ==================  ==============================  =======  ==============================
@@ -219,7 +220,7 @@ def test_whole_costs_of_60_vms_on_three_servers():
     }
 
 
-def test_whole_costs_of_two_hosts_that_are_replaced_anyway():
+def test_total_costs_with_host_replacement_match_manual_calculation():
     """VMware is renewed annually for the minimum of 72 cores, and both hosts are replaced.
 
     The migration is complete before the current term ends. Over three years, staying costs 72 x 400
@@ -265,14 +266,14 @@ def test_whole_costs_of_two_hosts_that_are_replaced_anyway():
     ],
     ids=["as it is", "hosts are replaced anyway", "vSphere Foundation"],
 )
-def test_moving_pays_off(changes, month, after_five_years):
+def test_break_even_month_and_savings_depend_on_cost_settings(changes, month, after_five_years):
     """Staying pays for 1,088 cores for five years; a nine-month migration pays for one year."""
     (stay, move), found = compared(LARGE, replace(SHORT, **changes), facts())[5]
 
     assert (found, stay - move) == (month, after_five_years)
 
 
-def test_each_line_has_its_sum():
+def test_migration_costs_list_one_total_per_line():
     """VMware is paid for one more year, and the offer's prices are paid once."""
     found = move_costs(LARGE, running_costs(RunningCosts(SHORT, facts())))
 
@@ -285,7 +286,7 @@ def test_each_line_has_its_sum():
     assert round(by_month(found, TERMS)[1][1]) == 90_256_000 + round(1088 * 39_500 / 12)
 
 
-def test_yearly_prices_of_the_offer_are_paid_every_year_and_optional_ones_are_not():
+def test_annual_offer_prices_recur_and_optional_prices_are_excluded():
     yearly = a_line("yearly", 100_000)
     offer = replace(LARGE, prices=(yearly, a_line("hardware", 5, optional=True)))
     found = move_costs(offer, running_costs(RunningCosts(SHORT, facts())))
@@ -293,7 +294,7 @@ def test_yearly_prices_of_the_offer_are_paid_every_year_and_optional_ones_are_no
     assert [each.amounts_cents for each in found[1:]] == [(0, 100_000, 0, 300_000, 0, 500_000)]
 
 
-def test_open_price_of_the_offer_leaves_the_totals_open():
+def test_missing_offer_price_leaves_totals_incomplete():
     running = running_costs(RunningCosts(SHORT, facts()))
     unpriced = replace(LARGE, prices=(*LARGE.prices, replace(a_line("hardware", None), name="SAN")))
     without_rate = replace(LARGE, phases=(Phase(name="Build", days={"A": 3}),))
@@ -306,7 +307,7 @@ def test_open_price_of_the_offer_leaves_the_totals_open():
     assert not move_costs(replace(LARGE, currency="EUR"), running)
 
 
-def test_amounts_of_earlier_versions_are_those_after_three_and_five_years():
+def test_legacy_three_and_five_year_amounts_round_trip_unchanged():
     """Older offers store no list of years. An offer that lists years needs amounts for each."""
     text = dumps(replace(LARGE, migration=Migration(currency="USD", costs=(FORMER,))))
 
@@ -317,7 +318,7 @@ def test_amounts_of_earlier_versions_are_those_after_three_and_five_years():
         loads(text.replace('"platform"', '"years": [1, 3, 5], "platform"'))
 
 
-def test_prices_that_an_earlier_version_stored_with_the_move_are_those_of_the_offer():
+def test_legacy_migration_costs_are_replaced_by_offer_prices():
     """The stored costs assume that the hosts are replaced anyway, so both sides buy hardware.
 
     Applying the offer's prices a second time changes nothing.
@@ -341,7 +342,7 @@ def test_prices_that_an_earlier_version_stored_with_the_move_are_those_of_the_of
     assert with_offered_costs(once) == once
 
 
-def test_a_saving_that_running_costs_eat_up_again_is_none():
+def test_no_break_even_is_reported_when_running_costs_erase_saving():
     """New storage makes staying more expensive at first, but migrating costs more in support."""
     vmware = MoveCost(item="VMware", amounts_cents=(300, 0, 500, 0))
     storage = MoveCost(item="Storage", amounts_cents=(1000, 0, 1000, 0))
@@ -353,7 +354,7 @@ def test_a_saving_that_running_costs_eat_up_again_is_none():
     assert pays_off_in_month((vmware, storage)) == 1
 
 
-def test_datacenter_is_cheaper_from_the_eleventh_guest():
+def test_datacenter_edition_is_cheaper_from_11_guests_per_node():
     """The example has 724 Windows VMs on ten nodes."""
     plan, work = a_cluster(growth=20), workload(LARGE_VMS, 724)
     (choice,) = compare_servers(plan, work, [a_server(96, 1536, 42_000)], PRICES).choices
@@ -367,7 +368,7 @@ def test_datacenter_is_cheaper_from_the_eleventh_guest():
     assert licences.cheaper(LicencePrices(100, None)) == "standard"
 
 
-def test_shipped_prices_have_their_origin_and_none_is_confirmed():
+def test_built_in_prices_have_source_and_date_and_are_unconfirmed():
     shipped = (STANDARD, DATACENTER, CLOUD_FOUNDATION, VSPHERE_FOUNDATION)
     assert all(each.source and each.date and not each.confirmed for each in shipped)
     today = datetime.date(2026, 12, 22)

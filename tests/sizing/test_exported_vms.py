@@ -16,20 +16,20 @@ def vms_of(*machines):
     return running_vms(Inventory(source="List", machines=machines), "2022")
 
 
-def test_vms_that_are_switched_off_stay_out():
+def test_running_vms_exclude_only_powered_off_vms():
     states = {"WEB01": "on", "OLD01": "off", "SAVED01": "suspended", "LIST01": ""}
     vms = vms_of(*(replace(WEB, name=name, power=power) for name, power in states.items()))
     assert [vm.name for vm in vms] == ["WEB01", "SAVED01", "LIST01"]
 
 
-def test_a_sum_of_disks_becomes_a_disk_to_start_from_and_the_rest():
+def test_total_disk_size_is_split_into_boot_and_data_disk():
     (vm,) = vms_of(replace(WEB, together_gib=5000, generation=1))
     assert [disk.size_gib for disk in vm.disks] == [100, 4900]
     report = check(derive(replace(THREE_NODES, vms=(vm,))), stage="proposal")
     assert (report.verdict, report.question_count) == ("supported", 0)
 
 
-def test_a_vm_without_a_size_comes_in_and_is_named():
+def test_vm_without_memory_size_is_imported_and_reported():
     unread = 'Memory (GiB) not set: "lots" has to be a number'
     sql = replace(WEB, name="SQL01", memory_gib=None, remarks=(unread,))
     vms = vms_of(WEB, sql)
@@ -45,6 +45,6 @@ def test_a_vm_without_a_size_comes_in_and_is_named():
     assert unset_sizes(vms[:1]) == ""
 
 
-def test_an_export_without_any_size_is_refused():
+def test_export_without_any_sized_vm_is_refused():
     with pytest.raises(AnswersError, match="no VM with vCPUs and memory"):
         derive(replace(THREE_NODES, vms=vms_of(replace(WEB, memory_gib=None))))

@@ -13,17 +13,17 @@ def per_core(*vms):
     return [each.vcpus_per_core for each in measured_uses(vms, 4)]
 
 
-def test_a_core_runs_eight_vcpus_at_most_however_idle_they_are():
+def test_measured_ratio_is_capped_at_eight_vcpus_per_core():
     """Eight vCPUs at 1% need 0.11 cores, which would be 70 vCPUs per core without the cap."""
     assert per_core(vm(1)) == [8]
     assert per_core(vm(35)) == [2]
 
 
-def test_more_than_all_processors_is_all_of_them():
+def test_cpu_usage_above_100_percent_counts_as_100_percent():
     assert per_core(vm(180)) == per_core(vm(100)) == [0.7]
 
 
-def test_what_was_not_measured_or_off_counts_as_allocated():
+def test_vm_with_missing_or_zero_cpu_usage_counts_as_allocated():
     """Eight vCPUs at 35% need 4 cores, and the eight unmeasured vCPUs need 2."""
     assert per_core(vm(35), vm()) == per_core(vm(35), vm(0)) == [2.66]
     assert per_core(vm(0)) == per_core(vm()) == []

@@ -25,7 +25,7 @@ WEB = SourceVm(
 )
 
 
-def test_every_trait_of_an_export_has_a_remedy():
+def test_every_exported_vm_trait_has_migration_issue_entry():
     assert set(get_args(Trait)) <= set(OBSTACLES)
 
 
@@ -52,7 +52,7 @@ def test_every_trait_of_an_export_has_a_remedy():
         ),
     ],
 )
-def test_obstacles_come_worst_first(changes, found):
+def test_migration_issues_are_detected_and_sorted_by_severity(changes, found):
     assert obstacles_of(replace(WEB, **changes)) == found
 
 
@@ -64,7 +64,7 @@ def names(groups):
     return {group.name: set(group.names) for group in groups}
 
 
-def test_guest_clusters_and_rules_are_never_split():
+def test_vms_linked_by_shared_disk_or_rule_stay_in_one_group():
     """SQL1 and SQL2 share a disk, and SQL2 and APP share a rule, so they migrate together."""
     disk = SourceDisk("Quorum", 1, shared="[ds1] sql/quorum.vmdk")
     found = propose_groups(
@@ -88,11 +88,14 @@ def waves_of(vms):
     return [{name for group in wave.groups for name in group.names} for wave in waves]
 
 
-def test_vms_of_an_anti_affinity_rule_are_not_off_on_one_evening():
+def test_anti_affinity_vms_migrate_in_different_waves():
     """Both a VMware rule and a plan's anti-affinity group separate VMs with similar names."""
-    heads = "VM,Powerstate,Template,CPUs,Memory,VM ID,Cluster rule(s),Cluster rule name(s)"
-    rows = [f"DC{at},poweredOn,False,2,4096,{at},Anti Affinity,Separate DCs" for at in (1, 2)]
-    export = read_inventory("\n".join([heads, *rows]).encode())
+    headers = "VM,Powerstate,Template,CPUs,Memory,VM ID,Cluster rule(s),Cluster rule name(s)"
+    rows = [
+        f"DC{number},poweredOn,False,2,4096,{number},Anti Affinity,Separate DCs"
+        for number in (1, 2)
+    ]
+    export = read_inventory("\n".join([headers, *rows]).encode())
     planned = [vm(name, anti_affinity="Domain controllers") for name in ("DC1", "DC2")]
 
     assert sorted(map(sorted, waves_of(export.machines))) == [["DC1"], ["DC2"]]
@@ -101,8 +104,10 @@ def test_vms_of_an_anti_affinity_rule_are_not_off_on_one_evening():
     assert unpacked(packed(stored)) == export  # even if stored without ``apart``
 
 
-def test_many_separated_pairs_need_no_more_waves_than_one():
-    pairs = [vm(f"{letter}{at}", anti_affinity=letter) for letter in "abcdefgh" for at in (1, 2)]
+def test_many_anti_affinity_pairs_fit_in_pilot_and_two_waves():
+    pairs = [
+        vm(f"{letter}{number}", anti_affinity=letter) for letter in "abcdefgh" for number in (1, 2)
+    ]
 
     pilot, *others = waves_of(pairs)
 
@@ -111,9 +116,9 @@ def test_many_separated_pairs_need_no_more_waves_than_one():
         assert len({name[0] for name in names_of_wave}) == len(names_of_wave)
 
 
-def test_half_of_the_vms_that_a_rule_separates_stay_on():
+def test_anti_affinity_group_is_split_into_two_halves():
     rule = ("apart",)
-    farm = [vm(f"web{at}", group="Shop", rules=rule, apart=rule) for at in range(6)]
+    farm = [vm(f"web{index}", group="Shop", rules=rule, apart=rule) for index in range(6)]
 
     groups = propose_groups([*farm, vm("shop-db", group="Shop")])
 
@@ -126,7 +131,7 @@ def test_half_of_the_vms_that_a_rule_separates_stay_on():
     assert [group.vms for group in propose_groups(farm, applications=[together])] == [6]
 
 
-def test_vcenter_and_backup_servers_move_last():
+def test_vcenter_and_backup_servers_migrate_last():
     """They even follow the blocked VMs, whose migration may still need them."""
     old = vm("erp", guest_os="Microsoft Windows Server 2003 (32-bit)")
     tools = [vm("vcenter01", group="Infra"), vm("veeam01", group="Infra")]
@@ -136,12 +141,12 @@ def test_vcenter_and_backup_servers_move_last():
     assert waves == [{"dns", "print"}, {"erp"}, {"vcenter01", "veeam01"}]
 
 
-def test_folders_and_names_propose_groups_that_fit_a_wave():
+def test_vms_are_grouped_by_folder_or_name_within_wave_limit():
     found = propose_groups(
         [
             *(vm(f"crm-{part}", group="CRM") for part in ("db", "app")),
-            *(vm(f"erp{at}", group="All servers") for at in range(3)),
-            *(vm(f"file{at}", group="All servers") for at in range(2)),
+            *(vm(f"erp{index}", group="All servers") for index in range(3)),
+            *(vm(f"file{index}", group="All servers") for index in range(2)),
             vm("10.0.0.5"),
         ],
         most_vms=4,
@@ -159,7 +164,7 @@ def test_folders_and_names_propose_groups_that_fit_a_wave():
     ]
 
 
-def test_few_vms_on_a_port_group_of_their_own_belong_together():
+def test_few_vms_on_dedicated_port_group_form_one_group():
     def on(name, network):
         return vm(name, nics=(SourceNic("NIC 1", network),))
 
@@ -171,10 +176,14 @@ def test_few_vms_on_a_port_group_of_their_own_belong_together():
     assert len(found) == 10
 
 
-def test_every_vm_of_an_export_is_in_one_wave():
+def test_every_exported_vm_is_in_exactly_one_wave():
     vms = [
-        vm(f"vm{at}", rules=(f"rule{at % 7}",) if at % 3 == 0 else (), group=f"folder{at % 40}")
-        for at in range(300)
+        vm(
+            f"vm{index}",
+            rules=(f"rule{index % 7}",) if index % 3 == 0 else (),
+            group=f"folder{index % 40}",
+        )
+        for index in range(300)
     ]
 
     waves = plan_waves(propose_groups(vms), MoveRules())

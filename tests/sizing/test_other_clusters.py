@@ -33,7 +33,7 @@ def addresses(node):
     return [each.address for each in node.interfaces]
 
 
-def test_names_continue_and_no_address_is_used_twice(first, second):
+def test_second_cluster_continues_names_and_reuses_no_address(first, second):
     assert [node.name for node in second.nodes] == ["HV04", "HV05"]
     assert (second.cluster.name, second.cluster.addresses[0].address) == ("HV-CL02", "10.30.10.14")
     assert second.cluster.organizational_unit.startswith("OU=HV-CL02,")
@@ -47,11 +47,11 @@ def test_names_continue_and_no_address_is_used_twice(first, second):
     assert check(second, stage="proposal").verdict == check(first, stage="proposal").verdict
 
 
-def test_its_answers_can_be_changed_once_everything_is_confirmed(second):
+def test_second_cluster_answers_are_recoverable_after_confirmation(second):
     assert answers_of(replace(second, assumed=())).nodes == 2
 
 
-def test_a_node_that_is_added_later_fits_in(first, second):
+def test_added_node_skips_names_and_addresses_of_other_cluster(first, second):
     """The second cluster already uses HV04, HV05 and 10.30.10.14 to .16."""
     answers = replace(answers_of(first), nodes=4, others=(second,))
 
@@ -60,7 +60,7 @@ def test_a_node_that_is_added_later_fits_in(first, second):
     assert (new.name, addresses(new)) == ("HV06", [f"10.30.{vlan}.17" for vlan in range(10, 15)])
 
 
-def test_networks_that_other_storage_needs_are_free_ones(first):
+def test_new_iscsi_networks_avoid_vlans_of_other_cluster(first):
     plan = derive(replace(THREE_NODES, storage="fibre_channel", others=(first,)))
     answers = replace(answers_of(plan), storage="iscsi", others=(first,))
 
@@ -71,14 +71,14 @@ def test_networks_that_other_storage_needs_are_free_ones(first):
     assert addresses_used_twice([first, changed]) == ()
 
 
-def test_a_shared_subnet_has_to_have_addresses_for_all(first):
+def test_subnet_too_small_for_both_clusters_is_refused(first):
     small = replace(THREE_NODES, subnet="10.30.10.0/28", others=(first,))
 
     with pytest.raises(AnswersError, match="Enter a subnet with 11 free addresses"):
         derive(replace(small, nodes=10))
 
 
-def test_what_is_known_of_the_lan_holds_for_the_next_cluster(first):
+def test_next_cluster_inherits_lan_and_domain_of_first(first):
     vms = (a_vm("SQL", count=8, vcpus=4, memory_gib=16),)
     plan = replace(a_cluster(), vms=vms)
     sizes = Counter({(4, 16 * 1024): 8})
@@ -88,10 +88,14 @@ def test_what_is_known_of_the_lan_holds_for_the_next_cluster(first):
         first, replace(first, networks=(replace(lan, vlan=77), *first.networks[1:]))
     )
 
-    whole = with_whole_plan(plan, choice, Site(), (moved,))
+    complete_plan = with_whole_plan(plan, choice, Site(), (moved,))
     nodes = with_whole_plan(replace(plan, networks=(a_network(),)), choice, Site(), (moved,)).nodes
 
-    new = whole.networks[0]
+    new = complete_plan.networks[0]
     assert (new.vlan, new.subnet, new.gateway) == (77, lan.subnet, lan.gateway)
-    assert whole.directory.domain == first.directory.domain
-    assert [each.name for each in nodes] == [each.name for each in whole.nodes] == ["HV04", "HV05"]
+    assert complete_plan.directory.domain == first.directory.domain
+    assert (
+        [each.name for each in nodes]
+        == [each.name for each in complete_plan.nodes]
+        == ["HV04", "HV05"]
+    )

@@ -33,13 +33,13 @@ def plans():
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize("name", SETS)
-def test_answers_become_a_plan_with_the_verdict_that_they_deserve(plans, name):
+def test_answer_set_derives_plan_with_expected_verdict(plans, name):
     report = check(plans[name], stage="proposal")
     assert (report.verdict, report.question_count) == (SETS[name]["verdict"], 0)
     assert plan_json.loads(plan_json.dumps(plans[name])) == plans[name]
 
 
-def test_every_value_is_an_answer_or_an_assumption(plans):
+def test_every_derived_value_is_answered_or_marked_as_assumed(plans):
     answered = {field for line in ANSWERED for field in line.split()}
     for plan in plans.values():
         assumed = assumed_places(plan)
@@ -47,11 +47,11 @@ def test_every_value_is_an_answer_or_an_assumption(plans):
         assert silent <= answered
 
 
-def test_every_reason_is_used(plans):
+def test_every_assumption_reason_is_used_by_some_answer_set(plans):
     assert {each.field for plan in plans.values() for each in plan.assumed} == set(REASONS)
 
 
-def test_what_was_answered_is_not_assumed():
+def test_answered_values_are_not_marked_as_assumed():
     answers = replace(THREE_NODES, server=Server(memory_gib=512))
     assumed = assumed_places(derive(answers))
     assert "networks/LAN/subnet" not in assumed
@@ -61,13 +61,13 @@ def test_what_was_answered_is_not_assumed():
     assert "nodes/HV01/processor/cores_per_socket" in assumed
 
 
-def test_names_are_taken_as_word_pastes_them():
+def test_pasted_names_keep_unicode_but_normalize_no_break_spaces():
     plan = derive(replace(THREE_NODES, client="Contoso\u00a0AG", title="\u201eHV\u201c 👩\u200d💻"))
 
     assert (plan.client.name, plan.title) == ("Contoso AG", "\u201eHV\u201c 👩\u200d💻")
 
 
-def test_a_gateway_that_was_not_answered_is_the_first_address():
+def test_unanswered_gateway_defaults_to_first_subnet_address():
     plan = derive(replace(THREE_NODES, gateway=None))
     assert plan.network_by_name["lan"].gateway == "10.30.10.1"
     assert "networks/LAN/gateway" in assumed_places(plan)
@@ -107,7 +107,7 @@ def test_both_storage_paths_get_fast_ports_of_one_speed(storage, ports, expected
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("storage", ["iscsi", "fibre_channel", "smb"])
 @pytest.mark.parametrize("ports", [(1, 1, 25, 25, 10, 10), (1, 1, 1, 1, 25, 25, 25, 25)])
-def test_vms_and_live_migration_get_fast_ports_where_these_are_enough(storage, ports):
+def test_vms_and_live_migration_avoid_1_gbit_ports_when_possible(storage, ports):
     plan = derive(
         replace(THREE_NODES, storage=storage, nics=tuple((each, "none") for each in ports))
     )
@@ -116,7 +116,7 @@ def test_vms_and_live_migration_get_fast_ports_where_these_are_enough(storage, p
     assert 1 not in speeds(plan, "live_migration")
 
 
-def test_nodes_are_no_larger_than_the_vms_need():
+def test_derived_nodes_fit_vms_but_half_their_memory_does_not():
     plan = derive(THREE_NODES)
     assert placement_tolerance(plan).fits
     memory_gib = plan.nodes[0].memory_gib
@@ -124,13 +124,13 @@ def test_nodes_are_no_larger_than_the_vms_need():
     assert not placement_tolerance(replace(plan, nodes=half)).fits
 
 
-def test_identical_vms_are_spread_over_the_volumes_and_none_is_lost():
+def test_identical_vms_are_spread_over_all_volumes_without_loss():
     plan = derive(THREE_NODES)
     assert sum(vm.count for vm in plan.vms) == 32
     assert {disk.volume for vm in plan.vms for disk in vm.disks} == {"CSV01", "CSV02", "CSV03"}
 
 
-def test_no_volume_is_without_a_vm():
+def test_every_derived_csv_holds_at_least_one_vm():
     vms = (VmKind(count=2, vcpus=8, memory_gib=64, disk_gib=20_000),)
     plan = derive(replace(THREE_NODES, vms=vms, usable_gib=100_000))
     assert {disk.volume for vm in plan.vms for disk in vm.disks} == {"CSV01", "CSV02"}
@@ -140,30 +140,30 @@ def test_no_volume_is_without_a_vm():
     ]
 
 
-def test_the_largest_vm_fits_a_numa_node_where_that_takes_one_size_more():
+def test_node_memory_is_raised_so_largest_vm_fits_numa_node():
     answers = replace(THREE_NODES, nodes=12, storage="fibre_channel")
     assert derive(answers).nodes[0].memory_gib == 128
     assert not {f.rule.id for f in check(derive(answers)).findings if f.rule.id[:8] == "hosting."}
 
 
-def test_sas_arrays_have_no_port_for_a_fifth_node():
+def test_sas_cluster_is_supported_with_4_nodes_but_blocked_with_9():
     found = {nodes: derive(replace(THREE_NODES, storage="sas", nodes=nodes)) for nodes in (4, 9)}
     verdicts = {nodes: check(plan, stage="proposal").verdict for nodes, plan in found.items()}
     assert verdicts == {4: "supported", 9: "not_buildable"}
 
 
-def test_volumes_give_up_room_for_growth_where_the_array_is_small():
+def test_volumes_shrink_growth_headroom_to_fit_small_array():
     plan = derive(replace(THREE_NODES, usable_gib=6000))
     assert sum(volume.size_gib for volume in plan.storage.volumes) <= 6000
     assert check(plan, stage="proposal").verdict == "supported"
 
 
-def test_nodes_have_a_thread_for_each_vcpu_of_the_largest_vm():
+def test_nodes_get_one_logical_processor_per_vcpu_of_largest_vm():
     vms = (VmKind(count=1, vcpus=64, memory_gib=64, disk_gib=100),)
     assert derive(replace(THREE_NODES, vms=vms)).nodes[0].processor.logical_processors == 64
 
 
-def test_a_split_row_takes_no_name_that_another_has():
+def test_split_vm_rows_get_unique_names():
     vms = (
         VmKind(name="APP", count=9, vcpus=2, memory_gib=8, disk_gib=100),
         VmKind(name="APP1", count=1, vcpus=2, memory_gib=8, disk_gib=100),
@@ -203,7 +203,7 @@ def test_a_split_row_takes_no_name_that_another_has():
         ("vlan", {"vlan": 4095}),
     ],
 )
-def test_answers_that_make_no_plan_are_refused_by_name(field, changes):
+def test_invalid_answer_raises_error_naming_field(field, changes):
     with pytest.raises(AnswersError) as refused:
         derive(replace(THREE_NODES, **changes))
     assert refused.value.field == field
@@ -211,7 +211,7 @@ def test_answers_that_make_no_plan_are_refused_by_name(field, changes):
 
 
 @pytest.mark.parametrize(("version", "witness"), [("2012", "none"), ("2012r2", "disk")])
-def test_three_nodes_get_a_witness_where_it_votes_only_when_needed(version, witness):
+def test_three_nodes_get_witness_only_with_dynamic_witness_support(version, witness):
     plan = derive(replace(THREE_NODES, windows_server=version))
 
     assert plan.quorum.witness.type == witness

@@ -10,7 +10,7 @@ def answers_file(folder, **changes):
     return str(file)
 
 
-def test_a_plan_is_written_to_a_file_or_to_standard_output(tmp_path, capsys):
+def test_quick_start_writes_plan_to_file_or_stdout(tmp_path, capsys):
     answers, output = answers_file(tmp_path), tmp_path / "plan.json"
     assert cli.main(["quick-start", answers, "-o", str(output)]) == 0
     assert capsys.readouterr().out == ""
@@ -19,19 +19,19 @@ def test_a_plan_is_written_to_a_file_or_to_standard_output(tmp_path, capsys):
     assert plan_json.loads(output.read_text()).client.name == "Fabrikam"
 
 
-def test_a_bad_answer_is_named_as_in_the_file(tmp_path, capsys):
+def test_invalid_answer_is_reported_with_key_from_answer_file(tmp_path, capsys):
     answers = answers_file(tmp_path, lan="10.0.0.0/28, gateway 10.9.9.9")
     assert cli.main(["quick-start", answers]) == 2
     assert "lan: 10.9.9.9 is not a host address in 10.0.0.0/28." in capsys.readouterr().err
 
 
-def test_a_place_that_cannot_be_written_is_told(tmp_path, capsys):
+def test_unwritable_output_path_exits_with_code_2(tmp_path, capsys):
     output = str(tmp_path / "nowhere" / "plan.json")
     assert cli.main(["quick-start", answers_file(tmp_path), "-o", output]) == 2
     assert "cannot be written" in capsys.readouterr().err
 
 
-def test_gaps_of_an_export_are_told_beside_the_plan(tmp_path, capsys):
+def test_missing_vm_sizes_are_reported_on_stderr(tmp_path, capsys):
     (tmp_path / "vms.csv").write_text("Name,vCPUs,Memory (GiB)\nWEB01,2,8\nSQL01,8,\n")
     output = str(tmp_path / "plan.json")
     assert cli.main(["quick-start", answers_file(tmp_path, vms="file:vms.csv"), "-o", output]) == 0

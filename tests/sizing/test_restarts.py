@@ -17,8 +17,8 @@ def chosen(sizes, server, **policy):
     plan = a_cluster(**policy)
     (choice,) = compare_servers(plan, workload(sizes), [server], PRICES).choices
     vms = [
-        Vm(name=f"VM{at}", vcpus=vcpus, memory_gib=ceil(mib / 128) / 8)
-        for at, (vcpus, mib) in enumerate(sizes.elements())
+        Vm(name=f"VM{index}", vcpus=vcpus, memory_gib=ceil(mib / 128) / 8)
+        for index, (vcpus, mib) in enumerate(sizes.elements())
     ]
     return with_servers(plan, choice, vms)
 
@@ -51,7 +51,7 @@ def test_every_vm_restarts_whichever_nodes_fail(sizes, server, policy, usable_gi
     assert sum(len(each.restarted) for each in found) == failures * len(plan.vms)
 
 
-def test_three_small_vms_make_room_for_a_giant():
+def test_three_small_vms_are_moved_so_giant_vm_can_restart():
     """The other two nodes run ten 16 GiB VMs each, leaving 991 of the 1,024 GiB needed."""
     plan = chosen(WITH_GIANT, a_server(48, 1280))
 

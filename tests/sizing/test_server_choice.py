@@ -73,14 +73,14 @@ def least_nodes(server, work, plan):
     growth = 1 + policy.growth_percent / 100
     usable = server.memory_gib - max(4, server.memory_gib / 10) - 1
     vcpus = server.cores * policy.vcpus_per_core_limit
-    most = range(1, 65) if max(size for (size, _), _ in vms) * growth <= usable else ()
-    for up in most:
+    node_counts = range(1, 65) if max(size for (size, _), _ in vms) * growth <= usable else ()
+    for up in node_counts:
         nodes = range(up)
         rows = [({(v, n): 1 for n in nodes}, count, count) for v, (_, count) in enumerate(vms)]
         for n in nodes:
             sizes = [((v, n), size) for v, (size, _) in enumerate(vms)]
-            rows.append(({at: memory * growth for at, (memory, _) in sizes}, 0, usable))
-            rows.append(({at: cpus * growth for at, (_, cpus) in sizes}, 0, vcpus))
+            rows.append(({variable: memory * growth for variable, (memory, _) in sizes}, 0, usable))
+            rows.append(({variable: cpus * growth for variable, (_, cpus) in sizes}, 0, vcpus))
         if solved([[count] * up for _, count in vms], rows):
             return max(2, up + policy.node_failures_to_tolerate)
     return None
@@ -105,24 +105,24 @@ def check_against_the_solver(seeds):
     more = 0
     for seed in seeds:
         case = a_random_case(seed)
-        found, least = nodes_of(*case), least_nodes(*case)
-        assert (found or 0) >= (least or 0), f"seed {seed}: {found} nodes, {least} are needed"
-        assert bool(found) == bool(least), f"seed {seed}: {found} nodes, {least} are needed"
-        more += found != least
+        found, minimum = nodes_of(*case), least_nodes(*case)
+        assert (found or 0) >= (minimum or 0), f"seed {seed}: {found} nodes, {minimum} are needed"
+        assert bool(found) == bool(minimum), f"seed {seed}: {found} nodes, {minimum} are needed"
+        more += found != minimum
     assert more <= len(seeds) / 100
 
 
 @pytest.mark.slow
-def test_no_node_too_few_or_too_many():
+def test_node_count_matches_exact_solver():
     check_against_the_solver(range(60))
 
 
 @pytest.mark.very_slow
-def test_no_node_too_few_or_too_many_in_many_cases():
+def test_node_count_matches_exact_solver_in_500_random_cases():
     check_against_the_solver(range(1000, 1500))
 
 
-def test_a_giant_vm_decides_which_servers_fit():
+def test_servers_too_small_for_largest_vm_are_ruled_out():
     servers = [
         a_server(32, 512, 10_000),
         a_server(48, 1024, 30_000),
@@ -142,7 +142,7 @@ def test_a_giant_vm_decides_which_servers_fit():
     ]
 
 
-def test_a_server_that_needs_one_node_more_than_its_sums_say_is_ranked_anew():
+def test_server_is_reranked_when_placement_needs_extra_node():
     """Three 40 GiB VMs need three 60 GiB nodes, although two nodes would hold their total."""
     tight, roomy = a_server(16, 68, 10_000), a_server(16, 128, 13_000)
     work = Workload({(40, 2): 3})
@@ -153,7 +153,7 @@ def test_a_server_that_needs_one_node_more_than_its_sums_say_is_ranked_anew():
     assert found.choices[1].by_limit["memory"] == pytest.approx(120 / 60.2)
 
 
-def test_one_more_node_can_save_licences():
+def test_extra_node_is_chosen_when_license_savings_exceed_cost():
     """With 8 nodes, each runs 3 VMs and needs two sets of Standard; with 11, only one set."""
     work = with_windows({(64, 2): 20}, 20)
 
@@ -177,7 +177,7 @@ def cheapest_by_trying(plan, work, server):
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize("seed", range(12))
-def test_the_cheapest_come_first(seed):
+def test_server_choices_match_brute_force_totals_cheapest_first(seed):
     random = Random(seed)  # noqa: S311 - sizes, no secrets
     plan = a_cluster(random.choice((0, 20)))
     sizes = {(random.choice((8, 16, 64, 100)), 2): random.randint(1, 12) for _ in range(3)}
@@ -202,7 +202,7 @@ def test_the_cheapest_come_first(seed):
         (11, 0, "standard", 2 * 32 * 1176 / 16),
     ],
 )
-def test_the_cheaper_edition_is_bought_for_what_one_node_may_run(vms, windows, edition, licences):
+def test_cheaper_edition_is_chosen_by_windows_vms_per_node(vms, windows, edition, licences):
     work = with_windows({(4, 2): vms}, windows)
 
     (choice,) = compare_servers(a_cluster(), work, [a_server()], PRICES).choices
@@ -210,7 +210,7 @@ def test_the_cheaper_edition_is_bought_for_what_one_node_may_run(vms, windows, e
     assert (choice.edition, choice.licences_cost) == (edition, licences)
 
 
-def test_pools_with_ratios_of_their_own_need_the_cores_of_each():
+def test_combined_vcpu_ratio_adds_up_cores_of_each_pool():
     """The 200 database, 400 general and 600 test vCPUs need 100 cores per pool."""
     ratio = combined_ratio({USUAL_RATIOS["database"]: 200, USUAL_RATIOS["general"]: 400, 6: 600})
     work = Workload({(1, 4): 300})
@@ -221,7 +221,7 @@ def test_pools_with_ratios_of_their_own_need_the_cores_of_each():
     assert (choice.by_limit["vcpus"], choice.nodes) == (6, 7)
 
 
-def test_many_nodes_advise_room_for_two_failures():
+def test_large_cluster_gets_advice_to_tolerate_two_failures():
     work = Workload({(200, 4): 16})
     one, two = (
         compare_servers(a_cluster(failures=failures), work, [a_server()], PRICES).choices[0]
@@ -232,7 +232,7 @@ def test_many_nodes_advise_room_for_two_failures():
     assert (two.nodes, two.advice) == (10, ())
 
 
-def test_storage_spaces_direct_needs_datacenter_and_has_16_nodes_at_most():
+def test_s2d_requires_datacenter_and_at_most_16_nodes():
     work, plan = Workload({(4, 2): 4}), a_cluster(storage="storage_spaces_direct")
     (choice,) = compare_servers(plan, work, [a_server()], PRICES).choices
     assert choice.edition == "datacenter"
@@ -242,7 +242,7 @@ def test_storage_spaces_direct_needs_datacenter_and_has_16_nodes_at_most():
     assert found.others[0].why == ("Does not fit: it takes 17 nodes, and a cluster has 16 at most")
 
 
-def test_the_drives_of_a_choice_are_those_of_the_whole_plan():
+def test_drives_of_server_choice_match_generated_plan():
     """The minimum of four drives per node is enough for 2,000 GiB on two nodes.
 
     The volumes need 2,000 x 1.2 / 0.85 = 2,824 GiB, and two copies take that much on each node.
@@ -257,7 +257,7 @@ def test_the_drives_of_a_choice_are_those_of_the_whole_plan():
     assert with_whole_plan(plan, choice, Site()).nodes[0].drives == (drives,)
 
 
-def test_halves_of_a_unit_are_rounded_up():
+def test_costs_round_half_currency_units_up():
     """Two servers at 10,000.25 cost 20,000.50, and 24 cores at 6,771 per 16 cost 10,156.50."""
     work = with_windows({(4, 2): 20}, 20)
     (choice,) = compare_servers(a_cluster(), work, [a_server(24, price=10_000.25)], PRICES).choices
@@ -309,20 +309,22 @@ def test_equal_totals_are_ranked_by_nodes_and_cores():
     ],
     ids=["growth", "logical processors", "vCPUs per core", "too many VMs", "too many nodes"],
 )
-def test_what_does_not_fit_says_why(work, plan, why):
+def test_server_that_does_not_fit_is_listed_with_reason(work, plan, why):
     found = compare_servers(plan, work, [a_server()], PRICES)
 
     assert found.choices == ()
     assert [each.why for each in found.others] == [f"Does not fit: {why}"]
 
 
-def test_500_servers_for_800_vms_are_compared_within_a_second():
+def test_500_servers_for_800_vms_are_compared_within_one_second():
     random = Random(5)  # noqa: S311 - sizes, no secrets
     kinds = [(random.choice(SIZES_GIB), random.choice((1, 2, 4, 8, 12))) for _ in range(40)]
     work = with_windows(Counter(random.choices(kinds, k=800)), 700)
     servers = [
-        a_server(cores, memory, 5000 + 120 * cores + 11 * memory + random.randint(0, 3000), str(at))
-        for at in range(500)
+        a_server(
+            cores, memory, 5000 + 120 * cores + 11 * memory + random.randint(0, 3000), str(index)
+        )
+        for index in range(500)
         for cores, memory in [
             (random.choice(range(16, 257, 8)), random.choice(range(128, 4097, 64)))
         ]

@@ -41,11 +41,11 @@ def assumed(plan, *entries):
     return replace(plan, assumed=found)
 
 
-def test_a_plan_without_assumptions_has_no_topics():
+def test_plan_without_assumptions_has_no_topics():
     assert assumed_topics(a_sized_plan()) == ()
 
 
-def test_a_topic_holds_every_place_of_its_values():
+def test_topic_lists_paths_of_all_assumed_values():
     plan = assumed(a_sized_plan(), ("nodes/*/memory_gib", "order", "Restarts all VMs"))
 
     (memory,) = assumed_topics(plan)
@@ -55,7 +55,7 @@ def test_a_topic_holds_every_place_of_its_values():
     assert memory.places == ("nodes/A/memory_gib", "nodes/B/memory_gib")
 
 
-def test_the_most_telling_value_gives_the_reason():
+def test_topic_takes_reason_from_most_significant_assumption():
     plan = assumed(
         a_plan(vms=(), capacity=replace(a_plan().capacity, growth_percent=33)),
         ("capacity/volume_free_percent", "design", "Room to repair"),
@@ -70,7 +70,7 @@ def test_the_most_telling_value_gives_the_reason():
 
 @pytest.mark.parametrize("sort", ["client", "order", "design"])
 @pytest.mark.parametrize("name", ["iscsi-6node-2022", "s2d-4node-2022", "half-done-2019"])
-def test_every_assumption_has_one_topic_whatever_it_is_about(name, sort):
+def test_every_assumption_belongs_to_exactly_one_topic(name, sort):
     example = plan_json.loads((EXAMPLES / f"{name}.json").read_bytes())
     fields = {
         *FIELDS,
@@ -87,40 +87,40 @@ def test_every_assumption_has_one_topic_whatever_it_is_about(name, sort):
     assert assumed_topics(confirm(plan, places)) == ()
 
 
-def test_names_of_topics_in_forms_are_unique():
+def test_topic_slugs_are_unique():
     slugs = [topic.slug for topic in TOPICS]
 
     assert len(set(slugs)) == len(slugs)
 
 
 @pytest.mark.parametrize("topic", [topic for topic in TOPICS if topic.value], ids=lambda t: t.slug)
-def test_a_plan_that_says_nothing_can_be_put_into_words(topic):
+def test_every_topic_has_summary_text_for_empty_plan(topic):
     assert topic.value(a_plan())
     assert topic.value(a_plan(a_node()))
 
 
 @pytest.mark.parametrize(
-    ("subnets", "words"),
+    ("subnets", "expected"),
     [
         (("10.0.1.0/24", "10.0.2.0/24", "10.0.3.0/24"), "10.0.1.0/24 to 10.0.3.0/24"),
         (("10.0.1.0/24", "10.0.9.0/24"), "10.0.1.0/24 and 10.0.9.0/24"),
         (("10.0.1.0/24", "10.0.2.0/25"), "10.0.1.0/24 and 10.0.2.0/25"),
     ],
 )
-def test_only_neighbouring_subnets_are_a_range(subnets, words):
-    networks = tuple(a_network(f"N{at}", subnet=each) for at, each in enumerate(subnets))
+def test_only_adjacent_subnets_are_shown_as_range(subnets, expected):
+    networks = tuple(a_network(f"N{index}", subnet=each) for index, each in enumerate(subnets))
 
-    assert values.vlans_and_subnets(a_plan(networks=networks)) == words
+    assert values.vlans_and_subnets(a_plan(networks=networks)) == expected
 
 
-def test_a_disk_witness_is_told_with_its_array():
+def test_disk_witness_summary_names_storage_array():
     storage = Storage(arrays=(an_array(),), volumes=(a_volume("W", array="SAN01"),))
     quorum = Quorum(witness=Witness(type="disk", volume="W"))
 
     assert values.witness(a_plan(storage=storage, quorum=quorum)) == "Disk witness on SAN01"
 
 
-def test_nodes_that_differ_are_told_apart():
+def test_nic_summary_lists_each_distinct_node_configuration():
     one = a_node("A", nics=(a_nic(speed_gbps=25), a_nic("NIC2", speed_gbps=25)))
     other = a_node("B", nics=(a_nic(speed_gbps=10),))
 
@@ -129,7 +129,7 @@ def test_nodes_that_differ_are_told_apart():
     assert text == "2 \u00d7 25\u202fGbit/s and 1 \u00d7 10\u202fGbit/s per node"
 
 
-def test_words_of_single_values():
+def test_storage_access_and_cluster_summaries_show_plan_values():
     mpio = Mpio(enabled=True, dsm="microsoft", policy="Round Robin")
 
     storage = Storage(mpio=mpio, arrays=(an_array(chap="one_way"),))
@@ -140,7 +140,7 @@ def test_words_of_single_values():
     assert values.cluster(a_plan(cluster=Cluster(name="HV-CL01"))) == "HV-CL01"
 
 
-def test_no_derived_value_is_without_a_topic_of_its_own():
+def test_every_quick_start_assumption_has_specific_topic():
     """The catch-all topics at the ends of the lists are only for manually created plans."""
     found = {topic_of(Assumption(field=f, sort=r.sort)) for f, r in REASONS.items()}
 
@@ -149,7 +149,7 @@ def test_no_derived_value_is_without_a_topic_of_its_own():
 
 
 @pytest.mark.parametrize(("installed", "value"), [(True, "Installed"), (False, "Not installed")])
-def test_mpio_is_a_topic_of_its_own(installed, value):
+def test_mpio_assumption_gets_separate_topic(installed, value):
     plan = a_plan(storage=Storage(type="iscsi", mpio=Mpio(enabled=installed)))
 
     (topic,) = assumed_topics(assumed(plan, ("storage/mpio/enabled", "design", "Uses LUNs")))

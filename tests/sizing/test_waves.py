@@ -28,7 +28,7 @@ def names(waves):
     return [tuple(each.name for each in wave.groups) for wave in waves]
 
 
-def test_60_vms_move_in_five_waves():
+def test_60_vm_example_migrates_in_five_waves():
     waves = plan_waves(SMALL, RULES)
 
     assert names(waves) == [("test",), ("files",), ("web", "shop"), ("erp",), ("sql",)]
@@ -41,24 +41,24 @@ def test_60_vms_move_in_five_waves():
     assert waves[4].remarks == ("Replace the raw disk",)
 
 
-def test_an_application_is_off_while_its_last_copy_runs():
+def test_downtime_is_final_copy_time_plus_half_hour():
     erp = SMALL[1]
 
     assert RULES.downtime_hours(erp) * 60 == pytest.approx(4.267 + 30, rel=0.001)
-    whole = replace(erp, changes_only=False)
-    assert RULES.downtime_hours(whole) == pytest.approx(1.422 + 0.5, rel=0.001)
+    full_copy = replace(erp, changes_only=False)
+    assert RULES.downtime_hours(full_copy) == pytest.approx(1.422 + 0.5, rel=0.001)
 
 
-def test_room_shrinks_with_every_wave():
+def test_free_memory_shrinks_with_each_wave():
     """Two nodes of 459.8 GiB are up, and the VMs need 720 GiB, or 864 GiB with growth."""
     assert room_after_waves(plan_waves(SMALL, RULES), 919.6, 20) == pytest.approx(
         [823.6, 679.6, 439.6, 247.6, 55.6]
     )
 
 
-def test_only_the_last_changes_of_data_copied_beforehand_count_for_the_window():
+def test_precopied_data_counts_only_changes_toward_cutover_window():
     """Copying 5% of 2,000 GiB takes 22 minutes, so 20 such applications fit in 8 hours."""
-    groups = [group(f"App {at:02}", 1, 2000, changes_only=True) for at in range(22)]
+    groups = [group(f"App {index:02}", 1, 2000, changes_only=True) for index in range(22)]
 
     waves = plan_waves(groups, MoveRules())
 
@@ -70,18 +70,18 @@ def test_only_the_last_changes_of_data_copied_beforehand_count_for_the_window():
     )
 
 
-def test_the_pilot_is_like_most_vms():
+def test_pilot_wave_uses_most_common_guest_os():
     def one(name, system, data_gib):
         return group(name, 1, data_gib, systems=frozenset({system}))
 
-    usual = [one(f"Web {at}", "Windows Server", 100) for at in range(20)]
+    usual = [one(f"Web {index}", "Windows Server", 100) for index in range(20)]
     rare = [one("Old A", "Debian", 10), one("Old B", "Red Hat", 10)]
 
     assert names(plan_waves([*usual, *rare], RULES))[0] == ("Web 0",)
 
 
-def test_the_pilot_of_a_large_move_measures_more_than_one_vm():
-    groups = [group(f"App {at:03}", 1, 100) for at in range(140)]
+def test_pilot_and_wave_sizes_scale_with_vm_count():
+    groups = [group(f"App {index:03}", 1, 100) for index in range(140)]
 
     pilot, second, *_ = plan_waves(groups, MoveRules().for_vms(140))
 
@@ -90,7 +90,7 @@ def test_the_pilot_of_a_large_move_measures_more_than_one_vm():
     assert MoveRules(most_vms=25).for_vms(763).most_vms == 25
 
 
-def test_the_pilot_is_small_and_has_each_kind_of_system():
+def test_pilot_wave_is_small_and_covers_each_guest_os():
     windows, linux = frozenset({"Windows"}), frozenset({"Linux"})
     groups = [
         group("a", 3, 50, "low", systems=windows),
@@ -106,7 +106,7 @@ def test_the_pilot_is_small_and_has_each_kind_of_system():
     assert plan_waves([], RULES) == ()
 
 
-def test_a_group_that_passes_the_limits_stays_whole_and_says_so():
+def test_oversized_group_stays_in_one_wave_with_warnings():
     (wave,) = plan_waves([group("cluster", 30, 4000)], RULES)
 
     assert wave.remarks == (
@@ -116,18 +116,18 @@ def test_a_group_that_passes_the_limits_stays_whole_and_says_so():
     )
 
 
-def test_every_group_moves_once_and_whole():
+def test_every_group_migrates_exactly_once_within_wave_limits():
     random = Random(3)  # noqa: S311 - sizes, no secrets
     for _ in range(100):
         groups = [
             group(
-                f"G{at}",
+                f"G{index}",
                 random.randint(1, 25),
                 random.randint(1, 3000),
                 random.choice(("low", "medium", "high")),
                 blockers=("Blocked",) if random.random() < 0.2 else (),
             )
-            for at in range(random.randint(1, 30))
+            for index in range(random.randint(1, 30))
         ]
         waves = plan_waves(groups, RULES)
 

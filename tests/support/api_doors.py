@@ -20,11 +20,11 @@ def api_answers(
     """
     _, token = create_token(user=user, name="Test", scope=scope, days=1)
     client = Client(headers={"Authorization": f"Bearer {token}"}, raise_request_exception=False)
-    plans, words = list(plans), list(queries) or ["a"]
+    plans, search_terms = list(plans), list(queries) or ["a"]
     paths = client.get("/api/openapi.json").json()["paths"]
     for path in sorted(path for path, methods in paths.items() if "get" in methods):
         for page in _addresses(path, plans):
-            for query in words if "search" in path else [""]:
+            for query in search_terms if "search" in path else [""]:
                 yield f"{page} {query}", client.get(page, {"query": query} if query else None)
 
 
@@ -60,6 +60,6 @@ def api_refusals(
     client = Client(headers={"Authorization": f"Bearer {token}"}, raise_request_exception=False)
     for plan in plans:
         for page, method in product(CHANGED, ("put", "patch", "post")):
-            at = f"/api/plans/{plan.code}/{page}"
+            url = f"/api/plans/{plan.code}/{page}"
             kind = {"content_type": "application/json", "headers": {"If-Match": '"0"'}}
-            yield f"{method} {at}", getattr(client, method)(at, "{}", **kind)
+            yield f"{method} {url}", getattr(client, method)(url, "{}", **kind)

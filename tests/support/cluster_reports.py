@@ -46,7 +46,7 @@ def report_of(plan, at="2026-05-20T14:03:11Z"):
         "format": "cluster-report/1",
         "collected": {"at": at, "version": "1.0", "vm_names": True},
         "cluster": {"problems": [], "absent": [], **_cluster(plan)},
-        "nodes": [_node(plan, node, at_ == 0) for at_, node in enumerate(plan.nodes)],
+        "nodes": [_node(plan, node, index == 0) for index, node in enumerate(plan.nodes)],
     }
 
 
@@ -414,7 +414,7 @@ def _node(plan, node, owns_cluster):
                 plan.live_migration.performance or "Compression"
             ).upper(),
         },
-        "Get-VMHostNumaNode": [{"NodeId": at} for at in range(node.numa_nodes or 2)],
+        "Get-VMHostNumaNode": [{"NodeId": index} for index in range(node.numa_nodes or 2)],
         "Get-VMNetworkAdapter -ManagementOS": virtual,
         "Get-VMSan": [
             {
@@ -507,14 +507,14 @@ def _disks(plan, node, s2d):
             },
             *(
                 {
-                    "Number": at,
+                    "Number": index,
                     "Guid": f"{{{guid(v.name)}}}",
                     "Size": int((v.size_gib or 1) * GIB),
                     "BusType": bus[plan.storage_of(v)],
                     "IsClustered": True,
                     "PartitionStyle": (v.partition_style or "gpt").upper(),
                 }
-                for at, v in enumerate(block, 1)
+                for index, v in enumerate(block, 1)
             ),
         ],
         "Get-Volume": [
@@ -527,7 +527,7 @@ def _disks(plan, node, s2d):
         ],
         "Get-PhysicalDisk": [
             {
-                "SerialNumber": f"{node.name}-{drive.name}-{at}",
+                "SerialNumber": f"{node.name}-{drive.name}-{index}",
                 "MediaType": types[drive.media][0],
                 "BusType": types[drive.media][1],
                 "Size": int((drive.size_gib or 1) * GIB),
@@ -535,7 +535,7 @@ def _disks(plan, node, s2d):
                 "HealthStatus": "Healthy",
             }
             for drive in node.drives
-            for at in range(drive.count or 0)
+            for index in range(drive.count or 0)
         ],
         "Get-InitiatorPort": [
             *(
@@ -583,8 +583,8 @@ def _vms(plan, node):
     nodes = [each.name for each in plan.nodes]
     return [
         _vm(plan, name, vm)
-        for at, (name, vm) in enumerate(names)
-        if nodes[at % len(nodes)] == node.name
+        for index, (name, vm) in enumerate(names)
+        if nodes[index % len(nodes)] == node.name
     ]
 
 
@@ -605,7 +605,9 @@ def _vm(plan, name, vm):
             "CompatibilityForMigrationEnabled": bool(plan.live_migration.processor_compatibility)
         },
         "Get-VMSecurity": {"TpmEnabled": bool(vm.virtual_tpm)},
-        "Get-VMHardDiskDrive": [_disk(plan, name, at, disk) for at, disk in enumerate(vm.disks, 1)],
+        "Get-VMHardDiskDrive": [
+            _disk(plan, name, index, disk) for index, disk in enumerate(vm.disks, 1)
+        ],
         "Get-VMNetworkAdapter": [
             {
                 "Name": nic.name,
@@ -628,7 +630,7 @@ def _vm(plan, name, vm):
     }
 
 
-def _disk(plan, name, at, disk):
+def _disk(plan, name, index, disk):
     volume = plan.volume_by_name.get((disk.volume or "").casefold())
     if disk.format == "pass_through":
         block = plan.volumes_on("iscsi", "fibre_channel", "sas")

@@ -18,5 +18,5 @@ def vm_row(name, *, vcpus=2, mib=8192, power="poweredOn", template=False, guest=
 
 def rvtools(rows, hosts=2):
     """Return an RVTools workbook with these VM rows and identical hosts with 2 x 8 cores."""
-    listed = [(f"esx{at}", "Old", 2, 8, 16, 262144, None, "Xeon") for at in range(hosts)]
+    listed = [(f"esx{index}", "Old", 2, 8, 16, 262144, None, "Xeon") for index in range(hosts)]
     return workbook({"vInfo": [INFO, *rows], "vHost": [HOSTS, *listed]})

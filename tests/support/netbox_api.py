@@ -195,8 +195,8 @@ class Handler(BaseHTTPRequestHandler):
             return self.send(200, {"netbox-version": "4.6.8"})
         try:
             if self.command == "GET":
-                rows, at = server.found(path, terms), int(dict(terms)["offset"])
-                page = [server.shown(path, row) for row in rows[at : at + MAX_PAGE_SIZE]]
+                rows, offset = server.found(path, terms), int(dict(terms)["offset"])
+                page = [server.shown(path, row) for row in rows[offset : offset + MAX_PAGE_SIZE]]
                 return self.send(200, {"count": len(rows), "next": "http://x/", "results": page})
             if self.command == "POST":
                 return self.send(201, server.create(path, sent))

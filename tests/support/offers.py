@@ -40,7 +40,7 @@ def offer_for(plans, **changes):
 def _scribble(chance):
     """Return a short random string that contains no Unicode surrogates."""
     codes = (chance.choice((0x7F, 0x2FF, 0xD7FF)) for _ in range(chance.randint(1, 12)))
-    return "".join(chr(chance.randint(1, most)) for most in codes)
+    return "".join(chr(chance.randint(1, maximum)) for maximum in codes)
 
 
 # Texts are drawn from a fixed list, because Hypothesis takes much longer to generate them.

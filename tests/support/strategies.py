@@ -54,9 +54,11 @@ any_text = st.text(
 
 
 def _whole(mark: WholeNumber) -> st.SearchStrategy:
-    most = LARGEST if mark.most is None else mark.most
-    usual = [n for n in (0, 1, 2, 3, 4, 16, 64, 100, 1500, 9000, most) if mark.least <= n <= most]
-    return st.sampled_from(usual) | st.integers(mark.least, most)
+    maximum = LARGEST if mark.most is None else mark.most
+    usual = [
+        n for n in (0, 1, 2, 3, 4, 16, 64, 100, 1500, 9000, maximum) if mark.least <= n <= maximum
+    ]
+    return st.sampled_from(usual) | st.integers(mark.least, maximum)
 
 
 def _amount() -> st.SearchStrategy:
@@ -232,5 +234,5 @@ def _target(text, ref, names):
         return text
     if not there:
         return None
-    at = int(text) if text.isascii() and text.isdigit() else crc32(text.encode())
-    return there[at % len(there)]
+    index = int(text) if text.isascii() and text.isdigit() else crc32(text.encode())
+    return there[index % len(there)]

@@ -10,12 +10,12 @@ PACKAGE = "http://schemas.openxmlformats.org/package/2006"
 HEAD = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
 
 
-def column(at):
+def column(index):
     """Return the Excel column letters for a zero-based column index."""
     letters = ""
-    at += 1
-    while at:
-        at, rest = divmod(at - 1, 26)
+    index += 1
+    while index:
+        index, rest = divmod(index - 1, 26)
         letters = chr(65 + rest) + letters
     return letters
 
@@ -26,7 +26,7 @@ def sheet(rows, before="", after="", hidden=()):
     \\n``before`` and ``after`` are raw XML rows. ``hidden`` holds the numbers of the rows that a
     filter hides.
     """
-    letters = [column(at) for at in range(max(map(len, rows), default=0))]
+    letters = [column(index) for index in range(max(map(len, rows), default=0))]
     lines = []
     for number, row in enumerate(rows, 1):
         cells = []
@@ -54,8 +54,8 @@ def workbook(sheets, extra=None):
     """
     names = list(sheets)
     listed = "".join(
-        f'<sheet name="{escape(name)}" sheetId="{at}" r:id="rId{at}"/>'
-        for at, name in enumerate(names, 1)
+        f'<sheet name="{escape(name)}" sheetId="{number}" r:id="rId{number}"/>'
+        for number, name in enumerate(names, 1)
     )
     book = f'<workbook xmlns="{MAIN}" xmlns:r="{LINKS}"><sheets>{listed}</sheets></workbook>'
     files = {
@@ -64,14 +64,14 @@ def workbook(sheets, extra=None):
         "xl/workbook.xml": f"{HEAD}{book}",
         "xl/_rels/workbook.xml.rels": links_of(
             {
-                f"rId{at}": ("worksheet", f"worksheets/sheet{at}.xml")
-                for at in range(1, len(names) + 1)
+                f"rId{number}": ("worksheet", f"worksheets/sheet{number}.xml")
+                for number in range(1, len(names) + 1)
             }
         ),
     }
-    for at, content in enumerate(sheets.values(), 1):
+    for number, content in enumerate(sheets.values(), 1):
         text = content if isinstance(content, str) else sheet(content)
-        files[f"xl/worksheets/sheet{at}.xml"] = text
+        files[f"xl/worksheets/sheet{number}.xml"] = text
     return packed({**files, **(extra or {})})
 
 

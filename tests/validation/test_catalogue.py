@@ -9,32 +9,32 @@ from planner.validation.forecast.tests import CUT
 NAMED = json.loads((Path(__file__).parent.parent / "data" / "validation-tests.json").read_text())
 
 
-def test_catalogue_has_every_known_test_and_no_other():
+def test_catalog_contains_exactly_known_validation_tests():
     assert len(NAMED) == 81
     assert set(TESTS) == {row["id"] for row in NAMED}
 
 
-def test_tests_have_their_names_in_every_version_that_a_source_names_them_for():
+def test_catalog_names_and_categories_match_reference_data():
     for row in NAMED:
         test = TESTS[row["id"]]
         assert test.category == row["category"], test.id
         assert {version: test.name_in(version) for version in row["names"]} == row["names"], test.id
 
 
-def test_versions_without_a_source_are_marked():
+def test_versions_without_source_are_marked_as_unseen():
     for row in NAMED:
         test = TESTS[row["id"]]
         told = {v for v in VERSIONS[:4] if test.name_in(v) is not None and v not in test.unseen}
         assert told == {version for version in row["names"] if version in VERSIONS[:4]}, test.id
 
 
-def test_find_knows_every_name():
+def test_find_test_matches_every_name_despite_case_and_whitespace():
     for row in NAMED:
         for name in row["names"].values():
             assert find_test(row["category"].upper(), f" {name}\r\n") is TESTS[row["id"]], name
 
 
-def test_find_knows_the_whole_name_where_the_source_cuts_it_off():
+def test_find_test_matches_full_name_of_truncated_catalog_entry():
     cut = [test for test in TESTS.values() if test.name.endswith(CUT)]
 
     assert {test.id for test in cut} == {"HV-09", "HV-10", "HV-11", "HV-12"}
@@ -42,13 +42,13 @@ def test_find_knows_the_whole_name_where_the_source_cuts_it_off():
         assert find_test(test.category, test.name.removesuffix(CUT) + "xyz and more") is test
 
 
-def test_find_answers_none_for_what_nobody_knows():
+def test_find_test_returns_none_for_unknown_name_or_category():
     assert find_test("Network", "Validate Something New") is None
     assert find_test("Storage", "Validate IP Configuration") is None
     assert find_test("", "") is None
 
 
-def test_rules_are_tagged_with_checking_tests_of_the_catalogue_only():
+def test_rules_reference_only_catalog_tests_that_can_fail():
     judging = {test.id for test in TESTS.values() if test.decides != "list"}
 
     wrong = {rule.id: rule.tests for rule in RULES.values() if not judging.issuperset(rule.tests)}
@@ -56,13 +56,13 @@ def test_rules_are_tagged_with_checking_tests_of_the_catalogue_only():
     assert wrong == {}
 
 
-def test_severities_name_rules_that_are_tagged_with_the_test():
+def test_catalog_severities_reference_only_rules_tagged_with_test():
     for test in TESTS.values():
         for rule_id in test.severities:
             assert test.id in RULES[rule_id].tests
 
 
-def test_categories_are_those_of_the_report():
+def test_catalog_categories_match_validation_report_categories():
     assert CATEGORIES == (
         "Cluster Configuration",
         "Hyper-V Configuration",

@@ -51,7 +51,7 @@ def foreseen(outcome, later=None):
         (ExpectedOutcome.PASS, ReportedOutcome.OTHER, ForecastMatch.UNKNOWN),
     ],
 )
-def test_a_result_stands_to_its_forecast(outcome, seen, match):
+def test_reported_outcome_is_classified_against_forecast(outcome, seen, match):
     (pair,) = compare_with_forecast(foreseen(outcome), a_report(a_result(seen)))
 
     assert pair.match is match
@@ -70,13 +70,13 @@ def test_a_result_stands_to_its_forecast(outcome, seen, match):
     ],
     ids=["absent", "not run", "not applicable", "cancelled"],
 )
-def test_what_was_not_run_is_never_as_foreseen(outcome, results):
+def test_validation_test_that_did_not_run_is_classified_as_missing(outcome, results):
     (pair,) = compare_with_forecast(foreseen(outcome), a_report(*results))
 
     assert pair.match is ForecastMatch.MISSING
 
 
-def test_what_runs_only_on_the_finished_cluster_is_held_against_what_it_says_there():
+def test_post_build_test_is_compared_with_post_build_forecast():
     (pair,) = compare_with_forecast(
         foreseen(ExpectedOutcome.NOT_RUN, ExpectedOutcome.PASS),
         a_report(a_result(ReportedOutcome.FAILED)),
@@ -85,7 +85,7 @@ def test_what_runs_only_on_the_finished_cluster_is_held_against_what_it_says_the
     assert pair.match is ForecastMatch.WORSE
 
 
-def test_tests_that_nobody_knows_are_kept_and_what_is_worse_stands_first():
+def test_unknown_tests_are_kept_and_worse_results_sort_first():
     unknown = a_result(name="Validate Quantum Disks")
 
     pairs = compare_with_forecast(
@@ -128,11 +128,11 @@ PLAN = a_plan(a_node("HV01"), a_node("HV02"))
     ],
     ids=["ours", "unknown build", "none", "others", "one missing", "one more", "newer", "state"],
 )
-def test_a_report_of_other_vms_or_another_version_is_doubted(tested, expected):
+def test_report_for_other_nodes_or_version_yields_mismatch_message(tested, expected):
     assert report_mismatches(PLAN, a_report(machines=tested)) == expected
 
 
-def test_a_node_may_run_another_version_than_the_plan():
+def test_node_version_override_causes_no_report_mismatch():
     plan = a_plan(a_node("HV01", windows_server="2022"))
 
     assert report_mismatches(plan, a_report(machines=machines("HV01", build="20348"))) == ()
@@ -149,7 +149,7 @@ def test_a_node_may_run_another_version_than_the_plan():
         ("yesterday", []),
     ],
 )
-def test_local_times_are_read_in_every_way_they_can_mean(text, expected):
+def test_possible_times_returns_every_reading_of_local_timestamp(text, expected):
     assert list(possible_times(text)) == [datetime.datetime(*each) for each in expected]  # noqa: DTZ001
 
 
@@ -163,7 +163,7 @@ def test_local_times_are_read_in_every_way_they_can_mean(text, expected):
         ("", False),
     ],
 )
-def test_only_what_is_surely_older_is_called_so(completed, expected):
+def test_report_counts_as_older_only_when_timestamp_is_surely_earlier(completed, expected):
     """The plan is saved at 00:00 UTC on 5 May; 4/5 may mean April and 6/4 may mean June."""
     saved_at = datetime.datetime(2025, 5, 5, tzinfo=datetime.UTC)
 

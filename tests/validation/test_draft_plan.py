@@ -22,8 +22,8 @@ def row(cells, tag="td"):
     return f"<tr>{''.join(f'<{tag}>{each}</{tag}>' for each in cells)}</tr>"
 
 
-def table(heads, *rows):
-    return f"<table>{row(heads, 'th')}{''.join(map(row, rows))}</table><br>"
+def table(headers, *rows):
+    return f"<table>{row(headers, 'th')}{''.join(map(row, rows))}</table><br>"
 
 
 def items(**values):
@@ -48,17 +48,17 @@ def report(nodes=NODES, end="</html>", **changes):
     tests = {VERSION: table(("Node", "Operating System"), *((n, SYSTEM_2022) for n in NODES))}
     tests |= {name.replace("_", " "): text for name, text in changes.items()}
     done = "".join(
-        f'<tr><td><a href="#t{at}">{name}</a></td><td></td><td>Success</td></tr>'
-        for at, name in enumerate(tests)
+        f'<tr><td><a href="#t{index}">{name}</a></td><td></td><td>Success</td></tr>'
+        for index, name in enumerate(tests)
     )
     output = "".join(
-        f'<h2 id="t{at}">{name}</h2><div><b>Description:</b> It tests.</div>'
+        f'<h2 id="t{index}">{name}</h2><div><b>Description:</b> It tests.</div>'
         f'<div class="info">Start: 1.</div>{text}'
-        for at, (name, text) in enumerate(tests.items())
+        for index, (name, text) in enumerate(tests.items())
     )
-    head = "".join(row(("Node:", each, "Validated")) for each in nodes)
+    node_rows = "".join(row(("Node:", each, "Validated")) for each in nodes)
     return (
-        f"<html><table>{head}{row(('Completed', '11/19/2024 8:32:40 PM'))}</table>"
+        f"<html><table>{node_rows}{row(('Completed', '11/19/2024 8:32:40 PM'))}</table>"
         '<h2 id="1">Results by Category</h2><table><tr><td><a href="#2">All</a></td><td></td>'
         f'<td>Success</td></tr></table><h2 id="2">All</h2><table>{done}</table>{output}{end}'
     ).encode()
@@ -102,7 +102,7 @@ def adapter(name, description="Intel(R) Ethernet 10G X710", dns="", **more):
 
 
 @pytest.mark.slow
-def test_a_report_with_the_names_of_nodes_alone_starts_a_plan():
+def test_report_with_only_node_names_yields_valid_draft():
     plan = plan_from_validation_report(report())
 
     assert plan.title == "HV01 and HV02: draft from the validation report of 2024-11-19"
@@ -112,14 +112,14 @@ def test_a_report_with_the_names_of_nodes_alone_starts_a_plan():
     assert plan_json.loads(plan_json.dumps(plan)) == plan
 
 
-def test_a_web_archive_of_older_versions_gives_the_same_plan():
-    head = b"MIME-Version: 1.0\r\nContent-Type: text/html; charset=utf-8\r\n\r\n"
+def test_mhtml_report_yields_same_draft_as_html():
+    headers = b"MIME-Version: 1.0\r\nContent-Type: text/html; charset=utf-8\r\n\r\n"
 
-    assert may_be_report(head + report())
-    assert draft_plan.draft_as_json(head + report()) == draft_plan.draft_as_json(report())
+    assert may_be_report(headers + report())
+    assert draft_plan.draft_as_json(headers + report()) == draft_plan.draft_as_json(report())
 
 
-def test_servers_have_their_make_memory_and_processors():
+def test_draft_nodes_get_vendor_model_memory_and_processor():
     one = items(
         System_Manufacturer="Dell Inc.",
         System_Model="PowerEdge R760",
@@ -155,7 +155,7 @@ def test_servers_have_their_make_memory_and_processors():
     assert plan.host.time_zone is None  # the nodes disagree
 
 
-def test_networks_have_the_addresses_of_the_nodes_and_what_they_are_for():
+def test_draft_networks_get_purposes_and_node_addresses():
     own = adapter("LAN", dns="10.0.0.2, 10.0.0.3") + adapter("SAN-A")
     speeds = table(
         ("Network Connection", "RDMA Capable", "Speed"),
@@ -211,7 +211,7 @@ def test_networks_have_the_addresses_of_the_nodes_and_what_they_are_for():
     ],
     ids=["the only one", "the one of its name", "one of two", "no Hyper-V tests"],
 )
-def test_the_virtual_switch_of_a_host_adapter_is_named_where_it_is_certain(switches, expected):
+def test_draft_names_virtual_switch_only_when_unambiguous(switches, expected):
     tests = {
         ADAPTERS: by_node(
             adapter("vEthernet (Management)", "Hyper-V Virtual Ethernet Adapter"), ""
@@ -219,8 +219,8 @@ def test_the_virtual_switch_of_a_host_adapter_is_named_where_it_is_certain(switc
         NETWORKS: network("N", "Enabled", "10.0.0.0/24", (0, "vEthernet (Management)", "10.0.0.1")),
     }
     if switches:
-        heads = ("Node", "Virtual Ethernet Switches")
-        tests[draft_plan.SWITCHES] = table(heads, (NODES[0], switches))
+        headers = ("Node", "Virtual Ethernet Switches")
+        tests[draft_plan.SWITCHES] = table(headers, (NODES[0], switches))
 
     plan = draft(**tests)
 
@@ -228,7 +228,7 @@ def test_the_virtual_switch_of_a_host_adapter_is_named_where_it_is_certain(switc
     assert plan.nodes[0].nics == ()
 
 
-def test_a_team_of_windows_is_known_by_its_adapter():
+def test_draft_detects_lbfo_team_from_adapter_description():
     plan = draft(
         Validate_IP_Configuration=by_node(adapter("Team1 - VLAN 20", draft_plan.TEAM), ""),
         Validate_Cluster_Network_Configuration=network(
@@ -241,11 +241,11 @@ def test_a_team_of_windows_is_known_by_its_adapter():
     assert plan.nodes[0].interfaces[0].via == "Team1"
 
 
-def test_the_directory_says_where_the_cluster_is_made():
-    heads = ("Fqdn", "Domain", "Domain Role", "Site Name", "Organizational Unit")
+def test_draft_takes_domain_ou_and_sites_from_active_directory_test():
+    headers = ("Fqdn", "Domain", "Domain Role", "Site Name", "Organizational Unit")
     tests = {
         "Validate Active Directory Configuration": table(
-            heads,
+            headers,
             (NODES[0], "contoso.com", "Member Server", "Berlin", "OU=Clusters"),
             (NODES[1], "contoso.com", "Member Server", "Hamburg", "OU=Clusters"),
         )
@@ -259,22 +259,24 @@ def test_the_directory_says_where_the_cluster_is_made():
     assert [node.site for node in plan.nodes] == ["Berlin", "Hamburg"]
 
 
-def test_disks_that_several_nodes_see_are_volumes():
-    heads = ("Disk Number", "VPD Page 83h Identifier", "Bus Type", "Disk Characteristics")
+def test_draft_turns_only_shared_disks_into_volumes():
+    headers = ("Disk Number", "VPD Page 83h Identifier", "Bus Type", "Disk Characteristics")
     boot = ("0", "60A", "SAS", "Disk is a boot volume.")
     own, shared = ("1", "60B", "SAS", "Disk type is BASIC."), ("2", "60C", "Fibre", "")
 
-    plan = draft(List_Disks=by_node(table(heads, boot, own, shared), table(heads, boot, shared)))
+    plan = draft(
+        List_Disks=by_node(table(headers, boot, own, shared), table(headers, boot, shared))
+    )
 
     assert [volume.name for volume in plan.storage.volumes] == ["Disk 2"]
     assert plan.storage.type == "fibre_channel"
 
 
-def test_the_test_of_a_pool_lists_its_drives():
-    heads = ("Model", "Bus Type", "Media Type", "Disk Characteristics")
+def test_draft_takes_s2d_drives_from_pool_disk_list():
+    headers = ("Model", "Bus Type", "Media Type", "Disk Characteristics")
     boot, ssd = ("BOSS", "SATA", "SSD", "Disk is a boot volume."), ("PM1643", "SAS", "SSD", "")
 
-    tests = {draft_plan.POOL_DISKS: by_node(table(heads, boot, ssd, ssd), "")}
+    tests = {draft_plan.POOL_DISKS: by_node(table(headers, boot, ssd, ssd), "")}
     plan = draft(**tests)
 
     (drive,) = plan.nodes[0].drives
@@ -283,7 +285,7 @@ def test_the_test_of_a_pool_lists_its_drives():
     assert drive.size_gib is None
 
 
-def test_nodes_of_another_version_have_their_own():
+def test_draft_keeps_version_and_edition_of_each_node():
     systems = [(NODES[0], SYSTEM_2022), (NODES[1], "Windows Server 2012 R2 Standard")]
 
     plan = draft(Validate_Operating_System_Version=table(("Node", "Operating System"), *systems))
@@ -312,14 +314,14 @@ XML = (
     ],
     ids=["no nodes", "nodes without names", "xml", "cut", "no version", "adapters", "65 nodes"],
 )
-def test_what_cannot_start_a_plan_is_refused_with_the_cure(data, message):
+def test_unusable_report_is_refused_with_specific_message(data, message):
     with pytest.raises(sandbox.Refusal) as error:
         draft_plan.draft_as_json(data)
 
     assert str(error.value) == message
 
 
-def test_refusals_reach_the_user():
+def test_sandbox_refusal_is_raised_as_not_a_report_error():
     with pytest.raises(NotAReportError, match="does not name the tested nodes"):
         plan_from_validation_report(XML.encode())
 
@@ -328,7 +330,7 @@ def test_refusals_reach_the_user():
     "nonsense",
     ["", "\x01\u202e", "-1", "9" * 5000, "1.2.3.4.5", "'", "/", "٣", "<b></table><tr><th>", "Item"],
 )
-def test_nonsense_in_any_cell_leaves_a_valid_plan(nonsense):
+def test_garbage_in_report_cells_still_yields_valid_plan(nonsense):
     tests = {
         SYSTEM: by_node(items(Number_Of_Processors=nonsense, Domain=nonsense), nonsense),
         "List Memory Information": by_node(items(Total_Physical_Memory=f"{nonsense} GB"), ""),

@@ -22,7 +22,7 @@ def outcomes(plan, *tests):
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_an_empty_plan_never_passes_a_test(version):
+def test_forecast_for_empty_plan_predicts_no_pass_warning_or_failure(version):
     found = forecast(plan := a_plan(windows_server=version), check(plan))
 
     assert found.counts["pass"] == found.counts["warn"] == found.counts["fail"] == 0
@@ -30,7 +30,7 @@ def test_an_empty_plan_never_passes_a_test(version):
 
 
 @pytest.mark.parametrize("name", sorted(SOUND))
-def test_a_sound_design_has_no_complaint_but_the_harmless_one(name):
+def test_forecast_for_valid_design_has_no_unexpected_problems(name):
     found = forecast(SOUND[name], check(SOUND[name]))
 
     said = {(line.test.id, str(line.later or line.outcome)) for line in found.lines}
@@ -38,7 +38,7 @@ def test_a_sound_design_has_no_complaint_but_the_harmless_one(name):
     assert complaints <= {("STO-14", "warn"), ("HV-02", "undecided")}
 
 
-def test_faults_of_the_plan_are_the_reasons_of_a_failure():
+def test_forecast_failure_lists_responsible_findings():
     plan = example("broken-everything")
 
     found = lines(plan)["STO-07"]
@@ -47,7 +47,7 @@ def test_faults_of_the_plan_are_the_reasons_of_a_failure():
     assert [each.rule.id for each in found.findings] == ["host.automount-off"]
 
 
-def test_what_is_not_set_is_named():
+def test_undecided_forecast_names_missing_field():
     plan = replace(example("article-fc"), host=Host())
 
     found = lines(plan)["SYS-08"]
@@ -66,13 +66,13 @@ def test_what_is_not_set_is_named():
         (None, ("undecided",) * 4),
     ],
 )
-def test_storage_tests_run_where_there_is_something_to_test(kind, expected):
+def test_storage_test_forecast_depends_on_storage_type(kind, expected):
     plan = a_plan(a_node("HV01"), a_node("HV02"), storage=Storage(type=kind))
 
     assert outcomes(plan, "STO-05", "STO-14", "STO-04", "S2D-10") == expected
 
 
-def test_shared_disks_beside_a_pool_are_tested_too():
+def test_s2d_plan_with_array_also_gets_shared_disk_tests():
     storage = Storage(type="storage_spaces_direct", arrays=(an_array(type="fibre_channel"),))
     plan = a_plan(a_node("HV01"), a_node("HV02"), storage=storage)
 
@@ -82,13 +82,13 @@ def test_shared_disks_beside_a_pool_are_tested_too():
 @pytest.mark.parametrize(
     ("mode", "expected"), [("workgroup", "not_run"), ("domain", "undecided"), (None, "undecided")]
 )
-def test_directory_test_is_left_out_in_a_workgroup(mode, expected):
+def test_active_directory_test_is_not_run_in_workgroup(mode, expected):
     plan = a_plan(a_node(), directory=Directory(mode=mode))
 
     assert outcomes(plan, "SYS-01") == (expected,)
 
 
-def test_cluster_tests_tell_what_they_say_later():
+def test_cluster_configuration_test_gets_post_build_forecast():
     plan = example("article-fc")
     alone = replace(
         plan,
@@ -102,7 +102,7 @@ def test_cluster_tests_tell_what_they_say_later():
     assert [each.rule.id for each in bad.findings] == ["quorum.two-nodes-alone"]
 
 
-def test_virtual_sans_are_asked_for_where_vms_use_them():
+def test_virtual_fibre_channel_forecast_needs_virtual_san_on_every_node():
     plan = example("fc-8node-2025")
     using = replace(plan, vms=(replace(plan.vms[0], virtual_fibre_channel=True),))
     with_sans = replace(
@@ -122,7 +122,7 @@ def test_virtual_sans_are_asked_for_where_vms_use_them():
     assert outcomes(one_without, "HV-02") == ("fail",)
 
 
-def test_versions_that_differ_fail_unless_the_cluster_is_being_upgraded():
+def test_mixed_os_versions_fail_unless_cluster_is_being_upgraded():
     plan = example("iscsi-6node-2022")
     old = replace(plan.nodes[0], windows_server="2019")
     mixed = replace(plan, nodes=(old, *plan.nodes[1:]))
@@ -141,7 +141,7 @@ def test_hyper_v_tests_are_absent_before_2012():
     assert new.absent == ("Storage Spaces Direct",)
 
 
-def test_json_holds_every_line_and_its_reason():
+def test_forecast_json_contains_every_test_with_reason():
     plan = example("s2d-4node-2022")
     found = forecast(plan, check(plan))
 
@@ -189,7 +189,7 @@ def without(plan, place):
         ("SYS-12", "iscsi-6node-2022", "host/system_drive"),
     ],
 )
-def test_what_is_not_set_never_passes(test, example_name, place):
+def test_unsetting_field_turns_forecast_from_pass_to_undecided(test, example_name, place):
     plan = example(example_name)
 
     assert outcomes(plan, test) == ("pass",)

@@ -34,12 +34,12 @@ def result(report, name):
     return next(each for each in report.results if each.name == name)
 
 
-def with_outcome(name, words, picture, text=TEXT):
+def with_outcome(name, outcome_text, picture, text=TEXT):
     """Return the sample report with the outcome text and icon of one test replaced."""
     row = re.escape(f"{name}</a></id></td>") + r".*?</description>"
     cells = (
         f"{name}</a></id></td><td><result>{picture}</result></td>"
-        f"<td><description>{words}</description>"
+        f"<td><description>{outcome_text}</description>"
     )
     changed, times = re.subn(row, lambda _: cells, text, flags=re.DOTALL)
     assert times == 1
@@ -55,16 +55,16 @@ def with_lines(name, lines):
 
 def archive(content, declared='text/html; charset="utf-8"'):
     """Wrap the content in MHTML, as browsers and Windows Server 2008 R2 and 2012 save it."""
-    head = (
+    headers = (
         "From: <Saved by Windows Internet Explorer 8>\r\nMIME-Version: 1.0\r\n"
         'Content-Type: multipart/related;\r\n\ttype="text/html";\r\n\tboundary="----=_Next"\r\n\r\n'
         f"------=_Next\r\nContent-Type: {declared}\r\n"
         "Content-Transfer-Encoding: quoted-printable\r\n\r\n"
     )
-    return head.encode() + quopri.encodestring(content) + b"\r\n------=_Next--\r\n"
+    return headers.encode() + quopri.encodestring(content) + b"\r\n------=_Next--\r\n"
 
 
-def test_the_report_of_windows_server_2016_is_read():
+def test_windows_server_2016_report_yields_nodes_times_and_results():
     report = report_from_file(DATA)
 
     assert report.machines[0] == ReportedNode(
@@ -88,7 +88,7 @@ def test_the_report_of_windows_server_2016_is_read():
     ]
 
 
-def test_a_test_keeps_what_it_wrote_but_not_when():
+def test_parsed_result_keeps_messages_and_drops_timestamps():
     report = read(DATA)
 
     assert result(report, "Validate Disk Arbitration").messages == (
@@ -104,7 +104,7 @@ def test_a_test_keeps_what_it_wrote_but_not_when():
 
 
 @pytest.mark.parametrize(
-    ("words", "picture", "expected"),
+    ("outcome_text", "picture", "expected"),
     [
         ("Warning", "WarningImg", ReportedOutcome.WARNING),
         ("Failed", "FailImg", ReportedOutcome.FAILED),
@@ -115,21 +115,21 @@ def test_a_test_keeps_what_it_wrote_but_not_when():
         ("", "", ReportedOutcome.OTHER),
     ],
 )
-def test_outcomes_are_read_and_unknown_words_kept(words, picture, expected):
+def test_outcome_is_parsed_and_original_text_is_preserved(outcome_text, picture, expected):
     name = "Validate Disk Failover"
 
-    found = result(read(with_outcome(name, words, f'<IMG name="{picture}">')), name)
+    found = result(read(with_outcome(name, outcome_text, f'<IMG name="{picture}">')), name)
 
-    assert (found.outcome, found.words) == (expected, words)
+    assert (found.outcome, found.words) == (expected, outcome_text)
 
 
-def test_a_test_that_nobody_knows_is_kept():
+def test_unknown_validation_test_is_kept_in_parsed_report():
     text = TEXT.replace("Validate Disk Failover", "Validate Quantum Disks")
 
     assert result(read(text), "Validate Quantum Disks").category == "Storage"
 
 
-def test_marked_lines_go_before_any_number_of_plain_ones():
+def test_info_and_warning_messages_are_capped_separately():
     lines = '<div class="info">Well.</div>' * 30 + '<div class="warn">Slow.</div>' * 101
     name = "Validate Network Communication"
 
@@ -143,7 +143,7 @@ def test_marked_lines_go_before_any_number_of_plain_ones():
     assert found.left_out == 2 + 30 - MAX_INFO + 1
 
 
-def test_text_within_a_line_is_joined_and_nothing_is_run():
+def test_nested_html_in_message_is_flattened_to_plain_text():
     lines = (
         '<div class="error">Node <b>HV01</b> has<div>two &lt;script&gt; faults\0.</div></div><p>No'
     )
@@ -176,7 +176,7 @@ def test_text_within_a_line_is_joined_and_nothing_is_run():
         *("full links", "archive", "archive of a browser", "archive in utf-16"),
     ],
 )
-def test_a_file_saved_again_reads_the_same(data):
+def test_resaved_report_gives_same_result_as_original(data):
     assert read(data) == read(DATA)
 
 
@@ -193,7 +193,7 @@ def test_a_file_saved_again_reads_the_same(data):
         ("undefined", "utf-8", "Köln"),
     ],
 )
-def test_code_pages_are_read_as_declared_and_never_guessed(declared, encoding, expected):
+def test_report_is_decoded_with_declared_charset_or_utf_8(declared, encoding, expected):
     text = with_lines("Validate Network Communication", '<div class="warn">Köln</div>')
     text = text.replace("charset=utf-8", f"charset={declared}")
 
@@ -202,7 +202,7 @@ def test_code_pages_are_read_as_declared_and_never_guessed(declared, encoding, e
     assert found.messages[-1].text == expected
 
 
-def test_half_characters_do_not_get_through():
+def test_lone_surrogate_in_report_is_replaced():
     line = '<div class="warn">A\\ud800B</div>'
     text = with_lines("Validate Network Communication", line)
 
@@ -227,7 +227,7 @@ STORAGE = "<Channel><Type>Summary</Type><id>53</id><ChannelName><![CDATA[Storage
 DISKS = channel(SummaryChannel="53", Title="Validate Disk Failover", Result="Warning")
 
 
-def test_the_xml_beside_the_page_is_read():
+def test_xml_report_is_parsed_into_results_and_messages():
     message = '<Message Level="Warn"><![CDATA[The disk is slow.]]></Message>'
 
     report = read(xml(f"{STORAGE}</Channel>", f"{DISKS}{message}</Channel>"))
@@ -272,7 +272,7 @@ BOMB = '<!DOCTYPE r [<!ENTITY a "aaaa"><!ENTITY b "&a;&a;">]>'
         *("half an xml", "xml without tests", "another xml", "entities", "deep xml", "deep page"),
     ],
 )
-def test_what_is_no_report_is_refused_with_the_cure(data, message):
+def test_invalid_report_file_is_refused_with_specific_message(data, message):
     with pytest.raises(sandbox.Refusal) as error:
         read(data)
 
@@ -280,7 +280,7 @@ def test_what_is_no_report_is_refused_with_the_cure(data, message):
 
 
 @pytest.mark.slow
-def test_an_archive_in_an_archive_in_an_archive_is_refused():
+def test_deeply_nested_mime_archive_is_refused():
     parts = "".join(
         f"Content-Type: multipart/mixed; boundary=b{n}\r\n\r\n--b{n}\r\n" for n in range(1500)
     )
@@ -289,14 +289,14 @@ def test_an_archive_in_an_archive_in_an_archive_is_refused():
         read(f"MIME-Version: 1.0\r\n{parts}")
 
 
-def test_more_tests_than_there_can_be_are_refused():
+def test_report_with_too_many_tests_is_refused():
     row = re.search(r"<tr>(?:(?!<tr>).)*Validate Disk Failover.*?</tr>", TEXT, re.DOTALL)[0]
 
     with pytest.raises(sandbox.Refusal, match="too many tests"):
         read(TEXT.replace(row, row * 1000))
 
 
-def test_more_text_than_can_be_kept_is_refused(monkeypatch):
+def test_report_exceeding_stored_size_limit_is_refused(monkeypatch):
     size = len(reader.report_as_json(DATA))
 
     monkeypatch.setattr(reader, "MAX_KEPT", size)
@@ -318,20 +318,20 @@ def test_more_text_than_can_be_kept_is_refused(monkeypatch):
     ],
     ids=["empty", "blank", "zeros", "too large", "said by the child"],
 )
-def test_the_user_is_told_in_one_sentence(data, message):
+def test_empty_oversized_or_pdf_file_raises_not_a_report_error(data, message):
     with pytest.raises(NotAReportError) as error:
         report_from_file(data)
 
     assert str(error.value) == message
 
 
-def test_a_file_that_takes_too_long_is_given_up():
+def test_report_parsing_is_stopped_at_time_limit():
     with pytest.raises(NotAReportError, match=r"could not be read\. It was stopped after 0\.01 s"):
         report_from_file(DATA, limits=sandbox.Limits(seconds=0.01))
 
 
 @pytest.mark.slow
-def test_what_the_child_answers_is_small():
+def test_parsed_sample_report_json_stays_under_50_kb():
     answer = reader.report_as_json(DATA)
 
     assert len(answer) < 50_000

@@ -26,13 +26,13 @@ CODE = "6fc2f18c-d33f-4163-a2bf-c0fa37dc7951"
         ("/account/comment-letters/", "/account/notifications/"),
     ],
 )
-def test_old_addresses_lead_to_the_new_ones(client, old, new):
+def test_old_url_redirects_to_new_url_with_308(client, old, new):
     answer = client.get(old)
 
     assert (answer.status_code, answer["Location"]) == (308, new)
 
 
-def test_an_open_form_is_sent_on_as_it_is(sign_in, alice):
+def test_post_to_old_url_is_redirected_with_its_form_data(sign_in, alice):
     answer = sign_in(alice).post("/account/comment-letters/", {"choice": "never"}, follow=True)
 
     alice.refresh_from_db()

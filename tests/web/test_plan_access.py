@@ -9,7 +9,7 @@ from planner.web.plan_access import plan_page
 from tests.support.builders import a_plan
 
 
-def test_a_file_of_another_team_does_not_leave_whatever_the_view_says(rf, team, mallory):
+def test_plan_page_decorator_blocks_download_of_other_teams_file(rf, team, mallory):
     request = rf.get("/")
     request.user = mallory
     view = plan_page(
@@ -31,7 +31,9 @@ def test_a_file_of_another_team_does_not_leave_whatever_the_view_says(rf, team, 
     ],
     ids=["still a guest", "guest of a former client", "removed", "suspended"],
 )
-def test_who_lost_access_is_not_named_as_viewing(team, alice, mallory, sign_in, lose_access, sees):
+def test_user_who_lost_access_is_not_listed_as_viewing(
+    team, alice, mallory, sign_in, lose_access, sees
+):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     Guest.objects.create(plan=row, user=mallory, role="viewer")
     page = f"/plans/{row.code}/"

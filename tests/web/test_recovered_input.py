@@ -33,7 +33,7 @@ def removed_meanwhile(row, by):
     return save_plan(row=row, plan=replace(plan, switches=plan.switches[1:]), version=1, by=by)
 
 
-def test_item_that_is_gone_comes_back_with_the_words_if_chosen(row, alice, bob, sign_in):
+def test_concurrently_removed_item_can_be_restored_with_users_edits(row, alice, bob, sign_in):
     removed_meanwhile(row, bob)
     sent = {"version": "1", "was": "SW1", "item-name": "SW1", "item-kind": "ethernet"}
     sent["item-model"] = "Typed just now"
@@ -52,7 +52,7 @@ def test_item_that_is_gone_comes_back_with_the_words_if_chosen(row, alice, bob, 
     assert [each.model for each in snapshot(row).switches] == ["Typed just now", None]
 
 
-def test_item_that_is_gone_can_be_added_again(row, alice, bob, sign_in):
+def test_concurrently_removed_item_can_be_added_again(row, alice, bob, sign_in):
     version = removed_meanwhile(row, bob).version
     new = reverse("plan-item-new", args=[row.code, "networks", "switches"])
 
@@ -61,7 +61,7 @@ def test_item_that_is_gone_can_be_added_again(row, alice, bob, sign_in):
     assert [each.name for each in snapshot(row).switches] == ["SW2", "SW1"]
 
 
-def test_kept_words_are_there_again_after_a_reload(row, alice, client, sign_in):
+def test_input_recovered_after_sign_in_survives_page_reload(row, alice, client, sign_in):
     away = client.post(switch_page(row, 1), {"version": "1", "was": "SW1", "item-model": "Kept"})
     restore = away["Location"].partition("restore%3D")[2]
     client = sign_in(alice)
@@ -73,7 +73,7 @@ def test_kept_words_are_there_again_after_a_reload(row, alice, client, sign_in):
     assert 'value="Kept"' in second.content.decode()
 
 
-def test_item_with_a_line_break_in_its_name_can_be_removed(alice, team, sign_in):
+def test_item_with_line_break_in_name_can_be_removed(alice, team, sign_in):
     plan = a_plan(vms=(a_vm("two\nlines"),))
     row = create_plan(team=team, plan=plan, by=alice)
     address = reverse("plan-item-remove", args=[row.code, "requirements", "vms", 1])
@@ -83,7 +83,7 @@ def test_item_with_a_line_break_in_its_name_can_be_removed(alice, team, sign_in)
     assert snapshot(models.Plan.objects.get()).vms == ()
 
 
-def test_not_set_question_cannot_be_accepted(alice, team, sign_in):
+def test_open_question_cannot_be_accepted_as_finding(alice, team, sign_in):
     plan = example("half-done-2019")
     row = create_plan(team=team, plan=plan, by=alice)
     report = check(plan)
@@ -107,7 +107,7 @@ def after_sign_in(client, answer):
     ("page", "field"),
     [("plan-comments", "text"), ("plan-findings-accept", "reason"), ("plan-questions-send", "own")],
 )
-def test_words_sent_after_the_session_ended_are_there_to_be_copied(
+def test_text_posted_after_session_expiry_is_shown_for_copying(
     row, alice, client, sign_in, page, field
 ):
     text = 'Rack 4 has "one" feed.\r\n<b>Ask Bob.</b>'
@@ -128,7 +128,9 @@ def test_words_sent_after_the_session_ended_are_there_to_be_copied(
 
 
 @pytest.mark.parametrize("page", ["plan-comments", "team"])
-def test_who_signs_in_next_does_not_read_them(row, team, mallory, client, sign_in, page):
+def test_recovered_input_is_hidden_from_user_of_other_team(
+    row, team, mallory, client, sign_in, page
+):
     address = reverse(page, args=[team.pk if page == "team" else row.code])
     away = client.post(address, {"text": "For us alone"})
 
@@ -138,7 +140,7 @@ def test_who_signs_in_next_does_not_read_them(row, team, mallory, client, sign_i
     assert "For us alone" not in answer.text
 
 
-def test_a_comment_beside_a_form_comes_back_when_the_session_has_ended(row, client):
+def test_htmx_comment_posted_while_signed_out_is_redisplayed(row, client):
     answer = client.post(
         reverse("plan-comments", args=[row.code]),
         {"text": "Ask <Bob>"},
@@ -160,9 +162,7 @@ def test_a_comment_beside_a_form_comes_back_when_the_session_has_ended(row, clie
         ),
     ],
 )
-def test_words_of_a_team_fill_the_form_again_and_are_not_saved_yet(
-    team, alice, client, sign_in, page, sent
-):
+def test_recovered_team_form_is_prefilled_but_not_saved(team, alice, client, sign_in, page, sent):
     address = reverse(page, args=[team.pk])
     away = client.post(address, {**sent, "seen": "then"})
 
@@ -175,11 +175,11 @@ def test_words_of_a_team_fill_the_form_again_and_are_not_saved_yet(
     assert (team.name != "Harbour", team.policy) == (True, None)
 
 
-def test_nothing_waits_to_be_sent_without_its_key(alice, sign_in):
+def test_unsent_input_page_without_key_redirects_to_plan_list(alice, sign_in):
     assert sign_in(alice).get(reverse("unsent"))["Location"] == reverse("plans")
 
 
-def test_a_faulty_date_keeps_all_findings_that_were_ticked(alice, team, sign_in):
+def test_invalid_acceptance_date_keeps_selected_findings(alice, team, sign_in):
     row = create_plan(team=team, plan=plan_json.loads(LAB.read_bytes()), by=alice)
     sent = {"rule": "host.antivirus", "subject": ["a", "b"], "reason": "Lab", "by": "Alice"}
 

@@ -2,7 +2,7 @@ from planner.analysis.capacity.array_space import array_spaces
 from tests.support.builders import a_plan, a_volume, an_array, storage
 
 
-def test_volumes_copies_and_snapshots_take_the_space_of_an_array():
+def test_array_space_counts_volumes_replicas_and_snapshots():
     arrays = (an_array("A", usable_gib=1000), an_array("B", usable_gib=500, replicates_to="A"))
     volumes = (
         a_volume("V1", array="A", size_gib=400, snapshot_reserve_percent=25),
@@ -15,7 +15,7 @@ def test_volumes_copies_and_snapshots_take_the_space_of_an_array():
     assert (first.spare_gib, second.spare_gib) == (200, 200)
 
 
-def test_a_reserve_that_is_not_set_leaves_the_sum_open():
+def test_array_free_space_is_unknown_without_snapshot_reserve():
     volumes = (a_volume("V1", size_gib=400),)
     arrays = (an_array("A", usable_gib=1000),)
 

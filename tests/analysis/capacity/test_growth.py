@@ -20,7 +20,7 @@ def cluster(percent, memory_gib=32, disk_gib=100, **policy):
     return storage(plan, volumes=(a_volume(size_gib=1000),))
 
 
-def test_what_grows_meets_its_room_after_as_many_years_as_the_formula_says():
+def test_runway_computes_years_until_each_resource_runs_out():
     found = runway(cluster(100))
 
     assert [(end.resource, end.name) for end in found.ends] == [
@@ -33,12 +33,12 @@ def test_what_grows_meets_its_room_after_as_many_years_as_the_formula_says():
     assert found.undecided == ()
 
 
-def test_what_is_short_today_ends_at_once_and_what_does_not_grow_never():
+def test_runway_flags_current_shortfall_and_never_ends_without_growth():
     assert runway(cluster(10, memory_gib=65)).ends[0].is_short
     assert {end.years for end in runway(cluster(0)).ends} == {None}
 
 
-def test_growth_and_limits_that_are_not_set_are_asked_for():
+def test_runway_reports_missing_growth_rate_and_vcpu_limit():
     no_growth = runway(cluster(None))
     no_limit = runway(cluster(10, vcpus_per_core_limit=None))
 
@@ -48,7 +48,7 @@ def test_growth_and_limits_that_are_not_set_are_asked_for():
 
 
 @pytest.mark.parametrize("percent", [1e-320, 1e300])
-def test_mistyped_growth_is_no_error(percent):
+def test_runway_handles_extreme_growth_rates(percent):
     ends = runway(cluster(percent)).ends
 
     assert all(end.after(5) >= end.today for end in ends)

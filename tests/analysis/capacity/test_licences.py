@@ -33,7 +33,7 @@ def cluster(version, windows, *, sockets=2, cores=10, roles=(), guest="Windows S
         ("2008r2", 1, 3 * 2, 3 * 2),  # Enterprise allows 4; Datacenter goes by processor
     ],
 )
-def test_licences_follow_version_and_failures(version, failures, smaller, datacenter):
+def test_license_count_depends_on_version_and_node_failures(version, failures, smaller, datacenter):
     found = licences(cluster(version, 12), failures)
 
     assert (found.smaller, found.datacenter) == (smaller, datacenter)
@@ -43,19 +43,19 @@ def test_licences_follow_version_and_failures(version, failures, smaller, datace
     ("sockets", "cores", "licensed"),
     [(1, 4, 16), (2, 4, 16), (2, 8, 16), (4, 6, 32), (2, 9, 18), (3, 9, 28)],
 )
-def test_cores_have_a_minimum_and_come_in_pairs(sockets, cores, licensed):
+def test_core_licenses_meet_minimum_and_round_up_to_pairs(sockets, cores, licensed):
     node = licences(cluster("2022", 1, sockets=sockets, cores=cores), 0).nodes[0]
 
     assert (node.in_a_set, node.datacenter) == (licensed, licensed)
 
 
-def test_other_roles_of_the_host_take_a_right_and_a_host_without_guests_needs_one_set():
+def test_extra_host_role_increases_license_sets_needed():
     assert licences(cluster("2019", 6, roles=("File server",)), 0).nodes[0].sets == 2
     assert licences(cluster("2019", 6), 0).nodes[0].sets == 1
     assert licences(cluster("2019", 6, guest="Debian"), 0).nodes[0].sets == 1
 
 
-def test_guests_and_processors_that_are_not_set_are_named():
+def test_license_count_reports_missing_guest_os_and_cores():
     unknown = licences(cluster("2019", 5, guest=None, cores=None), 1)
 
     assert (unknown.smaller, unknown.datacenter, unknown.unknown) == (None, None, 5)
@@ -75,24 +75,28 @@ def windows_after(plan, down):
     return Counter(host for name, host in placed.hosts.items() if name.split("-")[0] in windows)
 
 
-def test_nodes_are_licensed_for_many_small_vms_beside_few_large_ones():
+def test_licenses_cover_node_that_hosts_all_small_vms():
     """The large VMs fill three nodes, so the small VMs run on the fourth."""
     large = a_vm("DB", count=3, memory_gib=96, vcpus=4, guest_os="Windows Server 2022")
     small = a_vm("WEB", count=24, memory_gib=4, vcpus=1, guest_os="Windows Server 2022")
-    nodes = [a_node(f"HV{at}", memory_gib=160, sockets=2, cores_per_socket=8) for at in range(4)]
+    nodes = [
+        a_node(f"HV{index}", memory_gib=160, sockets=2, cores_per_socket=8) for index in range(4)
+    ]
     plan = a_plan(*nodes, vms=(large, small), capacity=CapacityPolicy())
 
-    most = max(windows_after(plan, ()).values())
+    max_guests = max(windows_after(plan, ()).values())
 
-    assert most > 27 / 3
-    assert all(node.guests >= most for node in licences(plan, 1).nodes)
+    assert max_guests > 27 / 3
+    assert all(node.guests >= max_guests for node in licences(plan, 1).nodes)
 
 
 @settings(max_examples=60)
 @given(seed=st.integers(0, 10_000), failures=st.integers(0, 2), linux=st.integers(0, 3))
-def test_nodes_are_licensed_for_what_the_placement_gives_them(seed, failures, linux):
+def test_licenses_cover_vm_placement_after_every_tolerated_failure(seed, failures, linux):
     case = a_case(seed)
-    guests = ["Debian" if at % 4 < linux else "Windows Server 2022" for at in range(len(case.vms))]
+    guests = [
+        "Debian" if index % 4 < linux else "Windows Server 2022" for index in range(len(case.vms))
+    ]
     vms = tuple(replace(vm, guest_os=guest) for vm, guest in zip(case.vms, guests, strict=True))
     nodes = tuple(replace(node, memory_gib=1.5 * node.memory_gib) for node in case.nodes)
     policy = replace(case.capacity, node_failures_to_tolerate=failures, vcpus_per_core_limit=None)
@@ -109,7 +113,7 @@ def test_nodes_are_licensed_for_what_the_placement_gives_them(seed, failures, li
         assert all(licensed[name] >= number for name, number in running.items())
 
 
-def test_growth_adds_whole_vms():
+def test_growth_adds_only_whole_vms_to_license_count():
     """20% growth adds 2 VMs to 12, and a node with 6 may get both. It adds none to 2 VMs."""
 
     def guests(vms):
@@ -132,7 +136,7 @@ def test_growth_adds_whole_vms():
         ("Ubuntu Linux (64-bit)", False),
     ],
 )
-def test_desktops_need_no_licence_of_windows_server(guest, needs):
+def test_only_windows_server_guests_need_licenses(guest, needs):
     assert needs_rights(guest) is needs
     plan = cluster("2022", 40, guest=guest)
     assert most_by_node(plan)["a"] == (20 if needs else 0)

@@ -23,13 +23,13 @@ def csv_cache(mib):
     [(39, 4), (40, 4), (41, 4.1), (256, 25.6)],
     ids=["below", "where both are alike", "above", "large"],
 )
-def test_the_own_rule_for_the_host_is_four_gib_or_ten_percent(memory_gib, host_gib):
+def test_default_host_reserve_is_larger_of_4_gib_and_10_percent(memory_gib, host_gib):
     plan = a_plan(a_node(memory_gib=memory_gib), windows_server="2016")
 
     assert node_memory(plan, plan.nodes[0]).host_gib == host_gib
 
 
-def test_the_plan_replaces_the_own_rule_for_the_host():
+def test_planned_host_reserve_overrides_default():
     plan = a_plan(a_node(memory_gib=256), windows_server="2016", capacity=policy())
 
     assert node_memory(plan, plan.nodes[0]).usable_gib == 248
@@ -46,7 +46,7 @@ def test_the_plan_replaces_the_own_rule_for_the_host():
         ("2019", 2048, 2),
     ],
 )
-def test_the_csv_cache_counts_by_version(version, mib, cache_gib):
+def test_csv_cache_memory_depends_on_windows_version(version, mib, cache_gib):
     plan = a_plan(
         a_node(memory_gib=64), windows_server=version, cluster=csv_cache(mib), capacity=policy()
     )
@@ -56,7 +56,7 @@ def test_the_csv_cache_counts_by_version(version, mib, cache_gib):
     assert (found.csv_cache_gib, found.usable_gib) == (cache_gib, 56 - cache_gib)
 
 
-def test_the_cache_drives_of_storage_spaces_direct_count_as_in_microsofts_example():
+def test_s2d_cache_drive_memory_matches_microsoft_example():
     """Per Microsoft's hardware requirements, two 1.6 TB cache drives use 12.8 GiB of memory."""
     node = a_node(
         memory_gib=64,
@@ -81,7 +81,7 @@ def test_usable_memory_never_falls_below_zero():
     assert node_memory(plan, plan.nodes[0]).usable_gib == 0
 
 
-def test_the_largest_nodes_are_lost_and_all_growth_is_needed():
+def test_memory_calculation_drops_largest_node_and_adds_growth():
     plan = a_plan(
         a_node("HV01", memory_gib=64),
         a_node("HV02", memory_gib=128),
@@ -114,7 +114,7 @@ def test_the_largest_nodes_are_lost_and_all_growth_is_needed():
     [(56, 0, "Free"), (56.5, -0.5, "Shortfall")],
     ids=["just fits", "does not fit"],
 )
-def test_spare_memory_on_both_sides_of_the_limit(memory_gib, spare, last):
+def test_memory_balance_is_labeled_free_or_shortfall(memory_gib, spare, last):
     nodes = (a_node("HV01", memory_gib=64), a_node("HV02", memory_gib=64))
     plan = a_plan(
         *nodes, windows_server="2016", capacity=policy(), vms=(a_vm(memory_gib=memory_gib),)
@@ -125,7 +125,7 @@ def test_spare_memory_on_both_sides_of_the_limit(memory_gib, spare, last):
     assert (found.spare_gib, found.lines[-1].label) == (spare, last)
 
 
-def test_more_failures_than_nodes_leave_nothing():
+def test_more_failures_than_nodes_leave_no_memory():
     plan = a_plan(
         a_node(memory_gib=64),
         capacity=policy(node_failures_to_tolerate=3),
@@ -137,7 +137,7 @@ def test_more_failures_than_nodes_leave_nothing():
     assert (found.lost_nodes, found.supply_left_gib, found.spare_gib) == (("HV01",), 0, -1)
 
 
-def test_a_vm_that_is_not_highly_available_need_not_restart():
+def test_non_ha_vm_is_excluded_from_failover_memory():
     plan = a_plan(
         a_node(memory_gib=64),
         vms=(a_vm("A", memory_gib=4), a_vm("B", memory_gib=None, highly_available=False)),
@@ -148,7 +148,7 @@ def test_a_vm_that_is_not_highly_available_need_not_restart():
     assert (found.vm_count, found.vms_gib, found.undecided) == (1, 4, ())
 
 
-def test_everything_that_is_missing_is_named():
+def test_memory_calculation_reports_every_missing_value():
     plan = a_plan(
         a_node(
             "HV01",
@@ -176,11 +176,11 @@ def test_everything_that_is_missing_is_named():
     assert found.lines[1].label == "HV02: memory not set"
 
 
-def test_an_empty_plan_misses_nodes_and_vms():
+def test_empty_plan_reports_missing_nodes_and_vms():
     assert memory_after_failures(a_plan()).undecided == (("", "nodes"), ("", "vms"))
 
 
-def test_local_drives_without_a_storage_type_leave_the_sum_open():
+def test_local_drives_without_storage_type_report_missing_type():
     plan = a_plan(a_node(memory_gib=64, drives=(Drive(name="D"),)), vms=(a_vm(memory_gib=4),))
 
     assert memory_after_failures(plan).undecided == (("storage", "type"),)
@@ -195,7 +195,7 @@ def test_local_drives_without_a_storage_type_leave_the_sum_open():
         ("fc-8node-2025", 3340.8, 3664),
     ],
 )
-def test_the_examples_can_be_redone_manually(example, needed, left):
+def test_example_plans_match_expected_memory_demand_and_supply(example, needed, left):
     plan = plan_json.loads((EXAMPLES / f"{example}.json").read_bytes())
 
     found = memory_after_failures(plan)
@@ -212,7 +212,7 @@ def test_the_examples_can_be_redone_manually(example, needed, left):
         (("hdd", "ssd", "nvme"), ("nvme",)),
     ],
 )
-def test_the_fastest_media_becomes_the_cache_where_media_differ(medias, cache):
+def test_fastest_media_becomes_cache_when_media_types_differ(medias, cache):
     node = a_node(drives=tuple(Drive(name=media, media=media) for media in medias))
 
     roles = drive_roles(node)
@@ -221,7 +221,7 @@ def test_the_fastest_media_becomes_the_cache_where_media_differ(medias, cache):
     assert {drive.name for drive in roles.capacity} == set(medias) - set(cache)
 
 
-def test_roles_of_the_plan_win_over_the_choice_by_media():
+def test_planned_drive_roles_override_choice_by_media():
     drives = (Drive(name="A", media="nvme"), Drive(name="B", media="ssd", role="cache"))
 
     roles = drive_roles(a_node(drives=drives))
@@ -236,5 +236,5 @@ def test_roles_of_the_plan_win_over_the_choice_by_media():
     ("value", "text"),
     [(0, "0"), (4, "4"), (25.6, "25.6"), (1228.84, "1,228.8"), (0.02, "0.02"), (-3.0, "-3")],
 )
-def test_figures_are_short(value, text):
+def test_rounded_formats_numbers_without_needless_decimals(value, text):
     assert rounded(value) == text

@@ -7,13 +7,14 @@ from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_volume, st
 
 def cluster(*vms, nodes=3, **policy):
     hosts = (
-        a_node(f"HV0{at + 1}", memory_gib=72, sockets=2, cores_per_socket=8) for at in range(nodes)
+        a_node(f"HV0{index + 1}", memory_gib=72, sockets=2, cores_per_socket=8)
+        for index in range(nodes)
     )
     policy = {"host_reserve_gib": 8, "vcpus_per_core_limit": 4, **policy}
     return a_plan(*hosts, windows_server="2016", vms=vms, capacity=CapacityPolicy(**policy))
 
 
-def test_states_go_from_all_nodes_up_to_two_down():
+def test_capacity_is_computed_for_zero_to_two_nodes_down():
     plan = cluster(a_vm(count=10, memory_gib=8, vcpus=4), growth_percent=25)
 
     found = capacity_by_nodes_down(plan)
@@ -26,7 +27,7 @@ def test_states_go_from_all_nodes_up_to_two_down():
     assert [each.limiting for each in found] == ["memory"] * 3
 
 
-def test_states_leave_one_node_at_least_and_show_what_the_plan_tolerates():
+def test_scenarios_keep_one_node_up_and_include_tolerated_failures():
     assert [each.down for each in capacity_by_nodes_down(cluster(nodes=2))] == [0, 1]
     assert [
         each.down for each in capacity_by_nodes_down(cluster(nodes=6, node_failures_to_tolerate=4))
@@ -38,7 +39,7 @@ def test_states_leave_one_node_at_least_and_show_what_the_plan_tolerates():
     ]
 
 
-def test_what_is_short_is_limiting_whatever_is_still_open():
+def test_memory_shortfall_is_limiting_even_without_vcpu_limit():
     no_limit = {"vcpus_per_core_limit": None}
     small, large = a_vm(memory_gib=8, vcpus=4), a_vm(memory_gib=200, vcpus=4)
 
@@ -49,14 +50,14 @@ def test_what_is_short_is_limiting_whatever_is_still_open():
     assert open_one.processors.undecided == (("capacity", "vcpus_per_core_limit"),)
 
 
-def test_vcpus_that_are_not_set_are_no_zero():
+def test_missing_vcpu_count_is_unknown_instead_of_zero():
     found = capacity_by_nodes_down(cluster(a_vm(memory_gib=8)))[1].processors
 
     assert (found.vcpus, found.needed, found.per_core) == (None, None, None)
     assert found.undecided == (("vms/VM01", "vcpus"),)
 
 
-def test_space_of_a_volume_is_a_sum():
+def test_volume_space_sums_disks_growth_and_free_reserve():
     disks = (a_vm_disk(size_gib=50, volume="csv01"), a_vm_disk("Disk 2", volume="csv01"))
     plan = cluster(a_vm(count=2, disks=disks), growth_percent=10, volume_free_percent=20)
     witness = a_volume("Witness", size_gib=1, purpose="witness")
@@ -68,7 +69,7 @@ def test_space_of_a_volume_is_a_sum():
     assert space.undecided == (("vms/VM01/disks/Disk 2", "size_gib"),)
 
 
-def test_vcpus_memory_and_disks_may_grow_differently():
+def test_vcpus_memory_and_disks_use_separate_growth_rates():
     """The specific growth rates override the general rate of 20%.
 
     40 vCPUs grow by 50%, 80 GiB of memory by 25%, and 500 GiB of disks by 10%.

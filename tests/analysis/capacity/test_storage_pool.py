@@ -25,13 +25,13 @@ def a_pool(*servers, **volumes):
     """
     nodes = (
         a_node(
-            f"HV{at}",
+            f"HV{index}",
             drives=tuple(
                 Drive(name=f"{media} {size}", media=media, count=count, size_gib=size)
                 for media, count, size in drives
             ),
         )
-        for at, drives in enumerate(servers)
+        for index, drives in enumerate(servers)
     )
     planned = (
         a_volume(name, size_gib=size, resiliency=resiliency)
@@ -73,7 +73,7 @@ def test_dual_parity_is_more_efficient_on_more_servers(all_flash, table):
         (12, {10: 40.0, 20: 37.5, 30: 35.3}),
     ],
 )
-def test_nested_parity_depends_on_drives_and_mirror(drives, by_mirror):
+def test_nested_parity_efficiency_depends_on_drives_and_mirror_share(drives, by_mirror):
     kind = "nested_mirror_accelerated_parity"
 
     assert {s: efficiency(kind, s, count=2, drives=drives) for s in by_mirror} == by_mirror
@@ -81,11 +81,11 @@ def test_nested_parity_depends_on_drives_and_mirror(drives, by_mirror):
 
 
 @pytest.mark.parametrize(("mirror", "expected"), [(None, 50.0), (0, 50.0), (50, 40.0), (100, 33.3)])
-def test_mirror_accelerated_parity_lies_between_mirror_and_parity(mirror, expected):
+def test_mirror_accelerated_parity_efficiency_follows_mirror_share(mirror, expected):
     assert efficiency("mirror_accelerated_parity", mirror) == expected
 
 
-def test_microsofts_example_of_capacity_planning_fits_exactly():
+def test_microsoft_capacity_planning_example_fills_pool_exactly():
     server = [("nvme", 2, 0.8), ("hdd", 16, 2)]
     plan = a_pool(
         *[server] * 4,
@@ -113,12 +113,12 @@ def test_microsofts_example_of_capacity_planning_fits_exactly():
         (8, [("nvme", 2, 1), ("ssd", 4, 2), ("hdd", 8, 6)], 4 * (2 + 6)),
     ],
 )
-def test_reserve_is_a_drive_of_each_capacity_media_per_server(servers, drives, expected):
+def test_pool_reserves_one_drive_per_media_and_server_up_to_four(servers, drives, expected):
     assert round(pool_space(a_pool(*[drives] * servers)).reserve_gib, 6) == expected
 
 
 @pytest.mark.parametrize(
-    ("sizes", "kind", "most_tb"),
+    ("sizes", "kind", "max_tb"),
     [
         ((10, 10, 15), THREE_WAY, 10),
         ((10, 10, 10, 15), THREE_WAY, 15),
@@ -127,41 +127,46 @@ def test_reserve_is_a_drive_of_each_capacity_media_per_server(servers, drives, e
         ((10, 10, 10, 15), "dual_parity", 20),
     ],
 )
-def test_copies_need_servers_of_their_own(sizes, kind, most_tb):
+def test_uneven_server_capacity_limits_volume_size(sizes, kind, max_tb):
     servers = [[("ssd", 5, size / 5)] for size in sizes]
 
-    fits = pool_space(a_pool(*servers, V=(most_tb, kind)))
-    beyond = pool_space(a_pool(*servers, V=(most_tb + 0.01, kind)))
+    fits = pool_space(a_pool(*servers, V=(max_tb, kind)))
+    beyond = pool_space(a_pool(*servers, V=(max_tb + 0.01, kind)))
 
     assert (fits.is_beyond_drives, beyond.is_beyond_drives) == (False, True)
 
 
-def test_stranded_capacity_is_taken_off_beside_the_reserve():
+def test_stranded_capacity_is_deducted_in_addition_to_reserve():
     found = pool_space(a_pool(*[[("hdd", 4, size)] for size in (4, 4, 6)], V=(12, THREE_WAY)))
 
     assert (found.raw_gib, found.reserve_gib, found.stranded_gib) == (56, 14, 6)
     assert (found.taken_gib, found.spare_gib) == (36, 0)
 
 
-def test_nothing_is_said_while_a_server_has_no_drives():
+def test_pool_space_is_none_when_server_has_no_drives():
     assert pool_space(a_pool([("ssd", 4, 1)], [], V=(1, "two_way_mirror"))) is None
 
 
 @pytest.mark.parametrize(
-    ("servers", "kind", "least", "most"),
+    ("servers", "kind", "max_efficiency", "min_efficiency"),
     [
         (2, "nested_mirror_accelerated_parity", 35.7, 32.6),
         (4, "mirror_accelerated_parity", 50.0, 33.3),
         (4, "dual_parity", 50.0, 50.0),
     ],
 )
-def test_what_a_larger_mirror_takes_is_told(servers, kind, least, most):
+def test_footprint_reports_range_for_unset_mirror_share(
+    servers, kind, max_efficiency, min_efficiency
+):
     found = pool_space(a_pool(*[[("ssd", 4, 1)]] * servers, V=(1, kind))).footprints[0]
 
-    assert (round(100 / found.gib, 1), round(100 / found.most_gib, 1)) == (least, most)
+    assert (round(100 / found.gib, 1), round(100 / found.most_gib, 1)) == (
+        max_efficiency,
+        min_efficiency,
+    )
 
 
-def test_the_share_of_the_mirror_that_a_plan_names_counts():
+def test_planned_mirror_share_determines_footprint():
     plan = a_pool(*[[("ssd", 4, 1)]] * 2, V=(1, "nested_mirror_accelerated_parity"))
     volume = replace(plan.storage.volumes[0], mirror_percent=20)
 

@@ -10,7 +10,7 @@ def cluster():
     return a_plan(*nodes, vms=(a_vm(owners=("A", "B"), memory_gib=8),), quorum=quorum)
 
 
-def test_the_largest_nodes_go_first_and_nothing_names_them_any_more():
+def test_what_if_removes_largest_nodes_and_their_references():
     found = apply_what_if(cluster(), WhatIf(nodes=2))
 
     assert [node.name for node in found.nodes] == ["A", "C"]
@@ -18,14 +18,14 @@ def test_the_largest_nodes_go_first_and_nothing_names_them_any_more():
     assert found.quorum.no_vote == ("C",)
 
 
-def test_new_nodes_are_like_the_last():
+def test_what_if_adds_nodes_as_copies_of_last_node():
     found = apply_what_if(cluster(), WhatIf(nodes=5, node_memory_gib=256))
 
     assert [node.name for node in found.nodes] == ["A", "B", "C", "C+1", "C+2"]
     assert {node.memory_gib for node in found.nodes} == {256}
 
 
-def test_more_vms_take_their_disks_to_the_roomiest_volume():
+def test_what_if_puts_new_vm_disks_on_volume_with_most_space():
     volumes = (a_volume("Small", size_gib=100), a_volume("Large", size_gib=900))
     wish = WhatIf(more_vms=2, vm_memory_gib=4, vm_vcpus=2, vm_disk_gib=50)
 
@@ -34,13 +34,13 @@ def test_more_vms_take_their_disks_to_the_roomiest_volume():
     assert [(vm.count, vm.disks[0].volume) for vm in found.vms[1:]] == [(2, "Large")]
 
 
-def test_nothing_wished_leaves_the_plan_as_it_is():
+def test_empty_what_if_returns_plan_unchanged():
     plan = cluster()
 
     assert apply_what_if(plan, WhatIf()) is plan
 
 
-def test_vms_take_a_little_of_what_the_host_keeps():
+def test_guest_overhead_is_32_mib_per_vm_plus_8_per_extra_gib():
     plan = a_plan(vms=(a_vm(memory_gib=1, count=2), a_vm("B", memory_gib=9)))
 
     assert guest_overhead_gib(plan) == (2 * 32 + 32 + 8 * 8) / 1024

@@ -22,7 +22,7 @@ HERE, THERE = CableEnd("HV01", "NIC1", "R1", "10"), CableEnd("SW1", "12", "R2", 
         ("LAN {other}:{other_port}", "LAN SW1:12"),
     ],
 )
-def test_a_label_follows_the_pattern(pattern, expected):
+def test_cable_label_fills_pattern_placeholders(pattern, expected):
     check_pattern(pattern)
 
     assert cable_label(pattern, HERE, THERE) == expected
@@ -42,7 +42,7 @@ def test_a_label_follows_the_pattern(pattern, expected):
         ),
     ],
 )
-def test_what_is_not_known_leaves_no_gap(pattern, end, other, expected):
+def test_cable_label_drops_separators_of_missing_values(pattern, end, other, expected):
     assert cable_label(pattern, end, other) == expected
 
 
@@ -55,6 +55,6 @@ def test_what_is_not_known_leaves_no_gap(pattern, end, other, expected):
         ("", "would have the same label"),
     ],
 )
-def test_a_bad_pattern_says_what_to_change(pattern, message):
+def test_invalid_label_pattern_raises_explanatory_error(pattern, message):
     with pytest.raises(InvalidPatternError, match=message):
         check_pattern(pattern)

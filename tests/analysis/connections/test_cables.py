@@ -27,13 +27,13 @@ def cabled(rack="R1", **switch):
     return a_plan(node, switches=(a_switch("SW-A", rack=rack, **switch),))
 
 
-def test_both_ends_say_where_the_cable_goes():
+def test_cable_labels_name_both_ends_in_each_direction():
     (cable,) = cables(cabled()).values()
 
     assert (cable.label, cable.far_label) == ("HV01 NIC1 > SW-A 1/10", "SW-A 1/10 > HV01 NIC1")
 
 
-def test_a_port_without_a_cable_has_no_label():
+def test_uncabled_port_has_no_cable_label():
     (cable,) = cables(a_plan(a_node(nics=(a_nic(),)))).values()
 
     assert cable == Cable()
@@ -43,7 +43,7 @@ def test_a_port_without_a_cable_has_no_label():
     ("rack", "metres"),
     [("r1", 3), ("R2", 5), ("R3", 10), ("S2", 10), ("Middle", 10), (None, None)],
 )
-def test_length_follows_from_the_racks(rack, metres):
+def test_cable_length_depends_on_distance_between_racks(rack, metres):
     (cable,) = cables(cabled(rack)).values()
 
     assert cable.length_metres == metres
@@ -52,7 +52,7 @@ def test_length_follows_from_the_racks(rack, metres):
 @pytest.mark.parametrize(
     ("unit", "metres"), [(10, 1), (11, 1.5), (21, 1.5), (22, 2), (42, 3), (None, 3)]
 )
-def test_length_in_a_rack_follows_from_the_units(unit, metres):
+def test_cable_length_within_rack_depends_on_rack_units(unit, metres):
     plan = cabled(rack_unit=unit)
     plan = replace(plan, nodes=(replace(plan.nodes[0], rack_unit=10),))
 
@@ -61,14 +61,14 @@ def test_length_in_a_rack_follows_from_the_units(unit, metres):
     assert cable.length_metres == metres
 
 
-def test_between_sites_somebody_has_to_measure():
+def test_cable_between_sites_gets_no_suggested_length():
     plan = replace(cabled(site="North"), sites=(Site(name="North"), Site(name="South")))
     plan = replace(plan, nodes=(replace(plan.nodes[0], site="South"),))
 
     assert [each.length_metres for each in cables(plan).values()] == [None]
 
 
-def test_a_direct_cable_ends_at_the_device_that_it_names():
+def test_direct_cable_ends_at_device_named_in_switch_port():
     nodes = [
         a_node("HV01", rack="R1", nics=(a_nic(switch_port="HV02 NIC1"),)),
         a_node("HV02", rack="R2", nics=(a_nic(switch_port="HV01 NIC1"),)),
@@ -81,7 +81,7 @@ def test_a_direct_cable_ends_at_the_device_that_it_names():
 
 
 @pytest.mark.parametrize("there", ["HV01 NIC1", "", None])
-def test_a_direct_cable_is_the_same_from_both_ends(there):
+def test_direct_cable_has_same_length_and_labels_from_both_ends(there):
     cable = Cable(length_metres=7, far_label="C2")
     nodes = (
         a_node("HV01", nics=(a_nic(switch_port="HV02 NIC1", cable=cable),)),
@@ -109,11 +109,11 @@ def test_a_direct_cable_is_the_same_from_both_ends(there):
         ("two_sites", 0),
     ],
 )
-def test_both_ends_of_direct_cables_are_found(design, number):
+def test_second_ends_finds_one_port_per_direct_cable(design, number):
     assert len(second_ends(DESIGNS[design]())) == number
 
 
-def test_direct_cables_of_one_network_connect_ports_of_one_name():
+def test_direct_cables_on_one_network_pair_ports_by_name():
     nics = tuple(a_nic(name, direct_cable=True) for name in ("SMB1", "SMB2"))
     uses = tuple(an_interface("SMB", name) for name in ("SMB1", "SMB2"))
     nodes = [a_node(name, nics=nics, interfaces=uses) for name in ("HV01", "HV02")]
@@ -123,7 +123,7 @@ def test_direct_cables_of_one_network_connect_ports_of_one_name():
     assert found == {"nodes/HV02/nics/SMB1", "nodes/HV02/nics/SMB2"}
 
 
-def test_port_numbers_without_a_switch_are_no_direct_cable():
+def test_port_number_without_switch_is_not_direct_cable():
     nodes = [
         a_node(name, nics=(a_nic(switch_port="12"),), interfaces=(an_interface("LAN", "NIC1"),))
         for name in ("HV01", "HV02")
@@ -132,7 +132,7 @@ def test_port_numbers_without_a_switch_are_no_direct_cable():
     assert second_ends(a_plan(*nodes, networks=(a_network("LAN"),))) == set()
 
 
-def test_a_bmc_has_a_cable_with_a_colour_of_its_own():
+def test_bmc_gets_own_cable_with_distinct_color():
     node = a_node(
         rack="R1",
         nics=(a_nic(switch="SW-A", switch_port="1"),),
@@ -148,7 +148,7 @@ def test_a_bmc_has_a_cable_with_a_colour_of_its_own():
     assert bmc.colour not in (None, nic.colour)
 
 
-def test_a_bmc_on_the_port_of_a_nic_shares_its_cable():
+def test_bmc_on_same_switch_port_shares_nic_cable():
     node = a_node(
         nics=(a_nic(switch="SW-A", switch_port="1"),),
         management_switch="SW-A",
@@ -171,7 +171,7 @@ def test_each_link_between_switches_is_one_cable():
 
     found = cables(plan)
 
-    assert {at: (each.label, each.length_metres) for at, each in found.items()} == {
+    assert {subject: (each.label, each.length_metres) for subject, each in found.items()} == {
         "switches/A/connected_to/B": ("A > B", 3),
         "switches/B/connected_to/C": ("B > C", 5),
     }
@@ -182,7 +182,7 @@ def colours(plan):
     return {subject.split("/")[-1]: cable.colour for subject, cable in cables(plan).items()}
 
 
-def test_a_network_has_one_colour_on_nodes_and_arrays():
+def test_network_has_same_cable_color_on_nodes_and_arrays():
     found = colours(example("iscsi-2node-2025"))
 
     assert found["SET-1"] == found["SET-2"]
@@ -190,7 +190,7 @@ def test_a_network_has_one_colour_on_nodes_and_arrays():
     assert len({found["SET-1"], found["iSCSI-A"], found["iSCSI-B"]}) == 3
 
 
-def test_each_fabric_has_a_colour_in_every_room():
+def test_fabric_has_same_cable_color_in_every_room():
     plan = example("fc-8node-2025")
     fabrics = {switch.name: switch.fabric for switch in plan.switches}
 
@@ -203,7 +203,7 @@ def test_each_fabric_has_a_colour_in_every_room():
     assert len(found) == 2
 
 
-def test_an_entered_colour_goes_for_all_cables_of_the_network():
+def test_entered_color_applies_to_all_cables_of_network():
     nodes = [
         a_node(name, nics=(a_nic("A"), a_nic("B")), interfaces=(an_interface("LAN", "A"),))
         for name in ("HV01", "HV02")
@@ -218,7 +218,7 @@ def test_an_entered_colour_goes_for_all_cables_of_the_network():
     assert found["nodes/HV01/nics/B"].colour is None  # NIC B has no network
 
 
-def test_devices_of_a_converged_adapter_share_their_cable():
+def test_nic_and_hba_of_converged_adapter_share_cable():
     ports = {"card": "Slot 1", "port": "1", "switch": "SW-A", "switch_port": "7"}
     node = a_node(nics=(a_nic("LAN", **ports),), hbas=(an_hba("FCoE", kind="fcoe", **ports),))
 
@@ -228,8 +228,8 @@ def test_devices_of_a_converged_adapter_share_their_cable():
     assert nic.label == "HV01 LAN > SW-A 7"
 
 
-def test_more_networks_than_colours_leave_the_rest_open():
-    names = [f"N{at}" for at in range(12)]
+def test_networks_beyond_tenth_get_no_cable_color():
+    names = [f"N{index}" for index in range(12)]
     node = a_node(
         nics=tuple(map(a_nic, names)), interfaces=tuple(an_interface(name, name) for name in names)
     )
@@ -243,13 +243,13 @@ def test_more_networks_than_colours_leave_the_rest_open():
 
 
 @pytest.mark.parametrize("name", DESIGNS)
-def test_every_cable_of_a_sound_design_has_a_colour(name):
+def test_every_cable_in_valid_design_has_color(name):
     plan = DESIGNS[name]()
 
     assert [s for s, cable in cables(plan).items() if cable.label and not cable.colour] == []
 
 
-def test_an_array_port_has_a_switch_port():
+def test_array_cable_label_includes_switch_port():
     array = an_array(ports=(ArrayPort(name="P1", switch="SW-A", switch_port="48"),))
     plan = a_plan(storage=Storage(arrays=(array,)), switches=(a_switch("SW-A"),))
 

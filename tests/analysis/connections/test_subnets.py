@@ -11,7 +11,7 @@ from tests.support.builders import a_network, a_plan
 
 
 @pytest.mark.parametrize("name", ["set_with_iscsi", "sixteen_nodes_2022", "blades_2012r2"])
-def test_every_address_of_a_subnet_is_either_used_or_free(name):
+def test_every_host_address_of_subnet_is_either_used_or_free(name):
     plan = DESIGNS[name]()
     taken = addresses_in_use(plan)
     for use in subnet_uses(plan):
@@ -35,12 +35,12 @@ def _all(span):
         ("fd00::/126", ["fd00::1 to fd00::3"]),
     ],
 )
-def test_the_ends_of_a_subnet_are_no_addresses_of_hosts(subnet, free):
+def test_free_ranges_exclude_network_and_broadcast_addresses(subnet, free):
     plan = a_plan(networks=(a_network(subnet=subnet),))
     assert [str(each) for use in subnet_uses(plan) for each in use.free] == free
 
 
-def test_a_smaller_subnet_inside_is_not_free():
+def test_nested_subnet_is_excluded_from_free_ranges():
     outer, inner = a_network(subnet="10.0.0.0/28"), a_network(subnet="10.0.0.4/30")
     plan = a_plan(networks=(outer, replace(inner, name="Inner")))
     uses = {use.network.name: [str(each) for each in use.free] for use in subnet_uses(plan)}

@@ -17,37 +17,37 @@ def answer(plan, lost, hosts):
     the VMs without a node. ``hosts`` maps each VM to its node. If chance decides which partition
     keeps running, the worst case is returned.
     """
-    whole, now = Rest(plan, []), Rest(plan, lost)
-    found = [_answer(plan, whole, now, running, hosts) for running in now.winners()]
+    intact, now = Rest(plan, []), Rest(plan, lost)
+    found = [_answer(plan, intact, now, running, hosts) for running in now.winners()]
     return max(found, key=lambda each: [*WORDS, "outage"].index(each[0]))
 
 
-def _answer(plan, whole, now, running, hosts):
+def _answer(plan, intact, now, running, hosts):
     there = running or set(now.nodes)
     volumes = [v.name for v in plan.storage.volumes if not now.reached(v, there)]
     if not running:
         return "outage", False, there, volumes, sorted(hosts)
-    worst, stranded = _vms(plan, whole, now, running, hosts)
+    worst, stranded = _vms(plan, intact, now, running, hosts)
     if plan.vms and len(stranded) == len(hosts):
         return "outage", True, there, volumes, sorted(stranded)
     data = {v.name for v in plan.storage.volumes if v.purpose == "csv"}
-    unmanaged = any(whole.managed(n) and not now.managed(n) for n in running)
-    if stranded or data & set(volumes) or now.detours(running, whole) or unmanaged:
+    unmanaged = any(intact.managed(n) and not now.managed(n) for n in running)
+    if stranded or data & set(volumes) or now.detours(running, intact) or unmanaged:
         worst = 2
     return WORDS[worst], True, there, volumes, sorted(stranded)
 
 
-def _vms(plan, whole, now, running, hosts):
+def _vms(plan, intact, now, running, hosts):
     """Return the worst effect on running VMs (an index into ``WORDS``) and the unplaced VMs."""
     worst, stranded = 0, []
     for vm in plan.vms:
         fit = [n for n in running if now.has_disks(vm, running)]
-        good = [n for n in fit if not now.misses_network(vm, n, whole)]
+        good = [n for n in fit if not now.misses_network(vm, n, intact)]
         may = good if good and plan.windows_server != "2008r2" else fit
         for name in [n for n in hosts if n == vm.name or n.startswith(f"{vm.name}-")]:
             if not may:
                 stranded.append(name)
-            elif not good or (hosts[name] in may and now.misses_network(vm, hosts[name], whole)):
+            elif not good or (hosts[name] in may and now.misses_network(vm, hosts[name], intact)):
                 worst = 2
             elif hosts[name] not in may:
                 worst = max(worst, 1)
@@ -273,9 +273,9 @@ class Rest:
     def reached(self, volume, names):
         return any(self.direct(self.by_name[name], volume) for name in names)
 
-    def detours(self, running, whole):
+    def detours(self, running, intact):
         return any(
-            whole.direct(whole.by_name[name], volume)
+            intact.direct(intact.by_name[name], volume)
             and not self.direct(self.by_name[name], volume)
             for name in running
             for volume in self.plan.storage.volumes
@@ -286,11 +286,11 @@ class Rest:
         volumes = {volume.name: volume for volume in self.plan.storage.volumes}
         return all(self.reached(volumes[disk.volume], running) for disk in vm.disks)
 
-    def misses_network(self, vm, name, whole):
+    def misses_network(self, vm, name, intact):
         for nic in vm.nics:
             below = self.ports_below(self.by_name[name], nic.virtual_switch)
             if not any(self.port_works(self.by_name[name], each) for each in below):
-                return any(whole.port_works(self.by_name[name], each) for each in below)
+                return any(intact.port_works(self.by_name[name], each) for each in below)
         return False
 
 

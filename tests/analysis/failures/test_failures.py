@@ -68,7 +68,7 @@ def effect(plan, text, **how):
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
-def test_effects_of_failures(plan, lost, expected):
+def test_component_failure_has_expected_effect(plan, lost, expected):
     assert effect(plan, lost) == expected
 
 
@@ -90,13 +90,13 @@ def in_chassis(*places):
     ],
     ids=["all nodes", "two of four", "one name in two racks"],
 )
-def test_nodes_of_a_chassis_fail_together(plan, chassis, effect_, left):
+def test_nodes_in_same_chassis_fail_together(plan, chassis, effect_, left):
     failure = simulate_failure(plan, parse_components(plan, f"chassis:{chassis}"))
 
     assert (failure.effect, len(failure.nodes_up)) == (effect_, left)
 
 
-def test_a_failure_names_what_it_takes_along():
+def test_storage_switch_failure_lists_lost_volumes_and_vms():
     failure = simulate_failure(ARTICLE, parse_components(ARTICLE, "switch:sw-sto"))
 
     assert failure.why == "HV01 and HV02 reach SAN01 only through SW-STO."
@@ -112,7 +112,7 @@ def test_a_failure_names_what_it_takes_along():
         ("array", "degraded", "its replica on DX-West does not take over automatically"),
     ],
 )
-def test_only_storage_replica_takes_over_from_a_lost_array(by, effect, why):
+def test_only_storage_replica_fails_over_after_array_loss(by, effect, why):
     plan = plan_json.loads((DESIGNS / "two-sites-2019.json").read_bytes())
     arrays = tuple(replace(each, replicated_by=by) for each in plan.storage.arrays)
     plan = replace(plan, storage=replace(plan.storage, arrays=arrays))
@@ -123,7 +123,7 @@ def test_only_storage_replica_takes_over_from_a_lost_array(by, effect, why):
     assert why in failure.why
 
 
-def test_vms_of_a_lost_node_restart_on_the_other():
+def test_vms_of_failed_node_restart_on_remaining_node():
     failure = simulate_failure(ARTICLE, parse_components(ARTICLE, "node:HV01"))
 
     assert failure.nodes_up == ("HV02",)
@@ -131,14 +131,14 @@ def test_vms_of_a_lost_node_restart_on_the_other():
     assert {failure.hosts[name] for name in failure.restarted} == {"HV02"}
 
 
-def test_votes_are_counted_again_between_failures_in_order():
+def test_quorum_is_recalculated_between_sequential_failures():
     lost = "node:CHV-N01,node:CHV-N02,node:CHV-N03,node:CHV-N04"
 
     assert effect(ISCSI, lost) == "outage"
     assert simulate_failure(ISCSI, parse_components(ISCSI, lost), in_order=True).keeps_quorum
 
 
-def test_what_has_no_feed_planned_counts_as_lost_with_any():
+def test_device_without_power_feeds_fails_with_any_feed():
     unfed = tuple(replace(switch, power_feeds=()) for switch in POOL.switches)
     plan = replace(POOL, switches=unfed)
     failure = simulate_failure(plan, parse_components(plan, "feed:A"))
@@ -152,7 +152,7 @@ def test_what_has_no_feed_planned_counts_as_lost_with_any():
     assert effect(POOL, "feed:A,feed:B") == "outage"
 
 
-def test_a_port_whose_switch_is_not_planned_counts_as_lost_with_any():
+def test_port_without_planned_switch_fails_with_any_switch():
     plan = HALF_DONE
 
     failure = simulate_failure(plan, parse_components(plan, "switch:SW1"))
@@ -162,7 +162,7 @@ def test_a_port_whose_switch_is_not_planned_counts_as_lost_with_any():
     assert failure.rests_on[:2] == (("nodes/HV01", "nics"), ("nodes/HV02", "nics"))
 
 
-def test_vms_that_never_had_a_place_are_named_and_change_no_effect():
+def test_unplaceable_vm_is_reported_without_changing_effect():
     tall = a_vm("TALL", memory_gib=9_000, vcpus=1)
     plan = replace(ARTICLE, vms=(*ARTICLE.vms, tall))
 
@@ -174,7 +174,7 @@ def test_vms_that_never_had_a_place_are_named_and_change_no_effect():
     assert "TALL cannot run even without a failure; the result leaves this out." in failure.assumed
 
 
-def test_a_cluster_that_runs_no_vm_at_all_is_an_outage_whatever_fails():
+def test_failure_is_outage_when_no_vm_can_run_at_all():
     plan = replace(ARTICLE, vms=(a_vm("TALL", memory_gib=9_000, vcpus=1),))
 
     failure = simulate_failure(plan, parse_components(plan, "nic:HV01/Heartbeat"))
@@ -184,7 +184,7 @@ def test_a_cluster_that_runs_no_vm_at_all_is_an_outage_whatever_fails():
     assert failure.vms_not_placed == ("TALL",)
 
 
-def test_what_is_not_set_is_no_example():
+def test_matrix_explains_failures_of_incomplete_plan():
     rows = {row.title: row.why for row in failure_matrix(HALF_DONE).rows}
 
     assert rows["Any node"].startswith("Cannot check whether all VMs fit")
@@ -197,7 +197,7 @@ def with_volumes(plan, **values):
     return replace(plan, storage=replace(plan.storage, volumes=volumes))
 
 
-def test_a_pool_survives_as_many_servers_as_its_volumes_have_spare_copies():
+def test_two_way_mirror_volumes_are_lost_with_two_nodes():
     lost = parse_components(POOL, "node:EHV-S01,node:EHV-S02")
 
     failure = simulate_failure(with_volumes(POOL, resiliency="two_way_mirror"), lost)
@@ -208,7 +208,7 @@ def test_a_pool_survives_as_many_servers_as_its_volumes_have_spare_copies():
     )
 
 
-def test_a_vm_that_is_not_highly_available_is_down_with_its_node():
+def test_non_ha_vm_goes_down_with_its_node():
     vms = (replace(ARTICLE.vms[0], highly_available=False), *ARTICLE.vms[1:])
     plan = replace(ARTICLE, vms=vms)
     node = f"node:{simulate_failure(plan, ()).hosts['FS01']}"
@@ -218,7 +218,7 @@ def test_a_vm_that_is_not_highly_available_is_down_with_its_node():
     assert (failure.effect, failure.gone) == ("degraded", ("FS01",))
 
 
-def test_what_is_not_set_about_vms_is_no_failover():
+def test_node_failure_is_degraded_when_vm_memory_is_not_set():
     plan = replace(ARTICLE, vms=(replace(ARTICLE.vms[0], memory_gib=None), *ARTICLE.vms[1:]))
 
     failure = simulate_failure(plan, parse_components(plan, "node:HV01"))
@@ -227,7 +227,7 @@ def test_what_is_not_set_about_vms_is_no_failover():
     assert "the memory of FS01 is not set" in failure.why
 
 
-def test_ports_that_end_in_no_fabric_of_the_array_are_taken_to_reach_it():
+def test_hbas_outside_array_fabrics_are_assumed_to_reach_array():
     nodes = tuple(
         replace(node, hbas=tuple(replace(hba, kind="fcoe", switch="TOR-A1") for hba in node.hbas))
         for node in FIBRE.nodes
@@ -238,13 +238,13 @@ def test_ports_that_end_in_no_fabric_of_the_array_are_taken_to_reach_it():
     assert effect(plan, "switch:TOR-A1") == "outage"
 
 
-def test_switches_of_a_stack_are_lost_together():
+def test_stacked_switches_fail_together():
     stacked = (replace(POOL.switches[0], stacked_with="TOR-2"), POOL.switches[1])
 
     assert effect(replace(POOL, switches=stacked), "switch:TOR-2") == "outage"
 
 
-def test_vms_stay_cut_off_before_2012_r2():
+def test_vms_that_lose_network_do_not_migrate_before_2012_r2():
     lost = "nic:EHV-S01/LAN1,nic:EHV-S01/LAN2"
     old = replace(ARTICLE, windows_server="2012")
 
@@ -252,7 +252,7 @@ def test_vms_stay_cut_off_before_2012_r2():
     assert len(simulate_failure(old, parse_components(old, "nic:HV01/LAN")).cut_off) == 6
 
 
-def test_planned_links_decide_which_switches_are_linked():
+def test_core_switch_failure_goes_unnoticed_with_planned_links():
     core = a_switch("CORE", connected_to=("TOR-1", "TOR-2"))
     linked = replace(POOL, switches=(*POOL.switches, core))
 
@@ -260,7 +260,7 @@ def test_planned_links_decide_which_switches_are_linked():
 
 
 @pytest.mark.parametrize("typed", ["nic:HV,1/a/b", "nic:HV%2C1/a%2Fb", "NIC:hv,1/A/B"])
-def test_names_with_commas_and_slashes_are_reached(typed):
+def test_component_names_with_commas_and_slashes_are_parsed(typed):
     node = a_node("HV,1", nics=(replace(POOL.nodes[0].nics[0], name="a/b"),))
 
     assert parse_components(a_plan(node), f"{typed},node:HV,1") == (
@@ -269,7 +269,7 @@ def test_names_with_commas_and_slashes_are_reached(typed):
     )
 
 
-def test_a_count_beyond_every_cluster_is_told_and_not_tried():
+def test_excessive_vm_count_is_reported_instead_of_simulated():
     plan = replace(ARTICLE, vms=(replace(ARTICLE.vms[0], count=10**10), *ARTICLE.vms[1:]))
 
     failure = simulate_failure(plan, parse_components(plan, "node:HV01"))
@@ -279,13 +279,13 @@ def test_a_count_beyond_every_cluster_is_told_and_not_tried():
     assert failure_matrix(plan).singles
 
 
-def test_a_blank_name_is_found_as_it_is_written():
+def test_whitespace_only_component_name_is_parsed_verbatim():
     node = a_node("HV1", nics=(replace(POOL.nodes[0].nics[0], card=" "),))
 
     assert parse_components(a_plan(node), "card:HV1/ ") == (Component("card", ("HV1", " ")),)
 
 
-def test_of_two_equal_rooms_the_same_one_survives_whatever_the_order_of_nodes():
+def test_surviving_site_in_tie_does_not_depend_on_node_order():
     witness = replace(FIBRE.quorum.witness, type="none")
     plan = replace(FIBRE, quorum=replace(FIBRE.quorum, witness=witness))
     turned = replace(plan, nodes=plan.nodes[::-1])
@@ -299,18 +299,18 @@ def test_of_two_equal_rooms_the_same_one_survives_whatever_the_order_of_nodes():
     assert len(found[0]) == 4
 
 
-def test_a_cluster_that_is_cut_as_planned_can_still_lose_a_node():
+def test_node_failure_is_simulated_when_nodes_share_no_network():
     lone = tuple(
-        replace(node, interfaces=(an_interface(f"N{at}", "LAN1"),))
-        for at, node in enumerate(POOL.nodes)
+        replace(node, interfaces=(an_interface(f"N{index}", "LAN1"),))
+        for index, node in enumerate(POOL.nodes)
     )
-    networks = tuple(a_network(f"N{at}", "cluster") for at in range(len(lone)))
+    networks = tuple(a_network(f"N{index}", "cluster") for index in range(len(lone)))
     plan = replace(ISCSI, nodes=lone, networks=networks, storage=ISCSI.storage)
 
     assert simulate_failure(plan, parse_components(plan, "node:EHV-S01")).effect in EFFECTS
 
 
-def test_every_part_is_found_by_its_own_text():
+def test_every_component_round_trips_through_its_string_form():
     for part in components_of(FIBRE):
         assert parse_components(FIBRE, str(part)) == (part,)
 
@@ -323,14 +323,14 @@ def test_every_part_is_found_by_its_own_text():
         ("disk:1", 'Unknown component "disk:1"'),
     ],
 )
-def test_an_unknown_part_is_named_with_what_there_is(typed, said):
+def test_unknown_component_raises_descriptive_error(typed, said):
     with pytest.raises(UnknownComponentError) as caught:
         parse_components(ARTICLE, typed)
 
     assert str(caught.value).startswith(said)
 
 
-def test_the_matrix_folds_what_is_identical_and_names_pairs_that_are_worse():
+def test_matrix_groups_identical_failures_and_lists_worse_pairs():
     found = failure_matrix(POOL)
 
     assert [(row.title, row.loss.effect) for row in found.singles[:2]] == [
@@ -344,11 +344,11 @@ def test_the_matrix_folds_what_is_identical_and_names_pairs_that_are_worse():
     ]
 
 
-def test_a_plan_without_nodes_has_no_matrix():
+def test_plan_without_nodes_has_empty_failure_matrix():
     assert failure_matrix(a_plan()).rows == ()
 
 
-def test_the_user_guide_gives_the_four_words_the_same_meaning():
+def test_user_guide_matches_definitions_of_failure_effects():
     guide = (ROOT / "docs" / "user-guide.md").read_text("utf-8")
 
     for effect in EFFECTS.values():

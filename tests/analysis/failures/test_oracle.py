@@ -49,15 +49,17 @@ def random_plan(chance):
     sites = ("East", "West") if chance.random() < 0.3 else ()
     switches = _switches(chance, sites)
     fabrics = [a_switch(f"FC{f}", kind="fibre_channel", fabric=f) for f in "AB"] if fibre else []
-    nodes = tuple(_node(chance, at, switches, sites, fibre) for at in range(chance.randint(2, 4)))
+    nodes = tuple(
+        _node(chance, index, switches, sites, fibre) for index in range(chance.randint(2, 4))
+    )
     ports = tuple(
         ArrayPort(
-            name=f"P{at}",
-            controller="AB"[at // 2],
-            switch=fabrics[at % 2].name if fibre else chance.choice(switches).name,
+            name=f"P{index}",
+            controller="AB"[index // 2],
+            switch=fabrics[index % 2].name if fibre else chance.choice(switches).name,
             network=None if fibre else "iSCSI",
         )
-        for at in range(chance.choice((2, 4)))
+        for index in range(chance.choice((2, 4)))
     )
     array = an_array(ports=ports, power_feeds=_feeds(chance), site=chance.choice((None, *sites)))
     kind = chance.choice(("none", "disk", "file_share"))
@@ -104,7 +106,7 @@ def _feeds(chance):
 
 def _switches(chance, sites):
     """Return one to three random switches, which may be stacked or have planned links."""
-    names = [f"S{at}" for at in range(chance.randint(1, 3))]
+    names = [f"S{index}" for index in range(chance.randint(1, 3))]
     stacked = chance.random() < 0.2 and len(names) > 1
     linked = chance.random() < 0.3 and not stacked
     return [
@@ -121,7 +123,7 @@ def _switches(chance, sites):
     ]
 
 
-def _node(chance, at, switches, sites, fibre):
+def _node(chance, index, switches, sites, fibre):
     def nic(name, card, **more):
         return a_nic(name, card=card, switch=chance.choice(switches).name, **more)
 
@@ -135,14 +137,14 @@ def _node(chance, at, switches, sites, fibre):
     hbas = tuple(an_hba(f"H{f}", card=f"F{f}", switch=f"FC{f}") for f in "AB") if fibre else ()
     over = [("LAN", "VS"), ("Beat", "B1"), ("iSCSI", "I1"), ("iSCSI", "I2")]
     return a_node(
-        f"N{at}",
+        f"N{index}",
         nics=nics,
         hbas=hbas,
         interfaces=tuple(Interface(network=network, via=via) for network, via in over),
         memory_gib=64,
         rack=chance.choice(("R1", "R2")),
         chassis=chance.choice((None, "Slots")),
-        site=sites[at % 2] if sites else None,
+        site=sites[index % 2] if sites else None,
         power_feeds=chance.choice((("A",), ("A", "B"), ("A", "B"))),
     )
 
@@ -193,20 +195,20 @@ def compare_pairs(seeds):
 
 
 @pytest.mark.slow
-def test_the_matrix_leaves_out_no_kind_of_pair():
+def test_matrix_pair_effects_match_exhaustive_search():
     compare_pairs(range(4))
 
 
 @pytest.mark.very_slow
-def test_the_matrix_leaves_out_no_kind_of_pair_of_many_plans():
+def test_matrix_pair_effects_match_exhaustive_search_on_many_plans():
     compare_pairs(range(4, 4 + count_cases(36)))
 
 
 @pytest.mark.slow
-def test_failures_of_random_plans_are_those_of_a_plain_search():
+def test_failure_results_match_oracle_on_random_plans():
     compare(range(300))
 
 
 @pytest.mark.very_slow
-def test_failures_of_many_random_plans_are_those_of_a_plain_search():
+def test_failure_results_match_oracle_on_many_random_plans():
     compare(range(300, 300 + count_cases(3_700)))

@@ -17,8 +17,8 @@ def hosts(*addresses, subnet="10.0.0.0/24", **values):
     """Return a plan with one node for each host number; ``None`` leaves the address unset."""
     start = ip_network(subnet).network_address
     nodes = (
-        a_node(f"HV{at:02}", interfaces=(an_interface(address=each and str(start + each)),))
-        for at, each in enumerate(addresses, start=1)
+        a_node(f"HV{index:02}", interfaces=(an_interface(address=each and str(start + each)),))
+        for index, each in enumerate(addresses, start=1)
     )
     return a_plan(*nodes, networks=(a_network(subnet=subnet, **values),))
 
@@ -40,27 +40,27 @@ def last_numbers(plan):
         ((None, None), [11, 12]),
     ],
 )
-def test_the_numbers_of_the_hosts_are_continued(addresses, proposed):
+def test_suggested_addresses_continue_host_numbering(addresses, proposed):
     assert last_numbers(hosts(*addresses)) == proposed
 
 
-def test_addresses_in_use_are_left_out():
+def test_suggested_addresses_skip_addresses_in_use():
     plan = hosts(11, 12, None, None, gateway="10.0.0.13", dns_servers=("10.0.0.15",))
     guest = a_vm(nics=(a_vm_nic(address="10.0.0.14"),))
 
     assert last_numbers(replace(plan, vms=(guest,))) == [16, 17]
 
 
-def test_a_full_subnet_has_no_proposal():
+def test_full_subnet_gets_no_suggested_address():
     assert last_numbers(hosts(2, 3, None, None, subnet="10.0.0.0/29", gateway="10.0.0.4")) == [5, 6]
     assert last_numbers(hosts(2, None, subnet="10.0.0.0/30")) == []
 
 
-def test_dhcp_assigns_addresses_itself():
+def test_dhcp_network_gets_no_suggested_addresses():
     assert last_numbers(hosts(None, dhcp=True)) == []
 
 
-def test_a_host_has_the_same_number_on_every_network():
+def test_node_gets_same_host_number_on_every_network():
     plan = hosts(21, 22, 50)
     nodes = (
         replace(node, interfaces=(*node.interfaces, an_interface("SAN", "NIC2")))
@@ -72,14 +72,14 @@ def test_a_host_has_the_same_number_on_every_network():
     assert [*proposed_addresses(plan).values()] == ["10.0.1.21", "10.0.1.22", "10.0.1.50"]
 
 
-def test_the_cluster_is_before_its_nodes():
+def test_suggested_cluster_address_precedes_node_addresses():
     plan = hosts(None, 22)
     cluster = replace(plan.cluster, addresses=(ClusterAddress(network="LAN"),))
 
     assert last_numbers(replace(plan, cluster=cluster)) == [21, 20]
 
 
-def test_a_bmc_follows_the_others_in_a_network_outside_the_plan():
+def test_suggested_bmc_address_follows_other_bmc_addresses():
     known = a_node("HV01", management_address="10.9.0.31")
 
     assert [*proposed_addresses(a_plan(known, a_node("HV02"))).values()] == ["10.9.0.32"]
@@ -87,12 +87,12 @@ def test_a_bmc_follows_the_others_in_a_network_outside_the_plan():
 
 
 @pytest.mark.parametrize("name", ["set_with_iscsi", "sixteen_nodes_2022", "file_server_2016"])
-def test_all_proposals_together_are_free_and_in_their_subnets(name):
+def test_suggested_addresses_are_unique_unused_and_in_subnet(name):
     plan = DESIGNS[name]()
     places = [
         *(("nodes", n, "interfaces", i) for n in range(1, len(plan.nodes)) for i in range(9)),
-        *(("storage", "arrays", 0, "ports", at) for at in range(9) if plan.storage.arrays),
-        *(("cluster", "addresses", at) for at in range(len(plan.cluster.addresses))),
+        *(("storage", "arrays", 0, "ports", index) for index in range(9) if plan.storage.arrays),
+        *(("cluster", "addresses", index) for index in range(len(plan.cluster.addresses))),
     ]
     missing = [(*each, "address") for each in places if part_at(plan, each)]
     for place in missing:

@@ -19,8 +19,8 @@ GROUPS = ("one", "two")
 def a_case(seed):
     """Return a random plan with two to six nodes that are nearly full or slightly overfull."""
     random = Random(seed)  # noqa: S311 - plans, no secrets
-    names = [f"HV{at}" for at in range(1, random.randint(2, 6) + 1)]
-    vms = tuple(a_random_vm(random, at, names) for at in range(random.randint(3, 20)))
+    names = [f"HV{index}" for index in range(1, random.randint(2, 6) + 1)]
+    vms = tuple(a_random_vm(random, index, names) for index in range(random.randint(3, 20)))
     enforced = random.random() < 0.3
     fill = random.uniform(0.75, 1.02)
     needed = sum(vm.count * vm.memory_gib for vm in vms) / fill / len(names)
@@ -49,9 +49,9 @@ def a_case(seed):
     )
 
 
-def a_random_vm(random, at, names):
+def a_random_vm(random, index, names):
     vm = a_vm(
-        f"VM{at}",
+        f"VM{index}",
         memory_gib=random.choice(SIZES_GIB),
         vcpus=random.choice((1, 2, 4, 8)),
         count=random.choice((1, 1, 1, 2, 3)),

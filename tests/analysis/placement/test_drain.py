@@ -32,7 +32,7 @@ def cluster(*vms, memory_gib=36, speed_gbps=1, version="2016", **live_migration)
 APPS = a_vm("APP", count=6, memory_gib=4)
 
 
-def test_vms_move_in_rounds_over_the_link():
+def test_drain_migrates_vms_in_rounds_timed_by_link_speed():
     """Each round migrates 8 GiB, which takes 8 x 8.59 Gbit / 0.95 Gbit/s = 72 s."""
     plan = cluster(APPS, a_vm("DC", memory_gib=4, priority="high"), a_vm("X", memory_gib=4))
 
@@ -45,7 +45,7 @@ def test_vms_move_in_rounds_over_the_link():
     assert found.workings == "16 GiB x 8.59 Gbit / (1 Gbit/s x 95 %) / 60 = 2.4 min"
 
 
-def test_high_priority_moves_first():
+def test_drain_migrates_high_priority_vms_first():
     plan = cluster(
         a_vm("LOW", count=2, memory_gib=4), a_vm("HIGH", count=2, memory_gib=4, priority="high")
     )
@@ -55,7 +55,7 @@ def test_high_priority_moves_first():
     assert [name.partition("-")[0] for name in first.machines] == ["HIGH", "LOW"]
 
 
-def test_a_full_cluster_keeps_the_node_busy():
+def test_drain_is_impossible_when_cluster_is_full():
     plan = cluster(a_vm("APP", count=12, memory_gib=4))
 
     found = drain_node(plan, plan.nodes[0])
@@ -67,7 +67,7 @@ def test_a_full_cluster_keeps_the_node_busy():
 @pytest.mark.parametrize(
     "values", [{"local_device": "a dongle"}, {"highly_available": False}], ids=["device", "alone"]
 )
-def test_a_vm_that_is_tied_to_the_node_stays(values):
+def test_vm_tied_to_its_node_blocks_drain(values):
     plan = cluster(a_vm("TIED", memory_gib=4, owners=("HV01",), **values))
 
     found = drain_node(plan, plan.nodes[0])
@@ -83,27 +83,27 @@ def test_a_vm_that_is_tied_to_the_node_stays(values):
     ],
     ids=["speed", "number"],
 )
-def test_the_time_is_unknown_while_a_figure_is_missing(plan, missing):
+def test_drain_time_is_unknown_without_speed_or_migration_limit(plan, missing):
     found = drain_node(plan, plan.nodes[0])
 
     assert (found.possible, found.minutes, found.workings) == (True, None, None)
     assert found.undecided == (missing,)
 
 
-def test_2008_r2_moves_one_at_a_time():
+def test_2008_r2_migrates_one_vm_at_a_time():
     plan = cluster(APPS, version="2008r2", simultaneous=None)
 
     assert [len(each.machines) for each in drain_node(plan, plan.nodes[0]).rounds] == [1, 1, 1]
 
 
-def test_a_workgroup_before_2025_moves_nothing_live():
+def test_workgroup_cluster_before_2025_cannot_be_drained():
     plan = cluster(APPS)
     workgroup = replace(plan, directory=replace(plan.directory, mode="workgroup"))
 
     assert drain_node(workgroup, plan.nodes[0]).possible is False
 
 
-def test_a_patch_round_goes_there_and_back():
+def test_patch_round_time_counts_drain_and_return_for_each_node():
     plan = cluster(APPS)
 
     found = PatchRound(tuple(drain_node(plan, node) for node in plan.nodes))

@@ -23,7 +23,7 @@ def fair(plan):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("failures", [1, 2])
-def test_cases_stand_for_every_set_of_nodes(failures):
+def test_scenarios_cover_every_combination_of_failed_nodes(failures):
     for seed in range(40):
         plan = fair(a_case(seed))
         names = {node.name.casefold() for node in plan.nodes}
@@ -38,8 +38,8 @@ def test_cases_stand_for_every_set_of_nodes(failures):
         assert sum(case.sets for case in found if case.not_placed) == broken, seed
 
 
-def test_nodes_that_are_identical_make_one_case():
-    nodes = (a_node(f"HV{at:02}", memory_gib=64) for at in range(1, 17))
+def test_identical_nodes_produce_single_scenario():
+    nodes = (a_node(f"HV{index:02}", memory_gib=64) for index in range(1, 17))
     plan = a_plan(*nodes, vms=(a_vm("APP", count=32, memory_gib=8),))
 
     assert [(case.lost, case.sets) for case in failure_scenarios(plan, 1)] == [(("HV01",), 16)]
@@ -48,16 +48,16 @@ def test_nodes_that_are_identical_make_one_case():
     ]
 
 
-def test_nothing_is_said_while_a_size_is_missing():
+def test_no_scenarios_are_returned_when_memory_is_not_set():
     assert list(failure_scenarios(a_plan(a_node(), vms=(a_vm(),)), 1)) == []
 
 
 @pytest.mark.parametrize(
     ("nodes", "machines", "out"), [(4, 4, 0), (4, 9, 1), (3, 4, 0), (2, 4, None)]
 )
-def test_a_node_may_fail_while_another_is_in_maintenance(nodes, machines, out):
+def test_failure_during_maintenance_reports_unplaced_vms(nodes, machines, out):
     """Each node has capacity for four VMs."""
-    hosts = (a_node(f"HV{at}", memory_gib=36) for at in range(nodes))
+    hosts = (a_node(f"HV{index}", memory_gib=36) for index in range(nodes))
     plan = a_plan(*hosts, vms=(a_vm("APP", count=machines, memory_gib=8),), windows_server="2016")
 
     case = failure_during_maintenance(plan)

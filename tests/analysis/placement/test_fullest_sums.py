@@ -16,7 +16,7 @@ from tests.sizing.worked_examples import LARGE_WITH_OFF
 from tests.support.builders import a_node, a_plan, a_vm
 
 
-def test_it_is_the_best_of_all_choices():
+def test_fullest_sums_matches_brute_force():
     random = Random(7)  # noqa: S311 - sizes, no secrets
     for _ in range(200):
         vms = [(random.randint(0, 30), random.randint(0, 4)) for _ in range(3)]
@@ -29,16 +29,16 @@ def test_it_is_the_best_of_all_choices():
         assert fullest_sums(rooms, vms) == wanted
 
 
-def test_closed_nodes_and_sizes_without_a_common_measure_are_left_as_they_are():
+def test_fullest_sums_leaves_negative_and_huge_capacities_unchanged():
     assert fullest_sums([-1, 7], [(2, 9)]) == [-1, 6]
     assert fullest_sums([10**9], [(7, 9), (10**8, 1)]) == [10**9]
 
 
-def test_vms_that_cannot_fill_a_node_are_proven_not_to_fit():
+def test_unusable_leftover_memory_proves_vms_do_not_fit():
     """A node with 409 GiB available can use only 400 GiB if VM sizes are multiples of ten."""
     sizes = {70: 30, 40: 100, 30: 200, 20: 200}
     vms = tuple(a_vm(f"VM{gib}", memory_gib=gib, count=count) for gib, count in sizes.items())
-    nodes = (a_node(f"HV{at}", memory_gib=413) for at in range(41))
+    nodes = (a_node(f"HV{index}", memory_gib=413) for index in range(41))
     plan = a_plan(
         *nodes, vms=vms, windows_server="2016", capacity=CapacityPolicy(host_reserve_gib=4)
     )
@@ -49,7 +49,7 @@ def test_vms_that_cannot_fill_a_node_are_proven_not_to_fit():
     assert (found.fits, found.placement.proven) == (False, True)
 
 
-def test_795_vms_are_packed_on_14_nodes_that_are_then_98_percent_full():
+def test_packing_fits_795_vms_on_14_nearly_full_nodes():
     """Each node has 920.6 GiB and 256 vCPUs, and a sixth of each is reserved for growth.
 
     The VMs fill 98% of the remaining capacity.

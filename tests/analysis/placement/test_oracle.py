@@ -43,7 +43,7 @@ def check(seeds):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("failures", [1, 2])
-def test_the_worst_case_is_the_worst_of_all(failures):
+def test_tolerance_matches_solver_over_all_node_combinations(failures):
     """Skipping the failures of identical or smaller nodes does not change the result."""
     for seed in range(60):
         plan = replace(a_case(seed), storage=Storage(type="iscsi"))
@@ -54,10 +54,10 @@ def test_the_worst_case_is_the_worst_of_all(failures):
 
 
 @pytest.mark.slow
-def test_the_solver_agrees():
+def test_placement_agrees_with_exact_solver():
     check(range(200))
 
 
 @pytest.mark.very_slow
-def test_the_solver_agrees_on_many_plans():
+def test_placement_agrees_with_exact_solver_on_many_plans():
     check(range(1000, 1000 + count_cases(2000)))

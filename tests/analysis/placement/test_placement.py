@@ -11,7 +11,7 @@ def two_nodes(*vms, **values):
     return a_plan(*nodes, vms=vms, windows_server="2008r2", **values)
 
 
-def test_running_spreads_vms_over_the_nodes():
+def test_initial_placement_spreads_vms_across_nodes():
     plan = two_nodes(a_vm("WEB", count=2, memory_gib=4), a_vm("DB", memory_gib=16))
 
     found = place_all(plan)
@@ -20,7 +20,7 @@ def test_running_spreads_vms_over_the_nodes():
     assert (found.not_placed, found.proven, found.limiting) == ((), True, None)
 
 
-def test_after_a_failure_only_the_vms_of_the_lost_node_move():
+def test_only_vms_of_failed_node_move_after_failure():
     plan = two_nodes(a_vm("WEB", count=2, memory_gib=4), a_vm("DB", memory_gib=16))
 
     found = place_after_failure(plan, {"hv01"})
@@ -29,7 +29,7 @@ def test_after_a_failure_only_the_vms_of_the_lost_node_move():
     assert found.moved == ("WEB-1", "WEB-2")
 
 
-def test_vms_without_room_are_named_low_priority_first():
+def test_low_priority_vm_is_left_unplaced_when_memory_is_short():
     plan = two_nodes(
         a_vm("DB", memory_gib=30, priority="high"), a_vm("TEST", memory_gib=30, priority="low")
     )
@@ -39,7 +39,7 @@ def test_vms_without_room_are_named_low_priority_first():
     assert (found.not_placed, found.proven, found.limiting) == (("TEST",), True, "memory")
 
 
-def test_a_vm_that_is_not_highly_available_is_gone_with_its_node():
+def test_non_ha_vm_goes_down_with_its_node():
     plan = two_nodes(a_vm("ALONE", memory_gib=4, highly_available=False, owners=("HV02",)))
 
     found = place_after_failure(plan, {"hv01"})
@@ -47,18 +47,18 @@ def test_a_vm_that_is_not_highly_available_is_gone_with_its_node():
     assert (found.hosts, found.not_placed, found.gone) == ({}, (), ("ALONE",))
 
 
-def test_a_missing_memory_is_no_pass():
+def test_missing_vm_memory_leaves_placement_undecided():
     found = place_all(two_nodes(a_vm("DB")))
 
     assert (found.hosts, found.undecided) == ({}, (("vms/DB", "memory_gib"),))
 
 
-def test_others_move_aside_only_as_far_as_needed():
+def test_failover_moves_only_as_many_other_vms_as_needed():
     """One 4 GiB VM must migrate to make space for the 8 GiB VM of the failed node.
 
     Each node has 12 GiB for VMs. One runs the 8 GiB VM, and the other two run two 4 GiB VMs each.
     """
-    nodes = (a_node(f"HV{at}", memory_gib=16) for at in (1, 2, 3))
+    nodes = (a_node(f"HV{index}", memory_gib=16) for index in (1, 2, 3))
     vms = (a_vm("BIG", memory_gib=8), a_vm("APP", count=4, memory_gib=4))
     plan = a_plan(*nodes, vms=vms, windows_server="2016")
     lost = place_all(plan).hosts["BIG"].casefold()
@@ -70,11 +70,11 @@ def test_others_move_aside_only_as_far_as_needed():
     assert "BIG" in found.moved
 
 
-def test_a_search_that_leads_nowhere_has_an_end():
+def test_placement_search_terminates_on_hard_packing_problem():
     """The VMs come in about 100 sizes, three per node, and leave almost no free capacity."""
-    vms = tuple(a_vm(f"VM{at}", memory_gib=10 + at * 7 % 101 / 10) for at in range(180))
+    vms = tuple(a_vm(f"VM{index}", memory_gib=10 + index * 7 % 101 / 10) for index in range(180))
     room = sum(vm.memory_gib for vm in vms) / 60 + 0.01
-    nodes = (a_node(f"HV{at}", memory_gib=room + 4) for at in range(60))
+    nodes = (a_node(f"HV{index}", memory_gib=room + 4) for index in range(60))
     policy = CapacityPolicy(host_reserve_gib=4)
     plan = a_plan(*nodes, vms=vms, windows_server="2016", capacity=policy)
 

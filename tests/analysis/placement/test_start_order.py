@@ -20,12 +20,12 @@ def a_fleet(**after):
     ],
     ids=["downward", "upward", "circle", "itself", "two circles", "one shared"],
 )
-def test_circles_of_dependencies(plan, found):
+def test_circular_dependencies_lists_each_cycle(plan, found):
     assert list(circular_dependencies(plan)) == found
 
 
-def test_a_chain_of_thousands_needs_no_recursion():
-    names = [f"VM{at}" for at in range(5000)]
+def test_cycle_detection_handles_chain_of_5000_vms():
+    names = [f"VM{index}" for index in range(5000)]
     vms = [a_vm(name, depends_on=(before,)) for name, before in zip(names[1:], names, strict=False)]
 
     open_chain = a_plan(vms=(a_vm(names[0]), *vms))

@@ -13,12 +13,14 @@ from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm
 
 def cluster(*memories_gib, vms, **policy):
     """Return a plan whose nodes each reserve 4 GiB for the host (2016: no CSV cache)."""
-    nodes = (a_node(f"HV{at}", memory_gib=gib) for at, gib in enumerate(memories_gib, start=1))
+    nodes = (
+        a_node(f"HV{index}", memory_gib=gib) for index, gib in enumerate(memories_gib, start=1)
+    )
     capacity = CapacityPolicy(host_reserve_gib=4, **policy)
     return a_plan(*nodes, vms=vms, windows_server="2016", capacity=capacity)
 
 
-def test_the_sum_fits_but_no_vm_of_that_size_does():
+def test_vms_do_not_fit_when_free_memory_is_fragmented():
     """Two remaining nodes have 12 GiB each, 24 GiB in total, but hold only two 8 GiB VMs."""
     plan = cluster(16, 16, 16, vms=(a_vm("DB", count=3, memory_gib=8),))
 
@@ -29,7 +31,7 @@ def test_the_sum_fits_but_no_vm_of_that_size_does():
     assert found.placement.not_placed == ("DB-1",)
 
 
-def test_the_largest_node_is_the_worst_to_lose():
+def test_worst_case_failure_includes_largest_node():
     plan = cluster(16, 36, 16, vms=(a_vm("DB", count=3, memory_gib=8),))
 
     assert placement_tolerance(plan).lost == ("HV2",)
@@ -37,7 +39,7 @@ def test_the_largest_node_is_the_worst_to_lose():
     assert placement_tolerance(plan, 0).lost == ()
 
 
-def test_growth_counts():
+def test_growth_reserve_counts_toward_needed_memory():
     vms = (a_vm("APP", count=6, memory_gib=2),)
 
     assert placement_tolerance(cluster(16, 16, vms=vms)).fits is True
@@ -45,7 +47,7 @@ def test_growth_counts():
     assert (grown.fits, grown.needed_gib, grown.available_gib) == (False, 13.2, 12)
 
 
-def test_a_vm_that_is_not_highly_available_needs_no_other_node():
+def test_non_ha_vm_needs_no_failover_capacity():
     vms = (a_vm("ALONE", memory_gib=12, highly_available=False, owners=("HV1",)),)
 
     found = placement_tolerance(cluster(16, 16, vms=vms))
@@ -54,7 +56,7 @@ def test_a_vm_that_is_not_highly_available_needs_no_other_node():
     assert found.lost == ("HV2",)
 
 
-def test_a_vm_that_is_tied_to_its_host_is_lost_with_it():
+def test_vm_with_local_device_cannot_fail_over():
     vms = (a_vm("DONGLE", memory_gib=4, local_device="USB dongle"),)
 
     found = placement_tolerance(cluster(16, 16, vms=vms))
@@ -63,7 +65,7 @@ def test_a_vm_that_is_tied_to_its_host_is_lost_with_it():
     assert found.placement.not_placed == ("DONGLE",)
 
 
-def test_vms_without_size_leave_it_not_set():
+def test_tolerance_is_unknown_when_memory_is_not_set():
     found = placement_tolerance(cluster(16, None, vms=(a_vm("DB"),)))
 
     assert found.fits is None
@@ -100,7 +102,7 @@ def test_vms_without_size_leave_it_not_set():
     ],
     ids=["as the plan tolerates", "all nodes up"],
 )
-def test_the_command_answers_as_json(capsys, failures, answer):
+def test_capacity_command_prints_result_as_json(capsys, failures, answer):
     file = str(EXAMPLES / "article-3nic-iscsi.json")
 
     assert cli.main(["capacity", file, "--format", "json", *failures]) == 0
@@ -120,7 +122,7 @@ def test_the_command_answers_as_json(capsys, failures, answer):
         ("2008r2", 513, 4, 129, "vcpus_per_host"),
     ],
 )
-def test_limits_of_windows_server_count_whatever_the_hardware(version, vms, vcpus, off, limiting):
+def test_windows_server_limits_apply_regardless_of_hardware(version, vms, vcpus, off, limiting):
     plan = cluster(*[9000] * 9, vms=(a_vm("VM", count=vms, memory_gib=1, vcpus=vcpus),))
     plan = replace(plan, windows_server=version, nodes=plan.nodes[: 4 if vcpus > 1 else 9])
 
@@ -130,7 +132,7 @@ def test_limits_of_windows_server_count_whatever_the_hardware(version, vms, vcpu
     assert (found.placement.proven, found.limiting) == (True, limiting)
 
 
-def test_what_is_kept_of_a_node_is_told_part_by_part(capsys, tmp_path):
+def test_capacity_command_itemizes_reserved_node_memory(capsys, tmp_path):
     plan = json.loads((EXAMPLES / "s2d-4node-2022.json").read_bytes())
     cache = {"name": "Cache", "media": "nvme", "count": 2, "size_gib": 1490.2, "role": "cache"}
     for node in plan["nodes"]:
@@ -159,7 +161,7 @@ def test_what_is_kept_of_a_node_is_told_part_by_part(capsys, tmp_path):
     assert sum(volume["footprint_gib"] for volume in volumes) == answer["pool"]["taken_gib"]
 
 
-def test_too_little_storage_is_told_with_its_sum(capsys, tmp_path):
+def test_capacity_command_reports_storage_shortfall(capsys, tmp_path):
     plan = json.loads((EXAMPLES / "s2d-4node-2022.json").read_text())
     plan["storage"]["volumes"][0].update(size_gib=14000, resiliency="dual_parity")
     plan["storage"]["volumes"][1].update(size_gib=100)
@@ -171,9 +173,9 @@ def test_too_little_storage_is_told_with_its_sum(capsys, tmp_path):
     cli.main(["capacity", str(file)])
 
     lines = capsys.readouterr().out.splitlines()
-    at = lines.index("Storage pool")
+    index = lines.index("Storage pool")
     assert lines[0] == "With 1 node down, all VMs fit, but storage is too small."
-    assert lines[at + 1 : at + 6] == [
+    assert lines[index + 1 : index + 6] == [
         "  Capacity drives: 114,432 GiB",
         "  Repair reserve: 14,304 GiB",
         "  Volumes with all copies: 112,300 GiB",
@@ -182,7 +184,7 @@ def test_too_little_storage_is_told_with_its_sum(capsys, tmp_path):
     ]
 
 
-def test_a_pool_without_a_majority_is_told(capsys, tmp_path):
+def test_capacity_command_reports_loss_of_pool_quorum(capsys, tmp_path):
     plan = json.loads((EXAMPLES / "s2d-4node-2022.json").read_text())
     file = tmp_path / "plan.json"
     file.write_text(json.dumps({**plan, "nodes": plan["nodes"][:3], "vms": plan["vms"][:3]}))
@@ -199,7 +201,7 @@ def test_a_pool_without_a_majority_is_told(capsys, tmp_path):
     ]
 
 
-def test_the_command_tells_its_workings(capsys):
+def test_capacity_command_shows_its_calculation(capsys):
     assert cli.main(["capacity", str(EXAMPLES / "article-3nic-iscsi.json")]) == 0
 
     lines = capsys.readouterr().out.splitlines()
@@ -208,7 +210,7 @@ def test_the_command_tells_its_workings(capsys):
     assert "  Needed: 52.8 GiB with 10 % growth" in lines
 
 
-def test_the_command_names_what_is_not_set(capsys):
+def test_capacity_command_lists_missing_values(capsys):
     file = str(EXAMPLES / "half-done-2019.json")
 
     cli.main(["capacity", file, "--format", "json"])

@@ -12,7 +12,9 @@ HOSTS = {"A": "HV01", "B": "HV01", "C": "HV02"}
 
 def plan_of(a=None, b=None, **values):
     """Return a plan with three VMs and two nodes of 36 GiB usable (2016: no CSV cache)."""
-    nodes = [a_node(f"HV0{at}", memory_gib=40, sockets=1, cores_per_socket=8) for at in (1, 2)]
+    nodes = [
+        a_node(f"HV0{index}", memory_gib=40, sockets=1, cores_per_socket=8) for index in (1, 2)
+    ]
     vms = (
         a_vm("A", **{"memory_gib": 18, "vcpus": 4, **(a or {})}),
         a_vm("B", **{"memory_gib": 18, "vcpus": 4, **(b or {})}),
@@ -21,7 +23,7 @@ def plan_of(a=None, b=None, **values):
     return a_plan(*nodes, vms=vms, windows_server="2016", **values)
 
 
-def test_a_full_node_holds():
+def test_verifier_accepts_exactly_full_node():
     plan = plan_of(capacity=CapacityPolicy(vcpus_per_core_limit=1))
 
     assert placement_faults(plan, Placement(HOSTS)) == ()
@@ -46,30 +48,30 @@ APART = {"anti_affinity": "one"}
     ],
     ids=["memory", "vcpus", "owners", "dedicated nic", "anti-affinity", "left out"],
 )
-def test_a_broken_placement_is_refused(plan, fault):
+def test_verifier_reports_each_violated_constraint(plan, fault):
     assert fault in placement_faults(plan, Placement(HOSTS))
 
 
-def test_growth_may_be_asked_for():
+def test_verifier_includes_requested_growth_in_memory_check():
     assert placement_faults(plan_of(), Placement(HOSTS), growth_percent=10) == (
         "HV01 has 36 GiB for VMs of 39.6 GiB",
     )
 
 
-def test_a_vm_runs_on_no_node_that_is_down():
+def test_verifier_reports_vm_on_node_that_is_down():
     found = placement_faults(plan_of(), Placement(HOSTS), up={"hv01"})
 
     assert found == ("C runs on HV02, which is down",)
 
 
-def test_a_tied_vm_stays_at_home():
+def test_verifier_reports_migrated_vm_with_local_device():
     plan = plan_of({"local_device": "a dongle"})
     moved = Placement({**HOSTS, "A": "HV02"})
 
     assert placement_faults(plan, moved, home=Placement(HOSTS)) == ("A left its node for HV02",)
 
 
-def test_a_nic_serves_one_vm_of_its_node():
+def test_verifier_reports_two_vms_on_one_dedicated_nic():
     plan = plan_of({"dedicated_nic": "NIC1"}, {"dedicated_nic": "nic1"})
     nodes = tuple(a_node(node.name, memory_gib=40, nics=(a_nic(),)) for node in plan.nodes)
     plan = a_plan(*nodes, vms=plan.vms, windows_server="2016")
@@ -79,7 +81,7 @@ def test_a_nic_serves_one_vm_of_its_node():
     )
 
 
-def test_a_vm_is_told_of_once():
+def test_verifier_reports_vm_listed_twice():
     assert placement_faults(plan_of(), Placement(HOSTS, not_placed=("C",))) == (
         "C is listed 2 times",
     )

@@ -74,7 +74,9 @@ def after_two_at_once(votes):
         (8, "none", "yes", "yes", "yes"),
     ],
 )
-def test_microsofts_matrix_of_failures(version, nodes, witness, one, then_another, two_at_once):
+def test_cluster_survival_matches_microsoft_failure_matrix(
+    version, nodes, witness, one, then_another, two_at_once
+):
     votes = a_cluster(nodes, witness, version)
 
     assert in_words(after_one(votes)) == one
@@ -94,7 +96,7 @@ def test_microsofts_matrix_of_failures(version, nodes, witness, one, then_anothe
         ("2012r2", 4, "disk", 5, 3),
     ],
 )
-def test_votes_at_the_start(version, nodes, witness, votes, needed):
+def test_initial_votes_depend_on_version_nodes_and_witness(version, nodes, witness, votes, needed):
     found = a_cluster(nodes, witness, version)
 
     assert (found.total, found.needed) == (votes, needed)
@@ -104,13 +106,13 @@ def test_votes_at_the_start(version, nodes, witness, votes, needed):
     ("version", "answers"),
     [("2008r2", {None}), ("2012", {None}), ("2012r2", {0, 1}), ("2025", {0, 1})],
 )
-def test_two_halves_without_a_witness(version, answers):
+def test_even_split_without_witness_survives_only_since_2012_r2(version, answers):
     votes = a_cluster(4, version=version)
 
     assert possible_survivors(votes, [a_side(1, 2), a_side(3, 4)]) == answers
 
 
-def test_the_half_that_reaches_the_witness_goes_on():
+def test_partition_that_reaches_witness_survives_even_split():
     votes = a_cluster(4, "file_share")
 
     assert surviving_partition(votes, [a_side(1, 2, witness=False), a_side(3, 4)]) == 1
@@ -141,7 +143,7 @@ def down_to_one(nodes, witness, version):
 
 @pytest.mark.parametrize("version", ["2012r2", "2016", "2019", "2022", "2025"])
 @pytest.mark.parametrize("nodes", [2, 3, 4, 5])
-def test_the_last_node_stops_without_its_witness(version, nodes):
+def test_last_node_stops_without_witness(version, nodes):
     votes = down_to_one(nodes, "disk", version)
 
     assert (votes.total, votes.needed, votes.witness) == (3, 2, True)
@@ -149,24 +151,24 @@ def test_the_last_node_stops_without_its_witness(version, nodes):
     assert surviving_partition(votes, [a_side(1, witness=False)]) is None
 
 
-def test_a_second_node_brings_the_count_back():
+def test_rejoining_node_regains_its_vote():
     votes = recount_votes(down_to_one(4, "cloud", "2022"), a_side(1, 3))
 
     assert (votes.total, votes.needed, votes.voters) == (3, 2, {"hv01", "hv03"})
 
 
-def test_a_cluster_of_one_node_does_not_need_its_witness():
+def test_single_node_cluster_survives_without_witness():
     assert surviving_partition(a_cluster(1, "disk"), [a_side(1, witness=False)]) == 0
 
 
-def test_a_lost_witness_keeps_its_vote_in_2012_only():
+def test_failed_witness_keeps_its_vote_in_2012_but_not_2012_r2():
     left = a_side(1, 2, witness=False)
 
     assert recount_votes(a_cluster(2, "disk", "2012"), left).total == 3
     assert recount_votes(a_cluster(2, "disk", "2012r2"), left).total == 1
 
 
-def test_the_disk_alone_decides():
+def test_disk_only_quorum_depends_solely_on_disk_access():
     votes = a_cluster(3, "disk_only", "2008r2")
 
     assert surviving_partition(votes, [a_side(1)]) == 0
@@ -174,7 +176,7 @@ def test_the_disk_alone_decides():
     assert possible_survivors(votes, [a_side(1), a_side(2, 3)]) == {0, 1}
 
 
-def test_nodes_without_a_vote_do_not_keep_the_cluster():
+def test_nodes_without_votes_cannot_keep_quorum():
     votes = a_cluster(4, "none", no_vote=("HV03", "hv04"))
 
     assert votes.voters == {"hv01", "hv02"}
@@ -184,11 +186,11 @@ def test_nodes_without_a_vote_do_not_keep_the_cluster():
     )
 
 
-def test_an_open_witness_is_named():
+def test_unset_witness_type_is_reported_as_missing():
     assert a_cluster(2, None).undecided == (("quorum", "witness/type"),)
 
 
-def test_the_oldest_node_decides_how_votes_are_counted():
+def test_oldest_node_version_determines_vote_counting():
     nodes = (a_node("HV01"), a_node("HV02"), a_node("HV03"), a_node("HV04", windows_server="2012"))
     votes = initial_votes(a_plan(*nodes, quorum=Quorum(witness=Witness(type="none"))))
 

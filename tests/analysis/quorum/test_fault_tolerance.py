@@ -95,7 +95,7 @@ def checked(ends, members):
 @pytest.mark.parametrize("version", ["2008r2", "2012", "2012r2", "2025"])
 @pytest.mark.parametrize("witness", ["none", "file_share"])
 @pytest.mark.parametrize("nodes", [1, 2, 3, 4, 5, 6, 7])
-def test_every_set_of_failures_by_another_model(nodes, witness, version):
+def test_every_failure_set_matches_independent_quorum_model(nodes, witness, version):
     counting = a_counting(nodes, witness, version)
     members = [*sorted(counting.may_vote), *([WITNESS] if witness != "none" else [])]
 
@@ -107,20 +107,20 @@ def test_every_set_of_failures_by_another_model(nodes, witness, version):
     )
 
 
-def test_sixteen_voters_have_65536_sets():
+def test_15_nodes_with_witness_survive_up_to_7_node_failures():
     fates = fate_of_each_set(a_counting(15, "disk", "2022"), simultaneous_failures)
 
     lost = [number & 0x7FFF for number in range(2**16)]
     assert fates == bytes(2 * (nodes.bit_count() <= 7) for nodes in lost)
 
 
-def test_a_node_without_a_vote_is_no_voter():
+def test_node_without_vote_is_excluded_from_failure_sets():
     counting = a_counting(4, "none", "2019", no_vote=("HV04",))
 
     assert len(fate_of_each_set(counting, simultaneous_failures)) == 2**3
 
 
-def test_the_disk_alone_is_lost_or_not():
+def test_disk_only_cluster_runs_while_disk_and_one_node_are_up():
     fates = fate_of_each_set(a_counting(3, "disk_only", "2008r2"), successive_failures)
 
     assert list(fates) == [2, 2, 2, 2, 2, 2, 2, 0] + [0] * 8

@@ -10,8 +10,8 @@ from tests.support.builders import a_node, a_plan
 def with_drives(*counts):
     return a_plan(
         *(
-            a_node(f"HV{at}", drives=(Drive(name="D", media="ssd", count=count),))
-            for at, count in enumerate(counts, 1)
+            a_node(f"HV{index}", drives=(Drive(name="D", media="ssd", count=count),))
+            for index, count in enumerate(counts, 1)
         )
     )
 
@@ -28,11 +28,11 @@ def with_drives(*counts):
     ],
     ids=["2 servers", "3", "4", "5", "drives are open", "not symmetrical"],
 )
-def test_servers_that_the_pool_may_lose(drives, survives):
+def test_tolerated_server_failures_depend_on_drive_counts(drives, survives):
     assert tolerated_server_failures(with_drives(*drives)) == survives
 
 
-def test_a_pool_that_is_not_symmetrical_depends_on_which_servers_are_gone():
+def test_asymmetric_pool_majority_depends_on_which_servers_fail():
     plan = with_drives(4, 4, 8, 8)
 
     assert has_majority(plan, {"hv1", "hv2"}) is False

@@ -30,7 +30,7 @@ def a_cluster(nodes, witness="none", version="2019", **values):
 
 
 def two_rooms(witness="cloud", site=None, **values):
-    nodes = [a_node(f"HV{at}", site="A" if at < 3 else "B") for at in (1, 2, 3, 4)]
+    nodes = [a_node(f"HV{index}", site="A" if index < 3 else "B") for index in (1, 2, 3, 4)]
     sites = (Site(name="A"), Site(name="B"), Site(name="C", witness_only=True))
     quorum = Quorum(witness=Witness(type=witness, site=site))
     return a_plan(*nodes, sites=sites, quorum=quorum, **values)
@@ -41,14 +41,14 @@ def last_words(plan, *events):
     return step_text(story, len(events))
 
 
-def test_a_node_leaves_and_takes_its_vote_along():
+def test_step_text_explains_vote_removal_after_node_failure():
     assert last_words(a_cluster(4, "disk"), fails(3)) == (
         "HV03 fails. 4 of 5 votes present, 3 needed: the cluster keeps running. The cluster "
         "removes the vote of HV03 and sets the witness vote to 0: 3 votes, 2 needed."
     )
 
 
-def test_the_last_node_needs_the_witness():
+def test_step_text_says_last_node_depends_on_witness():
     plan = a_cluster(3, "cloud")
 
     assert last_words(plan, fails(1), fails(2)) == (
@@ -61,7 +61,7 @@ def test_the_last_node_needs_the_witness():
     )
 
 
-def test_static_votes_run_out():
+def test_static_quorum_stops_without_majority_and_restarts_with_it():
     plan = a_cluster(3, "none", "2008r2")
 
     assert last_words(plan, fails(1)) == (
@@ -77,7 +77,7 @@ def test_static_votes_run_out():
     )
 
 
-def test_no_promise_where_the_cluster_chose_who_votes():
+def test_two_nodes_without_witness_are_assumed_to_stop_on_failure():
     story = simulate_events(a_cluster(2), [fails(1)])
 
     assert story.now.running == frozenset()
@@ -87,21 +87,21 @@ def test_no_promise_where_the_cluster_chose_who_votes():
     )
 
 
-def test_the_preferred_side_keeps_its_votes():
+def test_higher_priority_site_survives_site_link_failure():
     story = simulate_events(two_rooms("none"), [LINE], lower_priority=["hv3", "hv4"])
 
     assert story.now.running == {"hv1", "hv2"}
     assert story.now.answers == {0}
 
 
-def test_both_sides_reach_the_cloud_and_one_wins():
+def test_one_site_is_assumed_to_win_when_both_reach_cloud_witness():
     assert last_words(two_rooms(), LINE) == (
         "Site link A \u2013 B fails. Either side may keep running. Assumed here: the cluster keeps "
         "running on HV1 and HV2. The cluster removes the votes of HV3 and HV4: 3 votes, 2 needed."
     )
 
 
-def test_nodes_with_an_old_database_are_not_counted_on():
+def test_nodes_with_stale_cluster_database_do_not_restart_cluster():
     plan = two_rooms("cloud", windows_server="2008r2")
 
     assert last_words(plan, LINE, fails(1, 2)) == (
@@ -116,12 +116,12 @@ def test_nodes_with_an_old_database_are_not_counted_on():
 
 @pytest.mark.parametrize("version", ["2008r2", "2012", "2022"])
 @pytest.mark.parametrize("witness", ["none", "cloud"])
-def test_the_failure_model_sees_the_same_nodes_run(version, witness):
+def test_quorum_simulator_agrees_with_failure_analysis(version, witness):
     links = (SiteLink(name="A-B", a="A", b="B"),)
     plan = two_rooms(witness, windows_server=version, site_links=links)
     mine = {
-        Component("node", (node.name,)): QuorumComponent("node", at)
-        for at, node in enumerate(plan.nodes)
+        Component("node", (node.name,)): QuorumComponent("node", index)
+        for index, node in enumerate(plan.nodes)
     }
     mine[Component("link", ("A-B",))] = LINE[0]
     if witness != "none":
@@ -139,7 +139,7 @@ def running(failure):
     return {name.casefold() for name in failure.nodes_up} if failure.keeps_quorum else set()
 
 
-def test_failures_at_once_are_not_those_in_a_row():
+def test_sequential_failures_keep_quorum_where_simultaneous_do_not():
     plan = a_cluster(5, "cloud")
 
     assert simulate_events(plan, [fails(1, 2, 3)]).now.running == frozenset()
@@ -158,15 +158,15 @@ def test_failures_at_once_are_not_those_in_a_row():
     ],
     ids=["witness", "none", "two alone", "static", "64", "disk only"],
 )
-def test_how_many_more_nodes_may_fail(plan, more):
+def test_failures_left_counts_tolerated_sequential_node_failures(plan, more):
     assert failures_left(simulate_events(plan, []).now) == more
 
 
-def test_a_stopped_cluster_has_nothing_to_lose():
+def test_failures_left_is_zero_for_stopped_cluster():
     assert failures_left(simulate_events(a_cluster(2), [fails(1, 2)]).now) == 0
 
 
-def test_a_disk_witness_stands_with_its_array():
+def test_disk_witness_is_located_at_site_of_its_array():
     plan = storage(two_rooms("disk"), arrays=(an_array("SAN", site="A"),))
     plan = storage(plan, volumes=(a_volume("Q", array="SAN", purpose="witness"),))
     quorum = Quorum(witness=Witness(type="disk", volume="Q"))
@@ -176,7 +176,7 @@ def test_a_disk_witness_stands_with_its_array():
     assert simulate_events(plan, [LINE]).now.running == {"hv1", "hv2"}
 
 
-def test_the_ground_of_an_example_with_three_rooms():
+def test_site_topology_lists_rooms_links_and_witness_of_example():
     found = site_topology(example("fc-8node-2025"))
 
     assert [(place.name, len(place.nodes)) for place in found.places] == [
@@ -188,7 +188,7 @@ def test_the_ground_of_an_example_with_three_rooms():
     assert (found.witness, found.assumed) == (2, ())
 
 
-def test_lines_that_the_plan_does_not_name_are_assumed_aloud():
+def test_site_topology_reports_assumed_links_and_witness_site():
     links = (SiteLink(name="Dark fibre", a="A", b="B"),)
 
     assert site_topology(two_rooms("file_share", "C", site_links=links)).assumed == (
@@ -200,7 +200,7 @@ def test_lines_that_the_plan_does_not_name_are_assumed_aloud():
     )
 
 
-def test_a_node_without_its_site_leaves_one_place():
+def test_node_without_site_collapses_topology_to_single_site():
     plan = a_plan(a_node("HV1", site="A"), a_node("HV2", site="B"), a_node("HV3"))
 
     assert [place.name for place in site_topology(plan).places] == [""]
@@ -209,7 +209,7 @@ def test_a_node_without_its_site_leaves_one_place():
     )
 
 
-def test_the_witness_fails_and_is_back():
+def test_vote_total_recovers_when_witness_returns():
     story = simulate_events(a_cluster(4, "cloud"), [(WITNESS,), (WITNESS,)])
 
     assert [moment.votes.total for moment in story.moments] == [5, 3, 5]

@@ -28,13 +28,15 @@ def a_cluster(nodes, witness, version="2019", **values):
         (4, "disk_only", "2008r2", 1, 1, 0),
     ],
 )
-def test_votes_by_nodes_witness_and_version(nodes, witness, version, total, needed, may_lose):
+def test_vote_totals_depend_on_nodes_witness_and_version(
+    nodes, witness, version, total, needed, may_lose
+):
     table = vote_table(a_cluster(nodes, witness, version))
 
     assert (table.total, table.needed, table.may_lose) == (total, needed, may_lose)
 
 
-def test_a_witness_keeps_its_vote_where_dynamic_quorum_is_off():
+def test_witness_keeps_its_vote_when_dynamic_quorum_is_off():
     on = vote_table(a_cluster(3, "disk", dynamic_quorum=True))
     off = vote_table(a_cluster(3, "disk", dynamic_quorum=False))
 
@@ -42,14 +44,14 @@ def test_a_witness_keeps_its_vote_where_dynamic_quorum_is_off():
     assert (off.witness_vote, off.witness_counts, off.total) == (1, True, 4)
 
 
-def test_a_vote_taken_away_is_not_counted():
+def test_removed_node_vote_is_not_counted():
     table = vote_table(a_cluster(3, "disk", no_vote=("hv03",)))
 
     assert table.nodes == (NodeVote("HV01", True), NodeVote("HV02", True), NodeVote("HV03", False))
     assert (table.node_votes, table.total) == (2, 3)
 
 
-def test_an_old_node_decides_what_the_cluster_can():
+def test_oldest_node_version_determines_vote_total():
     plan = a_plan(
         a_node("HV01"),
         a_node("HV02"),
@@ -60,7 +62,7 @@ def test_an_old_node_decides_what_the_cluster_can():
     assert vote_table(plan).total == 4
 
 
-def test_nothing_is_counted_while_the_witness_is_open():
+def test_vote_totals_are_unknown_when_witness_is_not_set():
     table = vote_table(a_cluster(2, None))
 
     assert (table.total, table.needed, table.may_lose, table.witness_vote) == (None,) * 4
@@ -75,7 +77,7 @@ RECOUNT = (
 
 
 @pytest.mark.parametrize(
-    ("plan", "words"),
+    ("plan", "sentences"),
     [
         (
             a_cluster(4, "cloud"),
@@ -141,11 +143,11 @@ RECOUNT = (
     ],
     ids=["even", "odd", "two alone", "static", "2008 R2", "disk only", "open"],
 )
-def test_the_words_fit_the_votes(plan, words):
-    assert vote_table(plan).words == words
+def test_vote_table_explains_each_quorum_configuration(plan, sentences):
+    assert vote_table(plan).words == sentences
 
 
-def test_an_even_cluster_without_a_witness_breaks_the_tie_itself():
+def test_vote_table_explains_tiebreaker_for_even_nodes_without_witness():
     last = vote_table(a_cluster(4, "none")).words[-1]
 
     assert last == (

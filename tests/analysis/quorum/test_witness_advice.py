@@ -11,14 +11,14 @@ from tests.support.builders import a_node, a_plan, example, storage
 
 
 def a_cluster(nodes, version="2019", kind="iscsi", witness="none", **values):
-    servers = [a_node(f"HV{at}") for at in range(1, nodes + 1)]
+    servers = [a_node(f"HV{index}") for index in range(1, nodes + 1)]
     quorum = Quorum(witness=Witness(type=witness))
     plan = a_plan(*servers, windows_server=version, quorum=quorum, **values)
     return storage(plan, type=kind)
 
 
 def halls(version="2019", *more):
-    nodes = [a_node(f"HV{at}", site="A" if at < 3 else "B") for at in (1, 2, 3, 4)]
+    nodes = [a_node(f"HV{index}", site="A" if index < 3 else "B") for index in (1, 2, 3, 4)]
     sites = (Site(name="A"), Site(name="B"), *more)
     return storage(a_plan(*nodes, windows_server=version, sites=sites), type="fibre_channel")
 
@@ -39,11 +39,11 @@ def halls(version="2019", *more):
         (halls("2019", Site(name="C", witness_only=True)), "file_share"),
     ],
 )
-def test_kind_by_version_storage_and_sites(plan, kind):
+def test_recommended_witness_depends_on_version_storage_and_sites(plan, kind):
     assert witness_advice(plan).kind == kind
 
 
-def test_a_workgroup_without_shared_disks_has_none_before_2016():
+def test_workgroup_without_shared_disks_has_no_witness_before_2016():
     workgroup = Directory(mode="workgroup")
 
     assert witness_advice(a_cluster(4, "2012r2", "smb", directory=workgroup)).what.startswith(
@@ -52,7 +52,7 @@ def test_a_workgroup_without_shared_disks_has_none_before_2016():
     assert witness_advice(a_cluster(4, "2012r2", None)).what.startswith("No recommendation")
 
 
-def test_the_planned_witness_is_checked():
+def test_advice_compares_planned_witness_with_recommendation():
     assert (
         witness_advice(a_cluster(4, witness="disk")).planned
         == "The plan has a disk witness, as recommended."
@@ -64,7 +64,7 @@ def test_the_planned_witness_is_checked():
 
 
 @pytest.mark.parametrize("name", ["fc-8node-2025", "s2d-4node-2022", "article-3nic-iscsi"])
-def test_no_rule_objects_to_the_advice(name):
+def test_recommended_witness_causes_no_quorum_findings(name):
     plan = example(name)
     witness = replace(plan.quorum.witness, type=witness_advice(plan).kind)
     report = check(replace(plan, quorum=replace(plan.quorum, witness=witness)))
@@ -73,7 +73,7 @@ def test_no_rule_objects_to_the_advice(name):
     assert [each.rule for each in report.findings if str(each.rule).startswith(about)] == []
 
 
-def test_a_cluster_told_not_to_recount_is_not_said_to_adapt():
+def test_advice_mentions_disabled_dynamic_quorum():
     quorum = Quorum(witness=Witness(type="none"), dynamic_quorum=False)
 
     found = witness_advice(replace(a_cluster(4), quorum=quorum))

@@ -38,74 +38,78 @@ class Token:
 
 def powershell(text):
     """Yield the tokens of a PowerShell command."""
-    at, glued = 0, False
-    while at < len(text):
-        blank = _blank(text, at)
+    position, glued = 0, False
+    while position < len(text):
+        blank = _blank(text, position)
         if blank:
-            at, glued = at + blank, False
+            position, glued = position + blank, False
             continue
-        kind, kept, length = _token(text, at, glued=glued)
+        kind, kept, length = _token(text, position, glued=glued)
         yield Token(kind, kept, glued)
-        at, glued = at + length, kind != "newline"
+        position, glued = position + length, kind != "newline"
 
 
-def _blank(text, at):
-    if text[at] in BLANKS:
+def _blank(text, position):
+    if text[position] in BLANKS:
         return 1
-    if text[at] == "`" and text[at + 1 : at + 2] in tuple(NEWLINES):
-        return 3 if text[at + 1 : at + 3] == "\r\n" else 2
+    if text[position] == "`" and text[position + 1 : position + 2] in tuple(NEWLINES):
+        return 3 if text[position + 1 : position + 3] == "\r\n" else 2
     return 0
 
 
-def _token(text, at, *, glued):
-    here = text[at]
+def _token(text, position, *, glued):
+    here = text[position]
     if here in NEWLINES:
         return "newline", "", 1
-    if text.startswith("<#", at):
-        return "comment", *_until(text, at, text.find("#>", at + 2), 2)
+    if text.startswith("<#", position):
+        return "comment", *_until(text, position, text.find("#>", position + 2), 2)
     if here == "#" and not glued:
-        return "comment", *_until(text, at, min(_ends(text, at)), 0)
-    if here == "@" and text[at + 1 : at + 2] and text[at + 1] in SINGLE_QUOTES + DOUBLE_QUOTES:
-        return "here-string", *_here_string(text, at)
+        return "comment", *_until(text, position, min(_ends(text, position)), 0)
+    if (
+        here == "@"
+        and text[position + 1 : position + 2]
+        and text[position + 1] in SINGLE_QUOTES + DOUBLE_QUOTES
+    ):
+        return "here-string", *_here_string(text, position)
     if here in SINGLE_QUOTES:
-        return "string", "", _single(text, at)
+        return "string", "", _single(text, position)
     if here in DOUBLE_QUOTES:
-        return "expandable", *_double(text, at)
-    return _word(text, at)
+        return "expandable", *_double(text, position)
+    return _word(text, position)
 
 
-def _ends(text, at):
-    return [found for mark in NEWLINES if (found := text.find(mark, at)) >= 0] or [len(text)]
+def _ends(text, position):
+    return [found for mark in NEWLINES if (found := text.find(mark, position)) >= 0] or [len(text)]
 
 
-def _until(text, at, end, more):
+def _until(text, position, end, more):
     if end < 0:
         raise BrokenError(text)
-    return text[at : end + more], end + more - at
+    return text[position : end + more], end + more - position
 
 
-def _here_string(text, at):
-    quotes = SINGLE_QUOTES if text[at + 1] in SINGLE_QUOTES else DOUBLE_QUOTES
-    found = re.compile(f"[\r\n][{quotes}]@").search(text, at)
+def _here_string(text, position):
+    quotes = SINGLE_QUOTES if text[position + 1] in SINGLE_QUOTES else DOUBLE_QUOTES
+    found = re.compile(f"[\r\n][{quotes}]@").search(text, position)
     if found is None:
         raise BrokenError(text)
-    return text[at : found.end()], found.end() - at
+    return text[position : found.end()], found.end() - position
 
 
-def _single(text, at):
-    end = at + 1
+def _single(text, position):
+    end = position + 1
     while end < len(text):
         if text[end] in SINGLE_QUOTES:
             if text[end + 1 : end + 2] and text[end + 1] in SINGLE_QUOTES:
                 end += 1
             else:
-                return end + 1 - at
+                return end + 1 - position
         end += 1
     raise BrokenError(text)
 
 
-def _double(text, at):
-    end = at + 1
+def _double(text, position):
+    end = position + 1
     while end < len(text):
         if text[end] == "`":
             end += 1
@@ -113,32 +117,32 @@ def _double(text, at):
             if text[end + 1 : end + 2] and text[end + 1] in DOUBLE_QUOTES:
                 end += 1
             else:
-                return text[at : end + 1], end + 1 - at
+                return text[position : end + 1], end + 1 - position
         end += 1
     raise BrokenError(text)
 
 
-def _word(text, at):
+def _word(text, position):
     for kind, pattern in (
         ("number", NUMBER),
         ("variable", VARIABLE),
         ("splatted", SPLATTED),
     ):
-        found = pattern.match(text, at)
+        found = pattern.match(text, position)
         if found is not None:
             kept = {"string": "", "number": (found.groupdict().get("unit") or "").upper()}
             return kind, kept.get(kind, found[0]), len(found[0])
-    if text[at] in DASHES and text[at + 1 : at + 2].isalpha():
-        end = _end_of_word(text, at + 1)
-        return "parameter", text[at:end], end - at
-    found = OPERATOR.match(text, at)
+    if text[position] in DASHES and text[position + 1 : position + 2].isalpha():
+        end = _end_of_word(text, position + 1)
+        return "parameter", text[position:end], end - position
+    found = OPERATOR.match(text, position)
     if found is not None:
         return "operator", found[0], len(found[0])
-    end = max(_end_of_word(text, at), at + 1)
-    return "word", text[at:end], end - at
+    end = max(_end_of_word(text, position), position + 1)
+    return "word", text[position:end], end - position
 
 
-def _end_of_word(text, at):
-    while at < len(text) and text[at] not in STOPS:
-        at += 1
-    return at
+def _end_of_word(text, position):
+    while position < len(text) and text[position] not in STOPS:
+        position += 1
+    return position

@@ -14,7 +14,7 @@ def with_first_vm(**values):
     return replace(plan, vms=(replace(plan.vms[0], name="VM1", count=1, **values),))
 
 
-def test_the_backup_step_says_what_an_application_needs():
+def test_backup_step_adds_instructions_for_sharepoint_vms():
     plain = step(with_first_vm(roles=()), "Test backup and monitoring")
     farm = step(with_first_vm(roles=("sharepoint",)), "Test backup and monitoring")
 
@@ -24,7 +24,7 @@ def test_the_backup_step_says_what_an_application_needs():
     )
 
 
-def test_moved_vms_get_the_settings_of_their_application():
+def test_migration_step_includes_settings_for_exchange_vms():
     plan = with_first_vm(guest_os="Windows Server 2022 with Exchange Server 2019", roles=())
 
     how = step(plan, "Move the VMs of another platform", moves=()).how
@@ -32,7 +32,7 @@ def test_moved_vms_get_the_settings_of_their_application():
     assert "Disable checkpoints of VM1. Set the stop action Shut down for VM1." in how
 
 
-def test_gpus_are_prepared_on_every_node_and_added_to_vms():
+def test_gpu_steps_partition_every_node_and_assign_gpus_to_vms():
     plan = with_first_vm(local_device="GPU partition, NVIDIA L4")
     plan = replace(plan, nodes=tuple(replace(node, gpu_partitions=4) for node in plan.nodes))
 
@@ -44,7 +44,7 @@ def test_gpus_are_prepared_on_every_node_and_added_to_vms():
     assert step(plan, "Create the pool of GPUs") is None
 
 
-def test_a_plan_without_gpus_has_no_step_about_them():
+def test_plan_without_gpus_has_no_gpu_steps():
     titles = [s.title for phase in steps(with_first_vm()) for s in phase.steps]
 
     assert [title for title in titles if "GPU" in title] == []

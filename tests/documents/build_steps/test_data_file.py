@@ -117,19 +117,19 @@ HOSTILE = (
 
 @settings(max_examples=25)
 @given(st.text(SIGNS, min_size=1, max_size=12))
-def test_any_text_leaves_the_tokens(text):
+def test_special_characters_do_not_change_data_file_token_structure(text):
     assert_same("article-3nic-iscsi", "2012r2", text)
 
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(("name", "version"), [*zip(NAMES, VERSIONS * 2, strict=False)])
-def test_hostile_texts_leave_the_tokens_of_every_plan(name, version):
+def test_injection_attempts_do_not_change_data_file_token_structure(name, version):
     for text in HOSTILE:
         assert_same(name, version, text)
 
 
 @given(st.text(st.sampled_from(SINGLE_QUOTES + ";$ a"), max_size=9))
-def test_text_reads_back_as_itself(text):
+def test_quoted_powershell_string_unescapes_to_original_text(text):
     written = write(text)
 
     assert (written[0], written[-1]) == ("'", "'")
@@ -140,19 +140,19 @@ def test_text_reads_back_as_itself(text):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_the_data_file_parses(name):
+def test_data_file_parses_as_valid_powershell(name):
     assert not PARSER.parse(data_file(read(name)).encode()).root_node.has_error
 
 
 @pytest.mark.parametrize("character", [*'*?[]"`', "\n", "\u202e"])
-def test_a_name_that_means_several_objects_is_null(character):
+def test_name_with_wildcard_or_unsafe_character_is_written_as_null(character):
     assert write(f"VM{character}") == "$null"
     assert write(Shown(f"VM{character}")) == (
         "'VM?'" if is_unprintable(character) else f"'VM{character}'"
     )
 
 
-def test_vms_with_such_names_are_made_by_hand():
+def test_vm_with_wildcard_in_name_is_listed_for_manual_creation():
     plan = read("article-3nic-iscsi")
     odd = dataclasses.replace(plan.vms[0], name="SQL [old]")
 
@@ -162,7 +162,7 @@ def test_vms_with_such_names_are_made_by_hand():
     assert "SQL [old]" not in str(data["VirtualMachines"])
 
 
-def test_the_addresses_of_a_node_are_those_of_the_plan():
+def test_node_data_contains_planned_addresses_and_iscsi_sessions():
     data = plan_data(read("iscsi-6node-2022"))
 
     node = data["Nodes"][1]
@@ -190,7 +190,7 @@ def test_the_addresses_of_a_node_are_those_of_the_plan():
     ]
 
 
-def test_an_open_value_is_null_until_somebody_fills_it_in():
+def test_unset_plan_value_is_written_as_null():
     data = plan_data(read("half-done-2019"))
 
     assert [each["IPAddress"] for each in data["Nodes"][0]["Addresses"]] == ["192.168.50.11", None]
@@ -198,7 +198,7 @@ def test_an_open_value_is_null_until_somebody_fills_it_in():
     assert write({"MemoryGB": None}) == "@{ MemoryGB = $null }"
 
 
-def test_identical_vms_share_an_entry():
+def test_identical_vms_share_one_data_file_entry():
     vms = plan_data(read("iscsi-6node-2022"))["VirtualMachines"]
 
     assert vms[-1]["Names"] == ["DEV04", "DEV08"]

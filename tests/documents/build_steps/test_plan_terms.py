@@ -7,7 +7,7 @@ from tests.support.builders import a_nic, a_plan, a_volume
 
 
 @pytest.mark.parametrize(
-    ("card", "slot", "words"),
+    ("card", "slot", "expected"),
     [
         ("Slot 1", "1 port 2", "A (Slot 1 port 2, X710)"),
         ("Slot 1", "1", "A (Slot 1, X710)"),
@@ -18,8 +18,8 @@ from tests.support.builders import a_nic, a_plan, a_volume
         ("Card A", None, "A (Card A, X710)"),
     ],
 )
-def test_card_and_slot_are_said_once(card, slot, words):
-    assert port_text(a_nic("A", card=card, slot=slot, model="X710")) == words
+def test_port_text_does_not_repeat_card_and_slot(card, slot, expected):
+    assert port_text(a_nic("A", card=card, slot=slot, model="X710")) == expected
 
 
 @pytest.mark.parametrize(
@@ -33,9 +33,9 @@ def test_card_and_slot_are_said_once(card, slot, words):
         (2**20, "1,048,576"),
     ],
 )
-def test_numbers_read_as_in_the_tables(value, text):
+def test_count_text_uses_thousands_separators(value, text):
     assert count_text(value) == text
 
 
-def test_a_disk_name_has_no_slash():
+def test_disk_name_replaces_slashes_with_hyphens():
     assert disk_name(a_plan(), a_volume("SQL/Data\\Logs")) == "SQL-Data-Logs"

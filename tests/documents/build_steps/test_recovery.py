@@ -19,7 +19,7 @@ def copy_steps(plan):
     return next((phase.steps for phase in steps(plan) if phase.title == PHASE), ())
 
 
-def test_a_plan_without_groups_has_no_such_phase():
+def test_plan_without_recovery_groups_has_no_replication_phase():
     plan = with_groups()
 
     assert copy_steps(plan) == ()
@@ -27,7 +27,7 @@ def test_a_plan_without_groups_has_no_such_phase():
     assert "Whole site lost" not in str(duties(plan))
 
 
-def test_hyper_v_replica_is_prepared_started_and_tested():
+def test_hyper_v_replica_gets_prepare_replicate_and_test_steps():
     plan = with_groups(RecoveryGroup(name="Orders", lost_minutes=5, down_hours=4, line_mbps=1000))
 
     prepared, copied, tested = copy_steps(plan)
@@ -50,11 +50,11 @@ def test_hyper_v_replica_is_prepared_started_and_tested():
         ("backup", "Keep a copy of the backup of Orders"),
     ],
 )
-def test_other_methods_have_a_step_of_their_own(method, title):
+def test_other_recovery_methods_get_setup_step_and_test_step(method, title):
     plan = with_groups(RecoveryGroup(name="Orders", method=method))
 
     assert [step.title for step in copy_steps(plan)] == [title, "Test the recovery"]
 
 
-def test_a_stretched_cluster_needs_no_copy():
+def test_stretched_cluster_has_no_replication_steps():
     assert copy_steps(with_groups(RecoveryGroup(name="All", method="stretched_cluster"))) == ()

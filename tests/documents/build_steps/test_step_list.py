@@ -11,7 +11,7 @@ def titles(plan, key):
     return [step["Title"].text for step in step_data(plan) if key in step]
 
 
-def test_it_has_every_step_of_the_build_plan_in_its_order():
+def test_step_list_matches_build_plan_steps_in_order():
     plan = KITS["iscsi"]()
 
     assert [(step["Number"], step["Title"].text) for step in step_data(plan)] == [
@@ -22,7 +22,7 @@ def test_it_has_every_step_of_the_build_plan_in_its_order():
     )
 
 
-def test_scripts_for_other_computers_are_started_by_people():
+def test_scripts_for_other_computers_are_marked_as_manual():
     by_hand = {
         step["Script"].partition("-")[2]
         for version in ("2008r2", "2025")
@@ -37,7 +37,7 @@ def test_scripts_for_other_computers_are_started_by_people():
     }
 
 
-def test_nodes_wait_for_each_other_where_a_step_needs_them():
+def test_cross_node_checks_wait_for_all_nodes():
     assert titles(KITS["smb"](), "Together")[:4] == [
         "Check the connections between the nodes",
         "Compare the nodes",
@@ -46,7 +46,7 @@ def test_nodes_wait_for_each_other_where_a_step_needs_them():
     ]
 
 
-def test_in_an_upgrade_no_node_waits_for_one_that_leaves_after_it():
+def test_rolling_upgrade_does_not_wait_for_all_nodes_in_connection_check():
     upgrade = next(p for p in all_plans("2025") if p.cluster.upgrade_from)
 
     waits = titles(upgrade, "Together")
@@ -55,7 +55,7 @@ def test_in_an_upgrade_no_node_waits_for_one_that_leaves_after_it():
     assert "Check the connections between the nodes" not in waits
 
 
-def test_people_choose_the_vms_to_create_where_others_are_moved():
+def test_vm_creation_is_manual_when_vms_are_migrated():
     plan = KITS["smb"]()
 
     new, moved = (

@@ -30,7 +30,7 @@ def titles(plan, **given):
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_step_is_there_once_for_all_nodes(version):
+def test_build_steps_are_complete_and_not_repeated_per_node(version):
     for plan in all_plans(version):
         found = listed(plan)
         names = {node.name for node in plan.nodes}
@@ -44,7 +44,7 @@ def test_a_step_is_there_once_for_all_nodes(version):
 
 @pytest.mark.sampled(22)
 @pytest.mark.parametrize("name", [*NAMES, *DESIGNS])
-def test_each_script_has_the_number_of_its_step(name):
+def test_script_file_names_start_with_their_step_number(name):
     plan = read(name) if name in NAMES else DESIGNS[name]()
 
     named = [(step.number, step.script) for step in listed(plan) if step.script]
@@ -82,24 +82,24 @@ def test_phases_are_numbered_without_gaps(name):
         ("article-fc", "Create the zones", "Claim the disks for MPIO"),
     ],
 )
-def test_what_a_step_needs_is_done_before(name, before, after):
+def test_prerequisite_steps_precede_dependent_steps(name, before, after):
     found = titles(read(name))
 
     assert found.index(before) < found.index(after)
 
 
-def test_fault_domains_are_set_before_the_pool_exists():
+def test_fault_domains_are_set_right_before_enabling_s2d():
     plan = read("s2d-4node-2022")
-    racks = tuple(replace(n, rack=f"R{at}") for at, n in enumerate(plan.nodes))
+    racks = tuple(replace(n, rack=f"R{index}") for index, n in enumerate(plan.nodes))
 
     found = titles(replace(plan, nodes=racks))
 
     assert found.index("Set the fault domains") + 1 == found.index("Enable Storage Spaces Direct")
 
 
-def test_racks_that_cannot_hold_all_copies_are_no_fault_domains():
+def test_two_racks_are_not_fault_domains_for_three_way_mirror():
     plan = read("s2d-4node-2022")
-    racks = tuple(replace(n, rack=f"R{at % 2}") for at, n in enumerate(plan.nodes))
+    racks = tuple(replace(n, rack=f"R{index % 2}") for index, n in enumerate(plan.nodes))
 
     steps = {step.title: step for step in listed(replace(plan, nodes=racks))}
 
@@ -107,11 +107,11 @@ def test_racks_that_cannot_hold_all_copies_are_no_fault_domains():
     assert "fault domains: a three-way mirror needs 3." in steps["Enable Storage Spaces Direct"].how
 
 
-def test_chassis_are_fault_domains_where_racks_are_not():
+def test_chassis_become_fault_domains_only_if_there_are_enough():
     plan = read("s2d-4node-2022")
-    racks = [replace(n, rack=f"R{at % 2}") for at, n in enumerate(plan.nodes)]
-    single = [replace(n, chassis=f"C{at}") for at, n in enumerate(racks)]
-    double = [replace(n, chassis=f"C{at // 2}") for at, n in enumerate(plan.nodes)]
+    racks = [replace(n, rack=f"R{index % 2}") for index, n in enumerate(plan.nodes)]
+    single = [replace(n, chassis=f"C{index}") for index, n in enumerate(racks)]
+    double = [replace(n, chassis=f"C{index // 2}") for index, n in enumerate(plan.nodes)]
 
     domains = plan_data(replace(plan, nodes=tuple(single)))["FaultDomains"]
     steps = {step.title: step for step in listed(replace(plan, nodes=tuple(double)))}
@@ -122,7 +122,7 @@ def test_chassis_are_fault_domains_where_racks_are_not():
     assert "Do not define the chassis as fault domains: a three-way mirror needs 3." in how
 
 
-def test_cache_drives_of_the_same_kind_are_named_by_their_model():
+def test_cache_drives_of_same_media_type_are_selected_by_model():
     plan = read("s2d-4node-2022")
     cache = Drive(name="Cache", media="nvme", role="cache", count=2, model="Kioxia CM7-V")
     nodes = tuple(replace(node, drives=(*node.drives, cache)) for node in plan.nodes)
@@ -131,7 +131,7 @@ def test_cache_drives_of_the_same_kind_are_named_by_their_model():
     assert "CacheModels" not in plan_data(plan)["Cluster"]
 
 
-def test_2008r2_does_by_hand_what_it_has_no_commands_for():
+def test_2008r2_steps_without_cmdlets_are_manual():
     plan = of_version(read("article-3nic-iscsi"), "2008r2")
     core = replace(
         plan,
@@ -146,7 +146,7 @@ def test_2008r2_does_by_hand_what_it_has_no_commands_for():
     assert "03.2-Enable-PowerShell.cmd" in script_folder(core)
 
 
-def test_disks_are_formatted_on_the_node_that_sees_them():
+def test_disks_are_formatted_on_nodes_they_are_presented_to():
     plan = read("iscsi-6node-2022")
     first, *others = plan.storage.volumes
     own = replace(first, presented_to=("CHV-N03",))
@@ -157,7 +157,7 @@ def test_disks_are_formatted_on_the_node_that_sees_them():
     assert set(step.nodes) == {"CHV-N01", "CHV-N03"}
 
 
-def test_a_rolling_upgrade_creates_no_cluster_and_formats_no_disk():
+def test_rolling_upgrade_rejoins_nodes_instead_of_creating_cluster():
     plan = read("s2d-4node-2022")
     plan = replace(plan, cluster=replace(plan.cluster, upgrade_from="2019"))
 
@@ -171,7 +171,7 @@ def test_a_rolling_upgrade_creates_no_cluster_and_formats_no_disk():
     assert found.index("Add the node to the cluster") < found.index("Finish the rolling upgrade")
 
 
-def test_open_values_are_named_with_their_step():
+def test_steps_list_required_values_that_are_not_set():
     found = {step.title: step.undecided for step in listed(read("half-done-2019"))}
 
     assert "subnet of iSCSI" in found["Set the IP addresses of the NICs"]
@@ -183,7 +183,7 @@ PILOT = PlannedWave(
 )
 
 
-def test_vms_of_another_platform_move_when_backup_and_monitoring_run():
+def test_migration_steps_come_after_all_build_steps():
     plan = read("iscsi-6node-2022")
 
     assert titles(plan, moves=())[-1] == "Move the VMs of another platform"
@@ -193,7 +193,7 @@ def test_vms_of_another_platform_move_when_backup_and_monitoring_run():
     assert "another platform" not in how(plan, "Create the VMs")
 
 
-def test_a_wave_is_one_step_with_its_date_its_vms_and_its_way_back():
+def test_migration_wave_step_shows_date_vms_and_rollback_deadline():
     last = steps(read("iscsi-6node-2022"), moves=[PILOT])[-1]
 
     assert last.steps[1].how == (
@@ -203,7 +203,7 @@ def test_a_wave_is_one_step_with_its_date_its_vms_and_its_way_back():
     assert [step.title for step in many.steps] == ["Move the VMs of another platform"]
 
 
-def test_storage_of_two_rooms_is_replicated():
+def test_two_site_plan_gets_storage_replication_step():
     plan = example("two-sites-2019")
 
     step = next(each for each in listed(plan) if each.title == "Set up the replication")
@@ -216,7 +216,7 @@ def how(plan, title):
     return next(step for step in listed(plan) if step.title.startswith(title)).how
 
 
-def test_windows_is_installed_under_its_name():
+def test_install_step_names_planned_windows_product():
     hyper_v = DESIGNS["free_hypervisor_2019"]()
     half_done = read("half-done-2019")
     fresh = tuple(replace(node, update_level="RTM") for node in hyper_v.nodes)
@@ -226,12 +226,12 @@ def test_windows_is_installed_under_its_name():
     assert "RTM" not in how(replace(hyper_v, nodes=fresh), "Install updates and drivers")
 
 
-def test_storage_paths_are_masked_only_where_windows_sees_disks_over_them():
+def test_install_step_masks_storage_paths_for_fc_but_not_iscsi():
     assert "mask the storage paths" in how(read("fc-8node-2025"), "Install Windows")
     assert "mask" not in how(read("iscsi-6node-2022"), "Install Windows")
 
 
-def test_only_nodes_with_iscsi_hbas_connect_them():
+def test_iscsi_hba_step_appears_only_for_plans_with_iscsi_hbas():
     found = titles(read("half-done-2019"))
     hbas = DESIGNS["iscsi_hbas_2012"]()
 
@@ -239,11 +239,11 @@ def test_only_nodes_with_iscsi_hbas_connect_them():
     assert "Connect the iSCSI HBAs" in titles(hbas)
 
 
-def test_a_rolling_upgrade_compares_no_nodes_of_different_versions():
+def test_rolling_upgrade_omits_node_comparison_step():
     assert "Compare the nodes" not in titles(DESIGNS["upgrading_2019"]())
 
 
-def test_a_vendor_team_takes_no_temporary_address_over():
+def test_vendor_team_step_requires_removing_temporary_address():
     plan = DESIGNS["vendor_team_2008r2"]()
 
     assert "Set-temporary-address.ps1 with -Undo and remove the VLAN" in how(
@@ -255,13 +255,13 @@ def test_a_vendor_team_takes_no_temporary_address_over():
     )
 
 
-def test_the_management_address_moves_only_to_a_switch_or_team():
+def test_virtual_switch_step_moves_management_address_only_if_needed():
     assert "moves" in how(read("iscsi-6node-2022"), "Create the virtual switch")
     assert "moves" not in how(read("half-done-2019"), "Create the virtual switch")
 
 
 @pytest.mark.parametrize(("version", "cores", "named"), [("2019", 96, True), ("2019", 64, False)])
-def test_the_recovery_environment_is_updated_for_many_cores(version, cores, named):
+def test_update_step_mentions_winre_only_for_high_core_counts(version, cores, named):
     node = a_node(processor=Processor(cores_per_socket=cores))
     (step,) = (
         step
@@ -276,7 +276,7 @@ def test_the_recovery_environment_is_updated_for_many_cores(version, cores, name
     ("by", "title"),
     [("storage_replica", "Set up Storage Replica"), (None, "Set up the replication")],
 )
-def test_the_replication_is_set_up_where_it_runs(by, title):
+def test_replication_step_title_depends_on_replication_method(by, title):
     plan = example("two-sites-2019")
     arrays = tuple(replace(each, replicated_by=by) for each in plan.storage.arrays)
 
@@ -318,7 +318,7 @@ def test_the_replication_is_set_up_where_it_runs(by, title):
         ),
     ],
 )
-def test_a_step_says_what_this_plan_needs(name, place, values, title, says):
+def test_step_includes_plan_specific_note_only_when_applicable(name, place, values, title, says):
     def text(plan):
         step = next((step for step in listed(plan) if step.title == title), None)
         return f"{step.how} {step.expected}" if step else ""
@@ -329,7 +329,7 @@ def test_a_step_says_what_this_plan_needs(name, place, values, title, says):
     assert says not in text(plan)
 
 
-def test_a_cluster_that_may_not_create_objects_gets_them_prestaged():
+def test_cno_without_create_permission_requires_prestaged_roles():
     plan = edited(read("iscsi-2node-2025"), "cluster", prestaged=True, creates_objects=False)
     step = next(step for step in listed(plan) if step.title == "Prestage the CNO")
 

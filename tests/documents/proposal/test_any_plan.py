@@ -19,16 +19,16 @@ def written(plan):
 
 
 @for_any(INVENTED.filter(lambda plan: plan.nodes), few=20, many=500)
-def test_any_plan(plan):
+def test_proposal_renders_for_any_generated_plan(plan):
     assert "Total without VAT" in written(plan)
 
 
 @for_any(BENT.filter(lambda plan: plan.nodes), few=20, many=500)
-def test_any_real_plan_with_strange_values(plan):
+def test_proposal_renders_for_real_plans_with_unusual_values(plan):
     assert "Total without VAT" in written(plan)
 
 
 @pytest.mark.sampled(21)
 @pytest.mark.parametrize("plan", SOUND, ids=lambda plan: plan.title)
-def test_any_sound_plan_has_no_obstacle(plan):
+def test_valid_design_has_no_issues_blocking_its_proposal(plan):
     assert prepare(offer_for({"A": plan}), {"A": plan}, INFO).obstacles == ()

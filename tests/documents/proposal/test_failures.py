@@ -20,7 +20,7 @@ def told(plan):
     }
 
 
-def test_a_sound_cluster_restarts_what_ran_on_a_server():
+def test_failure_table_lists_impact_and_recovery_for_redundant_cluster():
     assert told(example("iscsi-6node-2022")) == {
         "a cable, a network card or a switch": ("nothing", "no interruption"),
         "a power feed": ("nothing", "no interruption"),
@@ -38,7 +38,7 @@ def test_a_sound_cluster_restarts_what_ran_on_a_server():
     }
 
 
-def test_two_servers_have_one_other_and_one_system_no_number():
+def test_failure_text_uses_singular_for_one_other_server_or_one_vm():
     plan = example("iscsi-2node-2025")
     one = replace(plan, vms=(replace(plan.vms[0], anti_affinity=None, depends_on=()),))
 
@@ -46,7 +46,7 @@ def test_two_servers_have_one_other_and_one_system_no_number():
     assert told(one)["any server"][0] == "the system restarts on the other server"
 
 
-def test_single_parts_are_not_hidden():
+def test_failure_table_reports_single_points_of_failure():
     found = told(example("article-3nic-iscsi"))
 
     assert found["a network switch"] == ("at worst, everything stops", "after the repair")
@@ -57,7 +57,7 @@ def test_single_parts_are_not_hidden():
     assert found["a server while another one is being maintained"][0] == "everything stops"
 
 
-def test_a_copy_of_the_storage_has_to_be_taken_into_use():
+def test_array_failure_stops_vms_until_replica_is_activated():
     found = told(example("fc-8node-2025"))
 
     assert found["one of the two storage systems"] == (
@@ -66,7 +66,7 @@ def test_a_copy_of_the_storage_has_to_be_taken_into_use():
     )
 
 
-def test_what_the_plan_leaves_open_is_not_promised():
+def test_failure_impact_is_open_question_for_incomplete_plan():
     found = told(example("half-done-2019"))
 
     assert found["any server"] == (
@@ -75,16 +75,16 @@ def test_what_the_plan_leaves_open_is_not_promised():
     )
 
 
-def test_a_server_that_is_too_small_leaves_systems_off():
+def test_server_failure_stops_vms_if_remaining_memory_is_too_low():
     plan = example("iscsi-2node-2025")
     small = replace(plan, nodes=tuple(replace(node, memory_gib=200) for node in plan.nodes))
 
-    words, _ = told(small)["any server"]
-    assert "systems stop" in words
+    impact, _ = told(small)["any server"]
+    assert "systems stop" in impact
 
 
 @pytest.mark.parametrize("count", [1, 2])
-def test_one_server_has_nobody_to_take_over(count):
+def test_server_failure_stops_everything_only_in_single_node_plan(count):
     plan = example("iscsi-2node-2025")
     names = {node.name for node in plan.nodes[:count]}
     fewer = replace(plan, nodes=tuple(node for node in plan.nodes if node.name in names))
@@ -92,7 +92,7 @@ def test_one_server_has_nobody_to_take_over(count):
     assert ("everything stops" in told(fewer)["any server"][0]) is (count == 1)
 
 
-def test_volumes_of_a_pool_survive_the_array_beside_it():
+def test_vms_on_s2d_volumes_survive_external_array_failure():
     pool, mixed = DESIGNS["pool_beside_iscsi_2022"](), DESIGNS["pool_and_san_2025"]()
 
     assert told(pool)["the storage"][0] == "no system stops"

@@ -42,14 +42,14 @@ def pages(pdf):
     ids=["one option", "three"],
 )
 @pytest.mark.parametrize("name", BUILDABLE)
-def test_a_proposal_has_6_pages_and_one_for_its_options(setter, name, keys, count):
+def test_proposal_has_six_pages_or_seven_with_multiple_options(setter, name, keys, count):
     printed = pages(setter.document(document(prepared(keys, name), INFO), most_pages=MAX_PAGES))
 
     assert len(printed) == count
     assert all(len(page) > 300 for page in printed)
 
 
-def test_what_costs_more_and_does_worse_is_no_trade():
+def test_proposal_points_out_costlier_and_less_resilient_option():
     found = prepared("AB", "s2d-4node-2022", "iscsi-6node-2022")
 
     advice = repr(document(found, INFO))

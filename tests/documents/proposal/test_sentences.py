@@ -47,7 +47,7 @@ def text(plans, **changes):
     return " ".join(sections(plans, **changes).values())
 
 
-def test_prices_outside_the_total_have_the_decimals_of_those_in_it():
+def test_optional_prices_show_same_decimals_as_included_prices():
     """The reader sees optional and included prices as a single column."""
     plans = {"A": example("iscsi-2node-2025")}
     offer = offer_for(plans)
@@ -64,7 +64,7 @@ def test_prices_outside_the_total_have_the_decimals_of_those_in_it():
     assert [each for each in cells if each and each[-3] != "."] == []
 
 
-def test_options_without_names_are_named_by_what_tells_them_apart(assumed):
+def test_unnamed_options_are_named_after_their_differences(assumed):
     """The client selects an option by name. Identical options keep just their letter."""
     local, fewer = (quick_start({**ANSWERS, **each}) for each in (LOCAL, {"nodes": 2}))
 
@@ -86,7 +86,7 @@ def assumed():
     return quick_start(ANSWERS)
 
 
-def test_page_1_says_that_a_design_is_not_supported_and_why():
+def test_first_page_explains_why_design_is_unsupported():
     lab = sections(example("article-2nic-lab"))[""]
 
     assert "Not supported by Microsoft" in lab
@@ -95,7 +95,7 @@ def test_page_1_says_that_a_design_is_not_supported_and_why():
     assert "Not supported" not in text(example("iscsi-6node-2022"))
 
 
-def test_only_rules_of_vendors_are_called_so_and_open_questions_are_told(assumed):
+def test_proposal_counts_only_vendor_rules_and_reports_open_questions(assumed):
     found = text(assumed)
 
     met = int(re.search(r"meets ([\d,]+) rules of Microsoft", found)[1])
@@ -106,7 +106,7 @@ def test_only_rules_of_vendors_are_called_so_and_open_questions_are_told(assumed
     assert "Is all hardware certified by Microsoft?" in found
 
 
-def test_only_hardware_that_was_looked_up_is_certified():
+def test_proposal_claims_certification_only_for_verified_hardware():
     plan = example("s2d-4node-2022")
     assert "Servers and network cards are certified" in text(plan)
 
@@ -120,7 +120,7 @@ def test_only_hardware_that_was_looked_up_is_certified():
     assert " are certified" not in text(plan)
 
 
-def test_assumed_names_and_systems_are_not_printed(assumed):
+def test_proposal_omits_assumed_vm_names_and_guest_os(assumed):
     found = text(assumed)
 
     assert "all 22 systems" in found
@@ -129,7 +129,7 @@ def test_assumed_names_and_systems_are_not_printed(assumed):
     assert "SQL01" in text(example("iscsi-6node-2022"))
 
 
-def test_security_updates_count_on_the_day_of_completion():
+def test_end_of_security_updates_is_compared_with_completion_date():
     found = text(example("file-server-2016"))
 
     assert "last security updates on 12 January 2027, before completion" in found
@@ -138,7 +138,7 @@ def test_security_updates_count_on_the_day_of_completion():
     assert "Security updates are certain until 14 October 2031" in text(example("s2d-4node-2022"))
 
 
-def test_goals_are_those_that_the_plan_reaches():
+def test_proposal_omits_goals_that_plan_does_not_meet():
     plan = example("half-done-2019")
     stored = (Goal(goal="Work continues when a server fails"), Goal(goal="Lunch is served"))
 
@@ -148,7 +148,7 @@ def test_goals_are_those_that_the_plan_reaches():
     assert "Lunch is served" in found
 
 
-def test_each_option_answers_what_the_client_demands():
+def test_proposal_rates_each_option_against_client_requirements():
     demands = (
         Requirement(name="No weak spot", measure="redundancy", said_by="Ann", said_on="2026-11-12"),
         Requirement(name="Restore in 4 hours", met=True, evidence="Test of 3 December"),
@@ -169,7 +169,7 @@ def test_each_option_answers_what_the_client_demands():
     assert "What you asked for" not in sections(plans["B"])
 
 
-def test_only_tests_of_the_build_plan_are_announced():
+def test_proposal_announces_only_failure_tests_from_build_plan():
     found = text(example("two-sites-2019"))
 
     said = re.search(r"On the real ones we test the failure of ([^.]+)\.", found)[1]
@@ -177,7 +177,7 @@ def test_only_tests_of_the_build_plan_are_announced():
     assert "we test the failure of a cable or a server." in text(example("article-2nic-lab"))
 
 
-def test_there_is_one_rule_of_acceptance_and_one_of_working_hours(assumed):
+def test_acceptance_and_working_hours_terms_appear_once(assumed):
     former = (
         "A system may stop for up to 30 minutes when it moves, outside office hours.",
         "We work on weekdays between 8:00 and 18:00.",
@@ -190,12 +190,12 @@ def test_there_is_one_rule_of_acceptance_and_one_of_working_hours(assumed):
         assert "when these proofs" not in found
 
 
-def test_what_a_promise_assumes_stands_beside_it(assumed):
+def test_assumed_power_feeds_are_stated_next_to_no_interruption_claim(assumed):
     assert "No interruption; we assume two separate feeds" in text(assumed)
     assert "we assume two separate feeds" not in text(example("iscsi-6node-2022"))
 
 
-def test_growth_and_storage_are_as_entered(assumed):
+def test_proposal_shows_growth_period_and_storage_in_entered_unit(assumed):
     found = text(assumed)
 
     assert "33 % in three years" in found
@@ -213,7 +213,7 @@ def test_growth_has_no_period_when_yearly_growth_is_negligible(assumed, percent_
     assert "33 % in " not in found
 
 
-def test_systems_that_cannot_move_are_named():
+def test_proposal_lists_vms_that_cannot_be_migrated():
     waves = (MoveWave(name="Pilot", day="2027-01-21", systems=4, downtime="up to 33 h"),)
     move = Migration(waves=waves, blocked=("XP01: Windows XP",))
 
@@ -224,7 +224,7 @@ def test_systems_that_cannot_move_are_named():
     assert "Every system that can move runs on the new servers." in found
 
 
-def test_a_copy_in_the_other_room_helps_after_the_loss_of_a_room():
+def test_site_and_array_failures_are_recovered_from_replica():
     found = text(example("two-sites-2019"))
 
     room, storage = (
@@ -234,7 +234,7 @@ def test_a_copy_in_the_other_room_helps_after_the_loss_of_a_room():
     assert room == storage == "Once the copy is in use"
 
 
-def test_a_recommendation_needs_a_reason():
+def test_costlier_option_is_recommended_only_with_stated_reason():
     strong = example("iscsi-6node-2022")
     plans = {"A": strong, "B": strong}
     offer = offer_for(plans)
@@ -252,7 +252,7 @@ def test_a_recommendation_needs_a_reason():
     assert "Right for you: if you know its vendor." in found
 
 
-def test_only_who_was_entered_signs():
+def test_signature_line_names_only_explicitly_entered_signatory():
     plan = example("file-server-2016")
     assert plan.client.contact
 
@@ -260,14 +260,14 @@ def test_only_who_was_entered_signs():
     assert "Signature: Ida Berg" in text(plan, client=Buyer(signatory="Ida Berg"))
 
 
-def test_what_is_open_is_a_question_with_who_answers():
+def test_open_questions_are_listed_with_their_owner():
     found = text(example("two-sites-2019"))
 
     assert "Still open; at worst everything stopsOpen question" in found
     assert "Where do the servers stand, and what feeds them?Your facilities team" in found
 
 
-def test_questions_stay_in_a_proposal_without_the_chapter_that_has_them():
+def test_open_questions_remain_when_resilience_chapter_is_omitted():
     plan = example("two-sites-2019")
     info = replace(INFO, left_out=("resilience", "prices"))
 
@@ -280,7 +280,7 @@ def test_questions_stay_in_a_proposal_without_the_chapter_that_has_them():
     assert "Where do the servers stand, and what feeds them?" in repr(made.sections[-1])
 
 
-def test_a_start_before_the_decision_is_corrected_and_told():
+def test_start_before_offer_expiry_is_postponed_with_remark():
     plan = example("iscsi-6node-2022")
     offer = replace(offer_for({"A": plan}), start_on="2027-01-04", valid_until="2027-01-22")
 
@@ -293,7 +293,7 @@ def test_a_start_before_the_decision_is_corrected_and_told():
 
 
 @pytest.mark.slow
-def test_hardware_is_counted_with_what_each_piece_has():
+def test_hardware_summary_gives_quantity_and_per_unit_capacity():
     found = text(example("fc-8node-2025"))
     assert "Two HPE Alletra 9060, each with 100 TiB of usable space." in found
 
@@ -307,7 +307,7 @@ def test_hardware_is_counted_with_what_each_piece_has():
     assert "one server with 32 processor cores" in text(plan)
 
 
-def test_page_1_names_the_day_of_completion_and_not_weeks_from_a_later_day():
+def test_first_page_shows_completion_date_instead_of_weeks():
     plan = example("iscsi-2node-2025")
     day = prepare(offer_for({"A": plan}), {"A": plan}, INFO).proposal.calendar.end
 
@@ -324,17 +324,17 @@ def test_page_1_names_the_day_of_completion_and_not_weeks_from_a_later_day():
         (["Pilot"], "Your 10 systems move on 1 April 2027. The move can be taken back"),
     ],
 )
-def test_only_a_pilot_is_called_so(names, said):
+def test_migration_text_describes_pilot_only_if_first_wave_is_pilot(names, said):
     plan = example("iscsi-2node-2025")
     waves = tuple(
-        MoveWave(name=name, day=f"2027-04-0{1 + 7 * at}", systems=10)
-        for at, name in enumerate(names)
+        MoveWave(name=name, day=f"2027-04-0{1 + 7 * index}", systems=10)
+        for index, name in enumerate(names)
     )
 
     assert said in text(plan, migration=Migration(waves=waves))
 
 
-def test_costs_of_the_move_name_the_option_that_they_are_for():
+def test_migration_payback_names_option_if_there_are_several():
     cost = MoveCost(item="VMware", amounts_cents=(60_000_000, 0, 100_000_000, 0))
     moved = Migration(currency="EUR", costs=(cost,))
     plan = example("iscsi-2node-2025")
@@ -343,7 +343,7 @@ def test_costs_of_the_move_name_the_option_that_they_are_for():
     assert "Moving to option A pays off in month" in text({"A": plan, "B": plan}, migration=moved)
 
 
-def test_a_single_server_has_no_other_one():
+def test_single_server_proposal_does_not_mention_other_servers():
     plan = example("iscsi-2node-2025")
     found = text(replace(plan, nodes=plan.nodes[:1]))
 
@@ -353,7 +353,7 @@ def test_a_single_server_has_no_other_one():
         assert said not in found
 
 
-def test_software_and_storage_are_those_of_the_finished_cluster():
+def test_proposal_describes_final_windows_version_and_storage():
     upgraded = text(DESIGNS["upgrading_2019"]())
     assert "Windows Server 2019 Datacenter on every server" in upgraded
     assert "certified for Windows Server 2019." in upgraded

@@ -31,16 +31,16 @@ def tagged(setter):
 @pytest.mark.parametrize(
     "statement", [each for each in ua.STATEMENTS if each not in OF_BUILD_PLANS]
 )
-def test_the_document(tagged, statement):
+def test_proposal_pdf_passes_accessibility_checks(tagged, statement):
     assert ua.STATEMENTS[statement](tagged) == []
 
 
 @pytest.mark.slow
-def test_the_header_and_footer_of_the_team_are_on_every_page(tagged):
+def test_team_header_and_footer_appear_on_every_proposal_page(tagged):
     for text in tagged.page_texts:
         assert (text.count("Hamburg office"), text.count("HRB 12345")) == (1, 1)
 
 
 @pytest.mark.slow
-def test_a_proposal_carries_no_file(tagged):
+def test_proposal_pdf_has_no_attachments(tagged):
     assert len(tagged.document.attachments) == 0

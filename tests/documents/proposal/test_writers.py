@@ -57,7 +57,7 @@ HARMLESS = Html(document_html(document(prepared(offer_for({"A": PLAN, "B": PLAN}
 
 
 @for_any(offers(), few=12, many=400)
-def test_html_holds_every_text_and_no_element_from_outside(offer):
+def test_html_proposal_shows_user_text_without_injected_markup(offer):
     page = Html(document_html(document(prepared(offer), INFO)))
 
     assert page.elements <= HARMLESS.elements
@@ -67,7 +67,7 @@ def test_html_holds_every_text_and_no_element_from_outside(offer):
 
 
 @for_any(offers(), few=6, many=60)
-def test_word_holds_every_text(offer):
+def test_word_proposal_contains_all_user_text(offer):
     data = write_word(document(prepared(offer), INFO), no_pictures)
 
     lines = word_text(data)
@@ -76,7 +76,7 @@ def test_word_holds_every_text(offer):
 
 
 @for_any(offers(), few=12, many=400)
-def test_excel_holds_names_as_text_and_its_own_formulas_alone(offer):
+def test_price_workbook_never_turns_user_text_into_formulas(offer):
     formulas, results = sheet(price_workbook(prepared(offer)))
 
     names = [plain(str(row[1].value or "")) for row in formulas.iter_rows(min_row=2)]
@@ -93,7 +93,7 @@ def test_excel_holds_names_as_text_and_its_own_formulas_alone(offer):
 
 
 @pytest.mark.slow
-def test_equal_offers_make_equal_files():
+def test_equal_offers_produce_identical_word_and_excel_files():
     made = [prepared(offer_for({"A": PLAN})) for _ in range(2)]
 
     assert len({write_word(document(each, INFO), no_pictures) for each in made}) == 1

@@ -19,19 +19,19 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 def a_cluster(*memory_gib, vms=(), version="2016", **policy):
     """Return a plan with one node per memory size, and a host memory reserve of 8 GiB."""
-    nodes = (a_node(f"HV{at:02}", memory_gib=each) for at, each in enumerate(memory_gib, 1))
+    nodes = (a_node(f"HV{number:02}", memory_gib=each) for number, each in enumerate(memory_gib, 1))
     capacity = CapacityPolicy(**{"host_reserve_gib": 8, **policy})
     return a_plan(*nodes, windows_server=version, vms=vms, capacity=capacity)
 
 
-def test_an_absurd_csv_cache_makes_no_vm_too_large():
+def test_oversized_csv_cache_does_not_flag_vm_as_too_large():
     cluster = Cluster(properties=ClusterProperties(csv_cache_mib=128 * 1024))
     plan = replace(a_cluster(64, vms=(a_vm(memory_gib=56),)), cluster=cluster)
 
     assert list(vm_larger_than_any_node(plan)) == []
 
 
-def test_vm_fits_lost_nodes_only_needs_an_owner_that_is_left():
+def test_vm_fits_lost_nodes_only_skips_pinned_and_unclustered_vms():
     alone = a_vm(memory_gib=100, owners=("HV02",))
     apart = a_vm(memory_gib=100, highly_available=False)
 
@@ -51,14 +51,14 @@ def test_vm_fits_lost_nodes_only_needs_an_owner_that_is_left():
     ],
     ids=["just fits", "too much", "one is not highly available", "dynamic memory"],
 )
-def test_too_little_memory_with_every_node_up(vms, is_short):
+def test_too_little_memory_reports_shortfall_with_all_nodes_up(vms, is_short):
     plan = a_cluster(64, 64, vms=vms, growth_percent=50)
 
     assert [each.subject for each in too_little_memory(plan)] == ["capacity"] * is_short
     assert len(list(too_little_memory_after_failures(plan))) == (not is_short)
 
 
-def test_too_little_memory_asks_for_nodes_and_vms_and_leaves_the_rest_to_others():
+def test_memory_after_failures_asks_for_missing_node_memory_and_vms():
     nodes_open = a_cluster(64, None, vms=(a_vm(),))
 
     assert list(too_little_memory_after_failures(nodes_open)) == [
@@ -68,7 +68,7 @@ def test_too_little_memory_asks_for_nodes_and_vms_and_leaves_the_rest_to_others(
     assert RULES["capacity.too-little-memory-after-failures"].applies(a_plan()) is False
 
 
-def test_maximum_memory_is_no_question_without_dynamic_memory_or_room():
+def test_maximum_memory_rule_skips_static_memory_and_full_cluster():
     dynamic = DynamicMemory(maximum_gib=99)
     fixed = a_cluster(64, 64, vms=(a_vm(memory_gib=4),))
     full = a_cluster(64, 64, vms=(a_vm(memory_gib=57, dynamic_memory=dynamic),))
@@ -81,7 +81,7 @@ def test_maximum_memory_is_no_question_without_dynamic_memory_or_room():
     ("count", "messages"),
     [(384, []), (385, ["The plan has 385 VMs; 1 remaining node can run 384."])],
 )
-def test_too_many_vms_per_host_after_failures(count, messages):
+def test_vm_count_above_host_limit_after_failures_is_reported(count, messages):
     plan = a_cluster(64, 64, vms=(a_vm(count=count, vcpus=1),), version="2008r2")
     tolerant = replace(plan, capacity=CapacityPolicy(node_failures_to_tolerate=0))
     applies = RULES["capacity.too-many-vms-per-host-after-failures"].applies
@@ -99,7 +99,7 @@ def test_too_many_vms_per_host_after_failures(count, messages):
         ((1, 2), [Problem("vms/A", "Anti-affinity group web has 3 VMs; the cluster has 2 nodes.")]),
     ],
 )
-def test_anti_affinity_beyond_nodes(counts, expected):
+def test_anti_affinity_group_larger_than_node_count_is_reported(counts, expected):
     vms = (
         a_vm("A", count=counts[0], anti_affinity="web"),
         a_vm("B", count=counts[1], anti_affinity="WEB"),
@@ -136,7 +136,7 @@ def test_anti_affinity_beyond_nodes(counts, expected):
         ),
     ],
 )
-def test_csv_cache_too_large(version, mib, expected):
+def test_csv_cache_above_share_of_node_memory_is_reported(version, mib, expected):
     cluster = Cluster(properties=ClusterProperties(csv_cache_mib=mib))
     plan = replace(a_cluster(200, 100, None, version=version), cluster=cluster)
 

@@ -10,8 +10,8 @@ def cluster(*vms, nodes=3, memory_gib=14, limit=None, growth=0, enforced=None):
     """
     return a_plan(
         *(
-            a_node(f"HV{at}", memory_gib=memory_gib, sockets=1, cores_per_socket=4)
-            for at in range(1, nodes + 1)
+            a_node(f"HV{number}", memory_gib=memory_gib, sockets=1, cores_per_socket=4)
+            for number in range(1, nodes + 1)
         ),
         vms=vms,
         windows_server="2016",
@@ -22,7 +22,7 @@ def cluster(*vms, nodes=3, memory_gib=14, limit=None, growth=0, enforced=None):
     )
 
 
-def test_the_cluster_is_asked_only_where_nodes_may_be_lost():
+def test_no_place_after_failures_does_not_apply_to_single_node():
     applies = RULES["fitting.no-place-after-failures"].applies
 
     assert applies(cluster(a_vm())) is True

@@ -12,13 +12,13 @@ from tests.support.builders import a_node, a_plan, a_vm
 def a_cluster(*cores, vms=(), version="2019", **policy):
     """Return a plan with one single-socket node per core count, with two threads per core."""
     nodes = (
-        a_node(f"HV{at:02}", sockets=1, cores_per_socket=each, threads_per_core=2)
-        for at, each in enumerate(cores, 1)
+        a_node(f"HV{number:02}", sockets=1, cores_per_socket=each, threads_per_core=2)
+        for number, each in enumerate(cores, 1)
     )
     return a_plan(*nodes, windows_server=version, vms=vms, capacity=CapacityPolicy(**policy))
 
 
-def test_more_vcpus_is_no_question_while_no_node_is_known():
+def test_more_vcpus_than_any_node_applies_only_with_cores_and_vms():
     applies = RULES["processors.more-vcpus-than-any-node"].applies
 
     assert applies(a_cluster(None, None, vms=(a_vm(),))) is False
@@ -55,14 +55,14 @@ def test_more_vcpus_is_no_question_while_no_node_is_known():
     ],
     ids=["just fits", "too many", "with growth", "none may fail"],
 )
-def test_too_many_vcpus_after_failures(vcpus, policy, expected):
+def test_vcpus_above_per_core_limit_after_failures_are_reported(vcpus, policy, expected):
     vms = (a_vm(vcpus=vcpus), a_vm("X", vcpus=99, highly_available=False))
     plan = a_cluster(4, 8, vms=vms, vcpus_per_core_limit=4, **policy)
 
     assert list(too_many_vcpus_after_failures(plan)) == expected
 
 
-def test_too_many_vcpus_after_failures_asks_for_limit_and_cores():
+def test_vcpus_after_failures_asks_for_missing_limit_and_cores():
     vms = (a_vm(vcpus=1),)
 
     assert list(too_many_vcpus_after_failures(a_cluster(4, vms=vms))) == [
@@ -83,7 +83,7 @@ def test_too_many_vcpus_after_failures_asks_for_limit_and_cores():
         (97, "Windows 7 Enterprise", 12),
     ],
 )
-def test_too_many_vcpus_per_logical_processor(vcpus, guest, limit):
+def test_vcpus_per_logical_processor_above_2008r2_limit_are_reported(vcpus, guest, limit):
     vms = (a_vm(count=vcpus, vcpus=1, guest_os=guest),)
     message = (
         f"With 1 node down, {vcpus} vCPUs share 8 logical processors; Windows Server 2008 R2 "
@@ -96,7 +96,7 @@ def test_too_many_vcpus_per_logical_processor(vcpus, guest, limit):
     assert found == ([Problem("capacity", message, "2008r2")] if limit else [])
 
 
-def test_the_ratio_waits_for_the_processors_and_for_nodes_that_are_left():
+def test_vcpu_ratio_rule_skips_unknown_cores_and_single_node():
     vms = (a_vm(vcpus=99),)
     applies = RULES["processors.too-many-vcpus-per-logical-processor"].applies
 

@@ -12,8 +12,8 @@ from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk
 def over_two_sites(memory_gib, failures=1, sites=("A", "A", "B", "B"), **values):
     """Return a two-site plan with 96 GiB for VMs per node, and four VMs of ``memory_gib`` each."""
     nodes = (
-        a_node(f"HV{at}", site=site, memory_gib=101)  # less 4 for the host, 1 for the CSV cache
-        for at, site in enumerate(sites)
+        a_node(f"HV{index}", site=site, memory_gib=101)  # less 4 for the host, 1 for the CSV cache
+        for index, site in enumerate(sites)
     )
     return a_plan(
         *nodes,
@@ -39,7 +39,7 @@ SHORT = [Problem(f"sites/{site}", WITHOUT.format(site)) for site in "AB"]
     ],
     ids=["fits", "short", "tied to a site", "not clustered", "told of before", "a site open"],
 )
-def test_memory_for_the_failure_of_a_site(plan, expected):
+def test_memory_shortfall_after_site_failure_is_reported(plan, expected):
     assert list(none_for_a_site(plan)) == expected
 
 
@@ -54,7 +54,7 @@ def with_memory(gib, *, disk=600, size=1000, nodes=3, growth=10, **vm):
     )
 
 
-def test_memory_that_no_vm_will_use_is_told_of():
+def test_idle_memory_reports_heavily_oversized_nodes():
     message = (
         "With 1 node down, 919.6 GiB of memory are left for VMs that need 88 GiB with 10 % growth."
     )
@@ -87,5 +87,5 @@ def test_memory_that_no_vm_will_use_is_told_of():
         "growth of VMs not decided",
     ],
 )
-def test_memory_in_reserve_is_no_waste(plan):
+def test_idle_memory_ignores_justified_or_uncertain_headroom(plan):
     assert list(idle_memory(plan)) == []

@@ -56,7 +56,7 @@ def fed(*feeds):
     ],
     ids=["crossed", "both on one", "one not planned"],
 )
-def test_one_feed_asks_whether_redundant_parts_share_it(plan, expected):
+def test_redundant_switches_on_same_power_feed_are_reported(plan, expected):
     assert list(one_feed(plan)) == expected
 
 
@@ -77,7 +77,7 @@ def test_one_feed_asks_whether_redundant_parts_share_it(plan, expected):
         ((("A", "B"), ("A", "B")), []),
     ],
 )
-def test_a_feed_counts_where_the_cluster_goes_on_without_traffic(feeds, expected):
+def test_shared_power_feed_is_reported_when_only_lan_traffic_is_lost(feeds, expected):
     """The nodes are cabled directly to each other, so the cluster itself keeps running."""
     plan = DESIGNS["switchless_2022"]()
     switches = (replace(s, power_feeds=f) for s, f in zip(plan.switches, feeds, strict=True))
@@ -86,7 +86,7 @@ def test_a_feed_counts_where_the_cluster_goes_on_without_traffic(feeds, expected
 
 
 @pytest.mark.parametrize("order", [1, -1])
-def test_a_stack_over_two_sites_is_checked_the_same_in_any_order(order):
+def test_one_rack_reports_two_site_stack_in_any_switch_order(order):
     """The stack has a member at each site, so it must not count as remote from either site."""
     nodes = (
         a_node(name, site="A", nics=(a_nic(switch=switch),), interfaces=(an_interface("LAN"),))
@@ -102,7 +102,7 @@ def test_a_stack_over_two_sites_is_checked_the_same_in_any_order(order):
     assert "SW1" in found.message
 
 
-def test_a_rack_is_not_blamed_for_the_only_switch_to_the_storage():
+def test_one_rack_does_not_report_sole_storage_switch():
     plan = example("fc-8node-2025")
     only = "FC-A-A"
     nodes = tuple(

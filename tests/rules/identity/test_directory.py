@@ -49,7 +49,9 @@ ON_VOLUME = {"highly_available": False, "disks": (a_vm_disk(volume="CSV01"),)}
     ("rule_check", "version"),
     [(cold_start_without_domain_controller, "2008r2"), (no_domain_controller_outside, "2022")],
 )
-def test_a_directory_that_starts_without_the_cluster(rule_check, version, values, is_silent):
+def test_cold_start_rules_accept_only_dc_that_starts_without_cluster(
+    rule_check, version, values, is_silent
+):
     plan = a_domain(version, **{"domain_controllers_outside_cluster": False, **values})
 
     assert (list(rule_check(plan)) == []) is is_silent
@@ -59,7 +61,7 @@ def with_object(mode="domain", **cluster):
     return a_plan(directory=Directory(mode=mode), cluster=Cluster(**cluster))
 
 
-def test_object_that_the_cluster_does_not_use_is_told():
+def test_prestaged_cno_in_ad_detached_cluster_is_reported():
     message = "The plan prestages a CNO, but the cluster does not use one."
     rule = RULES["directory.prestaged-without-domain"]
     plan = with_object("ad_detached", prestaged=True)
@@ -72,7 +74,7 @@ def test_object_that_the_cluster_does_not_use_is_told():
 @pytest.mark.parametrize(
     ("values", "is_silent"), [(LOCAL, True), (ON_VOLUME, False)], ids=["local disk", "CSV"]
 )
-def test_an_unclustered_dns_server_starts_with_its_host(values, is_silent):
+def test_unclustered_dns_vm_is_reported_only_if_stored_on_csv(values, is_silent):
     vm = a_vm("DC01", nics=(a_vm_nic(address="10.0.0.1"),), **values)
     plan = a_domain(dns_servers=("10.0.0.1",), vms=(vm,))
 
@@ -82,14 +84,14 @@ def test_an_unclustered_dns_server_starts_with_its_host(values, is_silent):
 @pytest.mark.parametrize(
     ("level", "exists"), [("2016", True), ("2019", False), ("2022", False), ("2025", True)]
 )
-def test_functional_level_exists(level, exists):
+def test_nonexistent_domain_functional_level_is_reported(level, exists):
     message = f"Active Directory has no domain functional level {level}."
     expected = [] if exists else [Problem("directory", message)]
 
     assert list(no_such_functional_level(a_domain(functional_level=level))) == expected
 
 
-def test_functional_level_is_checked_where_one_is_named():
+def test_functional_level_rule_applies_only_to_domain_with_level_set():
     applies = RULES["directory.no-such-functional-level"].applies
 
     assert applies(a_domain(functional_level="2019")) is True

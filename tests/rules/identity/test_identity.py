@@ -15,13 +15,13 @@ def named(cluster, *nodes, **values):
     return a_plan(*map(a_node, nodes), cluster=Cluster(name=cluster), **values)
 
 
-def test_name_rules_check_nodes_and_escape_a_slash_in_the_subject():
+def test_invalid_node_name_is_reported_with_escaped_subject():
     assert list(name_refused(named("CL1", "HV/1"))) == [
         Problem("nodes/HV%2F1", "The node name HV/1 contains /, which Windows rejects.")
     ]
 
 
-def test_name_clashes_wait_for_a_name_and_something_to_clash_with():
+def test_name_clash_rules_apply_only_with_cluster_name_and_node_or_vm():
     node = RULES["identity.cluster-named-like-a-node"].applies
     vm = RULES["identity.cluster-named-like-a-virtual-machine"].applies
 
@@ -52,7 +52,9 @@ def clients(name="LAN", **values):
     [("static", ("LAN",), True), ("static", (), False), ("dhcp", (), True), (None, (), False)],
     ids=["static", "none yet", "DHCP", "open"],
 )
-def test_client_networks_matter_where_addresses_are_decided(addressing, addresses, applies):
+def test_client_network_rule_applies_only_with_dhcp_or_cluster_address(
+    addressing, addresses, applies
+):
     plan = addressed(addressing, clients(), addresses=addresses)
 
     rule = RULES["identity.client-network-without-cluster-address"]
@@ -78,7 +80,7 @@ def test_client_networks_matter_where_addresses_are_decided(addressing, addresse
         "DHCP on none: said elsewhere",
     ],
 )
-def test_the_cluster_needs_no_planned_address_where_the_nodes_use_dhcp(
+def test_client_network_needs_cluster_address_unless_it_uses_dhcp(
     addressing, addresses, dhcp, expected
 ):
     networks = (clients(name, dhcp=by) for name, by in zip(("North", "South"), dhcp, strict=True))
@@ -101,11 +103,11 @@ NO_DHCP = "The cluster gets its address by DHCP, but no node uses DHCP on LAN."
     ],
     ids=["hosts too", "hosts not", "hosts open", "addressing open"],
 )
-def test_the_cluster_uses_dhcp_where_the_hosts_do(addressing, dhcp, expected):
+def test_dhcp_cluster_address_without_dhcp_network_is_reported(addressing, dhcp, expected):
     assert list(dhcp_without_dhcp_network(addressed(addressing, clients(dhcp=dhcp)))) == expected
 
 
-def test_names_of_vms_are_checked_beside_nodes():
+def test_vm_named_like_node_rule_applies_only_with_vms_and_nodes():
     applies = RULES["identity.virtual-machine-named-like-a-node"].applies
 
     assert applies(named("CL01", "HV01", vms=(a_vm(),))) is True
@@ -134,5 +136,5 @@ def in_domain(domain, node_domain=None, mode="domain"):
     ],
     ids=["full name", "not decided", "of the plan", "of a node"],
 )
-def test_domain_is_noted_by_its_full_name(plan, expected):
+def test_single_label_domain_name_is_reported(plan, expected):
     assert list(single_label_domain(plan)) == expected

@@ -38,7 +38,7 @@ def with_switch(*nics, **values):
     ],
     ids=["fine", "missing", "no uplink yet", "no type yet", "internal", "no NICs yet"],
 )
-def test_no_uplink_looks_below_external_switches(plan, expected):
+def test_no_uplink_reports_external_switch_without_nic(plan, expected):
     assert list(no_uplink(plan)) == expected
 
 
@@ -60,7 +60,7 @@ def over_team(team_of_nic, via="T1", *switches):
     ],
     ids=["member", "no member", "no member below the switch: said once"],
 )
-def test_no_uplink_looks_below_teams_in_use(plan, expected):
+def test_no_uplink_reports_team_without_nics_once(plan, expected):
     assert list(no_uplink(plan)) == expected
 
 
@@ -80,7 +80,7 @@ SLOW = [Problem(NIC1, "HV01 connects to N at only 0.1 Gbit/s, through NIC1.", "2
     [(slow_iscsi_link, "iscsi"), (slow_live_migration_link, "live_migration")],
     ids=["iSCSI", "live migration"],
 )
-def test_slow_links_are_below_1_gbit(rule, purpose):
+def test_iscsi_and_live_migration_links_below_1_gbit_are_reported(rule, purpose):
     assert list(rule(linked(1, purpose))) == []
     assert list(rule(linked(0.1, purpose))) == SLOW
     assert list(rule(linked(None, purpose))) == [Unknown(NIC1, "speed_gbps")]
@@ -97,7 +97,8 @@ def two_nodes(first, second):
         a_node(
             name,
             nics=tuple(
-                a_nic(f"NIC{at}", speed_gbps=speed, team="T1") for at, speed in enumerate(speeds, 1)
+                a_nic(f"NIC{number}", speed_gbps=speed, team="T1")
+                for number, speed in enumerate(speeds, 1)
             ),
             interfaces=(an_interface("N", "T1"),),
         )
@@ -139,11 +140,11 @@ def two_nodes(first, second):
     ],
     ids=["alike", "other order", "unlike speed", "unlike number", "unlike mix", "not decided"],
 )
-def test_unlike_links_compares_the_nodes(first, second, expected):
+def test_unlike_links_reports_nodes_with_different_link_speeds(first, second, expected):
     assert list(unlike_links(two_nodes(first, second))) == expected
 
 
-def test_unlike_links_is_checked_from_2016_and_for_several_nodes():
+def test_unlike_links_applies_only_from_2016_and_to_several_nodes():
     rule = RULES["adapters.unlike-links"]
 
     assert [rule.level_for(version) for version in ("2012r2", "2016")] == [None, "risk"]
@@ -153,16 +154,16 @@ def test_unlike_links_is_checked_from_2016_and_for_several_nodes():
 def iscsi_nics(*models):
     nodes = [
         a_node(
-            f"HV{at:02}",
-            nics=(a_nic("NIC1", model=model), a_nic("NIC2", model=f"LAN {at}")),
+            f"HV{number:02}",
+            nics=(a_nic("NIC1", model=model), a_nic("NIC2", model=f"LAN {number}")),
             interfaces=(an_interface("iSCSI", "NIC1"), an_interface("LAN", "NIC2")),
         )
-        for at, model in enumerate(models, 1)
+        for number, model in enumerate(models, 1)
     ]
     return a_plan(*nodes, networks=(a_network("iSCSI", "iscsi"), a_network("LAN", "management")))
 
 
-def test_unlike_iscsi_nics_is_checked_from_2012_for_several_nodes():
+def test_unlike_iscsi_nics_applies_only_from_2012_and_to_several_nodes():
     rule = RULES["adapters.unlike-iscsi-nics"]
 
     assert [rule.level_for(version) for version in ("2008r2", "2012")] == [None, "risk"]
@@ -188,7 +189,7 @@ def meets_at(speed_gbps, purpose="cluster"):
     ],
     ids=["exactly at the limit", "just below", "not decided", "other purpose"],
 )
-def test_slow_cluster_link_checks_what_carries_the_heartbeat(plan, expected):
+def test_slow_cluster_link_reports_heartbeat_nic_below_1_gbit(plan, expected):
     assert list(slow_cluster_link(plan)) == expected
 
 
@@ -199,8 +200,8 @@ def test_slow_cluster_link_does_not_apply_without_heartbeat():
 def named(*names):
     """Return a plan with one node per NIC name, each connected to network N through that NIC."""
     nodes = [
-        a_node(f"HV{at:02}", nics=(a_nic(name),), interfaces=(an_interface("N", name),))
-        for at, name in enumerate(names, 1)
+        a_node(f"HV{number:02}", nics=(a_nic(name),), interfaces=(an_interface("N", name),))
+        for number, name in enumerate(names, 1)
     ]
     return a_plan(*nodes, networks=(a_network("N", "cluster"),))
 

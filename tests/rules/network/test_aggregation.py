@@ -14,7 +14,7 @@ NIC2 = "nodes/HV01/nics/NIC2"
 
 def teamed(*nics, kind="lbfo", mode="lacp", stacked=None, **values):
     """Return a plan whose node HV01 has one NIC per dict in ``nics``, all in team T1."""
-    members = tuple(a_nic(f"NIC{at}", team="t1", **nic) for at, nic in enumerate(nics, 1))
+    members = tuple(a_nic(f"NIC{index}", team="t1", **nic) for index, nic in enumerate(nics, 1))
     switches = (a_switch("SW1", stacked_with=stacked), a_switch("SW2"))
     teams = (NicTeam(name="T1", kind=kind, mode=mode),)
     return a_plan(a_node(nics=members), teams=teams, switches=switches, **values)
@@ -52,7 +52,7 @@ ENDS = "its members on HV01 connect to SW1 and SW2, which are not stacked."
         "single link",
     ],
 )
-def test_split_port_channel_looks_where_links_end(plan, expected):
+def test_lacp_or_static_team_across_unstacked_switches_is_reported(plan, expected):
     assert list(split_port_channel(plan)) == expected
 
 
@@ -71,11 +71,11 @@ ALONE = Problem(T1, "All members of T1 are on one card: HV01 (Slot 1).")
     ],
     ids=["two cards", "two cards and an open one", "single link", "one card", "not decided"],
 )
-def test_one_card_looks_at_each_node(plan, expected):
+def test_team_with_all_members_on_one_card_is_reported(plan, expected):
     assert list(one_card(plan)) == expected
 
 
-def test_beside_the_virtual_switch_needs_teams_and_switches_from_2012_on():
+def test_beside_virtual_switch_rule_needs_virtual_switch_and_2012_or_later():
     rule = RULES["aggregation.beside-the-virtual-switch"]
 
     assert rule.applies(teamed(SW1)) is False

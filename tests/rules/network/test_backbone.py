@@ -22,7 +22,7 @@ def on_pool(*nodes):
     return storage(a_plan(*nodes, networks=networks), type="storage_spaces_direct")
 
 
-def test_single_nic():
+def test_single_storage_nic_is_reported_unless_cluster_has_one_node():
     two = a_server(a_nic("S1"), a_nic("S2"))
     one = a_server(a_nic("S1"), name="HV02")
 
@@ -44,8 +44,8 @@ def test_single_nic():
         (("roce_v2", None), [Unknown("nodes/HV01/nics/S1", "rdma")]),
     ],
 )
-def test_no_rdma(rdma, expected):
-    nics = (a_nic(f"S{at}", rdma=each) for at, each in enumerate(rdma))
+def test_storage_nics_without_rdma_are_reported(rdma, expected):
+    nics = (a_nic(f"S{index}", rdma=each) for index, each in enumerate(rdma))
 
     assert list(no_rdma(on_pool(a_server(*nics)))) == expected
 
@@ -63,8 +63,8 @@ def test_no_rdma(rdma, expected):
         (3, None, 10, False),
     ],
 )
-def test_slow_for_its_servers(nodes, media, speed, found):
-    names = [f"HV0{at}" for at in range(nodes)]
+def test_storage_nic_below_25_gbps_is_reported_with_four_nodes_or_nvme(nodes, media, speed, found):
+    names = [f"HV0{index}" for index in range(nodes)]
     fast = [a_server(a_nic("S1", speed_gbps=100), name=name, media=media) for name in names[1:]]
     slow = a_server(a_nic("S1", speed_gbps=speed), name=names[0], media=media)
 

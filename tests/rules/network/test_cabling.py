@@ -41,7 +41,7 @@ def cabled(first, second):
     ],
     ids=["two ports", "two switches", "not decided", "one port"],
 )
-def test_port_taken_twice_compares_switch_and_port(plan, expected):
+def test_switch_port_assigned_to_two_adapters_is_reported(plan, expected):
     assert list(port_taken_twice(plan)) == expected
 
 
@@ -76,13 +76,13 @@ def with_bmc(name="HV01", **values):
     ],
     ids=["array", "BMCs", "one VLAN", "controllers", "VLANs", "chassis", "shared with a NIC"],
 )
-def test_port_taken_twice_counts_cables_of_arrays_and_bmcs(plan, names):
+def test_switch_port_conflicts_include_array_ports_and_bmcs(plan, names):
     found = [each.message for each in port_taken_twice(plan)]
 
     assert found == ([f"Port 7 of SW1 is assigned to {names}."] if names else [])
 
 
-def test_a_port_without_its_switch_is_no_direct_cable_beside_others():
+def test_nic_without_switch_is_not_assumed_direct_when_peers_use_switch():
     def node(name, **values):
         return a_node(name, nics=(a_nic(switch_port="7", **values),), interfaces=(an_interface(),))
 

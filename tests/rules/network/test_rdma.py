@@ -17,8 +17,8 @@ NIC1 = "nodes/HV01/nics/NIC1"
 def over(*kinds, purpose="smb"):
     """Return a plan with one node per RDMA type in ``kinds``, each connected to network N."""
     nodes = [
-        a_node(f"HV{at:02}", nics=(a_nic("NIC1", rdma=kind),), interfaces=(an_interface("N"),))
-        for at, kind in enumerate(kinds, 1)
+        a_node(f"HV{index:02}", nics=(a_nic("NIC1", rdma=kind),), interfaces=(an_interface("N"),))
+        for index, kind in enumerate(kinds, 1)
     ]
     return a_plan(*nodes, networks=(a_network("N", purpose),))
 
@@ -49,7 +49,7 @@ def cabled(kind, dcb, switch="SW1", port=None):
     ],
     ids=["with DCB", "without", "not decided", "switch not decided", "from node to node"],
 )
-def test_roce_without_dcb_looks_at_the_switch(plan, expected):
+def test_roce_on_switch_without_dcb_is_reported(plan, expected):
     assert list(roce_without_dcb(plan)) == expected
 
 
@@ -72,14 +72,14 @@ def on_host_adapter(vlan, via="V1", kind="roce_v2", purpose="smb"):
     ],
     ids=["tagged", "untagged", "not decided", "NIC of its own", "iWARP", "not SMB"],
 )
-def test_untagged_roce_checks_host_adapters(plan, expected):
+def test_untagged_roce_over_virtual_switch_is_reported(plan, expected):
     assert list(untagged_roce(plan)) == expected
 
 
 @pytest.mark.parametrize(
     ("speed_gbps", "expected"), [(None, []), (1, []), (10, [Unknown(NIC1, "rdma")])]
 )
-def test_infiniband_is_asked_for_where_a_nic_is_fast_enough(speed_gbps, expected):
+def test_unknown_rdma_type_is_open_question_only_for_fast_uplink_nic(speed_gbps, expected):
     node = a_node(nics=(a_nic("NIC1", speed_gbps=speed_gbps),))
     switch = VirtualSwitch(name="V1", via="NIC1", type="external")
 
@@ -89,7 +89,7 @@ def test_infiniband_is_asked_for_where_a_nic_is_fast_enough(speed_gbps, expected
 
 
 @pytest.mark.parametrize("name", ["infiniband-below-virtual-switch", "untagged-roce", "taken-nic"])
-def test_rules_about_virtual_switches_do_not_apply_without_one(name):
+def test_rdma_virtual_switch_rules_do_not_apply_without_virtual_switch(name):
     assert RULES[f"rdma.{name}"].applies(cabled("roce", True)) is False
 
 
@@ -118,7 +118,7 @@ def with_rdma(rdma, version="2012r2", team=None, via="NIC1"):
     ],
     ids=["no RDMA", "below a switch", "in a team", "free", "not decided", "2016"],
 )
-def test_taken_nic_before_2016(plan, expected):
+def test_rdma_nic_in_team_or_virtual_switch_is_reported_before_2016(plan, expected):
     assert list(taken_nic(plan)) == expected
 
 
@@ -147,7 +147,7 @@ LOST = [Problem("teams/T1", "T1 is not a SET team, but has RDMA NICs: NIC1 of HV
     ],
     ids=["SET", "LBFO", "vendor", "kind not decided", "no RDMA", "other traffic"],
 )
-def test_lost_in_a_team_passes_set_only(plan, expected):
+def test_rdma_nic_in_lbfo_or_vendor_team_is_reported(plan, expected):
     assert list(lost_in_a_team(plan)) == expected
 
 
@@ -161,5 +161,5 @@ def test_lost_in_a_team_passes_set_only(plan, expected):
     ],
     ids=["no team", "no switch", "one node", "no RDMA"],
 )
-def test_rules_about_rdma_on_many_ways_do_not_apply_without_them(rule_id, plan):
+def test_rdma_rules_do_not_apply_without_team_switch_second_node_or_rdma(rule_id, plan):
     assert RULES[rule_id].applies(plan) is False

@@ -37,7 +37,7 @@ def two_nics(*nics, vias=("NIC1", "NIC2"), switches=()):
     ],
     ids=["two cards", "one card", "not decided", "one of two NICs", "only NIC: said elsewhere"],
 )
-def test_shared_card_compares_management_and_heartbeat(plan, expected):
+def test_management_and_heartbeat_on_same_card_are_reported(plan, expected):
     assert list(shared_card(plan)) == expected
 
 
@@ -52,7 +52,7 @@ def test_shared_card_compares_management_and_heartbeat(plan, expected):
         ("iscsi", None, "Slot 2", ["share a single NIC, NIC1."]),
     ],
 )
-def test_shared_card_knows_every_network_that_carries_heartbeats(
+def test_shared_card_rule_counts_every_network_that_carries_heartbeats(
     purpose, cluster_use, card, expected
 ):
     networks = (
@@ -93,12 +93,12 @@ def on_switches(one, other, *switches):
     ],
     ids=["two switches", "one switch", "one stack", "not decided"],
 )
-def test_shared_switch_looks_for_a_second_switch(plan, expected):
+def test_node_depending_on_one_switch_or_stack_is_reported(plan, expected):
     assert list(shared_switch(plan)) == expected
 
 
 @pytest.mark.parametrize("cable", [{"switch_port": "HV02 NIC2"}, {"direct_cable": True}])
-def test_shared_switch_counts_a_cable_to_the_other_node_as_a_way_of_its_own(cable):
+def test_shared_switch_rule_counts_direct_cable_as_second_path(cable):
     lan = a_nic("NIC1", switch="SW1")
     plan = two_nics(lan, a_nic("NIC2", **cable), switches=(a_switch("SW1"),))
 

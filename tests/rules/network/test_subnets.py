@@ -53,7 +53,7 @@ def with_subnets(*subnets, purposes=("cluster",)):
         ),
     ],
 )
-def test_overlapping_subnets_finds_every_subnet_inside_another(subnets, expected):
+def test_subnet_contained_in_another_subnet_is_reported(subnets, expected):
     found = list(overlapping_subnets(with_subnets(*subnets)))
 
     assert found == [Problem("networks", message) for message in expected]
@@ -76,7 +76,7 @@ APART = twice(
 )
 
 
-def test_iscsi_nics_in_one_subnet_does_not_apply_without_iscsi():
+def test_iscsi_nics_in_one_subnet_rule_does_not_apply_without_iscsi():
     assert RULES["subnets.iscsi-nics-in-one-subnet"].applies(APART) is False
 
 
@@ -114,7 +114,7 @@ def with_cluster(*addresses, addressing="static", **values):
     ],
     ids=["inside", "outside", "other IP version", "no subnet", "no address", "none named"],
 )
-def test_cluster_address_outside_compares_with_the_subnet(plan, expected):
+def test_cluster_address_outside_subnet_is_reported(plan, expected):
     assert list(cluster_address_outside(plan)) == expected
 
 
@@ -128,12 +128,12 @@ def test_cluster_address_outside_compares_with_the_subnet(plan, expected):
         ("fd00::/126", 4),
     ],
 )
-def test_usable_addresses_leaves_the_ends_of_ipv4_subnets_out(subnet, usable):
+def test_usable_addresses_exclude_ipv4_network_and_broadcast_address(subnet, usable):
     assert usable_addresses(ip_network(subnet)) == usable
 
 
 def crowded(subnet, nodes=2, gateway=None, **values):
-    hosts = [a_node(f"HV{at}", interfaces=(an_interface("LAN"),)) for at in range(nodes)]
+    hosts = [a_node(f"HV{index}", interfaces=(an_interface("LAN"),)) for index in range(nodes)]
     network = a_network("LAN", "management", subnet=subnet, gateway=gateway)
     return a_plan(*hosts, networks=(network,), **values)
 
@@ -159,24 +159,24 @@ ARRAY = Storage(arrays=(StorageArray(name="SAN01", ports=(ArrayPort(name="A1", n
     ],
     ids=["full", "nodes", "gateway", "gateway outside", "cluster and array", "open", "unused"],
 )
-def test_too_few_addresses_counts_what_is_on_the_network(plan, expected):
+def test_subnet_too_small_for_nodes_gateway_cluster_and_array_is_reported(plan, expected):
     assert list(too_few_addresses(plan)) == expected
 
 
 def with_cluster_addresses(*dhcp, addressing="static", address="10.0.{}.9"):
     """Return a plan with one network per ``dhcp`` value and a cluster address on each network."""
     networks = tuple(
-        a_network(f"N{at}", "management", subnet=f"10.0.{at}.0/24", dhcp=each)
-        for at, each in enumerate(dhcp)
+        a_network(f"N{index}", "management", subnet=f"10.0.{index}.0/24", dhcp=each)
+        for index, each in enumerate(dhcp)
     )
     addresses = tuple(
-        ClusterAddress(network=each.name, address=address and address.format(at))
-        for at, each in enumerate(networks)
+        ClusterAddress(network=each.name, address=address and address.format(index))
+        for index, each in enumerate(networks)
     )
     return a_plan(networks=networks, cluster=Cluster(addressing=addressing, addresses=addresses))
 
 
-def test_an_open_cluster_address_is_asked_for_beside_dhcp():
+def test_missing_cluster_address_on_dhcp_network_is_open_question():
     plan = with_cluster_addresses(False, True, address=None)
 
     assert list(fixed_cluster_address_beside_dhcp(plan)) == [

@@ -46,7 +46,7 @@ def with_team(kind, version="2019", mode=None, via="T1", **values):
     ],
     ids=["2022", "2019", "no virtual switch", "SET", "not decided"],
 )
-def test_lbfo_below_virtual_switch_from_2022(plan, expected):
+def test_virtual_switch_on_lbfo_team_is_reported_on_2022_or_later(plan, expected):
     assert list(lbfo_below_virtual_switch(plan)) == expected
 
 
@@ -77,7 +77,7 @@ def test_lbfo_below_virtual_switch_from_2022(plan, expected):
     ],
     ids=["bound", "not bound", "LBFO", "uplink not decided", "hosts beside the switch"],
 )
-def test_set_without_virtual_switch_finds_it(plan, expected):
+def test_set_team_without_virtual_switch_is_reported(plan, expected):
     assert list(set_without_virtual_switch(plan)) == expected
 
 
@@ -92,7 +92,7 @@ def test_set_without_virtual_switch_finds_it(plan, expected):
     ],
     ids=["alike", "another spelling", "single member", "LBFO", "kind not decided"],
 )
-def test_unlike_set_members_passes_or_asks_for_the_kind(plan, expected):
+def test_unlike_set_members_rule_accepts_matching_nics_and_ignores_lbfo(plan, expected):
     assert list(unlike_set_members(plan)) == expected
 
 
@@ -120,5 +120,5 @@ def test_unlike_set_members_passes_or_asks_for_the_kind(plan, expected):
     ],
     ids=["alike", "unlike", "not decided", "InfiniBand", "SET: said elsewhere"],
 )
-def test_unlike_lbfo_members_compares_speeds(plan, expected):
+def test_lbfo_team_with_mixed_speeds_or_infiniband_is_reported(plan, expected):
     assert list(unlike_lbfo_members(plan)) == expected

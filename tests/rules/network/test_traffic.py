@@ -43,7 +43,7 @@ def iscsi_plan(*purposes, heartbeat_via="NIC2", **values):
     return a_plan(*nodes, networks=networks)
 
 
-def test_iscsi_with_other_traffic_names_the_network_on_the_same_nic():
+def test_iscsi_sharing_nic_with_other_network_is_reported():
     plan = iscsi_plan()
     first, second = plan.nodes
     shared = replace(first, interfaces=(an_interface("LAN", "NIC3"), an_interface("iSCSI", "NIC3")))
@@ -53,7 +53,7 @@ def test_iscsi_with_other_traffic_names_the_network_on_the_same_nic():
     assert found == [Problem(ISCSI, "iSCSI and LAN share a NIC on HV01.")]
 
 
-def test_iscsi_with_other_traffic_allows_two_iscsi_networks_on_one_nic():
+def test_two_iscsi_networks_may_share_one_nic():
     node = a_node(
         nics=(a_nic("NIC1"),),
         interfaces=(an_interface("iSCSI-A", "NIC1"), an_interface("iSCSI-B", "NIC1")),
@@ -63,7 +63,7 @@ def test_iscsi_with_other_traffic_allows_two_iscsi_networks_on_one_nic():
     assert list(iscsi_with_other_traffic(plan)) == []
 
 
-def test_shared_vlan_does_not_apply_to_a_single_network():
+def test_shared_vlan_rule_does_not_apply_to_single_network():
     plan = a_plan(a_node(), networks=(a_network("LAN", "management"),))
 
     assert RULES["traffic.shared-vlan"].applies(plan) is False
@@ -105,7 +105,7 @@ def on_switch(mtu, max_mtu, *purposes, switch="SW1"):
         "question does not arise",
     ],
 )
-def test_mtu_above_switch_compares_network_and_switch(plan, expected):
+def test_network_mtu_above_switch_maximum_is_reported(plan, expected):
     assert list(mtu_above_switch(plan)) == expected
 
 
@@ -139,5 +139,5 @@ def two_on(via, first, second):
     ],
     ids=["a NIC each", "one VLAN", "two VLANs", "over a switch", "not decided", "alone"],
 )
-def test_two_vlans_on_one_nic_looks_at_plain_nics(plan, expected):
+def test_two_vlans_on_one_nic_without_virtual_switch_are_reported(plan, expected):
     assert list(two_vlans_on_one_nic(plan)) == expected

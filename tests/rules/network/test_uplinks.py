@@ -37,7 +37,7 @@ def with_switch(switch, **nic):
     ],
     ids=["free NIC", "the team", "another NIC", "member", "no uplink yet", "no type yet"],
 )
-def test_bound_to_a_team_member_looks_at_every_node(plan, expected):
+def test_virtual_switch_bound_to_team_member_on_any_node_is_reported(plan, expected):
     assert list(bound_to_a_team_member(plan)) == expected
 
 
@@ -46,7 +46,7 @@ def test_bound_to_a_team_member_looks_at_every_node(plan, expected):
     [a_plan(teams=T1), a_plan(virtual_switches=(external(),))],
     ids=["no switch", "no team"],
 )
-def test_bound_to_a_team_member_needs_a_switch_and_a_team(plan):
+def test_team_member_binding_rule_needs_virtual_switch_and_team(plan):
     assert RULES["uplinks.bound-to-a-team-member"].applies(plan) is False
 
 
@@ -83,15 +83,15 @@ def two_on(via, kind="set"):
     ],
     ids=["NIC", "SET team", "LBFO team", "a NIC each", "one is internal", "a VLAN adapter each"],
 )
-def test_shared_uplink_counts_external_switches(plan, expected):
+def test_external_switches_sharing_nic_or_set_team_are_reported(plan, expected):
     assert list(shared_uplink(plan)) == expected
 
 
-def test_shared_uplink_does_not_apply_to_one_switch():
+def test_shared_uplink_rule_does_not_apply_to_single_switch():
     assert RULES["uplinks.shared-uplink"].applies(with_switch(external())) is False
 
 
-def test_vlan_out_of_reach_names_vms():
+def test_vm_on_vlan_that_uplink_does_not_carry_is_reported():
     vms = tuple(
         a_vm(f"VM{vlan}", nics=(a_vm_nic(virtual_switch="v1", vlan=vlan),)) for vlan in (0, 20, 30)
     )

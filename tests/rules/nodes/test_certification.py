@@ -52,27 +52,27 @@ def findings(plan):
 
 
 @PARTS
-def test_not_certified_finds_the_one_part_that_is_not(part, subject, name):
+def test_uncertified_server_nic_hba_or_array_is_reported(part, subject, name):
     plan = a_certified_plan(**{part: refused("2019")})
 
     expected = [Problem(subject, f"{name} is not certified for Windows Server 2019.")]
     assert findings(plan) == (expected, [], [])
 
 
-def test_not_certified_holds_where_no_version_is_named():
+def test_not_certified_status_without_version_is_still_reported():
     plan = a_certified_plan(nic=refused())
 
     expected = [Problem(NIC, "NIC NIC1 of HV01 is not certified for Windows Server 2019.")]
     assert findings(plan) == (expected, [], [])
 
 
-def test_not_certified_for_another_version_has_to_be_looked_up_anew():
+def test_not_certified_status_for_other_version_is_open_question():
     plan = a_certified_plan(node=refused("2016"))
 
     assert findings(plan) == ([], [], [Unknown(NODE, "certification")])
 
 
-def test_an_array_has_to_be_certified_for_every_version_in_use():
+def test_array_must_be_certified_for_every_windows_version_in_use():
     nodes = (a_node("HV01"), a_node("HV02", windows_server="2022"))
     plan = storage(a_plan(*nodes), arrays=(an_array(certification=certified("2019")),))
 

@@ -29,9 +29,9 @@ def found(version, *hardening, rdma="roce_v2"):
         ("2025", "tls_1_3", "none", set()),
     ],
 )
-def test_a_policy_is_reported_only_where_it_does_harm(version, setting, rdma, expected):
+def test_hardening_setting_is_reported_only_where_harmful(version, setting, rdma, expected):
     assert found(version, setting, rdma=rdma) == expected
 
 
-def test_hosts_without_a_baseline_are_not_asked_about_it():
+def test_hosts_without_hardening_get_no_hardening_findings():
     assert found("2025") == set()

@@ -11,7 +11,7 @@ from tests.support.builders import a_node, a_plan, storage
 NODE = "nodes/HV01"
 
 
-def test_logical_processors_ask_for_what_is_missing_only():
+def test_logical_processor_rule_asks_only_for_missing_values():
     plan = a_plan(a_node(sockets=2))
 
     assert list(too_many_logical_processors(plan)) == [
@@ -23,7 +23,7 @@ def test_logical_processors_ask_for_what_is_missing_only():
 @pytest.mark.parametrize(
     ("version", "threads", "found"), [("2016", 2, True), ("2016", 1, False), ("2019", 2, False)]
 )
-def test_older_windows_uses_fewer_threads_of_an_epyc(version, threads, found):
+def test_epyc_with_256_threads_exceeds_limit_of_2016_but_not_2019(version, threads, found):
     processor = Processor(
         model="EPYC 7763", sockets=2, cores_per_socket=64, threads_per_core=threads
     )
@@ -42,11 +42,11 @@ def test_older_windows_uses_fewer_threads_of_an_epyc(version, threads, found):
     ],
     ids=["one", "the same twice", "two", "not decided"],
 )
-def test_single_power_feed_counts_different_feeds(feeds, expected):
+def test_node_with_only_one_distinct_power_feed_is_reported(feeds, expected):
     assert list(single_power_feed(a_plan(a_node(power_feeds=feeds)))) == expected
 
 
-def test_processor_for_storage_spaces_direct_is_checked_there():
+def test_s2d_hardware_rule_applies_only_to_s2d_on_2016_or_later():
     rule = RULES["hardware.unfit-for-storage-spaces-direct"]
     plan = a_plan(a_node())
 

@@ -14,7 +14,7 @@ def a_host(version="2019", *nodes, **host):
 
 
 @pytest.mark.parametrize(
-    ("words", "in_step"),
+    ("time_source", "in_step"),
     [
         ("local clock", False),
         ("hardware clocks of the servers", False),
@@ -24,11 +24,11 @@ def a_host(version="2019", *nodes, **host):
         ("No-name NTP appliance", True),
     ],
 )
-def test_time_source_is_read_for_what_it_says(words, in_step):
-    assert (list(own_clocks(a_host(time_source=words))) == []) is in_step
+def test_time_source_naming_local_clock_or_none_is_reported(time_source, in_step):
+    assert (list(own_clocks(a_host(time_source=time_source))) == []) is in_step
 
 
-def test_complete_dump_without_a_known_memory_is_told_as_well():
+def test_complete_memory_dump_is_reported_even_if_memory_is_unknown():
     assert list(complete_memory_dump(a_host("2019", a_node(), memory_dump="complete"))) == [
         Problem("host", "The nodes write a complete memory dump: all memory of a node.")
     ]

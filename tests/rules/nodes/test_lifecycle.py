@@ -15,7 +15,7 @@ from tests.support.builders import a_node, a_plan
         ("2027-01-13", ("risk", "ended")),
     ],
 )
-def test_a_version_is_checked_as_of_a_day(today, expected):
+def test_end_of_support_finding_escalates_as_date_approaches(today, expected):
     found = check(a_plan(a_node(), windows_server="2016"), today=today).findings
     told = [each for each in found if each.rule.id.startswith("lifecycle.")]
 

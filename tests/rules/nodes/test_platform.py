@@ -18,7 +18,7 @@ def a_pair(**second):
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_edition_not_set_is_asked_once(version):
+def test_missing_edition_yields_only_one_open_question(version):
     plan = a_plan(*a_pair(), windows_server=version)
 
     asked = [*edition_without_failover_clustering(plan), *no_such_edition(plan)]
@@ -29,7 +29,7 @@ def direct(*nodes, **values):
     return storage(a_plan(*nodes, **values), type="storage_spaces_direct")
 
 
-def test_an_edition_not_set_hides_no_wrong_one():
+def test_missing_plan_edition_does_not_hide_wrong_node_edition():
     plan = direct(*a_pair(edition="standard"), edition=None)
 
     message = (
@@ -41,12 +41,12 @@ def test_an_edition_not_set_hides_no_wrong_one():
     ]
 
 
-def test_installation_option_is_asked_before_there_are_nodes():
+def test_missing_installation_option_is_open_question_without_nodes():
     assert list(unlike_installation_options(a_plan())) == [Unknown("", "installation")]
     assert list(unlike_installation_options(a_plan(installation="server_core"))) == []
 
 
-def test_unlike_update_levels_compares_nodes_of_one_version():
+def test_update_levels_are_not_compared_across_windows_versions():
     first, second = (a_node(name, update_level="2026-01") for name in ("HV01", "HV02"))
     old = a_node("HV03", update_level="2025-12", windows_server="2016")
 

@@ -34,5 +34,5 @@ NONE = "NTLM is blocked, but the plan uses Windows Server 2016, which needs it."
     ],
     ids=["one old node", "two old versions", "no nodes", "allowed", "not decided"],
 )
-def test_ntlm_is_needed_up_to_2016(plan, expected):
+def test_blocking_ntlm_is_reported_on_2016_and_earlier(plan, expected):
     assert list(ntlm_blocked_too_early(plan)) == expected

@@ -14,7 +14,7 @@ def faults(version, level, *volumes, backup="Veeam Backup & Replication", **valu
 
 
 @pytest.mark.parametrize(
-    ("version", "level", "cure"),
+    ("version", "level", "fixing_kb"),
     [
         ("2016", "2018-10", "KB4462928"),
         ("2019", "KB5058392", "KB5060531"),
@@ -22,11 +22,11 @@ def faults(version, level, *volumes, backup="Veeam Backup & Replication", **valu
         ("2025", "26100.7171", "KB5072033"),
     ],
 )
-def test_a_known_fault_names_its_cure(version, level, cure):
+def test_faulty_update_finding_names_update_level_and_fixing_kb(version, level, fixing_kb):
     (message,) = faults(version, level, a_volume(file_system="refs"))
 
     assert level in message
-    assert cure in message
+    assert fixing_kb in message
 
 
 @pytest.mark.parametrize(
@@ -41,7 +41,9 @@ def test_a_known_fault_names_its_cure(version, level, cure):
     ],
     ids=["no CSV", "no pool", "backup in the guests", "backup open", "NTFS", "level open"],
 )
-def test_a_fault_of_something_else_is_not_named(version, level, volume, backup):
+def test_update_fault_is_not_reported_unless_affected_feature_is_used(
+    version, level, volume, backup
+):
     assert faults(version, level, volume, backup=backup) == []
 
 
@@ -58,7 +60,7 @@ def test_a_fault_of_something_else_is_not_named(version, level, volume, backup):
         ("2019", "EPYC 9754", 128, None, None),
     ],
 )
-def test_new_processors_need_newer_media(version, model, cores, level, build):
+def test_new_epyc_processors_require_newer_installation_media(version, model, cores, level, build):
     node = a_node(update_level=level, processor=Processor(model=model, cores_per_socket=cores))
     found = [each.message for each in old_media(a_plan(node, windows_server=version))]
 

@@ -13,5 +13,5 @@ from planner.rules.queries.backup import is_clustered_backup
         ("Print server of the cluster", False),
     ],
 )
-def test_a_backup_client_is_known_as_a_role_of_the_cluster(role, is_one):
+def test_clustered_backup_client_is_recognized_by_role_name(role, is_one):
     assert is_clustered_backup(role) is is_one

@@ -32,7 +32,7 @@ def running(version="2019", *nodes, mode="domain", domain="contoso.com", vms=(),
         ({}, ["updating", "update_source"]),
     ],
 )
-def test_way_and_source_of_updates_are_asked_for(operations, missing):
+def test_missing_update_method_and_source_are_open_questions(operations, missing):
     assert list(no_update_source(running(**operations))) == [
         Unknown("operations", field) for field in missing
     ]
@@ -52,7 +52,7 @@ def test_way_and_source_of_updates_are_asked_for(operations, missing):
     ],
     ids=["workgroup", "two domains", "one domain", "one known", "2008 R2"],
 )
-def test_cluster_aware_updating_needs_one_domain(plan, where):
+def test_cluster_aware_updating_requires_single_domain(plan, where):
     message = f"Cluster-Aware Updating is planned for nodes {where}."
     expected = [Problem("operations", message, "2016")] if where else []
 
@@ -68,14 +68,14 @@ def test_cluster_aware_updating_needs_one_domain(plan, where):
         (None, None, [Unknown("operations", "backup_product")]),
     ],
 )
-def test_backup_is_asked_for(product, days, expected):
+def test_missing_backup_product_or_interval_is_open_question(product, days, expected):
     plan = running(backup_product=product, backup_interval_days=days)
 
     assert list(no_backup(plan)) == expected
 
 
 @pytest.mark.parametrize(("purpose", "applies"), [("csv", True), ("disk", False)])
-def test_windows_server_backup_matters_for_cluster_shared_volumes(purpose, applies):
+def test_windows_server_backup_rule_applies_only_with_csv(purpose, applies):
     plan = storage(running(), volumes=(a_volume(purpose=purpose),))
 
     assert RULES["operations.windows-server-backup"].applies(plan) is applies
@@ -98,7 +98,7 @@ OPEN = [Unknown("vms/VM01", "priority")]
     ],
     ids=["high", "medium", "no start", "not decided", "not clustered", "another role"],
 )
-def test_name_servers_start_first(roles, values, late, off):
+def test_dns_and_domain_controller_vms_need_high_startup_priority(roles, values, late, off):
     plan = running(vms=(a_vm(roles=roles, **values),))
 
     assert list(name_servers_start_late(plan)) == late
@@ -116,7 +116,7 @@ def test_name_servers_start_first(roles, values, late, off):
         (None, False),
     ],
 )
-def test_another_update_tool_is_known_by_its_name(source, found):
+def test_update_tool_competing_with_cau_is_recognized_by_name(source, found):
     plan = running("2022", updating="cluster_aware", update_source=source)
 
     assert bool(list(cluster_aware_updating_beside_another_tool(plan))) is found

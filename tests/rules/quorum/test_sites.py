@@ -67,7 +67,7 @@ def stretched(*networks, nodes=STANDING, sites=SITES, **values):
         "live migration alone",
     ],
 )
-def test_no_network_for_a_site_looks_at_both_purposes(networks, expected):
+def test_site_without_management_or_heartbeat_network_is_reported(networks, expected):
     assert list(no_network_for_a_site(stretched(*networks))) == expected
 
 
@@ -75,7 +75,7 @@ def test_no_network_for_a_site_looks_at_both_purposes(networks, expected):
     "rule_id",
     ["sites.network-of-another-site", "sites.no-network-for-a-site", "sites.vlan-in-one-site"],
 )
-def test_rules_about_networks_need_several_sites_and_a_network_of_one(rule_id):
+def test_site_network_rules_need_two_sites_and_site_specific_network(rule_id):
     network = a_network("A", "management", site="East")
     one_site = stretched(network, sites=(SITES[0], SITES[2]))
 
@@ -94,7 +94,7 @@ REPLICA = "Storage Replica needs less than 5 ms"
 
 
 @pytest.mark.parametrize("turn", [1, -1])
-def test_the_best_of_several_links_counts(turn):
+def test_site_link_rules_use_best_latency_and_bandwidth_of_parallel_links(turn):
     near = SiteLink(name="L1", a="West", b="East", round_trip_ms=1, bandwidth_mbps=10)
     wide = SiteLink(name="L2", a="East", b="West", round_trip_ms=30, bandwidth_mbps=10_000)
     plan = stretched(site_links=(near, wide)[::turn])
@@ -103,7 +103,7 @@ def test_the_best_of_several_links_counts(turn):
     assert list(thin_line(plan)) == []
 
 
-def test_campus_too_far_apart_is_about_spaces_direct_over_sites_from_2025_on():
+def test_campus_latency_rule_applies_only_to_multisite_s2d_on_2025():
     rule = RULES["sites.campus-too-far-apart"]
     pooled = "storage_spaces_direct"
 
@@ -131,7 +131,7 @@ def replicating(plan, first="East", second="West"):
     ],
     ids=["below", "at the limit", "not decided", "no link", "one site", "no site yet", "no sites"],
 )
-def test_replica_too_far_away_keeps_the_limit(plan, expected):
+def test_storage_replication_requires_round_trip_below_5_ms(plan, expected):
     assert list(replica_too_far_away(plan)) == expected
 
 
@@ -153,7 +153,7 @@ HEARTBEAT = a_network("Heartbeat", "cluster", cluster_use="cluster_only")
     ],
     ids=["one node each", "no shared network", "one client network", "three nodes", "a site open"],
 )
-def test_one_site_takes_the_addresses_of_both_only_where_each_has_one_node(plan, found):
+def test_cross_site_cluster_network_is_reported_only_with_one_node_per_site(plan, found):
     rule = RULES["sites.addresses-lost-with-one-site"]
 
     assert (rule.applies(plan) and bool(list(addresses_lost_with_one_site(plan)))) is found

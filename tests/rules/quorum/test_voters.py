@@ -28,7 +28,7 @@ def voting(nodes, *no_vote, witness="none", failures=1, dynamic=False, **values)
     ],
     ids=["two nodes", "one node", "no node", "the disk decides"],
 )
-def test_when_votes_of_nodes_matter(plan, none, one):
+def test_node_vote_rules_need_enough_nodes_and_skip_disk_only_quorum(plan, none, one):
     assert RULES["voters.none-left"].applies(plan) is none
     assert RULES["voters.one-left"].applies(plan) is one
 
@@ -46,7 +46,7 @@ WITH_WITNESS_SITE = (Site(name="A"), Site(name="W", witness_only=True))
     ],
     ids=["no sites", "one site of nodes", "two sites"],
 )
-def test_taken_without_second_site(plan, found):
+def test_removed_vote_without_second_site_is_reported(plan, found):
     message = "Votes are removed from HV03, but there is no second site."
 
     assert list(taken_without_second_site(plan)) == ([Problem("quorum", message)] if found else [])
@@ -73,7 +73,9 @@ def test_taken_without_second_site(plan, found):
         "witness open",
     ],
 )
-def test_too_few_for_failures(nodes, witness, failures, may_lose):
+def test_quorum_surviving_fewer_failures_than_planned_is_reported(
+    nodes, witness, failures, may_lose
+):
     plan = voting(nodes, witness=witness, failures=failures)
 
     tolerated = "1 node failure" if failures == 1 else f"{failures} node failures"
@@ -104,5 +106,5 @@ def test_too_few_for_failures(nodes, witness, failures, may_lose):
         "the disk decides",
     ],
 )
-def test_when_votes_are_held_against_failures(plan, applies):
+def test_too_few_votes_rule_applies_only_to_static_quorum_above_two_nodes(plan, applies):
     assert RULES["voters.too-few-for-failures"].applies(plan) is applies

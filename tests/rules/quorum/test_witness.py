@@ -52,7 +52,7 @@ SHARE = r"\\fs01.contoso.com\witness"
     ],
     ids=["elsewhere", "said so", "not decided", "a node", "a VM", "the cluster"],
 )
-def test_share_on_the_cluster(witness, expected):
+def test_witness_share_hosted_on_own_cluster_is_reported(witness, expected):
     plan = witnessed("file_share", vms=(a_vm("FS02"),), **witness)
 
     assert list(share_on_the_cluster(plan)) == expected
@@ -61,7 +61,7 @@ def test_share_on_the_cluster(witness, expected):
 @pytest.mark.parametrize(
     ("server", "on"), [("fs-1", "FS"), ("FS-2", "FS"), ("FS-3", None), ("FS-x", None)]
 )
-def test_a_vm_of_a_row_is_known_by_its_number(server, on):
+def test_witness_share_on_numbered_instance_of_cluster_vm_is_reported(server, on):
     share = rf"\\{server}\w"
     plan = witnessed("file_share", vms=(a_vm("FS", count=2),), path=share, on_cluster=False)
 
@@ -87,7 +87,7 @@ def test_a_vm_of_a_row_is_known_by_its_number(server, on):
         ),
     ],
 )
-def test_which_rules_apply_to_a_witness(rule_id, kinds):
+def test_witness_rules_apply_only_to_matching_witness_types(rule_id, kinds):
     every = (None, "none", "disk", "disk_only", "file_share", "cloud", "usb")
 
     assert {kind for kind in every if RULES[rule_id].applies(witnessed(kind))} == kinds
@@ -103,7 +103,7 @@ def test_which_rules_apply_to_a_witness(rule_id, kinds):
         ("cloud", "W", "The plan reserves a witness disk that it does not use: W."),
     ],
 )
-def test_unused_disk(kind, chosen, message):
+def test_unused_witness_disk_is_reported(kind, chosen, message):
     plan = witnessed(kind, (a_volume("W", purpose="witness"), a_volume()), volume=chosen)
 
     assert list(unused_disk(plan)) == ([Problem("quorum", message)] if message else [])

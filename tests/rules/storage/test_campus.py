@@ -12,7 +12,7 @@ NEEDS = "it needs two sites with the same number, up to 8 each"
 def a_campus(*sites, media="ssd"):
     """Return a Storage Spaces Direct plan with one node for each entry in ``sites``."""
     drives = (Drive(name="D", media=media),)
-    nodes = (a_node(f"HV{at:02}", site=site, drives=drives) for at, site in enumerate(sites))
+    nodes = (a_node(f"HV{index:02}", site=site, drives=drives) for index, site in enumerate(sites))
     all_sites = tuple(Site(name=name) for name in ("A", "B", "C"))
     plan = a_plan(*nodes, windows_server="2025", sites=all_sites)
     return storage(plan, type="storage_spaces_direct")
@@ -43,11 +43,11 @@ def a_campus(*sites, media="ssd"):
     ],
     ids=["8 and 8", "9 and 9", "unlike", "three sites", "a site open"],
 )
-def test_unlike_rooms(sites, expected):
+def test_campus_cluster_needs_two_equal_sites_of_up_to_eight_nodes(sites, expected):
     assert list(unlike_rooms(a_campus(*sites))) == expected
 
 
-def test_one_pool_over_two_towns_is_unsupported():
+def test_s2d_pool_across_two_sites_is_unsupported_on_2022():
     plan = edited(example("s2d-4node-2022"), "", sites=(Site(name="Hagen"), Site(name="Iserlohn")))
     for name, site in (("EHV-S01", "Hagen"), ("EHV-S02", "Hagen"), ("EHV-S03", "Iserlohn")):
         plan = edited(plan, f"nodes/{name}", site=site)

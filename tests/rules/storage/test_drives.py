@@ -50,7 +50,7 @@ def a_drive(media, count, size_gib, role=None):
         "media open",
     ],
 )
-def test_small_cache(cache, capacity, expected):
+def test_cache_too_small_for_capacity_drives_is_reported(cache, capacity, expected):
     plan = on_pool(a_drive(*cache), a_drive(*capacity))
 
     assert list(small_cache(plan)) == [Problem("nodes/HV01", each) for each in expected]
@@ -75,7 +75,7 @@ def test_small_cache(cache, capacity, expected):
     ],
     ids=["memory before flash", "memory before disks", "32 GB", "16 GB", "size open"],
 )
-def test_unsuited_cache(cache, capacity, found):
+def test_cache_below_32_gb_or_pmem_caching_hdds_is_reported(cache, capacity, found):
     """The cache limits come from Microsoft's "Storage Spaces Direct hardware requirements"."""
     plan = on_pool(a_drive(*cache), a_drive(*capacity))
     plan = replace(plan, nodes=(*plan.nodes, a_node("HV02")))

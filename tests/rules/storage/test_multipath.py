@@ -22,7 +22,7 @@ def on_fc(*nodes, **mpio):
     ],
     ids=["on", "off", "open", "no LUNs"],
 )
-def test_policy_matters_where_multipath_is_on(plan, applies):
+def test_mpio_policy_rules_apply_only_to_luns_with_mpio_enabled(plan, applies):
     assert RULES["multipath.no-policy"].applies(plan) is applies
     assert RULES["multipath.fail-over-only"].applies(plan) is applies
 
@@ -48,13 +48,13 @@ TWO = (an_hba(), an_hba("HBA2"))
     ],
     ids=["alike", "unlike", "one without any"],
 )
-def test_unlike_numbers_of_ports(hbas, expected):
-    plan = on_fc(*(a_node(f"HV0{at}", hbas=each) for at, each in enumerate(hbas)))
+def test_nodes_with_different_storage_port_counts_are_reported(hbas, expected):
+    plan = on_fc(*(a_node(f"HV0{index}", hbas=each) for index, each in enumerate(hbas)))
 
     assert list(unlike_numbers_of_ports(plan)) == expected
 
 
-def test_numbers_of_ports_need_nodes_to_compare():
+def test_storage_port_count_rule_needs_two_nodes_and_block_storage():
     applies = RULES["multipath.unlike-numbers-of-ports"].applies
 
     assert applies(on_fc(a_node("A"), a_node("B"))) is True

@@ -34,7 +34,7 @@ def with_volumes(*volumes, version="2019", storage_type="iscsi", **values):
         (None, 64, "2019", None),
     ],
 )
-def test_no_such_allocation_unit(file_system, unit, version, name):
+def test_allocation_unit_invalid_for_file_system_is_reported(file_system, unit, version, name):
     volume = a_volume(file_system=file_system, allocation_unit_kib=unit)
 
     assert list(no_such_allocation_unit(with_volumes(volume, version=version))) == [
@@ -44,7 +44,7 @@ def test_no_such_allocation_unit(file_system, unit, version, name):
 
 
 @pytest.mark.parametrize("purpose_or_type", ["raw", "share"])
-def test_what_the_nodes_do_not_format_has_no_unit(purpose_or_type):
+def test_allocation_unit_is_ignored_for_pass_through_disks_and_smb_shares(purpose_or_type):
     purpose = "pass_through" if purpose_or_type == "raw" else "csv"
     volume = a_volume(purpose=purpose, file_system="refs", allocation_unit_kib=32)
     plan = with_volumes(volume, storage_type="smb" if purpose_or_type == "share" else "iscsi")
@@ -77,7 +77,7 @@ TIB = 1024
     ],
     ids=["at 16 TiB", "just above", "larger unit", "default, at", "default, above", "size open"],
 )
-def test_too_large_for_allocation_unit(size, unit, expected):
+def test_ntfs_volume_too_large_for_allocation_unit_is_reported(size, unit, expected):
     volume = a_volume(file_system="ntfs", size_gib=size, allocation_unit_kib=unit)
 
     assert list(too_large_for_allocation_unit(with_volumes(volume))) == expected
@@ -87,7 +87,7 @@ def test_too_large_for_allocation_unit(size, unit, expected):
     ("mode", "applies"),
     [("workgroup", True), ("ad_detached", True), ("domain", False), (None, False)],
 )
-def test_when_the_name_object_is_missed(mode, applies):
+def test_bitlocker_cno_rule_applies_only_to_workgroup_or_ad_detached(mode, applies):
     plan = with_volumes(directory=Directory(mode=mode))
 
     assert RULES["partitions.bitlocker-without-name-object"].applies(plan) is applies

@@ -17,13 +17,13 @@ V = "storage/volumes/V"
 
 def a_pool(nodes=4, volumes=(), version="2019", **drive):
     drives = (Drive(name="D", media="nvme", **{"count": 4, "size_gib": 1000, **drive}),)
-    names = (f"HV{at:02}" for at in range(1, nodes + 1))
+    names = (f"HV{index:02}" for index in range(1, nodes + 1))
     plan = a_plan(*(a_node(name, drives=drives) for name in names), windows_server=version)
     return storage(plan, type="storage_spaces_direct", volumes=volumes)
 
 
 def volumes(number, **values):
-    return tuple(a_volume(f"V{at}", **values) for at in range(number))
+    return tuple(a_volume(f"V{index}", **values) for index in range(number))
 
 
 @pytest.mark.parametrize(
@@ -35,14 +35,16 @@ def volumes(number, **values):
     ],
     ids=["fits as a mirror", "fits with a small mirror", "small mirror"],
 )
-def test_the_share_of_the_mirror_is_asked_for_where_it_decides(size_gib, mirror_percent, found):
+def test_mirror_percent_is_open_question_only_if_pool_fit_depends_on_it(
+    size_gib, mirror_percent, found
+):
     kind = "mirror_accelerated_parity"
     volume = a_volume("V", size_gib=size_gib, resiliency=kind, mirror_percent=mirror_percent)
 
     assert list(too_small(a_pool(volumes=(volume,)))) == found
 
 
-def test_too_small_says_nothing_while_drives_are_open():
+def test_pool_too_small_is_not_reported_while_drive_count_is_unknown():
     plan = a_pool(volumes=(a_volume("V", size_gib=99999),), count=None)
 
     assert list(too_small(plan)) == []
@@ -96,14 +98,14 @@ def test_too_small_says_nothing_while_drives_are_open():
         (2, None, [Unknown(V, "resiliency")]),
     ],
 )
-def test_too_few_nodes(nodes, resiliency, expected):
+def test_resiliency_type_unsuited_to_node_count_is_reported(nodes, resiliency, expected):
     assert list(too_few_nodes(a_pool(nodes, (a_volume("V", resiliency=resiliency),)))) == expected
 
 
 @pytest.mark.parametrize(
     ("nodes", "expected"), [(2, []), (3, [Problem(V, "V uses a two-way mirror on 3 nodes.")])]
 )
-def test_two_way_mirror(nodes, expected):
+def test_two_way_mirror_is_reported_on_three_nodes_but_not_two(nodes, expected):
     plan = a_pool(nodes, (a_volume("V", resiliency="two_way_mirror"),))
 
     assert list(two_way_mirror(plan)) == expected
@@ -118,7 +120,7 @@ def test_two_way_mirror(nodes, expected):
         (65, []),
     ],
 )
-def test_beyond_2016_by_number(number, expected):
+def test_33_to_64_pool_volumes_are_reported_as_unconfirmed_for_2016(number, expected):
     assert list(beyond_2016(a_pool(volumes=volumes(number)))) == expected
 
 
@@ -136,7 +138,7 @@ def test_beyond_2016_by_number(number, expected):
         ("pool.no-refs", (None, Level.ADVICE, Level.ADVICE)),
     ],
 )
-def test_levels_and_storage_type_of_pool_rules(rule_id, levels):
+def test_pool_rules_apply_only_to_s2d_with_expected_level_per_version(rule_id, levels):
     plan = a_pool(volumes=(a_volume("V"),))
 
     assert tuple(map(RULES[rule_id].level_for, ("2012r2", "2016", "2019"))) == levels
@@ -144,7 +146,7 @@ def test_levels_and_storage_type_of_pool_rules(rule_id, levels):
     assert RULES[rule_id].applies(storage(plan, type="iscsi")) is False
 
 
-def test_uneven_number_needs_volumes_and_servers():
+def test_uneven_volume_count_rule_applies_only_with_volumes_and_nodes():
     applies = RULES["pool.uneven-number-of-volumes"].applies
 
     assert applies(a_pool(volumes=volumes(1))) is True
@@ -162,7 +164,7 @@ def test_uneven_number_needs_volumes_and_servers():
         (None, False),
     ],
 )
-def test_large_volumes_matter_to_backup_with_vss(product, applies):
+def test_large_volume_backup_rule_applies_only_to_vss_backup_products(product, applies):
     plan = replace(a_pool(), operations=Operations(backup_product=product))
 
     assert RULES["pool.volume-large-for-backup"].applies(plan) is applies

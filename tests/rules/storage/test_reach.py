@@ -27,11 +27,11 @@ PORTS = "storage/arrays/SAN01/ports"
 
 
 def ports(*switches):
-    return tuple(ArrayPort(name=f"P{at}", switch=name) for at, name in enumerate(switches))
+    return tuple(ArrayPort(name=f"P{index}", switch=name) for index, name in enumerate(switches))
 
 
 def hbas(*switches):
-    return tuple(an_hba(f"FC{at}", switch=name) for at, name in enumerate(switches))
+    return tuple(an_hba(f"FC{index}", switch=name) for index, name in enumerate(switches))
 
 
 def on_fc(mine, theirs, switches=A_TO_B):
@@ -73,11 +73,11 @@ OUT_OF_REACH = Problem("nodes/HV01", "HV01 has no HBA in the same fabric as SAN0
         "no port",
     ],
 )
-def test_array_out_of_reach(mine, theirs, expected):
+def test_node_without_hba_in_fabric_of_array_is_reported(mine, theirs, expected):
     assert list(array_out_of_reach(on_fc(mine, theirs))) == expected
 
 
-def test_copy_of_an_array_may_stand_for_it():
+def test_array_counts_as_reachable_if_its_replication_partner_is():
     node = a_node(hbas=hbas("A1"))
     first = an_array("ONE", ports=ports("A1"), replicates_to="two")
     second = an_array("TWO", ports=ports("B1"))
@@ -119,12 +119,12 @@ def test_copy_of_an_array_may_stand_for_it():
         "fabric not named",
     ],
 )
-def test_dead_end_hba(mine, theirs, expected):
+def test_hba_in_fabric_without_array_is_reported(mine, theirs, expected):
     assert list(dead_end_hba(on_fc(mine, theirs))) == expected
 
 
 @pytest.mark.parametrize("rule_id", ["reach.array-out-of-reach", "reach.dead-end-hba"])
-def test_fabrics_are_checked_where_there_are_fibre_channel_switches(rule_id):
+def test_fabric_reach_rules_apply_only_with_fibre_channel_switches(rule_id):
     assert RULES[rule_id].applies(on_fc([], [])) is True
     assert RULES[rule_id].applies(on_fc([], [], (a_switch(),))) is False
     assert RULES[rule_id].applies(storage(on_fc([], []), type="sas")) is False
@@ -150,5 +150,5 @@ def test_fabrics_are_checked_where_there_are_fibre_channel_switches(rule_id):
     ],
     ids=["two fabrics", "one fabric", "open", "a single port", "nodes in one fabric too"],
 )
-def test_array_on_one_switch(mine, theirs, expected):
+def test_array_with_all_ports_in_one_fabric_is_reported(mine, theirs, expected):
     assert list(array_on_one_switch(on_fc(mine, theirs))) == expected

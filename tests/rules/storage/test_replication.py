@@ -12,7 +12,7 @@ TWO = "storage/arrays/TWO"
 
 
 def over_sites(*arrays, volume_purpose="csv", sites=("A", "B")):
-    nodes = (a_node(f"HV0{at}", site=site) for at, site in enumerate(sites))
+    nodes = (a_node(f"HV0{index}", site=site) for index, site in enumerate(sites))
     volume = a_volume(array="ONE", purpose=volume_purpose)
     return storage(a_plan(*nodes), type="fibre_channel", arrays=arrays, volumes=(volume,))
 
@@ -33,13 +33,13 @@ def over_sites(*arrays, volume_purpose="csv", sites=("A", "B")):
     ],
     ids=["other site", "no copy", "same site", "site open", "all open", "site of the copy open"],
 )
-def test_no_copy_in_another_site(one, two, expected):
+def test_array_without_replica_in_another_site_is_reported(one, two, expected):
     plan = over_sites(an_array("ONE", **one), an_array("TWO", **two))
 
     assert list(no_copy_in_another_site(plan)) == expected
 
 
-def test_array_of_a_witness_needs_no_copy():
+def test_array_holding_only_witness_disk_needs_no_replica():
     plan = over_sites(an_array("ONE", site="A"), an_array("TWO"), volume_purpose="witness")
 
     assert list(no_copy_in_another_site(plan)) == []
@@ -55,7 +55,7 @@ def test_array_of_a_witness_needs_no_copy():
     ],
     ids=["two sites", "one site", "a site open", "no array"],
 )
-def test_copies_are_asked_for_over_sites(plan, applies):
+def test_missing_replica_rule_applies_only_to_arrays_in_multisite_cluster(plan, applies):
     assert RULES["replication.no-copy-in-another-site"].applies(plan) is applies
 
 
@@ -68,7 +68,7 @@ def test_copies_are_asked_for_over_sites(plan, applies):
     ],
     ids=["one maker", "two makers", "one open"],
 )
-def test_unlike_arrays(vendors, expected):
+def test_replication_between_arrays_of_different_vendors_is_reported(vendors, expected):
     one = an_array("ONE", vendor=vendors[0], replicates_to="TWO")
 
     assert list(unlike_arrays(over_sites(one, an_array("TWO", vendor=vendors[1])))) == expected

@@ -17,7 +17,7 @@ def on_pool(*volumes, failures=1, **values):
 
 
 @pytest.mark.parametrize(
-    ("resiliency", "failures", "words"),
+    ("resiliency", "failures", "message_ending"),
     [
         ("two_way_mirror", 1, None),
         ("two_way_mirror", 2, "a two-way mirror tolerates 1"),
@@ -28,16 +28,18 @@ def on_pool(*volumes, failures=1, **values):
         (None, 2, None),
     ],
 )
-def test_fewer_copies_than_failures(resiliency, failures, words):
+def test_resiliency_tolerating_fewer_failures_than_planned_is_reported(
+    resiliency, failures, message_ending
+):
     plan = on_pool(a_volume(resiliency=resiliency), failures=failures)
 
     assert list(fewer_copies_than_failures(plan)) == [
         Problem(CSV01, f"The plan should tolerate {failures} failed nodes, but CSV01 with {each}.")
-        for each in filter(None, [words])
+        for each in filter(None, [message_ending])
     ]
 
 
-def test_no_pool_survives_three_servers():
+def test_s2d_plan_expecting_to_survive_three_node_failures_is_reported():
     plan = on_pool(a_volume(resiliency="two_way_mirror"), failures=3)
 
     assert list(fewer_copies_than_failures(plan)) == [

@@ -30,7 +30,7 @@ def drives(media, count=4, name=None, **values):
 
 
 def pooled(*fitted):
-    nodes = (a_node(f"HV0{at}", drives=each) for at, each in enumerate(fitted, 1))
+    nodes = (a_node(f"HV0{index}", drives=each) for index, each in enumerate(fitted, 1))
     return storage(a_plan(*nodes), type="storage_spaces_direct")
 
 
@@ -44,7 +44,7 @@ def pooled(*fitted):
     ],
     ids=["with flash", "hard disks", "one open", "no drives"],
 )
-def test_hdd_only(fitted, expected):
+def test_s2d_node_with_only_hard_disks_is_reported(fitted, expected):
     assert list(hdd_only(pooled(fitted))) == expected
 
 
@@ -80,7 +80,7 @@ def test_hdd_only(fitted, expected):
         "asked elsewhere",
     ],
 )
-def test_too_few_drives(fitted, expected):
+def test_s2d_node_with_too_few_capacity_or_cache_drives_is_reported(fitted, expected):
     assert list(too_few_drives(pooled(fitted))) == expected
 
 
@@ -90,11 +90,11 @@ def cabled(*ends):
     Each pair of node numbers in ``ends`` gets one cable and its own network.
     """
     servers = []
-    for at in (1, 2, 3):
-        mine = [f"{one}-{other}" for one, other in ends if at in (one, other)]
+    for node_number in (1, 2, 3):
+        mine = [f"{one}-{other}" for one, other in ends if node_number in (one, other)]
         servers.append(
             a_node(
-                f"HV0{at}",
+                f"HV0{node_number}",
                 nics=tuple(a_nic(name, direct_cable=True) for name in mine),
                 interfaces=tuple(an_interface(name, name) for name in mine),
             )
@@ -103,7 +103,7 @@ def cabled(*ends):
     return storage(a_plan(*servers, networks=networks), type="storage_spaces_direct")
 
 
-def test_each_cable_of_a_mesh_may_be_a_network_of_its_own():
+def test_switchless_mesh_may_use_one_network_per_cable_but_must_be_full():
     mesh = cabled((1, 2), (1, 3), (2, 3))
     ring = cabled((1, 2), (1, 3))
 
@@ -127,7 +127,7 @@ def test_each_cable_of_a_mesh_may_be_a_network_of_its_own():
     ],
     ids=["no drives", "no drives, a mirror", "a mirror on a LUN", "no volume on the pool"],
 )
-def test_a_pool_takes_no_luns_whatever_their_file_system(fitted, resiliency, file_system):
+def test_s2d_volume_on_san_array_is_reported_for_any_file_system(fitted, resiliency, file_system):
     volume = a_volume(array="SAN01", resiliency=resiliency, file_system=file_system)
     arrays = (an_array(type="iscsi"),)
     plan = pooled(fitted, fitted)

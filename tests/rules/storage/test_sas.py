@@ -8,19 +8,19 @@ from tests.support.builders import a_node, a_plan, an_array, an_hba, storage
 
 def on_sas(*ports, nodes=2, hbas=1, switch=None):
     """Return a SAS plan with one array per port count in ``ports`` and ``hbas`` HBAs per node."""
-    fitted = tuple(an_hba(f"H{at}", kind="sas") for at in range(hbas))
+    fitted = tuple(an_hba(f"H{index}", kind="sas") for index in range(hbas))
     arrays = tuple(
         an_array(
-            f"SAN0{at}",
+            f"SAN0{index}",
             ports=tuple(ArrayPort(name=f"P{port}", switch=switch) for port in range(number)),
         )
-        for at, number in enumerate(ports)
+        for index, number in enumerate(ports)
     )
-    plan = a_plan(*(a_node(f"HV0{at}", hbas=fitted) for at in range(nodes)))
+    plan = a_plan(*(a_node(f"HV0{index}", hbas=fitted) for index in range(nodes)))
     return storage(plan, type="sas", arrays=arrays)
 
 
-def test_nodes_are_cabled_to_the_copy_in_their_site():
+def test_replicated_sas_array_needs_ports_only_for_nodes_in_its_site():
     port = (ArrayPort(name="P"),)
     east = an_array("EAST", site="East", ports=port, replicates_to="WEST")
     west = an_array("WEST", site="West", ports=port)
@@ -54,12 +54,12 @@ def test_nodes_are_cabled_to_the_copy_in_their_site():
         "no array",
     ],
 )
-def test_unconnected_hbas(plan, expected):
+def test_more_sas_ports_on_nodes_than_on_arrays_are_reported(plan, expected):
     assert list(unconnected_hbas(plan)) == [Problem("storage", m) for m in expected]
 
 
 @pytest.mark.parametrize("rule_id", ["sas.too-few-ports", "sas.unconnected-hbas"])
-def test_sas_is_checked_where_nodes_use_it(rule_id):
+def test_sas_rules_apply_only_to_sas_storage_with_nodes(rule_id):
     assert RULES[rule_id].applies(on_sas()) is True
     assert RULES[rule_id].applies(on_sas(nodes=0)) is False
     assert RULES[rule_id].applies(storage(on_sas(), type="iscsi")) is False
@@ -78,7 +78,7 @@ def test_sas_is_checked_where_nodes_use_it(rule_id):
         (None, False),
     ],
 )
-def test_raid_controller_by_its_model(model, private):
+def test_non_shared_raid_controller_is_recognized_by_model_name(model, private):
     hba = an_hba("SAS1", kind="sas", model=model)
     plan = storage(a_plan(a_node(hbas=(hba,))), type="sas")
 

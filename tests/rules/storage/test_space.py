@@ -36,14 +36,14 @@ def a_file(size_gib, name="Disk 1", **values):
         (None, "witness", []),
     ],
 )
-def test_volume_overfull(size_gib, purpose, expected):
+def test_csv_smaller_than_its_vm_disks_is_reported(size_gib, purpose, expected):
     plan = on_volume(size_gib, a_vm(disks=(a_file(100),)), purpose=purpose)
 
     assert list(volume_overfull(plan)) == expected
     assert list(fixed_disks_beyond_volume(plan)) == []
 
 
-def test_fixed_disks_are_named_with_their_sizes():
+def test_fixed_disks_exceeding_volume_are_listed_with_sizes():
     raw = a_file(700, "Raw", kind="fixed", format="pass_through")
     large = a_vm("SQL01", disks=(a_file(600, "Data", kind="fixed"), raw))
     small = a_vm("WEB", count=3, disks=(a_file(100, "C", kind="fixed"),))
@@ -75,7 +75,7 @@ def test_fixed_disks_are_named_with_their_sizes():
     ],
     ids=["just enough", "too small", "checked elsewhere", "asked elsewhere"],
 )
-def test_volume_without_reserve(size_gib, expected):
+def test_volume_without_headroom_for_growth_and_free_space_is_reported(size_gib, expected):
     plan = on_volume(
         size_gib, a_vm(disks=(a_file(100),)), growth_percent=20, volume_free_percent=20
     )
@@ -86,8 +86,8 @@ def test_volume_without_reserve(size_gib, expected):
 def on_array(usable_gib, size_gib, *reserves):
     """Return a plan whose array has one volume of ``size_gib`` per snapshot reserve (percent)."""
     volumes = tuple(
-        a_volume(f"CSV0{at}", size_gib=size_gib, snapshot_reserve_percent=each)
-        for at, each in enumerate(reserves, 1)
+        a_volume(f"CSV0{index}", size_gib=size_gib, snapshot_reserve_percent=each)
+        for index, each in enumerate(reserves, 1)
     )
     arrays = (an_array(usable_gib=usable_gib),)
     return storage(a_plan(), type="iscsi", arrays=arrays, volumes=volumes)
@@ -112,5 +112,5 @@ OPEN = Unknown("storage/volumes/CSV02", "snapshot_reserve_percent")
     ],
     ids=["fits", "does not", "volumes do not", "capacity open", "reserve open", "size open"],
 )
-def test_no_room_for_snapshots(plan, expected):
+def test_array_too_small_for_snapshot_reserves_is_reported(plan, expected):
     assert list(no_room_for_snapshots(plan)) == expected

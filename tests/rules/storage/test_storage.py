@@ -21,7 +21,8 @@ def a_san(*nodes, storage_type="fibre_channel", volumes=(), **values):
 
 def ports(*controllers):
     return tuple(
-        ArrayPort(name=f"P{at}", controller=controller) for at, controller in enumerate(controllers)
+        ArrayPort(name=f"P{index}", controller=controller)
+        for index, controller in enumerate(controllers)
     )
 
 
@@ -35,12 +36,12 @@ def ports(*controllers):
     ],
     ids=["none", "a witness only", "a CSV", "purpose not decided"],
 )
-def test_no_data_volume_asks_for_a_volume(volumes, expected):
+def test_missing_data_volume_is_open_question(volumes, expected):
     assert list(no_data_volume(storage(a_plan(), volumes=volumes))) == expected
 
 
 @pytest.mark.parametrize(("value", "count"), [(True, 0), (False, 1), (None, 0)])
-def test_a_plain_no_is_checked_while_the_type_of_storage_is_open(value, count):
+def test_array_without_reservations_is_reported_if_storage_type_is_unset(value, count):
     plan = storage(a_san(persistent_reservations=value), type=None)
 
     assert RULES["storage.no-persistent-reservations"].applies(plan) is True
@@ -48,14 +49,14 @@ def test_a_plain_no_is_checked_while_the_type_of_storage_is_open(value, count):
     assert list(no_persistent_reservations(storage(plan, type="smb"))) == []
 
 
-def test_registrations_do_not_arise_where_no_limit_is_published():
+def test_registration_rule_applies_only_if_array_has_registration_limit():
     applies = RULES["storage.too-few-registrations"].applies
 
     assert applies(a_san(a_node(), registration_limit=8))
     assert not applies(a_san(a_node(), registration_limit=None))
 
 
-def test_a_path_that_is_not_planned_counts_as_one():
+def test_node_without_planned_paths_counts_as_one_registration():
     plan = a_san(a_node("HV01"), a_node("HV02"), registration_limit=1)
 
     assert list(too_few_registrations(plan)) == [
@@ -76,7 +77,7 @@ def test_a_path_that_is_not_planned_counts_as_one():
     ],
     ids=["two", "two and one open", "one", "one and one open", "no ports"],
 )
-def test_single_controller(controllers, expected):
+def test_array_with_all_ports_on_one_controller_is_reported(controllers, expected):
     assert list(single_controller(a_san(ports=ports(*controllers)))) == expected
 
 
@@ -89,7 +90,7 @@ def test_single_controller(controllers, expected):
     ],
     ids=["just fits", "too small", "not decided"],
 )
-def test_array_too_small(usable_gib, expected):
+def test_array_smaller_than_its_volumes_is_reported(usable_gib, expected):
     volumes = (
         a_volume("A", size_gib=100),
         a_volume("B", array="SAN01", size_gib=200),
@@ -112,7 +113,7 @@ TOO_THICK = "The thick LUNs on SAN01 need 300 GiB (200 + 100), but the array has
     ],
     ids=["thick", "one is thin", "not decided", "whichever it is"],
 )
-def test_only_thick_luns_cannot_be_created(thin, beyond, too_small):
+def test_luns_beyond_array_rule_counts_only_thick_luns(thin, beyond, too_small):
     volumes = (a_volume("A", size_gib=100, thin=thin[0]), a_volume("B", size_gib=200, thin=thin[1]))
     plan = a_san(usable_gib=250, volumes=volumes)
 
@@ -120,7 +121,7 @@ def test_only_thick_luns_cannot_be_created(thin, beyond, too_small):
     assert len(list(array_too_small(plan))) == too_small
 
 
-def test_array_too_small_counts_copies_of_other_arrays():
+def test_array_capacity_check_includes_replicas_of_other_arrays():
     arrays = (
         an_array("A", usable_gib=150, replicates_to="B"),
         an_array("B", usable_gib=150),

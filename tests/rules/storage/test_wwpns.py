@@ -12,7 +12,7 @@ def on_fc(*hbas, port=TWO, **values):
     return storage(plan, **{"type": "fibre_channel", "arrays": (array,), **values})
 
 
-def test_duplicate_leaves_missing_names_and_other_adapters_alone():
+def test_duplicate_wwpn_rule_ignores_missing_zero_and_sas_wwpns():
     plan = on_fc(
         an_hba(),
         an_hba("HBA2"),

@@ -20,7 +20,7 @@ GROWS = DynamicMemory(minimum_gib=8, maximum_gib=64)
         ({"local_device": "ISO file on C:"}, False),
     ],
 )
-def test_dynamic_memory_by_application(values, is_found):
+def test_dynamic_memory_is_reported_for_exchange_sharepoint_or_assigned_gpu(values, is_found):
     plan = a_plan(vms=(a_vm(dynamic_memory=GROWS, **values),))
 
     assert bool(list(dynamic_memory(plan))) is is_found
@@ -38,7 +38,7 @@ def test_dynamic_memory_by_application(values, is_found):
         ("smb", {"kind": None, "format": "vhdx"}, ""),
     ],
 )
-def test_disks_of_exchange_by_storage(storage, disk, expected):
+def test_disk_types_unsupported_by_exchange_are_reported(storage, disk, expected):
     vm = a_vm(guest_os=EXCHANGE, disks=(a_vm_disk("Mail", volume="CSV01", **disk),))
     plan = a_plan(vms=(vm,), storage=Storage(type=storage, volumes=(a_volume("CSV01"),)))
 
@@ -48,7 +48,7 @@ def test_disks_of_exchange_by_storage(storage, disk, expected):
     assert all(expected in message and message.endswith(": Mail.") for message in found)
 
 
-def test_sharepoint_on_a_volume_that_stays_in_one_place():
+def test_sharepoint_vm_is_reported_only_on_replicated_volume():
     arrays = (an_array("A", replicates_to="B"), an_array("B"))
     volumes = (a_volume("Copied", array="A"), a_volume("Local", array="B"))
     storage = Storage(type="iscsi", arrays=arrays, volumes=volumes)

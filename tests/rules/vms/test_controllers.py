@@ -8,7 +8,7 @@ VM01 = "vms/VM01"
 
 
 def with_disks(generation, *sizes, version="2019"):
-    disks = tuple(a_vm_disk(f"Disk {at}", size_gib=size) for at, size in enumerate(sizes, 1))
+    disks = tuple(a_vm_disk(f"Disk {index}", size_gib=size) for index, size in enumerate(sizes, 1))
     return a_plan(windows_server=version, vms=(a_vm(generation=generation, disks=disks),))
 
 
@@ -25,7 +25,9 @@ def with_disks(generation, *sizes, version="2019"):
         (None, 261, "2019", [Problem(VM01, "VM01 has 261 disks; generation 1 supports 260.")]),
     ],
 )
-def test_too_many_disks_by_generation(generation, number, version, expected):
+def test_vm_with_more_disks_than_generation_supports_is_reported(
+    generation, number, version, expected
+):
     plan = with_disks(generation, *[10] * number, version=version)
 
     assert list(too_many_disks(plan)) == expected
@@ -63,5 +65,5 @@ SMALLEST = (
         "no disks",
     ],
 )
-def test_boot_disk_too_large_is_sure_of_it(plan, expected):
+def test_generation_1_vm_is_reported_only_if_all_disks_exceed_boot_limit(plan, expected):
     assert list(boot_disk_too_large(plan)) == expected

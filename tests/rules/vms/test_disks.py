@@ -56,7 +56,7 @@ def with_disk(version="2019", generation=None, highly_available=True, **values):
         ),
     ],
 )
-def test_too_large(version, form, size_gib, expected):
+def test_virtual_disk_above_vhd_or_vhdx_size_limit_is_reported(version, form, size_gib, expected):
     assert list(too_large(with_disk(version, format=form, size_gib=size_gib))) == expected
 
 
@@ -75,11 +75,11 @@ def test_too_large(version, form, size_gib, expected):
     ],
     ids=["CSV", "cluster disk", "raw", "file on raw", "not decided", "not clustered"],
 )
-def test_not_on_cluster_storage(values, expected):
+def test_clustered_vm_disk_needs_suitable_cluster_volume(values, expected):
     assert list(not_on_cluster_storage(with_disk(**values))) == expected
 
 
-def test_a_clustered_vm_without_disks_is_asked_for_them():
+def test_clustered_vm_without_disks_is_open_question():
     assert list(not_on_cluster_storage(a_plan(vms=(a_vm(),)))) == [Unknown(VM01, "disks")]
 
 
@@ -93,7 +93,7 @@ def test_a_clustered_vm_without_disks_is_asked_for_them():
         ("vhdx", "CSV01", False),
     ],
 )
-def test_pass_through_on_csv(form, volume, faulty):
+def test_pass_through_disk_on_csv_is_reported(form, volume, faulty):
     problem = Problem(DISK, "Disk 1 of VM01 is a pass-through disk, but CSV01 is a CSV.")
 
     found = list(pass_through_on_csv(with_disk(format=form, volume=volume)))
@@ -112,7 +112,7 @@ def test_pass_through_on_csv(form, volume, faulty):
     ],
     ids=["fixed", "dynamic", "differencing", "not decided", "no file"],
 )
-def test_differencing(values, expected):
+def test_vm_with_differencing_disk_is_reported(values, expected):
     assert list(differencing(with_disk(**values))) == expected
 
 
@@ -139,14 +139,14 @@ def a_test_vm(name, volume, form="vhdx", count=1):
     ],
     ids=["one", "two", "several alike", "a file beside it"],
 )
-def test_pass_through_used_twice(vms, owners):
+def test_pass_through_disk_used_by_several_vms_is_reported(vms, owners):
     assert list(pass_through_used_twice(with_vms(*vms))) == [
         Problem("storage/volumes/Raw", f"Raw is a pass-through disk, but {each} use it.")
         for each in filter(None, [owners])
     ]
 
 
-def test_a_file_on_a_pass_through_disk_with_a_file_system():
+def test_cluster_disk_used_as_pass_through_and_for_files_is_reported():
     plan = with_vms(a_test_vm("A", "Disk", "pass_through"), a_test_vm("B", "Disk"))
 
     message = "Disk is a pass-through disk, but A and B use it."
@@ -164,7 +164,7 @@ def test_a_file_on_a_pass_through_disk_with_a_file_system():
     ],
     ids=["one", "two", "two alike", "raw beside it", "a CSV"],
 )
-def test_vms_share_a_cluster_disk(vms, owners):
+def test_non_csv_cluster_disk_shared_by_several_vms_is_reported(vms, owners):
     assert list(vms_share_a_cluster_disk(with_vms(*vms))) == [
         Problem("storage/volumes/Disk", f"Disk is not a CSV, but holds virtual disks of {each}.")
         for each in filter(None, [owners])

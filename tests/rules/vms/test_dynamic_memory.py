@@ -8,8 +8,8 @@ from tests.support.builders import a_plan, a_vm
 VM01 = "vms/VM01"
 
 
-def between(least, startup, most):
-    bounds = DynamicMemory(minimum_gib=least, maximum_gib=most)
+def between(minimum, startup, maximum):
+    bounds = DynamicMemory(minimum_gib=minimum, maximum_gib=maximum)
     return a_plan(vms=(a_vm(memory_gib=startup, dynamic_memory=bounds),))
 
 
@@ -51,5 +51,5 @@ def between(least, startup, most):
         "startup open, asked for elsewhere",
     ],
 )
-def test_bounds_out_of_order_compares_what_is_known(plan, expected):
+def test_dynamic_memory_minimum_startup_and_maximum_must_be_in_order(plan, expected):
     assert list(bounds_out_of_order(plan)) == expected

@@ -37,7 +37,7 @@ def converged(*purposes, via="V1", guest_on="v1", vlan=10):
     ],
     ids=["one switch", "another switch", "plain NIC", "guest iSCSI", "with heartbeat", "open"],
 )
-def test_beside_iscsi_finds_guests_on_its_switch(plan, expected):
+def test_iscsi_sharing_virtual_switch_with_vms_is_reported(plan, expected):
     assert list(beside_iscsi(plan)) == expected
 
 
@@ -80,9 +80,9 @@ def managed_at(first, second, purpose="management"):
         "asked for elsewhere",
     ],
 )
-def test_same_mac_range_compares_the_ends_of_addresses(plan, expected):
+def test_management_addresses_with_same_last_two_octets_share_mac_range(plan, expected):
     assert list(same_mac_range(plan)) == expected
 
 
-def test_same_mac_range_does_not_apply_without_guests():
+def test_same_mac_range_rule_does_not_apply_without_vms():
     assert RULES["guest_networks.same-mac-range"].applies(a_plan(a_node("A"), a_node("B"))) is False

@@ -32,7 +32,7 @@ VM01 = "vms/VM01"
     ],
     ids=["known", "untagged", "unknown", "a network is open", "not decided"],
 )
-def test_unknown_vlan(vlan, networks, expected):
+def test_vm_on_vlan_that_no_network_uses_is_reported(vlan, networks, expected):
     plan = a_plan(networks=networks, vms=(a_vm(nics=(a_vm_nic(vlan=vlan),)),))
 
     assert list(unknown_vlan(plan)) == expected
@@ -78,7 +78,7 @@ def fitted(name="HV01", **hba):
     ],
     ids=["fitted", "no HBA", "one node without NPIV", "another kind", "NPIV open"],
 )
-def test_virtual_fibre_channel_without_hba(nodes, expected):
+def test_virtual_fibre_channel_requires_npiv_hba_in_every_node(nodes, expected):
     plan = a_plan(*nodes, vms=(a_vm(virtual_fibre_channel=True),))
 
     assert list(virtual_fibre_channel_without_hba(plan)) == expected
@@ -110,7 +110,7 @@ def dedicated(nic="Extra", second=("LAN", "extra"), **values):
     ],
     ids=["everywhere", "missing", "owner has it", "stays", "no NICs yet"],
 )
-def test_dedicated_nic_missing_looks_at_possible_owners(plan, expected):
+def test_dedicated_nic_missing_on_possible_owner_is_reported(plan, expected):
     assert list(dedicated_nic_missing(plan)) == expected
 
 
@@ -120,7 +120,9 @@ def connected(*switches, via="extra"):
         VirtualSwitch(name="V2", type="external", via="LAN"),
         VirtualSwitch(name="V3", type="external"),
     )
-    nics = tuple(a_vm_nic(f"NIC {at}", virtual_switch=name) for at, name in enumerate(switches))
+    nics = tuple(
+        a_vm_nic(f"NIC {index}", virtual_switch=name) for index, name in enumerate(switches)
+    )
     vms = (a_vm(dedicated_nic="Extra", nics=nics),)
     return a_plan(virtual_switches=uplinks, vms=vms)
 
@@ -139,12 +141,12 @@ def connected(*switches, via="extra"):
     ],
     ids=["leads there", "leads elsewhere", "open uplink", "open switch", "no NIC yet"],
 )
-def test_dedicated_nic_without_switch_follows_the_uplinks(plan, expected):
+def test_vm_not_connected_to_its_dedicated_nic_is_reported(plan, expected):
     assert list(dedicated_nic_without_switch(plan)) == expected
 
 
 @pytest.mark.parametrize(
     "rule_id", ["guests.dedicated-nic-missing", "guests.dedicated-nic-without-switch"]
 )
-def test_rules_about_dedicated_nics_do_not_apply_without_one(rule_id):
+def test_dedicated_nic_rules_do_not_apply_without_dedicated_nic(rule_id):
     assert RULES[rule_id].applies(dedicated(nic=None)) is False

@@ -13,7 +13,7 @@ def numa(memory_gib, *nodes):
 @pytest.mark.parametrize(
     ("memory_gib", "asked"), [(32, False), (33, True)], ids=["an eighth", "more"]
 )
-def test_numa_nodes_are_asked_for_where_they_matter(memory_gib, asked):
+def test_numa_node_count_is_asked_only_if_vm_exceeds_eighth_of_memory(memory_gib, asked):
     plan = numa(memory_gib, a_node("HV01", memory_gib=256))
     expected = [Unknown("nodes/HV01", "numa_nodes")] if asked else []
 
@@ -28,13 +28,13 @@ def with_nics(count, nodes=2, failures=1, **values):
     )
 
 
-def test_addresses_are_counted_where_a_node_is_left():
+def test_mac_address_rule_applies_only_if_node_survives_planned_failures():
     applies = RULES["hosting.too-few-mac-addresses"].applies
 
     assert (applies(with_nics(1)), applies(with_nics(1, failures=2))) == (True, False)
 
 
-def test_numa_spanning_is_checked_once_the_plan_has_nodes():
+def test_numa_spanning_rule_applies_only_if_plan_has_nodes():
     applies = RULES["hosting.vm-needs-numa-spanning"].applies
     host = Host(numa_spanning=False)
 

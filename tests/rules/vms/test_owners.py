@@ -13,7 +13,7 @@ def tolerating(failures, *owners, nodes=NODES, **values):
     return a_plan(*nodes, capacity=policy, vms=(a_vm(owners=owners, **values),))
 
 
-def test_fewer_than_failures_does_not_apply_where_no_node_is_left():
+def test_possible_owner_count_rule_applies_only_if_node_survives_failures():
     rule = RULES["owners.fewer-than-failures"]
 
     assert rule.applies(tolerating(3)) is True
@@ -58,5 +58,5 @@ TOGETHER = [Problem("vms", "Domain controllers can run on the same node: DC1 and
         "one stays",
     ],
 )
-def test_domain_controllers_together_looks_for_what_keeps_them_apart(plan, expected):
+def test_domain_controllers_that_can_share_node_are_reported(plan, expected):
     assert list(domain_controllers_together(plan)) == expected

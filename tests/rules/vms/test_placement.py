@@ -14,7 +14,7 @@ def keeping(path, *volumes, drive="C:", **values):
     return storage(plan, volumes=volumes)
 
 
-def test_letter_may_be_a_cluster_disk_while_no_volume_is_planned():
+def test_vm_folder_on_drive_letter_is_open_question_without_volumes():
     assert list(outside_cluster_storage(keeping("E:\\VMs"))) == [Unknown("storage", "volumes")]
 
 
@@ -28,14 +28,16 @@ def test_letter_may_be_a_cluster_disk_while_no_volume_is_planned():
     ],
     ids=["disks only", "VMs on the disk", "a disk for tests", "no disk"],
 )
-def test_letter_is_no_local_drive_where_cluster_disks_hold_vms(volumes, on_disk, is_outside):
+def test_vm_folder_on_drive_letter_is_allowed_if_cluster_disks_hold_vms(
+    volumes, on_disk, is_outside
+):
     vm = a_vm(disks=(a_vm_disk(volume="Data" if on_disk else "CSV01"),))
     plan = keeping("E:\\VMs", *volumes, vms=(vm,) if on_disk or CSV in volumes else ())
 
     assert bool(list(outside_cluster_storage(plan))) is is_outside
 
 
-def test_cluster_storage_lies_on_the_system_drive():
+def test_cluster_storage_folder_must_be_on_system_drive():
     path = "D:\\ClusterStorage\\Volume1\\VMs"
     message = f"The default VM folder is {path}, but CSVs appear under C:"
 
@@ -60,7 +62,7 @@ def test_cluster_storage_lies_on_the_system_drive():
         ("on the array", False),
     ],
 )
-def test_vms_get_a_folder_of_their_own(path, is_root):
+def test_vm_folder_at_root_of_volume_or_share_is_reported(path, is_root):
     message = f"The default VM folder {path} is the root of a volume or share."
     expected = [Problem("host", message)] if is_root else []
 

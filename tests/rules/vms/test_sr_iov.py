@@ -34,5 +34,5 @@ def with_switch(sr_iov, via="NIC1", kind="lbfo", nic=None, vm=None):
     ],
     ids=["LBFO", "SET", "kind not decided", "NIC", "off", "not decided", "not decided over SET"],
 )
-def test_over_an_lbfo_team_looks_below_the_switch(plan, expected):
+def test_sr_iov_switch_on_lbfo_team_is_reported(plan, expected):
     assert list(over_an_lbfo_team(plan)) == expected

@@ -19,7 +19,7 @@ def with_vm(version="2019", **values):
     return a_plan(a_node("HV01"), a_node("HV02"), windows_server=version, vms=(a_vm(**values),))
 
 
-def test_too_much_memory_looks_at_the_maximum_of_dynamic_memory():
+def test_vm_memory_limit_applies_to_dynamic_memory_maximum():
     dynamic = DynamicMemory(maximum_gib=2000)
     plan = with_vm(memory_gib=4, generation=1, dynamic_memory=dynamic)
 
@@ -40,7 +40,7 @@ def test_too_much_memory_looks_at_the_maximum_of_dynamic_memory():
         ({"generation": 1}, []),
     ],
 )
-def test_guest_and_generation_are_asked_for(values, expected):
+def test_missing_vm_generation_or_generation_2_guest_os_is_open_question(values, expected):
     assert list(guest_too_old_for_generation_2(with_vm(**values))) == expected
 
 
@@ -54,18 +54,18 @@ def test_guest_and_generation_are_asked_for(values, expected):
     ],
     ids=["one", "two", "all", "not clustered"],
 )
-def test_single_owner(values, expected):
+def test_clustered_vm_with_single_possible_owner_is_reported(values, expected):
     assert list(single_owner(with_vm(**values))) == expected
     assert RULES["vms.single-owner"].applies(a_plan(a_node())) is False
 
 
-def test_a_domain_controller_may_stay_with_its_host():
+def test_domain_controller_need_not_be_highly_available():
     plan = with_vm(highly_available=False, roles=("domain_controller",))
 
     assert list(not_highly_available(plan)) == []
 
 
-def test_wait_for_each_other():
+def test_circular_vm_dependencies_are_reported():
     vms = (
         a_vm("A", depends_on=("b",)),
         a_vm("B", depends_on=("A",)),
@@ -94,7 +94,7 @@ def test_wait_for_each_other():
         (1, None, False),
     ],
 )
-def test_old_generation_knows_guests_that_could_do_better(generation, guest_os, found):
+def test_generation_1_vm_is_reported_if_guest_os_suits_generation_2(generation, guest_os, found):
     plan = with_vm("2019", generation=generation, guest_os=guest_os)
 
     expected = [Problem(VM01, f"VM01 runs {guest_os} on generation 1.")] if found else []
@@ -112,8 +112,8 @@ def test_old_generation_knows_guests_that_could_do_better(generation, guest_os, 
     ],
 )
 @pytest.mark.parametrize("nodes", [1, 2])
-def test_a_virtual_tpm_ties_a_vm_to_nodes_with_its_certificates(nodes, values, has_one):
-    plan = a_plan(*(a_node(f"HV0{at}") for at in range(nodes)), vms=(a_vm(**values),))
+def test_clustered_vm_with_virtual_tpm_is_reported_with_multiple_nodes(nodes, values, has_one):
+    plan = a_plan(*(a_node(f"HV0{index}") for index in range(nodes)), vms=(a_vm(**values),))
     found = [each.rule.id for each in check(plan).findings]
 
     assert ("vms.virtual-tpm-tied-to-host" in found) is (has_one and nodes > 1)

@@ -2,7 +2,7 @@ import pytest
 
 
 @pytest.fixture
-def letters(mailoutbox, django_capture_on_commit_callbacks):
+def emails_sent_by(mailoutbox, django_capture_on_commit_callbacks):
     """Return a function that runs an action and returns the emails it sends on commit."""
 
     def after(action):

@@ -41,8 +41,10 @@ def confirm(client, answer):
 # Password reset
 
 
-def test_forgotten_password_is_set_anew_by_a_mailed_link(client, alice, letters):
-    (email,) = letters(lambda: client.post("/account/forgotten/", {"email": "Alice@example.org"}))
+def test_emailed_reset_link_sets_new_password_only_once(client, alice, emails_sent_by):
+    (email,) = emails_sent_by(
+        lambda: client.post("/account/forgotten/", {"email": "Alice@example.org"})
+    )
 
     page = client.get(link_in(email), follow=True)
     action = page.context["action_url"]
@@ -55,25 +57,25 @@ def test_forgotten_password_is_set_anew_by_a_mailed_link(client, alice, letters)
     assert client.get(link_in(email), follow=True).context["token_fail"]
 
 
-def test_new_password_by_link_ends_every_session_and_tells_the_owner(client, alice, letters):
+def test_password_reset_ends_other_sessions_and_notifies_user(client, alice, emails_sent_by):
     elsewhere = Client()
     elsewhere.force_login(alice)
-    (email,) = letters(lambda: client.post("/account/forgotten/", {"email": alice.email}))
+    (email,) = emails_sent_by(lambda: client.post("/account/forgotten/", {"email": alice.email}))
     action = client.get(link_in(email), follow=True).context["action_url"]
 
-    (notice,) = letters(lambda: client.post(action, {"password1": NEW, "password2": NEW}))
+    (notice,) = emails_sent_by(lambda: client.post(action, {"password1": NEW, "password2": NEW}))
 
     assert notice.subject == "Your password was reset through an e-mail link"
     assert elsewhere.get("/plans/").status_code == 302
 
 
-def test_unknown_address_gets_the_same_answer_as_a_known_one(alice, letters):
+def test_password_reset_response_is_same_for_unknown_email(alice, emails_sent_by):
     def ask(email):
         return Client().post("/account/forgotten/", {"email": email}, follow=True)
 
     answers = []
     sent = [
-        letters(lambda who=who: answers.append(ask(who)))
+        emails_sent_by(lambda who=who: answers.append(ask(who)))
         for who in (alice.email, "nobody@example.org")
     ]
 
@@ -81,23 +83,23 @@ def test_unknown_address_gets_the_same_answer_as_a_known_one(alice, letters):
     assert [len(each) for each in sent] == [1, 0]
 
 
-def test_forgotten_password_of_a_suspended_account_is_not_set_anew(client, alice, letters):
+def test_suspended_account_gets_no_password_reset_email(client, alice, emails_sent_by):
     User.objects.update(is_active=False)
 
-    assert letters(lambda: client.post("/account/forgotten/", {"email": alice.email})) == []
+    assert emails_sent_by(lambda: client.post("/account/forgotten/", {"email": alice.email})) == []
 
 
 # Email address
 
 
-def test_another_address_counts_once_its_email_is_answered(sign_in, alice, letters):
+def test_email_change_takes_effect_only_after_confirmation(sign_in, alice, emails_sent_by):
     client = sign_in(alice)
     confirm(client, client.get("/account/email/"))
 
-    (email,) = letters(lambda: client.post("/account/email/", {"email": "Ada@example.org"}))
+    (email,) = emails_sent_by(lambda: client.post("/account/email/", {"email": "Ada@example.org"}))
     alice.refresh_from_db()
     before = alice.email
-    (notice,) = letters(lambda: client.post(link_in(email)))
+    (notice,) = emails_sent_by(lambda: client.post(link_in(email)))
     alice.refresh_from_db()
 
     assert (email.to, before) == (["ada@example.org"], "alice@example.org")
@@ -108,7 +110,7 @@ def test_another_address_counts_once_its_email_is_answered(sign_in, alice, lette
     )
 
 
-def test_address_of_somebody_else_is_never_taken_over(sign_in, alice, mallory, client):
+def test_email_change_to_address_of_another_user_is_refused(sign_in, alice, mallory, client):
     address = accounts.request_address_change(user=mallory, email=alice.email)
 
     assert not accounts.confirm_address(address)
@@ -117,11 +119,11 @@ def test_address_of_somebody_else_is_never_taken_over(sign_in, alice, mallory, c
     assert EmailAddress.objects.filter(user=mallory, email=mallory.email).exists()
 
 
-def test_address_there_is_can_be_confirmed(sign_in, alice, letters):
+def test_current_email_address_can_be_confirmed_by_link(sign_in, alice, emails_sent_by):
     client = sign_in(alice)
     confirm(client, client.get("/account/email/"))
 
-    (email,) = letters(lambda: client.post("/account/email/", {"again": "yes"}))
+    (email,) = emails_sent_by(lambda: client.post("/account/email/", {"again": "yes"}))
     client.post(link_in(email))
 
     assert accounts.is_confirmed(alice)
@@ -150,7 +152,7 @@ def sign_in_with_password(client, email):
     return client.post("/account/login/", {"login": email, "password": PASSWORD})
 
 
-def test_app_is_asked_for_after_the_password_and_each_code_once(secret, alice):
+def test_sign_in_requires_totp_code_and_rejects_reused_code(secret, alice):
     first, second = Client(), Client()
     asked = sign_in_with_password(first, alice.email)
     without = first.get("/plans/")
@@ -168,9 +170,9 @@ def test_app_is_asked_for_after_the_password_and_each_code_once(secret, alice):
     ]
 
 
-def test_new_password_by_link_leaves_the_second_factor(secret, alice, letters):
+def test_second_factor_is_still_required_after_password_reset(secret, alice, emails_sent_by):
     client = Client()
-    (email,) = letters(lambda: client.post("/account/forgotten/", {"email": alice.email}))
+    (email,) = emails_sent_by(lambda: client.post("/account/forgotten/", {"email": alice.email}))
     action = client.get(link_in(email), follow=True).context["action_url"]
     client.post(action, {"password1": NEW, "password2": NEW})
 
@@ -180,7 +182,7 @@ def test_new_password_by_link_leaves_the_second_factor(secret, alice, letters):
     assert client.get("/plans/").status_code == 302
 
 
-def test_code_that_adds_the_app_does_not_sign_in(sign_in, alice):
+def test_totp_setup_code_cannot_be_reused_for_sign_in(sign_in, alice):
     client, other = sign_in(alice), Client()
     page = confirm(client, client.get("/account/app/"))
     code = code_now(page.context["form"].secret)
@@ -190,7 +192,7 @@ def test_code_that_adds_the_app_does_not_sign_in(sign_in, alice):
     assert other.post("/account/code/", {"code": code}).context["form"].errors["code"]
 
 
-def test_second_factor_outlives_a_change_of_the_servers_key(secret, alice, settings, capsys):
+def test_second_factor_survives_secret_key_rotation(secret, alice, settings, capsys):
     settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "another key", [settings.SECRET_KEY]
     call_command("reencrypt")
     settings.SECRET_KEY_FALLBACKS = []
@@ -202,11 +204,11 @@ def test_second_factor_outlives_a_change_of_the_servers_key(secret, alice, setti
 
 
 @pytest.mark.slow
-def test_secret_of_the_app_is_not_readable_in_the_database(secret):
+def test_totp_secret_is_not_stored_in_plain_text(secret):
     assert secret not in str(Authenticator.objects.values_list("data"))
 
 
-def test_recovery_code_signs_in_once(secret, alice, client):
+def test_recovery_code_signs_in_only_once(secret, alice, client):
     codes = client.get("/account/recovery-codes/").context["unused_codes"]
     phone_lost, found = Client(), Client()
     for browser in (phone_lost, found):
@@ -217,7 +219,7 @@ def test_recovery_code_signs_in_once(secret, alice, client):
     assert found.post("/account/code/", {"code": codes[0]}).status_code == 200
 
 
-def test_another_key_of_the_server_opens_no_second_factor(secret, alice, settings):
+def test_totp_code_is_rejected_after_secret_key_is_replaced(secret, alice, settings):
     settings.SECRET_KEY = "another"
     client = Client()
     sign_in_with_password(client, alice.email)
@@ -228,13 +230,13 @@ def test_another_key_of_the_server_opens_no_second_factor(secret, alice, setting
 # Sessions
 
 
-def test_sessions_are_listed_and_end_one_by_one_or_all(alice):
+def test_sessions_are_listed_and_can_be_ended_singly_or_together(alice):
     here, there, anywhere = Client(), Client(headers={"User-Agent": "Firefox/1 Windows"}), Client()
     for browser in (here, there, anywhere):
         sign_in_with_password(browser, alice.email)
     assert here.head("/account/sessions/").status_code == 200  # viewing needs no password
     page = here.get("/account/sessions/")
-    rows = {words: row for row, words, _ in page.context["sessions"]}
+    rows = {label: row for row, label, _ in page.context["sessions"]}
 
     other = f"/account/sessions/{rows['Firefox on Windows'].pk}/end/"
     confirm(here, here.post(other))  # confirming replays the POST
@@ -251,20 +253,22 @@ def test_sessions_are_listed_and_end_one_by_one_or_all(alice):
     ("hours_between", "times", "ends"),
     [(11, 3, False), (13, 1, True), (11, 31, True)],  # active, idle, older than 14 days
 )
-def test_session_ends_when_it_is_not_used_and_after_its_longest_time(
+def test_session_expires_after_idle_timeout_or_maximum_age(
     sign_in, alice, monkeypatch, hours_between, times, ends
 ):
     client, now = sign_in(alice), time.time()
     for step in range(1, times + 1):
-        at = now + step * hours_between * 3600
-        monkeypatch.setattr(session_limits, "time", SimpleNamespace(time=lambda at=at: at))
+        timestamp = now + step * hours_between * 3600
+        monkeypatch.setattr(
+            session_limits, "time", SimpleNamespace(time=lambda timestamp=timestamp: timestamp)
+        )
         answer = client.get("/account/name/")
 
     assert (answer.status_code == 302) is ends
 
 
 @pytest.mark.parametrize("who", ["everybody", "the team"])
-def test_required_second_factor_is_asked_for_before_any_plan(alice, bob, team, settings, who):
+def test_required_second_factor_blocks_pages_until_set_up(alice, bob, team, settings, who):
     settings.SECOND_FACTOR_FOR = frozenset({str(team.pk) if who == "the team" else who})
     client = Client()
     sign_in_with_password(client, alice.email)
@@ -279,7 +283,7 @@ def test_required_second_factor_is_asked_for_before_any_plan(alice, bob, team, s
     assert client.get("/account/api-tokens/").status_code == 200
 
 
-def test_confirming_the_password_renews_the_key_of_the_session(sign_in, alice, settings):
+def test_reauthentication_rotates_session_key(sign_in, alice, settings):
     client = sign_in(alice)
     client.get("/account/sessions/")
     before = client.cookies[settings.SESSION_COOKIE_NAME].value
@@ -291,7 +295,7 @@ def test_confirming_the_password_renews_the_key_of_the_session(sign_in, alice, s
     assert now != before
 
 
-def test_nobody_ends_the_session_of_somebody_else(sign_in, alice, mallory):
+def test_ending_session_of_another_user_gets_404(sign_in, alice, mallory):
     hers = Client()
     sign_in_with_password(hers, alice.email)
     session = alice.usersession_set.get()
@@ -303,7 +307,7 @@ def test_nobody_ends_the_session_of_somebody_else(sign_in, alice, mallory):
     assert hers.get("/plans/").status_code == 200
 
 
-def test_account_page_leads_to_all_of_it(sign_in, alice):
+def test_account_page_links_to_every_account_setting(sign_in, alice):
     page = sign_in(alice).get("/account/")
 
     assert page.status_code == 200
@@ -321,7 +325,7 @@ def test_account_page_leads_to_all_of_it(sign_in, alice):
     }
 
 
-def test_account_page_tells_nothing_of_the_accounts_of_others(
+def test_account_page_shows_no_sign_in_methods_of_other_users(
     sign_in, secret, alice, bob, settings
 ):
     settings.OIDC_NAME = "Company"
@@ -338,7 +342,7 @@ def test_account_page_tells_nothing_of_the_accounts_of_others(
     ]
 
 
-def test_no_cache_keeps_a_page_of_an_account(sign_in, secret, alice):
+def test_account_pages_send_no_store_cache_header(sign_in, secret, alice):
     arguments = {"pk": 1, "key": "x", "uidb36": "1", "provider_id": "company"}
     kept = []
 
@@ -355,7 +359,7 @@ def test_no_cache_keeps_a_page_of_an_account(sign_in, secret, alice):
 # Rate limits
 
 
-def test_limits_hold_while_thousands_of_others_try(alice, settings):
+def test_lockout_survives_thousands_of_other_cache_entries(alice, settings):
     settings.CACHES = project.CACHES
     call_command("createcachetable", verbosity=0)
 
@@ -370,7 +374,7 @@ def test_limits_hold_while_thousands_of_others_try(alice, settings):
     assert attempt(PASSWORD).status_code == 200
 
 
-def test_wrong_passwords_close_an_account_for_a_while_from_anywhere(alice):
+def test_wrong_passwords_from_different_ips_lock_account(alice):
     def attempt(password, address):
         return Client(REMOTE_ADDR=address).post(
             "/account/login/", {"login": alice.email, "password": password}
@@ -391,7 +395,7 @@ def test_wrong_passwords_close_an_account_for_a_while_from_anywhere(alice):
 LIMIT = 5
 
 
-def test_stranger_who_keeps_guessing_does_not_keep_the_owner_out(alice, bob):
+def test_lockout_caused_by_others_spares_known_browser(alice, bob):
     known = Client(REMOTE_ADDR="203.0.113.50")
     sign_in_with_password(known, alice.email)
     known.post("/account/logout/")
@@ -407,7 +411,7 @@ def test_stranger_who_keeps_guessing_does_not_keep_the_owner_out(alice, bob):
     assert sign_in_with_password(known, alice.email).status_code == 200  # it has its own limit
 
 
-def test_sign_ins_are_logged_and_owners_find_them_in_the_activity(alice, team, caplog):
+def test_sign_ins_are_logged_and_shown_only_to_team_owners(alice, team, caplog):
     caplog.set_level("INFO", "planner.services.sign_ins")
     for login in (*[alice.email] * LIMIT, "nobody@example.org"):
         Client(REMOTE_ADDR="203.0.113.1").post("/account/login/", {"login": login, "password": "x"})
@@ -426,7 +430,7 @@ def test_sign_ins_are_logged_and_owners_find_them_in_the_activity(alice, team, c
     assert not {*told[:2]} & {each.words for each in activities_of(team, owner=False)}
 
 
-def test_refused_codes_and_passkeys_are_logged_wherever_they_are_asked_for(secret, alice, caplog):
+def test_failed_code_passkey_and_password_checks_are_logged(secret, alice, caplog):
     passkey = {"credential": '{"id": "x", "response": {}}'}
     here, stranger = Client(), Client()
     here.force_login(alice)
@@ -457,7 +461,7 @@ def activities_of(team, *, owner):
     return [Activity.of(row) for row in activities(team, owner=owner)]
 
 
-def test_one_address_tries_only_so_many_accounts(alice):
+def test_ip_address_is_blocked_after_failures_on_many_accounts(alice):
     def attempt(login, password, address="203.0.113.7"):
         return Client(REMOTE_ADDR=address).post(
             "/account/login/", {"login": login, "password": password}
@@ -470,7 +474,7 @@ def test_one_address_tries_only_so_many_accounts(alice):
     assert attempt(alice.email, PASSWORD, "203.0.113.8").status_code == 302
 
 
-def test_unknown_account_is_closed_like_a_known_one(alice):
+def test_unknown_account_gets_same_lockout_errors_as_known_account(alice):
     def answers(login, address):
         client = Client(REMOTE_ADDR=address)
         form = {"login": login, "password": "wrong"}
@@ -485,7 +489,7 @@ def test_unknown_account_is_closed_like_a_known_one(alice):
 # Management commands
 
 
-def test_suspended_account_is_out_with_the_next_request_and_back_when_readmitted(alice, team):
+def test_suspended_account_is_signed_out_and_blocked_until_readmitted(alice, team):
     client = Client()
     sign_in_with_password(client, alice.email)
 
@@ -506,8 +510,8 @@ def test_suspended_account_is_out_with_the_next_request_and_back_when_readmitted
     ]
 
 
-def test_lost_second_factor_is_reset_and_its_owner_told(secret, alice, letters):
-    (email,) = letters(
+def test_reset_second_factor_command_removes_factor_and_emails_user(secret, alice, emails_sent_by):
+    (email,) = emails_sent_by(
         lambda: call_command("account", "reset-second-factor", alice.email, stdout=StringIO())
     )
 
@@ -515,6 +519,6 @@ def test_lost_second_factor_is_reset_and_its_owner_told(secret, alice, letters):
     assert sign_in_with_password(Client(), alice.email)["Location"] == "/plans/"
 
 
-def test_account_command_names_who_is_unknown(db):
+def test_account_command_rejects_unknown_email_address(db):
     with pytest.raises(CommandError, match="No account has the address x@"):
         call_command("account", "suspend", "x@example.org")

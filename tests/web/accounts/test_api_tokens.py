@@ -17,7 +17,7 @@ from tests.conftest import PASSWORD
 NEW = "another tall hedge 43"
 
 
-def test_a_token_is_shown_once_works_and_is_revoked(alice, mallory, client):
+def test_api_token_is_shown_once_and_works_until_revoked(alice, mallory, client):
     client.force_login(alice)
     confirm = client.get("/account/api-tokens/")
     client.post(confirm.url, {"password": "a sturdy fence 42"})
@@ -38,7 +38,7 @@ def test_a_token_is_shown_once_works_and_is_revoked(alice, mallory, client):
 
 
 @pytest.mark.parametrize("why", ["suspended", "expired"])
-def test_a_token_ends_with_its_time_and_with_the_account(alice, client, why):
+def test_api_token_gets_401_after_expiry_or_account_suspension(alice, client, why):
     row, token = create_token(user=alice, name="Nightly check", scope="read", days=30)
     headers = {"Authorization": f"Bearer {token}"}
     before = client.get("/api/teams/", headers=headers).status_code
@@ -52,7 +52,7 @@ def test_a_token_ends_with_its_time_and_with_the_account(alice, client, why):
     assert (before, client.get("/api/teams/", headers=headers).status_code) == (200, 401)
 
 
-def test_a_token_is_long_random_and_kept_as_a_digest(alice):
+def test_api_token_is_long_and_stored_only_as_sha256_digest(alice):
     row, token = create_token(user=alice, name="Nightly check", scope="read", days=30)
 
     assert len(token.removeprefix("cwt_")) >= 43  # 256 bits
@@ -82,12 +82,12 @@ def by_link(user, client):
 
 
 @pytest.mark.parametrize("way", [by_page, by_administrator, by_link])
-def test_new_password_ends_all_tokens(team, alice, client, way, letters):
+def test_password_change_revokes_all_api_tokens(team, alice, client, way, emails_sent_by):
     """Anyone who knew the old password could have created the tokens."""
     _, token = create_token(user=alice, name="Nightly check", scope="read", days=30)
     headers = {"Authorization": f"Bearer {token}"}
 
-    sent = letters(lambda: way(alice, client))
+    sent = emails_sent_by(lambda: way(alice, client))
 
     alice.refresh_from_db()
     assert alice.check_password(NEW)
@@ -98,7 +98,7 @@ def test_new_password_ends_all_tokens(team, alice, client, way, letters):
 
 
 @pytest.mark.slow
-def test_better_hash_of_the_same_password_ends_no_token(alice, client, settings):
+def test_password_hash_upgrade_keeps_api_tokens_valid(alice, client, settings):
     """Django rehashes the password at sign-in after ``PASSWORD_HASHERS`` changes."""
     _, token = create_token(user=alice, name="Nightly check", scope="read", days=30)
     settings.PASSWORD_HASHERS = [
@@ -114,13 +114,13 @@ def test_better_hash_of_the_same_password_ends_no_token(alice, client, settings)
     assert client.get("/api/teams/", headers=headers).status_code == 200
 
 
-def test_new_token_is_told_to_its_owner_and_to_those_of_the_teams(
-    team, bob, alice, client, letters
+def test_new_api_token_is_emailed_to_user_and_logged_for_team_owners(
+    team, bob, alice, client, emails_sent_by
 ):
     client.force_login(bob)
     client.post(client.get("/account/api-tokens/").url, {"password": PASSWORD})
     sent = {"name": "Nightly check", "scope": "write", "days": "30"}
-    (letter,) = letters(lambda: client.post("/account/api-tokens/", sent))
+    (email,) = emails_sent_by(lambda: client.post("/account/api-tokens/", sent))
     client.post(f"/account/api-tokens/{ApiToken.objects.get().pk}/revoke/")
 
     activity = f"/teams/{team.pk}/activity/"
@@ -128,11 +128,11 @@ def test_new_token_is_told_to_its_owner_and_to_those_of_the_teams(
     client.force_login(alice)
     seen_by_owner = client.get(activity).text
 
-    assert letter.to == ["bob@example.org"]
-    assert letter.subject == "An API token was created for your account"
-    for words in (
+    assert email.to == ["bob@example.org"]
+    assert email.subject == "An API token was created for your account"
+    for message in (
         "created the API token “Nightly check” (Read and write, valid for 30 days)",
         "revoked the API token “Nightly check”",
     ):
-        assert words in seen_by_owner
-        assert words not in seen_by_bob
+        assert message in seen_by_owner
+        assert message not in seen_by_bob

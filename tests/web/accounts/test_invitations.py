@@ -21,7 +21,7 @@ def page_of(token, email):
     return text.replace(token, "").replace(email, "")
 
 
-def test_link_does_not_tell_whether_its_address_has_an_account(team, alice, mallory):
+def test_invitation_page_does_not_reveal_whether_account_exists(team, alice, mallory):
     emails = (CAROL, mallory.email)
     tokens = [teams.invite(team=team, email=each, role="viewer", by=alice) for each in emails]
 
@@ -30,7 +30,7 @@ def test_link_does_not_tell_whether_its_address_has_an_account(team, alice, mall
     assert re.sub(r"\d\d:\d\d", "", unknown) == re.sub(r"\d\d:\d\d", "", known)
 
 
-def test_holder_of_an_account_learns_who_tried_to_make_it_anew(
+def test_signup_with_existing_address_emails_owner_naming_inviter(
     client, team, alice, mallory, mailoutbox, django_capture_on_commit_callbacks
 ):
     token = teams.invite(team=team, email=mallory.email, role="viewer", by=alice)
@@ -44,7 +44,7 @@ def test_holder_of_an_account_learns_who_tried_to_make_it_anew(
 
 
 @pytest.mark.parametrize("mailed", [True, False])
-def test_mailed_link_confirms_the_address_and_a_handed_one_does_not(client, team, alice, mailed):
+def test_invitation_confirms_address_only_through_emailed_link(client, team, alice, mailed):
     token = teams.invite(team=team, email=CAROL, role="viewer", by=alice)
     mark = invitation_mark(token if mailed else "another")
 
@@ -53,7 +53,7 @@ def test_mailed_link_confirms_the_address_and_a_handed_one_does_not(client, team
     assert accounts.is_confirmed(User.objects.get(email=CAROL)) is mailed
 
 
-def test_mailed_link_confirms_the_address_there_is(sign_in, team, alice, mallory):
+def test_emailed_invitation_confirms_address_of_existing_account(sign_in, team, alice, mallory):
     token = teams.invite(team=team, email=mallory.email, role="viewer", by=alice)
 
     sign_in(mallory).post(f"/join/{token}/?mail={invitation_mark(token)}")
@@ -61,7 +61,7 @@ def test_mailed_link_confirms_the_address_there_is(sign_in, team, alice, mallory
     assert accounts.is_confirmed(mallory)
 
 
-def test_who_has_the_email_is_told_to_sign_in(client, team, alice, mallory):
+def test_emailed_invitation_asks_existing_user_to_sign_in(client, team, alice, mallory):
     token = teams.invite(team=team, email=mallory.email, role="viewer", by=alice)
 
     page = client.get(f"/join/{token}/?mail={invitation_mark(token)}")

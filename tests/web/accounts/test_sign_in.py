@@ -36,7 +36,7 @@ def a_first_account(code, **values):
     }
 
 
-def test_setup_code_is_kept_as_a_digest_that_only_the_server_reads(code, tmp_path):
+def test_setup_code_is_stored_as_hash_in_owner_only_file(code, tmp_path):
     file = tmp_path / "setup-code.sha256"
 
     assert re.fullmatch(r"([2-9A-HJKMNP-Z]{4}-){3}[2-9A-HJKMNP-Z]{4}", code)
@@ -45,11 +45,11 @@ def test_setup_code_is_kept_as_a_digest_that_only_the_server_reads(code, tmp_pat
 
 
 @pytest.mark.parametrize("path", ["/", "/account/login/"])
-def test_first_visit_leads_to_the_setup_page(client, code, path):
+def test_first_visit_redirects_to_setup_page(client, code, path):
     assert client.get(path).headers["Location"] == "/setup/"
 
 
-def test_setup_makes_the_owner_of_a_team_and_signs_in(client, code):
+def test_setup_creates_team_owner_and_signs_in(client, code):
     response = client.post("/setup/", a_first_account(code))
 
     user = User.objects.get()
@@ -65,13 +65,13 @@ def test_setup_makes_the_owner_of_a_team_and_signs_in(client, code):
     assert client.session["_auth_user_id"] == str(user.pk)
 
 
-def test_setup_takes_the_code_in_any_case_and_without_hyphens(client, code):
+def test_setup_accepts_lowercase_code_without_hyphens(client, code):
     client.post("/setup/", a_first_account(f" {code.replace('-', ' ').lower()} "))
 
     assert User.objects.count() == 1
 
 
-def test_setup_page_is_gone_after_use(client, code, tmp_path):
+def test_setup_page_returns_404_after_use(client, code, tmp_path):
     client.post("/setup/", a_first_account(code))
 
     assert client.get("/setup/").status_code == 404
@@ -79,7 +79,7 @@ def test_setup_page_is_gone_after_use(client, code, tmp_path):
     assert not (tmp_path / "setup-code.sha256").exists()
 
 
-def test_setup_code_works_once_even_past_the_page(code):
+def test_setup_service_rejects_reused_code(code):
     accounts.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
 
     with pytest.raises(accounts.WrongCodeError):
@@ -87,7 +87,7 @@ def test_setup_code_works_once_even_past_the_page(code):
     assert [user.email for user in User.objects.all()] == ["a@example.org"]
 
 
-def test_setup_refuses_a_second_first_user_with_a_newer_code(code):
+def test_setup_rejects_new_code_once_first_user_exists(code):
     accounts.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
     newer = accounts.new_setup_code()
 
@@ -95,14 +95,14 @@ def test_setup_refuses_a_second_first_user_with_a_newer_code(code):
         accounts.set_up(code=newer, email="b@example.org", name="B", password=PASSWORD)
 
 
-def test_new_setup_code_ends_the_older_one(code):
+def test_new_setup_code_invalidates_previous_code(code):
     accounts.new_setup_code()
 
     with pytest.raises(accounts.WrongCodeError):
         accounts.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
 
 
-def test_wrong_code_makes_nobody_and_names_the_field(client, code):
+def test_wrong_setup_code_shows_field_error_and_creates_no_user(client, code):
     response = client.post("/setup/", a_first_account("AAAA-AAAA-AAAA-AAAA"))
 
     assert response.status_code == 200
@@ -111,9 +111,7 @@ def test_wrong_code_makes_nobody_and_names_the_field(client, code):
     assert User.objects.count() == 0
 
 
-def test_five_wrong_codes_are_enough_for_a_minute_but_the_right_one_works(
-    client, code, monkeypatch
-):
+def test_setup_throttles_wrong_codes_but_accepts_correct_code(client, code, monkeypatch):
     now = 1000.0
     monkeypatch.setattr(accounts.time, "time", lambda: now)
     for _ in range(4):
@@ -136,21 +134,21 @@ def test_five_wrong_codes_are_enough_for_a_minute_but_the_right_one_works(
 @pytest.mark.parametrize(
     "password", ["short", "passwordpassword"[:8], "alice@example.org"], ids=str
 )
-def test_setup_refuses_a_weak_password(client, code, password):
+def test_setup_rejects_weak_password(client, code, password):
     response = client.post("/setup/", a_first_account(code, password=password))
 
     assert list(response.context["form"].errors) == ["password"]
     assert User.objects.count() == 0
 
 
-def test_sign_in_ignores_the_case_of_the_address(client, alice):
+def test_sign_in_ignores_case_of_email_address(client, alice):
     response = client.post("/account/login/", {"login": "ALICE@example.org", "password": PASSWORD})
 
     assert response.headers["Location"] == "/plans/"
     assert client.session["_auth_user_id"] == str(alice.pk)
 
 
-def test_sign_in_with_a_wrong_password_says_so_and_admits_nobody(client, alice):
+def test_sign_in_with_wrong_password_fails_with_error_message(client, alice):
     response = client.post("/account/login/", {"login": alice.email, "password": "wrong"})
 
     assert response.status_code == 200
@@ -159,7 +157,7 @@ def test_sign_in_with_a_wrong_password_says_so_and_admits_nobody(client, alice):
     assert "_auth_user_id" not in client.session
 
 
-def test_sign_out_needs_a_press(sign_in, alice):
+def test_sign_out_requires_post_request(sign_in, alice):
     client = sign_in(alice)
 
     asked = client.get("/account/logout/")
@@ -171,7 +169,7 @@ def test_sign_out_needs_a_press(sign_in, alice):
     assert "_auth_user_id" not in client.session
 
 
-def test_signing_in_says_as_whom(client, alice):
+def test_sign_in_message_names_signed_in_user(client, alice):
     address = {"login": alice.email, "password": PASSWORD}
 
     page = client.post("/account/login/", address, follow=True)
@@ -179,7 +177,7 @@ def test_signing_in_says_as_whom(client, alice):
     assert [str(each) for each in page.context["messages"]] == [f"You are signed in as {alice}."]
 
 
-def test_new_password_needs_the_current_one(sign_in, alice):
+def test_password_change_requires_current_password(sign_in, alice):
     new = "quite another hedge 9"
     answers = {"oldpassword": "wrong", "password1": new, "password2": new}
 
@@ -188,14 +186,14 @@ def test_new_password_needs_the_current_one(sign_in, alice):
     assert page.context["form"].errors == {"oldpassword": ["Incorrect current password."]}
 
 
-def test_fields_of_a_new_password_are_named_like_all_others(sign_in, alice):
+def test_password_form_labels_current_new_and_repeated_password(sign_in, alice):
     page = sign_in(alice).get("/account/password/")
 
     labels = [field.label for field in page.context["form"]]
     assert labels == ["Current password", "New password", "Repeat new password"]
 
 
-def test_password_can_be_changed(sign_in, alice):
+def test_password_change_stores_new_password(sign_in, alice):
     new = "quite another hedge 9"
     sign_in(alice).post(
         "/account/password/", {"oldpassword": PASSWORD, "password1": new, "password2": new}
@@ -205,7 +203,7 @@ def test_password_can_be_changed(sign_in, alice):
     assert alice.check_password(new)
 
 
-def test_password_counts_as_typed_however_long(sign_in, alice):
+def test_long_password_must_match_in_case_and_whitespace(sign_in, alice):
     new = "  " + "quite another hedge 9, " * 4 + " "  # with leading and trailing spaces
     sign_in(alice).post(
         "/account/password/", {"oldpassword": PASSWORD, "password1": new, "password2": new}
@@ -219,7 +217,7 @@ def test_password_counts_as_typed_however_long(sign_in, alice):
     assert answer(new).status_code == 302
 
 
-def test_password_managers_may_fill_in_every_password(sign_in, client, alice):
+def test_password_fields_have_autocomplete_attributes(sign_in, client, alice):
     pages = [client.get("/account/login/"), sign_in(alice).get("/account/password/")]
 
     widgets = [each.field.widget for page in pages for each in page.context["form"]]
@@ -227,7 +225,7 @@ def test_password_managers_may_fill_in_every_password(sign_in, client, alice):
     assert secret == ["current-password", "current-password", "new-password", "new-password"]
 
 
-def test_old_cookie_is_worth_nothing_after_signing_out(client, alice, settings):
+def test_sign_out_invalidates_copied_session_cookie(client, alice, settings):
     client.post("/account/login/", {"login": alice.email, "password": PASSWORD})
     thief = Client()
     thief.cookies[settings.SESSION_COOKIE_NAME] = client.cookies[settings.SESSION_COOKIE_NAME].value
@@ -239,11 +237,11 @@ def test_old_cookie_is_worth_nothing_after_signing_out(client, alice, settings):
 
 
 @pytest.mark.parametrize("path", ["/account/signup/", "/account/password/set/"])
-def test_closed_account_pages_are_not_there(sign_in, alice, path):
+def test_disabled_account_pages_return_404(sign_in, alice, path):
     assert sign_in(alice).get(path).status_code == 404
 
 
-def test_error_pages_wear_the_frame(client, alice):
+def test_404_page_uses_site_layout(client, alice):
     response = client.get("/nothing/")
 
     assert response.status_code == 404
@@ -251,14 +249,14 @@ def test_error_pages_wear_the_frame(client, alice):
 
 
 @pytest.mark.parametrize(
-    ("answer", "status", "words"),
+    ("answer", "status", "text"),
     [
         (defaults.bad_request, 400, "Invalid request"),
         (defaults.permission_denied, 403, "No permission"),
         (defaults.server_error, 500, "Something went wrong"),
     ],
 )
-def test_error_pages_are_dressed(rf, db, answer, status, words):
+def test_400_403_and_500_pages_show_custom_text(rf, db, answer, status, text):
     request = rf.get("/")
     request.user = AnonymousUser()
     request.htmx = False
@@ -267,17 +265,17 @@ def test_error_pages_are_dressed(rf, db, answer, status, words):
     response = answer(request, *arguments)
 
     assert response.status_code == status
-    assert words in response.content.decode()
+    assert text in response.content.decode()
 
 
-def test_form_out_of_date_gets_its_own_page(alice):
+def test_csrf_failure_shows_form_expired_page(alice):
     response = Client(enforce_csrf_checks=True).post("/account/login/", {"login": alice.email})
 
     assert response.status_code == 403
     assert "This form has expired" in response.text
 
 
-def test_serve_names_a_taken_port_in_one_line():
+def test_serve_raises_command_error_for_port_in_use():
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))
         taken.listen()
@@ -287,7 +285,7 @@ def test_serve_names_a_taken_port_in_one_line():
             serve.check_port("127.0.0.1", port)
 
 
-def test_serve_tells_its_port_to_the_workers_who_write_emails(monkeypatch):
+def test_serve_sets_port_environment_variable(monkeypatch):
     monkeypatch.setenv("PORT", "1")
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
@@ -300,7 +298,7 @@ def test_serve_tells_its_port_to_the_workers_who_write_emails(monkeypatch):
     assert os.environ["PORT"] == str(port)
 
 
-def test_serve_frames_the_code():
+def test_setup_notice_shows_url_and_code_in_aligned_box():
     notice = serve.setup_notice("AAAA-BBBB-CCCC-DDDD", "http://127.0.0.1:8000/setup/")
 
     lines = notice.strip().splitlines()

@@ -21,7 +21,7 @@ def page_of(sign_in, alice, team):
     return page_of
 
 
-def test_the_answer_names_what_is_spare_and_what_ends_first(page_of):
+def test_capacity_summary_states_headroom_and_limiting_resource(page_of):
     page = page_of("fc-8node-2025")
 
     assert page.context["answers"][0] == (
@@ -37,7 +37,7 @@ def test_the_answer_names_what_is_spare_and_what_ends_first(page_of):
 
 
 @pytest.mark.slow
-def test_the_pool_is_told_with_all_copies_and_room_for_repairs(page_of):
+def test_s2d_pool_row_includes_mirror_copies_and_repair_reserve(page_of):
     volumes, pool = page_of("s2d-4node-2022").context["space"]
 
     assert volumes.caption == "Volume space"
@@ -52,7 +52,7 @@ def test_the_pool_is_told_with_all_copies_and_room_for_repairs(page_of):
     ]
 
 
-def test_what_is_not_set_is_asked_for_and_no_pass(page_of):
+def test_missing_values_make_capacity_incomplete_and_are_linked(page_of):
     page = page_of("half-done-2019")
 
     assert "is incomplete" in page.context["answers"][0]
@@ -61,7 +61,7 @@ def test_what_is_not_set_is_asked_for_and_no_pass(page_of):
     assert "Not set, but needed here: <a href=" in page.text
 
 
-def test_what_if_stands_beside_the_plan_and_is_not_stored(page_of):
+def test_what_if_is_compared_with_plan_and_not_saved(page_of):
     page = page_of("fc-8node-2025", nodes=7, more_vms=2, vm_memory_gib=16, vm_vcpus=4)
 
     rows = {row[0].text: [cell.text for cell in row[1:]] for row in page.context["compared"].rows}
@@ -71,7 +71,7 @@ def test_what_if_stands_beside_the_plan_and_is_not_stored(page_of):
     assert PlanRow.objects.get().version == 1
 
 
-def test_prices_are_the_readers_own(page_of):
+def test_comparison_shows_only_license_prices_that_user_entered(page_of):
     page = page_of("fc-8node-2025", price_datacenter=10)
 
     texts = [row[0].text for row in page.context["compared"].rows]
@@ -79,13 +79,13 @@ def test_prices_are_the_readers_own(page_of):
     assert "Price, Standard" not in texts
 
 
-def test_a_vm_without_a_size_is_asked_about(page_of):
+def test_what_if_vms_require_memory_and_vcpus(page_of):
     page = page_of("fc-8node-2025", more_vms=2)
 
     assert "Enter the memory and vCPUs of each VM." in page.text
 
 
-def test_nodes_are_tried_in_a_plan_that_has_none(page_of):
+def test_what_if_adds_nodes_to_plan_without_nodes(page_of):
     plan = a_plan(vms=(a_vm("APP", count=40, memory_gib=32, vcpus=4),))
 
     page = page_of(plan, nodes="14", node_memory_gib="1 TB")
@@ -96,13 +96,13 @@ def test_nodes_are_tried_in_a_plan_that_has_none(page_of):
 
 
 @pytest.mark.parametrize("asked", [{"nodes": "14"}, {"node_memory_gib": "1024"}])
-def test_half_of_what_new_nodes_need_is_asked_about(page_of, asked):
+def test_what_if_on_plan_without_nodes_requires_count_and_memory(page_of, asked):
     page = page_of(a_plan(vms=(a_vm("APP"),)), **asked)
 
     assert "The plan has no nodes yet: enter their number and the memory of each." in page.text
 
 
-def test_an_amount_with_two_readings_is_asked_about(page_of):
+def test_ambiguous_memory_amount_shows_error_with_both_readings(page_of):
     page = page_of("article-fc", node_memory_gib="1.500")
 
     assert "Memory of each node, GiB may be 1500 or 1.5: enter one of these." in page.text
@@ -119,5 +119,5 @@ def test_an_amount_with_two_readings_is_asked_about(page_of):
         ),
     ],
 )
-def test_what_a_trial_lacks_is_said(page_of, plan, asked, lacking):
+def test_what_if_on_empty_plan_reports_missing_vms_or_nodes(page_of, plan, asked, lacking):
     assert lacking in page_of(plan, **asked).text

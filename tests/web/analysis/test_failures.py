@@ -34,7 +34,7 @@ def show(sign_in, alice, team):
 
 
 def two_sites(witness="none"):
-    nodes = [a_node(f"HV{at}", site="A" if at < 3 else "B") for at in (1, 2, 3, 4)]
+    nodes = [a_node(f"HV{number}", site="A" if number < 3 else "B") for number in (1, 2, 3, 4)]
     quorum = Quorum(witness=Witness(type=witness))
     return a_plan(
         *nodes, windows_server="2019", sites=(Site(name="A"), Site(name="B")), quorum=quorum
@@ -63,14 +63,14 @@ def selected(page):
     return [str(part) for part in page.context["selection"].parts]
 
 
-def test_the_answer_for_the_whole_plan_comes_first(show):
+def test_failure_summary_names_components_that_stop_all_vms(show):
     page = show(example("article-3nic-iscsi"))
 
     assert "Each of these alone stops all VMs: Switch SW-STO" in page.text
     assert "The cluster stops, or no VM runs." in page.text
 
 
-def test_failures_without_impact_are_listed_on_request(show):
+def test_failures_without_impact_are_listed_only_on_request(show):
     with_impact = show(example("iscsi-6node-2022"))
     without = show(example("iscsi-6node-2022"), "effect=unnoticed")
 
@@ -83,7 +83,7 @@ def test_failures_without_impact_are_listed_on_request(show):
     assert {word for *_, word, _ in without.context["singles"]} == {"No impact"}
 
 
-def test_one_choice_shows_what_a_failed_switch_does(show):
+def test_switch_link_shows_effect_of_failure_on_vms_and_quorum(show):
     start = show(example("iscsi-6node-2022"))
     (query,) = re.findall(r'href="\?([^"]+)">SW-LAN-A<', start.text)
 
@@ -95,13 +95,13 @@ def test_one_choice_shows_what_a_failed_switch_does(show):
     assert "after the failure of SW-LAN-A</title>" in page.text
 
 
-def test_a_selected_component_is_restored_by_a_second_choice(show):
+def test_link_of_selected_component_deselects_component(show):
     page = show(example("iscsi-6node-2022"), "lose=node:CHV-N01&lose=witness")
 
     assert '<a id="part-1-1" href="?lose=witness" aria-current="true">CHV-N01</a>' in page.text
 
 
-def test_vms_restart_on_other_nodes_or_are_drained_to_them(show):
+def test_node_failure_shows_vm_restart_and_drain_targets(show):
     page = show(example("article-3nic-iscsi"), "lose=node:hv01&lose=&lose=")
 
     (restarted,) = facts(page)["VMs restart on"]
@@ -111,12 +111,12 @@ def test_vms_restart_on_other_nodes_or_are_drained_to_them(show):
     assert drained.startswith("HV01 can be drained. 6 VMs live migrate to HV02 in about ")
 
 
-def test_a_name_alone_suffices_where_one_component_has_it(show):
+def test_unique_name_selects_component_without_type_prefix(show):
     assert selected(show(example("article-3nic-iscsi"), "lose=SW-STO")) == ["switch:SW-STO"]
 
 
-def test_votes_are_counted_again_where_components_fail_one_at_a_time(show):
-    lost = "&".join(f"lose=node:CHV-N0{at}" for at in (1, 2, 3, 4))
+def test_sequential_failures_recount_votes_and_keep_quorum(show):
+    lost = "&".join(f"lose=node:CHV-N0{number}" for number in (1, 2, 3, 4))
 
     at_once = show(example("iscsi-6node-2022"), lost)
     in_turn = show(example("iscsi-6node-2022"), f"{lost}&how=in-order")
@@ -128,20 +128,20 @@ def test_votes_are_counted_again_where_components_fail_one_at_a_time(show):
     assert facts(in_turn)["Running nodes"] == ["CHV-N05, CHV-N06"]
 
 
-def test_quorum_is_lost_where_nodes_lose_each_other_through_switches(show):
+def test_failure_of_both_lan_switches_loses_quorum(show):
     page = show(example("iscsi-6node-2022"), "lose=switch:SW-LAN-A&lose=switch:SW-LAN-B")
 
     assert facts(page)["Quorum"] == ["lost (7 votes, 4 needed)"]
 
 
-def test_a_site_link_that_the_plan_does_not_name_can_fail(show):
+def test_site_link_missing_from_plan_is_assumed_and_can_fail(show):
     page = show(two_sites("cloud"), "lose=link:A \u2013 B")
 
     assert facts(page)["Running nodes"] == ["HV1, HV2"]
     assert "The plan has no site link A \u2013 B; one is assumed." in page.text
 
 
-def test_unknown_text_stays_in_its_field_and_the_others_selected(show):
+def test_unknown_component_shows_field_error_and_keeps_selection(show):
     page = show(example("article-3nic-iscsi"), "lose=node:HV01&lose=node:HV9")
 
     (marked,) = re.findall(r"<input[^>]* aria-invalid[^>]*>", page.text)
@@ -151,10 +151,10 @@ def test_unknown_text_stays_in_its_field_and_the_others_selected(show):
     assert selected(page) == ["node:HV01"]
 
 
-def test_too_many_components_are_no_silent_loss(show):
-    query = "&".join(f"lose=node:HV{at:02}" for at in range(1, 18))
+def test_selection_is_limited_to_16_components_with_message(show):
+    query = "&".join(f"lose=node:HV{number:02}" for number in range(1, 18))
 
-    page = show(a_plan(*[a_node(f"HV{at:02}") for at in range(1, 18)]), query)
+    page = show(a_plan(*[a_node(f"HV{number:02}") for number in range(1, 18)]), query)
 
     assert len(selected(page)) == 16
     assert "At most 16 components can be selected." in page.text
@@ -163,7 +163,7 @@ def test_too_many_components_are_no_silent_loss(show):
 @pytest.mark.parametrize(
     "query", ["lose=,&lose=%00", "past=n0.n99.x-y&then=l7", "past=..--..&then="]
 )
-def test_text_that_names_nothing_selects_nothing(show, query):
+def test_malformed_query_selects_nothing_and_shows_no_error(show, query):
     selection = show(two_sites(), query).context["selection"]
 
     assert (selection.parts, selection.error) == ((), "")
@@ -179,24 +179,22 @@ def test_text_that_names_nothing_selects_nothing(show, query):
         ("node=", [], "drain"),
     ],
 )
-def test_addresses_of_the_quorum_simulator_and_of_drains_select_the_same(
-    show, query, expected, how
-):
+def test_quorum_simulator_and_drain_urls_select_matching_components(show, query, expected, how):
     page = show(two_sites("cloud"), query)
 
     assert (selected(page), page.context["selection"].how) == (expected, how)
 
 
-def test_a_plan_without_nodes_asks_for_them(show):
+def test_plan_without_nodes_shows_empty_state(show):
     assert "No nodes yet" in show(a_plan()).text
 
 
-def test_a_witness_that_is_not_set_is_asked_for(show):
+def test_missing_witness_shows_link_to_set_witness(show):
     assert ">Set witness</a>" in show(example("half-done-2019")).text
 
 
-def test_the_largest_cluster_makes_a_small_page(show):
-    nodes = [a_node(f"HV{at:02}") for at in range(1, 65)]
+def test_failures_page_for_64_nodes_stays_under_size_limit(show):
+    nodes = [a_node(f"HV{number:02}") for number in range(1, 65)]
 
     page = show(a_plan(*nodes, quorum=Quorum(witness=Witness(type="cloud"))), "lose=node:HV01")
 
@@ -204,7 +202,7 @@ def test_the_largest_cluster_makes_a_small_page(show):
     assert len(re.findall(r"<[a-z]", page.text)) < 800
 
 
-def test_a_round_through_all_nodes_says_which_can_be_drained(show):
+def test_drain_without_selection_reports_result_for_every_node(show):
     page = show(cluster(a_vm("WEB", count=4, memory_gib=8)), "how=drain")
 
     assert page.context["outcome"]["answer"].startswith("Each of 2 nodes can be drained.")
@@ -213,14 +211,14 @@ def test_a_round_through_all_nodes_says_which_can_be_drained(show):
 
 
 @pytest.mark.parametrize(("version", "helps"), [("2012", False), ("2012r2", True)])
-def test_compression_is_named_where_there_is_any(show, version, helps):
+def test_compression_is_mentioned_for_2012_r2_but_not_2012(show, version, helps):
     page = show(cluster(a_vm("WEB", memory_gib=8), version=version), "node=HV01")
 
     assert "VMs with many memory writes take longer." in page.text
     assert ("Compression shortens the time" in page.text) is helps
 
 
-def test_a_cluster_without_room_says_so_at_once(show):
+def test_overcommitted_cluster_reports_that_no_node_can_be_drained(show):
     plan = cluster(a_vm("WEB", count=2, memory_gib=60), a_vm("SQL", memory_gib=60))
 
     assert show(plan, "how=drain").context["outcome"]["answer"] == (
@@ -228,7 +226,7 @@ def test_a_cluster_without_room_says_so_at_once(show):
     )
 
 
-def test_vms_that_cannot_leave_are_named(show):
+def test_drain_names_vms_that_do_not_fit_on_other_nodes(show):
     page = show(cluster(a_vm("WEB", count=2, memory_gib=40)), "how=drain&lose=node:HV01")
 
     assert page.context["outcome"]["answer"] == (
@@ -236,21 +234,21 @@ def test_vms_that_cannot_leave_are_named(show):
     )
 
 
-def test_a_speed_that_is_not_set_leaves_the_time_open(show):
+def test_drain_time_is_omitted_when_nic_speed_is_not_set(show):
     page = show(cluster(a_vm("WEB", count=2, memory_gib=8), speed_gbps=None), "node=HV01")
 
     assert page.context["outcome"]["answer"] == "HV01 can be drained. 1 VM live migrates to HV02."
     assert "Not set, but needed here: " in page.text
 
 
-def test_many_vms_are_paged_for_the_drained_node(show):
+def test_vm_list_of_drained_node_is_paginated(show):
     page = show(cluster(a_vm("WEB", count=120, memory_gib=0.5)), "node=HV01&page=1")
 
     assert '<a href="?lose=node:HV01&amp;how=drain&amp;page=2">Later</a>' in page.text
     assert "1 to 50 of 60" in page.text
 
 
-def test_an_outage_says_how_vms_come_back_elsewhere(show):
+def test_full_outage_shows_disaster_recovery_but_failover_does_not(show):
     group = RecoveryGroup(name="Orders", lost_minutes=15, target="Harbour")
     quorum = Quorum(witness=Witness(type="cloud"))
     plan = replace(cluster(a_vm("SQL", memory_gib=8)), recovery=(group,), quorum=quorum)
@@ -266,5 +264,5 @@ def test_an_outage_says_how_vms_come_back_elsewhere(show):
     assert "If the whole cluster is lost" in failover.text
 
 
-def test_a_plan_without_recovery_groups_does_not_mention_them(show):
+def test_disaster_recovery_is_hidden_without_recovery_groups(show):
     assert "Recovery elsewhere" not in show(cluster(a_vm("SQL", memory_gib=8))).text

@@ -49,7 +49,7 @@ def keys(findings):
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("level", list(Level))
-def test_only_one_level_is_shown(web, stored, level):
+def test_level_filter_shows_only_findings_of_that_level(web, stored, level):
     row = stored()
 
     answer = web.get(url("plan-findings", row, f"?level={level}"))
@@ -59,7 +59,7 @@ def test_only_one_level_is_shown(web, stored, level):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("query", ["", "?level=nothing", "?level="])
-def test_a_filter_that_makes_no_sense_shows_all(web, stored, query):
+def test_missing_or_invalid_level_filter_shows_all_findings(web, stored, query):
     row = stored()
 
     answer = web.get(url("plan-findings", row, query))
@@ -67,14 +67,14 @@ def test_a_filter_that_makes_no_sense_shows_all(web, stored, query):
     assert keys(shown(answer)) == keys(findings_of(row))
 
 
-def test_a_filter_that_keeps_nothing_says_so(web, stored):
+def test_level_filter_without_matches_shows_empty_state(web, stored):
     answer = web.get(url("plan-findings", stored("fc-8node-2025"), "?level=blocker"))
 
     assert "No findings of this level." in answer.content.decode()
 
 
 @pytest.mark.slow
-def test_only_what_is_accepted_is_shown_with_who_and_why(web, stored):
+def test_accepted_filter_shows_findings_with_author_and_reason(web, stored):
     row = stored()
     finding = next(f for f in findings_of(row) if f.level == "risk")
     given = AcceptedFinding(
@@ -90,18 +90,20 @@ def test_only_what_is_accepted_is_shown_with_who_and_why(web, stored):
     assert "Accepted by Eve on 31 January 2026: Agreed." in answer.content.decode()
 
 
-def test_a_question_is_one_line_with_the_rules_that_ask(web, stored):
+def test_open_question_is_listed_once_with_links_to_all_rules(web, stored):
     row = stored("half-done-2019")
 
     answer = web.get(url("plan-findings", row, "?level=unknown"))
 
     questions = answer.context["questions"]
-    most = max(questions, key=lambda each: len(each.rules))
+    most_asked = max(questions, key=lambda each: len(each.rules))
     page = answer.content.decode()
-    assert len(most.rules) > 1
-    for rule in most.rules:
+    assert len(most_asked.rules) > 1
+    for rule in most_asked.rules:
         assert reverse("rule", args=[rule.id]) in page
-    assert page.count(f">{most.label}</a>") == sum(each.label == most.label for each in questions)
+    assert page.count(f">{most_asked.label}</a>") == sum(
+        each.label == most_asked.label for each in questions
+    )
 
 
 def accept(web, row, fold, subjects, **values):
@@ -124,7 +126,7 @@ def alike(team, alice):
     return create_plan(team=team, plan=a_plan(*nodes), by=alice)
 
 
-def test_findings_of_one_rule_are_accepted_together(web, alike):
+def test_selected_findings_of_one_rule_are_accepted_together(web, alike):
     fold = next(
         f
         for f in fold_findings(findings_of(alike), PlanLinks(snapshot(alike), alike.code))
@@ -142,7 +144,7 @@ def test_findings_of_one_rule_are_accepted_together(web, alike):
     assert second in [each.finding.subject for each in left.to_accept]
 
 
-def test_a_blocker_cannot_be_accepted(web, stored):
+def test_blocker_cannot_be_accepted(web, stored):
     row = stored()
     blocker = next(f for f in findings_of(row) if f.level == "blocker")
     data = {"rule": blocker.rule.id, "subject": blocker.subject, "version": 1}
@@ -155,7 +157,7 @@ def test_a_blocker_cannot_be_accepted(web, stored):
     assert snapshot(PlanRow.objects.get()).accepted == ()
 
 
-def test_no_form_offers_to_accept_a_blocker_or_a_question(web, stored):
+def test_accept_form_is_hidden_for_blockers_and_open_questions(web, stored):
     row = stored()
 
     blockers = web.get(url("plan-findings", row, "?level=blocker")).content.decode()
@@ -166,7 +168,7 @@ def test_no_form_offers_to_accept_a_blocker_or_a_question(web, stored):
     assert (address in blockers, address in unknown, address in risks) == (False, False, True)
 
 
-def test_accepting_goes_back_to_the_filtered_findings(web, stored):
+def test_accepting_finding_redirects_back_to_filtered_list(web, stored):
     row = stored()
     fold = a_fold(row, "risk", 1)
     page = url("plan-findings", row, "?level=risk")
@@ -178,7 +180,7 @@ def test_accepting_goes_back_to_the_filtered_findings(web, stored):
 
 
 @pytest.mark.parametrize("back", ["https://example.com/", "//example.com/", "/plans/", "x", ""])
-def test_accepting_leads_nowhere_else(web, stored, back):
+def test_accepting_finding_ignores_back_url_outside_plan(web, stored, back):
     row = stored()
     fold = a_fold(row, "risk", 1)
 
@@ -187,7 +189,7 @@ def test_accepting_leads_nowhere_else(web, stored, back):
     assert answer.url == url("plan-findings", row)
 
 
-def test_accepting_does_not_lead_into_another_plan(web, stored):
+def test_accepting_finding_ignores_back_url_of_other_plan(web, stored):
     row, other = stored(), stored("article-fc")
     fold = a_fold(row, "risk", 1)
 
@@ -196,7 +198,7 @@ def test_accepting_does_not_lead_into_another_plan(web, stored):
     assert answer.url == url("plan-findings", row)
 
 
-def test_a_viewer_sees_findings_without_buttons(stored, bob, sign_in):
+def test_viewer_cannot_accept_findings(stored, bob, sign_in):
     row = stored()
     Membership.objects.filter(user=bob).update(role=Membership.Role.VIEWER)
     web = sign_in(bob)

@@ -54,7 +54,7 @@ def changes(answer):
     ]
 
 
-def test_shows_what_would_change_and_stores_nothing(web, row, faulty):
+def test_fix_preview_shows_changes_and_saves_nothing(web, row, faulty):
     answer = web.get(url(row), {"fix": [POWER, DNS]})
 
     assert changes(answer) == [
@@ -69,7 +69,7 @@ def test_shows_what_would_change_and_stores_nothing(web, row, faulty):
     assert now(row) == faulty
 
 
-def test_applies_what_was_shown_and_can_be_undone(web, row, faulty):
+def test_previewed_fixes_are_applied_and_can_be_undone(web, row, faulty):
     page = web.get(url(row), {"fix": [POWER, DNS]})
 
     answer = apply(web, page)
@@ -84,7 +84,7 @@ def test_applies_what_was_shown_and_can_be_undone(web, row, faulty):
     assert now(row) == faulty
 
 
-def test_excluded_places_stay_as_they_are(web, row):
+def test_fix_leaves_excluded_networks_unchanged(web, row):
     page = web.get(url(row), {"fix": DNS})
     first, second = page.context["selected_fixes"][0].places
 
@@ -101,7 +101,7 @@ def test_excluded_places_stay_as_they_are(web, row):
 @pytest.mark.parametrize(
     "fix", ["", "nothing:routing.private-network-in-dns", "high-performance:x.y", "automount-on"]
 )
-def test_what_is_no_fix_here_changes_nothing(web, row, fix):
+def test_unknown_or_inapplicable_fix_changes_nothing(web, row, fix):
     page = web.get(url(row), {"fix": fix})
     answer = web.post(f"{url(row)}?fix={fix}", {"version": "1"}, follow=True)
 
@@ -110,7 +110,7 @@ def test_what_is_no_fix_here_changes_nothing(web, row, fix):
     assert PlanRow.objects.get().version == 1
 
 
-def test_a_colleagues_change_of_the_same_field_is_not_overwritten(web, row, bob, faulty):
+def test_fix_does_not_overwrite_concurrent_change_to_same_field(web, row, bob, faulty):
     page = web.get(url(row), {"fix": POWER})
     save_plan(row=row, plan=edited(faulty, "host", power_plan=None), version=1, by=bob)
 
@@ -119,7 +119,7 @@ def test_a_colleagues_change_of_the_same_field_is_not_overwritten(web, row, bob,
     assert now(row).host.power_plan is None
 
 
-def test_a_colleagues_change_elsewhere_is_kept(web, row, bob, faulty):
+def test_fix_keeps_concurrent_change_to_other_field(web, row, bob, faulty):
     page = web.get(url(row), {"fix": POWER})
     save_plan(row=row, plan=edited(faulty, "host", time_zone="UTC"), version=1, by=bob)
 
@@ -128,27 +128,27 @@ def test_a_colleagues_change_elsewhere_is_kept(web, row, bob, faulty):
     assert (now(row).host.power_plan, now(row).host.time_zone) == ("high_performance", "UTC")
 
 
-def test_a_selected_fix_is_ticked_at_its_finding(web, row):
+def test_only_selected_fix_has_checked_checkbox(web, row):
     page = text(web.get(url(row), {"fix": POWER}))
 
     assert f'name="fix" value="{POWER}" checked>' in page
     assert f'name="fix" value="{DNS}">' in page
 
 
-def test_only_the_preview_follows_a_tick(web, row):
+def test_htmx_request_returns_only_fix_preview_fragment(web, row):
     answer = web.get(url(row), {"fix": POWER}, headers={"HX-Request": "true"})
 
     assert "<h1" not in text(answer)
     assert changes(answer) == [("Power plan", "Balanced", "High performance", ("Host settings",))]
 
 
-def test_a_fix_leads_back_to_the_filtered_findings(web, row):
+def test_applying_fix_redirects_back_to_filtered_findings(web, row):
     page = web.get(url(row), {"fix": DNS, "level": "risk", "back": f"{url(row)}?level=risk"})
 
     assert apply(web, page)["Location"] == f"{url(row)}?level=risk"
 
 
-def test_a_section_is_saved_before_its_fix_is_shown(web, row):
+def test_fix_button_in_section_saves_form_before_preview(web, row):
     address = tab_url(row.code, "platform")
     page = web.get(address)
     assert f'name="mend" value="{POWER}"' in text(page)
@@ -163,7 +163,7 @@ def test_a_section_is_saved_before_its_fix_is_shown(web, row):
     assert apply(web, shown)["Location"] == address
 
 
-def test_readers_get_neither_choice_nor_preview(sign_in, row, team, mallory):
+def test_viewer_cannot_select_preview_or_apply_fixes(sign_in, row, team, mallory):
     Membership.objects.create(team=team, user=mallory, role=Membership.Role.VIEWER)
     web = sign_in(mallory)
 

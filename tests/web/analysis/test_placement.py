@@ -20,12 +20,12 @@ def page_of(sign_in, alice, team):
 
 
 def cluster(*vms, nodes=3, memory_gib=72):
-    hosts = [a_node(f"HV{at:02}", memory_gib=memory_gib) for at in range(1, nodes + 1)]
+    hosts = [a_node(f"HV{number:02}", memory_gib=memory_gib) for number in range(1, nodes + 1)]
     policy = CapacityPolicy(host_reserve_gib=8)
     return a_plan(*hosts, windows_server="2016", vms=vms, capacity=policy)
 
 
-def test_vms_of_a_lost_node_come_first_with_their_new_one(page_of):
+def test_vms_of_failed_node_are_listed_first(page_of):
     page = page_of(cluster(a_vm("WEB", count=6, memory_gib=8, vcpus=2)), down="hv01")
 
     assert page.context["placement_answer"] == (
@@ -36,7 +36,7 @@ def test_vms_of_a_lost_node_come_first_with_their_new_one(page_of):
     assert {before == host for *_, host, before in others} == {True}
 
 
-def test_what_has_no_place_is_named(page_of):
+def test_vms_that_do_not_fit_are_listed_by_name(page_of):
     vms = (a_vm("SQL", count=3, memory_gib=60, vcpus=4, priority="high"), a_vm("T", memory_gib=2))
 
     page = page_of(cluster(*vms), down=["HV01", "HV02"], show="out")
@@ -45,20 +45,20 @@ def test_what_has_no_place_is_named(page_of):
     assert [name for name, *_ in page.context["vms"]] == ["SQL-1", "SQL-2"]
 
 
-def test_without_a_node_left_nothing_is_said_to_lack_memory(page_of):
+def test_placement_with_all_nodes_down_reports_that_no_vm_runs(page_of):
     page = page_of(cluster(a_vm("WEB", memory_gib=8)), down=["HV01", "HV02", "HV03"])
 
     assert page.context["placement_answer"] == "All nodes are down: no VM runs."
 
 
-def test_not_set_memory_is_asked_for(page_of):
+def test_placement_is_incomplete_when_vm_memory_is_not_set(page_of):
     page = page_of(cluster(a_vm("WEB")), down="HV01")
 
     assert "VM placement is incomplete: values are not set." in page.text
     assert "Memory</a> of WEB" in page.text
 
 
-def test_one_choice_shows_the_memory_that_is_left_and_the_vms(page_of):
+def test_node_links_toggle_failure_and_title_names_failed_node(page_of):
     page = page_of(cluster(a_vm("WEB", count=6, memory_gib=8, vcpus=2)), down="HV01")
 
     assert "after the failure of HV01</title>" in page.text
@@ -66,7 +66,7 @@ def test_one_choice_shows_the_memory_that_is_left_and_the_vms(page_of):
     assert '<a id="node-2" href="?down=HV01&amp;down=HV02">HV02</a>' in page.text
 
 
-def test_the_largest_cluster_makes_a_small_page(page_of):
+def test_capacity_page_for_8000_vms_stays_under_size_limit(page_of):
     vms = (a_vm("VM-WITH-A-LONG-NAME", count=8000, memory_gib=4, vcpus=2),)
 
     page = page_of(cluster(*vms, nodes=64, memory_gib=600), down="HV07")
@@ -75,7 +75,7 @@ def test_the_largest_cluster_makes_a_small_page(page_of):
     assert page.text.count("<") - page.text.count("</") < 1_500
 
 
-def test_the_next_page_keeps_the_nodes_that_are_down(page_of):
+def test_next_page_link_keeps_failed_node_selection(page_of):
     page = page_of(cluster(a_vm("WEB", count=120, memory_gib=0.5)), down="HV01")
 
     assert "down=HV01&amp;page=2" in page.text.split(">Later</a>")[0].rpartition("<a href=")[2]

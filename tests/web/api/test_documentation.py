@@ -27,7 +27,9 @@ def examples(live_server):
 
 
 @pytest.mark.slow
-def test_examples_of_the_documentation_work(examples, alice, team, monkeypatch, capsys):
+def test_api_documentation_examples_run_against_live_server(
+    examples, alice, team, monkeypatch, capsys
+):
     plan = plan_json.loads((EXAMPLES / "article-3nic-iscsi.json").read_bytes())
     plan = replace(plan, client=Client(name="Fabrikam"))
     row = create_plan(team=team, plan=plan, by=alice)

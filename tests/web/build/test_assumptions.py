@@ -44,7 +44,7 @@ def still_assumed(row):
     return {each.field for each in assumed_places(kept_snapshot(row)).values()}
 
 
-def test_assumptions_stand_by_who_can_confirm_them(sign_in, alice, row):
+def test_assumptions_are_grouped_by_who_confirms(sign_in, alice, row):
     page = sign_in(alice).get(reverse("plan-questions", args=[row.code]))
 
     groups = {each["title"]: len(each["topics"]) for each in page.context["groups"]}
@@ -58,7 +58,7 @@ def test_assumptions_stand_by_who_can_confirm_them(sign_in, alice, row):
 
 
 @pytest.mark.slow
-def test_assumptions_stay_folded_while_there_are_questions(sign_in, alice, row, team):
+def test_assumptions_stay_collapsed_while_questions_are_open(sign_in, alice, row, team):
     asking = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
     decided = create_plan(team=team, plan=replace(kept_snapshot(row), assumed=()), by=alice)
     web = sign_in(alice)
@@ -80,7 +80,9 @@ def test_assumptions_stay_folded_while_there_are_questions(sign_in, alice, row, 
         ("all", set()),
     ],
 )
-def test_confirming_one_a_group_or_all(confirm, row, alice, button, still):
+def test_assumptions_can_be_confirmed_singly_by_group_or_all_at_once(
+    confirm, row, alice, button, still
+):
     before = kept_snapshot(row)
 
     page = confirm(button)
@@ -94,7 +96,7 @@ def test_confirming_one_a_group_or_all(confirm, row, alice, button, still):
     assert "confirmed." in page.text
 
 
-def test_confirming_twice_says_that_there_is_nothing_left(confirm, row):
+def test_confirming_assumption_twice_creates_no_second_revision(confirm, row):
     confirm("order-memory")
 
     page = confirm("order-memory", version=2)
@@ -104,7 +106,7 @@ def test_confirming_twice_says_that_there_is_nothing_left(confirm, row):
     assert row.version == 2
 
 
-def test_what_others_changed_meanwhile_is_kept(confirm, row, bob):
+def test_confirming_assumptions_keeps_concurrent_changes(confirm, row, bob):
     plan = replace(kept_snapshot(row), title="Renamed", installation="desktop_experience")
     save_plan(row=row, plan=plan, version=1, by=bob)
 
@@ -114,7 +116,7 @@ def test_what_others_changed_meanwhile_is_kept(confirm, row, bob):
     assert kept_snapshot(row).title == "Renamed"
 
 
-def test_a_viewer_sees_assumptions_without_buttons(sign_in, bob, row):
+def test_viewer_sees_assumptions_but_cannot_confirm(sign_in, bob, row):
     Membership.objects.filter(user=bob).update(role=Membership.Role.VIEWER)
     web = sign_in(bob)
     address = reverse("plan-questions-assumptions", args=[row.code])

@@ -80,7 +80,7 @@ def poll(web, status):
     return web.get(address, headers=FRAGMENT)
 
 
-def test_page_offers_the_download_before_the_file_exists(web, row):
+def test_download_button_appears_before_file_exists(web, row):
     page = shown(web, row)
 
     assert f'hx-post="{url("plan-documents-make", row)}"' in page
@@ -89,7 +89,7 @@ def test_page_offers_the_download_before_the_file_exists(web, row):
     assert "hx-get" not in web.get(url("plan-documents", row)).text
 
 
-def test_one_click_follows_the_job_and_starts_the_download(web, row, alice):
+def test_download_click_polls_job_and_then_starts_download(web, row, alice):
     jobs.register_worker("here")
 
     status = click(web, row)
@@ -104,7 +104,7 @@ def test_one_click_follows_the_job_and_starts_the_download(web, row, alice):
     assert "hx-get" not in finished
 
 
-def test_opening_the_page_follows_a_job_without_downloading_it(web, row, alice):
+def test_page_load_polls_pending_job_without_starting_download(web, row, alice):
     export = ask(row, alice)
     page = web.get(url("plan-documents", row))
 
@@ -115,7 +115,7 @@ def test_opening_the_page_follows_a_job_without_downloading_it(web, row, alice):
     assert "data-start-download" not in finished + shown(web, row)
 
 
-def test_click_without_javascript_waits_on_a_page_that_reloads(web, row):
+def test_download_without_javascript_waits_on_meta_refresh_page(web, row):
     waiting = web.post(url("plan-documents-make", row), follow=True)
 
     export = Export.objects.get()
@@ -126,7 +126,7 @@ def test_click_without_javascript_waits_on_a_page_that_reloads(web, row):
     assert web.post(url("plan-documents-make", row)).url == file
 
 
-def test_status_of_a_deleted_job_asks_for_another_click(web, row):
+def test_status_of_deleted_job_asks_user_to_download_again(web, row):
     status = click(web, row)
 
     Export.objects.all().delete()
@@ -134,7 +134,7 @@ def test_status_of_a_deleted_job_asks_for_another_click(web, row):
     assert "Download it again." in poll(web, status).text
 
 
-def test_missing_characters_are_named_beside_the_file(web, row, alice):
+def test_characters_missing_from_fonts_are_listed_with_download(web, row, alice):
     claim = jobs.claim_job(ask(row, alice))
     exports.store_document(claim, b"%PDF-", missing_characters="山田")
 
@@ -145,7 +145,7 @@ def test_missing_characters_are_named_beside_the_file(web, row, alice):
         assert "fonts-noto-cjk" in text
 
 
-def test_click_beyond_the_rate_limit_gets_a_sentence(web, row, settings):
+def test_rate_limited_download_gets_429_with_message(web, row, settings):
     settings.ACCOUNT_RATE_LIMITS = {**settings.ACCOUNT_RATE_LIMITS, "document": "1/m/user"}
     click(web, row)
 
@@ -154,7 +154,7 @@ def test_click_beyond_the_rate_limit_gets_a_sentence(web, row, settings):
     assert (refused.status_code, refused.text) == (429, TOO_MANY)
 
 
-def test_changed_chapters_update_their_summary_and_the_other_files(web, row):
+def test_chapter_change_updates_summary_and_other_file_statuses(web, row):
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
 
     status = click(web, row, kind="build_plan_word", chapters=chosen).text
@@ -164,14 +164,14 @@ def test_changed_chapters_update_their_summary_and_the_other_files(web, row):
     assert replaced == ["chapters-summary", "build-plan-status", "build-kit-status"]
 
 
-def test_asking_twice_makes_one(web, row):
+def test_duplicate_document_request_creates_one_export(web, row):
     web.post(url("plan-documents-make", row))
     web.post(url("plan-documents-make", row))
 
     assert Export.objects.count() == 1
 
 
-def test_looking_asks_for_nothing(web, row):
+def test_get_requests_create_no_export(web, row):
     for name in ("plan-documents", "plan-pdf"):
         web.get(url(name, row))
     assert web.get(url("plan-documents-make", row)).status_code == 405
@@ -180,7 +180,7 @@ def test_looking_asks_for_nothing(web, row):
 
 
 @pytest.mark.parametrize("role", ["viewer", "reviewer"])
-def test_who_may_read_may_have_it_made(client, row, team, role):
+def test_viewer_and_reviewer_can_request_and_download_document(client, row, team, role):
     vera = User.objects.create_user("vera@example.org", PASSWORD)
     Membership.objects.create(team=team, user=vera, role=role)
     client.force_login(vera)
@@ -191,7 +191,7 @@ def test_who_may_read_may_have_it_made(client, row, team, role):
     assert client.get(url("plan-pdf", row)).content == b"%PDF-"
 
 
-def test_the_choice_of_chapters_is_remembered_and_released(web, row, alice):
+def test_chapter_selection_is_saved_and_frozen_in_next_release(web, row, alice):
     before = release_plan(row=row, by=alice, status="construction")
     assert "Chapters: all" in shown(web, row)
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
@@ -211,7 +211,7 @@ def test_the_choice_of_chapters_is_remembered_and_released(web, row, alice):
     assert (before.frozen["left_out"], after.frozen["left_out"]) == ([], ["storage"])
 
 
-def test_a_viewer_creates_documents_with_the_chapters_that_others_chose(client, row, team):
+def test_viewer_cannot_change_chapter_selection(client, row, team):
     vera = User.objects.create_user("vera@example.org", PASSWORD)
     Membership.objects.create(team=team, user=vera, role="viewer")
     client.force_login(vera)
@@ -223,7 +223,7 @@ def test_a_viewer_creates_documents_with_the_chapters_that_others_chose(client, 
     assert "Chapters:" not in shown(client, row)
 
 
-def test_a_stranger_neither_asks_nor_downloads(client, row, alice, mallory):
+def test_user_of_other_team_gets_404_for_documents(client, row, alice, mallory):
     export = ask(row, alice, "done")
     client.force_login(mallory)
 
@@ -233,7 +233,7 @@ def test_a_stranger_neither_asks_nor_downloads(client, row, alice, mallory):
     assert client.get(url("plan-pdf", row)).status_code == 404
 
 
-def test_a_document_is_found_under_its_own_plan_only(web, row, alice, team):
+def test_export_returns_404_under_url_of_other_plan(web, row, alice, team):
     export = ask(row, alice, "done")
     other = create_plan(team=team, plan=a_plan(), by=alice)
 
@@ -241,7 +241,7 @@ def test_a_document_is_found_under_its_own_plan_only(web, row, alice, team):
     assert web.get(url("plan-export", other, export.code)).status_code == 404
 
 
-def test_a_waiting_job_is_looked_at_again(web, row, alice):
+def test_polling_slows_down_for_long_waiting_job(web, row, alice):
     jobs.register_worker("here")
     export = ask(row, alice)
 
@@ -254,7 +254,7 @@ def test_a_waiting_job_is_looked_at_again(web, row, alice):
     assert 'hx-trigger="every 2s"' in web.get(url("plan-documents", row)).text
 
 
-def test_the_queue_before_a_job_is_counted(web, row, alice, team):
+def test_status_shows_number_of_documents_ahead_in_queue(web, row, alice, team):
     for title in ("First", "Second"):
         other = create_plan(team=team, plan=a_plan(title=title), by=alice)
         export = ask(other, alice, "running" if title == "First" else "waiting")
@@ -265,7 +265,7 @@ def test_the_queue_before_a_job_is_counted(web, row, alice, team):
     assert "Waiting for 2 other documents." in shown(web, row)
 
 
-def test_postponed_job_says_why(web, row, alice):
+def test_postponed_job_shows_reason_and_retry_notice(web, row, alice):
     jobs.register_worker("here")
 
     jobs.claim_job(ask(row, alice)).postpone("The disk is full.")
@@ -273,7 +273,7 @@ def test_postponed_job_says_why(web, row, alice):
     assert "The disk is full. It will be retried automatically." in shown(web, row)
 
 
-def test_where_no_worker_runs_the_page_says_so(web, row, alice):
+def test_documents_page_warns_when_no_worker_is_running(web, row, alice):
     now = timezone.now()
     ask(row, alice)
     jobs.register_worker("gone", now=now - jobs.lease())
@@ -283,7 +283,7 @@ def test_where_no_worker_runs_the_page_says_so(web, row, alice):
     assert "The document service is not responding" not in web.get(url("plan-documents", row)).text
 
 
-def test_a_finished_document_is_offered(web, row, alice):
+def test_finished_document_is_linked_by_file_name(web, row, alice):
     export = ask(row, alice, "done")
 
     page = shown(web, row)
@@ -292,7 +292,7 @@ def test_a_finished_document_is_offered(web, row, alice):
     assert ">branch-office-revision-1.pdf</a>" in page
 
 
-def test_the_file_is_what_was_made(web, row, alice):
+def test_download_returns_stored_pdf_as_uncached_attachment(web, row, alice):
     export = ask(row, alice, "done", b"%PDF-abc")
 
     for address in (url("plan-pdf", row), url("plan-export", row, export.code)):
@@ -305,14 +305,14 @@ def test_the_file_is_what_was_made(web, row, alice):
 
 
 @pytest.mark.parametrize("state", ["waiting", "running", "failed"])
-def test_what_is_not_made_cannot_be_downloaded(web, row, alice, state):
+def test_unfinished_or_failed_document_cannot_be_downloaded(web, row, alice, state):
     export = ask(row, alice, state)
 
     assert web.get(url("plan-pdf", row)).url == url("plan-documents", row)
     assert web.get(url("plan-export", row, export.code)).status_code == 404
 
 
-def test_a_failure_is_explained_and_can_be_tried_again(web, row, alice):
+def test_failed_job_shows_error_and_can_be_retried(web, row, alice):
     export = ask(row, alice, "failed")
 
     page = shown(web, row)
@@ -324,7 +324,7 @@ def test_a_failure_is_explained_and_can_be_tried_again(web, row, alice):
     assert export.state == "waiting"
 
 
-def test_a_lost_file_is_told_and_can_be_made_again(web, row, alice):
+def test_missing_file_is_reported_and_can_be_recreated(web, row, alice):
     export = ask(row, alice, "done")
     document_storage().delete(export.file.name)
 
@@ -336,7 +336,7 @@ def test_a_lost_file_is_told_and_can_be_made_again(web, row, alice):
     assert export.state == "waiting"
 
 
-def test_a_changed_plan_offers_to_make_it_anew(web, row, alice):
+def test_plan_change_marks_document_outdated_but_keeps_old_file(web, row, alice):
     old = ask(row, alice, "done", b"%PDF-old")
     row = later(row, alice)
 
@@ -350,7 +350,7 @@ def test_a_changed_plan_offers_to_make_it_anew(web, row, alice):
     assert answer["Content-Disposition"] == 'attachment; filename="later-revision-1.pdf"'
 
 
-def test_another_edition_offers_to_make_it_anew(web, row, alice, monkeypatch):
+def test_new_document_format_marks_document_as_changed(web, row, alice, monkeypatch):
     ask(row, alice, "done")
     monkeypatch.setattr(exports, "document_format", lambda: "next")
 
@@ -368,7 +368,7 @@ def test_documents_of_earlier_revisions_are_listed(web, row, alice):
     assert "hx-get" in shown(web, row)
 
 
-def test_click_and_status_after_the_session_ended_replace_nothing(client, row, alice):
+def test_htmx_document_requests_get_401_when_signed_out(client, row, alice):
     status = url("plan-documents-download", row, ask(row, alice).code)
 
     assert click(client, row).status_code == 401
@@ -377,7 +377,7 @@ def test_click_and_status_after_the_session_ended_replace_nothing(client, row, a
 
 
 @pytest.mark.slow
-def test_more_documents_do_not_cost_more_queries(web, row, alice):
+def test_query_count_does_not_grow_with_number_of_documents(web, row, alice):
     def queries():
         with CaptureQueriesContext(connection) as found:
             web.get(url("plan-documents", row))
@@ -386,15 +386,15 @@ def test_more_documents_do_not_cost_more_queries(web, row, alice):
     ask(row, alice, "done")
     shown(web, row)
     one = queries()
-    for at in range(3):
-        row = later(row, alice, f"Title {at}")
+    for index in range(3):
+        row = later(row, alice, f"Title {index}")
         ask(row, alice, "done")
     shown(web, row)
 
     assert queries() == one
 
 
-def test_annex_and_build_kit_are_documents_of_their_own(web, row):
+def test_annex_and_build_kit_create_separate_exports(web, row):
     for kind in ("annex", "build_kit"):
         web.post(url("plan-documents-make", row), {"kind": kind})
 
@@ -403,7 +403,7 @@ def test_annex_and_build_kit_are_documents_of_their_own(web, row):
 
 
 @pytest.mark.slow
-def test_the_worker_creates_the_annex(web, row):
+def test_worker_creates_downloadable_annex_pdf(web, row):
     web.post(url("plan-documents-make", row), {"kind": "annex"})
 
     call_command("worker", "--batch")
@@ -415,7 +415,7 @@ def test_the_worker_creates_the_annex(web, row):
     assert "Annex" in text
 
 
-def test_the_document_of_a_release_is_created_and_downloaded_here(web, row, alice):
+def test_release_document_can_be_requested_from_documents_page(web, row, alice):
     release = release_plan(row=row, by=alice, status="approval")
     row = later(row, alice)
     assert "For approval, revision 1." in web.get(url("plan-documents", row)).text

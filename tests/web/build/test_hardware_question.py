@@ -48,7 +48,7 @@ def stored(row):
     return kept_snapshot(row)
 
 
-def test_hardware_without_a_model_is_one_question_of_each_kind(row):
+def test_devices_without_model_yield_one_question_per_device_type(row):
     questions = [(each.slug, each.about) for each in hardware_questions(stored(row))]
 
     assert questions == [
@@ -59,7 +59,7 @@ def test_hardware_without_a_model_is_one_question_of_each_kind(row):
 
 
 @pytest.mark.slow
-def test_values_of_another_model_are_in_all_devices_after_one_save(row, send):
+def test_manually_entered_model_is_saved_to_all_devices(row, send):
     send(row, "server", Vendor="Dell", Model="PowerEdge R760", status="certified")
     page = send(row, "nic", Model="Intel E810", Driver="1.17", status="not_certified")
 
@@ -87,7 +87,7 @@ def test_values_of_another_model_are_in_all_devices_after_one_save(row, send):
         ({"Model": "x" * 501}, "at most 500 characters"),
     ],
 )
-def test_wrong_input_is_explained_at_its_field_and_kept(row, send, values, message):
+def test_invalid_input_shows_field_error_and_stays_in_form(row, send, values, message):
     page = send(row, "server", **values)
 
     assert page.text.count(message) == 2, "above the form and at the field"
@@ -95,9 +95,9 @@ def test_wrong_input_is_explained_at_its_field_and_kept(row, send, values, messa
     assert stored(row).nodes[0].model is None
 
 
-def test_devices_keep_different_values_unless_a_new_one_is_entered(team, alice, send):
+def test_differing_device_values_are_kept_unless_overwritten(team, alice, send):
     nics = [a_nic("NIC1", model="E810", driver=each, firmware=each) for each in ("1.0", "1.1")]
-    nodes = [a_node(f"N{at}", nics=(nic,)) for at, nic in enumerate(nics)]
+    nodes = [a_node(f"N{index}", nics=(nic,)) for index, nic in enumerate(nics)]
     row = create_plan(team=team, plan=a_plan(*nodes), by=alice)
 
     send(row, "nic", Firmware="4.2")
@@ -107,7 +107,7 @@ def test_devices_keep_different_values_unless_a_new_one_is_entered(team, alice, 
 
 
 @pytest.mark.slow
-def test_a_certification_for_another_version_does_not_count(team, alice, send):
+def test_other_version_certification_is_kept_until_new_result_is_entered(team, alice, send):
     old = replace(FOUND, windows_server="2019")
     node = a_node("N1", model="R740", certification=old)
     row = create_plan(team=team, plan=a_plan(node, windows_server="2025"), by=alice)
@@ -123,7 +123,9 @@ def test_a_certification_for_another_version_does_not_count(team, alice, send):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("side", "model"), [("mine", "PowerEdge R760"), ("theirs", "DL380")])
-def test_a_conflict_is_resolved_by_a_choice(team, alice, bob, send, sign_in, side, model):
+def test_edit_conflict_on_model_is_resolved_by_user_choice(
+    team, alice, bob, send, sign_in, side, model
+):
     plan = a_plan(a_node("N1"))
     row = create_plan(team=team, plan=plan, by=alice)
     page = sign_in(alice).get(reverse("plan-questions", args=[row.code]), {"q": "server"})
@@ -140,7 +142,7 @@ def test_a_conflict_is_resolved_by_a_choice(team, alice, bob, send, sign_in, sid
 
 
 @pytest.mark.slow
-def test_a_model_of_the_library_sets_what_is_known_of_it(team, alice, row, send):
+def test_library_model_fills_vendor_model_and_certification(team, alice, row, send):
     server = a_node("N1", vendor="Dell", model="PowerEdge R760", tpm="2.0", certification=FOUND)
     library.keep_hardware(team=team, models=[model_of(server)], by=alice)
 
@@ -151,7 +153,7 @@ def test_a_model_of_the_library_sets_what_is_known_of_it(team, alice, row, send)
         assert node.processor.model == "Xeon Gold 6526Y"
 
 
-def test_a_server_of_another_plan_sets_processor_nics_and_certification(team, alice, row, send):
+def test_server_from_other_plan_fills_processor_nics_and_certification(team, alice, row, send):
     speed = stored(row).nodes[0].nics[0].speed_gbps
     noted = replace(FOUND, note="As Northwind said")
     nic = a_nic("Slot 1", model="E810", speed_gbps=speed, certification=noted)
@@ -167,7 +169,7 @@ def test_a_server_of_another_plan_sets_processor_nics_and_certification(team, al
         assert {(each.model, each.certification) for each in node.nics} == {("E810", FOUND)}
 
 
-def test_a_model_is_chosen_by_its_cores_and_certification(team, alice, row, sign_in):
+def test_model_choices_show_cores_and_certification(team, alice, row, sign_in):
     server = a_node("N1", vendor="HPE", model="DL380", certification=FOUND)
     cores = replace(server.processor, sockets=2, cores_per_socket=16)
     for number in range(2):
@@ -199,7 +201,7 @@ def test_models_of_other_teams_and_deleted_plans_are_not_offered(
     assert page.context["form"].models == {}
 
 
-def test_models_of_a_large_library_are_searched(team, alice, row, sign_in):
+def test_large_hardware_library_lists_models_only_after_search(team, alice, row, sign_in):
     servers = [a_node("N1", vendor="Dell", model=f"Server {number}") for number in range(100)]
     library.keep_hardware(team=team, models=map(model_of, servers), by=alice)
     web, address = sign_in(alice), reverse("plan-questions", args=[row.code])
@@ -212,7 +214,7 @@ def test_models_of_a_large_library_are_searched(team, alice, row, sign_in):
     assert list(found.context["form"].models) == ["Dell Server 42"]
 
 
-def test_the_address_of_earlier_releases_shows_the_first_hardware_question(row, sign_in, alice):
+def test_legacy_hardware_url_shows_first_hardware_question(row, sign_in, alice):
     page = sign_in(alice).get(f"/plans/{row.code}/hardware/", follow=True)
 
     assert page.context["question"].slug == "server"

@@ -28,7 +28,7 @@ def content(html):
 
 
 @pytest.mark.slow
-def test_page_has_the_content_of_the_pdf_without_a_worker(web, row):
+def test_print_view_matches_pdf_content_without_export_job(web, row):
     response = web.get(reverse("plan-documents-print", args=[row.code]))
 
     printed = document_html(build_plan_document(PLAN, revision_content(row, 1)[1]))
@@ -38,7 +38,7 @@ def test_page_has_the_content_of_the_pdf_without_a_worker(web, row):
 
 
 @pytest.mark.slow
-def test_page_follows_the_choice_of_chapters(web, row):
+def test_print_view_omits_deselected_chapters(web, row):
     address = reverse("plan-documents-print", args=[row.code])
     assert "</span> Storage</h2>" in web.get(address).text
 

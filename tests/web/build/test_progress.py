@@ -59,7 +59,7 @@ def a_step(*, each_node=True, script=True):
 
 
 @pytest.mark.slow
-def test_steps_are_done_where_a_record_says_so(sign_in, alice, row):
+def test_per_node_step_is_done_once_logs_cover_all_nodes(sign_in, alice, row):
     web, step = sign_in(alice), a_step()
 
     page = upload(web, row, a_record(a_line(row, step)))
@@ -78,7 +78,7 @@ def test_steps_are_done_where_a_record_says_so(sign_in, alice, row):
 
 
 @pytest.mark.slow
-def test_a_file_that_has_grown_adds_only_what_is_new(sign_in, alice, row):
+def test_reuploaded_build_log_adds_only_new_lines(sign_in, alice, row):
     """This holds even if a spreadsheet dropped the seconds and two attempts share a minute."""
     web, step = sign_in(alice), a_step()
     failed = a_line(row, step, Result="failed", Message="No such adapter")
@@ -92,7 +92,7 @@ def test_a_file_that_has_grown_adds_only_what_is_new(sign_in, alice, row):
     assert "nothing new" in upload(web, row, a_record(failed, failed, a_line(row, step))).text
 
 
-def test_a_failed_step_shows_why_and_is_next(sign_in, alice, row):
+def test_failed_step_shows_escaped_error_and_is_listed_as_next(sign_in, alice, row):
     step = STEPS[0]
     failed = a_line(row, step, Result="failed", Message="<b>Access</b> denied")
 
@@ -103,7 +103,7 @@ def test_a_failed_step_shows_why_and_is_next(sign_in, alice, row):
     assert f'Next: <a href="#step-{step.number.replace(".", "-")}">' in page.text
 
 
-def test_a_step_done_once_is_done_where_one_node_did_it(sign_in, alice, row):
+def test_one_time_step_is_done_when_any_node_succeeds(sign_in, alice, row):
     step = a_step(each_node=False)
     late = {"Started": "2026-12-24T08:00:00Z", "Ended": "2026-12-24T08:00:00Z"}
     failed = a_line(row, step, OTHER, Result="failed", Message="Exists already", **late)
@@ -113,7 +113,7 @@ def test_a_step_done_once_is_done_where_one_node_did_it(sign_in, alice, row):
     assert f"1 of {len(STEPS)} build steps done" in page.text
 
 
-def test_records_of_others_are_refused_in_words(sign_in, alice, row):
+def test_log_lines_of_other_plans_or_nodes_are_rejected_with_errors(sign_in, alice, row):
     """Valid lines are still imported, even if other lines or files in the upload are rejected."""
     step = a_step()
     lines = (a_line(row, step), a_line(row, step, "HV77"), a_line(row, step, Plan="cd" * 32))
@@ -129,21 +129,21 @@ def test_records_of_others_are_refused_in_words(sign_in, alice, row):
 
 
 @pytest.mark.parametrize(
-    ("files", "words"),
+    ("files", "message"),
     [
         ((), "Select a record first."),
         ((SimpleUploadedFile("a.ps1", b"exit"),), "a.ps1: not a record of Build-node.ps1."),
         ((SimpleUploadedFile("r.csv", b"Plan,Node,Step,Title\n"),), "r.csv: line 1: the columns"),
     ],
 )
-def test_a_bad_file_is_refused_on_the_page(sign_in, alice, row, files, words):
+def test_missing_or_invalid_build_log_shows_error(sign_in, alice, row, files, message):
     page = upload(sign_in(alice), row, *files)
 
-    assert words in page.text
+    assert message in page.text
     assert "<title>Error: " in page.text
 
 
-def test_a_plan_has_a_bounded_record(sign_in, alice, row, monkeypatch):
+def test_build_log_over_line_limit_is_rejected(sign_in, alice, row, monkeypatch):
     monkeypatch.setattr(build_records, "MAX_LINES", 1)
     line = a_line(row, a_step())
 
@@ -153,7 +153,7 @@ def test_a_plan_has_a_bounded_record(sign_in, alice, row, monkeypatch):
     assert not row.step_records.exists()
 
 
-def test_a_record_of_an_older_plan_is_taken_and_says_so(sign_in, alice, row):
+def test_build_log_of_older_revision_is_imported_with_notice(sign_in, alice, row):
     """The log is checked against that revision's nodes, and its steps are matched by title."""
     web, step = sign_in(alice), STEPS[-1]
     save_plan(row=row, plan=replace(PLAN, title="Another title"), version=1, by=alice)
@@ -166,7 +166,7 @@ def test_a_record_of_an_older_plan_is_taken_and_says_so(sign_in, alice, row):
     assert row.step_records.get().step == step.number
 
 
-def test_steps_done_by_hand_are_ticked_and_unticked(sign_in, alice, row):
+def test_manual_steps_can_be_marked_complete_and_unmarked(sign_in, alice, row):
     web, step = sign_in(alice), a_step(script=False)
     address = reverse("plan-documents-tick", args=[row.code])
 
@@ -185,7 +185,7 @@ def test_steps_done_by_hand_are_ticked_and_unticked(sign_in, alice, row):
     assert not row.step_records.exists()
 
 
-def test_an_acceptance_test_is_ticked(sign_in, alice, row):
+def test_acceptance_test_can_be_marked_complete(sign_in, alice, row):
     address = reverse("plan-documents-tick", args=[row.code])
 
     page = sign_in(alice).post(address, {"done": "A1 *"}, follow=True)
@@ -193,7 +193,7 @@ def test_an_acceptance_test_is_ticked(sign_in, alice, row):
     assert re.search(r"1 of \d+ acceptance tests done", page.text)
 
 
-def test_the_lines_of_a_file_can_be_removed(sign_in, alice, row):
+def test_removing_build_log_deletes_its_step_records(sign_in, alice, row):
     """The log of a trial build in the lab must not count as progress at the client's site."""
     web, step = sign_in(alice), a_step()
     page = upload(web, row, a_record(a_line(row, step)))
@@ -204,7 +204,7 @@ def test_the_lines_of_a_file_can_be_removed(sign_in, alice, row):
     assert not row.step_records.exists()
 
 
-def test_a_release_as_built_has_the_evidence_until_then(sign_in, alice, row):
+def test_as_built_release_freezes_build_log_at_release_time(sign_in, alice, row):
     web, step = sign_in(alice), a_step()
     before = export_key(row, 1)
     upload(web, row, a_record(a_line(row, step, Result="failed", Message="No such adapter")))
@@ -219,7 +219,7 @@ def test_a_release_as_built_has_the_evidence_until_then(sign_in, alice, row):
     assert (attempt.message, attempt.account) == ("No such adapter", "CONTOSO\\ann")
 
 
-def test_readers_see_the_progress_and_change_nothing(sign_in, bob, row):
+def test_viewer_sees_build_progress_but_cannot_edit(sign_in, bob, row):
     models.Membership.objects.filter(user=bob).update(role="viewer")
     web = sign_in(bob)
 

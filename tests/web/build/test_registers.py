@@ -35,12 +35,12 @@ def web(sign_in, alice):
     return sign_in(alice)
 
 
-def filled_in(web, row, head, value):
+def filled_in(web, row, header, value):
     """Download the workbook and return it with ``value`` set in a column of the first node."""
     answer = web.get(reverse("plan-registers", args=[row.code]))
     book = openpyxl.load_workbook(io.BytesIO(answer.content))
     sheet = book["Nodes"]
-    sheet.cell(2, [each.value for each in sheet[1]].index(head) + 1).value = value
+    sheet.cell(2, [each.value for each in sheet[1]].index(header) + 1).value = value
     data = io.BytesIO()
     book.save(data)
     return data.getvalue()
@@ -52,7 +52,7 @@ def upload(web, row, data, name="registers.xlsx"):
 
 
 @pytest.mark.slow
-def test_a_serial_number_from_site_is_shown_first_then_saved(row, web):
+def test_imported_serial_number_is_previewed_before_saving(row, web):
     shown = upload(web, row, filled_in(web, row, "Serial number", "7XK2"))
 
     assert "7XK2" in shown.text
@@ -66,7 +66,7 @@ def test_a_serial_number_from_site_is_shown_first_then_saved(row, web):
 
 
 @pytest.mark.slow
-def test_what_changed_in_the_plan_since_the_download_is_kept(row, alice, web):
+def test_import_keeps_plan_value_changed_since_download(row, alice, web):
     data = filled_in(web, row, "Serial number", "on site")
     plan = snapshot(row)
     newer = replace(plan, nodes=(replace(plan.nodes[0], serial="ordered"), *plan.nodes[1:]))
@@ -78,13 +78,13 @@ def test_what_changed_in_the_plan_since_the_download_is_kept(row, alice, web):
     assert "Nothing to import" in shown.text
 
 
-def test_another_file_is_refused_beside_its_field(row, web):
+def test_non_workbook_upload_is_rejected_with_hint(row, web):
     answer = upload(web, row, b"Node,Serial number", "list.csv")
 
     assert "Select registers.xlsx from the build kit" in answer.text
 
 
-def test_values_that_were_not_shown_are_not_saved(row, web):
+def test_import_with_forged_preview_data_gets_400(row, web):
     address = reverse("plan-documents-import", args=[row.code])
 
     assert web.post(address, {"version": row.version, "held": "forged"}).status_code == 400
@@ -132,7 +132,7 @@ def warns(web, row, data):
 
 
 @pytest.mark.slow
-def test_workbook_of_another_client_is_imported_only_after_a_warning(row, web):
+def test_workbook_of_other_client_is_imported_only_after_warning(row, web):
     other = a_plan_for("Globex", row, title="Globex cluster")
 
     shown = upload(web, row, filled_in(web, other, "Serial number", "7XK2"))
@@ -146,19 +146,19 @@ def test_workbook_of_another_client_is_imported_only_after_a_warning(row, web):
 
 
 @pytest.mark.slow
-def test_workbook_of_another_plan_with_the_same_title_and_client_warns(row, web):
+def test_workbook_of_other_plan_with_same_title_and_client_warns(row, web):
     twin = a_plan_for(snapshot(row).client.name, row)
 
     assert warns(web, row, filled_in(web, twin, "Serial number", "7XK2"))
 
 
 @pytest.mark.slow
-def test_build_kit_workbook_of_another_client_with_the_same_title_warns(row, web):
+def test_build_kit_workbook_of_other_client_with_same_title_warns(row, web):
     assert warns(web, row, kit_workbook(a_plan_for("Globex", row)))
 
 
 @pytest.mark.slow
-def test_build_kit_workbook_of_another_option_warns(row, web, alice, monkeypatch):
+def test_build_kit_workbook_warns_only_when_imported_into_other_plan(row, web, alice, monkeypatch):
     monkeypatch.setattr(production, "build_plan", lambda claim: b"%PDF-")
     twin = a_plan_for(snapshot(row).client.name, row)
     job = request_document(row=twin, by=alice, options=ExportOptions(kind=BUILD_KIT))
@@ -170,14 +170,14 @@ def test_build_kit_workbook_of_another_option_warns(row, web, alice, monkeypatch
 
 
 @pytest.mark.slow
-def test_released_workbook_of_another_plan_warns(row, web):
+def test_legacy_format_workbook_of_other_plan_warns(row, web):
     other = a_plan_for("Globex", row, title="Globex cluster")
 
     assert warns(web, row, as_released(kit_workbook(other)))
 
 
 @pytest.mark.slow
-def test_workbook_of_the_former_client_warns_until_the_client_is_confirmed(row, web, alice):
+def test_workbook_of_former_client_warns_until_client_is_confirmed(row, web, alice):
     row = a_plan_for("Contoso", row)
     workbooks = (filled_in(web, row, "Serial number", "7XK2"), as_released(kit_workbook(row)))
     row = changed(row, client=Client(name="Globex"))
@@ -188,7 +188,7 @@ def test_workbook_of_the_former_client_warns_until_the_client_is_confirmed(row, 
 
 
 @pytest.mark.slow
-def test_workbook_of_a_client_whose_change_was_undone_warns(row, web):
+def test_workbook_from_undone_client_change_warns(row, web):
     row = a_plan_for("Contoso", row)
     own = kit_workbook(row)
     row = changed(row, client=Client(name="Globex"))
@@ -200,7 +200,7 @@ def test_workbook_of_a_client_whose_change_was_undone_warns(row, web):
 
 
 @pytest.mark.slow
-def test_workbook_belongs_to_the_former_clients_plan_after_a_split(row, web, alice):
+def test_workbook_belongs_to_former_clients_plan_after_split(row, web, alice):
     row = a_plan_for("Contoso", row)
     data = filled_in(web, row, "Serial number", "7XK2")
     row = changed(row, client=Client(name="Globex"))
@@ -214,7 +214,7 @@ def test_workbook_belongs_to_the_former_clients_plan_after_a_split(row, web, ali
 @pytest.mark.parametrize(
     ("title", "name"), [("Main cluster", None), ("'=1+1 " + "long " * 38 + "name", "Contoso")]
 )
-def test_own_workbook_does_not_warn_after_the_plan_was_renamed(row, web, title, name):
+def test_own_workbook_does_not_warn_after_plan_is_renamed(row, web, title, name):
     row = a_plan_for(name, row, title=title)
     workbooks = {
         "download": filled_in(web, row, "Serial number", "7XK2"),
@@ -230,7 +230,7 @@ def test_own_workbook_does_not_warn_after_the_plan_was_renamed(row, web, title, 
 
 
 @pytest.mark.slow
-def test_newer_value_is_kept_after_the_plan_was_renamed(row, web):
+def test_import_keeps_newer_value_after_plan_is_renamed(row, web):
     data = filled_in(web, row, "Serial number", "on site")
     first, *others = snapshot(row).nodes
     row = changed(row, title="Another title", nodes=(replace(first, serial="ordered"), *others))
@@ -239,7 +239,7 @@ def test_newer_value_is_kept_after_the_plan_was_renamed(row, web):
 
 
 @pytest.mark.slow
-def test_workbook_of_another_plan_needs_a_confirmation_over_rest(row, web, alice):
+def test_api_import_of_other_plans_workbook_requires_confirmation(row, web, alice):
     data = filled_in(web, a_plan_for("Globex", row), "Serial number", "7XK2")
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
 

@@ -46,7 +46,7 @@ def test_removed_completion_mark_is_logged(web, alice, row):
     assert event.words == f"removed the completion mark from {step.number} “{step.title}”"
 
 
-def test_removed_validation_report_is_logged_with_its_digest(web, alice, bob, row):
+def test_removed_validation_report_is_logged_with_sha256(web, alice, bob, row):
     file, _ = validation.keep_report(row=row, data=b"x", file_name="a.htm", report=REPORT, by=bob)
 
     web.post(reverse("plan-validation-remove", args=[row.code, file.code]))
@@ -66,7 +66,7 @@ def test_removed_cluster_report_is_logged(web, alice, bob, row):
     assert (event.by, event.words) == (alice, "removed the cluster report “a.json”")
 
 
-def test_cluster_report_displaced_over_rest_is_logged(client, alice, row, monkeypatch):
+def test_cluster_report_evicted_by_api_upload_is_logged(client, alice, row, monkeypatch):
     monkeypatch.setattr(cluster_reports, "KEPT", 1)
     _, token = create_token(user=alice, name="Scheduled task", scope="write", days=1)
 

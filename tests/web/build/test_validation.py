@@ -50,7 +50,7 @@ def example(team, alice):
 
 
 @pytest.mark.parametrize("name", ["article-fc", "half-done-2019", "s2d-4node-2022"])
-def test_the_forecast_has_every_test_and_its_reasons(sign_in, alice, example, name):
+def test_forecast_lists_every_validation_test_with_reasons(sign_in, alice, example, name):
     row = example(name)
     plan = plan_json.loads((EXAMPLES / f"{name}.json").read_bytes())
     lines = forecast(plan, check(plan)).lines
@@ -63,7 +63,7 @@ def test_the_forecast_has_every_test_and_its_reasons(sign_in, alice, example, na
     assert [line.name for line in lines if not all(each in text for each in line.reasons)] == []
 
 
-def test_expected_problems_come_first_with_links_to_their_fields(sign_in, alice, example):
+def test_forecast_lists_expected_failures_first_with_field_links(sign_in, alice, example):
     """The counts include tests that run only on the finished cluster."""
     row = example("broken-everything")
 
@@ -75,7 +75,7 @@ def test_expected_problems_come_first_with_links_to_their_fields(sign_in, alice,
     assert f'<a href="{reverse("plan-cluster", args=[row.code])}' in failures
 
 
-def test_values_that_the_forecast_lacks_are_linked(sign_in, alice, example):
+def test_forecast_links_to_values_that_are_not_set(sign_in, alice, example):
     row = example("half-done-2019")
 
     page = sign_in(alice).get(reverse("plan-validation", args=[row.code]))
@@ -84,7 +84,7 @@ def test_values_that_the_forecast_lacks_are_linked(sign_in, alice, example):
     assert f'Not set: <a href="{reverse("plan", args=[row.code])}' in page.text
 
 
-def test_the_forecast_can_be_read_without_uploading(sign_in, bob, example):
+def test_viewer_sees_forecast_without_upload_form(sign_in, bob, example):
     row = example("article-fc")
     models.Membership.objects.filter(user=bob).update(role="viewer")
 
@@ -94,7 +94,7 @@ def test_the_forecast_can_be_read_without_uploading(sign_in, bob, example):
     assert 'type="file"' not in page.text
 
 
-def test_report_has_the_ending_of_one(sign_in, alice, row):
+def test_report_with_wrong_file_extension_is_rejected(sign_in, alice, row):
     page = upload(sign_in(alice), row, DATA, "report.exe")
 
     assert "ends in .htm, .mht or .xml" in page.text
@@ -102,7 +102,7 @@ def test_report_has_the_ending_of_one(sign_in, alice, row):
 
 
 @pytest.mark.slow
-def test_a_report_is_uploaded_and_stands_beside_the_forecast(sign_in, alice, row):
+def test_uploaded_report_is_compared_with_forecast(sign_in, alice, row):
     page = upload(sign_in(alice), row, DATA)
 
     assert "Report uploaded." in page.text
@@ -116,7 +116,7 @@ def test_a_report_is_uploaded_and_stands_beside_the_forecast(sign_in, alice, row
 
 
 @pytest.mark.slow
-def test_the_same_file_leads_to_the_report_that_is_there(sign_in, alice, row):
+def test_duplicate_report_upload_is_not_stored_again(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA)
 
@@ -128,7 +128,7 @@ def test_the_same_file_leads_to_the_report_that_is_there(sign_in, alice, row):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(
-    ("data", "words"),
+    ("data", "message"),
     [
         (b"", "The file is empty."),
         (b"%PDF-1.7", "The file is a PDF"),
@@ -137,16 +137,16 @@ def test_the_same_file_leads_to_the_report_that_is_there(sign_in, alice, row):
     ],
     ids=["empty", "pdf", "sign-in page", "half"],
 )
-def test_a_bad_file_is_refused_on_the_page(sign_in, alice, row, data, words):
+def test_invalid_report_file_is_rejected_with_specific_error(sign_in, alice, row, data, message):
     page = upload(sign_in(alice), row, data)
 
-    assert words in page.text
+    assert message in page.text
     assert "<title>Error: " in page.text
     assert not models.ValidationFile.objects.exists()
 
 
 @pytest.mark.slow
-def test_a_full_plan_says_what_to_do(sign_in, alice, row, monkeypatch):
+def test_upload_over_report_limit_asks_user_to_remove_report(sign_in, alice, row, monkeypatch):
     monkeypatch.setattr(validation, "MAX_FILES", 0)
 
     page = upload(sign_in(alice), row, DATA)
@@ -155,7 +155,7 @@ def test_a_full_plan_says_what_to_do(sign_in, alice, row, monkeypatch):
 
 
 @pytest.mark.slow
-def test_a_change_of_the_plan_is_said(sign_in, alice, row):
+def test_validation_page_warns_when_plan_changed_since_report(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA)
     plan = a_plan(*NODES[:1], windows_server="2016", title="Another")
@@ -167,7 +167,7 @@ def test_a_change_of_the_plan_is_said(sign_in, alice, row):
     assert "The plan has changed since this validation." in page.text
 
 
-def test_what_the_file_says_is_text_and_nothing_else(sign_in, alice, row):
+def test_report_content_and_file_name_are_html_escaped(sign_in, alice, row):
     evil = "<script>alert(1)</script>"
     result = ReportedTest(evil, evil, ReportedOutcome.OTHER, evil)
     report = ValidationReport((), "", evil, (result,))
@@ -180,7 +180,7 @@ def test_what_the_file_says_is_text_and_nothing_else(sign_in, alice, row):
 
 
 @pytest.mark.slow
-def test_a_report_is_handed_out_to_be_saved_never_to_be_shown(sign_in, alice, row):
+def test_report_is_served_as_attachment_with_nosniff(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA, 'a "report".htm')
     file = models.ValidationFile.objects.get()
@@ -194,7 +194,7 @@ def test_a_report_is_handed_out_to_be_saved_never_to_be_shown(sign_in, alice, ro
 
 
 @pytest.mark.slow
-def test_a_report_is_removed_after_asking(sign_in, alice, row):
+def test_report_is_removed_only_after_confirmation(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA)
     address = reverse(
@@ -211,7 +211,7 @@ def test_a_report_is_removed_after_asking(sign_in, alice, row):
 
 
 @pytest.mark.slow
-def test_a_report_of_another_plan_is_not_found_below_mine(sign_in, alice, row, team):
+def test_report_returns_404_under_url_of_other_plan(sign_in, alice, row, team):
     other = create_plan(team=team, plan=replace(a_plan(), title="Other"), by=alice)
     web = sign_in(alice)
     upload(web, other, DATA)
@@ -222,7 +222,7 @@ def test_a_report_of_another_plan_is_not_found_below_mine(sign_in, alice, row, t
 
 
 @pytest.mark.slow
-def test_readers_see_reports_without_the_form(sign_in, alice, bob, row):
+def test_viewer_sees_reports_without_upload_or_remove_controls(sign_in, alice, bob, row):
     upload(sign_in(alice), row, DATA)
     models.Membership.objects.filter(user=bob).update(role="viewer")
 
@@ -233,7 +233,7 @@ def test_readers_see_reports_without_the_form(sign_in, alice, bob, row):
     assert "/remove/" not in page.text
 
 
-def test_more_reports_ask_the_database_no_more_often(sign_in, alice, row):
+def test_query_count_does_not_grow_with_number_of_reports(sign_in, alice, row):
     web, address = sign_in(alice), reverse("plan-validation", args=[row.code])
     report = ValidationReport((), "", "", ())
     found = []

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.slow
-def test_another_version_is_told_in_a_sentence_and_saved_on_request(sign_in, team, alice):
+def test_windows_version_change_previews_new_findings_without_saving(sign_in, team, alice):
     plan = example("iscsi-2node-2025")
     row = create_plan(team=team, plan=plan, by=alice)
     web, address = sign_in(alice), reverse("plan-cluster", args=[row.code])
@@ -31,7 +31,9 @@ def test_another_version_is_told_in_a_sentence_and_saved_on_request(sign_in, tea
 @pytest.mark.parametrize(
     ("tab", "field"), [("quorum", "quorum-witness_type"), ("operation", "capacity-growth_percent")]
 )
-def test_platform_quorum_and_operation_are_tabs(sign_in, team, alice, tab, field):
+def test_platform_quorum_and_operation_fields_are_on_separate_tabs(
+    sign_in, team, alice, tab, field
+):
     row = create_plan(team=team, plan=a_plan(a_node()), by=alice)
     web = sign_in(alice)
 
@@ -47,7 +49,7 @@ def test_platform_quorum_and_operation_are_tabs(sign_in, team, alice, tab, field
     ("rdma", "priority", "is_asked"),
     [("roce_v2", None, True), ("iwarp", None, False), ("iwarp", 4, True)],
 )
-def test_priorities_are_asked_for_roce_or_where_they_are_set(
+def test_dcb_priority_fields_appear_only_for_roce_or_when_set(
     sign_in, team, alice, rdma, priority, is_asked
 ):
     plan = a_plan(a_node(nics=(a_nic(rdma=rdma),)), host=Host(smb_priority=priority))

@@ -53,7 +53,7 @@ def address(row, name="plan-servers-clusters"):
     return reverse(name, args=[row.code])
 
 
-def test_groups_share_a_cluster_where_they_have_one_name(sign_in, alice, row):
+def test_vm_groups_with_same_cluster_name_share_one_cluster(sign_in, alice, row):
     web = sign_in(alice)
     page = web.get(address(row))
     assert "2 clusters take 4 servers, one takes 2" in page.text
@@ -66,7 +66,7 @@ def test_groups_share_a_cluster_where_they_have_one_name(sign_in, alice, row):
     assert PlanRow.objects.count() == 1
 
 
-def test_each_cluster_gets_a_plan_with_its_part_of_the_export(sign_in, alice, row):
+def test_each_cluster_gets_plan_with_own_imported_vms_and_hosts(sign_in, alice, row):
     sign_in(alice).post(address(row, "plan-servers-clusters-create"))
 
     production, dmz = PlanRow.objects.exclude(pk=row.pk).order_by("pk")

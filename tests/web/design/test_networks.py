@@ -19,7 +19,7 @@ def row(team, alice):
     return create_plan(team=team, plan=plan, by=alice)
 
 
-def test_a_vlan_is_changed_in_the_first_grid(sign_in, alice, row):
+def test_vlan_edited_in_networks_grid_is_saved(sign_in, alice, row):
     web, address = sign_in(alice), reverse("plan-networks", args=[row.code])
 
     web.post(address, {**form_data(web.get(address)), "networks-1-vlan": "30", "stay": "1"})
@@ -28,7 +28,7 @@ def test_a_vlan_is_changed_in_the_first_grid(sign_in, alice, row):
     assert [network.vlan for network in kept_snapshot(row).networks] == [10, 30]
 
 
-def test_one_grid_is_shown_at_a_time(sign_in, alice, row):
+def test_networks_tab_shows_only_one_grid(sign_in, alice, row):
     page = sign_in(alice).get(reverse("plan-networks-tab", args=[row.code, "nics"]))
 
     tabs = [(title, count) for title, _, count, _ in page.context["tabs"]]
@@ -37,11 +37,11 @@ def test_one_grid_is_shown_at_a_time(sign_in, alice, row):
     assert [str(value) for value in page.context["shown"].page.common.values]
 
 
-def test_a_tab_that_there_is_not(sign_in, alice, row):
+def test_unknown_networks_tab_returns_404(sign_in, alice, row):
     assert sign_in(alice).get(f"/plans/{row.code}/networks/nothing/").status_code == 404
 
 
-def test_free_addresses_stand_below_the_networks(sign_in, alice, team):
+def test_free_ip_addresses_appear_on_networks_tab_but_not_switches_tab(sign_in, alice, team):
     plan = a_plan(networks=(a_network(subnet="10.0.0.0/24", gateway="10.0.0.1"),))
     row, web = create_plan(team=team, plan=plan, by=alice), sign_in(alice)
 
@@ -50,7 +50,7 @@ def test_free_addresses_stand_below_the_networks(sign_in, alice, team):
     assert free not in web.get(reverse("plan-networks-tab", args=[row.code, "switches"])).text
 
 
-def test_choosing_network_atc_adapts_the_virtual_switch(sign_in, alice, team):
+def test_choosing_network_atc_renames_virtual_switch(sign_in, alice, team):
     plan = converged_direct_2025()
     row = create_plan(team=team, plan=plan, by=alice)
     web, address = sign_in(alice), reverse("plan-networks-tab", args=[row.code, "network-setup"])
@@ -70,7 +70,7 @@ def test_choosing_network_atc_adapts_the_virtual_switch(sign_in, alice, team):
     assert ("would refuse" in page.text, "would accept" in answer.text) == (True, True)
 
 
-def test_older_plans_have_no_tab_for_the_setup(sign_in, alice, row):
+def test_network_setup_tab_is_hidden_for_windows_server_2019(sign_in, alice, row):
     page = sign_in(alice).get(reverse("plan-networks", args=[row.code]))
 
     assert "Network setup" not in [title for title, *_ in page.context["tabs"]]

@@ -40,7 +40,7 @@ def stored(row):
     return snapshot(PlanRow.objects.get(pk=row.pk))
 
 
-def test_the_cheapest_servers_with_what_limits_them_and_where_vms_restart(web, row):
+def test_best_server_choice_shows_cost_limiting_resource_and_failover(web, row):
     """Memory needs 3.3 nodes (768 GiB with growth at 229.4 GiB each), and CPU needs only 1.5.
 
     The CPU figure is 192 vCPUs at 128 per node. With one node down, each node runs 10 VMs, or 12
@@ -59,7 +59,7 @@ def test_the_cheapest_servers_with_what_limits_them_and_where_vms_restart(web, r
     assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
-def test_a_price_list_is_read_and_stays_in_the_form(web, row):
+def test_uploaded_price_list_is_used_and_kept_in_form(web, row):
     sent = {**SMALL, "file": SimpleUploadedFile("s.csv", LIST)}
     page = web.post(address(row), sent, follow=True)
 
@@ -71,7 +71,7 @@ def test_a_price_list_is_read_and_stays_in_the_form(web, row):
     assert [each.choice.total for each in first] == [each.choice.total for each in second]
 
 
-def test_rows_of_a_price_list_that_are_left_out_are_told(web, row):
+def test_skipped_price_list_rows_are_reported(web, row):
     listed = LIST + b"Later,64,1024,on request\nTotal,72,1040,30900\n"
     page = web.post(address(row), {"file": SimpleUploadedFile("s.csv", listed)}, follow=True)
 
@@ -80,9 +80,11 @@ def test_rows_of_a_price_list_that_are_left_out_are_told(web, row):
     assert "is a row of totals. The row is left out." in page.text
 
 
-def test_the_price_list_of_the_team_needs_no_typing(web, row, team):
+def test_team_price_list_provides_server_choices_automatically(web, row, team):
     """Configurations of one model are named by size, and totals use the servers' currency."""
-    for at, (cores, memory_gib, cents) in enumerate([(32, 256, 1_000_000), (64, 1024, 3_000_000)]):
+    for position, (cores, memory_gib, cents) in enumerate(
+        [(32, 256, 1_000_000), (64, 1024, 3_000_000)]
+    ):
         price = ListedPrice(
             kind="server",
             name="Dell R760",
@@ -92,7 +94,7 @@ def test_the_price_list_of_the_team_needs_no_typing(web, row, team):
             currency="EUR",
         )
         values = {name: getattr(price, name) for name in ListedPrice.__dataclass_fields__}
-        ListPrice.objects.create(team=team, position=at, **values)
+        ListPrice.objects.create(team=team, position=position, **values)
 
     page = web.get(address(row))
 
@@ -103,7 +105,7 @@ def test_the_price_list_of_the_team_needs_no_typing(web, row, team):
     assert {node.model for node in stored(row).nodes} == {"Dell R760"}
 
 
-def test_assumptions_are_those_of_the_plan_and_saved_there(web, row):
+def test_sizing_assumptions_are_loaded_from_and_saved_to_plan(web, row):
     fields = form_data(web.get(address(row)), "inputs")
     assert [fields[name] for name in USUAL] == [["20"], ["1"], ["4"], ["1"]]
 
@@ -116,14 +118,14 @@ def test_assumptions_are_those_of_the_plan_and_saved_there(web, row):
     assert form_data(page, "inputs")["ratio"] == ["4"]
 
 
-def test_licences_without_a_price_in_the_currency_of_the_servers_are_open(web, row):
+def test_licenses_without_price_in_server_currency_are_not_priced(web, row):
     page = web.post(address(row), {**SMALL, "price_1": "EUR 10000"}, follow=True)
 
     assert "without Windows Server licences: enter their price below" in page.text
     assert "Open: no price in EUR" in page.text
 
 
-def test_an_edition_without_a_price_is_told_beside_the_other(web, row, team):
+def test_edition_without_price_is_marked_as_not_compared(web, row, team):
     name = "Windows Server Datacenter"
     listed = {"kind": "licences", "name": name, "cents": 592_000, "currency": "EUR"}
     ListPrice.objects.create(team=team, position=0, **listed)
@@ -144,7 +146,7 @@ def test_an_edition_without_a_price_is_told_beside_the_other(web, row, team):
         (dict.fromkeys(SMALL, ""), "file", "Select a price list, or enter a server."),
     ],
 )
-def test_bad_input_is_named_at_its_field_and_kept(web, row, typed, field, message):
+def test_invalid_server_input_shows_field_error_and_stays_in_form(web, row, typed, field, message):
     sent = {**SMALL, **typed}
 
     page = web.post(address(row), sent)
@@ -165,7 +167,7 @@ def test_bad_input_is_named_at_its_field_and_kept(web, row, typed, field, messag
         ({"ratio": "0"}, "has to be more than 0"),
     ],
 )
-def test_impossible_assumptions_are_refused(web, row, typed, message):
+def test_invalid_sizing_assumptions_are_rejected(web, row, typed, message):
     page = web.post(address(row), {**USUAL, "storage": "iscsi", **typed})
 
     (field,) = typed
@@ -173,7 +175,7 @@ def test_impossible_assumptions_are_refused(web, row, typed, message):
     assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
-def test_one_press_creates_a_whole_plan_that_is_not_blocked(web, row):
+def test_choosing_server_creates_complete_plan_without_blockers(web, row):
     web.post(address(row), SMALL)
 
     answer = web.post(address(row, "plan-servers-create"), {"version": "1", "server": "Small"})
@@ -181,7 +183,7 @@ def test_one_press_creates_a_whole_plan_that_is_not_blocked(web, row):
     assert answer.url == f"{address(row, 'plan-proposal')}#costs"
     plan = stored(row)
     assert [(node.name, node.processor.cores, node.memory_gib) for node in plan.nodes] == [
-        (f"HV0{at}", 32, 256) for at in range(1, 6)
+        (f"HV0{number}", 32, 256) for number in range(1, 6)
     ]
     assert (plan.title, plan.capacity.growth_percent) == (row.title, 20)
     assert [vm.name for vm in plan.vms if not vm.name.startswith("SQL")] == ["Unsized"]
@@ -191,7 +193,7 @@ def test_one_press_creates_a_whole_plan_that_is_not_blocked(web, row):
 
 
 @pytest.mark.slow
-def test_the_next_cluster_of_a_deal_continues_names_and_addresses(web, row, team, alice):
+def test_second_cluster_of_deal_continues_names_and_ip_addresses(web, row, team, alice):
     other = create_plan(team=team, plan=stored(row), by=alice)
     PlanRow.objects.filter(pk=row.pk).update(cluster="Production")
     PlanRow.objects.filter(pk=other.pk).update(cluster="DMZ", option_of=row)
@@ -206,7 +208,7 @@ def test_the_next_cluster_of_a_deal_continues_names_and_addresses(web, row, team
     assert "Used twice" not in web.get(reverse("plan", args=[row.code])).text
 
 
-def test_a_plan_with_networks_only_gets_its_nodes(web, team, alice):
+def test_choosing_server_adds_only_nodes_when_plan_has_networks(web, team, alice):
     lan = a_network("LAN")
     plan = a_plan(networks=(lan,), vms=(a_vm(vcpus=2, memory_gib=8),))
     row = create_plan(team=team, plan=plan, by=alice)
@@ -218,7 +220,7 @@ def test_a_plan_with_networks_only_gets_its_nodes(web, team, alice):
     assert (len(stored(row).nodes), stored(row).networks) == (2, (lan,))
 
 
-def test_a_subnet_that_cannot_be_used_creates_nothing(web, row):
+def test_too_small_subnet_shows_error_and_creates_no_nodes(web, row):
     web.post(address(row), SMALL)
     sent = {"version": "1", "server": "Small", "subnet": "10.0.0.0/31"}
 
@@ -228,7 +230,7 @@ def test_a_subnet_that_cannot_be_used_creates_nothing(web, row):
     assert stored(row).nodes == ()
 
 
-def test_nodes_that_exist_are_never_overwritten(web, team, alice):
+def test_choosing_server_never_overwrites_existing_nodes(web, team, alice):
     plan = a_plan(a_node("HV01", memory_gib=64), vms=(a_vm(vcpus=2, memory_gib=8),))
     row = create_plan(team=team, plan=plan, by=alice)
     page = web.post(address(row), SMALL, follow=True)
@@ -241,7 +243,7 @@ def test_nodes_that_exist_are_never_overwritten(web, team, alice):
     assert stored(row).nodes == plan.nodes
 
 
-def test_the_page_of_servers_leads_there(web, row):
+def test_servers_page_links_to_find_servers_page(web, row):
     assert f'href="{address(row)}">Find servers</a>' in web.get(tab_url(row.code, "nodes")).text
 
 
@@ -253,12 +255,12 @@ def test_the_page_of_servers_leads_there(web, row):
         (("alexandria", "bologna"), 50, ("", "")),
     ],
 )
-def test_names_below_the_bars_do_not_touch_each_other(names, room, labels):
+def test_bar_chart_labels_are_shortened_or_dropped_to_fit(names, room, labels):
     assert tuple(fitting_names(names, room)) == labels
 
 
 @pytest.mark.slow
-def test_processors_may_be_sized_by_measured_use(web, team, alice):
+def test_cpu_can_be_sized_by_measured_peak_use(web, team, alice):
     """The VMs have 160 vCPUs, and use was measured for 80 of them.
 
     At a peak of 35%, the measured vCPUs need 80 x 0.35 / 0.7 = 40 cores, and the others need 80 / 4
@@ -295,7 +297,7 @@ def test_processors_may_be_sized_by_measured_use(web, team, alice):
 
 
 @pytest.mark.slow
-def test_vcpus_memory_and_disks_may_grow_differently(web, row):
+def test_memory_growth_can_differ_from_general_growth(web, row):
     web.post(address(row), {**USUAL, "storage": "iscsi", "growth_memory": "50"})
 
     policy = stored(row).capacity

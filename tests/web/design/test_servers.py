@@ -7,7 +7,7 @@ from tests.support.builders import a_node, a_plan
 pytestmark = pytest.mark.django_db
 
 
-def test_serial_numbers_are_typed_where_the_servers_are(sign_in, team, alice):
+def test_servers_grid_has_serial_number_input_for_each_node(sign_in, team, alice):
     plan = a_plan(a_node("HV01", serial="CZ1"), a_node("HV02", serial=None))
     row = create_plan(team=team, plan=plan, by=alice)
 

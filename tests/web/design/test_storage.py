@@ -8,7 +8,7 @@ from tests.support.builders import a_node, a_plan
 pytestmark = pytest.mark.django_db
 
 
-def test_the_type_comes_first_then_its_lists(sign_in, team, alice):
+def test_storage_page_shows_type_first_and_volumes_on_own_tab(sign_in, team, alice):
     plan = a_plan(a_node(), storage=Storage(type="iscsi", volumes=(Volume(name="CSV01"),)))
     row = create_plan(team=team, plan=plan, by=alice)
     web = sign_in(alice)

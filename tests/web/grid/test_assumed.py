@@ -47,7 +47,7 @@ def tag_of(page, name):
 
 
 @pytest.mark.slow
-def test_a_plan_without_assumptions_shows_none(web, team, alice):
+def test_plan_without_assumptions_shows_no_assumed_markers(web, team, alice):
     plan = example("iscsi-6node-2022")
     row = create_plan(team=team, plan=plan, by=alice)
 
@@ -55,7 +55,7 @@ def test_a_plan_without_assumptions_shows_none(web, team, alice):
         assert "ssumed" not in web.get(step(row, section.slug)).content.decode()
 
 
-def test_a_field_says_why_it_is_assumed_and_a_cell_that_it_is(web, row):
+def test_assumed_field_shows_reason_and_assumed_cell_is_marked(web, row):
     found = assumed(row)
     place = next(each for each in found if each.startswith("storage/mpio/"))
     page = web.get(step(row, "storage")).content.decode()
@@ -66,7 +66,7 @@ def test_a_field_says_why_it_is_assumed_and_a_cell_that_it_is(web, row):
     assert 'aria-description="Assumed' in tag_of(volumes, "volumes-0-name")
 
 
-def test_confirming_a_field_leaves_the_others(web, row):
+def test_confirming_one_field_leaves_other_fields_assumed(web, row):
     before = assumed(row)
     place = next(each for each in before if each.startswith("storage/mpio/"))
 
@@ -82,7 +82,7 @@ def test_confirming_a_field_leaves_the_others(web, row):
     ("slug", "name"),
     [("vms", "vms-0-disks-volume"), ("adapters/interfaces", "meets-1-0-via")],
 )
-def test_one_cell_is_confirmed_with_every_value_that_it_shows(web, row, slug, name):
+def test_confirming_cell_confirms_all_values_in_cell(web, row, slug, name):
     url, before = step(row, slug), assumed(row)
     page = web.get(url).content.decode()
     place = re.search(rf'data-assumed="([^"]*)"[^>]*(?:><\w+[^>]*)? name="{name}"', page)[1]
@@ -105,7 +105,7 @@ def test_one_cell_is_confirmed_with_every_value_that_it_shows(web, row, slug, na
         ("Server features", "servers/nodes/1", r"div_id_item-\w+"),
     ],
 )
-def test_change_opens_the_first_value_concerned(web, row, title, slug, cell):
+def test_change_link_points_to_first_assumed_field(web, row, title, slug, cell):
     questions = web.get(reverse("plan-questions", args=[row.code])).text
     link = re.search(rf'href="([^"]*)">Change<span class="visually-hidden">: {title}<', questions)[
         1
@@ -120,7 +120,7 @@ def test_change_opens_the_first_value_concerned(web, row, title, slug, cell):
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize("section", PLAN_SECTIONS, ids=lambda section: section.slug)
-def test_all_of_a_section_are_confirmed_with_one_press(web, row, section):
+def test_confirm_all_button_confirms_every_assumption_in_section(web, row, section):
     url = step(row, section.slug)
     counted = COUNT.search(web.get(url).content.decode())
     before = {each.field for each in assumed(row).values()}
@@ -134,7 +134,7 @@ def test_all_of_a_section_are_confirmed_with_one_press(web, row, section):
     assert not COUNT.search(web.get(url).content.decode())
 
 
-def test_a_button_of_a_node_confirms_what_is_assumed_of_this_node(web, row):
+def test_confirm_button_on_node_page_affects_only_that_node(web, row):
     url = reverse("plan-item", args=[row.code, "servers", "nodes", 2])
     before = assumed(row)
     name = snapshot(row).nodes[1].name
@@ -148,7 +148,7 @@ def test_a_button_of_a_node_confirms_what_is_assumed_of_this_node(web, row):
 
 
 @pytest.mark.slow
-def test_what_was_typed_is_saved_with_a_confirmed_field(web, row):
+def test_confirming_field_also_saves_other_edits(web, row):
     """This holds even when the same request renames the confirmed item."""
     url = reverse("plan-item", args=[row.code, "servers", "nodes", 2])
     name = snapshot(row).nodes[1].name
@@ -162,7 +162,7 @@ def test_what_was_typed_is_saved_with_a_confirmed_field(web, row):
     assert "nodes/HOST-B/processor/sockets" in assumed(row)
 
 
-def test_an_edited_cell_is_not_marked_while_it_waits_for_a_correction(web, row):
+def test_edited_cell_with_invalid_value_is_not_marked_as_assumed(web, row):
     url = step(row, "storage/volumes")
     data = {**form_data(web.get(url)), "volumes-0-size_gib": "much", "stay": "1"}
 
@@ -172,7 +172,7 @@ def test_an_edited_cell_is_not_marked_while_it_waits_for_a_correction(web, row):
     assert "Assumed" in tag_of(page, "volumes-1-size_gib")
 
 
-def test_a_reader_sees_what_is_assumed_and_no_button(sign_in, row, team, bob):
+def test_viewer_sees_assumed_markers_without_confirm_buttons(sign_in, row, team, bob):
     Membership.objects.filter(user=bob).update(role=Membership.Role.VIEWER)
 
     page = sign_in(bob).get(reverse("plan-item", args=[row.code, "servers", "nodes", 1]))
@@ -181,7 +181,7 @@ def test_a_reader_sees_what_is_assumed_and_no_button(sign_in, row, team, bob):
     assert 'name="confirm"' not in page.content.decode()
 
 
-def test_the_reason_is_escaped(web, team, alice):
+def test_assumption_reason_is_html_escaped(web, team, alice):
     plan = derive(THREE_NODES)
     assumed = (Assumption(field="storage/type", sort="design", reason="<b>&"),)
     row = create_plan(team=team, plan=replace(plan, assumed=assumed), by=alice)

@@ -19,7 +19,7 @@ FIELDS = {
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("tab", FIELDS)
-def test_a_button_fills_the_addresses_of_its_page(web, team, alice, tab):
+def test_address_button_fills_empty_addresses_on_current_page_only(web, team, alice, tab):
     before = example("iscsi-2node-2025")
     plan = before
     for place in FIELDS.values():

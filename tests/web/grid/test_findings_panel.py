@@ -53,7 +53,7 @@ def acceptance(row, fold, **values):
     return {**data, "reason": "Known.", "by": "Eve", **values}
 
 
-def test_the_panel_counts_what_it_shows(web, stored):
+def test_panel_counts_match_listed_findings_and_questions(web, stored):
     context = panel_of(web, stored(), "platform")
 
     counts = dict(context["counts"])
@@ -65,7 +65,7 @@ def test_the_panel_counts_what_it_shows(web, stored):
     assert list(counts) == [level for level in rules.Level if level in counts]
 
 
-def test_open_questions_are_no_articles_and_the_rest_folds_away(web, stored):
+def test_open_questions_are_listed_separately_with_overflow_collapsed(web, stored):
     context = panel_of(web, stored("half-done-2019"), "platform")
 
     assert all(fold.level is not rules.Level.UNKNOWN for fold in context["folds"])
@@ -74,13 +74,13 @@ def test_open_questions_are_no_articles_and_the_rest_folds_away(web, stored):
 
 
 @pytest.mark.parametrize(("name", "said"), [("half-done-2019", False), ("fc-8node-2025", True)])
-def test_only_a_page_without_findings_and_questions_has_nothing_to_say(web, stored, name, said):
+def test_empty_state_appears_only_without_findings_or_questions(web, stored, name, said):
     page = web.get(step_url(stored(name), "networks")).content.decode()
 
     assert ("No findings on this page" in page) is said
 
 
-def test_questions_of_later_stages_stand_apart_with_their_stage(web, stored):
+def test_later_stage_questions_are_listed_separately_with_stage(web, stored):
     plan = example("iscsi-2node-2025")
     nodes = tuple(replace(node, certification=None) for node in plan.nodes)
 
@@ -102,7 +102,7 @@ def sized(stored):
     return stored(a_plan(*nodes, windows_server="2008r2", vms=vms, capacity=capacity))
 
 
-def test_the_meter_follows_what_is_typed_and_stores_nothing(web, sized):
+def test_memory_meter_reflects_unsaved_input_without_saving(web, sized):
     url = reverse("plan-item", args=[sized.code, "requirements", "vms", 1])
     data = form_data(web.get(url))
 
@@ -117,14 +117,14 @@ def test_the_meter_follows_what_is_typed_and_stores_nothing(web, sized):
 @pytest.mark.parametrize(
     ("slug", "metered"), [("nodes", True), ("vms", True), ("operation", True), ("quorum", False)]
 )
-def test_memory_is_metered_where_it_is_decided(web, sized, slug, metered):
+def test_memory_meter_appears_only_in_sections_that_affect_memory(web, sized, slug, metered):
     page = web.get(step_url(sized, slug)).content.decode()
 
     assert ("memory-bar" in page) is metered
 
 
 @pytest.mark.slow
-def test_a_live_answer_says_its_counts_and_a_page_does_not(web, stored):
+def test_only_htmx_response_announces_finding_counts(web, stored):
     row = stored()
     url = step_url(row, "platform")
     first = web.get(url)
@@ -141,8 +141,8 @@ def test_a_live_answer_says_its_counts_and_a_page_does_not(web, stored):
 @pytest.mark.parametrize(
     ("number", "drawn"), [(0, False), (PICTURED_NODES, True), (PICTURED_NODES + 1, False)]
 )
-def test_the_picture_is_drawn_while_it_is_small(web, stored, number, drawn):
-    nodes = [a_node(f"HV{at:02}") for at in range(number)]
+def test_network_diagram_is_drawn_only_up_to_node_limit(web, stored, number, drawn):
+    nodes = [a_node(f"HV{index:02}") for index in range(number)]
     row = stored(a_plan(*nodes, networks=(a_network("LAN", "management"),)))
 
     networks = web.get(step_url(row, "networks")).content.decode()
@@ -152,7 +152,7 @@ def test_the_picture_is_drawn_while_it_is_small(web, stored, number, drawn):
     assert 'class="pic ' not in quorum
 
 
-def test_on_the_page_of_an_item_only_its_own_findings_stand(web, stored):
+def test_item_page_shows_only_findings_about_that_item(web, stored):
     row = stored()
     url = reverse("plan-item", args=[row.code, "requirements", "vms", 1])
 
@@ -165,7 +165,7 @@ def test_on_the_page_of_an_item_only_its_own_findings_stand(web, stored):
     assert context["elsewhere"] > 0
 
 
-def test_two_findings_about_one_thing_are_both_said(web, stored):
+def test_two_findings_about_same_object_are_both_shown(web, stored):
     plan = example("broken-everything")
     plan = edited(plan, "nodes/HV04", windows_server="2022")
     answer = web.get(step_url(stored(plan), "nodes"))
@@ -178,7 +178,7 @@ def test_two_findings_about_one_thing_are_both_said(web, stored):
 
 
 @pytest.mark.slow
-def test_a_finding_is_accepted_from_the_panel_and_the_page_is_checked_anew(web, stored):
+def test_accepting_from_panel_saves_acceptance_and_triggers_recheck(web, stored):
     row = stored()
     fold = acceptable(panel_of(web, row, "platform"))
 
@@ -195,7 +195,7 @@ def test_a_finding_is_accepted_from_the_panel_and_the_page_is_checked_anew(web, 
 
 
 @pytest.mark.parametrize("missing", ["reason", "by"])
-def test_the_panel_says_what_an_acceptance_lacks(web, stored, missing):
+def test_acceptance_without_reason_or_name_returns_plain_text_error(web, stored, missing):
     row = stored()
     fold = acceptable(panel_of(web, row, "platform"))
     data = acceptance(row, fold, **{missing: " "})
@@ -209,19 +209,19 @@ def test_the_panel_says_what_an_acceptance_lacks(web, stored, missing):
 
 
 @pytest.mark.slow
-def test_a_finding_of_the_unsaved_page_cannot_be_accepted_yet(web, stored):
+def test_finding_about_unsaved_changes_cannot_be_accepted(web, stored):
     row = stored()
     fold = acceptable(panel_of(web, row, "platform"))
     data = acceptance(row, fold, subject="nodes/NOBODY")
 
     answer = web.post(reverse("plan-findings-accept", args=[row.code]), data, headers=LIVE)
 
-    words = "Not accepted: the finding is about unsaved changes. Save the page first."
-    assert answer.content.decode() == words
+    message = "Not accepted: the finding is about unsaved changes. Save the page first."
+    assert answer.content.decode() == message
     assert now().accepted == ()
 
 
-def test_a_colleague_who_accepted_the_same_meanwhile_is_named(web, stored, bob):
+def test_concurrent_acceptance_is_kept_and_error_names_colleague(web, stored, bob):
     row = stored()
     context = panel_of(web, row, "platform")
     fold = next(f for f in context["folds"] if len(f.to_accept) == 1)
@@ -242,7 +242,7 @@ def test_a_colleague_who_accepted_the_same_meanwhile_is_named(web, stored, bob):
     assert now().accepted == (theirs,)
 
 
-def test_without_script_accepting_comes_back_to_the_section(web, stored):
+def test_accepting_without_javascript_redirects_back_to_section(web, stored):
     row = stored()
     fold = acceptable(panel_of(web, row, "platform"))
     data = acceptance(row, fold, back=step_url(row, "platform"))
@@ -254,7 +254,7 @@ def test_without_script_accepting_comes_back_to_the_section(web, stored):
 
 
 @pytest.mark.slow
-def test_the_panel_links_to_the_finding_in_the_review(web, stored):
+def test_panel_links_to_finding_anchor_on_findings_page(web, stored):
     row = stored()
     fold = acceptable(panel_of(web, row, "platform"))
     anchor = f"#f-{fold.key}"
@@ -267,7 +267,7 @@ def test_the_panel_links_to_the_finding_in_the_review(web, stored):
 
 
 @pytest.mark.slow
-def test_an_accepted_finding_takes_the_id_of_the_button_that_had_the_focus(web, stored):
+def test_accepted_notice_reuses_button_id_to_keep_focus(web, stored):
     row = stored()
     context = panel_of(web, row, "platform")
     fold = next(f for f in context["folds"] if f.to_accept and len(f.places) == 1)
@@ -280,7 +280,7 @@ def test_an_accepted_finding_takes_the_id_of_the_button_that_had_the_focus(web, 
     assert f'id="accept-{fold.key}" tabindex="-1">Accepted by Eve' in after
 
 
-def test_a_viewer_sees_the_panel_without_acceptance(stored, bob, sign_in):
+def test_viewer_sees_panel_without_accept_form(stored, bob, sign_in):
     row = stored()
     Membership.objects.filter(user=bob).update(role=Membership.Role.VIEWER)
 

@@ -99,7 +99,7 @@ def every_field(part, seen):
             yield from every_field(inner[0], seen)
 
 
-def test_every_field_of_the_format_is_asked_somewhere():
+def test_every_editable_plan_field_has_form_input():
     elsewhere = {
         (part.__name__, name)
         for part in (AcceptedFinding, Assumption)
@@ -152,7 +152,7 @@ def test_every_field_of_the_format_is_asked_somewhere():
         (Volume, {"name": "V", "presented_to": []}, "presented_to", None),
     ],
 )
-def test_what_is_typed_becomes_the_value_of_the_plan(kind, typed, field, expected):
+def test_form_input_is_parsed_into_normalized_plan_value(kind, typed, field, expected):
     assert getattr(part(kind, **typed), field) == expected
 
 
@@ -208,15 +208,15 @@ def test_what_is_typed_becomes_the_value_of_the_plan(kind, typed, field, expecte
         ),
     ],
 )
-def test_what_cannot_be_read_is_said_in_words(kind, typed, field, message):
+def test_invalid_input_gets_specific_error_message(kind, typed, field, message):
     assert a_form(kind, **{"name": "N", **typed}).errors[field] == [message]
 
 
-def test_typed_name_means_the_object_whose_name_looks_like_it():
+def test_name_lookup_ignores_case_and_non_breaking_spaces():
     assert read_name(["LAN\u00a01"])("lan 1") == "LAN\u00a01"
 
 
-def test_a_line_of_text_has_an_end():
+def test_text_field_rejects_more_than_500_characters():
     longest = "x" * LONGEST_LINE
 
     assert part(Nic, name="NIC1", model=longest).model == longest
@@ -225,30 +225,30 @@ def test_a_line_of_text_has_an_end():
     }
 
 
-def test_a_longer_line_of_an_older_plan_stays():
+def test_existing_overlong_text_is_kept_when_unchanged():
     older = Nic(name="NIC1", model="x" * (LONGEST_LINE + 1))
 
     assert part(Nic, older, name="NIC2") == Nic(name="NIC2", model=older.model)
 
 
-def test_a_choice_outside_the_format_is_refused():
+def test_choice_field_rejects_unknown_value():
     assert list(a_form(Host, memory_dump="huge").errors) == ["memory_dump"]
 
 
-def test_what_was_not_touched_stays_as_it_was_spaces_and_all():
+def test_untouched_values_keep_whitespace_and_commas():
     odd = a_node(vendor="  spaced  ", power_feeds=("A, and B", "C"), memory_gib=1228.8)
 
     assert part(type(odd), odd) == odd
 
 
 @pytest.mark.parametrize("number", [0.1, 1e-7, 1e16, 1228.8, 3.0, 9007199254740992.0])
-def test_any_figure_survives_a_form(number):
+def test_numbers_survive_form_round_trip_unchanged(number):
     node = a_node(memory_gib=number)
 
     assert part(type(node), node).memory_gib == number
 
 
-def test_an_empty_certification_is_none():
+def test_cleared_certification_becomes_none():
     nic = a_nic(certification=Certification(status="certified"))
 
     assert part(Nic, nic, certification_status="").certification is None
@@ -256,7 +256,7 @@ def test_an_empty_certification_is_none():
     assert part(Nic, a_nic(certification=Certification())).certification == Certification()
 
 
-def test_dynamic_memory_is_on_or_off():
+def test_dynamic_memory_settings_exist_only_in_dynamic_mode():
     fixed = part(Vm, name="VM")
     dynamic = part(Vm, name="VM", dynamic_memory="dynamic", dynamic_memory_minimum_gib="1")
 
@@ -265,12 +265,12 @@ def test_dynamic_memory_is_on_or_off():
     assert part(Vm, dynamic, dynamic_memory="fixed").dynamic_memory is None
 
 
-def test_a_new_part_starts_with_the_defaults_of_the_format():
+def test_new_object_gets_plan_format_defaults():
     assert part(Network, name="LAN") == Network(name="LAN")
     assert part(Vm, name="VM") == Vm(name="VM", virtual_fibre_channel=False)
 
 
-def test_lists_keep_the_order_of_the_plan_and_add_new_ones_last():
+def test_multi_select_keeps_existing_order_and_appends_new_names():
     plan = a_plan(a_node("A"), a_node("B"), a_node("C"))
     volume = Volume(name="V", presented_to=("C", "A"))
 
@@ -279,7 +279,7 @@ def test_lists_keep_the_order_of_the_plan_and_add_new_ones_last():
     assert changed.presented_to == ("C", "A", "B")
 
 
-def test_live_migration_keeps_the_order_of_preference():
+def test_live_migration_networks_keep_order_of_preference():
     plan = a_plan(networks=(a_network("A"), a_network("B"), a_network("C")))
     typed = {"networks_0": "C", "networks_1": "A", "networks_2": "C"}
 
@@ -287,8 +287,8 @@ def test_live_migration_keeps_the_order_of_preference():
 
 
 @pytest.mark.parametrize("count", [24, 25], ids=["ticked", "as lines"])
-def test_long_lists_of_names_become_lines(count):
-    plan = a_plan(vms=tuple(a_vm(f"VM{at}") for at in range(count)))
+def test_name_list_takes_lines_instead_of_checkboxes_when_long(count):
+    plan = a_plan(vms=tuple(a_vm(f"VM{index}") for index in range(count)))
     typed = ["VM1", "VM2"] if count == 24 else "vm1\nVM2"
 
     assert part(Vm, a_vm("VM0"), plan, depends_on=typed).depends_on == ("VM1", "VM2")
@@ -304,7 +304,7 @@ def test_long_lists_of_names_become_lines(count):
         ("2001:db8::/64", "2001:db8::/64"),
     ],
 )
-def test_subnets_are_read_in_any_common_notation(text, subnet):
+def test_subnet_is_parsed_in_prefix_or_netmask_notation(text, subnet):
     assert read_subnet(normalize_subnet)(text) == subnet
 
 
@@ -317,25 +317,25 @@ def test_subnets_are_read_in_any_common_notation(text, subnet):
         ("2001:DB8::11/64", "2001:db8::11"),
     ],
 )
-def test_an_address_may_have_its_prefix_behind_it(text, address):
+def test_prefix_or_netmask_is_stripped_from_ip_address(text, address):
     node = part(Node, a_node("HV01"), management_address=text)
 
     assert node.management_address == address
 
 
 @pytest.mark.parametrize("text", ["10.0.0.0 255.0.255.0", "10.0.0.0/33", "10.0.0.1/24", "x/8"])
-def test_what_is_no_subnet_is_refused(text):
+def test_invalid_subnet_raises_value_error(text):
     with pytest.raises(ValueError, match=r"^(is not a subnet|has )"):
         read_subnet(normalize_subnet)(text)
 
 
 @pytest.mark.parametrize("text", ["", "1.5", "-1", "0x10", "\u0663", "nan", "1" * 19])
-def test_whole_numbers_are_plain_digits(text):
+def test_integer_parser_accepts_only_plain_digits(text):
     with pytest.raises(ValueError, match="has to be a whole number"):
         read_whole(AmountReader(whole=True), 0)(text)
 
 
-def test_whole_numbers_have_bounds():
+def test_integer_parser_enforces_minimum_and_maximum():
     read = read_whole(AmountReader(whole=True, most=4), 1)
 
     assert [read("1"), read("4"), read("4.0")] == [1, 4, 4]
@@ -357,12 +357,12 @@ def test_whole_numbers_have_bounds():
         (VmDisk, "size_gib", "1 500", 1500),
     ],
 )
-def test_an_amount_may_have_a_unit_of_its_own(kind, key, text, value):
+def test_amount_with_unit_is_converted_to_field_unit(kind, key, text, value):
     assert getattr(part(kind, kind(name="X"), a_plan(), **{key: text}), key) == value
 
 
 @pytest.mark.parametrize(
-    ("kind", "key", "text", "words"),
+    ("kind", "key", "text", "message"),
     [
         (Vm, "memory_gib", "1,500", "may be 1500 or 1.5"),
         (Vm, "memory_gib", "1.500 GB", "may be 1500 GB or 1.5 GB"),
@@ -372,19 +372,19 @@ def test_an_amount_may_have_a_unit_of_its_own(kind, key, text, value):
         (VmDisk, "size_gib", "60 GB + 100 GB", "holds several sizes"),
     ],
 )
-def test_what_an_amount_leaves_open_is_asked(kind, key, text, words):
+def test_ambiguous_amount_or_wrong_unit_is_rejected(kind, key, text, message):
     form = a_form(kind, kind(name="X"), a_plan(), **{key: text})
 
     assert not form.is_valid()
-    assert words in str(form.errors[key])
+    assert message in str(form.errors[key])
 
 
 @pytest.mark.parametrize("value", [0, 8, 2.125, 1.5, 1500.25, 123.456, 0.125, 1e-7, 4096])
-def test_a_shown_number_is_read_as_the_same(value):
+def test_displayed_number_parses_back_to_same_value(value):
     assert AmountReader().one(show_number(value)) == value
 
 
-def test_lists_are_read_line_by_line():
+def test_list_parsers_split_entries_and_reject_unknown_names():
     assert read_list(normalize_address, commas=True)("10.0.0.1;10.0.0.2\n,") == (
         "10.0.0.1",
         "10.0.0.2",
@@ -406,11 +406,11 @@ def test_lists_are_read_line_by_line():
         ("", [], " 2"),
     ],
 )
-def test_names_continue(name, taken, new):
+def test_next_name_increments_number_and_skips_taken_names(name, taken, new):
     assert next_name(name, taken) == new
 
 
-def test_places_are_said_in_words():
+def test_position_text_turns_field_path_into_readable_label():
     plan = a_plan(a_node("HV01", nics=(a_nic("NIC2"),)))
 
     assert position_text(plan, ("nodes", 0, "nics", 0, "switch")) == "HV01 / NIC2, switch,"
@@ -419,7 +419,7 @@ def test_places_are_said_in_words():
 
 
 @pytest.mark.slow
-def test_a_unit_describes_its_field():
+def test_unit_is_linked_to_field_by_aria_describedby():
     form = PartForm(None, kind=Node, original=a_node(), plan=a_plan(), prefix="item")
     page = render_crispy_form(form, form.helper)
 

@@ -28,7 +28,7 @@ def with_all_columns(web, row):
     return web.post(page, {**form_data(web.get(page)), "columns-nics": "more"})
 
 
-def test_cables_have_columns_on_demand_only(web, row):
+def test_cable_columns_appear_only_with_more_columns(web, row):
     usual = form_data(web.get(tab_url(row.code, "adapters/nics")))
     every = form_data(with_all_columns(web, row))
 
@@ -37,7 +37,7 @@ def test_cables_have_columns_on_demand_only(web, row):
     assert names <= every.keys()
 
 
-def test_what_is_proposed_is_no_value_of_the_plan(web, row):
+def test_suggested_cable_values_are_shown_but_not_saved(web, row):
     page = tab_url(row.code, "adapters/nics")
     before = dumps(now(row))
     shown = with_all_columns(web, row)
@@ -49,7 +49,7 @@ def test_what_is_proposed_is_no_value_of_the_plan(web, row):
 
 
 @pytest.mark.slow
-def test_an_entered_length_is_stored_and_can_be_taken_back(web, row):
+def test_cable_length_is_saved_and_can_be_cleared(web, row):
     page = tab_url(row.code, "adapters/nics")
     before = dumps(now(row))
 
@@ -62,7 +62,7 @@ def test_an_entered_length_is_stored_and_can_be_taken_back(web, row):
 
 
 @pytest.mark.slow
-def test_filling_down_a_proposal_enters_nothing(web, row):
+def test_filling_down_suggested_cable_color_stores_no_value(web, row):
     page = tab_url(row.code, "adapters/nics")
     before = dumps(now(row))
 
@@ -75,18 +75,18 @@ def test_filling_down_a_proposal_enters_nothing(web, row):
     assert dumps(now(row)) == before
 
 
-def test_a_cable_that_was_moved_is_right_everywhere(web, row):
+def test_recabled_nic_updates_diagram_failure_analysis_and_exports(web, row):
     """HV01 reaches its storage over both SAN switches until both cables go to the same switch."""
     before = now(row)
     page = tab_url(row.code, "adapters/nics")
-    at = next(at for at, nic in enumerate(before.nodes[0].nics) if nic.name == "iSCSI-A")
+    index = next(index for index, nic in enumerate(before.nodes[0].nics) if nic.name == "iSCSI-A")
 
     web.post(
         page,
         {
             **form_data(web.get(page)),
-            f"nics-{at}-switch": "SW-SAN-B",
-            f"nics-{at}-switch_port": "1/1/9",
+            f"nics-{index}-switch": "SW-SAN-B",
+            f"nics-{index}-switch_port": "1/1/9",
             "stay": "1",
         },
     )
@@ -114,7 +114,7 @@ def test_a_cable_that_was_moved_is_right_everywhere(web, row):
 
 
 @pytest.mark.slow
-def test_a_bmc_and_an_array_port_that_were_moved_are_right_everywhere(web, row):
+def test_recabled_bmc_and_array_port_update_diagram_and_cable_list(web, row):
     bmc = {"management_switch": "SW-LAN-B", "management_switch_port": "1/1/40"}
     port = {"switch": "SW-LAN-B", "switch_port": "1/1/41"}
     for tab, values in (

@@ -30,7 +30,7 @@ def nodes_page(row):
 
 
 @pytest.mark.parametrize("spec", GRIDS, ids=lambda spec: spec.name)
-def test_a_grid_begins_with_seven_columns_at_most(spec):
+def test_grid_has_at_most_seven_default_columns(spec):
     usual = [column for column in spec.columns if not column.more and column.when is None]
 
     assert len(usual) <= 7
@@ -40,7 +40,7 @@ def nodes(row):
     return snapshot(PlanRow.objects.get(pk=row.pk)).nodes
 
 
-def test_what_all_rows_share_is_shown_and_changed_once(web, row):
+def test_value_shared_by_all_rows_is_shown_and_edited_once(web, row):
     page = web.get(nodes_page(row))
     data = form_data(page)
 
@@ -54,7 +54,7 @@ def test_what_all_rows_share_is_shown_and_changed_once(web, row):
     ]
 
 
-def test_a_shared_value_that_cannot_be_read_is_said_beside_it(web, row):
+def test_invalid_shared_value_shows_error_at_shared_field(web, row):
     data = form_data(web.get(nodes_page(row)))
 
     page = web.post(nodes_page(row), {**data, "all-nodes-memory_gib": "lots", "stay": "1"}).text
@@ -64,7 +64,7 @@ def test_a_shared_value_that_cannot_be_read_is_said_beside_it(web, row):
     assert re.search('<details class="common"[^>]* open>', page)
 
 
-def test_a_new_row_has_what_all_rows_share(web, row):
+def test_new_row_inherits_values_shared_by_all_rows(web, row):
     more = web.post(nodes_page(row), {**form_data(web.get(nodes_page(row))), "add-nodes": "1"})
 
     web.post(nodes_page(row), {**form_data(more), "nodes-2-name": "C", "stay": "1"})
@@ -72,7 +72,7 @@ def test_a_new_row_has_what_all_rows_share(web, row):
     assert [(node.name, node.memory_gib, node.serial) for node in nodes(row)][2] == ("C", 512, None)
 
 
-def test_more_columns_saves_nothing_loses_nothing_and_stays(web, row):
+def test_more_columns_toggle_persists_and_keeps_unsaved_input(web, row):
     data = {**form_data(web.get(nodes_page(row))), "nodes-0-serial": "X"}
 
     answer = web.post(nodes_page(row), {**data, "columns-nodes": "more"})
@@ -89,7 +89,7 @@ def test_more_columns_saves_nothing_loses_nothing_and_stays(web, row):
 
 
 @pytest.mark.slow
-def test_a_rare_column_is_shown_where_it_needs_a_look(web, row):
+def test_hidden_column_is_shown_when_cell_has_error(web, row):
     web.post(nodes_page(row), {**form_data(web.get(nodes_page(row))), "columns-nodes": "more"})
     every = form_data(web.get(nodes_page(row)))
     web.post(nodes_page(row), {**every, "columns-nodes": "fewer"})
@@ -100,7 +100,7 @@ def test_a_rare_column_is_shown_where_it_needs_a_look(web, row):
     assert "nodes-1-processor_slat" not in form_data(refused)
 
 
-def test_the_questions_below_the_grid_lead_to_fields_of_the_page(web, row):
+def test_questions_below_grid_link_to_existing_fields(web, row):
     page = web.get(nodes_page(row))
     linked = {question.first.url for question in page.context["questions"]}
     anchors = [url.removeprefix("#") for url in linked if url.startswith("#")]

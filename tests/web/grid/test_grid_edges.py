@@ -55,7 +55,7 @@ def accepted(subject):
 @pytest.mark.sampled(7)
 @pytest.mark.parametrize("total", ["999999999999", "9" * 5000, "-1", "x", "401"])
 @pytest.mark.parametrize("button", ["stay", "add-vms", "paste-vms", "like"])
-def test_a_number_of_rows_that_no_page_has_is_a_bad_request(web, stored, total, button):
+def test_invalid_or_excessive_row_count_gets_400(web, stored, total, button):
     row = stored(a_plan())
 
     answer = web.post(url(row, "vms"), {"version": "1", "vms-total": total, button: "1"})
@@ -63,7 +63,7 @@ def test_a_number_of_rows_that_no_page_has_is_a_bad_request(web, stored, total, 
     assert answer.status_code == 400
 
 
-def test_addresses_follow_adapters_of_a_node_that_trade_names(web, stored):
+def test_interfaces_follow_nics_that_swap_names(web, stored):
     meets = (an_interface("LAN", "NIC1"), an_interface("SAN", "NIC2"))
     node = a_node("HV01", nics=(a_nic("NIC1"), a_nic("NIC2")), interfaces=meets)
     row = stored(a_plan(node, networks=(a_network("LAN"), a_network("SAN"))))
@@ -77,7 +77,7 @@ def test_addresses_follow_adapters_of_a_node_that_trade_names(web, stored):
 
 
 @pytest.mark.parametrize("owner", ["SAN1", "san1"])
-def test_a_new_port_belongs_to_the_array_that_has_the_name_now(web, stored, owner):
+def test_new_port_is_added_to_array_that_currently_has_given_name(web, stored, owner):
     storage = Storage(type="iscsi", arrays=(StorageArray(name="SAN1"),))
     row = stored(a_plan(storage=storage))
     address = url(row, "storage/ports")
@@ -98,7 +98,7 @@ def test_a_new_port_belongs_to_the_array_that_has_the_name_now(web, stored, owne
     assert ports == {"SAN0": [], "SAN1": ["P1"]}
 
 
-def test_what_was_accepted_follows_a_port_and_its_array(web, stored):
+def test_accepted_findings_follow_renamed_array_and_port(web, stored):
     array = StorageArray(name="SAN1", ports=(ArrayPort(name="P1"),))
     about = [accepted("storage/arrays/SAN1/ports/P1"), accepted("storage/arrays/SAN1")]
     storage = Storage(type="iscsi", arrays=(array,))
@@ -111,7 +111,7 @@ def test_what_was_accepted_follows_a_port_and_its_array(web, stored):
     assert subjects == ["storage/arrays/SAN9/ports/A1", "storage/arrays/SAN9"]
 
 
-def test_what_was_accepted_of_a_removed_row_does_not_go_to_its_namesake(web, stored):
+def test_acceptance_of_removed_node_is_dropped_when_name_is_reused(web, stored):
     nodes = (a_node("HV01"), a_node("HV02"))
     about = (accepted("nodes/HV01"), replace(accepted("nodes/HV02"), rule="other-rule"))
     row = stored(a_plan(*nodes, accepted=about))
@@ -122,7 +122,7 @@ def test_what_was_accepted_of_a_removed_row_does_not_go_to_its_namesake(web, sto
     assert [(e.rule, e.subject) for e in now(row).accepted] == [("other-rule", "nodes/HV01")]
 
 
-def test_a_node_keeps_both_addresses_of_a_network_when_laid_out_identically():
+def test_copy_network_layout_keeps_two_addresses_in_one_network():
     def node(name, first, second):
         meets = (an_interface("SAN", "NIC1", first), an_interface("SAN", "NIC2", second))
         return a_node(name, nics=(a_nic("NIC1"), a_nic("NIC2")), interfaces=meets)
@@ -136,7 +136,7 @@ def test_a_node_keeps_both_addresses_of_a_network_when_laid_out_identically():
     assert copy_network_layout(plan, 0) == plan
 
 
-def test_an_address_stays_in_its_network_when_another_adapter_takes_it_over():
+def test_copy_network_layout_keeps_address_when_nic_changes():
     plan = a_plan(
         a_node("HV01", nics=(a_nic("A"),), interfaces=(an_interface("LAN", "A", "10.0.0.1"),)),
         a_node("HV02", nics=(a_nic("B"),), interfaces=(an_interface("LAN", "B", "10.0.0.9"),)),
@@ -149,12 +149,12 @@ def test_an_address_stays_in_its_network_when_another_adapter_takes_it_over():
 
 
 @pytest.mark.slow
-def test_adapters_that_trade_names_on_every_node_take_all_that_names_them_along(web, stored):
+def test_virtual_switch_follows_nic_name_swap_only_if_all_nodes_swap(web, stored):
     nics = (a_nic("NIC1"), a_nic("NIC2"))
     switch = VirtualSwitch(name="VMs", via="NIC1")
     nodes = (a_node("HV01", nics=nics), a_node("HV02", nics=nics))
     row = stored(a_plan(*nodes, virtual_switches=(switch,)))
-    swapped = {f"nics__{at}__name": "NIC2" if at % 2 == 0 else "NIC1" for at in range(4)}
+    swapped = {f"nics__{index}__name": "NIC2" if index % 2 == 0 else "NIC1" for index in range(4)}
 
     sent(web, url(row, "adapters"), nics__0__name="NIC2", nics__1__name="NIC1")
     on_one_node = now(row).virtual_switches[0].via
@@ -176,10 +176,10 @@ def forms_made(web, row, monkeypatch, address, data):
     return len(made)
 
 
-def test_pasted_rows_cost_the_same_in_a_plan_of_many_vms(web, stored, monkeypatch):
+def test_paste_builds_same_number_of_forms_regardless_of_vm_count(web, stored, monkeypatch):
     costs = []
     for number in (1, 300):
-        row = stored(a_plan(vms=tuple(a_vm(f"VM{at:03}") for at in range(number))))
+        row = stored(a_plan(vms=tuple(a_vm(f"VM{index:03}") for index in range(number))))
         text = "Name\tvCPUs\r\nVM000\t4\r\nVM900\t2"
         data = {"version": "1", "vms-total": "0", "vms-text": text, "paste-vms": "1"}
         costs.append(forms_made(web, row, monkeypatch, url(row, "vms"), data))
@@ -188,9 +188,9 @@ def test_pasted_rows_cost_the_same_in_a_plan_of_many_vms(web, stored, monkeypatc
 
 
 @pytest.mark.slow
-def test_a_pasted_row_of_another_page_is_put_in_as_it_stands(web, stored):
+def test_pasted_row_for_vm_on_other_page_changes_only_pasted_field(web, stored):
     disk = VmDisk(name="System", size_gib=60.0)
-    vms = [a_vm(f"VM{at:03}", memory_gib=at + 1.0, disks=(disk,)) for at in range(40)]
+    vms = [a_vm(f"VM{index:03}", memory_gib=index + 1.0, disks=(disk,)) for index in range(40)]
     row = stored(a_plan(vms=tuple(vms)))
     address = url(row, "vms")
 
@@ -200,8 +200,8 @@ def test_a_pasted_row_of_another_page_is_put_in_as_it_stands(web, stored):
     assert now(row).vms == (*vms[:30], replace(vms[30], vcpus=4), *vms[31:])
 
 
-def test_many_removed_rows_are_looked_for_in_the_plan_once(web, stored, monkeypatch):
-    row = stored(a_plan(vms=tuple(a_vm(f"VM{at}") for at in range(3))))
+def test_references_to_removed_rows_are_looked_up_in_one_call(web, stored, monkeypatch):
+    row = stored(a_plan(vms=tuple(a_vm(f"VM{index}") for index in range(3))))
     asked = []
     find = page_grid.references_to
     monkeypatch.setattr(
@@ -224,7 +224,7 @@ def test_many_removed_rows_are_looked_for_in_the_plan_once(web, stored, monkeypa
         {"nodes-total": "2", "nodes-1-iscsi_initiator": "iqn.2026-01.example:x"},
     ],
 )
-def test_a_grid_that_does_not_grow_neither_adds_nor_removes(web, stored, forged):
+def test_fixed_size_grid_ignores_forged_row_additions_and_removals(web, stored, forged):
     row = stored(a_plan(a_node("HV01"), storage=Storage(type="iscsi")))
     address = url(row, "storage")
 
@@ -238,7 +238,7 @@ def test_a_grid_that_does_not_grow_neither_adds_nor_removes(web, stored, forged)
     assert [node.name for node in now(row).nodes] == ["HV01"]
 
 
-def test_a_copy_of_a_vm_has_no_claim_to_its_dedicated_adapter():
+def test_vm_copies_do_not_inherit_dedicated_nic():
     vm = a_vm("VM1", dedicated_nic="NIC1", vcpus=4)
     plan = a_plan(a_node("HV01", nics=(a_nic("NIC1"),)), vms=(vm,))
 
@@ -247,7 +247,7 @@ def test_a_copy_of_a_vm_has_no_claim_to_its_dedicated_adapter():
     assert copies == (vm, *(replace(vm, name=name, dedicated_nic=None) for name in ("VM2", "VM3")))
 
 
-def test_laying_out_identically_says_what_would_lose_its_adapter_and_saves_nothing(web, stored):
+def test_copying_layout_is_rejected_if_vm_would_lose_dedicated_nic(web, stored):
     nodes = (a_node("HV01", nics=(a_nic("A"),)), a_node("HV02", nics=(a_nic("B"),)))
     vms = (a_vm("VM1", dedicated_nic="B"),)
     row = stored(a_plan(*nodes, vms=vms, networks=(a_network("LAN"),)))
@@ -266,7 +266,7 @@ ODD = ("a/b", "100%", "%2F", 'say "so"', "<b>&amp;</b>", "two\nlines", " padded 
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("slug", ["networks", "nodes", "adapters", "storage", "vms"])
-def test_saving_a_page_of_odd_names_untouched_changes_nothing(web, stored, slug, odd_plan):
+def test_saving_unedited_page_with_unusual_names_changes_nothing(web, stored, slug, odd_plan):
     row = stored(odd_plan)
     before = now(row)
 
@@ -308,8 +308,8 @@ def odd_plan():
 
 
 @pytest.mark.slow
-def test_a_value_is_filled_down_to_the_vms_of_later_pages(web, stored):
-    vms = tuple(a_vm(f"VM{at:02}", vcpus=2) for at in range(40))
+def test_fill_down_includes_vms_on_later_pages(web, stored):
+    vms = tuple(a_vm(f"VM{index:02}", vcpus=2) for index in range(40))
     row = stored(a_plan(vms=vms))
     address = url(row, "vms")
     page = web.get(address)
@@ -325,7 +325,7 @@ def test_a_value_is_filled_down_to_the_vms_of_later_pages(web, stored):
     ("key", "values"),
     [("disks.volume", ["CSV2", "CSV2", "CSV2"]), ("disks.size_gib", [80, 80, 60])],
 )
-def test_several_disks_are_only_filled_with_what_is_for_all(key, values):
+def test_fill_down_sets_volume_but_not_size_on_multi_disk_vms(key, values):
     one, two = (VmDisk(name=name, size_gib=60, volume="CSV1") for name in ("System", "Data"))
     full = VmDisk(name="System", size_gib=80, volume="CSV2")
     vms = (a_vm("A", disks=(full,)), a_vm("B", disks=(one,)), a_vm("C", disks=(one, two)))
@@ -336,9 +336,9 @@ def test_several_disks_are_only_filled_with_what_is_for_all(key, values):
     assert found == [{value} for value in values]
 
 
-def test_a_certification_and_an_adapter_are_filled_down_where_there_was_none():
+def test_fill_down_sets_missing_nic_certification_and_speed():
     certified = Certification(status="certified")
-    nodes = [a_node(f"HV{at}", nics=(a_nic("A"), a_nic("B"))) for at in (1, 2)]
+    nodes = [a_node(f"HV{number}", nics=(a_nic("A"), a_nic("B"))) for number in (1, 2)]
     first = replace(nodes[0].nics[1], certification=certified, speed_gbps=25)
     plan = a_plan(replace(nodes[0], nics=(nodes[0].nics[0], first)), nodes[1])
 

@@ -49,7 +49,7 @@ def sent(web, address, button="stay", **values):
     return web.post(address, {**data, button: "1"})
 
 
-def test_cells_of_rows_change_their_members_and_nothing_else(web, stored):
+def test_cell_edits_change_only_edited_fields(web, stored):
     row = stored("iscsi-6node-2022")
     before = now(row)
 
@@ -62,7 +62,7 @@ def test_cells_of_rows_change_their_members_and_nothing_else(web, stored):
     assert now(row) == replace(before, nodes=tuple(nodes))
 
 
-def test_a_new_row_makes_a_member_and_an_empty_one_does_not(web, stored):
+def test_filled_new_row_creates_exactly_one_network(web, stored):
     row = stored(a_plan())
     answer = sent(
         web,
@@ -77,7 +77,7 @@ def test_a_new_row_makes_a_member_and_an_empty_one_does_not(web, stored):
     assert (lan.name, lan.subnet, lan.purposes) == ("LAN", "10.0.0.0/24", ("management", "vm"))
 
 
-def test_a_new_row_without_a_name_is_refused_with_its_words_kept(web, stored):
+def test_new_row_without_name_is_rejected_and_input_is_kept(web, stored):
     row = stored(a_plan())
 
     answer = sent(web, url(row, "networks"), networks__0__vlan="12")
@@ -89,7 +89,7 @@ def test_a_new_row_without_a_name_is_refused_with_its_words_kept(web, stored):
 
 
 @pytest.mark.slow
-def test_two_names_that_look_alike_are_one(web, stored):
+def test_names_differing_only_in_invisible_characters_are_duplicates(web, stored):
     row = stored("iscsi-6node-2022")
     sent(web, url(row, "nodes"), nodes__0__name="HV\u00a001")
 
@@ -101,13 +101,13 @@ def test_two_names_that_look_alike_are_one(web, stored):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(
-    ("cell", "text", "words"),
+    ("cell", "text", "message"),
     [
         ("nodes-0-site", "Attic", "CHV-N01: Site &quot;Attic&quot; is not in this"),
         ("nodes-3-management_address", "10.20.10.999", "is not an IPv4 or IPv6 address"),
     ],
 )
-def test_what_cannot_be_read_is_said_beside_the_cell_and_above(web, stored, cell, text, words):
+def test_invalid_cell_shows_error_at_cell_and_in_summary(web, stored, cell, text, message):
     plan = example("iscsi-6node-2022")
     row = stored(replace(plan, sites=(Site(name="Cellar"),)))
     data = form_data(web.get(url(row, "nodes")))
@@ -116,13 +116,13 @@ def test_what_cannot_be_read_is_said_beside_the_cell_and_above(web, stored, cell
 
     page = answer.content.decode()
     assert f'<a href="#id_{cell}">' in page
-    assert words in page
+    assert message in page
     assert f'aria-describedby="id_{cell}-e"' in page
     assert "<title>Error: Nodes" in page
     assert form_data(answer)[cell] == [text]
 
 
-def test_references_follow_renamed_rows_even_when_names_are_swapped(web, stored):
+def test_references_follow_volumes_that_swap_names(web, stored):
     row = stored("fc-8node-2025")
     before = now(row)
     one, two = (volume.name for volume in before.storage.volumes[:2])
@@ -136,7 +136,7 @@ def test_references_follow_renamed_rows_even_when_names_are_swapped(web, stored)
     assert [[disk.volume for disk in vm.disks].count(two) for vm in after.vms] == users
 
 
-def test_an_adapter_is_renamed_and_its_host_address_follows(web, stored):
+def test_interfaces_follow_nic_renamed_in_grid(web, stored):
     row = stored("article-3nic-iscsi")
     before = now(row)
     nic = before.nodes[0].nics[2].name
@@ -150,7 +150,7 @@ def test_an_adapter_is_renamed_and_its_host_address_follows(web, stored):
     assert [each.network for each in after.interfaces if each.via == "SAN port"] == used
 
 
-def test_a_new_adapter_names_its_node(web, stored):
+def test_new_nic_is_added_to_node_named_in_row(web, stored):
     row = stored(a_plan(a_node("HV01", nics=(a_nic("NIC1"),))))
     address = url(row, "adapters")
     more = sent(web, address, "add-nics")
@@ -164,10 +164,10 @@ def test_a_new_adapter_names_its_node(web, stored):
 
 
 @pytest.mark.parametrize(
-    ("owner", "words"),
+    ("owner", "message"),
     [("", "Enter the node of this NIC."), ("HV09", "There is no node")],
 )
-def test_a_new_adapter_without_a_known_node_is_refused(web, stored, owner, words):
+def test_new_nic_with_missing_or_unknown_node_is_rejected(web, stored, owner, message):
     row = stored(a_plan(a_node("HV01")))
     address = url(row, "adapters")
     data = form_data(sent(web, address, "add-nics"))
@@ -175,11 +175,11 @@ def test_a_new_adapter_without_a_known_node_is_refused(web, stored, owner, words
     answer = web.post(address, {**data, "nics-0-name": "NIC1", "nics-0-owner": owner, "stay": "1"})
 
     assert answer.status_code == 200
-    assert words in answer.content.decode()
+    assert message in answer.content.decode()
     assert now(row).nodes[0].nics == ()
 
 
-def test_draining_both_halves_of_a_connection_takes_the_host_out_of_the_network(web, stored):
+def test_clearing_adapter_and_address_removes_node_from_network(web, stored):
     plan = a_plan(
         a_node("HV01", nics=(a_nic(),), interfaces=(an_interface(address="10.0.0.1"),)),
         networks=(a_network(subnet="10.0.0.0/24"),),
@@ -192,24 +192,24 @@ def test_draining_both_halves_of_a_connection_takes_the_host_out_of_the_network(
 
 
 @pytest.mark.parametrize(
-    ("via", "address", "words"),
+    ("via", "address", "message"),
     [
         ("", "10.0.0.1", "HV01, LAN: Adapter is missing."),
         ("NIC7", "", "HV01, LAN: Adapter &quot;NIC7&quot; is not in this plan."),
         ("NIC1", "10.0.0", "HV01, LAN: Address is not an IPv4 or IPv6 address."),
     ],
 )
-def test_a_connection_that_cannot_be_read_is_said_beside_it(web, stored, via, address, words):
+def test_invalid_interface_shows_error_naming_node_and_network(web, stored, via, address, message):
     row = stored(a_plan(a_node("HV01", nics=(a_nic(),)), networks=(a_network(),)))
 
     page = url(row, "adapters/interfaces")
     answer = sent(web, page, meets__0__0__via=via, meets__0__0__address=address)
 
-    assert words in answer.content.decode()
+    assert message in answer.content.decode()
     assert now(row).nodes[0].interfaces == ()
 
 
-def test_two_adapters_in_one_network_stay_when_the_page_is_saved(web, stored):
+def test_two_adapters_in_one_network_survive_saving_page(web, stored):
     plan = a_plan(
         a_node(
             "HV01",
@@ -227,7 +227,7 @@ def test_two_adapters_in_one_network_stay_when_the_page_is_saved(web, stored):
     assert now(row).nodes[0].interfaces == plan.nodes[0].interfaces
 
 
-def test_removing_what_is_named_elsewhere_asks_first_and_then_takes_it_away(web, stored):
+def test_removing_referenced_volume_requires_confirmation(web, stored):
     row = stored("iscsi-6node-2022")
     volume = now(row).storage.volumes[0].name
 
@@ -243,7 +243,7 @@ def test_removing_what_is_named_elsewhere_asks_first_and_then_takes_it_away(web,
     assert volume not in names
 
 
-def test_the_findings_tell_that_saving_would_ask_about_what_is_still_named(web, stored):
+def test_findings_panel_warns_that_removed_row_is_still_in_use(web, stored):
     node = a_node("HV01", nics=(a_nic("NIC1"),), interfaces=(an_interface("LAN"),))
     row = stored(a_plan(node, networks=(a_network("LAN", "management"),)))
     address = url(row, "networks")
@@ -255,8 +255,8 @@ def test_the_findings_tell_that_saving_would_ask_about_what_is_still_named(web, 
     assert "Some fields need correction." not in page
 
 
-def test_a_page_of_a_long_list_saves_that_page_alone(web, stored):
-    vms = tuple(Vm(name=f"VM{at:03d}", vcpus=2) for at in range(50))
+def test_saving_second_page_of_grid_changes_only_edited_vm(web, stored):
+    vms = tuple(Vm(name=f"VM{index:03d}", vcpus=2) for index in range(50))
     row = stored(a_plan(vms=vms))
 
     sent(web, url(row, "vms", "?page-vms=2"), vms__0__vcpus="8")
@@ -266,7 +266,7 @@ def test_a_page_of_a_long_list_saves_that_page_alone(web, stored):
     assert [vm.name for vm in after if vm.vcpus == 8] == ["VM016"]
 
 
-def test_a_vm_gets_its_disk_and_adapter_in_the_grid(web, stored):
+def test_disk_size_and_vlan_cells_create_vm_disk_and_nic(web, stored):
     row = stored(a_plan(vms=(Vm(name="DC01"),)))
 
     sent(web, url(row, "vms"), **{"vms-0-disks-size_gib": "80", "vms-0-nics-vlan": "20"})
@@ -276,7 +276,7 @@ def test_a_vm_gets_its_disk_and_adapter_in_the_grid(web, stored):
     assert [(nic.name, nic.vlan) for nic in vm.nics] == [("NIC1", 20)]
 
 
-def test_add_n_like_this_saves_the_page_and_continues_names_and_addresses(web, stored):
+def test_copying_node_saves_edits_and_continues_names_and_addresses(web, stored):
     node = a_node(
         "HV01",
         memory_gib=256,
@@ -313,7 +313,7 @@ def test_add_n_like_this_saves_the_page_and_continues_names_and_addresses(web, s
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize("count", ["", "0", "64", "-1", "three", "9" * 40])
-def test_add_n_refuses_a_number_it_cannot_mean(web, stored, count):
+def test_copying_node_rejects_invalid_count(web, stored, count):
     row = stored(a_plan(a_node("HV01")))
 
     answer = sent(
@@ -324,7 +324,7 @@ def test_add_n_refuses_a_number_it_cannot_mean(web, stored, count):
     assert len(now(row).nodes) == 1
 
 
-def test_the_layout_of_one_node_goes_to_all_and_what_is_their_own_stays():
+def test_copy_network_layout_keeps_node_specific_ports_and_wwpns():
     model = a_node(
         "HV01",
         nics=(a_nic("A", card="Slot 1", switch_port="1/1"), a_nic("B")),
@@ -349,7 +349,7 @@ def test_the_layout_of_one_node_goes_to_all_and_what_is_their_own_stays():
     assert second.interfaces == (an_interface("LAN", "A", "10.0.0.2"),)
 
 
-def test_the_copy_button_of_the_adapters_lays_every_node_out_identically(web, stored):
+def test_copy_layout_button_gives_all_nodes_same_nics(web, stored):
     plan = a_plan(a_node("HV01", nics=(a_nic("A"),)), a_node("HV02"), networks=(a_network(),))
     row = stored(plan)
 
@@ -358,7 +358,7 @@ def test_the_copy_button_of_the_adapters_lays_every_node_out_identically(web, st
     assert [[nic.name for nic in node.nics] for node in now(row).nodes] == [["A"], ["A"]]
 
 
-def test_copies_get_all_addresses_of_a_subnet_but_that_of_its_router():
+def test_node_copies_use_every_free_address_except_router_address():
     plan = a_plan(
         a_node("HV01", interfaces=(an_interface(address="10.0.0.5"),)),
         networks=(a_network(subnet="10.0.0.0/29"),),
@@ -367,11 +367,11 @@ def test_copies_get_all_addresses_of_a_subnet_but_that_of_its_router():
     nodes = with_copies(plan, NODES, 0, 5).nodes
 
     addresses = [each.interfaces[0].address for each in nodes]
-    assert addresses == [*(f"10.0.0.{at}" for at in (5, 6, 2, 3, 4)), None]
+    assert addresses == [*(f"10.0.0.{octet}" for octet in (5, 6, 2, 3, 4)), None]
 
 
-def test_what_differs_from_most_is_marked(web, stored):
-    nodes = tuple(a_node(f"HV0{at}", memory_gib=256) for at in (1, 2, 3))
+def test_cell_that_differs_from_majority_is_marked(web, stored):
+    nodes = tuple(a_node(f"HV0{number}", memory_gib=256) for number in (1, 2, 3))
     row = stored(a_plan(*nodes[:2], replace(nodes[2], memory_gib=128)))
 
     page = web.get(url(row, "nodes")).content.decode()
@@ -381,7 +381,7 @@ def test_what_differs_from_most_is_marked(web, stored):
 
 
 @pytest.mark.parametrize(
-    ("values", "most"),
+    ("values", "expected"),
     [
         ((), None),
         ((1, 1, None), None),
@@ -390,8 +390,8 @@ def test_what_differs_from_most_is_marked(web, stored):
         ((None, 2, 1, 1), 1),
     ],
 )
-def test_the_usual_value_is_what_most_have(values, most):
-    assert most_common(values) == most
+def test_most_common_returns_most_frequent_value_only_if_values_differ(values, expected):
+    assert most_common(values) == expected
 
 
 @pytest.mark.parametrize(
@@ -406,11 +406,11 @@ def test_the_usual_value_is_what_most_have(values, most):
         ("", []),
     ],
 )
-def test_copied_cells_are_read_as_spreadsheets_write_them(text, cells):
+def test_pasted_text_is_parsed_with_spreadsheet_quoting(text, cells):
     assert parse_pasted_cells(text) == cells
 
 
-def test_pasted_rows_are_put_in_by_their_heads_and_saved_only_then(web, stored):
+def test_pasted_rows_are_mapped_by_header_and_stored_only_on_save(web, stored):
     row = stored(a_plan(a_node("HV01", model="R650")))
     address = url(row, "nodes")
     text = "Memory (GiB)\tNode\tProcessor maker\n512,5\tHV01\tAMD\n1024\tHV02\tintel\n"
@@ -433,8 +433,8 @@ def test_pasted_rows_are_put_in_by_their_heads_and_saved_only_then(web, stored):
 
 
 @pytest.mark.slow
-def test_a_pasted_row_of_another_page_changes_that_member(web, stored):
-    vms = tuple(Vm(name=f"VM{at:03d}", vcpus=2, priority="high") for at in range(50))
+def test_pasted_row_updates_existing_vm_on_other_page(web, stored):
+    vms = tuple(Vm(name=f"VM{index:03d}", vcpus=2, priority="high") for index in range(50))
     row = stored(a_plan(vms=vms))
     address = url(row, "vms")
 
@@ -446,7 +446,7 @@ def test_a_pasted_row_of_another_page_changes_that_member(web, stored):
     assert (after[45].vcpus, after[45].priority) == (16, "high")
 
 
-def test_pasted_words_that_are_no_choice_stay_and_are_said(web, stored):
+def test_pasted_invalid_choice_stays_in_form_and_is_not_saved(web, stored):
     row = stored(a_plan())
     address = url(row, "nodes")
 
@@ -461,9 +461,9 @@ def test_pasted_words_that_are_no_choice_stay_and_are_said(web, stored):
 
 
 @pytest.mark.slow
-def test_more_pasted_rows_than_a_page_holds_are_said_not_dropped_in_silence(web, stored):
+def test_paste_over_row_limit_reports_how_many_rows_were_taken(web, stored):
     row = stored(a_plan())
-    text = "\n".join(f"VM{at}\t1\t2" for at in range(MAX_ROWS + 5))
+    text = "\n".join(f"VM{index}\t1\t2" for index in range(MAX_ROWS + 5))
 
     shown = sent(web, url(row, "vms"), "paste-vms", **{"vms-text": text})
 
@@ -471,10 +471,10 @@ def test_more_pasted_rows_than_a_page_holds_are_said_not_dropped_in_silence(web,
 
 
 @pytest.mark.slow
-def test_the_fullest_page_of_vms_can_be_saved(web, stored):
+def test_vm_grid_with_maximum_row_count_can_be_saved(web, stored):
     row = stored(a_plan())
     address = url(row, "vms")
-    text = "\n".join(f"VM{at}\t1\t2\t4\t2\tHigh\tWindows\t60" for at in range(MAX_ROWS))
+    text = "\n".join(f"VM{index}\t1\t2\t4\t2\tHigh\tWindows\t60" for index in range(MAX_ROWS))
     data = form_data(sent(web, address, "paste-vms", **{"vms-text": text}))
 
     answer = web.post(address, {**data, "stay": "1"})
@@ -484,14 +484,14 @@ def test_the_fullest_page_of_vms_can_be_saved(web, stored):
 
 
 @pytest.mark.parametrize("spec", [spec for each in PLAN_SECTIONS for spec in each.grids])
-def test_no_page_can_send_more_fields_than_are_taken(spec, settings):
+def test_full_grid_stays_within_django_form_field_limit(spec, settings):
     """The worst case is ``MAX_ROWS`` rows with every checkbox of each multi-select cell checked."""
     cells = len(spec.columns) + 3 + 8 * any(c.key == "purposes" for c in spec.columns)
 
     assert MAX_ROWS * cells + 200 <= settings.DATA_UPLOAD_MAX_NUMBER_FIELDS
 
 
-def test_too_many_rows_at_once_is_a_bad_request(web, stored):
+def test_row_count_above_maximum_gets_400(web, stored):
     row = stored(a_plan())
 
     answer = sent(web, url(row, "vms"), vms__total=str(MAX_ROWS + 1))
@@ -501,11 +501,11 @@ def test_too_many_rows_at_once_is_a_bad_request(web, stored):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("vms", [10, 200, 8000])
-def test_a_page_of_the_vm_grid_is_small_whatever_the_number_of_vms(web, stored, vms):
+def test_vm_grid_page_stays_under_size_limit_for_any_vm_count(web, stored, vms):
     row = stored(
         a_plan(
-            *(a_node(f"HV{at:02d}", memory_gib=512) for at in range(2)),
-            vms=tuple(Vm(name=f"VM-{at:04d}", vcpus=2, memory_gib=8) for at in range(vms)),
+            *(a_node(f"HV{index:02d}", memory_gib=512) for index in range(2)),
+            vms=tuple(Vm(name=f"VM-{index:04d}", vcpus=2, memory_gib=8) for index in range(vms)),
         )
     )
 
@@ -520,10 +520,12 @@ def test_a_page_of_the_vm_grid_is_small_whatever_the_number_of_vms(web, stored, 
     ("page", "first"),
     [("nics", ("nics-0-of", "HV08")), ("interfaces", ("meets-0-was", "HV37"))],
 )
-def test_adapters_of_sixty_four_nodes_are_paged(web, stored, page, first):
-    nics = tuple(a_nic(f"NIC{at}") for at in range(6))
-    networks = tuple(a_network(f"N{at}") for at in range(8))
-    row = stored(a_plan(*(a_node(f"HV{at:02d}", nics=nics) for at in range(64)), networks=networks))
+def test_adapter_grids_of_64_nodes_are_paginated(web, stored, page, first):
+    nics = tuple(a_nic(f"NIC{index}") for index in range(6))
+    networks = tuple(a_network(f"N{index}") for index in range(8))
+    row = stored(
+        a_plan(*(a_node(f"HV{index:02d}", nics=nics) for index in range(64)), networks=networks)
+    )
 
     data = form_data(web.get(url(row, f"adapters/{page}", f"?page-{page}=2")))
 
@@ -531,7 +533,9 @@ def test_adapters_of_sixty_four_nodes_are_paged(web, stored, page, first):
     assert data[first[0]] == [first[1]]
 
 
-def test_a_reader_sees_tables_and_no_inputs(client, stored, alice, team, django_user_model):
+def test_viewer_sees_read_only_table_instead_of_grid(
+    client, stored, alice, team, django_user_model
+):
     from planner.models import Membership
 
     reader = django_user_model.objects.create_user("r@example.org", "x" * 12, name="R")
@@ -545,7 +549,7 @@ def test_a_reader_sees_tables_and_no_inputs(client, stored, alice, team, django_
     assert "data-grid" not in page
 
 
-def test_live_findings_of_a_section_point_at_cells_of_the_page(web, stored):
+def test_live_findings_link_to_grid_row_or_cell(web, stored):
     row = stored("iscsi-6node-2022")
     address = url(row, "nodes")
     data = form_data(web.get(address))
@@ -567,7 +571,7 @@ def test_live_findings_of_a_section_point_at_cells_of_the_page(web, stored):
         ("iscsi", "Node storage", "Local drives"),
     ],
 )
-def test_the_storage_section_asks_what_its_type_needs(web, stored, kind, shown, hidden):
+def test_storage_section_shows_only_grids_for_its_storage_type(web, stored, kind, shown, hidden):
     row = stored(a_plan(a_node("HV01"), storage=Storage(type=kind)))
 
     page = web.get(url(row, "storage")).content.decode()
@@ -576,15 +580,17 @@ def test_the_storage_section_asks_what_its_type_needs(web, stored, kind, shown, 
     assert hidden not in page
 
 
-def test_what_is_told_of_another_type_stays_in_sight(web, stored):
+def test_existing_iscsi_initiator_stays_visible_with_fibre_channel(web, stored):
     node = a_node("HV01", iscsi_initiator="iqn.1991-05.com.microsoft:hv01")
     row = stored(a_plan(node, storage=Storage(type="fibre_channel")))
 
     assert "iSCSI initiator" in web.get(url(row, "storage/nodes")).content.decode()
 
 
-def test_a_name_is_found_in_a_long_list_and_its_page_is_saved_alone(web, stored):
-    vms = tuple(Vm(name=f"{'SQL' if at % 10 == 3 else 'APP'}{at:03d}") for at in range(200))
+def test_filtered_grid_page_saves_edit_to_correct_vm(web, stored):
+    vms = tuple(
+        Vm(name=f"{'SQL' if index % 10 == 3 else 'APP'}{index:03d}") for index in range(200)
+    )
     row = stored(a_plan(vms=vms))
     address = url(row, "vms", "?find-vms=sql&page-vms=2")
 
@@ -598,8 +604,8 @@ def test_a_name_is_found_in_a_long_list_and_its_page_is_saved_alone(web, stored)
     assert [vm.name for vm in now(row).vms if vm.vcpus == 32] == ["SQL173"]
 
 
-def test_a_search_without_a_hit_shows_no_row_and_loses_none(web, stored):
-    row = stored(a_plan(vms=tuple(Vm(name=f"APP{at:03d}") for at in range(40))))
+def test_search_without_matches_shows_empty_state_and_keeps_all_vms(web, stored):
+    row = stored(a_plan(vms=tuple(Vm(name=f"APP{index:03d}") for index in range(40))))
     address = url(row, "vms", "?find-vms=oracle")
 
     page = web.get(address)
@@ -610,8 +616,8 @@ def test_a_search_without_a_hit_shows_no_row_and_loses_none(web, stored):
     assert len(now(row).vms) == 40
 
 
-def test_rows_added_to_a_long_list_are_in_sight_after_the_save(web, stored):
-    row = stored(a_plan(vms=tuple(Vm(name=f"APP{at:03d}", vcpus=2) for at in range(40))))
+def test_copying_rows_in_long_list_redirects_to_page_with_new_rows(web, stored):
+    row = stored(a_plan(vms=tuple(Vm(name=f"APP{index:03d}", vcpus=2) for index in range(40))))
 
     answer = sent(
         web, url(row, "vms"), like="vms", **{"like-vms-of": "APP001", "like-vms-count": "2"}
@@ -622,8 +628,8 @@ def test_rows_added_to_a_long_list_are_in_sight_after_the_save(web, stored):
 
 
 @pytest.mark.parametrize(("number", "page"), [(16, ""), (17, "?page-vms=2"), (40, "?page-vms=3")])
-def test_the_link_back_from_an_item_leads_to_its_page_of_the_list(web, stored, number, page):
-    row = stored(a_plan(vms=tuple(Vm(name=f"APP{at:03d}", vcpus=2) for at in range(40))))
+def test_back_button_on_item_page_returns_to_matching_grid_page(web, stored, number, page):
+    row = stored(a_plan(vms=tuple(Vm(name=f"APP{index:03d}", vcpus=2) for index in range(40))))
 
     address = reverse("plan-item", args=[row.code, "requirements", "vms", number])
     answer = sent(web, address, "back")
@@ -631,7 +637,7 @@ def test_the_link_back_from_an_item_leads_to_its_page_of_the_list(web, stored, n
     assert answer.url == url(row, "vms", page)
 
 
-def test_the_adapters_of_a_node_without_any_are_one_link_away(web, stored):
+def test_interface_grid_links_to_adapter_page_of_node_without_nics(web, stored):
     row = stored(a_plan(a_node("HV01"), a_node("HV02"), networks=(a_network(),)))
 
     page = web.get(url(row, "adapters/interfaces")).content.decode()
@@ -642,7 +648,7 @@ def test_the_adapters_of_a_node_without_any_are_one_link_away(web, stored):
 
 def a_vm_with_disks(*volumes):
     disks = tuple(
-        VmDisk(name=f"D{at}", size_gib=80, volume=volume) for at, volume in enumerate(volumes)
+        VmDisk(name=f"D{index}", size_gib=80, volume=volume) for index, volume in enumerate(volumes)
     )
     return Vm(name="SQL", disks=disks)
 
@@ -651,7 +657,7 @@ def two_volumes():
     return Storage(volumes=(Volume(name="CSV1"), Volume(name="CSV2")))
 
 
-def test_the_volume_of_several_disks_is_set_for_all_while_they_share_it(web, stored):
+def test_shared_volume_cell_updates_all_disks_of_vm(web, stored):
     row = stored(a_plan(vms=(a_vm_with_disks("CSV1", "CSV1"),), storage=two_volumes()))
     address = url(row, "vms")
 
@@ -665,7 +671,7 @@ def test_the_volume_of_several_disks_is_set_for_all_while_they_share_it(web, sto
     ]
 
 
-def test_disks_on_different_volumes_are_not_asked_as_one(web, stored):
+def test_vm_with_disks_on_different_volumes_has_no_volume_input(web, stored):
     row = stored(a_plan(vms=(a_vm_with_disks("CSV1", "CSV2"),), storage=two_volumes()))
     address = url(row, "vms")
 
@@ -680,7 +686,7 @@ def test_disks_on_different_volumes_are_not_asked_as_one(web, stored):
     assert form_data(answer)["vms-0-vcpus"] == ["8"]
 
 
-def test_new_vms_use_no_virtual_fibre_channel_unless_told_so(web, stored):
+def test_virtual_fibre_channel_defaults_to_false_for_new_vms(web, stored):
     row = stored(a_plan(storage=Storage(type="fibre_channel")))
     address = url(row, "vms")
 

@@ -55,18 +55,18 @@ def minutes():
     return f"{timezone.localtime():%H:%M}"
 
 
-def test_the_chooser_shows_both_values_and_what_was_before(web, row, network, bob):
+def test_conflict_chooser_shows_both_values_and_original_value(web, row, network, bob):
     mine = {**form_data(web.get(network)), "item-vlan": "12", "item-mtu": "9000"}
     save_plan(row=row, plan=lan(vlan=11, purposes=("vm",)), version=1, by=bob)
 
     answer = web.post(network, {**mine, "stay": "1"})
 
-    words = plain(answer)
+    text = plain(answer)
     saved = PlanRow.objects.get().revisions.first().made_at
-    assert "Bob changed this while you were writing" in words
+    assert "Bob changed this while you were writing" in text
     assert (
         "Network LAN: VLAN Yours: 12 "
-        f"Bob\u2019s, {timezone.localtime(saved):%H:%M}: 11 Before: 10" in words
+        f"Bob\u2019s, {timezone.localtime(saved):%H:%M}: 11 Before: 10" in text
     )
     page = answer.content.decode()
     assert page.count('class="choice"') == 1
@@ -78,7 +78,9 @@ def test_the_chooser_shows_both_values_and_what_was_before(web, row, network, bo
 
 
 @pytest.mark.parametrize(("side", "vlan"), [("mine", 12), ("theirs", 11)])
-def test_the_chosen_value_is_saved_and_the_rest_of_both_kept(web, row, network, bob, side, vlan):
+def test_resolving_conflict_saves_choice_and_merges_other_changes(
+    web, row, network, bob, side, vlan
+):
     mine = {**form_data(web.get(network)), "item-vlan": "12", "item-mtu": "9000"}
     save_plan(row=row, plan=lan(vlan=11, purposes=("vm",)), version=1, by=bob)
     again = form_data(web.post(network, {**mine, "stay": "1"}))
@@ -89,7 +91,7 @@ def test_the_chosen_value_is_saved_and_the_rest_of_both_kept(web, row, network, 
     assert stored() == lan(vlan=vlan, mtu=9000, purposes=("vm",))
 
 
-def test_a_missing_choice_is_asked_for_beside_it_and_the_made_one_is_kept(web, row, network, bob):
+def test_unresolved_conflict_shows_error_and_keeps_other_choices(web, row, network, bob):
     mine = {**form_data(web.get(network)), "item-vlan": "12", "item-mtu": "9000"}
     save_plan(row=row, plan=lan(vlan=11, mtu=1400), version=1, by=bob)
     choices = {"choice:networks/lan/mtu": "mine", "seen": "2"}
@@ -103,7 +105,7 @@ def test_a_missing_choice_is_asked_for_beside_it_and_the_made_one_is_kept(web, r
     assert stored() == lan(vlan=11, mtu=1400)
 
 
-def test_a_choice_is_asked_again_when_the_other_value_moved(web, row, network, bob):
+def test_conflict_is_shown_again_when_colleague_changes_value_again(web, row, network, bob):
     mine = {**form_data(web.get(network)), "item-vlan": "12"}
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
     save_plan(row=row, plan=lan(vlan=13), version=2, by=bob)
@@ -121,7 +123,7 @@ def test_a_choice_is_asked_again_when_the_other_value_moved(web, row, network, b
 @pytest.mark.parametrize(
     "extra", [{"seen": "x"}, {"seen": ""}, {"seen": "99"}, {VLAN: "both", "seen": "2"}]
 )
-def test_what_no_page_offers_chooses_nothing(web, row, network, bob, extra):
+def test_invalid_conflict_choice_or_seen_version_saves_nothing(web, row, network, bob, extra):
     mine = {**form_data(web.get(network)), "item-vlan": "12", VLAN: "mine"}
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
 
@@ -132,17 +134,17 @@ def test_what_no_page_offers_chooses_nothing(web, row, network, bob, extra):
 
 
 @pytest.mark.slow
-def test_my_own_other_window_is_called_that(web, row, network, alice):
+def test_conflict_with_own_save_is_attributed_to_other_window(web, row, network, alice):
     mine = {**form_data(web.get(network)), "item-vlan": "12"}
     save_plan(row=row, plan=lan(vlan=11), version=1, by=alice)
 
-    words = plain(web.post(network, {**mine, "stay": "1"}))
+    text = plain(web.post(network, {**mine, "stay": "1"}))
 
-    assert "You changed this in another window while you were writing" in words
-    assert "Your other window, " in words
+    assert "You changed this in another window while you were writing" in text
+    assert "Your other window, " in text
 
 
-def test_hostile_values_stay_text(web, row, bob):
+def test_conflict_chooser_escapes_html_in_values(web, row, bob):
     page = tab_url(row.code, "engagement")
     mine = {**form_data(web.get(page)), "item-notes": "<b>mine</b>\r\nand more"}
     save_plan(row=row, plan=replace(BASE, notes="<script>x</script>"), version=1, by=bob)
@@ -153,7 +155,7 @@ def test_hostile_values_stay_text(web, row, bob):
     assert "<script>x" not in answer
 
 
-def test_other_fields_of_a_colleague_are_kept_and_the_message_says_so(web, row, network, bob):
+def test_changes_to_different_fields_are_merged_with_notice(web, row, network, bob):
     mine = {**form_data(web.get(network)), "item-mtu": "9000"}
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
 
@@ -164,7 +166,7 @@ def test_other_fields_of_a_colleague_are_kept_and_the_message_says_so(web, row, 
     assert stored() == lan(vlan=11, mtu=9000)
 
 
-def test_the_item_is_found_again_where_a_colleague_removed_one_before_it(web, row, bob):
+def test_edit_saves_to_correct_item_after_earlier_item_is_removed(web, row, bob):
     page = reverse("plan-item", args=[row.code, "networks", "networks", 2])
     mine = {**form_data(web.get(page)), "item-vlan": "21"}
     save_plan(row=row, plan=replace(BASE, networks=BASE.networks[1:]), version=1, by=bob)
@@ -175,7 +177,7 @@ def test_the_item_is_found_again_where_a_colleague_removed_one_before_it(web, ro
     assert stored().networks == (replace(BASE.networks[1], vlan=21),)
 
 
-def test_a_colleagues_new_name_and_my_change_go_together(web, row, network, bob):
+def test_concurrent_rename_and_field_edit_are_merged(web, row, network, bob):
     mine = {**form_data(web.get(network)), "item-vlan": "12"}
     save_plan(row=row, plan=lan(name="Office"), version=1, by=bob)
 
@@ -185,7 +187,7 @@ def test_a_colleagues_new_name_and_my_change_go_together(web, row, network, bob)
     assert stored() == lan(name="Office", vlan=12)
 
 
-def test_naming_what_a_colleague_removed_is_said_and_the_words_stay(web, row, bob):
+def test_reference_to_concurrently_removed_network_shows_error(web, row, bob):
     page = tab_url(row.code, "operation")
     mine = {**form_data(web.get(page)), "live_migration-networks_0": "SAN"}
     save_plan(row=row, plan=replace(BASE, networks=BASE.networks[:1]), version=1, by=bob)
@@ -199,7 +201,7 @@ def test_naming_what_a_colleague_removed_is_said_and_the_words_stay(web, row, bo
     assert form_data(answer)["live_migration-networks_0"] == ["SAN"]
 
 
-def test_typing_at_an_old_version_is_checked_and_stores_nothing(web, row, network, bob):
+def test_live_check_of_stale_version_shows_no_conflict_and_saves_nothing(web, row, network, bob):
     mine = {**form_data(web.get(network)), "item-vlan": "12"}
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
 
@@ -211,7 +213,7 @@ def test_typing_at_an_old_version_is_checked_and_stores_nothing(web, row, networ
 
 
 @pytest.mark.slow
-def test_cells_of_a_grid_go_together_and_a_cell_changed_by_both_is_asked_for(web, row, bob):
+def test_grid_edits_merge_per_cell_and_conflict_only_on_same_cell(web, row, bob):
     page = tab_url(row.code, "networks")
     mine = {**form_data(web.get(page)), "networks-0-vlan": "12", "networks-1-mtu": "9000"}
     new = a_network("Backup", "backup")
@@ -245,7 +247,7 @@ def undo_form(answer):
     return found and (found[1], {"version": found[2], "back": found[3]}, found[4])
 
 
-def test_a_save_offers_undo_and_undo_offers_redo(web, row, network):
+def test_save_offers_undo_and_undo_offers_redo(web, row, network):
     saved = web.post(network, {**form_data(web.get(network)), "item-vlan": "12", "stay": "1"})
     page = web.get(saved["Location"])
     address, fields, word = undo_form(page)
@@ -267,14 +269,14 @@ def test_a_save_offers_undo_and_undo_offers_redo(web, row, network):
     assert "Redone: VLAN of network LAN: 10 → 12 · Undo" in plain(again)
 
 
-def test_a_save_without_a_change_offers_no_undo(web, network):
+def test_save_without_changes_offers_no_undo(web, network):
     answer = web.post(network, {**form_data(web.get(network)), "stay": "1"}, follow=True)
 
     assert f"Saved {minutes()}" in plain(answer)
     assert undo_form(answer) is None
 
 
-def test_a_removal_can_be_undone(web, row):
+def test_item_removal_can_be_undone(web, row):
     address = reverse("plan-item-remove", args=[row.code, "networks", "networks", 2])
     page = web.post(address, {"version": "1", "was": "SAN"}, follow=True)
     address, fields, _ = undo_form(page)
@@ -284,7 +286,7 @@ def test_a_removal_can_be_undone(web, row):
     assert stored() == BASE
 
 
-def test_undo_after_a_colleague_saved_keeps_theirs(web, row, network, bob):
+def test_undo_keeps_later_change_by_colleague(web, row, network, bob):
     saved = web.post(network, {**form_data(web.get(network)), "item-vlan": "12", "stay": "1"})
     address, fields, _ = undo_form(web.get(saved["Location"]))
     save_plan(row=row, plan=replace(stored(), title="Theirs"), version=2, by=bob)
@@ -294,7 +296,7 @@ def test_undo_after_a_colleague_saved_keeps_theirs(web, row, network, bob):
     assert stored() == replace(BASE, title="Theirs")
 
 
-def test_undo_of_what_a_colleague_changed_since_is_refused_and_says_who(web, row, network, bob):
+def test_undo_is_rejected_when_colleague_changed_same_field(web, row, network, bob):
     saved = web.post(network, {**form_data(web.get(network)), "item-vlan": "12", "stay": "1"})
     address, fields, _ = undo_form(web.get(saved["Location"]))
     save_plan(row=row, plan=lan(vlan=13), version=2, by=bob)
@@ -305,7 +307,7 @@ def test_undo_of_what_a_colleague_changed_since_is_refused_and_says_who(web, row
     assert stored() == lan(vlan=13)
 
 
-def test_undo_of_a_new_item_goes_back_to_the_section(web, row):
+def test_undo_of_new_item_redirects_to_section(web, row):
     new = reverse("plan-item-new", args=[row.code, "networks", "networks"])
     sent = {"version": "1", "was": "", "item-name": "Third", "stay": "1"}
     address, fields, _ = undo_form(web.post(new, sent, follow=True))
@@ -319,7 +321,7 @@ def test_undo_of_a_new_item_goes_back_to_the_section(web, row):
 @pytest.mark.parametrize(
     "back", ["", "https://example.org/", "//example.org", "/plans/", "/nowhere/", "\n"]
 )
-def test_undo_goes_to_no_page_outside_the_plan(web, row, alice, back):
+def test_undo_ignores_back_url_outside_plan(web, row, alice, back):
     save_plan(row=row, plan=lan(vlan=12), version=1, by=alice)
 
     answer = web.post(reverse("plan-undo", args=[row.code]), {"version": "2", "back": back})
@@ -327,11 +329,11 @@ def test_undo_goes_to_no_page_outside_the_plan(web, row, alice, back):
     assert answer["Location"] == reverse("plan", args=[row.code])
 
 
-def test_undo_takes_no_get(web, row):
+def test_undo_rejects_get_with_405(web, row):
     assert web.get(reverse("plan-undo", args=[row.code])).status_code == 405
 
 
-def test_undo_needs_the_token_of_a_form(row, alice):
+def test_undo_without_csrf_token_gets_403(row, alice):
     strict = Client(enforce_csrf_checks=True)
     strict.force_login(alice)
 
@@ -340,7 +342,7 @@ def test_undo_needs_the_token_of_a_form(row, alice):
     assert answer.status_code == 403
 
 
-def test_a_save_into_a_plan_that_was_just_deleted_is_not_found(web, row, network, monkeypatch):
+def test_save_to_concurrently_deleted_plan_gets_404(web, row, network, monkeypatch):
     """The plan is deleted after the view loads it and before the view saves it."""
     data = {**form_data(web.get(network)), "item-vlan": "12", "stay": "1"}
     applied = PageForm.applied
@@ -354,7 +356,7 @@ def test_a_save_into_a_plan_that_was_just_deleted_is_not_found(web, row, network
     assert web.post(network, data).status_code == 404
 
 
-def test_findings_beside_the_chooser_are_those_of_both_changes(web, row, network, bob):
+def test_findings_on_conflict_page_reflect_both_users_changes(web, row, network, bob):
     """Bob gives HV01 an address outside the subnet that Alice is entering at the same time."""
     mine = {**form_data(web.get(network)), "item-vlan": "12", "item-subnet": "10.0.0.0/24"}
     nic = a_nic("NIC1")

@@ -39,22 +39,22 @@ def refused(web, address, typed):
     answer = web.post(address, {**form_data(web.get(address)), **typed, "stay": "1"})
     assert answer.status_code == 200
     offers = {
-        html.unescape(words): html.unescape(token) for token, words in OFFER.findall(answer.text)
+        html.unescape(label): html.unescape(token) for token, label in OFFER.findall(answer.text)
     }
     return form_data(answer), offers
 
 
-def create(web, address, typed, words):
+def create(web, address, typed, label):
     """Submit ``typed``, expect a rejection, and then press the Create button with ``label``."""
     data, offers = refused(web, address, typed)
-    answer = web.post(address, {**data, "create": offers[words]})
+    answer = web.post(address, {**data, "create": offers[label]})
     assert answer.status_code == 302, answer.text[:3000]
     return answer
 
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(
-    ("slug", "field", "words"),
+    ("slug", "field", "label"),
     [
         ("adapters", "nics-0-switch", "Create switch New 1"),
         ("adapters/interfaces", "meets-0-0-via", "Create NIC New 1"),
@@ -63,16 +63,16 @@ def create(web, address, typed, words):
         ("vms", "vms-0-disks-volume", "Create volume New 1"),
     ],
 )
-def test_an_unknown_name_in_a_cell_is_created_with_the_save(web, row, slug, field, words):
+def test_create_button_adds_unknown_object_and_saves_cell(web, row, slug, field, label):
     address = section(row, slug)
 
-    answer = create(web, address, {field: "New 1"}, words)
+    answer = create(web, address, {field: "New 1"}, label)
 
     assert answer.url == address
     assert form_data(web.get(address))[field] == ["New 1"]
 
 
-def test_a_nic_brings_its_node_along(web, row):
+def test_unknown_node_of_new_nic_can_be_created_on_save(web, row):
     address = section(row, "adapters")
     data = form_data(web.post(address, {**form_data(web.get(address)), "add-nics": "1"}))
     typed = {**data, "nics-2-name": "NIC1", "nics-2-owner": "HV09"}
@@ -82,7 +82,7 @@ def test_a_nic_brings_its_node_along(web, row):
     assert now(row).nodes[2] == a_node("HV09", nics=(a_nic("NIC1"),))
 
 
-def test_two_unknown_names_are_created_one_after_the_other(web, row):
+def test_two_unknown_names_can_be_created_one_at_a_time(web, row):
     """The first click cannot save the page yet, so the second must create both switches."""
     address = section(row, "adapters")
     data, offers = refused(web, address, {"nics-0-switch": "SW-A", "nics-1-switch": "SW-B"})
@@ -95,7 +95,7 @@ def test_two_unknown_names_are_created_one_after_the_other(web, row):
     assert [switch.name for switch in now(row).switches] == ["SW-A", "SW-B"]
 
 
-def test_several_unknown_names_are_created_with_one_press(web, row):
+def test_create_all_button_creates_every_unknown_object(web, row):
     typed = {"nics-0-switch": "SW-A", "nics-1-switch": "SW-B", "all-nics-team-new-teams": "SET-1"}
 
     answer = create(web, section(row, "adapters"), typed, "Create all 2")
@@ -104,14 +104,14 @@ def test_several_unknown_names_are_created_with_one_press(web, row):
     assert created == "Created: switch SW-A, team SET-1, switch SW-B."
 
 
-def test_a_name_that_may_mean_several_things_is_not_created_with_all(web, row):
+def test_name_with_ambiguous_type_gets_one_create_button_per_type(web, row):
     _, offers = refused(web, section(row, "adapters/interfaces"), {"meets-0-0-via": "X"})
 
     assert set(offers) == {"Create virtual switch X", "Create team X", "Create NIC X"}
 
 
 @pytest.mark.slow
-def test_the_findings_offer_it_before_anything_is_saved(web, row):
+def test_findings_panel_offers_create_button_before_saving(web, row):
     address = section(row, "adapters")
     data = {**form_data(web.get(address)), "nics-0-switch": "SW-A"}
 
@@ -122,7 +122,7 @@ def test_the_findings_offer_it_before_anything_is_saved(web, row):
 
 
 @pytest.mark.slow
-def test_an_item_page_has_a_field_for_a_new_name_beside_every_choice(web, row):
+def test_new_name_field_on_item_page_creates_and_assigns_object(web, row):
     node = item(row, "servers", "nodes", 1)
     adapters = item(row, "networks", "nodes", 1)
     vm = item(row, "requirements", "vms", 1)
@@ -144,7 +144,7 @@ def test_an_item_page_has_a_field_for_a_new_name_beside_every_choice(web, row):
     assert (plan.vms[0].depends_on, plan.vms[1]) == (("New",), Vm(name="New"))
 
 
-def test_a_new_network_joins_those_for_live_migration(web, row):
+def test_new_network_is_appended_to_live_migration_networks(web, row):
     address = section(row, "operation")
     data = {**form_data(web.get(address)), "live_migration-networks_0": "LAN"}
 
@@ -155,7 +155,7 @@ def test_a_new_network_joins_those_for_live_migration(web, row):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("token", ["switches:", "nonsense:X", "switches", f"switches:{'x' * 201}"])
-def test_what_was_not_offered_creates_nothing(web, row, token):
+def test_invalid_create_button_value_creates_nothing(web, row, token):
     address = section(row, "adapters")
 
     answer = web.post(address, {**form_data(web.get(address)), "create": token})

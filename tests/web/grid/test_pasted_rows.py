@@ -48,14 +48,14 @@ def put(text, spec=lists.VMS, plan=None, **posted):
         (lists.NETWORKS, "Name\tVLAN\nLAN\tVLAN 12", "0-vlan", "12"),
     ],
 )
-def test_the_unit_of_a_head_or_cell_counts(spec, text, field, value):
+def test_pasted_values_are_converted_using_unit_in_header_or_cell(spec, text, field, value):
     values, said = put(text, spec)
 
     assert values.get(field) == value
     assert said == [f"1 row was put in. {ROWS}"]
 
 
-def test_a_column_in_a_unit_that_is_none_of_the_question_is_refused_by_name():
+def test_column_with_incompatible_unit_is_skipped_and_reported():
     values, said = put("VM\tRAM (Mbit/s)\tvCPUs\nA\t8\t2")
 
     assert "0-memory_gib" not in values
@@ -73,7 +73,7 @@ def test_a_column_in_a_unit_that_is_none_of_the_question_is_refused_by_name():
         "Server name\tCores\tRAM\tStorage",
     ],
 )
-def test_usual_heads_are_known_and_nothing_shifts(line):
+def test_english_german_and_french_headers_map_to_correct_columns(line):
     values, said = put(f"{line}\nSQL01\t8\t32\t200")
 
     fields = ("0-name", "0-count", "0-vcpus", "0-memory_gib", "0-disks-size_gib")
@@ -81,7 +81,7 @@ def test_usual_heads_are_known_and_nothing_shifts(line):
     assert said == [f"1 row was put in. {ROWS}"]
 
 
-def test_an_unknown_head_is_named_and_its_column_left_out():
+def test_column_with_unknown_header_is_skipped_and_reported():
     values, said = put("Name\tCost centre\tCPU\nSQL01\t4711\t8")
 
     assert (values["0-name"], values["0-vcpus"]) == ("SQL01", "8")
@@ -89,7 +89,7 @@ def test_an_unknown_head_is_named_and_its_column_left_out():
     assert "No column of this grid is called: Cost centre." in said
 
 
-def test_words_above_figures_are_heads_even_where_none_is_known():
+def test_paste_is_rejected_when_no_header_is_recognized():
     text = "Cost centre\tPieces\nA\t3"
 
     values, said = put(text)
@@ -98,7 +98,7 @@ def test_words_above_figures_are_heads_even_where_none_is_known():
     assert said[0] == "Not pasted: the first row has no column “VM”."
 
 
-def test_cores_of_a_socket_are_pasted_as_vcpus():
+def test_pasted_sockets_and_cores_are_multiplied_into_vcpus():
     values, said = put("Name\tSockets\tCores\tRAM\nA\t2\t4\t8")
 
     assert values["0-vcpus"] == "8"
@@ -106,18 +106,18 @@ def test_cores_of_a_socket_are_pasted_as_vcpus():
     assert not any("No column" in each for each in said)
 
 
-def test_a_row_of_totals_and_a_count_of_disks_are_no_vm_and_no_disk():
+def test_totals_row_and_disk_count_column_are_ignored():
     text = "Name\tDisks\tDisk GB\nA\t2\t160\nB\t3\t300\nSumme\t5\t460"
 
     values, said = put(text)
 
-    assert [values[f"{at}-disks-size_gib"] for at in (0, 1)] == ["160", "300"]
+    assert [values[f"{index}-disks-size_gib"] for index in (0, 1)] == ["160", "300"]
     assert "2-name" not in values
     assert "“Summe” was left out: it is a row of totals." in said
 
 
 @pytest.mark.parametrize(
-    ("spec", "head", "value", "field", "posted"),
+    ("spec", "header", "value", "field", "posted"),
     [
         (lists.NODES, "Maker", "Dell", "vendor", "Dell"),
         (lists.NODES, "Processor maker", "Intel", "processor_vendor", "intel"),
@@ -137,19 +137,17 @@ def test_a_row_of_totals_and_a_count_of_disks_are_no_vm_and_no_disk():
         (storage_lists.VOLUMES, "Share of the mirror, %", "20", "mirror_percent", "20"),
     ],
 )
-def test_heads_and_values_of_earlier_releases_are_still_understood(
-    spec, head, value, field, posted
-):
+def test_legacy_headers_and_values_are_still_accepted(spec, header, value, field, posted):
     volume = Volume(name="V", resiliency="mirror_accelerated_parity")
     plan = a_plan(a_node("HV01"), storage=Storage(volumes=(volume,)))
 
-    values, said = put(f"Name\t{head}\nA\t{value}", spec, plan)
+    values, said = put(f"Name\t{header}\nA\t{value}", spec, plan)
 
     assert values[f"0-{field}"] == posted
     assert said == [f"1 row was put in. {ROWS}"]
 
 
-def test_without_heads_the_columns_are_those_of_the_grid():
+def test_rows_without_headers_follow_grid_column_order():
     values, _ = put("SQL01\t2\t8\t32")
 
     assert [values[f"0-{key}"] for key in ("name", "count", "vcpus", "memory_gib")] == [
@@ -157,21 +155,21 @@ def test_without_heads_the_columns_are_those_of_the_grid():
     ]
 
 
-def test_the_other_values_of_a_column_tell_the_thousands_sign():
+def test_thousands_separator_is_inferred_from_other_values_in_column():
     values, said = put("Name\tDisk GB\nA\t1.500\nB\t80,5")
 
-    assert [values[f"{at}-disks-size_gib"] for at in (0, 1)] == ["1500", "80.5"]
+    assert [values[f"{index}-disks-size_gib"] for index in (0, 1)] == ["1500", "80.5"]
     assert len(said) == 1
 
 
-def test_an_amount_with_two_readings_is_said_and_left_to_be_answered():
+def test_ambiguous_pasted_amount_is_reported_and_left_unconverted():
     values, said = put("Name\tRAM (GB)\nA\t2,048\nB\t8")
 
     assert values["0-memory_gib"] == "2,048 GB"
     assert "“2,048” under RAM (GB) may be 2048 or 2.0480: enter one of these." in said
 
 
-def test_figures_without_a_unit_that_are_no_gib_are_said():
+def test_large_memory_values_without_unit_are_read_as_mib():
     values, said = put("Name\tRAM\nA\t8192\nB\t1024")
 
     assert [values["0-memory_gib"], values["1-memory_gib"]] == ["8", "1"]
@@ -186,34 +184,34 @@ def test_figures_without_a_unit_that_are_no_gib_are_said():
         (storage_lists.VOLUMES, "Name\tSize\nV1\t4398046511104", "size_gib", "4096", "bytes"),
     ],
 )
-def test_amounts_that_no_hardware_has_are_in_a_smaller_unit(spec, text, field, value, unit):
+def test_implausibly_large_amounts_are_read_in_smaller_unit(spec, text, field, value, unit):
     values, said = put(text, spec)
 
     assert values[f"0-{field}"] == value
     assert said[1].endswith(f"names no unit: its figures were read in {unit}.")
 
 
-def test_thousands_of_gb_are_likelier_than_a_tiny_volume():
+def test_dot_in_volume_size_is_read_as_thousands_separator():
     values, said = put("Volume\tSize (GB)\nV1\t1.500", storage_lists.VOLUMES)
 
     assert values["0-size_gib"] == "1500"
     assert "“1.500” under Size (GB) was read as 1500." in said
 
 
-def test_a_row_without_a_name_is_left_out_and_quoted():
+def test_row_without_name_is_skipped_and_reported():
     values, said = put("Name\tRAM\nA\t8\nB\t8\n\t16")
 
     assert "2-memory_gib" not in values
     assert "“16” was left out: it has no name." in said
 
 
-def test_merged_cells_of_a_node_hold_for_the_rows_below():
+def test_merged_node_cell_applies_to_rows_below():
     plan = a_plan(a_node("HV01"), a_node("HV02"))
 
     values, _ = put("Server\tName\nHV01\tL1\n\tL2\nHV02\tL1", lists.NICS, plan)
 
-    assert [values[f"{at}-owner"] for at in range(3)] == ["HV01", "HV01", "HV02"]
-    assert [values[f"{at}-name"] for at in range(3)] == ["L1", "L2", "L1"]
+    assert [values[f"{index}-owner"] for index in range(3)] == ["HV01", "HV01", "HV02"]
+    assert [values[f"{index}-name"] for index in range(3)] == ["L1", "L2", "L1"]
 
 
 @pytest.fixture
@@ -233,7 +231,7 @@ def row(team, alice):
         ("Name\tDisk 1 (GB)\tDisk 2 (TB)\nNEW\t60\t2\n", [("System", 60), ("Disk 2", 2048)]),
     ],
 )
-def test_several_disks_in_a_row_become_several_disks(sign_in, alice, row, text, sizes):
+def test_several_sizes_in_pasted_row_create_several_disks(sign_in, alice, row, text, sizes):
     web = sign_in(alice)
     address = tab_url(row.code, "vms")
 
@@ -247,7 +245,7 @@ def test_several_disks_in_a_row_become_several_disks(sign_in, alice, row, text, 
     assert new.disks == tuple(VmDisk(name=name, size_gib=size) for name, size in sizes)
 
 
-def test_rows_without_names_go_on_from_the_cell():
+def test_pasted_rows_without_names_fill_down_from_selected_row():
     plan = a_plan(vms=(a_vm("A"), a_vm("B")))
     page = {"vms__total": "2", "vms__0__was": "A", "vms__0__name": "A", "vms__1__was": "B"}
 
@@ -257,7 +255,7 @@ def test_rows_without_names_go_on_from_the_cell():
     assert "0-vcpus" not in values
 
 
-def test_a_grid_that_does_not_grow_takes_what_it_has_rows_for():
+def test_fixed_size_grid_reports_pasted_rows_that_do_not_fit():
     plan = a_plan(a_node("HV01"), a_node("HV02"), storage=Storage(type="iscsi"))
     names = {"nodes__0__was": "HV01", "nodes__1__was": "HV02", "nodes__total": "2"}
 
@@ -269,12 +267,12 @@ def test_a_grid_that_does_not_grow_takes_what_it_has_rows_for():
         **names,
     )
 
-    assert [values[f"{at}-iscsi_initiator"] for at in (0, 1)] == ["iqn.a", "iqn.b"]
+    assert [values[f"{index}-iscsi_initiator"] for index in (0, 1)] == ["iqn.a", "iqn.b"]
     assert said[1].startswith("1 more row has no place on this page.")
 
 
 @pytest.mark.parametrize(
-    ("text", "at", "addresses"),
+    ("text", "start_cell", "addresses"),
     [
         ("10.0.0.1\n10.0.0.2", "meets-0-0-address", ["10.0.0.1", "", "10.0.0.2", ""]),
         ("Node\tB\nHV02\t10.0.0.2", "meets-0-0-address", ["", "", "", "10.0.0.2"]),
@@ -282,9 +280,11 @@ def test_a_grid_that_does_not_grow_takes_what_it_has_rows_for():
     ],
     ids=["in place", "by heads", "by names"],
 )
-def test_addresses_are_pasted_where_nodes_meet_networks(text, at, addresses):
+def test_pasted_addresses_fill_matching_cells_of_interface_grid(text, start_cell, addresses):
     data = QueryDict(mutable=True)
-    data.update({"meets-0-was": "HV01", "meets-1-was": "HV02", "meets-text": text, "meets-at": at})
+    data.update(
+        {"meets-0-was": "HV01", "meets-1-was": "HV02", "meets-text": text, "meets-at": start_cell}
+    )
     data.update({"meets-network-0": "A", "meets-network-1": "B"})
     cells = [f"meets-{node}-{network}-address" for node in (0, 1) for network in (0, 1)]
     data.update(dict.fromkeys(cells, ""))
@@ -303,7 +303,7 @@ def test_addresses_are_pasted_where_nodes_meet_networks(text, at, addresses):
     ],
     ids=["for import", "exported VLANs", "exported prefixes"],
 )
-def test_vlans_and_prefixes_of_netbox_become_networks(text):
+def test_pasted_netbox_vlans_and_prefixes_become_networks(text):
     values, _ = put(text, lists.NETWORKS)
 
     assert (values["0-name"], values["0-vlan"], values["0-subnet"]) == (

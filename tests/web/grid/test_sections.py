@@ -79,7 +79,7 @@ def test_saving_every_page_unchanged_changes_nothing(web, stored, name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
-def test_every_section_page_renders(web, stored, name):
+def test_every_section_page_renders_for_every_example_plan(web, stored, name):
     row = stored(name)
 
     codes = {step.slug: web.get(step_url(row, step.slug)).status_code for step in PLAN_SECTIONS}
@@ -91,7 +91,7 @@ def save(web, url, **changes):
     return web.post(url, {**form_data(web.get(url)), **changes})
 
 
-def test_a_saved_answer_is_kept(web, stored):
+def test_saving_section_stores_value_and_stays_on_page(web, stored):
     row = stored()
 
     answer = save(web, step_url(row, "quorum"), **{"quorum-witness_type": "cloud", "stay": "1"})
@@ -100,7 +100,7 @@ def test_a_saved_answer_is_kept(web, stored):
     assert now(row).quorum.witness.type == "cloud"
 
 
-def test_save_stays_and_says_when(web, stored):
+def test_section_shows_saved_message_after_save(web, stored):
     row = stored()
     url = step_url(row, "quorum")
 
@@ -109,7 +109,7 @@ def test_save_stays_and_says_when(web, stored):
     assert ">Saved " in web.get(url).content.decode()
 
 
-def test_wrong_values_come_back_with_a_summary(web, stored):
+def test_invalid_values_show_error_summary_and_stay_in_form(web, stored):
     row = stored()
     url = item_url(row, "servers", "nodes", 1)
 
@@ -124,7 +124,7 @@ def test_wrong_values_come_back_with_a_summary(web, stored):
     assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
-def test_a_new_item_is_added_at_the_end(web, stored):
+def test_new_item_is_appended_to_end_of_list(web, stored):
     row = stored()
     url = reverse("plan-item-new", args=[row.code, "networks", "switches"])
 
@@ -134,7 +134,7 @@ def test_a_new_item_is_added_at_the_end(web, stored):
     assert now(row).switches[-1].name == "SW9"
 
 
-def test_a_double_name_is_said_beside_the_name(web, stored):
+def test_duplicate_name_shows_error_at_name_field(web, stored):
     row = stored()
     url = item_url(row, "servers", "nodes", 2)
 
@@ -144,7 +144,7 @@ def test_a_double_name_is_said_beside_the_name(web, stored):
     assert now(row).nodes[1].name == "HV02"
 
 
-def test_references_follow_a_renamed_item(web, stored):
+def test_references_follow_renamed_network(web, stored):
     row = stored("article-3nic-iscsi")
     network = now(row).networks[0].name
     users = [each for n in now(row).nodes for each in n.interfaces if each.network == network]
@@ -159,13 +159,13 @@ def test_references_follow_a_renamed_item(web, stored):
 
 
 @pytest.mark.slow
-def test_a_host_address_follows_a_renamed_nic(web, stored):
+def test_interfaces_follow_nic_renamed_on_item_page(web, stored):
     row = stored("article-3nic-iscsi")
     node = now(row).nodes[0]
     used = next(each.via for each in node.interfaces if each.via in {n.name for n in node.nics})
-    at = [nic.name for nic in node.nics].index(used)
+    index = [nic.name for nic in node.nics].index(used)
 
-    answer = save(web, item_url(row, "networks", "nodes", 1), **{f"nics-{at}-name": "Renamed"})
+    answer = save(web, item_url(row, "networks", "nodes", 1), **{f"nics-{index}-name": "Renamed"})
 
     assert answer.status_code == 302
     before = [each.via for each in node.interfaces]
@@ -181,7 +181,7 @@ def test_a_host_address_follows_a_renamed_nic(web, stored):
         ("copy-nics-0", ["NIC1", "typed", "NIC2"]),
     ],
 )
-def test_row_buttons_keep_what_was_typed_and_save_nothing(web, stored, button, names):
+def test_add_and_copy_row_buttons_keep_input_without_saving(web, stored, button, names):
     row = stored()
     before = now(row)
     url = item_url(row, "networks", "nodes", 1)
@@ -191,12 +191,12 @@ def test_row_buttons_keep_what_was_typed_and_save_nothing(web, stored, button, n
 
     data = form_data(answer)
     count = int(data["nics-total"][0])
-    assert [data[f"nics-{at}-name"][0] for at in range(count)] == names
+    assert [data[f"nics-{index}-name"][0] for index in range(count)] == names
     assert now(row) == before
 
 
 @pytest.mark.slow
-def test_rows_copied_and_removed_are_saved(web, stored):
+def test_copied_and_removed_rows_are_applied_on_save(web, stored):
     row = stored()
     url = item_url(row, "networks", "nodes", 1)
     data = {**form_data(web.get(url)), "copy-nics-1": "1"}
@@ -206,7 +206,7 @@ def test_rows_copied_and_removed_are_saved(web, stored):
     assert [nic.name for nic in now(row).nodes[0].nics] == ["NIC1", "NIC2", "NIC4"]
 
 
-def test_a_card_has_each_field_once(web, stored):
+def test_item_page_has_no_duplicate_form_fields(web, stored):
     row = stored("s2d-4node-2022")
 
     names = form_data(web.get(item_url(row, "storage", "nodes", 1)))
@@ -215,7 +215,7 @@ def test_a_card_has_each_field_once(web, stored):
 
 
 @pytest.mark.slow
-def test_a_row_that_another_row_needs_is_not_removed(web, stored):
+def test_nic_used_by_interface_cannot_be_removed(web, stored):
     row = stored()
     url = item_url(row, "networks", "nodes", 1)
 
@@ -227,7 +227,7 @@ def test_a_row_that_another_row_needs_is_not_removed(web, stored):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(("total", "status"), [("64", 302), ("401", 400), ("x", 400), ("-1", 400)])
-def test_the_number_of_rows_is_bounded(web, stored, total, status):
+def test_item_page_rejects_invalid_or_excessive_row_count(web, stored, total, status):
     row = stored()
     before = now(row)
 
@@ -246,7 +246,7 @@ def table_post(web, row, slug, kind, number, action, **extra):
     return web.post(url, {"version": version, "was": names[number - 1], **extra})
 
 
-def test_a_copied_node_continues_names_and_addresses(web, stored):
+def test_copied_node_gets_new_name_and_new_addresses(web, stored):
     row = stored("article-3nic-iscsi")
     first, last = now(row).nodes[0], now(row).nodes[-1]
 
@@ -263,7 +263,7 @@ def test_a_copied_node_continues_names_and_addresses(web, stored):
     assert any(each.address for each in new.interfaces)
 
 
-def test_an_item_that_is_named_elsewhere_is_not_removed_at_first(web, stored):
+def test_removing_referenced_item_asks_for_confirmation(web, stored):
     row = stored("article-3nic-iscsi")
     before = now(row)
 
@@ -274,7 +274,7 @@ def test_an_item_that_is_named_elsewhere_is_not_removed_at_first(web, stored):
     assert now(row) == before
 
 
-def test_an_item_goes_with_its_references_when_told_so(web, stored):
+def test_confirmed_removal_deletes_item_and_references(web, stored):
     row = stored("article-3nic-iscsi")
     gone = now(row).networks[0].name
 
@@ -286,7 +286,7 @@ def test_an_item_goes_with_its_references_when_told_so(web, stored):
     assert gone not in [each.network for node in plan.nodes for each in node.interfaces]
 
 
-def test_a_button_finds_its_item_after_a_colleague_removed_one_before_it(web, stored, alice):
+def test_remove_button_targets_correct_item_after_list_shifts(web, stored, alice):
     row = stored()
     plan = now(row)
     names = [vm.name for vm in plan.vms]
@@ -298,7 +298,7 @@ def test_a_button_finds_its_item_after_a_colleague_removed_one_before_it(web, st
     assert [vm.name for vm in now(row).vms] == names[2:]
 
 
-def test_a_clash_keeps_the_words_and_a_choice_takes_mine(web, stored, bob):
+def test_conflict_keeps_input_and_choosing_own_value_saves(web, stored, bob):
     row = stored()
     url = step_url(row, "quorum")
     mine = {**form_data(web.get(url)), "quorum-witness_type": "cloud", "stay": "1"}
@@ -319,7 +319,7 @@ def test_a_clash_keeps_the_words_and_a_choice_takes_mine(web, stored, bob):
     assert now(row).quorum.witness.type == "cloud"
 
 
-def test_a_change_in_another_section_is_no_clash(web, stored, bob):
+def test_concurrent_change_in_other_section_is_merged(web, stored, bob):
     row = stored()
     url = step_url(row, "quorum")
     mine = {**form_data(web.get(url)), "quorum-witness_type": "cloud", "stay": "1"}
@@ -332,7 +332,7 @@ def test_a_change_in_another_section_is_no_clash(web, stored, bob):
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("version", ["", "0", "2", "x", "99999999999999"])
-def test_a_version_that_never_was_is_refused(web, stored, version):
+def test_invalid_or_nonexistent_plan_version_gets_400(web, stored, version):
     row = stored()
 
     answer = save(web, step_url(row, "quorum"), version=version)
@@ -340,7 +340,7 @@ def test_a_version_that_never_was_is_refused(web, stored, version):
     assert answer.status_code == 400
 
 
-def test_htmx_checks_what_is_typed_and_stores_nothing(web, stored):
+def test_htmx_request_checks_input_without_saving(web, stored):
     row = stored()
     url = step_url(row, "platform")
     before = now(row)
@@ -354,7 +354,7 @@ def test_htmx_checks_what_is_typed_and_stores_nothing(web, stored):
     assert now(row) == before
 
 
-def test_htmx_says_when_answers_cannot_be_read(web, stored):
+def test_htmx_request_reports_invalid_fields(web, stored):
     row = stored()
     url = step_url(row, "operation")
     data = {**form_data(web.get(url)), "capacity-growth_percent": "much"}
@@ -364,9 +364,7 @@ def test_htmx_says_when_answers_cannot_be_read(web, stored):
     assert "Some fields need correction." in answer.content.decode()
 
 
-def test_words_typed_after_the_session_ended_come_back_after_the_sign_in(
-    client, web, stored, alice
-):
+def test_input_posted_after_session_ends_is_restored_after_sign_in(client, web, stored, alice):
     row = stored()
     url = step_url(row, "quorum")
     typed = {**form_data(web.get(url)), "quorum-witness_path": "typed in vain", "next": "1"}
@@ -386,7 +384,7 @@ def test_words_typed_after_the_session_ended_come_back_after_the_sign_in(
     assert form_data(client.get(url))["quorum-witness_path"] == [""]
 
 
-def test_kept_words_are_not_given_to_a_page_of_somebody_else(client, stored, mallory):
+def test_restore_url_returns_404_for_user_of_other_team(client, stored, mallory):
     row = stored()
     url = step_url(row, "quorum")
     answer = client.post(url, {"quorum-witness_path": "mine", "version": "1"})
@@ -398,7 +396,7 @@ def test_kept_words_are_not_given_to_a_page_of_somebody_else(client, stored, mal
 
 
 @pytest.mark.parametrize(("length", "kept"), [(199_000, True), (201_000, False)])
-def test_too_many_words_are_not_kept(client, stored, length, kept):
+def test_oversized_input_is_not_kept_for_restore(client, stored, length, kept):
     row = stored()
 
     answer = client.post(step_url(row, "quorum"), {"quorum-witness_path": "x" * length})
@@ -406,7 +404,7 @@ def test_too_many_words_are_not_kept(client, stored, length, kept):
     assert ("restore" in answer.url) is kept
 
 
-def test_words_are_kept_only_with_the_csrf_token(stored):
+def test_input_without_csrf_token_is_not_kept_for_restore(stored):
     row = stored()
     client = Client(enforce_csrf_checks=True)
 
@@ -416,7 +414,7 @@ def test_words_are_kept_only_with_the_csrf_token(stored):
     assert Session.objects.count() == 0
 
 
-def test_a_viewer_looks_but_cannot_save(client, stored, team):
+def test_viewer_can_open_section_but_cannot_save(client, stored, team):
     vera = User.objects.create_user("vera@example.org", PASSWORD, name="Vera")
     Membership.objects.create(team=team, user=vera, role=Membership.Role.VIEWER)
     row = stored()
@@ -431,7 +429,7 @@ def test_a_viewer_looks_but_cannot_save(client, stored, team):
 
 
 @pytest.mark.slow
-def test_queries_do_not_grow_with_the_plan(web, stored, django_assert_num_queries):
+def test_query_count_does_not_grow_with_plan_size(web, stored, django_assert_num_queries):
     other, small, large = stored("article-fc"), stored(), stored("fc-8node-2025")
     web.get(step_url(other, "nodes"))
     plan_of.cache_clear()
@@ -444,7 +442,7 @@ def test_queries_do_not_grow_with_the_plan(web, stored, django_assert_num_querie
         web.get(step_url(large, "nodes"))
 
 
-def test_no_section_of_that_name(web, stored):
+def test_unknown_tab_or_item_returns_404(web, stored):
     row = stored()
 
     assert web.get(f"/plans/{row.code}/networks/nothing/").status_code == 404
@@ -453,7 +451,7 @@ def test_no_section_of_that_name(web, stored):
     assert web.get(item_url(row, "servers", "volumes", 1)).status_code == 404
 
 
-def test_checking_without_a_session_keeps_nothing(client, stored):
+def test_signed_out_htmx_check_gets_401_and_creates_no_session(client, stored):
     row = stored()
 
     answer = client.post(step_url(row, "quorum"), {"x": "1"}, headers={"HX-Request": "true"})
@@ -462,7 +460,7 @@ def test_checking_without_a_session_keeps_nothing(client, stored):
     assert Session.objects.count() == 0
 
 
-def test_a_button_without_a_session_does_nothing(client, stored):
+def test_signed_out_copy_request_redirects_to_sign_in_without_copying(client, stored):
     row = stored()
     before = now(row)
     url = reverse("plan-item-copy", args=[row.code, "servers", "nodes", 1])
@@ -473,7 +471,7 @@ def test_a_button_without_a_session_does_nothing(client, stored):
     assert now(row) == before
 
 
-def test_an_accepted_finding_follows_a_renamed_node(web, stored, alice):
+def test_accepted_finding_follows_renamed_node(web, stored, alice):
     row = stored()
     finding = AcceptedFinding(rule="nodes.some-rule", subject="nodes/HV01/nics/NIC1")
     other = AcceptedFinding(rule="nodes.some-rule", subject="nodes/HV011")
@@ -486,7 +484,7 @@ def test_an_accepted_finding_follows_a_renamed_node(web, stored, alice):
 
 
 @pytest.mark.slow
-def test_save_and_next_leads_from_item_to_item_and_from_the_last_to_its_section(web, stored):
+def test_save_and_next_opens_next_item_or_section_after_last_item(web, stored):
     row = stored("iscsi-6node-2022")
     first, last = (item_url(row, "servers", "nodes", number) for number in (1, 6))
 
@@ -504,17 +502,17 @@ def page_texts(web, row):
 
 
 @pytest.mark.slow
-def test_every_page_of_a_plan_names_who_looks_too(sign_in, stored, alice, bob):
+def test_every_plan_page_shows_who_else_is_viewing(sign_in, stored, alice, bob):
     row = stored()
     sign_in(bob).get(step_url(row, "nodes"))
 
     pages = page_texts(sign_in(alice), row)
 
-    assert [at for at, text in pages.items() if "Also viewing: Bob</p>" not in text] == []
+    assert [title for title, text in pages.items() if "Also viewing: Bob</p>" not in text] == []
 
 
 @pytest.mark.slow
-def test_every_page_of_a_plan_is_marked_in_its_place(web, stored):
+def test_every_plan_page_is_marked_as_current_in_navigation(web, stored):
     row = stored()
 
     for title, text in page_texts(web, row).items():
@@ -524,7 +522,7 @@ def test_every_page_of_a_plan_is_marked_in_its_place(web, stored):
         assert pages is None or re.findall(r'aria-current="page">([^<]+)', pages[0]) == [title]
 
 
-def test_a_cluster_address_brings_its_network_along(web, team, alice):
+def test_cluster_address_with_new_network_name_creates_network(web, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     address = step_url(row, "platform")
     typed = {

@@ -26,11 +26,11 @@ def anchors():
     return {each.anchor for chapter in chapters for each in (chapter, *chapter.sections)}
 
 
-def test_guide_is_the_one_of_the_documentation():
+def test_guide_is_loaded_from_docs_user_guide_md():
     assert GUIDE.resolve() == ROOT / "docs" / "user-guide.md"
 
 
-def test_markdown_as_page():
+def test_markdown_renders_with_anchors_row_headers_and_escaped_html():
     page = as_page(MARKDOWN)
 
     section = Heading("Votes & witness", "votes--witness")
@@ -39,7 +39,7 @@ def test_markdown_as_page():
     assert '<th scope="row">HV01</th>\n<td>&lt;b&gt;1&lt;/b&gt;</td>' in page.html
 
 
-def test_anchors_are_unique_and_links_lead_to_them():
+def test_guide_anchors_are_unique_and_all_links_resolve():
     html = user_guide().html
 
     ids = re.findall(r' id="([^"]+)"', html)
@@ -47,14 +47,14 @@ def test_anchors_are_unique_and_links_lead_to_them():
     assert {each for each in re.findall(r'href="([^"]+)"', html) if each[1:] not in ids} == set()
 
 
-def test_tables_have_two_columns():
+def test_guide_tables_have_two_columns():
     """On a phone, the second cell appears below the first without its column header."""
     rows = re.findall(r"<tr>(.*?)</tr>", user_guide().html, re.DOTALL)
 
     assert {len(re.findall(r"<t[hd]", row)) for row in rows} == {2}
 
 
-def test_help_leads_to_sections_of_the_guide():
+def test_help_links_map_existing_routes_to_existing_guide_sections():
     assert set(SECTIONS) <= anchors()
     assert {route for routes in SECTIONS.values() for route in routes} <= set(
         filter(None, map(str, get_resolver().reverse_dict))
@@ -69,5 +69,5 @@ def test_help_leads_to_sections_of_the_guide():
         ("/rules/no.such-rule/", "/guide/"),  # all 404 pages are identical
     ],
 )
-def test_header_links_to_the_guide(client, db, page, address):
+def test_page_header_links_to_matching_guide_section(client, db, page, address):
     assert f'<a href="{address}"' in client.get(page).content.decode()

@@ -136,13 +136,13 @@ def renamed(markdown, known, meant=MEANT):
 
 
 @pytest.mark.slow
-def test_every_bold_word_of_the_guide_is_on_a_page():
+def test_every_bold_phrase_in_guide_matches_ui_label():
     found = list(renamed(GUIDE.read_text(), names()))
 
     assert found == [], "\n".join(["", *found])
 
 
-def test_a_renamed_button_is_found():
+def test_renamed_button_is_reported_with_similar_labels():
     known = {
         "Create plan": ["templates/team.html:2"],
         "Create the plan": ["templates/new.html:7"],
@@ -169,5 +169,5 @@ def test_a_renamed_button_is_found():
         ("<p>Create plan</p>", set()),
     ],
 )
-def test_names_of_a_template(template, found):
+def test_template_parser_collects_labels_and_ignores_paragraphs(template, found):
     assert set(ElementTexts(template).found) == found

@@ -49,7 +49,7 @@ def change(user, comment, do, text=""):
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize(
-    ("query", "words"),
+    ("query", "label"),
     [
         ({}, "The whole plan"),
         ({"on": "networks"}, "Networks"),
@@ -71,14 +71,14 @@ def change(user, comment, do, text=""):
     ],
     ids=lambda each: each if isinstance(each, str) else "",
 )
-def test_the_place_that_is_meant_is_offered_first(row, alice, query, words):
+def test_comment_form_preselects_target_from_query_string(row, alice, query, label):
     page = web_of(alice).get(address(row, **query))
 
-    assert page.context["offered"][0].words == words
+    assert page.context["offered"][0].words == label
 
 
 @pytest.mark.slow
-def test_a_comment_stands_at_its_place_and_is_counted(row, bob, alice):
+def test_new_comment_is_attached_to_field_and_counted_as_open(row, bob, alice):
     answer = say(bob, row, about="subject=networks/LAN&field=vlan")
 
     made = Comment.objects.get()
@@ -92,7 +92,7 @@ def test_a_comment_stands_at_its_place_and_is_counted(row, bob, alice):
     assert Event.objects.get().kind == "comment.made"
 
 
-def test_a_finding_is_commented_on_and_its_end_is_told(row, alice):
+def test_comment_on_finding_shows_note_when_finding_is_gone(row, alice):
     finding = (
         web_of(alice).get(reverse("plan-findings", args=[row.code])).context["report"].findings[0]
     )
@@ -106,7 +106,7 @@ def test_a_finding_is_commented_on_and_its_end_is_told(row, alice):
     assert "This finding is gone." in web_of(alice).get(address(row)).text
 
 
-def test_a_comment_follows_a_new_name_and_tells_when_its_thing_is_gone(row, alice):
+def test_comment_follows_renamed_network_and_notes_its_removal(row, alice):
     say(alice, row, about="subject=networks/LAN&field=vlan")
     renamed = replace(PLAN, networks=(replace(LAN, name="Office"),))
 
@@ -118,7 +118,7 @@ def test_a_comment_follows_a_new_name_and_tells_when_its_thing_is_gone(row, alic
 
 
 @pytest.mark.parametrize(("role", "status"), [("reviewer", 302), ("viewer", 404)])
-def test_reviewers_comment_and_viewers_read(row, alice, bob, role, status):
+def test_reviewer_can_comment_and_viewer_can_only_read(row, alice, bob, role, status):
     Membership.objects.filter(user=bob).update(role=role)
     say(alice, row, "Look")
 
@@ -129,7 +129,7 @@ def test_reviewers_comment_and_viewers_read(row, alice, bob, role, status):
     assert ('name="about"' in page.text) == (status == 302)
 
 
-def test_a_thread_is_answered_resolved_and_reopened(row, alice, bob):
+def test_thread_can_be_answered_resolved_and_reopened(row, alice, bob):
     say(alice, row, about="on=nodes")
     thread = Comment.objects.get()
 
@@ -149,7 +149,7 @@ def test_a_thread_is_answered_resolved_and_reopened(row, alice, bob):
     ]
 
 
-def test_only_own_words_are_changed_and_only_for_a_while(row, alice, bob):
+def test_only_author_can_edit_comment_within_time_limit(row, alice, bob):
     say(alice, row, "First")
     mine = Comment.objects.get()
 
@@ -163,7 +163,7 @@ def test_only_own_words_are_changed_and_only_for_a_while(row, alice, bob):
 
 
 @pytest.mark.slow
-def test_a_deleted_comment_keeps_its_place_and_loses_its_words(row, alice, bob):
+def test_deleted_comment_loses_text_and_leaves_placeholder(row, alice, bob):
     say(alice, row, "A secret")
     mine = Comment.objects.get()
     change(bob, mine, "answer", "Hush")
@@ -179,7 +179,7 @@ def test_a_deleted_comment_keeps_its_place_and_loses_its_words(row, alice, bob):
     assert set(Comment.objects.values_list("text", flat=True)) == {""}
 
 
-def test_a_comment_of_another_plan_is_not_found_through_mine(row, team, alice, mallory):
+def test_comment_url_returns_404_under_other_teams_plan(row, team, alice, mallory):
     say(alice, row)
     theirs = Comment.objects.get()
     hers = create_plan(team=mallory.teams.get(), plan=PLAN, by=mallory)
@@ -208,7 +208,7 @@ def told():
         ("@Bob himself", ["Alice"]),
     ],
 )
-def test_who_is_called_or_worked_last_is_told(row, bob, mallory, text, expected):
+def test_comment_notifies_mentioned_users_and_last_editor(row, bob, mallory, text, expected):
     carol = User.objects.create_user("carol@example.org", name="Carol")
     Guest.objects.create(plan=row, user=carol, role="viewer")
 
@@ -217,7 +217,7 @@ def test_who_is_called_or_worked_last_is_told(row, bob, mallory, text, expected)
     assert told() == expected
 
 
-def test_an_email_tells_where_and_not_what(
+def test_comment_email_names_section_but_omits_comment_text(
     row, alice, bob, mailoutbox, django_capture_on_commit_callbacks
 ):
     say(bob, row, "The password is swordfish", "on=networks")
@@ -238,7 +238,7 @@ def test_an_email_tells_where_and_not_what(
 
 
 @pytest.mark.parametrize("choice", ["daily", "never"])
-def test_emails_come_when_they_are_wanted(row, alice, bob, choice):
+def test_comment_emails_respect_daily_and_never_preferences(row, alice, bob, choice):
     say(bob, row)
 
     web_of(alice).post(reverse("account-notifications"), {"choice": choice})
@@ -249,7 +249,7 @@ def test_emails_come_when_they_are_wanted(row, alice, bob, choice):
     assert all(each.due_at.hour == 6 for each in CommentNotice.objects.all())
 
 
-def test_who_no_longer_sees_the_plan_gets_no_email(row, alice, bob, mailoutbox):
+def test_removed_member_gets_no_comment_email(row, alice, bob, mailoutbox):
     say(alice, row, "@Bob look")
     Membership.objects.filter(user=bob).delete()
 
@@ -258,14 +258,14 @@ def test_who_no_longer_sees_the_plan_gets_no_email(row, alice, bob, mailoutbox):
     assert mailoutbox == []
 
 
-def test_a_section_tells_who_else_is_there(row, alice, bob):
+def test_section_page_lists_other_current_viewers(row, alice, bob):
     step = tab_url(row.code, "nodes")
 
     assert "Also viewing" not in web_of(alice).get(step).text
     assert "Also viewing: Alice</p>" in web_of(bob).get(step).text
 
 
-def test_beside_a_section_only_its_open_comments_stand(row, alice, bob):
+def test_comment_panel_shows_only_comments_on_its_section(row, alice, bob):
     say(alice, row, "Here", "on=networks")
     say(alice, row, "There", "on=nodes")
 
@@ -276,7 +276,7 @@ def test_beside_a_section_only_its_open_comments_stand(row, alice, bob):
     assert "<html" not in page.text
 
 
-def test_hostile_words_stay_text(row, alice):
+def test_html_in_comment_text_is_escaped(row, alice):
     say(alice, row, "<script>alert(1)</script> @Bob<b>")
 
     page = web_of(alice).get(address(row)).text
@@ -287,7 +287,7 @@ def test_hostile_words_stay_text(row, alice):
 
 
 @pytest.mark.slow
-def test_comments_cost_the_same_however_many(row, alice):
+def test_comments_page_query_count_is_constant(row, alice):
     web = web_of(alice)
     counts = []
     for _ in range(2):
@@ -301,7 +301,7 @@ def test_comments_cost_the_same_however_many(row, alice):
 
 
 @pytest.mark.slow
-def test_guests_read_what_is_marked_for_them_and_answer_it(row, alice, bob, mallory):
+def test_guest_reads_and_answers_only_comments_shared_with_guests(row, alice, bob, mallory):
     Guest.objects.create(plan=row, user=mallory, role="reviewer")
     say(alice, row, "Between us")
     web_of(alice).post(address(row), {"text": "For everybody", "about": "", "for_guests": "on"})
@@ -318,7 +318,7 @@ def test_guests_read_what_is_marked_for_them_and_answer_it(row, alice, bob, mall
     assert "Comments (2 open)</a>" in web_of(mallory).get(reverse("plan", args=[row.code])).text
 
 
-def test_a_guest_cannot_answer_what_is_for_the_team(row, alice, mallory):
+def test_guest_cannot_read_or_answer_team_only_comment(row, alice, mallory):
     Guest.objects.create(plan=row, user=mallory, role="reviewer")
     say(alice, row, "Between us")
 
@@ -330,7 +330,7 @@ def test_a_guest_cannot_answer_what_is_for_the_team(row, alice, mallory):
 
 
 @pytest.mark.slow
-def test_comments_on_all_options_are_one_thread(team, alice, bob):
+def test_comments_page_combines_comments_on_all_options(team, alice, bob):
     deal = a_deal(team, alice)
     say(alice, deal["A"], "About the array")
     say(bob, deal["B"], "About the drives")
@@ -351,7 +351,7 @@ def test_comments_on_all_options_are_one_thread(team, alice, bob):
 
 
 @pytest.mark.slow
-def test_guests_read_the_comments_on_the_options_that_they_see(team, alice, mallory):
+def test_guest_sees_comments_only_on_accessible_options(team, alice, mallory):
     deal = a_deal(team, alice)
     Guest.objects.create(plan=deal["A"], user=mallory, role="reviewer")
     for letter, row in deal.items():

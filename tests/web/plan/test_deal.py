@@ -90,22 +90,22 @@ def report_of(outcome):
 
 
 @pytest.mark.slow
-def test_at_no_point_of_a_deal_is_the_next_step_wrong(web, client, team, alice, release):
+def test_stage_and_next_step_follow_deal_from_draft_to_operation(web, client, team, alice, release):
     web.post(reverse("plan-quick-start"), {**SENT, "team": team.pk})
     row = PlanRow.objects.get()
     assert state(web, row) == ("Your turn", "Draft", "Send the proposal to Contoso")
 
-    at = reverse("plan-proposal", args=[row.code])
-    sent = form_data(web.post(at, follow=True)) | {"currency": "EUR", "day_rate": "1000"}
-    web.post(at, sent)
+    url = reverse("plan-proposal", args=[row.code])
+    sent = form_data(web.post(url, follow=True)) | {"currency": "EUR", "day_rate": "1000"}
+    web.post(url, sent)
     assert state(web, row) == ("Your turn", "Draft", "Enter 4 prices, then send the proposal")
     assert price(web) == ("Price without VAT", "open")
-    sent = form_data(web.get(at))
+    sent = form_data(web.get(url))
     prices = dict.fromkeys(price_names(sent), "1000")
-    web.post(at, sent | prices)
+    web.post(url, sent | prices)
     assert state(web, row) == ("Your turn", "Draft", "Send the proposal to Contoso")
 
-    (total,) = (each.total for each in web.get(at).context["table"].totals)
+    (total,) = (each.total for each in web.get(url).context["table"].totals)
     assert price(web) == ("EUR without VAT", total)
 
     until = release(row).valid_until
@@ -152,7 +152,7 @@ def test_at_no_point_of_a_deal_is_the_next_step_wrong(web, client, team, alice, 
 
 
 @pytest.mark.slow
-def test_a_complete_plan_without_a_proposal_is_built_and_handed_over(web, complete, alice):
+def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, alice):
     assert state(web, complete)[2].startswith("Send the proposal to ")
     release_plan(row=complete, by=alice, status="approval")
     assert state(web, complete)[1:] == ("Sent", f"{complete.client_name} decides")
@@ -189,7 +189,7 @@ def test_a_complete_plan_without_a_proposal_is_built_and_handed_over(web, comple
 
 
 @pytest.mark.slow
-def test_an_offer_that_ended_or_was_declined_is_our_turn(web, client, complete, alice, monkeypatch):
+def test_expired_or_declined_offer_makes_deal_your_turn(web, client, complete, alice, monkeypatch):
     today = timezone.localdate()
     release_plan(row=complete, by=alice, status="approval", valid_until=today)
     _, token = sharing.create_link(row=complete, by=alice, label="C", days=9, follows_releases=True)
@@ -207,7 +207,7 @@ def test_an_offer_that_ended_or_was_declined_is_our_turn(web, client, complete, 
 
 
 @pytest.mark.slow
-def test_a_release_that_was_withdrawn_is_a_draft_again(web, complete, alice):
+def test_withdrawing_release_returns_deal_to_draft(web, complete, alice):
     release = release_plan(row=complete, by=alice, status="approval")
     assert state(web, complete)[1] == "Sent"
 
@@ -217,7 +217,7 @@ def test_a_release_that_was_withdrawn_is_a_draft_again(web, complete, alice):
 
 
 @pytest.mark.slow
-def test_the_deal_of_a_former_client_is_over(web, complete, alice):
+def test_changing_client_resets_deal_to_draft(web, complete, alice):
     release_plan(row=complete, by=alice, status="approval")
     mark(web, complete, stage="accepted")
     mark(web, complete, stage="ordered")
@@ -233,7 +233,7 @@ def test_the_deal_of_a_former_client_is_over(web, complete, alice):
 
 
 @pytest.mark.slow
-def test_only_the_next_stage_can_be_entered(web, complete):
+def test_deal_stages_cannot_be_skipped(web, complete):
     for sent in ({"stage": "ordered"}, {"stage": "operation"}, {"undo": "ordered"}):
         assert "Not changed: the plan is at another stage now." in mark(web, complete, **sent).text
     assert mark(web, complete, stage="built").status_code == 404

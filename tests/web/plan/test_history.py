@@ -38,7 +38,7 @@ def address(name, row, *numbers, **query):
     return reverse(name, args=[row.code, *numbers], query=query)
 
 
-def test_every_save_is_told(row, sign_in, alice):
+def test_history_lists_every_revision_with_author_and_summary(row, sign_in, alice):
     page = sign_in(alice).get(address("plan-history", row))
 
     (day,) = page.context["days"]
@@ -52,7 +52,7 @@ def test_every_save_is_told(row, sign_in, alice):
     assert [release.number for entry in day.entries for release in entry.releases] == [1]
 
 
-def test_a_verdict_is_told_where_somebody_had_asked_for_it(row, sign_in, alice):
+def test_history_shows_verdict_only_for_evaluated_revisions(row, sign_in, alice):
     report_of(row, kept_snapshot(row))
     save_plan(row=row, plan=replace(FIRST, title="Fifth"), version=4, by=alice)
 
@@ -63,7 +63,7 @@ def test_a_verdict_is_told_where_somebody_had_asked_for_it(row, sign_in, alice):
     assert [entry.verdict for entry in day.entries] == [verdict, verdict, None, None, verdict]
 
 
-def test_a_verdict_of_the_last_release_is_told_to_be_for_all_stages(row, sign_in, alice):
+def test_history_labels_verdict_without_stage_as_all_stages(row, sign_in, alice):
     row.revisions.filter(number=4).update(verdict_before="incomplete", stage_before=None)
     row.revisions.filter(number=3).update(verdict_before="incomplete", stage_before="proposal")
 
@@ -74,7 +74,7 @@ def test_a_verdict_of_the_last_release_is_told_to_be_for_all_stages(row, sign_in
     assert page.text.count('<span class="muted">all stages</span>') == 1
 
 
-def test_pages_of_history_ask_no_more_with_more_revisions(row, sign_in, alice, monkeypatch):
+def test_history_query_count_does_not_grow_with_page_size(row, sign_in, alice, monkeypatch):
     web = sign_in(alice)
     web.get(address("plan-history", row))
 
@@ -88,7 +88,7 @@ def test_pages_of_history_ask_no_more_with_more_revisions(row, sign_in, alice, m
     assert asked(1) == asked(2)
 
 
-def test_two_revisions_side_by_side(row, sign_in, alice):
+def test_revision_comparison_marks_removed_and_added_text(row, sign_in, alice):
     page = sign_in(alice).get(address("plan-history-comparison", row, **{"from": 1, "to": 3}))
 
     assert f'<del><span class="visually-hidden">Removed: </span>{FIRST.title}</del>' in page.text
@@ -105,13 +105,13 @@ def test_two_revisions_side_by_side(row, sign_in, alice):
         ({"from": "x", "to": "\u0663"}, (3, 4)),
     ],
 )
-def test_revisions_that_are_not_there_become_the_nearest(row, sign_in, alice, asked, shown):
+def test_comparison_clamps_or_defaults_invalid_revision_numbers(row, sign_in, alice, asked, shown):
     found = sign_in(alice).get(address("plan-history-comparison", row, **asked)).context["found"]
 
     assert (found.before.number, found.after.number) == shown
 
 
-def test_a_save_is_undone_from_the_history(row, sign_in, alice):
+def test_latest_save_can_be_undone_from_history_page(row, sign_in, alice):
     web = sign_in(alice)
     assert web.get(address("plan-history", row)).text.count("Undo<") == 1
     assert web.get(address("plan-history-comparison", row, to=4)).text.count("Undo<") == 1
@@ -124,7 +124,7 @@ def test_a_save_is_undone_from_the_history(row, sign_in, alice):
     assert "Undone: Title: Third \u2192 Fourth" in web.get(history).text
 
 
-def test_only_who_may_edit_is_offered_to_undo(row, sign_in, bob):
+def test_viewer_sees_no_undo_button_in_history(row, sign_in, bob):
     Membership.objects.filter(user=bob).update(role="viewer")
     web = sign_in(bob)
 
@@ -132,7 +132,7 @@ def test_only_who_may_edit_is_offered_to_undo(row, sign_in, bob):
     assert "Undo<" not in web.get(address("plan-history-comparison", row, to=4)).text
 
 
-def test_the_changes_since_the_last_release_are_offered(row, sign_in, alice):
+def test_history_links_to_changes_since_last_release(row, sign_in, alice):
     page = sign_in(alice).get(address("plan-history", row)).text
 
     assert (
@@ -141,7 +141,7 @@ def test_the_changes_since_the_last_release_are_offered(row, sign_in, alice):
     )
 
 
-def test_an_old_revision_comes_back_as_a_new_one(row, sign_in, alice):
+def test_restoring_old_revision_creates_new_revision(row, sign_in, alice):
     web = sign_in(alice)
     preview = web.get(address("plan-history-restore", row, 2))
     assert "as revision 5" in preview.text
@@ -155,7 +155,7 @@ def test_an_old_revision_comes_back_as_a_new_one(row, sign_in, alice):
     assert PlanRow.objects.get().title == "Fourth"
 
 
-def test_nothing_is_restored_over_a_save_that_was_not_seen(row, sign_in, alice, bob):
+def test_restore_does_not_overwrite_concurrent_save(row, sign_in, alice, bob):
     save_plan(row=row, plan=replace(FIRST, title="Fifth"), version=4, by=bob)
 
     page = sign_in(alice).post(address("plan-history-restore", row, 2), {"version": 4})
@@ -166,11 +166,11 @@ def test_nothing_is_restored_over_a_save_that_was_not_seen(row, sign_in, alice, 
 
 
 @pytest.mark.parametrize("number", [0, 4, 5])
-def test_the_current_revision_and_none_cannot_be_restored(row, sign_in, alice, number):
+def test_restoring_current_or_unknown_revision_returns_404(row, sign_in, alice, number):
     assert sign_in(alice).get(address("plan-history-restore", row, number)).status_code == 404
 
 
-def test_a_copy_of_an_old_revision(row, sign_in, alice):
+def test_old_revision_can_be_duplicated_as_new_plan(row, sign_in, alice):
     sign_in(alice).post(address("plan-duplicate", row, revision=2))
 
     made = PlanRow.objects.exclude(pk=row.pk).get()
@@ -179,7 +179,7 @@ def test_a_copy_of_an_old_revision(row, sign_in, alice):
 
 
 @pytest.mark.slow
-def test_a_comparison_is_made_as_pdf(row, sign_in, alice):
+def test_revision_comparison_can_be_exported_as_pdf(row, sign_in, alice):
     web = sign_in(alice)
     here = address("plan-history-comparison", row, **{"from": 2, "to": 4})
     assert "Download PDF of these changes" in web.get(here).text
@@ -196,7 +196,7 @@ def test_a_comparison_is_made_as_pdf(row, sign_in, alice):
     assert file not in web.get(address("plan-documents", row)).text
 
 
-def test_changes_are_told_forwards_only(row, sign_in, alice):
+def test_comparison_pdf_is_refused_for_reversed_revision_order(row, sign_in, alice):
     web = sign_in(alice)
     back = {"from": 4, "to": 2}
 
@@ -205,7 +205,7 @@ def test_changes_are_told_forwards_only(row, sign_in, alice):
     assert not Export.objects.exists()
 
 
-def test_the_documents_offer_the_changes_since_the_release_before(row, sign_in, alice):
+def test_documents_page_links_to_changes_since_previous_release(row, sign_in, alice):
     release_plan(row=row, by=alice, status="approval")  # of the current revision
 
     page = sign_in(alice).get(address("plan-documents", row)).text

@@ -37,7 +37,7 @@ def page_of(row):
     return reverse("plan", args=[row.code])
 
 
-def test_a_plan_shows_its_options_and_what_differs(sign_in, alice, deal):
+def test_plan_page_lists_options_and_their_differences(sign_in, alice, deal):
     page = sign_in(alice).get(page_of(deal["B"]))
 
     options = page.context["options"]
@@ -50,7 +50,7 @@ def test_a_plan_shows_its_options_and_what_differs(sign_in, alice, deal):
 
 
 @pytest.mark.slow
-def test_a_guest_sees_the_option_that_they_were_invited_to(sign_in, mallory, deal):
+def test_guest_sees_only_invited_options_and_no_prices(sign_in, mallory, deal):
     Guest.objects.create(plan=deal["B"], user=mallory)
     web = sign_in(mallory)
 
@@ -63,7 +63,7 @@ def test_a_guest_sees_the_option_that_they_were_invited_to(sign_in, mallory, dea
 
 
 @pytest.mark.slow
-def test_the_list_counts_the_options_until_the_client_accepts_one(sign_in, alice, mallory, deal):
+def test_plan_list_shows_option_count_until_client_accepts(sign_in, alice, mallory, deal):
     Guest.objects.create(plan=deal["A"], user=mallory)
     assert "1 node, 2 options" in sign_in(alice).get("/plans/").text
     assert "2 options" not in sign_in(mallory).get("/plans/").text
@@ -73,7 +73,7 @@ def test_the_list_counts_the_options_until_the_client_accepts_one(sign_in, alice
 
 
 @pytest.mark.slow
-def test_an_option_is_added_on_the_page_of_the_plan(sign_in, alice, deal):
+def test_adding_option_creates_and_opens_next_option(sign_in, alice, deal):
     answer = sign_in(alice).post(reverse("plan-option-add", args=[deal["B"].code]), follow=True)
 
     assert answer.context["row"] == plans_of(deal["A"])["C"]
@@ -81,7 +81,7 @@ def test_an_option_is_added_on_the_page_of_the_plan(sign_in, alice, deal):
 
 
 @pytest.mark.slow
-def test_the_proposal_is_that_of_the_deal_whichever_option_is_open(sign_in, alice, deal):
+def test_all_options_share_one_proposal_page(sign_in, alice, deal):
     web = sign_in(alice)
 
     for row in deal.values():
@@ -90,7 +90,7 @@ def test_the_proposal_is_that_of_the_deal_whichever_option_is_open(sign_in, alic
 
 
 @pytest.mark.slow
-def test_an_option_that_was_not_accepted_is_read_only_and_its_proposal_is_not(sign_in, alice, deal):
+def test_unaccepted_option_is_read_only_but_proposal_stays_editable(sign_in, alice, deal):
     plan = replace(snapshot(deal["A"]), windows_server="2022")
     first = save_plan(row=deal["A"], plan=plan, version=1, by=alice)
     accept(release(first, alice), alice, "B")
@@ -106,7 +106,7 @@ def test_an_option_that_was_not_accepted_is_read_only_and_its_proposal_is_not(si
 
 
 @pytest.mark.slow
-def test_a_closed_option_says_which_one_goes_on(sign_in, alice, mallory, deal):
+def test_closed_option_links_to_accepted_option_except_for_guests(sign_in, alice, mallory, deal):
     accept(release(deal["A"], alice), alice, "B")
     Guest.objects.create(plan=deal["A"], user=mallory, role="editor")
 
@@ -117,7 +117,7 @@ def test_a_closed_option_says_which_one_goes_on(sign_in, alice, mallory, deal):
 
 
 @pytest.mark.slow
-def test_the_deal_goes_on_with_the_accepted_option(sign_in, alice, deal):
+def test_deal_advances_through_stages_with_accepted_option(sign_in, alice, deal):
     accept(release(deal["A"], alice), alice, "B")
     web = sign_in(alice)
     mark = reverse("plan-stage", args=[deal["B"].code])
@@ -132,7 +132,7 @@ def test_the_deal_goes_on_with_the_accepted_option(sign_in, alice, deal):
 
 
 @pytest.mark.slow
-def test_an_acceptance_on_paper_names_its_option(sign_in, alice, deal):
+def test_marking_deal_accepted_requires_selecting_option(sign_in, alice, deal):
     web, mark = sign_in(alice), reverse("plan-stage", args=[deal["A"].code])
     release(deal["A"], alice)
     deal_changed(deal["A"])
@@ -154,7 +154,7 @@ def test_an_acceptance_on_paper_names_its_option(sign_in, alice, deal):
     assert plans_of(first)["A"].accepted is None
 
 
-def test_accepted_prices_hold_whatever_becomes_of_the_draft(sign_in, alice, deal):
+def test_accepted_prices_ignore_later_changes_to_draft_offer(sign_in, alice, deal):
     stored = current_offer(deal["A"])
     lines = (Price(group="hardware", name="All", unit_price_cents=700, quantity={"A": 1, "B": 2}),)
     offer = replace(read_offer(stored), prices=lines)
@@ -169,22 +169,22 @@ def test_accepted_prices_hold_whatever_becomes_of_the_draft(sign_in, alice, deal
     assert [each.price for each in options] == ["7", "14"]
 
 
-def test_an_acceptance_without_its_option_is_completed(sign_in, alice, deal):
+def test_acceptance_without_option_can_be_completed_later(sign_in, alice, deal):
     """Earlier versions of the app did not record which option the client accepted."""
     web, mark = sign_in(alice), reverse("plan-stage", args=[deal["A"].code])
     release(deal["A"], alice)
-    at = timezone.now()
-    PlanRow.objects.filter(pk=deal["A"].pk).update(accepted_at=at, turn=None)
+    accepted_at = timezone.now()
+    PlanRow.objects.filter(pk=deal["A"].pk).update(accepted_at=accepted_at, turn=None)
 
     step = web.get(page_of(deal["A"])).context["next"]
     assert step.title == "Tell which option the client accepted"
     web.post(mark, {"stage": "accepted", "option": "B"})
 
     first = plans_of(deal["A"])["A"]
-    assert (first.accepted, first.accepted_at) == (deal["B"], at)
+    assert (first.accepted, first.accepted_at) == (deal["B"], accepted_at)
 
 
-def test_over_the_api_a_closed_option_is_refused_and_each_option_is_listed(alice, client, deal):
+def test_api_lists_all_options_and_refuses_update_of_closed_option(alice, client, deal):
     accept(release(deal["A"], alice), alice, "B")
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
     headers = {"Authorization": f"Bearer {token}"}
@@ -205,7 +205,7 @@ def test_over_the_api_a_closed_option_is_refused_and_each_option_is_listed(alice
 
 
 @pytest.mark.slow
-def test_a_deal_is_one_line_with_the_accepted_option(sign_in, alice, deal):
+def test_plan_list_shows_deal_once_with_verdict_of_accepted_option(sign_in, alice, deal):
     web = sign_in(alice)
 
     def listed(**query):
@@ -221,9 +221,7 @@ def test_a_deal_is_one_line_with_the_accepted_option(sign_in, alice, deal):
 
 
 @pytest.mark.slow
-def test_the_next_step_is_that_of_the_accepted_option_after_an_update_of_the_rules(
-    sign_in, alice, deal
-):
+def test_accepted_deal_pages_load_after_rule_pack_update(sign_in, alice, deal):
     web = sign_in(alice)
     accept(release(deal["A"], alice), alice, "B")
     PlanRow.objects.update(rule_pack="", counts={})
@@ -233,7 +231,7 @@ def test_the_next_step_is_that_of_the_accepted_option_after_an_update_of_the_rul
     assert [page.status_code for page in pages] == [200, 200]
 
 
-def test_a_search_finds_a_deal_once_with_the_letters_of_its_options(sign_in, alice, deal):
+def test_search_lists_deal_once_with_matching_option_letters(sign_in, alice, deal):
     web = sign_in(alice)
 
     ((_, everywhere),) = web.get("/search/", {"q": "CZ1"}).context["terms"]
@@ -243,7 +241,7 @@ def test_a_search_finds_a_deal_once_with_the_letters_of_its_options(sign_in, ali
     assert web.get("/search/", {"q": "Harbour"}).context["plans"] == [deal["A"]]
 
 
-def test_the_recycle_bin_has_a_deal_once_and_gives_it_back(sign_in, alice, team, deal):
+def test_recycle_bin_lists_deal_once_and_restores_all_options(sign_in, alice, team, deal):
     web = sign_in(alice)
     web.post(reverse("plan-delete", args=[deal["B"].code]))
 

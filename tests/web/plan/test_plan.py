@@ -53,24 +53,24 @@ def asked_of(plan):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_questions_are_counted_as_they_are_listed(name):
+def test_question_count_matches_number_of_listed_questions(name):
     plan = an_example(name)
 
     assert rules.check(plan).question_count == len(asked_of(plan))
 
 
 @pytest.mark.parametrize(
-    ("number", "words"), [(1, "1 switch"), (2, "2 switches"), (1000, "1,000 switches")]
+    ("number", "expected"), [(1, "1 switch"), (2, "2 switches"), (1000, "1,000 switches")]
 )
-def test_counts_in_words(number, words):
-    assert pluralize(number, "switch") == words
+def test_pluralize_formats_count_with_singular_or_plural_noun(number, expected):
+    assert pluralize(number, "switch") == expected
 
 
 def text_of(answer, place):
     return next(text for title, text, _ in answer.context["places"] if title == place)
 
 
-def test_a_plan_that_cannot_be_built_starts_with_its_findings(hub):
+def test_next_step_of_unbuildable_plan_is_to_resolve_findings(hub):
     answer = hub(an_example("broken-everything"))
 
     step = answer.context["next"]
@@ -79,7 +79,7 @@ def test_a_plan_that_cannot_be_built_starts_with_its_findings(hub):
     assert answer.context["verdict"] == "not_buildable"
 
 
-def test_the_verdict_does_not_wait_for_what_is_known_later(hub):
+def test_verdict_ignores_questions_due_at_later_stages(hub):
     plan = an_example("iscsi-2node-2025")
     nodes = tuple(replace(node, certification=None) for node in plan.nodes)
 
@@ -95,7 +95,7 @@ def test_the_verdict_does_not_wait_for_what_is_known_later(hub):
     assert text_of(answer, "Build").startswith("1 open question before the order. ")
 
 
-def test_questions_are_counted_alike_in_the_verdict_and_in_their_place(hub):
+def test_verdict_and_build_summary_show_same_question_count(hub):
     answer = hub(an_example("half-done-2019"))
 
     assert "Not enough information yet: 68 open questions." in answer.text
@@ -103,7 +103,7 @@ def test_questions_are_counted_alike_in_the_verdict_and_in_their_place(hub):
     assert answer.context["next"].title == "Answer 31 questions"
 
 
-def test_each_place_has_a_sentence_about_its_content(hub):
+def test_overview_summarizes_each_area_of_plan(hub):
     answer = hub(an_example("iscsi-6node-2022"))
 
     texts = {title: text.replace("\u202f", " ") for title, text, _ in answer.context["places"]}
@@ -121,11 +121,11 @@ def test_each_place_has_a_sentence_about_its_content(hub):
 
 
 @pytest.mark.parametrize("plan", [a_plan(), a_plan(a_node("HV01"), vms=(a_vm(),))])
-def test_nothing_is_said_about_failures_while_sizes_are_missing(hub, plan):
+def test_analysis_summary_omits_node_failure_when_sizes_are_missing(hub, plan):
     assert "down" not in text_of(hub(plan), "Analysis")
 
 
-def test_what_runs_with_a_node_down_depends_on_memory(hub):
+def test_analysis_summary_says_whether_vms_fit_with_one_node_down(hub):
     fits, short = (text_of(hub(a_sized_plan(gib)), "Analysis") for gib in (100, 101))
 
     assert fits.endswith("With 1 node down, all VMs run.")
@@ -136,14 +136,14 @@ def next_title(web, row):
     return web.get(reverse("plan", args=[row.code])).context["next"].title
 
 
-def test_a_plan_released_as_built_still_needs_its_validation_report(web, team, alice):
+def test_as_built_release_still_requires_validation_report(web, team, alice):
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
     release_plan(row=row, by=alice, status="as_built")
 
     assert next_title(web, row) == "Import the validation report"
 
 
-def test_a_requested_reviewer_approves_first(team, alice, bob, sign_in):
+def test_next_step_for_requested_reviewer_is_to_approve_revision(team, alice, bob, sign_in):
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
     Membership.objects.filter(user=bob).update(role="reviewer")
     request_review(row=row, by=alice, reviewers=[bob])
@@ -151,7 +151,7 @@ def test_a_requested_reviewer_approves_first(team, alice, bob, sign_in):
     assert next_title(sign_in(bob), row) == "Approve revision 1"
 
 
-def test_hardware_is_entered_once_for_each_model(web, team, alice):
+def test_next_step_asks_one_certification_question_per_hardware_model(web, team, alice):
     plan = an_example("iscsi-2node-2025")
     plan = replace(plan, nodes=tuple(replace(node, certification=None) for node in plan.nodes))
     row = create_plan(team=team, plan=plan, by=alice)
@@ -164,7 +164,7 @@ def test_hardware_is_entered_once_for_each_model(web, team, alice):
 
 
 @pytest.mark.slow
-def test_after_a_quick_start_the_page_leads_to_answers_and_assumptions(hub):
+def test_only_quick_start_plans_link_to_answers_and_assumptions(hub):
     answers = Answers(
         client="Contoso",
         windows_server="2022",
@@ -184,7 +184,7 @@ def test_after_a_quick_start_the_page_leads_to_answers_and_assumptions(hub):
             assert (f'href="{url}"' in answer.text) is shown, url
 
 
-def test_an_empty_plan_starts_with_its_vms(hub):
+def test_next_step_of_empty_plan_is_to_add_vms(hub):
     answer = hub(a_plan())
 
     assert answer.context["next"].title == "Add the virtual machines"
@@ -195,7 +195,9 @@ def test_an_empty_plan_starts_with_its_vms(hub):
 @pytest.mark.parametrize("role", ["viewer", "reviewer"])
 @pytest.mark.parametrize("name", ["half-done-2019", "broken-everything", "iscsi-2node-2025"])
 @pytest.mark.parametrize("guest", [False, True])
-def test_a_reader_gets_no_button_for_editors(team, alice, mallory, bob, sign_in, role, name, guest):
+def test_read_only_user_gets_build_plan_button_and_no_delete_link(
+    team, alice, mallory, bob, sign_in, role, name, guest
+):
     row = create_plan(team=team, plan=an_example(name), by=alice)
     Membership.objects.filter(user=bob).update(role=role)
     Guest.objects.create(plan=row, user=mallory, role=role)
@@ -211,7 +213,7 @@ def test_a_reader_gets_no_button_for_editors(team, alice, mallory, bob, sign_in,
     assert reverse("plan-delete", args=[row.code]) not in answer.text
 
 
-def test_every_page_is_one_press_away(hub):
+def test_overview_links_to_every_plan_page(hub):
     answer = hub(an_example("iscsi-2node-2025"))
 
     code = answer.context["row"].code
@@ -222,7 +224,7 @@ def test_every_page_is_one_press_away(hub):
 
 
 @pytest.mark.slow
-def test_every_diagram_is_offered_as_a_file(web, hub):
+def test_overview_offers_every_diagram_as_svg_file(web, hub):
     answer = hub(an_example("article-fc"))
 
     files = re.findall(r'href="([^"]+\.svg)">([^<]+)<', answer.text)
@@ -243,7 +245,7 @@ def test_every_diagram_is_offered_as_a_file(web, hub):
 
 
 @pytest.mark.slow
-def test_saves_comments_and_releases_are_what_happened(sign_in, team, alice, bob, mallory):
+def test_activity_lists_revisions_releases_and_visible_comments(sign_in, team, alice, bob, mallory):
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
     start_thread(row=row, text="Who orders?", by=bob, section="nodes", for_guests=False)
     start_thread(row=row, text="Which rack?", by=bob, section="nodes", for_guests=True)
@@ -261,7 +263,7 @@ def test_saves_comments_and_releases_are_what_happened(sign_in, team, alice, bob
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_a_field_is_asked_once_for_all_rules(name):
+def test_missing_field_yields_one_question_across_all_rules(name):
     plan = an_example(name)
 
     asked = asked_of(plan)
@@ -274,7 +276,7 @@ def test_a_field_is_asked_once_for_all_rules(name):
         assert len({(place.words, place.url) for place in each.places}) == len(each.places)
 
 
-def test_one_field_of_two_nodes_is_one_question_at_two_places():
+def test_field_missing_on_two_nodes_yields_one_question_naming_both():
     plan = a_plan(a_node("HV01"), a_node("HV02"))
 
     (memory,) = [q for q in asked_of(plan) if q.label == "Memory" and q.section.slug == "nodes"]
@@ -283,7 +285,7 @@ def test_one_field_of_two_nodes_is_one_question_at_two_places():
     assert memory.where == "HV01, HV02"
 
 
-def test_questions_that_may_cost_the_verdict_come_first_in_the_order_of_the_forms():
+def test_questions_are_sorted_by_verdict_impact_then_form_order():
     asked = asked_of(a_plan(a_node()))
 
     grave = [each.grave for each in asked]
@@ -313,7 +315,7 @@ def plain(text):
     return text.replace("\u202f", " ")
 
 
-def test_memory_with_every_node_up_and_with_one_down():
+def test_memory_chart_shows_bars_for_all_nodes_up_and_one_down():
     up, down = bars(a_sized_plan(50))
 
     assert (up.label, down.label) == ("All nodes up", "1 node down")
@@ -324,28 +326,28 @@ def test_memory_with_every_node_up_and_with_one_down():
 
 
 @pytest.mark.parametrize(
-    ("vm_gib", "fits", "words"),
+    ("vm_gib", "fits", "label"),
     [(100, True, "0 GiB free"), (101, False, "1 GiB short")],
 )
-def test_memory_on_both_sides_of_the_limit(vm_gib, fits, words):
+def test_memory_bar_shows_shortfall_only_above_capacity(vm_gib, fits, label):
     _, down = bars(a_sized_plan(vm_gib))
 
-    assert (down.fits, plain(down.text).partition(": ")[2]) == (fits, words)
+    assert (down.fits, plain(down.text).partition(": ")[2]) == (fits, label)
     assert (down.over == "0.0") is fits
 
 
-def test_growth_is_drawn_apart():
+def test_memory_bar_shows_growth_as_separate_segment():
     up, down = bars(a_sized_plan(80, growth=50))
 
     assert (up.used, up.growth, up.over) == ("80.0", "40.0", "0.0")
     assert (down.used, down.growth, down.over_from, down.over) == ("80.0", "20.0", "100.0", "20.0")
 
 
-def test_without_a_failure_to_tolerate_there_is_one_bar():
+def test_memory_chart_has_one_bar_when_no_failure_is_tolerated():
     assert [each.label for each in bars(a_sized_plan(50, failures=0))] == ["All nodes up"]
 
 
-def test_an_empty_plan_names_what_the_sum_needs():
+def test_memory_chart_of_empty_plan_lists_missing_inputs():
     plan = a_plan()
 
     meter = chart_memory(plan, PlanLinks(plan, CODE))
@@ -354,7 +356,7 @@ def test_an_empty_plan_names_what_the_sum_needs():
 
 
 @pytest.mark.slow
-def test_frequent_tasks_are_two_clicks_from_the_page_of_a_plan(web, team, alice):
+def test_frequent_tasks_are_within_two_clicks_of_overview(web, team, alice):
     """Cover four tasks that users perform often.
 
     They are changing a VLAN, simulating a switch failure, looking up serial numbers and sending the

@@ -41,7 +41,7 @@ def renamed(row, by, title):
     return save_plan(row=row, plan=plan, version=row.version, by=by)
 
 
-def test_a_released_document_leads_to_the_revision_in_it(row, alice, web):
+def test_uploading_released_pdf_redirects_to_restore_its_revision(row, alice, web):
     _, pdf = issued(row, alice)
     row = renamed(row, alice, "Later")
 
@@ -50,7 +50,7 @@ def test_a_released_document_leads_to_the_revision_in_it(row, alice, web):
     assert answer.url == reverse("plan-history-restore", args=[row.code, 1])
 
 
-def test_a_document_of_today_changes_nothing(row, alice, web):
+def test_uploading_pdf_of_current_revision_changes_nothing(row, alice, web):
     _, pdf = issued(row, alice)
 
     assert upload(web, row, pdf).url == reverse("plan-history", args=[row.code])
@@ -59,7 +59,7 @@ def test_a_document_of_today_changes_nothing(row, alice, web):
 
 
 @pytest.mark.slow
-def test_a_plan_that_was_never_here_is_shown_first_then_stored(row, alice, web):
+def test_uploaded_unknown_revision_is_previewed_before_saving(row, alice, web):
     _, pdf = issued(row, alice)
     text = revision_text(row.revisions.get()).replace("Two-node", "Twin")
     wanted = plan_json.loads(text)
@@ -75,7 +75,7 @@ def test_a_plan_that_was_never_here_is_shown_first_then_stored(row, alice, web):
     assert first_broken_revision(row) is None
 
 
-def test_a_save_of_a_colleague_is_not_overwritten(row, alice, bob, web):
+def test_restore_from_file_does_not_overwrite_concurrent_save(row, alice, bob, web):
     text = revision_text(row.revisions.get()).replace("Two-node", "Twin")
     shown = upload(web, row, text.encode(), "plan.json")
     row = renamed(row, bob, "Meanwhile")
@@ -88,13 +88,13 @@ def test_a_save_of_a_colleague_is_not_overwritten(row, alice, bob, web):
     assert row.version == 2
 
 
-def test_what_was_not_shown_is_not_stored(row, web):
+def test_restore_with_forged_preview_data_returns_400(row, web):
     assert web.post(address(row), {"version": 1, "held": "made:up"}).status_code == 400
 
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(
-    ("data", "words"),
+    ("data", "message"),
     [
         (b"%PDF-1.7\nnothing", "The PDF is damaged and cannot be read."),
         (b'{"format": "cluster-plan/1", "nodes": 3}', "in the file"),
@@ -103,5 +103,5 @@ def test_what_was_not_shown_is_not_stored(row, web):
     ],
     ids=["damaged", "faulty", "garbage", "empty"],
 )
-def test_a_file_that_is_no_plan_is_refused(row, web, data, words):
-    assert words in upload(web, row, data).text
+def test_restore_from_invalid_file_shows_error_message(row, web, data, message):
+    assert message in upload(web, row, data).text

@@ -49,7 +49,7 @@ def dead(client, address):
 # Opening a link
 
 
-def test_anybody_with_the_address_reads_the_plan_and_gets_no_cookie(client, share):
+def test_share_link_shows_plan_without_sign_in_or_cookies(client, share):
     _, address = share()
 
     page = client.get(address)
@@ -62,7 +62,7 @@ def test_anybody_with_the_address_reads_the_plan_and_gets_no_cookie(client, shar
     assert "Cookie" not in page.headers.get("Vary", "")
 
 
-def test_nothing_stores_or_tells_the_address(client, share):
+def test_shared_page_forbids_indexing_caching_and_referrers(client, share):
     _, address = share()
 
     page = client.get(address)
@@ -74,7 +74,7 @@ def test_nothing_stores_or_tells_the_address(client, share):
 
 
 @pytest.mark.parametrize("kind", ["s", "ask"])
-def test_an_address_without_its_last_slash_leaves_no_trace_either(client, kind):
+def test_trailing_slash_redirect_forbids_caching_and_referrers(client, kind):
     answer = client.get(f"/{kind}/{'x' * 43}")
 
     assert answer.headers["Location"] == f"/{kind}/{'x' * 43}/"
@@ -83,7 +83,7 @@ def test_an_address_without_its_last_slash_leaves_no_trace_either(client, kind):
 
 
 @pytest.mark.slow
-def test_every_link_that_no_longer_works_says_whom_to_ask(client, share, row, team, alice, bob):
+def test_inactive_links_return_same_404_naming_their_creator(client, share, row, team, alice, bob):
     unknown = dead(client, f"/s/{'x' * 43}/")
     ended, at_ended = share()
     sharing.revoke_link(link=ended, by=alice)
@@ -111,7 +111,7 @@ def test_every_link_that_no_longer_works_says_whom_to_ask(client, share, row, te
 
 
 @pytest.mark.parametrize("kind", ["unknown", "ended", "open"])
-def test_finding_a_link_is_one_query(share, alice, kind, django_assert_num_queries):
+def test_link_lookup_by_token_takes_one_query(share, alice, kind, django_assert_num_queries):
     link, address = share()
     if kind == "ended":
         sharing.revoke_link(link=link, by=alice)
@@ -124,7 +124,7 @@ def test_finding_a_link_is_one_query(share, alice, kind, django_assert_num_queri
 
 
 @pytest.mark.parametrize(("seconds", "status"), [(1, 200), (-1, 404)])
-def test_a_link_works_until_it_expires(client, share, seconds, status):
+def test_share_link_works_until_expiry_then_returns_404(client, share, seconds, status):
     link, address = share()
     ShareLink.objects.filter(pk=link.pk).update(
         expires_at=timezone.now() + timedelta(seconds=seconds)
@@ -134,7 +134,7 @@ def test_a_link_works_until_it_expires(client, share, seconds, status):
 
 
 @pytest.mark.slow
-def test_a_link_shows_the_newest_revision_or_always_the_same(client, share, row, alice):
+def test_share_link_shows_latest_or_pinned_revision(client, share, row, alice):
     _, newest = share()
     _, first = share(revision=1)
     plan = a_plan(a_node("HV01"), title="Harbour, larger")
@@ -146,7 +146,7 @@ def test_a_link_shows_the_newest_revision_or_always_the_same(client, share, row,
     assert "Revision 1" in client.get(first).text
 
 
-def test_a_link_to_a_release_says_when_it_no_longer_holds(client, share, row, alice):
+def test_link_to_superseded_release_shows_notice(client, share, row, alice):
     release = release_plan(row=row, by=alice, status="construction")
     _, address = share(release=release)
 
@@ -160,9 +160,7 @@ def test_a_link_to_a_release_says_when_it_no_longer_holds(client, share, row, al
     assert client.get(address).status_code == 404
 
 
-def test_the_page_of_a_release_says_when_its_rules_are_newer(
-    client, share, row, alice, monkeypatch
-):
+def test_shared_release_shows_notice_when_rules_are_newer(client, share, row, alice, monkeypatch):
     _, address = share(release=release_plan(row=row, by=alice, status="construction"))
 
     before = client.get(address).text
@@ -173,7 +171,7 @@ def test_the_page_of_a_release_says_when_its_rules_are_newer(
 
 
 @pytest.mark.parametrize("shows", ["design", "findings", "all"])
-def test_a_link_shows_as_much_as_its_creator_chose(client, team, alice, shows):
+def test_link_scope_controls_access_to_findings_and_pdf(client, team, alice, shows):
     broken = plan_json.loads((EXAMPLES / "broken-everything.json").read_bytes())
     row = create_plan(team=team, plan=broken, by=alice)
     _, token = sharing.create_link(row=row, by=alice, label="x", days=1, shows=shows)
@@ -189,7 +187,7 @@ def test_a_link_shows_as_much_as_its_creator_chose(client, team, alice, shows):
 # Views
 
 
-def test_views_are_counted_and_told_once_a_day(client, share):
+def test_link_views_are_counted_but_logged_once_per_day(client, share):
     link, address = share()
 
     for _ in range(3):
@@ -209,7 +207,7 @@ def test_views_are_counted_and_told_once_a_day(client, share):
 # Passwords
 
 
-def test_a_password_opens_its_own_link_for_an_hour(client, share):
+def test_password_unlocks_only_its_own_link_for_one_hour(client, share):
     _, address = share(password=PASSWORD)
     _, other = share(password=PASSWORD)
 
@@ -227,7 +225,7 @@ def test_a_password_opens_its_own_link_for_an_hour(client, share):
     assert "Password required" in client.get(other).text
 
 
-def test_the_sixth_password_in_a_row_is_not_looked_at(client, share, caplog):
+def test_too_many_wrong_passwords_lock_link_temporarily(client, share, caplog):
     link, address = share(password=PASSWORD)
 
     for _ in range(sharing.WRONG_TRIES):
@@ -242,7 +240,7 @@ def test_the_sixth_password_in_a_row_is_not_looked_at(client, share, caplog):
     assert PASSWORD not in ShareLink.objects.get(pk=link.pk).password
 
 
-def test_a_locked_plan_gives_no_pdf(client, share):
+def test_password_protected_link_serves_no_pdf_until_unlocked(client, share):
     _, address = share(password=PASSWORD)
 
     client.post(f"{address}make")
@@ -256,7 +254,7 @@ def test_a_locked_plan_gives_no_pdf(client, share):
 
 
 @pytest.mark.slow
-def test_a_visitor_has_the_pdf_made_and_downloads_it(client, share, row):
+def test_visitor_can_create_and_download_pdf(client, share, row):
     _, address = share(revision=1)
 
     assert "Create PDF" in client.get(address).text
@@ -275,7 +273,7 @@ def test_a_visitor_has_the_pdf_made_and_downloads_it(client, share, row):
     assert "no-store" in answer.headers["Cache-Control"]
 
 
-def test_a_visitor_does_not_begin_again_what_just_failed(client, share, row):
+def test_visitor_cannot_retry_recently_failed_pdf(client, share, row):
     _, address = share()
     export = exports.request_document(row=row, by=None)
     jobs.claim_job(export).fail("Too large.")
@@ -295,7 +293,7 @@ def test_a_visitor_does_not_begin_again_what_just_failed(client, share, row):
 
 
 @pytest.mark.slow
-def test_an_address_can_be_copied_sent_and_locked_again_and_is_stored_sealed(
+def test_link_can_be_emailed_and_locked_without_storing_plain_token(
     sign_in, row, client, alice, settings, mail_server, django_capture_on_commit_callbacks
 ):
     settings.PUBLIC_URL = "https://plans.example.org"
@@ -338,7 +336,7 @@ def test_an_address_can_be_copied_sent_and_locked_again_and_is_stored_sealed(
         ("password", "short"),
     ],
 )
-def test_a_link_that_makes_no_sense_is_not_made(sign_in, row, alice, field, value):
+def test_share_link_form_rejects_invalid_values(sign_in, row, alice, field, value):
     form = {"label": "Client", "shows": "all", "shown": "newest", "days": 30, field: value}
 
     answer = sign_in(alice).post(f"/plans/{row.code}/access/links/", form)
@@ -347,7 +345,7 @@ def test_a_link_that_makes_no_sense_is_not_made(sign_in, row, alice, field, valu
     assert ShareLink.objects.count() == 0
 
 
-def test_a_viewer_sees_links_and_makes_and_ends_none(sign_in, share, row, bob):
+def test_viewer_sees_links_but_cannot_create_or_revoke_them(sign_in, share, row, bob):
     link, _ = share()
     Membership.objects.filter(user=bob).update(role="viewer")
     web = sign_in(bob)
@@ -362,9 +360,7 @@ def test_a_viewer_sees_links_and_makes_and_ends_none(sign_in, share, row, bob):
     assert ShareLink.objects.open().count() == 1
 
 
-def test_a_link_rests_with_its_creator_until_somebody_takes_it_over(
-    client, sign_in, share, row, alice, bob
-):
+def test_former_members_link_is_suspended_until_taken_over(client, sign_in, share, row, alice, bob):
     link, address = share()
     Membership.objects.filter(user=alice).delete()
     Membership.objects.filter(user=bob).update(role="owner")
@@ -380,7 +376,7 @@ def test_a_link_rests_with_its_creator_until_somebody_takes_it_over(
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("days_left", "works_days"), [(-400, 30), (10, 40), (350, 365)])
-def test_a_link_that_nobody_ended_works_longer(
+def test_extending_link_adds_30_days_up_to_one_year(
     client, sign_in, share, row, alice, days_left, works_days
 ):
     link, address = share()
@@ -396,7 +392,7 @@ def test_a_link_that_nobody_ended_works_longer(
     assert Event.objects.filter(kind="link.extended").count() == 1
 
 
-def test_a_link_that_was_ended_stays_so(client, sign_in, share, row, alice):
+def test_revoked_link_cannot_be_extended(client, sign_in, share, row, alice):
     link, address = share()
     sharing.revoke_link(link=link, by=alice)
 
@@ -406,9 +402,7 @@ def test_a_link_that_was_ended_stays_so(client, sign_in, share, row, alice):
     assert client.get(address).status_code == 404
 
 
-def test_who_extends_a_link_vouches_for_it_where_its_creator_cannot(
-    client, sign_in, share, row, alice, bob
-):
+def test_extending_former_members_link_reactivates_it(client, sign_in, share, row, alice, bob):
     link, address = share()
     ShareLink.objects.update(expires_at=timezone.now())
     Membership.objects.filter(user=alice).delete()
@@ -419,7 +413,9 @@ def test_who_extends_a_link_vouches_for_it_where_its_creator_cannot(
     assert client.get(address).status_code == 200
 
 
-def test_an_expired_link_counts_again_once_it_works(sign_in, share, row, alice, monkeypatch):
+def test_expired_link_cannot_be_extended_at_active_link_limit(
+    sign_in, share, row, alice, monkeypatch
+):
     monkeypatch.setattr(sharing, "MAX_OPEN", 1)
     link, _ = share()
     ShareLink.objects.update(expires_at=timezone.now())
@@ -431,7 +427,7 @@ def test_an_expired_link_counts_again_once_it_works(sign_in, share, row, alice, 
     assert ShareLink.objects.open().count() == 1
 
 
-def test_links_of_another_plan_cannot_be_ended(sign_in, share, mallory):
+def test_revoking_link_under_other_plan_returns_404(sign_in, share, mallory):
     link, _ = share()
     hers = create_plan(team=mallory.teams.get(), plan=a_plan(), by=mallory)
 
@@ -444,7 +440,7 @@ def test_links_of_another_plan_cannot_be_ended(sign_in, share, mallory):
 # Logs
 
 
-def test_no_log_holds_a_token(client, share, capsys):
+def test_django_request_log_redacts_share_token(client, share, capsys):
     _, address = share()
     token = address.split("/")[2]
     handler = logging.StreamHandler()
@@ -468,7 +464,7 @@ def test_no_log_holds_a_token(client, share, capsys):
     assert token not in said
 
 
-def test_the_server_logs_no_token(tmp_path):
+def test_gunicorn_logs_redact_link_tokens(tmp_path):
     from gunicorn.config import Config
 
     config = Config()
@@ -493,7 +489,7 @@ def test_the_server_logs_no_token(tmp_path):
 
 
 @pytest.mark.parametrize("shows", ["design", "all"])
-def test_the_headline_tells_the_worst_that_the_plan_knows(client, team, alice, shows):
+def test_shared_page_headline_shows_risk_instead_of_supported_verdict(client, team, alice, shows):
     plan = plan_json.loads((EXAMPLES / "article-fc.json").read_bytes())
     plan = replace(plan, vms=tuple(replace(e, memory_gib=e.memory_gib * 2.2) for e in plan.vms))
     report = rules.check(plan)
@@ -501,16 +497,16 @@ def test_the_headline_tells_the_worst_that_the_plan_knows(client, team, alice, s
     row = create_plan(team=team, plan=plan, by=alice)
     _, token = sharing.create_link(row=row, by=alice, label="x", days=1, shows=shows)
 
-    head = client.get(f"/s/{token}/").text.partition("</ul>")[0]
+    headline = client.get(f"/s/{token}/").text.partition("</ul>")[0]
 
     assert report.verdict == "supported"
-    assert "can be built, but has" in head
-    assert head.partition("<li>")[2].startswith(f"{short.rule.title}: {short.message}</li>")
-    assert 'data-verdict="supported"' not in head
+    assert "can be built, but has" in headline
+    assert headline.partition("<li>")[2].startswith(f"{short.rule.title}: {short.message}</li>")
+    assert 'data-verdict="supported"' not in headline
 
 
 @pytest.mark.slow
-def test_a_new_link_offers_what_was_released_and_marks_a_draft(client, share, row, alice, sign_in):
+def test_link_form_defaults_to_release_and_drafts_are_labeled(client, share, row, alice, sign_in):
     _, before = share()
     draft = client.get(before).text
     release_plan(row=row, by=alice, status="construction")

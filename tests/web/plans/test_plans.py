@@ -53,7 +53,7 @@ def upload(web, team, data, name="plan.json"):
     return web.post(reverse("plan-from-file"), {"file": a_file(data, name), "team": team.pk})
 
 
-def test_who_may_only_read_is_told_that_there_are_no_plans(web, alice):
+def test_viewer_without_plans_sees_empty_state(web, alice):
     Membership.objects.filter(user=alice).update(role="viewer")
 
     page = text(web.get(reverse("plans")))
@@ -62,7 +62,7 @@ def test_who_may_only_read_is_told_that_there_are_no_plans(web, alice):
     assert "<table" not in page
 
 
-def test_the_list_shows_where_each_plan_stands_and_a_verdict_only_if_it_is_bad(web, stored):
+def test_plan_list_shows_stage_next_step_and_only_bad_verdicts(web, stored):
     half, broken = stored(), stored("broken-everything")
 
     page = web.get(reverse("plans"))
@@ -78,7 +78,7 @@ def test_the_list_shows_where_each_plan_stands_and_a_verdict_only_if_it_is_bad(w
     assert half.client_name in page.text
 
 
-def test_a_guest_sees_neither_stage_nor_price(web, sign_in, stored, mallory, alice):
+def test_guest_sees_neither_deal_stage_nor_price(web, sign_in, stored, mallory, alice):
     row = stored()
     Guest.objects.create(plan=row, user=mallory, role="editor")
     Membership.objects.filter(user=mallory).delete()
@@ -103,7 +103,7 @@ def test_a_guest_sees_neither_stage_nor_price(web, sign_in, stored, mallory, ali
         ("?page=x", ["For Acme", "Branch office cluster (draft)"]),
     ],
 )
-def test_the_list_is_searched(web, stored, query, shown):
+def test_plan_list_filters_by_search_term_and_verdict(web, stored, query, shown):
     stored()
     client = example("fc-8node-2025").client
     stored("fc-8node-2025", title="For Acme", client=replace(client, name="Acme"))
@@ -114,7 +114,7 @@ def test_the_list_is_searched(web, stored, query, shown):
 
 
 @pytest.mark.slow
-def test_the_list_is_paged(web, team, alice):
+def test_plan_list_shows_25_plans_per_page(web, team, alice):
     for number in range(26):
         create_plan(team=team, plan=a_plan(title=f"Plan {number}"), by=alice)
 
@@ -125,7 +125,7 @@ def test_the_list_is_paged(web, team, alice):
 
 
 @pytest.mark.slow
-def test_queries_of_the_list_do_not_grow(
+def test_plan_list_query_count_is_constant(
     web, stored, django_assert_num_queries, django_assert_max_num_queries
 ):
     stored()
@@ -140,7 +140,7 @@ def test_queries_of_the_list_do_not_grow(
         web.get(reverse("plans"))
 
 
-def test_a_plan_is_made_from_nothing(web, team):
+def test_new_plan_form_creates_blank_plan(web, team):
     data = {"title": "New", "environment": "lab", "windows_server": "2022", "team": team.pk}
 
     answer = web.post(reverse("plan-new"), data)
@@ -150,7 +150,7 @@ def test_a_plan_is_made_from_nothing(web, team):
     assert snapshot(row) == a_plan(title="New", environment="lab", windows_server="2022")
 
 
-def test_a_plan_needs_a_title(web, team):
+def test_new_plan_form_rejects_blank_title(web, team):
     answer = web.post(reverse("plan-new"), {"title": " ", "team": team.pk})
 
     assert "<title>Error: New plan" in text(answer)
@@ -158,7 +158,7 @@ def test_a_plan_needs_a_title(web, team):
     assert not PlanRow.objects.exists()
 
 
-def test_a_form_without_a_file_leads_to_where_it_is_chosen(web, team):
+def test_missing_file_error_links_to_file_field(web, team):
     page = text(web.post(reverse("plan-from-file"), {"team": team.pk}))
 
     assert '<a href="#id_file_file">Plan file: This field is required.</a>' in page
@@ -167,20 +167,20 @@ def test_a_form_without_a_file_leads_to_where_it_is_chosen(web, team):
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize("name", NAMES)
-def test_a_plan_is_made_from_an_example(web, team, name):
+def test_plan_created_from_example_equals_example(web, team, name):
     web.post(reverse("plan-from-example", args=[name]), {"team": team.pk})
 
     plan = example(name)
     assert snapshot(PlanRow.objects.get()) == plan
 
 
-def test_no_example_of_that_name(web, team):
+def test_creating_plan_from_unknown_example_returns_404(web, team):
     answer = web.post(reverse("plan-from-example", args=["nothing"]), {"team": team.pk})
 
     assert answer.status_code == 404
 
 
-def test_nobody_makes_plans_in_a_team_of_others(web, mallory):
+def test_user_cannot_create_plan_in_other_team(web, mallory):
     hers = Team.objects.get(name="Elsewhere")
     data = {"title": "N", "environment": "lab", "windows_server": "2022", "team": hers.pk}
 
@@ -193,7 +193,7 @@ def test_nobody_makes_plans_in_a_team_of_others(web, mallory):
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("name", NAMES)
-def test_a_plan_downloaded_as_json_is_read_back(web, team, stored, name):
+def test_json_download_and_upload_round_trips_plan(web, team, stored, name):
     row = stored(name)
     answer = web.get(url("plan-json", row))
 
@@ -218,7 +218,7 @@ def test_a_plan_downloaded_as_json_is_read_back(web, team, stored, name):
         (b"[" * 50 + b"]" * 50, "plan.json", "levels deep"),
     ],
 )
-def test_a_file_that_is_no_plan_is_explained(web, team, data, name, said):
+def test_uploading_invalid_plan_file_shows_reason(web, team, data, name, said):
     answer = upload(web, team, data, name)
 
     assert "<title>Error: New plan" in text(answer)
@@ -226,7 +226,7 @@ def test_a_file_that_is_no_plan_is_explained(web, team, data, name, said):
     assert not PlanRow.objects.exists()
 
 
-def test_every_fault_of_a_file_is_listed_with_its_path(web, team):
+def test_plan_file_errors_are_listed_with_json_paths(web, team):
     document = json.loads((EXAMPLES / "article-fc.json").read_text("utf-8"))
     document["nodes"][0]["memory_gib"] = "much"
     document["networks"][1]["vlan"] = 5000
@@ -240,14 +240,14 @@ def test_every_fault_of_a_file_is_listed_with_its_path(web, team):
     assert not PlanRow.objects.exists()
 
 
-def test_a_file_that_is_too_large_is_not_read(web, team, monkeypatch):
+def test_oversized_plan_file_is_rejected_before_parsing(web, team, monkeypatch):
     monkeypatch.setattr(plan_file, "MAX_BYTES", 10)
 
     assert "larger than" in text(upload(web, team, b"x" * 11))
     assert "The file is not JSON" in text(upload(web, team, b"{" * 10))
 
 
-def test_a_list_of_vms_is_no_plan_and_has_its_place(web, team):
+def test_vm_list_uploaded_as_plan_is_recognized_and_rejected(web, team):
     page = text(upload(web, team, b"Name,vCPUs,Memory GB\nWEB01,2,8\n", "vms.csv"))
 
     assert "This is a list of 1 VM, not a plan." in page
@@ -255,7 +255,7 @@ def test_a_list_of_vms_is_no_plan_and_has_its_place(web, team):
 
 
 @pytest.mark.slow
-def test_a_validation_report_starts_a_draft_that_says_what_is_missing(web, team):
+def test_uploaded_validation_report_creates_draft_plan_noting_gaps(web, team):
     made = upload(web, team, VALIDATION_REPORT.read_bytes(), "Validation Report.htm")
 
     row = PlanRow.objects.get()
@@ -268,7 +268,7 @@ def test_a_validation_report_starts_a_draft_that_says_what_is_missing(web, team)
 
 
 @pytest.mark.slow
-def test_half_a_validation_report_is_refused_with_the_cure(web, team):
+def test_truncated_validation_report_is_rejected_with_hint(web, team):
     page = text(upload(web, team, VALIDATION_REPORT.read_bytes()[:100_000], "Report.htm"))
 
     assert "The report is incomplete, so tests may be missing. Copy the file again." in page
@@ -277,7 +277,7 @@ def test_half_a_validation_report_is_refused_with_the_cure(web, team):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
-def test_every_finding_leads_to_a_page_and_a_field(web, stored, name):
+def test_every_finding_links_to_existing_field_anchor(web, stored, name):
     row = stored(name)
     plan = snapshot(row)
     pages = {}
@@ -292,7 +292,7 @@ def test_every_finding_leads_to_a_page_and_a_field(web, stored, name):
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("name", NAMES)
-def test_the_review_shows_every_finding(web, stored, name):
+def test_findings_page_shows_every_finding(web, stored, name):
     row = stored(name)
 
     answer = web.get(url("plan-findings", row))
@@ -312,7 +312,7 @@ def acceptance(row, **values):
     return {**data, "reason": "Known.\r\nAgreed.", "by": "Alice", **values}
 
 
-def test_a_finding_is_accepted_and_taken_back(web, stored):
+def test_finding_can_be_accepted_and_acceptance_withdrawn(web, stored):
     row = stored()
 
     web.post(url("plan-findings-accept", row), acceptance(row))
@@ -326,7 +326,7 @@ def test_a_finding_is_accepted_and_taken_back(web, stored):
 
 
 @pytest.mark.parametrize("missing", ["reason", "by"])
-def test_accepting_needs_a_reason_and_a_name(web, stored, missing):
+def test_accepting_finding_requires_reason_and_name(web, stored, missing):
     row = stored()
 
     answer = web.post(url("plan-findings-accept", row), acceptance(row, **{missing: " "}))
@@ -335,7 +335,7 @@ def test_accepting_needs_a_reason_and_a_name(web, stored, missing):
     assert snapshot(PlanRow.objects.get()).accepted == ()
 
 
-def test_only_what_is_found_can_be_accepted(web, stored):
+def test_nonexistent_finding_cannot_be_accepted(web, stored):
     row = stored()
 
     web.post(url("plan-findings-accept", row), acceptance(row, rule="nodes.nothing-such"))
@@ -343,7 +343,7 @@ def test_only_what_is_found_can_be_accepted(web, stored):
     assert snapshot(PlanRow.objects.get()).accepted == ()
 
 
-def test_taking_back_what_was_not_accepted(web, stored):
+def test_withdrawing_nonexistent_acceptance_returns_404(web, stored):
     row = stored()
 
     answer = web.post(url("plan-findings-withdraw", row), acceptance(row))
@@ -351,7 +351,7 @@ def test_taking_back_what_was_not_accepted(web, stored):
     assert answer.status_code == 404
 
 
-def test_a_title_of_other_letters_still_gives_a_file_name(web, stored):
+def test_download_file_name_falls_back_for_non_ascii_title(web, stored):
     row = stored(title='集群 "../..\r\n')
 
     answer = web.get(url("plan-json", row))
@@ -359,7 +359,7 @@ def test_a_title_of_other_letters_still_gives_a_file_name(web, stored):
     assert answer["Content-Disposition"] == 'attachment; filename="plan-revision-1.json"'
 
 
-def test_a_plan_is_duplicated_after_asking(web, stored):
+def test_plan_is_duplicated_only_after_confirmation(web, stored):
     row = stored()
 
     assert web.get(url("plan-duplicate", row)).status_code == 200
@@ -370,7 +370,7 @@ def test_a_plan_is_duplicated_after_asking(web, stored):
     assert titles == [row.title, f"{row.title} (copy)"]
 
 
-def test_a_plan_is_deleted_after_asking(web, stored):
+def test_plan_is_soft_deleted_only_after_confirmation(web, stored):
     row = stored()
 
     assert web.get(url("plan-delete", row)).status_code == 200
@@ -406,7 +406,7 @@ def plan_routes(row):
 
 
 @pytest.mark.slow
-def test_a_stranger_finds_nothing(client, stored, mallory):
+def test_user_of_other_team_gets_404_on_plan_routes(client, stored, mallory):
     row = stored()
     client.force_login(mallory)
 
@@ -420,7 +420,7 @@ def test_a_stranger_finds_nothing(client, stored, mallory):
     assert snapshot(PlanRow.objects.get()) == snapshot(row)
 
 
-def test_a_viewer_changes_nothing(client, stored, team):
+def test_viewer_gets_404_when_posting_to_plan_routes(client, stored, team):
     vera = User.objects.create_user("vera@example.org", PASSWORD)
     Membership.objects.create(team=team, user=vera, role=Membership.Role.VIEWER)
     row = stored()
@@ -436,7 +436,7 @@ def test_a_viewer_changes_nothing(client, stored, team):
     assert snapshot(PlanRow.objects.get()) == snapshot(row)
 
 
-def test_without_a_session_every_page_asks_to_sign_in(client, stored):
+def test_plan_routes_redirect_anonymous_user_to_sign_in(client, stored):
     row = stored()
 
     answers = [client.get(reverse(name, args=args)) for name, args, _ in plan_routes(row)]
@@ -446,7 +446,7 @@ def test_without_a_session_every_page_asks_to_sign_in(client, stored):
 
 
 @pytest.mark.slow
-def test_plan_pages_are_not_stored_by_browsers(web, stored):
+def test_plan_pages_send_cache_control_no_store(web, stored):
     row = stored()
 
     for name, args, methods in plan_routes(row):
@@ -455,7 +455,7 @@ def test_plan_pages_are_not_stored_by_browsers(web, stored):
 
 
 @pytest.mark.slow
-def test_names_are_shown_as_text_never_as_markup(web, team, alice):
+def test_html_in_plan_title_and_node_name_is_escaped(web, team, alice):
     evil = "<script>alert(1)</script>\"'{{ 1 }}"
     row = create_plan(team=team, plan=a_plan(a_node(evil), title=evil), by=alice)
 
@@ -465,7 +465,7 @@ def test_names_are_shown_as_text_never_as_markup(web, team, alice):
     assert "<script>alert" not in text(web.get(reverse("plans")))
 
 
-def test_a_colleague_was_faster(web, stored, bob):
+def test_removing_vm_changed_by_colleague_reports_conflict(web, stored, bob):
     row = stored()
     plan = snapshot(row)
     changed = replace(plan.vms[1], vcpus=63)
@@ -479,7 +479,7 @@ def test_a_colleague_was_faster(web, stored, bob):
     assert snapshot(PlanRow.objects.get()).vms == theirs.vms
 
 
-def test_a_copy_goes_together_with_what_a_colleague_removed(web, stored, bob):
+def test_copying_vm_merges_with_concurrent_removal(web, stored, bob):
     row = stored()
     plan = snapshot(row)
     save_plan(row=row, plan=replace(plan, vms=plan.vms[1:]), version=1, by=bob)
@@ -493,7 +493,7 @@ def test_a_copy_goes_together_with_what_a_colleague_removed(web, stored, bob):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("count", "shown"), [(100, 100), (101, 100)])
-def test_the_review_of_many_places_stays_readable(web, team, alice, count, shown):
+def test_findings_page_shows_at_most_100_findings_per_rule(web, team, alice, count, shown):
     nodes = [a_node(f"A-NAME-FAR-TOO-LONG-{number}") for number in range(count)]
     row = create_plan(team=team, plan=a_plan(*nodes), by=alice)
 
@@ -504,7 +504,7 @@ def test_the_review_of_many_places_stays_readable(web, team, alice, count, shown
     assert sum(f'id="f-{each.key}"' in text(answer) for each in fold.findings) == shown
 
 
-def test_examples_like_first_projects_come_first_and_old_ones_are_named_so(web):
+def test_examples_list_typical_projects_first_and_article_plans_last(web):
     page = text(web.get(reverse("plan-new")))
 
     names = re.findall(r'/plans/new/example/([\w-]+)/"', page)
@@ -517,7 +517,7 @@ def test_examples_like_first_projects_come_first_and_old_ones_are_named_so(web):
 
 
 @pytest.mark.slow
-def test_a_plan_whose_windows_is_out_of_support_is_not_called_supported(web, stored):
+def test_overview_warns_when_windows_server_support_has_ended(web, stored):
     old, new = stored("article-3nic-iscsi"), stored("iscsi-2node-2025")
 
     assert "support of Windows Server 2008 R2 has ended" in text(web.get(url("plan", old)))

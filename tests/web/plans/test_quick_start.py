@@ -87,7 +87,7 @@ def errors(response):
     return {name: list(each) for name, each in response.context["form"].errors.items()}
 
 
-def test_twelve_answers_become_a_plan(send, team):
+def test_quick_start_creates_plan_from_answers(send, team):
     page = send()
 
     row = PlanRow.objects.get()
@@ -97,7 +97,7 @@ def test_twelve_answers_become_a_plan(send, team):
     assert sum(vm.count for vm in plan.vms) == 30
 
 
-def test_answers_are_what_was_typed(send, answers):
+def test_form_input_is_parsed_into_answers(send, answers):
     send(
         project="New cluster",
         nodes="2",
@@ -121,7 +121,7 @@ def test_answers_are_what_was_typed(send, answers):
     assert given.server == Server()
 
 
-def test_nodes_may_have_nics_of_several_types(send, answers):
+def test_quick_start_accepts_several_nic_types(send, answers):
     page = send(nics="2", nics_2="2", speed_2="100", rdma_2="roce_v2", nodes="")
     assert '<details class="more all" open>' in page.text
     assert '<option value="100" selected>' in page.text
@@ -132,7 +132,7 @@ def test_nodes_may_have_nics_of_several_types(send, answers):
     assert answers[0].nics == ((25, "none"),) * 2 + ((100, "roce_v2"),) * 2 + slow
 
 
-def test_known_servers_are_taken_apart(send, answers):
+def test_server_input_is_split_into_vendor_model_cpu_and_memory(send, answers):
     send(
         servers="known",
         server="HPE ProLiant DL380",
@@ -150,13 +150,13 @@ def test_known_servers_are_taken_apart(send, answers):
     )
 
 
-def test_the_lan_may_have_ipv6(send, answers):
+def test_quick_start_accepts_ipv6_subnet_and_gateway(send, answers):
     send(subnet="2001:db8:10::/64", gateway="2001:db8:10::1")
 
     assert (answers[0].subnet, answers[0].gateway) == ("2001:db8:10::/64", "2001:db8:10::1")
 
 
-def test_fields_out_of_view_do_not_count(send, answers):
+def test_values_in_hidden_fields_are_ignored(send, answers):
     """A user can fill in these fields and then select a choice that hides them."""
     send(server="Dell R660", memory="much", storage="storage_spaces_direct")
 
@@ -199,7 +199,7 @@ def test_fields_out_of_view_do_not_count(send, answers):
         ),
     ],
 )  # fmt: skip
-def test_wrong_answers_are_told_at_their_field_and_on_top(send, changes, field, said):
+def test_invalid_answer_shows_error_at_field_and_in_summary(send, changes, field, said):
     page = send(**changes)
 
     assert errors(page)[field] == [said]
@@ -208,7 +208,7 @@ def test_wrong_answers_are_told_at_their_field_and_on_top(send, changes, field, 
     assert not PlanRow.objects.exists()
 
 
-def test_nothing_typed_is_lost(send):
+def test_form_keeps_input_after_validation_error(send):
     page = send(nodes="many", environment="lab", storage="smb", small_count="7")
 
     assert 'value="many"' in page.text
@@ -218,7 +218,7 @@ def test_nothing_typed_is_lost(send):
     assert 'value="7"' in page.text
 
 
-def test_answers_that_make_no_plan_are_told_at_their_field(send, monkeypatch):
+def test_plan_derivation_error_appears_on_matching_field(send, monkeypatch):
     def derive(answers):
         raise AnswersError("usable_gib", "The VMs need 60 TB")
 
@@ -241,12 +241,12 @@ def test_answers_that_make_no_plan_are_told_at_their_field(send, monkeypatch):
         ({**ROW, "export": a_file(b"Name,vCPUs\nSQL01,8\n")}, "export"),
     ],
 )
-def test_answers_that_do_not_go_together_are_told(send, changes, field):
+def test_conflicting_answers_report_error_on_one_field(send, changes, field):
     assert list(errors(send(**changes))) == [field]
 
 
 @pytest.mark.slow
-def test_vms_come_from_an_export(send, web):
+def test_quick_start_imports_powered_on_vms_from_file(send, web):
     page = send(**ROW, export=a_file())
 
     plan = snapshot(PlanRow.objects.get())
@@ -256,7 +256,7 @@ def test_vms_come_from_an_export(send, web):
 
 
 @pytest.mark.slow
-def test_an_export_with_a_gap_comes_in_and_the_gap_is_told(send, web):
+def test_unreadable_vm_memory_is_imported_as_unset_and_reported(send, web):
     page = send(**ROW, export=a_file(EXPORT.replace(b"SQL01,8,64", b"SQL01,8,lots")))
 
     vms = {vm.name: vm.memory_gib for vm in snapshot(PlanRow.objects.get()).vms}
@@ -265,7 +265,7 @@ def test_an_export_with_a_gap_comes_in_and_the_gap_is_told(send, web):
 
 
 @pytest.mark.slow
-def test_an_export_is_kept_while_other_fields_are_wrong(send):
+def test_uploaded_vm_file_survives_errors_in_other_fields(send):
     page = send(**ROW, export=a_file(), nodes="")
     assert "Use the 2 VMs from vms.csv" in page.text
 
@@ -275,7 +275,7 @@ def test_an_export_is_kept_while_other_fields_are_wrong(send):
 
 
 @pytest.mark.slow
-def test_an_export_that_was_kept_can_be_dropped(send, answers):
+def test_previously_uploaded_vm_file_is_ignored_when_unchecked(send, answers):
     held = send(**ROW, export=a_file(), nodes="").context["form"].imported.as_text()
 
     send(held=held)
@@ -293,21 +293,21 @@ def test_an_export_that_was_kept_can_be_dropped(send, answers):
         ({"held": "made up", "use_held": "on"}, "Choose the file again"),
     ],
 )
-def test_wrong_exports_are_told(send, changes, said):
+def test_invalid_vm_file_shows_field_error(send, changes, said):
     (told,) = errors(send(**ROW, **changes))["export"]
 
     assert said in told
 
 
 @pytest.mark.slow
-def test_rows_and_an_export_are_too_much(send):
+def test_vm_rows_combined_with_vm_file_are_rejected(send):
     (told,) = errors(send(export=a_file()))["export"]
 
     assert "clear the rows, or untick the file" in told
 
 
 @pytest.mark.slow
-def test_certifications_of_typed_models_come_from_the_library(send, team, alice):
+def test_matching_certification_is_copied_from_hardware_library(send, team, alice):
     known = Certification(
         status="certified", windows_server="2022", checked_on="2026-03-01", note="With BIOS 2.1"
     )
@@ -323,7 +323,7 @@ def test_certifications_of_typed_models_come_from_the_library(send, team, alice)
     assert plan.storage.arrays[0].certification is None
 
 
-def test_typed_answers_survive_the_end_of_a_session(client, alice, team):
+def test_quick_start_input_survives_session_expiry(client, alice, team):
     page = client.post(reverse("plan-quick-start"), {**SENT, "team": team.pk, "client": "Kept"})
     (back,) = parse_qs(urlsplit(page.url).query)["next"]
     client.force_login(alice)
@@ -334,7 +334,7 @@ def test_typed_answers_survive_the_end_of_a_session(client, alice, team):
     assert not PlanRow.objects.exists()
 
 
-def test_the_plan_goes_to_the_chosen_team(send, alice):
+def test_plan_is_created_in_selected_team(send, alice):
     other = Team.objects.create(name="Other")
     Membership.objects.create(team=other, user=alice, role="editor")
 
@@ -343,7 +343,7 @@ def test_the_plan_goes_to_the_chosen_team(send, alice):
     assert PlanRow.objects.get().team == other
 
 
-def test_only_who_may_write_gets_the_questions(web, alice):
+def test_viewer_sees_read_only_notice_instead_of_quick_start_form(web, alice):
     Membership.objects.filter(user=alice).update(role="viewer")
 
     page = web.get(reverse("plan-quick-start"))
@@ -352,7 +352,7 @@ def test_only_who_may_write_gets_the_questions(web, alice):
     assert "You have read-only access in your teams." in page.text
 
 
-def test_plans_lead_to_the_quick_start_until_there_is_one(web, team, alice):
+def test_empty_plan_list_redirects_to_quick_start(web, team, alice):
     first = web.get(reverse("plans"))
     create_plan(team=team, plan=a_plan(), by=alice)
 
@@ -360,7 +360,7 @@ def test_plans_lead_to_the_quick_start_until_there_is_one(web, team, alice):
     assert web.get(reverse("plans")).status_code == 200
 
 
-def test_new_plan_offers_the_quick_start_first(web):
+def test_new_plan_page_lists_quick_start_before_blank_plan(web):
     page = web.get(reverse("plan-new")).text
 
     assert page.index(reverse("plan-quick-start")) < page.index("Blank plan")

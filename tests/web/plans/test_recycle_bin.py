@@ -34,7 +34,7 @@ def binned(row, alice):
     return row
 
 
-def test_a_plan_in_the_recycle_bin_is_seen_only_there(sign_in, team, alice, binned):
+def test_deleted_plan_is_visible_only_in_recycle_bin(sign_in, team, alice, binned):
     web = sign_in(alice)
 
     assert web.get(f"/plans/{binned.code}/").status_code == 404
@@ -43,7 +43,7 @@ def test_a_plan_in_the_recycle_bin_is_seen_only_there(sign_in, team, alice, binn
     assert "Heart" in web.get(f"/teams/{team.pk}/recycle-bin/").text
 
 
-def test_a_recycle_bin_holds_what_was_deleted_in_its_team(sign_in, team, alice, binned):
+def test_recycle_bin_lists_only_own_teams_deleted_plans(sign_in, team, alice, binned):
     create_plan(team=team, plan=a_plan(title="In use"), by=alice)
     other = Team.objects.create(name="Other")
     Membership.objects.create(team=other, user=alice, role="owner")
@@ -55,7 +55,7 @@ def test_a_recycle_bin_holds_what_was_deleted_in_its_team(sign_in, team, alice, 
     assert [row.title for row, _ in listed] == ["Heart"]
 
 
-def test_a_plan_comes_out_of_the_recycle_bin_as_it_was(sign_in, team, bob, mallory, binned):
+def test_restored_plan_is_accessible_to_its_guests(sign_in, team, bob, mallory, binned):
     Guest.objects.create(plan=binned, user=mallory)
 
     answer = sign_in(bob).post(f"/teams/{team.pk}/recycle-bin/{binned.code}/restore/")
@@ -68,7 +68,7 @@ def test_a_plan_comes_out_of_the_recycle_bin_as_it_was(sign_in, team, bob, mallo
 ROLES = {"owner": (302, 302), "editor": (302, 404), "reviewer": (404, 404), "viewer": (404, 404)}
 
 
-def test_a_recycle_bin_deletes_nothing_of_another_team(sign_in, alice, binned):
+def test_permanent_deletion_under_other_team_returns_404(sign_in, alice, binned):
     other = Team.objects.create(name="Other")
     Membership.objects.create(team=other, user=alice, role="owner")
 
@@ -79,7 +79,9 @@ def test_a_recycle_bin_deletes_nothing_of_another_team(sign_in, alice, binned):
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_who_takes_out_and_who_deletes_permanently(sign_in, team, bob, alice, binned, role):
+def test_editors_can_restore_but_only_owners_delete_permanently(
+    sign_in, team, bob, alice, binned, role
+):
     Membership.objects.filter(user=bob).update(role=role)
     web, place = sign_in(bob), f"/teams/{team.pk}/recycle-bin/{binned.code}"
 
@@ -91,7 +93,7 @@ def test_who_takes_out_and_who_deletes_permanently(sign_in, team, bob, alice, bi
     assert PlanRow.objects.exists() is (role != "owner")
 
 
-def test_guests_find_no_bin_and_cannot_delete(sign_in, team, row, mallory):
+def test_guest_cannot_delete_plan_or_open_recycle_bin(sign_in, team, row, mallory):
     Guest.objects.create(plan=row, user=mallory, role="editor")
     web = sign_in(mallory)
 
@@ -100,16 +102,14 @@ def test_guests_find_no_bin_and_cannot_delete(sign_in, team, row, mallory):
     assert not PlanRow.objects.get().deleted_at
 
 
-def test_a_plan_that_is_not_in_the_recycle_bin_is_not_deleted_permanently(
-    sign_in, team, alice, row
-):
+def test_permanent_deletion_of_active_plan_returns_404(sign_in, team, alice, row):
     answer = sign_in(alice).post(f"/teams/{team.pk}/recycle-bin/{row.code}/delete/")
 
     assert answer.status_code == 404
 
 
 @pytest.mark.parametrize(("minutes", "left"), [(1, 1), (0, 0)])
-def test_the_worker_empties_the_bin_after_a_month(binned, minutes, left):
+def test_worker_purges_deleted_plans_after_30_days(binned, minutes, left):
     since = timezone.now() - timedelta(days=30) + timedelta(minutes=minutes)
     PlanRow.objects.update(deleted_at=since)
 
@@ -118,7 +118,7 @@ def test_the_worker_empties_the_bin_after_a_month(binned, minutes, left):
     assert PlanRow.objects.count() == left
 
 
-def test_what_is_deleted_permanently_takes_its_history_and_files_along(
+def test_permanent_deletion_removes_revisions_and_files(
     binned, alice, django_capture_on_commit_callbacks
 ):
     export = exports.request_document(row=binned, by=alice)
@@ -134,7 +134,7 @@ def test_what_is_deleted_permanently_takes_its_history_and_files_along(
     assert Event.objects.first().plan_title == "Heart"
 
 
-def test_that_a_plan_was_released_is_said_before_it_is_deleted(sign_in, team, alice, row):
+def test_delete_confirmations_mention_existing_release(sign_in, team, alice, row):
     release_plan(row=row, by=alice, status="construction")
     web = sign_in(alice)
 
@@ -147,7 +147,7 @@ def test_that_a_plan_was_released_is_said_before_it_is_deleted(sign_in, team, al
 
 
 @pytest.mark.parametrize("more", [0, 3])
-def test_the_bin_asks_as_often_for_any_number(
+def test_recycle_bin_query_count_is_constant(
     sign_in, team, alice, binned, django_assert_num_queries, more
 ):
     for _ in range(more):

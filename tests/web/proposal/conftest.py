@@ -16,7 +16,7 @@ def row(team, alice):
 
 
 @pytest.fixture
-def at(row):
+def proposal_url(row):
     return f"/plans/{row.code}/proposal/"
 
 
@@ -25,5 +25,5 @@ def moving(team, alice):
     """A plan with two nodes and twelve VMs imported from an RVTools export."""
     nodes = tuple(a_node(name, memory_gib=256) for name in ("HV01", "HV02"))
     plan = create_plan(team=team, plan=a_plan(*nodes), by=alice)
-    export = rvtools([vm_row(f"web{at:02}") for at in range(12)])
+    export = rvtools([vm_row(f"web{index:02}") for index in range(12)])
     return add_export(row=plan, by=alice, inventory=read_inventory(export), file_name="a.xlsx")

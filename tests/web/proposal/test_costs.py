@@ -22,7 +22,7 @@ from tests.support.workbooks import workbook
 from tests.web.proposal.test_proposal import price_names, rows_of
 
 pytestmark = pytest.mark.django_db
-ROWS = [vm_row(f"web{at:02}") for at in range(14)]
+ROWS = [vm_row(f"web{number:02}") for number in range(14)]
 SERVER = {"name_1": "Small", "cores_1": "32", "memory_1": "256", "price_1": "10000"}
 SITE = {"domain": "corp.example.com", "subnet": "10.20.10.0/24"}
 
@@ -55,10 +55,10 @@ def priced(web, row):
     """A plan with servers from the server search and a fully priced proposal."""
     web.post(address(row, "servers-choice"), SERVER)
     web.post(address(row, "servers-create"), {"version": row.version, "server": "Small", **SITE})
-    at = address(row, "proposal")
-    sent = form_data(web.post(at, follow=True))
+    url = address(row, "proposal")
+    sent = form_data(web.post(url, follow=True))
     empty = [name for name in price_names(sent) if sent[name] == [""]]
-    web.post(at, sent | dict.fromkeys(empty, "1,000") | {"day_rate": "1000", "days-2-A": "5"})
+    web.post(url, sent | dict.fromkeys(empty, "1,000") | {"day_rate": "1000", "days-2-A": "5"})
     return row
 
 
@@ -68,7 +68,7 @@ def total_of(row, web):
 
 
 @pytest.mark.slow
-def test_prices_that_found_the_servers_are_in_the_proposal(web, row):
+def test_server_search_prices_carry_over_to_proposal(web, row):
     """Server prices need to be entered only once, and new storage is listed as missing."""
     assert web.get(address(row, "proposal")).context["costs"] is None
     web.post(address(row, "servers-choice"), SERVER)
@@ -84,41 +84,41 @@ def test_prices_that_found_the_servers_are_in_the_proposal(web, row):
 
 
 @pytest.mark.slow
-def test_costs_compare_the_renewal_with_the_prices_of_the_proposal(web, priced):
+def test_costs_compare_vmware_renewal_with_proposal_total(web, priced):
     """Staying costs 315 per core and year for 64 cores over five years.
 
     Migrating adds a one-year renewal at 395 per core, until the last VM is migrated.
     """
-    at = address(priced, "proposal")
-    page = web.get(at)
+    url = address(priced, "proposal")
+    page = web.get(url)
     assert "Open: Backup, Server support, Electricity" in page.text
 
     left_out = {"leave-out": "backup support power"}  # one button excludes all unpriced items
-    page = web.post(at, form_data(page, "inputs") | left_out, follow=True)
+    page = web.post(url, form_data(page, "inputs") | left_out, follow=True)
 
     last = page.context["costs"].last
     assert (last.stay, last.move) == (64 * 315 * 5, total_of(priced, web) + 64 * 395)
     assert "With an adviser\u2019s figure for VMware, moving pays off in month" in page.text
-    page = web.post(at, form_data(page, "inputs") | {"compare": "power"}, follow=True)
+    page = web.post(url, form_data(page, "inputs") | {"compare": "power"}, follow=True)
     assert [each.item for each in page.context["costs"].open_lines] == ["Electricity"]
 
     lasting = WaveSettings(vmware_ends=date(2099, 12, 31))
     change_settings(priced, lambda now: replace(now, waves=lasting))
-    assert "64 cores; no renewal if you move" in web.get(at).text
+    assert "64 cores; no renewal if you move" in web.get(url).text
 
 
 @pytest.mark.slow
-def test_proposal_tells_the_same_costs_with_their_sources(web, priced, alice):
+def test_proposal_document_shows_cost_comparison_with_sources(web, priced, alice):
     """The backup price comes from the team's price list."""
-    at = address(priced, "proposal")
+    url = address(priced, "proposal")
     items = ("Backup for Hyper-V", "Backup for VMware")
     listed = [ListedPrice(kind="yearly", name=each, cents=90_000, currency="USD") for each in items]
     save_price_list(team=priced.team, prices=listed, seen=list_digest(()), by=alice)
-    sent = form_data(web.get(at), "inputs") | {"leave-out": "support power"}
+    sent = form_data(web.get(url), "inputs") | {"leave-out": "support power"}
     quotes = dict.fromkeys(("vcf", "vcf_1"), "400") | {"vcf_source": "Quote 7"}
-    web.post(at, sent | quotes)
+    web.post(url, sent | quotes)
 
-    page = web.post(at, form_data(web.get(at)), follow=True)
+    page = web.post(url, form_data(web.get(url)), follow=True)
 
     costs, told = page.context["costs"], page.context["pages"].replace("\u00a0", " ")
     assert f"saves USD {costs.periods[1].saved:,} in three years" in told
@@ -128,13 +128,13 @@ def test_proposal_tells_the_same_costs_with_their_sources(web, priced, alice):
 
 
 @pytest.mark.slow
-def test_plan_that_is_not_on_vmware_compares_only_if_asked(web, team, alice):
+def test_non_vmware_plan_shows_cost_comparison_only_on_request(web, team, alice):
     plan = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
-    at = address(create_plan(team=team, plan=plan, by=alice), "proposal")
-    before = web.post(at, follow=True)
-    sent = form_data(web.get(at, {"costs": ""}), "inputs") | {"vmware_cores": "64"}
+    url = address(create_plan(team=team, plan=plan, by=alice), "proposal")
+    before = web.post(url, follow=True)
+    sent = form_data(web.get(url, {"costs": ""}), "inputs") | {"vmware_cores": "64"}
 
-    page = web.post(at.replace("proposal", "costs"), sent, follow=True)  # the former URL
+    page = web.post(url.replace("proposal", "costs"), sent, follow=True)  # the former URL
 
     assert before.context["costs"] is None
     assert 'href="?costs#costs"' in before.text
@@ -142,7 +142,7 @@ def test_plan_that_is_not_on_vmware_compares_only_if_asked(web, team, alice):
 
 
 @pytest.mark.slow
-def test_cores_that_the_export_does_not_have_are_asked_for(web, add_plan):
+def test_vmware_core_count_is_requested_when_export_lacks_it(web, add_plan):
     info = (*HOSTS[:2], "# CPU", "# Cores")
     row = add_plan(workbook({"vInfo": [INFO, *ROWS], "vHost": [info, ("esx1", "Old", 2, 0)]}))
     web.post(address(row, "servers-choice"), SERVER)
@@ -160,7 +160,7 @@ def test_cores_that_the_export_does_not_have_are_asked_for(web, add_plan):
 
 
 @pytest.mark.slow
-def test_replaced_hosts_pay_vmware_for_the_new_cores(web, priced):
+def test_replacing_hosts_bills_vmware_for_new_server_cores(web, priced):
     """Two new servers have 32 cores each, and the minimum order is 72 cores."""
     sent = form_data(web.get(address(priced, "proposal")), "inputs") | {"replaces_hosts": "on"}
 
@@ -170,7 +170,7 @@ def test_replaced_hosts_pay_vmware_for_the_new_cores(web, priced):
 
 
 @pytest.mark.slow
-def test_entered_price_keeps_its_source_and_its_day(web, priced):
+def test_entered_cost_keeps_exact_amount_and_source(web, priced):
     sent = form_data(web.get(address(priced, "proposal")), "inputs")
 
     wrong = web.post(address(priced, "proposal"), sent | {"training": "much"})
@@ -184,14 +184,14 @@ def test_entered_price_keeps_its_source_and_its_day(web, priced):
 
 
 @pytest.mark.slow
-def test_price_in_another_currency_does_not_count_and_stays(web, priced):
-    at = address(priced, "proposal")
-    sent = form_data(web.get(at), "inputs")
-    web.post(at, sent | {"vcf": "400", "vcf_source": "Quote 7"})
-    web.post(at, form_data(web.get(at)) | {"currency": "EUR"})
+def test_cost_in_other_currency_is_ignored_but_not_deleted(web, priced):
+    url = address(priced, "proposal")
+    sent = form_data(web.get(url), "inputs")
+    web.post(url, sent | {"vcf": "400", "vcf_source": "Quote 7"})
+    web.post(url, form_data(web.get(url)) | {"currency": "EUR"})
 
-    page = web.get(at)
-    web.post(at, form_data(page, "inputs"))
+    page = web.get(url)
+    web.post(url, form_data(page, "inputs"))
 
     assert "Open: no price of VMware Cloud Foundation for 1, 3 and 5 years" in page.text
     assert stored_move(priced).settings.costs.prices["vcf"].currency == "USD"

@@ -17,50 +17,54 @@ def finish(document):
 
 
 @pytest.mark.slow
-def test_opening_the_page_prints_ahead_but_saving_does_not(web, row, at):
-    opened = priced(web, at)
+def test_pdf_is_prerendered_on_page_open_but_not_after_save(web, row, proposal_url):
+    opened = priced(web, proposal_url)
 
-    saved = web.post(at, form_data(opened), follow=True, headers={"Referer": f"http://x{at}"})
+    saved = web.post(
+        proposal_url, form_data(opened), follow=True, headers={"Referer": f"http://x{proposal_url}"}
+    )
 
-    assert f'hx-post="{at}prepare/"' in web.get(at).text
+    assert f'hx-post="{proposal_url}prepare/"' in web.get(proposal_url).text
     assert "Download PDF" in saved.text
-    assert f"{at}prepare/" not in saved.text
+    assert f"{proposal_url}prepare/" not in saved.text
 
 
 @pytest.mark.slow
-def test_click_finds_the_pdf_that_was_printed_ahead(web, row, at):
-    priced(web, at)
-    web.post(f"{at}prepare/")
+def test_download_serves_prerendered_pdf(web, row, proposal_url):
+    priced(web, proposal_url)
+    web.post(f"{proposal_url}prepare/")
     finish(OfferDocument.objects.get(kind="proposal", is_requested=False))
-    assert web.get(f"{at}proposal.pdf").status_code == 302
+    assert web.get(f"{proposal_url}proposal.pdf").status_code == 302
 
-    file = web.post(f"{at}files/", {"kind": "proposal"}, follow=True)
+    file = web.post(f"{proposal_url}files/", {"kind": "proposal"}, follow=True)
 
-    assert file.content == web.get(f"{at}proposal.pdf").content == b"%PDF-"
+    assert file.content == web.get(f"{proposal_url}proposal.pdf").content == b"%PDF-"
     assert "-proposal-draft-" in file["Content-Disposition"]
 
 
-def test_incomplete_proposal_is_not_printed_ahead(web, row, at):
-    web.post(at)
+def test_incomplete_proposal_is_not_prerendered(web, row, proposal_url):
+    web.post(proposal_url)
 
-    assert web.post(f"{at}prepare/").status_code == 204
+    assert web.post(f"{proposal_url}prepare/").status_code == 204
 
     assert not OfferDocument.objects.exists()
 
 
 @pytest.mark.slow
-def test_click_creates_only_the_chosen_file(web, row, at):
-    priced(web, at)
+def test_download_creates_only_requested_file_type(web, row, proposal_url):
+    priced(web, proposal_url)
 
-    web.post(f"{at}files/", {"kind": "proposal_word"})
+    web.post(f"{proposal_url}files/", {"kind": "proposal_word"})
 
     assert [each.kind for each in OfferDocument.objects.all()] == ["proposal_word"]
 
 
 @pytest.mark.slow
-def test_guest_gets_neither_the_status_nor_the_file(sign_in, alice, mallory, row, at):
-    priced(sign_in(alice), at)
-    sign_in(alice).post(f"{at}files/")
+def test_guest_gets_404_for_proposal_download_and_its_status(
+    sign_in, alice, mallory, row, proposal_url
+):
+    priced(sign_in(alice), proposal_url)
+    sign_in(alice).post(f"{proposal_url}files/")
     document = OfferDocument.objects.get()
     finish(document)
     Guest.objects.create(plan=row, user=mallory, role="editor")

@@ -41,17 +41,17 @@ def save_nodes(row, by, number=6, **values):
 
 
 @pytest.mark.slow
-def test_total_is_open_on_the_page_the_command_line_and_in_every_file(
-    row, at, alice, sign_in, tmp_path, capsys, monkeypatch
+def test_incomplete_total_is_flagged_on_page_in_cli_and_in_all_files(
+    row, proposal_url, alice, sign_in, tmp_path, capsys, monkeypatch
 ):
     web = sign_in(alice)
-    priced(web, at)
+    priced(web, proposal_url)
     save_nodes(row, alice, memory_gib=2048)
     monkeypatch.setattr("django.utils.log.configure_logging", lambda *_given: None)
     (tmp_path / "plan.json").write_text(plan_json.dumps(kept_snapshot(row)))
     (tmp_path / "offer.json").write_text(offer_json.dumps(offer_of(row)))
 
-    page = web.get(at)
+    page = web.get(proposal_url)
     for name in ("x.pdf", "x.docx", "x.xlsx"):
         files = [str(tmp_path / each) for each in ("plan.json", "offer.json", name)]
         assert cli.main(["proposal", files[0], "--offer", files[1], "-o", files[2]]) == 0
@@ -74,16 +74,20 @@ def test_total_is_open_on_the_page_the_command_line_and_in_every_file(
 
 
 @pytest.mark.slow
-def test_new_price_is_for_the_present_servers_and_the_former_one_is_kept(row, at, alice, sign_in):
+def test_repricing_changed_servers_keeps_price_of_old_configuration(
+    row, proposal_url, alice, sign_in
+):
     web = sign_in(alice)
-    priced(web, at)
+    priced(web, proposal_url)
     save_nodes(row, alice, number=5, memory_gib=2048)
-    page = web.get(at)
+    page = web.get(proposal_url)
 
-    kept = web.post(at, form_data(page) | {"title": "Changed"}, follow=True)
-    partly = web.post(at, form_data(kept) | {price_names(form_data(kept))[1]: "90000"}, follow=True)
+    kept = web.post(proposal_url, form_data(page) | {"title": "Changed"}, follow=True)
+    partly = web.post(
+        proposal_url, form_data(kept) | {price_names(form_data(kept))[1]: "90000"}, follow=True
+    )
     sent = form_data(partly)
-    done = web.post(at, sent | {price_names(sent)[0]: "21000"}, follow=True)
+    done = web.post(proposal_url, sent | {price_names(sent)[0]: "21000"}, follow=True)
 
     for each in (page, kept, partly):
         assert totals(each) == ["Open"]
@@ -92,42 +96,42 @@ def test_new_price_is_for_the_present_servers_and_the_former_one_is_kept(row, at
     assert rows_of(done)[NOW].note.startswith("Entered ")
 
     save_nodes(row, alice, number=5, memory_gib=512)
-    assert totals(web.get(at)) == ["270,760"]
+    assert totals(web.get(proposal_url)) == ["270,760"]
 
 
 @pytest.mark.slow
-def test_price_follows_the_number_of_servers(row, at, alice, sign_in):
+def test_total_is_recalculated_when_server_count_changes(row, proposal_url, alice, sign_in):
     web = sign_in(alice)
-    priced(web, at)
+    priced(web, proposal_url)
     save_nodes(row, alice, number=5)
 
-    page = web.get(at)
+    page = web.get(proposal_url)
 
     assert totals(page) == ["269,360"]
     assert "Was 296,680<" in page.text
 
 
 @pytest.mark.slow
-def test_price_that_a_colleague_changed_the_design_for_is_not_for_others(row, at, alice, sign_in):
+def test_price_from_stale_form_does_not_apply_to_changed_design(row, proposal_url, alice, sign_in):
     """A price entered for servers with 512 GiB applies only to servers with 512 GiB."""
     web = sign_in(alice)
-    sent = form_data(priced(web, at))
+    sent = form_data(priced(web, proposal_url))
     save_nodes(row, alice, memory_gib=2048)
 
-    page = web.post(at, sent | {price_names(sent)[0]: "15000"}, follow=True)
+    page = web.post(proposal_url, sent | {price_names(sent)[0]: "15000"}, follow=True)
 
     assert totals(page) == ["Open"]
 
 
 @pytest.mark.slow
-def test_option_with_larger_and_fewer_servers_has_them_in_its_price(row, at, alice, sign_in):
+def test_option_with_different_servers_gets_own_unpriced_line(row, proposal_url, alice, sign_in):
     web = sign_in(alice)
-    priced(web, at)
+    priced(web, proposal_url)
     web.post(reverse("plan-option-add", args=[row.code]))
     copy = PlanRow.objects.exclude(pk=row.pk).get()
     save_nodes(copy, alice, number=5, memory_gib=1024)
 
-    page = web.get(at)
+    page = web.get(proposal_url)
 
     assert totals(page) == ["296,680", "Open"]
     servers = [row for name, row in rows_of(page).items() if name.startswith("Server ")]
@@ -136,21 +140,21 @@ def test_option_with_larger_and_fewer_servers_has_them_in_its_price(row, at, ali
 
 
 @pytest.mark.slow
-def test_price_that_the_team_knows_is_offered_and_counts_once_it_is_saved(
-    row, at, alice, bob, sign_in
+def test_price_list_price_is_suggested_and_counts_only_after_save(
+    row, proposal_url, alice, bob, sign_in
 ):
     web = sign_in(alice)
-    priced(web, at)
+    priced(web, proposal_url)
     save_nodes(row, alice, memory_gib=2048)
     details = {"kind": "server", "name": "Dell PowerEdge R660", "cores": 32, "memory_gib": 2048}
     long_ago = timezone.localdate() - timedelta(days=200)
     details["priced_on"] = long_ago
     row.team.prices.create(position=0, cents=2_100_000, currency="EUR", **details)
 
-    page = web.get(at)
+    page = web.get(proposal_url)
     Membership.objects.filter(user=bob).update(role="viewer")
-    reader = sign_in(bob).get(at)
-    saved = sign_in(alice).post(at, form_data(page), follow=True)
+    reader = sign_in(bob).get(proposal_url)
+    saved = sign_in(alice).post(proposal_url, form_data(page), follow=True)
 
     assert rows_of(page)[NOW].note.endswith(". Save to use it.")
     assert rows_of(reader)[NOW].note == "Was 15,480: the price is for 512 GiB of memory"
@@ -160,27 +164,29 @@ def test_price_that_the_team_knows_is_offered_and_counts_once_it_is_saved(
 
 
 @pytest.mark.slow
-def test_proposal_with_an_open_total_is_not_released(row, at, alice, sign_in):
+def test_proposal_with_incomplete_total_cannot_be_released(row, proposal_url, alice, sign_in):
     web = sign_in(alice)
-    priced(web, at)
+    priced(web, proposal_url)
     save_nodes(row, alice, memory_gib=2048)
-    releases = web.get(f"{at}send/")
+    releases = web.get(f"{proposal_url}send/")
 
-    page = web.post(f"{at}send/new/", {"seen": releases.context["proposal"].seen}, follow=True)
+    page = web.post(
+        f"{proposal_url}send/new/", {"seen": releases.context["proposal"].seen}, follow=True
+    )
 
     assert f"The total is open: {REASON}" in releases.text
     assert "Not released: the proposal is not complete yet." in page.text
 
 
 @pytest.mark.slow
-def test_option_without_work_says_so_below_its_total(row, at, alice, sign_in):
+def test_option_without_work_days_shows_warning_at_total(row, proposal_url, alice, sign_in):
     """It is easy to enter work days for one option and forget them for the other."""
     web = sign_in(alice)
-    priced(web, at)
+    priced(web, proposal_url)
     web.post(reverse("plan-option-add", args=[row.code]))
-    sent = form_data(web.get(at))
+    sent = form_data(web.get(proposal_url))
 
-    pages = [web.post(at, sent | {"days-2-B": days}, follow=True) for days in ("9", "")]
+    pages = [web.post(proposal_url, sent | {"days-2-B": days}, follow=True) for days in ("9", "")]
 
     for page, lacks in zip(pages, ([], ["B"]), strict=True):
         assert [each.key for each in page.context["table"].totals if each.lacks_work] == lacks
@@ -188,22 +194,24 @@ def test_option_without_work_says_so_below_its_total(row, at, alice, sign_in):
 
 
 @pytest.mark.slow
-def test_price_of_a_day_is_open_while_the_terms_name_it(row, at, alice, sign_in):
+def test_day_rate_is_required_even_without_work_days(row, proposal_url, alice, sign_in):
     web = sign_in(alice)
-    sent = form_data(priced(web, at))
+    sent = form_data(priced(web, proposal_url))
 
-    page = web.post(at, sent | {"day_rate": "", "days-2-A": ""}, follow=True)
+    page = web.post(proposal_url, sent | {"day_rate": "", "days-2-A": ""}, follow=True)
 
     assert page.context["hurdles"] == []  # the price table already shows the missing rate
     assert ">1 price is open</a>" in page.text
-    assert "A day of work has no price yet." in web.get(f"{at}send/").text
+    assert "A day of work has no price yet." in web.get(f"{proposal_url}send/").text
 
 
 @pytest.mark.slow
-def test_licences_without_cores_are_open_and_nobody_has_to_price_them(row, at, alice, sign_in):
+def test_missing_core_count_blocks_total_and_hides_license_price_field(
+    row, proposal_url, alice, sign_in
+):
     save_nodes(row, alice, processor=Processor(sockets=2))
 
-    page = priced(sign_in(alice), at)
+    page = priced(sign_in(alice), proposal_url)
 
     assert totals(page) == ["Open"]
     (licences,) = [row for name, row in rows_of(page).items() if name.startswith("Windows ")]
@@ -229,33 +237,39 @@ def earlier_version(row, by, **quantity):
 
 
 @pytest.mark.slow
-def test_proposal_of_an_earlier_version_follows_its_plan_once_it_is_saved(row, at, alice, sign_in):
+def test_legacy_offer_tracks_plan_quantities_after_price_is_saved(
+    row, proposal_url, alice, sign_in
+):
     web = sign_in(alice)
-    priced(web, at)
+    priced(web, proposal_url)
     earlier_version(row, alice)
 
-    unchanged = web.post(at, form_data(web.get(at)), follow=True)
+    unchanged = web.post(proposal_url, form_data(web.get(proposal_url)), follow=True)
     assert unchanged.context["stored"].version == 3
     assert totals(unchanged) == ["296,680"]
 
     sent = form_data(unchanged)
-    web.post(at, sent | {price_names(sent)[0]: "15000"})
+    web.post(proposal_url, sent | {price_names(sent)[0]: "15000"})
     save_nodes(row, alice, number=5)
-    assert totals(web.get(at)) == ["266,960"]
+    assert totals(web.get(proposal_url)) == ["266,960"]
 
 
 @pytest.mark.slow
-def test_typed_quantity_stays_as_entered_and_is_marked(row, at, alice, sign_in):
+def test_manual_quantity_differing_from_design_is_kept_and_flagged(
+    row, proposal_url, alice, sign_in
+):
     web = sign_in(alice)
-    priced(web, at)
+    priced(web, proposal_url)
     earlier_version(row, alice, A=8)
 
-    page = web.post(at, form_data(web.get(at)) | {"title": "Changed"}, follow=True)
+    page = web.post(
+        proposal_url, form_data(web.get(proposal_url)) | {"title": "Changed"}, follow=True
+    )
 
     (cell,) = next(iter(rows_of(page).values())).cells
     assert (cell.quantity, cell.design, cell.amount) == ("8", "6 in the design", "Open")
     assert offer_of(row).prices[0].quantity == {"A": 8}
     assert totals(page) == ["Open"]
 
-    followed = web.post(at, form_data(page) | {"follow": cell.follow}, follow=True)
+    followed = web.post(proposal_url, form_data(page) | {"follow": cell.follow}, follow=True)
     assert totals(followed) == ["296,680"]

@@ -49,7 +49,7 @@ def page(row, name="proposal-send", *arguments):
     return reverse(f"plan-{name}", args=[row.code, *arguments])
 
 
-def test_colleagues_are_asked_by_email(
+def test_approval_request_emails_each_reviewer(
     row, alice, bob, carol, sign_in, mailoutbox, django_capture_on_commit_callbacks
 ):
     web = sign_in(bob)
@@ -58,7 +58,7 @@ def test_colleagues_are_asked_by_email(
     with django_capture_on_commit_callbacks(execute=True):
         assert web.post(page(row), asked).status_code == 302
 
-    assert sorted(letter.to for letter in mailoutbox) == [[alice.email], [carol.email]]
+    assert sorted(email.to for email in mailoutbox) == [[alice.email], [carol.email]]
     assert f"http://testserver{page(row)}" in mailoutbox[0].body
     review = Review.objects.get(reviewer=carol)
     assert (review.note, review.wanted_by, review.revision.number) == (
@@ -71,14 +71,16 @@ def test_colleagues_are_asked_by_email(
     assert event.words == "requested approval of revision 1 from Alice, Carol"
 
 
-def test_who_may_not_approve_is_not_offered(row, alice, bob, mallory, sign_in):
+def test_approval_request_rejects_users_without_approval_permission(
+    row, alice, bob, mallory, sign_in
+):
     answer = sign_in(alice).post(page(row), {"reviewers": [bob.pk, mallory.pk]})
 
     assert answer.status_code == 200
     assert not Review.objects.exists()
 
 
-def test_an_approval_is_about_one_revision(row, alice, carol, sign_in):
+def test_approval_does_not_carry_over_to_next_revision(row, alice, carol, sign_in):
     answered(row, alice, carol)
     assert approval.approved_numbers(row) == {1}
 
@@ -90,7 +92,7 @@ def test_an_approval_is_about_one_revision(row, alice, carol, sign_in):
     assert f"{reverse('plan-history-comparison', args=[row.code])}?from=1" in text
 
 
-def test_who_returns_a_plan_says_why(row, alice, carol, sign_in):
+def test_requesting_changes_requires_comment(row, alice, carol, sign_in):
     approval.request_review(row=row, by=alice, reviewers=[carol])
     web, sent = sign_in(carol), {"version": 1, "answer": "returned"}
 
@@ -102,7 +104,7 @@ def test_who_returns_a_plan_says_why(row, alice, carol, sign_in):
     assert approval.approved_numbers(row) == set()
 
 
-def test_nobody_approves_what_they_did_not_see(row, alice, carol, sign_in):
+def test_approval_of_outdated_revision_is_not_recorded(row, alice, carol, sign_in):
     approval.request_review(row=row, by=alice, reviewers=[carol])
     changed(row, alice)
 
@@ -111,7 +113,7 @@ def test_nobody_approves_what_they_did_not_see(row, alice, carol, sign_in):
     assert Review.objects.get().answer == ""
 
 
-def test_one_return_outweighs_an_approval_until_it_is_taken_back(row, alice, bob, carol):
+def test_change_request_blocks_approval_until_same_reviewer_approves(row, alice, bob, carol):
     answered(row, bob, alice)
     answered(row, bob, carol, "returned")
     assert approval.approved_numbers(row) == set()
@@ -120,7 +122,7 @@ def test_one_return_outweighs_an_approval_until_it_is_taken_back(row, alice, bob
     assert approval.approved_numbers(row) == {1}
 
 
-def test_issuing_needs_the_approval_of_another(row, alice, carol):
+def test_release_requires_approval_by_colleague(row, alice, carol):
     with pytest.raises(NotReleasedError):
         release_plan(row=row, by=alice, status="approval")
 
@@ -130,7 +132,7 @@ def test_issuing_needs_the_approval_of_another(row, alice, carol):
     assert release.frozen["approvals"][0][0] == "Carol"
 
 
-def test_who_is_alone_or_whose_team_chose_so_needs_no_approval(row, alice, team, sign_in):
+def test_approval_is_waived_without_other_approver_or_by_team_setting(row, alice, team, sign_in):
     assert not approval.needs_approval(row, alice)
     carol = User.objects.create_user("carol@example.org", name="Carol")
     Membership.objects.create(team=team, user=carol, role="reviewer")
@@ -142,7 +144,7 @@ def test_who_is_alone_or_whose_team_chose_so_needs_no_approval(row, alice, team,
     assert not approval.needs_approval(row, alice)
 
 
-def test_a_wrong_design_is_released_once_that_is_confirmed(team, alice, sign_in):
+def test_releasing_plan_with_blockers_requires_confirmation(team, alice, sign_in):
     plan = plan_json.loads((EXAMPLES / "broken-everything.json").read_bytes())
     row, web = create_plan(team=team, plan=plan, by=alice), sign_in(alice)
     sent = {"status": "discussion"}
@@ -158,7 +160,7 @@ def test_a_wrong_design_is_released_once_that_is_confirmed(team, alice, sign_in)
     assert release.frozen["stamp"][2] == f"http://testserver/verify/{release.code}/"
 
 
-def test_who_releases_hears_of_a_newer_revision_first(row, alice, bob, team, sign_in):
+def test_release_form_warns_about_concurrently_saved_revision(row, alice, bob, team, sign_in):
     team.issues_without_approval = True
     team.save()
     web = sign_in(alice)
@@ -176,7 +178,7 @@ def test_who_releases_hears_of_a_newer_revision_first(row, alice, bob, team, sig
 
 
 @pytest.mark.slow
-def test_questions_of_the_build_are_told_before_a_release_for_it(team, alice, sign_in):
+def test_construction_release_with_open_questions_needs_confirmation(team, alice, sign_in):
     plan = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
     nodes = tuple(replace(node, certification=None, firmware=None) for node in plan.nodes)
     proposal = replace(plan, nodes=nodes)
@@ -200,7 +202,7 @@ def test_questions_of_the_build_are_told_before_a_release_for_it(team, alice, si
     assert [each.status for each in row.releases.all()] == ["construction", "approval"]
 
 
-def test_who_approves_hears_how_many_questions_the_build_needs(team, alice, carol, sign_in):
+def test_reviewer_sees_count_of_open_build_questions(team, alice, carol, sign_in):
     plan = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
     nodes = tuple(replace(node, certification=None) for node in plan.nodes)
     row = create_plan(team=team, plan=replace(plan, nodes=nodes), by=alice)
@@ -209,7 +211,7 @@ def test_who_approves_hears_how_many_questions_the_build_needs(team, alice, caro
     assert "1 question needs an answer</a>" in sign_in(carol).get(page(row)).text
 
 
-def test_a_withdrawn_release_stays_and_says_so(row, alice, sign_in, client):
+def test_verification_page_shows_withdrawal_but_not_its_reason(row, alice, sign_in, client):
     release = release_plan(row=row, by=alice, status="approval")
     verify = reverse("verify-release", args=[release.code])
     assert "Release 1 is valid" in client.get(verify).text
@@ -223,7 +225,7 @@ def test_a_withdrawn_release_stays_and_says_so(row, alice, sign_in, client):
     assert "Wrong subnet" not in text
 
 
-def test_who_released_or_approved_hears_of_a_withdrawal(
+def test_withdrawal_emails_release_author_and_approver(
     row, alice, bob, carol, mailoutbox, django_capture_on_commit_callbacks
 ):
     answered(row, bob, carol)
@@ -233,11 +235,11 @@ def test_who_released_or_approved_hears_of_a_withdrawal(
         releases.withdraw_release(release=release, by=alice, because="Wrong subnet")
 
     told = [each for each in mailoutbox if "withdrawn" in each.subject]
-    assert sorted(letter.to for letter in told) == [[bob.email], [carol.email]]
+    assert sorted(email.to for email in told) == [[bob.email], [carol.email]]
     assert "Wrong subnet" in told[0].body
 
 
-def test_who_has_left_is_told_nothing_more(
+def test_former_member_gets_no_review_or_withdrawal_email(
     row, alice, bob, carol, mailoutbox, django_capture_on_commit_callbacks
 ):
     answered(row, bob, carol)
@@ -249,25 +251,25 @@ def test_who_has_left_is_told_nothing_more(
         approval.answer_review(review=review, answer="returned", comment="Secret", version=1)
         releases.withdraw_release(release=release, by=alice, because="Secret")
 
-    assert not any("Secret" in letter.body for letter in mailoutbox)
+    assert not any("Secret" in email.body for email in mailoutbox)
 
 
 @pytest.mark.slow
-def test_the_plan_says_whom_it_waits_for(row, alice, carol, sign_in):
+def test_plan_page_shows_pending_approval_to_reviewer_and_requester(row, alice, carol, sign_in):
     approval.request_review(row=row, by=alice, reviewers=[carol])
 
     assert "Awaiting your approval." in sign_in(carol).get(reverse("plan", args=[row.code])).text
     assert "Approval pending." in sign_in(alice).get(reverse("plan", args=[row.code])).text
 
 
-def test_only_who_was_asked_is_offered_to_answer(row, alice, carol, sign_in):
+def test_only_requested_reviewer_sees_approval_prompt(row, alice, carol, sign_in):
     approval.request_review(row=row, by=alice, reviewers=[carol])
 
     assert "requests your approval" in sign_in(carol).get(page(row)).text
     assert "requests your approval" not in sign_in(alice).get(page(row)).text
 
 
-def test_a_reader_sees_releases_and_makes_none(row, alice, bob, sign_in):
+def test_viewer_sees_releases_but_cannot_release_or_withdraw(row, alice, bob, sign_in):
     release_plan(row=row, by=alice, status="approval")
     Membership.objects.filter(user=bob).update(role="viewer")
     web = sign_in(bob)
@@ -280,7 +282,9 @@ def test_a_reader_sees_releases_and_makes_none(row, alice, bob, sign_in):
 
 
 @pytest.mark.slow
-def test_the_reason_for_a_return_stays_after_the_next_save(row, alice, carol, mallory, sign_in):
+def test_change_request_comment_survives_save_and_is_hidden_from_guests(
+    row, alice, carol, mallory, sign_in
+):
     review, *_ = approval.request_review(row=row, by=alice, reviewers=[carol])
     approval.answer_review(review=review, answer="returned", comment="Two fabrics", version=1)
     row = changed(row, alice)
@@ -300,7 +304,7 @@ def test_the_reason_for_a_return_stays_after_the_next_save(row, alice, carol, ma
     }
 
 
-def test_a_comment_typed_while_somebody_saves_is_still_there(row, alice, carol, sign_in):
+def test_review_comment_is_kept_in_form_after_concurrent_save(row, alice, carol, sign_in):
     approval.request_review(row=row, by=alice, reviewers=[carol])
     changed(row, alice)
 
@@ -314,7 +318,7 @@ def test_a_comment_typed_while_somebody_saves_is_still_there(row, alice, carol, 
 
 
 @pytest.mark.slow
-def test_a_guest_approves_the_plan_without_its_prices(team, alice, carol, mallory, sign_in):
+def test_guest_approval_covers_plan_but_not_proposal(team, alice, carol, mallory, sign_in):
     row = a_deal(team, alice)["A"]
     stored = current_offer(row)
     Guest.objects.create(plan=row, user=mallory, role="reviewer")
@@ -340,7 +344,7 @@ def test_a_guest_approves_the_plan_without_its_prices(team, alice, carol, mallor
 
 
 @pytest.mark.slow
-def test_a_form_of_an_earlier_version_answers_for_what_it_showed(team, alice, carol, sign_in):
+def test_legacy_approval_forms_approve_only_what_they_displayed(team, alice, carol, sign_in):
     row = a_deal(team, alice)["A"]
     revision = current_offer(row).revisions.get()
     old = f"/plans/{row.code}"
@@ -358,7 +362,7 @@ def test_a_form_of_an_earlier_version_answers_for_what_it_showed(team, alice, ca
     assert approval.approvals(revision, {"A": 1, "B": 1})
 
 
-def test_a_release_to_build_from_supersedes_no_proposal(team, alice, sign_in):
+def test_construction_release_does_not_supersede_proposal_release(team, alice, sign_in):
     row = a_deal(team, alice)["A"]
     proposal = release(row, alice)
 

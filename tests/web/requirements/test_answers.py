@@ -48,7 +48,7 @@ def text(answer):
     return answer.content.decode()
 
 
-def test_the_page_shows_the_answers_of_the_plan(web, row):
+def test_answers_form_is_prefilled_from_plan(web, row):
     answer = web.get(url(row))
 
     assert answer.context["form"].data == {
@@ -72,7 +72,7 @@ def test_the_page_shows_the_answers_of_the_plan(web, row):
     assert "These answers match the plan" in text(answer)
 
 
-def test_another_answer_is_previewed_and_stores_nothing(web, row, plan):
+def test_changed_answer_is_previewed_without_saving(web, row, plan):
     answer = web.get(url(row), {"nics": "2"})
 
     outlook = answer.context["outlook"]
@@ -86,7 +86,7 @@ def test_another_answer_is_previewed_and_stores_nothing(web, row, plan):
 
 
 @pytest.mark.slow
-def test_more_vms_are_told_in_a_sentence_with_their_price(web, row, team):
+def test_preview_headline_summarizes_added_vms_nodes_and_price(web, row, team):
     answer = web.get(url(row), {"vms_0": " 35 ", "nodes": "4"})
 
     told = answer.context["told"]
@@ -99,7 +99,7 @@ def test_more_vms_are_told_in_a_sentence_with_their_price(web, row, team):
 
 
 @pytest.mark.slow
-def test_sizes_of_vms_change_here_with_and_without_names(web, row, team, alice):
+def test_named_and_unnamed_vm_types_can_be_resized(web, row, team, alice):
     named = tuple(
         replace(kind, name=name)
         for kind, name in zip(THREE_NODES.vms, ("Small", "Large"), strict=True)
@@ -122,7 +122,7 @@ def test_sizes_of_vms_change_here_with_and_without_names(web, row, team, alice):
 
 
 @pytest.mark.slow
-def test_several_disks_of_a_vm_are_changed_in_its_row(web, team, alice, plan):
+def test_changing_vcpus_keeps_sizes_of_multi_disk_vm(web, team, alice, plan):
     disks = (VmDisk(name="System", size_gib=80.125), VmDisk(name="Data", size_gib=500))
     vms = (Vm(name="SQL01", vcpus=4, memory_gib=16.125, disks=disks),)
     several = create_plan(team=team, plan=derive(replace(THREE_NODES, vms=vms)), by=alice)
@@ -138,7 +138,7 @@ def test_several_disks_of_a_vm_are_changed_in_its_row(web, team, alice, plan):
 
 
 @pytest.mark.slow
-def test_a_change_has_the_prices_of_the_team(web, row, team, plan):
+def test_preview_prices_change_from_team_price_list(web, row, team, plan):
     piece = next(each for each in pieces(plan) if each.kind == "server")
     size = {"cores": piece.cores, "memory_gib": piece.memory_gib, "currency": "EUR"}
     team.prices.create(position=0, kind="server", name="R660", cents=1_000_000, **size)
@@ -152,17 +152,17 @@ def test_a_change_has_the_prices_of_the_team(web, row, team, plan):
 
 
 @pytest.mark.slow
-def test_more_of_what_the_client_has_needs_a_price(web, row, plan, alice):
+def test_zero_price_does_not_apply_to_additional_servers(web, row, plan, alice):
     """A price of 0 marks items that the client already owns."""
     lines = [
         Price(
             group=group_of(piece),
-            name=str(at),
+            name=str(index),
             unit_price_cents=0,
             quantity={"A": count},
             piece=piece,
         )
-        for at, (piece, count) in enumerate(pieces(plan).items())
+        for index, (piece, count) in enumerate(pieces(plan).items())
     ]
     offer = Offer(
         currency="EUR", options=(Option(key="A", plan=str(row.code)),), prices=tuple(lines)
@@ -175,7 +175,7 @@ def test_more_of_what_the_client_has_needs_a_price(web, row, plan, alice):
     assert len(price.missing) == 2
 
 
-def test_prices_of_earlier_proposals_are_known_by_their_names(web, row, plan, alice):
+def test_preview_matches_legacy_proposal_prices_by_name(web, row, plan, alice):
     names = LANGUAGES["en"].texts.price_names(pieces(plan))
     lines = [
         Price(group=group_of(piece), name=name, unit_price_cents=100_000, quantity={"A": 1})
@@ -192,7 +192,7 @@ def test_prices_of_earlier_proposals_are_known_by_their_names(web, row, plan, al
 
 
 @pytest.mark.slow
-def test_saving_keeps_edits_and_what_is_assumed(web, row, plan, alice):
+def test_saving_answers_keeps_manual_edits_and_assumptions(web, row, plan, alice):
     edited = replace(plan, host=replace(plan.host, time_source="ntp.fabrikam.com"))
     save_plan(row=row, plan=edited, version=1, by=alice)
 
@@ -207,7 +207,7 @@ def test_saving_keeps_edits_and_what_is_assumed(web, row, plan, alice):
     assert "Answers changed: Nodes." in text(web.get(answer["Location"]))
 
 
-def test_typed_sizes_are_no_longer_assumed(web, row):
+def test_entered_memory_size_is_no_longer_marked_as_assumed(web, row):
     web.post(url(row), {"version": "1", "memory": "1024"})
 
     saved = now(row)
@@ -227,21 +227,21 @@ def test_typed_sizes_are_no_longer_assumed(web, row):
     ],
     ids=str,
 )
-def test_wrong_answers_are_told_at_their_field(web, row, plan, sent, field):
+def test_invalid_answer_shows_field_error_and_saves_nothing(web, row, plan, sent, field):
     for answer in (web.get(url(row), sent), web.post(url(row), {"version": "1", **sent})):
         assert list(answer.context["form"].errors) == [field]
         assert f'<a href="#id_{field}">' in text(answer)
     assert now(row) == plan
 
 
-def test_other_plans_have_no_answers_to_change(web, team, alice):
+def test_answers_page_shows_notice_for_plan_without_quick_start(web, team, alice):
     example = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     row = create_plan(team=team, plan=example, by=alice)
 
     assert "no quick start answers" in text(web.get(url(row)))
 
 
-def test_readers_may_preview_and_not_save(sign_in, row, team, mallory):
+def test_viewer_can_preview_but_not_save_answers(sign_in, row, team, mallory):
     Membership.objects.create(team=team, user=mallory, role=Membership.Role.VIEWER)
     web = sign_in(mallory)
 
@@ -267,7 +267,7 @@ def vms_of(row):
 
 
 @pytest.mark.slow
-def test_a_change_is_saved_as_an_option_and_the_plan_stays(web, row, plan):
+def test_saving_change_as_option_leaves_original_plan_unchanged(web, row, plan):
     page = press(web, row, NVME, "as_option")
 
     option = page.context["row"]
@@ -279,7 +279,7 @@ def test_a_change_is_saved_as_an_option_and_the_plan_stays(web, row, plan):
 
 
 @pytest.mark.slow
-def test_an_option_has_what_a_colleague_saved_meanwhile(web, row, plan, bob):
+def test_new_option_includes_concurrently_saved_changes(web, row, plan, bob):
     data = form_data(web.get(url(row), NVME), "apply")
     edited = replace(plan, host=replace(plan.host, time_source="ntp.fabrikam.com"))
     save_plan(row=row, plan=edited, version=1, by=bob)
@@ -292,7 +292,7 @@ def test_an_option_has_what_a_colleague_saved_meanwhile(web, row, plan, bob):
 
 
 @pytest.mark.slow
-def test_new_vms_go_to_all_options_unless_one_says_no(web, row, plan):
+def test_added_vms_apply_to_all_options_unless_unchecked(web, row, plan):
     page = press(web, row, NVME | MORE_VMS, "as_option")
     option = page.context["row"]
     assert (vms_of(option), vms_of(row)) == (37, 37)  # so that the client can compare
@@ -310,7 +310,7 @@ def test_new_vms_go_to_all_options_unless_one_says_no(web, row, plan):
 
 
 @pytest.mark.slow
-def test_vms_that_an_option_cannot_have_are_saved_nowhere(web, row, alice, plan):
+def test_vm_change_is_refused_when_other_option_has_edited_vms(web, row, alice, plan):
     option = press(web, row, NVME, "as_option").context["row"]
     data = form_data(web.get(url(row), MORE_VMS), "apply")
     edited = now(option)
@@ -326,7 +326,7 @@ def test_vms_that_an_option_cannot_have_are_saved_nowhere(web, row, alice, plan)
 
 
 @pytest.mark.slow
-def test_guests_change_their_plan_and_add_no_option(sign_in, web, row, mallory):
+def test_guest_can_change_own_plan_but_not_add_option(sign_in, web, row, mallory):
     option = press(web, row, NVME, "as_option").context["row"]
     Guest.objects.create(plan=row, user=mallory, role="editor")
     guest = sign_in(mallory)
@@ -339,7 +339,7 @@ def test_guests_change_their_plan_and_add_no_option(sign_in, web, row, mallory):
 
 
 @pytest.mark.slow
-def test_dates_are_told_where_a_change_moves_those_that_the_client_has(web, row, alice, plan):
+def test_preview_reports_delay_compared_with_released_schedule(web, row, alice, plan):
     offer = new_offer(
         team=row.team, plans={"A": plan}, options=(Option(key="A", plan=str(row.code)),)
     )

@@ -60,7 +60,7 @@ def page_of(web, vm_import, query=""):
 
 
 @pytest.mark.slow
-def test_vms_of_a_workbook_come_into_the_plan(web, row):
+def test_rvtools_workbook_import_adds_vms_to_plan(web, row):
     file = SimpleUploadedFile(SMALL.name, SMALL.read_bytes())
     page = upload(web, row, file=file)
 
@@ -76,7 +76,7 @@ def test_vms_of_a_workbook_come_into_the_plan(web, row):
 
 
 @pytest.mark.slow
-def test_pasted_rows_go_before_what_the_plan_has(web, row, alice):
+def test_pasted_rows_update_existing_vms_and_add_new_ones(web, row, alice):
     plan = a_plan(vms=(a_vm("FS01", memory_gib=4),))
     save_plan(row=row, plan=plan, version=1, by=alice)
 
@@ -87,7 +87,7 @@ def test_pasted_rows_go_before_what_the_plan_has(web, row, alice):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(
-    ("sent", "words"),
+    ("sent", "message"),
     [
         ({}, "Select a file, or paste rows below."),
         ({"rows": "hello"}, "No VM table found."),
@@ -95,15 +95,15 @@ def test_pasted_rows_go_before_what_the_plan_has(web, row, alice):
     ],
     ids=["nothing", "no table", "empty file"],
 )
-def test_what_cannot_be_read_is_said(web, row, sent, words):
+def test_unreadable_import_shows_error_and_stores_nothing(web, row, sent, message):
     page = upload(web, row, **sent)
 
     assert "<title>Error: " in page.text
-    assert words in page.text
+    assert message in page.text
     assert not models.VmImport.objects.exists()
 
 
-def test_choices_are_kept_from_page_to_button(web, row, alice):
+def test_import_applies_cluster_selection_from_review_page(web, row, alice):
     vm_import = held(row, alice, SourceVm(2, "A", cluster="X"), SourceVm(3, "B", cluster="Y"))
 
     page = page_of(web, vm_import, "?chosen=1&clusters=1&leave_out=")
@@ -113,7 +113,7 @@ def test_choices_are_kept_from_page_to_button(web, row, alice):
     assert [vm.name for vm in stored().vms] == ["B"]
 
 
-def test_what_changes_is_said_row_by_row(web, row, alice):
+def test_reimport_preview_lists_changes_per_vm(web, row, alice):
     vm = SourceVm(2, "A", key="1", memory_gib=8.0, disks=DISKS[:1])
     bring_in(web, page_of(web, held(row, alice, vm)))
     larger = (replace(DISKS[0], size_gib=100), DISKS[1])
@@ -129,7 +129,7 @@ def test_what_changes_is_said_row_by_row(web, row, alice):
 
 
 @pytest.mark.slow
-def test_an_import_can_be_undone_and_made_again(web, row, alice):
+def test_vm_import_can_be_undone_and_repeated(web, row, alice):
     vm = SourceVm(2, "A", key="1", memory_gib=8.0)
     bring_in(web, page_of(web, held(row, alice, vm)))
     bring_in(web, page_of(web, held(row, alice, replace(vm, memory_gib=16.0))))
@@ -143,13 +143,13 @@ def test_an_import_can_be_undone_and_made_again(web, row, alice):
     assert stored().vms[0].memory_gib == 32
 
 
-def test_a_colleague_does_not_see_what_was_read(row, alice, bob, sign_in):
+def test_colleague_gets_404_for_other_users_pending_import(row, alice, bob, sign_in):
     vm_import = held(row, alice, SourceVm(2, "A"))
 
     assert page_of(sign_in(bob), vm_import).status_code == 404
 
 
-def test_what_was_read_goes_after_a_day(web, row, alice):
+def test_pending_import_expires_after_one_day(web, row, alice):
     vm_import = held(row, alice, SourceVm(2, "A"))
     old = timezone.now() - datetime.timedelta(days=1, minutes=1)
     models.VmImport.objects.update(read_at=old)
@@ -162,21 +162,21 @@ def test_what_was_read_goes_after_a_day(web, row, alice):
 
 
 @pytest.mark.slow
-def test_eight_thousand_vms_make_a_light_page(web, row, alice):
+def test_review_page_for_8000_vms_stays_under_60_kb(web, row, alice):
     remark = "Memory of 8,100 MiB rounded up to 8 GiB"
     vms = (
         SourceVm(
-            at,
-            f"SRV-{at:05}",
-            key=str(at),
-            cluster=f"Cluster {at % 20}",
+            index,
+            f"SRV-{index:05}",
+            key=str(index),
+            cluster=f"Cluster {index % 20}",
             vcpus=4,
             memory_gib=8.0,
             disks=DISKS,
             nics=(SourceNic("Network adapter 1", vlan=10),),
             remarks=(remark,),
         )
-        for at in range(8000)
+        for index in range(8000)
     )
     page = page_of(web, held(row, alice, *vms))
 
@@ -185,7 +185,7 @@ def test_eight_thousand_vms_make_a_light_page(web, row, alice):
     assert page.text.count("<") - page.text.count("</") < 1500
 
 
-def test_a_button_pressed_twice_changes_nothing_more(web, row, alice):
+def test_submitting_same_import_twice_creates_no_new_revision(web, row, alice):
     first = page_of(web, held(row, alice, SourceVm(2, "A", key="1")))
     bring_in(web, first)
     again = held(row, alice, SourceVm(2, "A", key="1"))
@@ -201,7 +201,7 @@ def test_a_button_pressed_twice_changes_nothing_more(web, row, alice):
     assert models.Plan.objects.get().version == 2
 
 
-def test_disks_whose_sum_alone_is_known_come_as_one(web, row, alice):
+def test_vm_with_only_total_disk_size_gets_single_disk(web, row, alice):
     vm_import = held(row, alice, SourceVm(2, "A", together_gib=120.0))
 
     bring_in(web, page_of(web, vm_import))

@@ -15,7 +15,7 @@ def page_of(web, team, by, *vms):
     return web.get(reverse("plan-requirements", args=[row.code]))
 
 
-def test_vms_are_shown_as_kinds_with_a_quantity(sign_in, team, alice):
+def test_identical_vms_are_grouped_into_types_with_quantity(sign_in, team, alice):
     disks = (VmDisk(name="System", size_gib=60), VmDisk(name="Data", size_gib=40))
     small = {"vcpus": 2, "memory_gib": 8, "guest_os": "Windows Server 2022", "disks": disks}
     vms = (a_vm("SQL", vcpus=8), a_vm("WEB1", **small), a_vm("WEB2", count=3, **small))
@@ -30,18 +30,18 @@ def test_vms_are_shown_as_kinds_with_a_quantity(sign_in, team, alice):
     assert 'value="WEB2"' in page.text
 
 
-def test_a_list_of_different_vms_has_no_kinds(sign_in, team, alice):
+def test_vm_type_summary_is_hidden_when_all_vms_differ(sign_in, team, alice):
     page = page_of(sign_in(alice), team, alice, a_vm("SQL", vcpus=8), a_vm("WEB", vcpus=2))
 
     assert page.context["vm_kinds"] == []
     assert "kinds of VMs" not in page.text
 
 
-def test_a_plan_without_answers_has_none_to_change(sign_in, team, alice):
+def test_change_answers_link_is_hidden_without_quick_start(sign_in, team, alice):
     assert "Change answers" not in page_of(sign_in(alice), team, alice, a_vm()).text
 
 
-def test_a_recovery_group_is_entered_and_answered(sign_in, team, alice):
+def test_recovery_group_shows_suggested_method_rpo_rto_and_bandwidth(sign_in, team, alice):
     web = sign_in(alice)
     disks = (VmDisk(name="System", size_gib=100),)
     row = create_plan(team=team, plan=a_plan(a_node(), vms=(a_vm("SQL", disks=disks),)), by=alice)
@@ -71,15 +71,15 @@ def test_a_recovery_group_is_entered_and_answered(sign_in, team, alice):
     ]
 
 
-def test_requirements_of_the_client_are_entered_and_answered(sign_in, team, alice):
+def test_client_requirements_are_shown_as_met_not_met_or_open(sign_in, team, alice):
     web = sign_in(alice)
     row = create_plan(team=team, plan=example("article-3nic-iscsi"), by=alice)
     url = reverse("plan-requirements-tab", args=[row.code, "requirements"])
     empty = web.get(url)
     rows = (("All VMs run", "node_failure"), ("No weak spot", "redundancy"), ("Restore in 4 h", ""))
     values = {
-        f"requirements-{at}-{key}": value
-        for at, (name, measure) in enumerate(rows)
+        f"requirements-{index}-{key}": value
+        for index, (name, measure) in enumerate(rows)
         for key, value in {"name": name, "measure": measure, "said_by": "Petra Lang"}.items()
     }
 

@@ -47,7 +47,7 @@ EVERYWHERE = a_rule("nodes.few-nodes", Level.RISK, "Few nodes", facts=("N-07",))
     ],
     ids=lambda each: str(each) if isinstance(each, dict) else f"{len(each)} rules",
 )
-def test_filter_finds(query, expected):
+def test_rule_filter_matches_by_text_level_and_version(query, expected):
     form = RuleFilterForm(query)
 
     assert [rule.id for rule in form.matching([BY_VERSION, EVERYWHERE])] == [
@@ -57,7 +57,7 @@ def test_filter_finds(query, expected):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("every", [pytest.param(1, marks=pytest.mark.very_slow), 12])
-def test_every_rule_has_its_page(client, db, every):
+def test_every_rule_has_page_with_its_id_and_source(client, db, every):
     pages = {rule_id: client.get(f"/rules/{rule_id}/") for rule_id in sorted(RULES)[::every]}
 
     assert [rule_id for rule_id, page in pages.items() if page.status_code != 200] == []
@@ -74,7 +74,7 @@ def test_every_rule_has_its_page(client, db, every):
     ] == []
 
 
-def test_rule_page_says_the_level_of_every_version(client, db, monkeypatch):
+def test_rule_page_shows_level_for_each_windows_server_version(client, db, monkeypatch):
     monkeypatch.setitem(RULES, BY_VERSION.id, BY_VERSION)
 
     response = client.get(f"/rules/{BY_VERSION.id}/")
@@ -91,24 +91,24 @@ def test_rule_page_says_the_level_of_every_version(client, db, monkeypatch):
     assert response.context["facts"] == []
 
 
-def test_unknown_rule_is_not_found(client, db):
+def test_unknown_rule_returns_404(client, db):
     assert client.get("/rules/nodes.no-such-rule/").status_code == 404
 
 
-def test_catalogue_lists_every_rule_by_its_link(client, db):
+def test_catalog_links_to_every_rule(client, db):
     response = client.get("/rules/")
 
     assert response.context["found"] == len(RULES)
     assert [rule for rule in RULES if f'href="/rules/{rule}/"' not in response.text] == []
 
 
-def test_groups_are_open_where_few_rules_match(client, db):
+def test_rule_groups_are_expanded_when_few_rules_match(client, db):
     pages = [client.get("/rules/", {"q": each}).text for each in ("", "witness usb")]
 
     assert ['<details id="witness" open>' in page for page in pages] == [False, True]
 
 
-def test_catalogue_keeps_the_question_in_the_form(client, db):
+def test_catalog_form_keeps_search_term_and_filter(client, db):
     response = client.get("/rules/", {"q": "<b>quorum", "version": "2019"})
 
     assert 'value="&lt;b&gt;quorum"' in response.text
@@ -116,7 +116,7 @@ def test_catalogue_keeps_the_question_in_the_form(client, db):
     assert "Show all rules" in response.text
 
 
-def test_htmx_gets_the_list_alone(client, db):
+def test_htmx_request_gets_only_rule_list_fragment(client, db):
     fragment = client.get("/rules/", {"q": "quorum"}, headers={"HX-Request": "true"})
     restored = client.get(
         "/rules/", headers={"HX-Request": "true", "HX-History-Restore-Request": "true"}
@@ -128,18 +128,18 @@ def test_htmx_gets_the_list_alone(client, db):
     assert "HX-Request" in fragment.headers["Vary"]
 
 
-def test_catalogue_needs_no_account_and_only_reads(client, db):
+def test_catalog_is_public_and_rejects_post(client, db):
     assert client.get("/rules/").status_code == 200
     assert client.post("/rules/").status_code == 405
 
 
-def test_programs_read_the_catalogue_as_json(client, db):
+def test_json_catalog_lists_all_rules_sorted_by_id(client, db):
     found = client.get("/rules.json").json()
 
     assert [rule["id"] for rule in found["rules"]] == sorted(RULES)
 
 
-def test_rule_page_shows_what_passes_what_fails_and_the_finding(client, db):
+def test_rule_page_example_shows_failing_value_and_finding(client, db):
     (example,) = client.get("/rules/routing.private-network-in-dns/").context["examples"]
 
     (difference,) = example.differences
@@ -147,7 +147,7 @@ def test_rule_page_shows_what_passes_what_fails_and_the_finding(client, db):
     assert example.messages == ("Hosts register their private addresses on iSCSI in DNS.",)
 
 
-def test_catalogue_shows_what_comes_from_the_article(client, db):
+def test_catalog_filters_rules_by_origin(client, db):
     page = client.get("/rules/", {"origin": "article"})
 
     found = {
@@ -159,7 +159,7 @@ def test_catalogue_shows_what_comes_from_the_article(client, db):
     assert found == {rule.id for rule in RULES.values() if rule.origin == "article"}
 
 
-def test_rule_page_names_the_button_that_fixes_its_findings(client, db):
+def test_rule_page_describes_automatic_fix(client, db):
     page = client.get("/rules/host.balanced-power-plan/").content.decode()
 
     assert "Set the power plan to High performance." in page

@@ -26,7 +26,7 @@ ADDRESS = PLAN.nodes[0].interfaces[0].address
 
 
 @pytest.mark.parametrize("query", ["FHV0", WWPN, WWPN.replace(":", ""), ADDRESS[:-1]])
-def test_a_plan_is_found_by_how_its_names_and_addresses_begin(row, sign_in, alice, mallory, query):
+def test_search_finds_only_own_plans_by_name_wwpn_or_ip_prefix(row, sign_in, alice, mallory, query):
     found = sign_in(alice).get("/search/", {"q": query})
 
     assert str(row.code) in found.text
@@ -34,7 +34,7 @@ def test_a_plan_is_found_by_how_its_names_and_addresses_begin(row, sign_in, alic
     assert str(row.code) not in sign_in(mallory).get("/search/", {"q": query}).text
 
 
-def test_hardware_is_found_by_firmware_and_downloaded(row, sign_in, alice, mallory):
+def test_hardware_search_by_firmware_filters_page_and_csv(row, sign_in, alice, mallory):
     node = replace(PLAN.nodes[0], model="PowerEdge R660", firmware="BIOS 2.4.4")
     save_plan(row=row, plan=replace(PLAN, nodes=(node, *PLAN.nodes[1:])), version=1, by=alice)
 
@@ -47,7 +47,7 @@ def test_hardware_is_found_by_firmware_and_downloaded(row, sign_in, alice, mallo
     assert sign_in(mallory).get("/hardware/", {"q": "2.4.4"}).context["rows"] == []
 
 
-def test_hardware_list_holds_no_formula(team, alice, sign_in):
+def test_hardware_csv_escapes_spreadsheet_formulas(team, alice, sign_in):
     plan = a_plan(a_node(model="=1+1"), client=Client(name="=2+2"))
     create_plan(team=team, plan=plan, by=alice)
 
@@ -57,7 +57,7 @@ def test_hardware_list_holds_no_formula(team, alice, sign_in):
     assert (row["Client"], row["Model"]) == ("'=2+2", "'=1+1")
 
 
-def test_terms_follow_a_save_and_are_written_for_older_plans(row, alice):
+def test_search_terms_are_updated_on_save_and_backfilled(row, alice):
     renamed = replace(PLAN, cluster=replace(PLAN.cluster, name="NEWNAME"))
     kept = set(SearchTerm.objects.values_list("pk", flat=True))
 
@@ -73,11 +73,11 @@ def test_terms_follow_a_save_and_are_written_for_older_plans(row, alice):
 
 
 @pytest.mark.slow
-def test_many_terms_are_left_to_the_worker(row, alice, monkeypatch):
+def test_large_search_term_update_is_deferred_to_worker(row, alice, monkeypatch):
     """Indexing thousands of VMs during a save would keep other users waiting."""
     monkeypatch.setattr(searchable, "MAX_AT_ONCE", 3)
     monkeypatch.setattr(searchable, "STEP", 2)
-    names = [f"VM-{at}" for at in range(9)]
+    names = [f"VM-{index}" for index in range(9)]
     more = replace(PLAN, vms=(*PLAN.vms, *(Vm(name=name) for name in names)))
     before = set(row.search_terms.values_list("pk", flat=True))
 

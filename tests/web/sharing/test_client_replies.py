@@ -29,7 +29,7 @@ def share(row, alice):
 
 
 @pytest.mark.slow
-def test_a_client_asks_reads_the_answer_and_accepts(
+def test_client_can_ask_question_read_answer_and_accept(
     client, sign_in, share, row, alice, mail_server, django_capture_on_commit_callbacks
 ):
     release_plan(row=row, by=alice, status="approval")
@@ -58,7 +58,7 @@ def test_a_client_asks_reads_the_answer_and_accepts(
 
 
 @pytest.mark.slow
-def test_only_a_valid_release_can_be_accepted(client, share, row, alice):
+def test_client_cannot_accept_draft_or_superseded_release(client, share, row, alice):
     draft = share()
     client.post(draft, {"reply": "accepted", **JANE})
     assert "Your answer" not in client.get(draft).text
@@ -74,7 +74,9 @@ def test_only_a_valid_release_can_be_accepted(client, share, row, alice):
     assert ClientReply.objects.get().release.number == 2
 
 
-def test_a_reply_lacks_nothing_and_guests_do_not_see_it(client, sign_in, share, row, alice, bob):
+def test_client_reply_requires_role_and_is_hidden_from_guests(
+    client, sign_in, share, row, alice, bob
+):
     release_plan(row=row, by=alice, status="approval")
     address = share()
 

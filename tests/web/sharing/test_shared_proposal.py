@@ -51,7 +51,9 @@ def text_of(page):
 
 
 @pytest.mark.slow
-def test_client_reads_what_the_proposal_says(client, team, address, release):
+def test_shared_proposal_shows_design_prices_payment_terms_and_dates(
+    client, team, address, release
+):
     released = release()
     page = text_of(client.get(address))
 
@@ -68,7 +70,7 @@ def test_client_reads_what_the_proposal_says(client, team, address, release):
     assert client.get(f"{address}plan.pdf").content == b"%PDF-1.7"
 
 
-def test_options_are_compared_where_they_differ(client, team, alice):
+def test_option_comparison_lists_only_differing_failure_effects(client, team, alice):
     """One option uses the servers' local drives for storage, and the other uses an array."""
     plans = {"A": example("iscsi-2node-2025"), "B": example("s2d-4node-2022")}
     rows = {key: create_plan(team=team, plan=plan, by=alice) for key, plan in plans.items()}
@@ -83,16 +85,20 @@ def test_options_are_compared_where_they_differ(client, team, alice):
     assert "\u2013" not in [cell.text for cell in storage.cells]
 
 
-def test_price_is_that_of_the_release(client, address, release, rows, alice):
+def test_shared_page_shows_total_as_released_for_legacy_offer(
+    client, address, release, rows, alice
+):
     """Legacy prices have no configuration, so recalculating would leave the total incomplete."""
     offer = offer_json.loads(release().document)
-    lines = tuple(replace(e, piece=None, name=f"Line {at}") for at, e in enumerate(offer.prices))
+    lines = tuple(
+        replace(e, piece=None, name=f"Line {index}") for index, e in enumerate(offer.prices)
+    )
     store_release(rows, replace(offer, prices=lines), alice)
 
     assert f"{total(offer, 'A') / 100:,.2f}" in text_of(client.get(address))
 
 
-def test_unsupported_design_is_called_so(client, rows, plans, alice, address):
+def test_shared_proposal_warns_about_unsupported_design(client, rows, plans, alice, address):
     lab = example("article-2nic-lab")
     row = save_plan(row=rows["A"], plan=lab, version=1, by=alice)
     release_offer({"A": row}, {"A": lab}, alice)
@@ -102,7 +108,7 @@ def test_unsupported_design_is_called_so(client, rows, plans, alice, address):
     assert "Windows Server 2008 R2 has had no security updates since 14 January 2020." in page
 
 
-def test_new_link_is_for_the_client_by_itself(sign_in, rows, release, alice):
+def test_link_label_defaults_to_client_name_after_release(sign_in, rows, release, alice):
     web, page = sign_in(alice), reverse("plan-access", args=[rows["A"].code])
 
     def recipient():
@@ -114,7 +120,7 @@ def test_new_link_is_for_the_client_by_itself(sign_in, rows, release, alice):
 
 
 @pytest.mark.slow
-def test_reader_sees_what_is_new_and_keeps_questions_and_acceptance(
+def test_new_release_shows_changes_and_keeps_earlier_client_replies(
     client, address, rows, plans, release, alice
 ):
     offer = offer_json.loads(release().document)
@@ -142,7 +148,9 @@ def test_reader_sees_what_is_new_and_keeps_questions_and_acceptance(
 
 
 @pytest.mark.slow
-def test_news_name_new_and_dropped_options(client, address, rows, plans, release, alice):
+def test_change_summary_names_added_and_removed_options(
+    client, address, rows, plans, release, alice
+):
     release_offer({"A": rows["A"]}, {"A": plans["A"]}, alice)
     client.get(address)
     release()
@@ -151,7 +159,7 @@ def test_news_name_new_and_dropped_options(client, address, rows, plans, release
     assert "Option B is no longer offered." in text_of(client.get(address))
 
 
-def test_release_that_nobody_read_is_not_accepted(client, address, release):
+def test_accepting_superseded_proposal_release_is_refused(client, address, release):
     release()
     release()
 
@@ -162,7 +170,9 @@ def test_release_that_nobody_read_is_not_accepted(client, address, release):
 
 
 @pytest.mark.slow
-def test_accepted_page_says_what_comes_next(client, team, address, release, rows, alice, sign_in):
+def test_accepted_proposal_page_shows_order_and_next_steps(
+    client, team, address, release, rows, alice, sign_in
+):
     proposal = released_proposal(release(), team.pk)
     client.post(address, {**ORDER, "option": "B", "assumption0": "Yes", "assumption1": "No"})
     page = text_of(client.get(address))
@@ -181,7 +191,9 @@ def test_accepted_page_says_what_comes_next(client, team, address, release, rows
     assert "order as PDF" in text_of(client.get(address))
 
 
-def test_proposal_stays_readable_without_the_plan_of_an_option(client, address, release, rows):
+def test_shared_proposal_stays_readable_after_option_plan_is_deleted(
+    client, address, release, rows
+):
     offer = offer_json.loads(release(recommended="B").document)
     assert "You get six servers" in text_of(client.get(address))
     rows["B"].delete()
@@ -194,7 +206,7 @@ def test_proposal_stays_readable_without_the_plan_of_an_option(client, address, 
 
 
 @pytest.mark.slow
-def test_new_link_shows_the_released_proposal(sign_in, rows, release, alice):
+def test_link_form_preselects_proposal_after_release(sign_in, rows, release, alice):
     web, page = sign_in(alice), reverse("plan-access", args=[rows["A"].code])
     selected = '<option value="proposal" selected>'
     assert selected not in web.get(page).text
@@ -204,7 +216,7 @@ def test_new_link_shows_the_released_proposal(sign_in, rows, release, alice):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("asked_before", [False, True])
-def test_a_client_gets_what_they_accepted_by_email(
+def test_client_gets_confirmation_email_after_accepting(
     client, address, release, mail_server, django_capture_on_commit_callbacks, asked_before
 ):
     released, email = release(), {"email": "jane@client.example"}
@@ -224,7 +236,7 @@ def test_a_client_gets_what_they_accepted_by_email(
     assert all(f"By {each.end:%-d %B %Y}: {each.phase.result}" in text for each in dates.phases)
 
 
-def test_nothing_is_promised_by_email_where_none_leaves(client, address, release, mailoutbox):
+def test_client_email_is_not_collected_without_mail_server(client, address, release, mailoutbox):
     release()
 
     assert "E-mail" not in client.get(address).text
@@ -235,7 +247,7 @@ def test_nothing_is_promised_by_email_where_none_leaves(client, address, release
 
 
 @pytest.mark.slow
-def test_client_is_not_asked_when_we_work(client, address, rows, alice):
+def test_client_is_not_asked_to_confirm_working_days_assumption(client, address, rows, alice):
     lab = example("article-2nic-lab")
     row = save_plan(row=rows["A"], plan=lab, version=1, by=alice)
     release_offer({"A": row}, {"A": lab}, alice)

@@ -74,7 +74,7 @@ def told(client):
     return text
 
 
-def test_a_stranger_hears_that_a_document_is_genuine(row, alice, told):
+def test_anonymous_visitor_can_verify_genuine_pdf(row, alice, told):
     release, data = issued(row, alice)
 
     text = told(release, data)
@@ -83,7 +83,7 @@ def test_a_stranger_hears_that_a_document_is_genuine(row, alice, told):
     assert "Release 1 is valid" in text
 
 
-def test_a_genuine_document_that_was_withdrawn_says_so(row, alice, told):
+def test_withdrawn_pdf_is_reported_as_genuine_but_no_longer_valid(row, alice, told):
     release, data = issued(row, alice)
     withdraw_release(release=release, by=alice, because="Wrong subnet")
 
@@ -93,7 +93,7 @@ def test_a_genuine_document_that_was_withdrawn_says_so(row, alice, told):
     assert "Wrong subnet" not in text
 
 
-def test_a_document_of_another_release_is_told_by_its_own_seal(row, alice, told):
+def test_pdf_of_other_release_is_identified_by_its_signature(row, alice, told):
     _, data = issued(row, alice)
     second, _ = issued(row, alice)
 
@@ -103,7 +103,7 @@ def test_a_document_of_another_release_is_told_by_its_own_seal(row, alice, told)
     assert "Release 1 was superseded" in text
 
 
-def test_a_document_outlives_its_plan(row, alice, team, told):
+def test_pdf_of_deleted_plan_is_still_recognized(row, alice, team, told):
     _, data = issued(row, alice)
     delete_plans(rows=[row])
     plan = example("article-fc")
@@ -131,7 +131,7 @@ def turn(pdf):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("change", "words"),
+    ("change", "message"),
     [
         (lambda pdf: None, "Content unchanged, file re-saved</h1>"),
         (cover, "Changed: page 2<"),
@@ -141,21 +141,21 @@ def turn(pdf):
     ],
     ids=["saved anew", "painted over", "with a note", "page removed", "reversed"],
 )
-def test_who_has_the_plan_hears_which_pages_differ(row, alice, told, change, words):
+def test_verification_reports_changed_missing_or_reordered_pages(row, alice, told, change, message):
     release, data = issued(row, alice)
 
-    assert words in told(release, changed(data, change))
+    assert message in told(release, changed(data, change))
 
 
 @pytest.mark.slow
-def test_bytes_after_the_seal_break_it(row, alice, told):
+def test_pdf_with_appended_bytes_is_reported_as_resaved(row, alice, told):
     release, data = issued(row, alice)
 
     assert "Content unchanged, file re-saved</h1>" in told(release, data + b"\n")
 
 
 @pytest.mark.slow
-def test_only_who_may_read_the_plan_hears_which_values_differ(row, alice, mallory, client, told):
+def test_changed_plan_values_are_shown_only_to_users_with_access(row, alice, mallory, client, told):
     release, data = issued(row, alice)
     wrong = revision_text(release.revision).replace("Fabrikam", "Contoso")
     data = changed(data, lambda pdf: attach(pdf, wrong))
@@ -174,7 +174,7 @@ def test_only_who_may_read_the_plan_hears_which_values_differ(row, alice, mallor
 
 
 @pytest.mark.slow
-def test_a_later_revision_is_not_taken_for_the_release(row, alice, told):
+def test_pdf_with_later_revision_attached_fails_verification(row, alice, told):
     release, data = issued(row, alice)
     plan = replace(snapshot(row), title="Another title")
     row = save_plan(row=row, plan=plan, version=1, by=alice)
@@ -203,7 +203,7 @@ def bomb(data):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(
-    ("spoil", "words"),
+    ("spoil", "message"),
     [
         (bare, "Not a Clusterwright document</h1>"),
         (locked, "The PDF has a password"),
@@ -215,13 +215,13 @@ def bomb(data):
     ],
     ids=["no plan", "encrypted", "bomb", "cut off", "no PDF", "too large", "empty"],
 )
-def test_every_hostile_file_gets_a_clear_answer(row, alice, told, spoil, words):
+def test_malformed_or_oversized_upload_gets_specific_error(row, alice, told, spoil, message):
     release, data = issued(row, alice)
 
-    assert words in told(release, spoil(data))
+    assert message in told(release, spoil(data))
 
 
-def test_a_stranger_has_only_so_many_files_read(row, alice, told, settings):
+def test_verification_is_rate_limited_except_for_genuine_pdf(row, alice, told, settings):
     settings.ACCOUNT_RATE_LIMITS = {"verify": "1/5m/ip"}
     release, data = issued(row, alice)
 
@@ -230,7 +230,7 @@ def test_a_stranger_has_only_so_many_files_read(row, alice, told, settings):
     assert "Genuine and unchanged" in told(release, data)
 
 
-def test_a_file_waits_for_no_other_for_long(row, alice, told, monkeypatch):
+def test_verification_asks_to_retry_while_other_file_is_being_read(row, alice, told, monkeypatch):
     monkeypatch.setattr(verification, "WAIT_S", 0)
     release, _ = issued(row, alice)
 
@@ -239,7 +239,7 @@ def test_a_file_waits_for_no_other_for_long(row, alice, told, monkeypatch):
     assert "The file is not a PDF." in told(release, b"x")
 
 
-def test_the_address_on_a_document_checks_it_after_its_plan_was_deleted(row, alice, client):
+def test_verification_url_still_checks_pdf_after_plan_is_deleted(row, alice, client):
     release, data = issued(row, alice)
     address = reverse("verify-release", args=[release.code])
     delete_plans(rows=[row])

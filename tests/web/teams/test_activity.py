@@ -27,7 +27,7 @@ def told(page):
     return [(each.name, each.told, each.plan_title) for each in deeds]
 
 
-def test_saves_downloads_and_views_of_links_stand_in_one_list(sign_in, team, alice, bob, row):
+def test_activity_lists_saves_downloads_and_link_views_together(sign_in, team, alice, bob, row):
     save_plan(row=row, plan=a_plan(title="Heart", client=Client(name="Acme")), version=1, by=bob)
     link, _ = create_link(row=row, by=alice, label="Acme", days=30)
     count_view(link)
@@ -35,7 +35,7 @@ def test_saves_downloads_and_views_of_links_stand_in_one_list(sign_in, team, ali
 
     found = told(sign_in(alice).get(f"/teams/{team.pk}/activity/"))
 
-    assert [(who, words.partition(",")[0], title) for who, words, title in found] == [
+    assert [(who, text.partition(",")[0], title) for who, text, title in found] == [
         ("Bob", "downloaded \u201cheart-revision-2.json\u201d", "Heart"),
         (
             "Visitor without an account",
@@ -51,7 +51,9 @@ def test_saves_downloads_and_views_of_links_stand_in_one_list(sign_in, team, ali
 @pytest.mark.parametrize(
     ("query", "count"), [("alice", 2), ("HEART", 2), ("revision 1", 0), ("team", 1), ("", 3)]
 )
-def test_activity_is_searched(sign_in, team, alice, bob, row, query, count):
+def test_activity_search_matches_user_plan_title_and_event_text(
+    sign_in, team, alice, bob, row, query, count
+):
     audit.record(team=team, kind="plan.binned", words="put it away", by=alice, plan=row)
     audit.record(team=team, kind="member.joined", words="joined the team", by=bob)
 
@@ -60,7 +62,7 @@ def test_activity_is_searched(sign_in, team, alice, bob, row, query, count):
     assert len(told(page)) == count
 
 
-def test_what_owners_set_for_all_plans_is_told(sign_in, team, alice):
+def test_branding_and_policy_changes_appear_in_activity(sign_in, team, alice):
     web = sign_in(alice)
     policy = web.get(f"/teams/{team.pk}/policy/")
 
@@ -68,14 +70,14 @@ def test_what_owners_set_for_all_plans_is_told(sign_in, team, alice):
     web.post(f"/teams/{team.pk}/logo/remove/")
     web.post(f"/teams/{team.pk}/policy/", answers(policy, volume_free_percent="20"))
 
-    assert [words for _, words, _ in told(web.get(f"/teams/{team.pk}/activity/"))] == [
+    assert [text for _, text, _ in told(web.get(f"/teams/{team.pk}/activity/"))] == [
         "changed the team policy",
         "removed the document logo",
         "changed the document branding",
     ]
 
 
-def test_only_owners_read_who_was_invited(sign_in, team, alice, bob):
+def test_only_owners_see_invited_email_addresses_in_activity(sign_in, team, alice, bob):
     teams.invite(team=team, email="carol@example.org", role="viewer", by=alice)
 
     pages = [sign_in(who).get(f"/teams/{team.pk}/activity/").text for who in (alice, bob)]
@@ -83,7 +85,7 @@ def test_only_owners_read_who_was_invited(sign_in, team, alice, bob):
     assert ["carol@example.org" in page for page in pages] == [True, False]
 
 
-def test_address_of_a_webhook_stays_on_its_page(sign_in, team, alice, bob, settings):
+def test_activity_shows_only_webhook_host_and_only_to_owners(sign_in, team, alice, bob, settings):
     """Anyone who knows the full webhook URL can post to its channel."""
     settings.WEBHOOK_HOSTS = frozenset({"hooks.example.com"})
     webhook, _ = create_webhook(team=team, url="https://hooks.example.com/T1/GEHEIM", by=alice)
@@ -98,17 +100,17 @@ def test_address_of_a_webhook_stays_on_its_page(sign_in, team, alice, bob, setti
     assert "hooks.example.com" not in member
 
 
-def test_activity_keeps_no_secret_part_of_any_address(team, alice):
-    words = (
+def test_event_text_strips_credentials_path_and_query_from_urls(team, alice):
+    text = (
         "withdrew release 1: see https://ann:pw1@wiki.example.com/s/KEY?x=KEY, and “http://a/KEY”"
     )
 
-    event = audit.record(team=team, kind="release.withdrawn", words=words, by=alice)
+    event = audit.record(team=team, kind="release.withdrawn", words=text, by=alice)
 
     assert event.words == ("withdrew release 1: see https://wiki.example.com and “http://a”")
 
 
-def test_the_list_for_spreadsheets_has_the_digests_and_no_formula(sign_in, team, alice, row):
+def test_activity_csv_includes_hashes_and_escapes_formulas(sign_in, team, alice, row):
     audit.record(team=team, kind="link.made", words="=1+1", by=alice, plan=row)
 
     answer = sign_in(alice).get(f"/teams/{team.pk}/activity.csv")
@@ -122,7 +124,7 @@ def test_the_list_for_spreadsheets_has_the_digests_and_no_formula(sign_in, team,
     assert first_broken_event(team) is None
 
 
-def test_erased_words_leave_a_line(sign_in, team, alice):
+def test_erased_event_remains_as_placeholder_entry(sign_in, team, alice):
     audit.record(team=team, kind="member.joined", words="joined the team", by=alice)
     audit.erase_events(events=Event.objects.all(), by=alice)
 
@@ -135,7 +137,7 @@ def test_erased_words_leave_a_line(sign_in, team, alice):
 
 
 @pytest.mark.parametrize("more", [0, 3])
-def test_activity_asks_as_often_for_any_number(
+def test_activity_page_query_count_is_constant(
     sign_in, team, alice, row, django_assert_num_queries, more
 ):
     for _ in range(more):

@@ -28,11 +28,11 @@ def acme(team, alice):
 
 
 @pytest.mark.parametrize("other", ["acme ltd", " ACME\u00a0 Ltd ", "\uff21cme Ltd"])
-def test_one_client_written_in_several_ways(other):
+def test_client_name_normalization_ignores_case_spacing_and_width(other):
     assert normalized_name("Acme Ltd") == normalized_name(other)
 
 
-def test_clients_of_a_team_with_their_worst_verdict(sign_in, team, bob, acme):
+def test_client_list_shows_plan_count_and_worst_verdict(sign_in, team, bob, acme):
     PlanRow.objects.filter(title="Heart").update(verdict="not_buildable")
 
     page = sign_in(bob).get(f"/teams/{team.pk}/clients/")
@@ -41,7 +41,7 @@ def test_clients_of_a_team_with_their_worst_verdict(sign_in, team, bob, acme):
     assert found == [("ACME ltd", 2, "not_buildable"), ("Globex", 1, "incomplete")]
 
 
-def test_the_folder_shows_its_plans_and_how_many_are_in_the_recycle_bin(sign_in, team, alice, acme):
+def test_client_page_lists_active_plans_and_counts_deleted_ones(sign_in, team, alice, acme):
     recycle_bin.move_to_recycle_bin(row=acme[0], by=alice)
 
     page = sign_in(alice).get(place(team, "Acme Ltd"))
@@ -50,7 +50,7 @@ def test_the_folder_shows_its_plans_and_how_many_are_in_the_recycle_bin(sign_in,
     assert "1 more in the" in page.text
 
 
-def test_the_folder_holds_no_plans_of_another_team_of_mine(sign_in, team, alice, acme):
+def test_client_page_excludes_plans_from_users_other_teams(sign_in, team, alice, acme):
     plan_for(create_team(name="Other", by=alice), alice, "Acme Ltd", "Kidney")
 
     page = sign_in(alice).get(place(team, "Acme Ltd"))
@@ -59,23 +59,25 @@ def test_the_folder_holds_no_plans_of_another_team_of_mine(sign_in, team, alice,
 
 
 @pytest.mark.parametrize(("name", "may"), [("alice", True), ("bob", False)])
-def test_owners_alone_say_how_long_data_is_kept(request, sign_in, team, acme, bob, name, may):
+def test_only_owners_see_data_retention_section(request, sign_in, team, acme, bob, name, may):
     page = sign_in(request.getfixturevalue(name)).get(place(team, "Acme Ltd"))
 
     assert ("Data retention" in page.text) == may
 
 
 @pytest.mark.parametrize("more", [0, 3])
-def test_clients_are_asked_for_at_once(sign_in, team, alice, acme, django_assert_num_queries, more):
-    for at in range(more):
-        plan_for(team, alice, f"Client {at}")
+def test_client_list_query_count_is_constant(
+    sign_in, team, alice, acme, django_assert_num_queries, more
+):
+    for index in range(more):
+        plan_for(team, alice, f"Client {index}")
     web = sign_in(alice)
 
     with django_assert_num_queries(6):
         web.get(f"/teams/{team.pk}/clients/")
 
 
-def test_a_guest_finds_no_folder(sign_in, team, mallory, acme):
+def test_guest_gets_404_for_client_page(sign_in, team, mallory, acme):
     Guest.objects.create(plan=acme[0], user=mallory, role="editor")
 
     assert sign_in(mallory).get(place(team, "Acme Ltd")).status_code == 404
@@ -88,7 +90,7 @@ def titles(page):
     return [row.title for row in page.context["page"]]
 
 
-def test_the_list_is_narrowed_down_to_a_client_and_a_team(sign_in, team, alice, acme):
+def test_plan_list_filters_by_client_and_team(sign_in, team, alice, acme):
     other = create_team(name="Storage", by=alice)
     plan_for(other, alice, "Acme Ltd", "Kidney")
     web, key = sign_in(alice), clients.client_key("Acme Ltd")
@@ -105,7 +107,7 @@ def test_the_list_is_narrowed_down_to_a_client_and_a_team(sign_in, team, alice, 
     ]
 
 
-def test_the_list_by_client_ends_with_plans_that_name_none(sign_in, team, alice, acme):
+def test_grouping_by_client_puts_plans_without_client_last(sign_in, team, alice, acme):
     plan_for(team, alice, None, "Nobody's")
 
     page = sign_in(alice).get("/plans/?by=client")
@@ -114,7 +116,7 @@ def test_the_list_by_client_ends_with_plans_that_name_none(sign_in, team, alice,
     assert found == [("ACME ltd", 2), ("Globex", 1), ("No client", 1)]
 
 
-def test_a_guest_finds_the_plan_by_where_it_comes_from(sign_in, mallory, acme):
+def test_guest_filter_lists_only_plans_shared_with_user(sign_in, mallory, acme):
     plan_for(mallory.teams.get(), mallory, "Hers", "Own")
     Guest.objects.create(plan=acme[0], user=mallory, role="viewer")
 

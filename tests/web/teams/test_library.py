@@ -63,7 +63,7 @@ def entry(team, alice):
     return LibraryEntry.objects.get()
 
 
-def test_a_model_is_kept_without_what_is_one_servers_own(entry):
+def test_saved_model_omits_values_specific_to_one_server(entry):
     assert (entry.kind, entry.name) == ("server", "Dell PowerEdge R760")
     assert entry.content == {
         "vendor": "Dell",
@@ -76,7 +76,7 @@ def test_a_model_is_kept_without_what_is_one_servers_own(entry):
     assert Event.objects.get().kind == "library.kept"
 
 
-def test_a_model_brings_its_answers_and_leaves_the_others(team, alice, entry):
+def test_applying_model_sets_its_fields_and_keeps_other_values(team, alice, entry):
     new = a_node("N1", memory_gib=64, processor=Processor(sockets=1, threads_per_core=2))
     row = a_row(team, alice, new, replace(new, name="N2"), windows_server="2022")
 
@@ -88,7 +88,7 @@ def test_a_model_brings_its_answers_and_leaves_the_others(team, alice, entry):
         assert node.certification == FOUND
 
 
-def test_only_the_node_that_is_meant_takes_it(team, alice, entry):
+def test_model_is_applied_only_to_selected_node(team, alice, entry):
     row = a_row(team, alice, a_node("N1"), a_node("N2"), windows_server="2022")
 
     use(alice, row, of="N2", **{"take-0": entry.pk})
@@ -96,7 +96,7 @@ def test_only_the_node_that_is_meant_takes_it(team, alice, entry):
     assert [node.model for node in nodes_of(row)] == [a_node("N1").model, "PowerEdge R760"]
 
 
-def test_a_certification_counts_for_its_version_only(team, alice, entry):
+def test_certification_is_not_applied_to_other_windows_server_version(team, alice, entry):
     row = a_row(team, alice, replace(SERVER, name="N1", nics=()), windows_server="2025")
 
     page = use(alice, row, **{"take-0": entry.pk})
@@ -107,7 +107,7 @@ def test_a_certification_counts_for_its_version_only(team, alice, entry):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(("days", "stale"), [(180, False), (181, True), (None, True)])
-def test_an_old_certification_says_so_and_still_works(team, alice, entry, days, stale):
+def test_stale_certification_is_flagged_but_still_applied(team, alice, entry, days, stale):
     day = days and (TODAY - timedelta(days=days)).isoformat()
     entry.certifications = [{**entry.certifications[0], "checked_on": day}]
     entry.save()
@@ -121,7 +121,7 @@ def test_an_old_certification_says_so_and_still_works(team, alice, entry, days, 
     assert nodes_of(row)[0].certification.status == "certified"
 
 
-def test_the_team_says_when_certifications_are_old(team, alice, entry):
+def test_team_setting_controls_when_certification_is_stale(team, alice, entry):
     entry.certifications[0]["checked_on"] = (TODAY - timedelta(days=8)).isoformat()
     entry.save()
     address = reverse("team-library", args=[team.pk])
@@ -131,7 +131,7 @@ def test_the_team_says_when_certifications_are_old(team, alice, entry):
         assert ("Check again" in web_of(alice).get(address).text) == stale
 
 
-def test_what_the_catalog_says_is_changed_by_version(team, alice, entry):
+def test_certifications_can_be_edited_per_windows_server_version(team, alice, entry):
     address = reverse("team-library-entry", args=[team.pk, entry.pk])
 
     refused = web_of(alice).post(address, {"catalog_url-2019": "https://example.org/"})
@@ -149,7 +149,7 @@ def test_what_the_catalog_says_is_changed_by_version(team, alice, entry):
 
 
 @pytest.mark.slow
-def test_guests_see_nothing_of_the_library(team, alice, mallory, entry):
+def test_guest_cannot_see_or_use_hardware_library(team, alice, mallory, entry):
     row = a_row(team, alice, a_node("N1"))
     Guest.objects.create(plan=row, user=mallory, role="editor")
 
@@ -158,7 +158,7 @@ def test_guests_see_nothing_of_the_library(team, alice, mallory, entry):
     assert use(mallory, row, **{"take-0": entry.pk}).status_code == 404
 
 
-def test_models_of_another_team_are_not_taken(alice, mallory, entry):
+def test_model_from_other_teams_library_cannot_be_applied(alice, mallory, entry):
     row = a_row(mallory.teams.get(), mallory, a_node("N1", model="Own"))
 
     page = use(mallory, row, **{"take-0": entry.pk})
@@ -177,7 +177,7 @@ def read(user, team, text):
     )
 
 
-def test_a_list_is_read_as_it_was_written(team, alice, mallory, entry):
+def test_library_csv_export_and_import_round_trips_entry(team, alice, mallory, entry):
     entry.content["model"] = "=2+3"
     entry.name = "Dell =2+3"
     entry.certifications.append({"status": "not_certified", "windows_server": "2025"})
@@ -210,10 +210,10 @@ def test_a_list_is_read_as_it_was_written(team, alice, mallory, entry):
         ),
     ],
 )
-def test_a_faulty_list_says_where_and_changes_nothing(team, alice, row, fault):
-    heads = "hardware;model;power_watts;status;windows_server"
+def test_invalid_csv_row_is_reported_by_cell_and_nothing_is_imported(team, alice, row, fault):
+    headers = "hardware;model;power_watts;status;windows_server"
 
-    page = read(alice, team, f"{heads}\nserver;R750;500;certified;2022\n{row}\n")
+    page = read(alice, team, f"{headers}\nserver;R750;500;certified;2022\n{row}\n")
 
     assert fault in page.text
     assert not LibraryEntry.objects.exists()
@@ -228,11 +228,11 @@ def test_a_faulty_list_says_where_and_changes_nothing(team, alice, row, fault):
         ("\x01\x02", "The file is neither a workbook nor a list."),
     ],
 )
-def test_a_list_without_its_heads_is_refused(team, alice, text, fault):
+def test_library_import_rejects_bad_headers_and_binary_files(team, alice, text, fault):
     assert fault in read(alice, team, text).text
 
 
-def test_a_model_that_stands_in_many_places_is_kept_once(team, alice):
+def test_repeated_model_is_merged_into_one_library_entry(team, alice):
     port = model_of(NIC)
 
     kept = library.keep_hardware(
@@ -243,7 +243,7 @@ def test_a_model_that_stands_in_many_places_is_kept_once(team, alice):
     assert LibraryEntry.objects.get().content == {"model": "E810", "speed_gbps": 25, "sr_iov": True}
 
 
-def test_a_later_look_into_the_catalog_counts(team, alice, entry):
+def test_older_certification_does_not_replace_newer_one(team, alice, entry):
     model = library.hardware_entries(team)[0].model
     older = replace(FOUND, status="not_certified", checked_on="2020-01-01")
 
@@ -252,7 +252,7 @@ def test_a_later_look_into_the_catalog_counts(team, alice, entry):
     assert library.hardware_entries(team)[0].model == model
 
 
-def test_viewers_read_the_library_and_do_not_fill_it(team, alice, bob, entry):
+def test_viewer_can_read_library_but_not_import(team, alice, bob, entry):
     Membership.objects.filter(user=bob).update(role="viewer")
 
     page = web_of(bob).get(reverse("team-library", args=[team.pk]))
@@ -263,7 +263,7 @@ def test_viewers_read_the_library_and_do_not_fill_it(team, alice, bob, entry):
 
 
 @pytest.mark.slow
-def test_a_large_library_is_searched_and_has_pages(team, alice):
+def test_large_library_is_searchable_and_paginated(team, alice):
     servers = [replace(SERVER, model=f"Server {number:03}") for number in range(31)]
     library.keep_hardware(team=team, models=map(model_of, servers), by=alice)
     row = a_row(team, alice, a_node("HV01"))
@@ -279,7 +279,7 @@ def test_a_large_library_is_searched_and_has_pages(team, alice):
     assert nodes_of(row)[0].model == "Server 022"
 
 
-def test_the_library_asks_the_same_number_of_questions_for_any_size(team, alice, entry):
+def test_library_page_query_count_is_constant(team, alice, entry):
     web, counts = web_of(alice), []
     address = reverse("team-library", args=[team.pk])
     for name in ("R1", "R2"):

@@ -30,7 +30,7 @@ def answers(page, *lines, **figures):
     }
 
 
-def test_owner_sets_team_policy_and_the_list_says_what_they_changed(sign_in, alice, team, row):
+def test_saving_team_policy_flags_plans_with_changed_verdict(sign_in, alice, team, row):
     web = sign_in(alice)
     address = reverse("team-policy", args=[team.pk])
 
@@ -55,7 +55,7 @@ def test_owner_sets_team_policy_and_the_list_says_what_they_changed(sign_in, ali
     ],
     ids=["unknown", "twice", "too grave to silence"],
 )
-def test_a_line_that_makes_no_sense_is_told_and_kept(sign_in, alice, team, lines, error):
+def test_invalid_policy_line_is_redisplayed_with_error(sign_in, alice, team, lines, error):
     web = sign_in(alice)
     address = reverse("team-policy", args=[team.pk])
 
@@ -67,7 +67,7 @@ def test_a_line_that_makes_no_sense_is_told_and_kept(sign_in, alice, team, lines
     assert team.policy is None
 
 
-def test_the_second_of_two_owners_does_not_undo_the_first(sign_in, alice, team):
+def test_stale_policy_form_does_not_overwrite_concurrent_change(sign_in, alice, team):
     web = sign_in(alice)
     address = reverse("team-policy", args=[team.pk])
     early = web.get(address)
@@ -83,7 +83,7 @@ def test_the_second_of_two_owners_does_not_undo_the_first(sign_in, alice, team):
     assert policy_of_team(team).volume_free_percent == 30
 
 
-def test_members_read_the_team_policy_and_only_owners_change_them(sign_in, alice, bob, team):
+def test_editor_can_read_but_not_change_team_policy(sign_in, alice, bob, team):
     Membership.objects.filter(user=bob).update(role="editor")
     address = reverse("team-policy", args=[team.pk])
     of_owner, of_editor = (sign_in(each).get(address).text for each in (alice, bob))
@@ -94,7 +94,7 @@ def test_members_read_the_team_policy_and_only_owners_change_them(sign_in, alice
     assert answer.status_code == 404
 
 
-def test_the_command_checks_every_plan_that_older_rules_checked(row, capsys):
+def test_judge_plans_command_rechecks_plans_with_outdated_rule_pack(row, capsys):
     PlanRow.objects.update(
         rule_pack="2020-01-01-0000000000", verdict="unsupported", grounds=["a.b"]
     )
@@ -107,7 +107,7 @@ def test_the_command_checks_every_plan_that_older_rules_checked(row, capsys):
     assert capsys.readouterr().out.startswith("1 plans checked\n")
 
 
-def test_a_verdict_that_stays_is_not_called_changed(row):
+def test_unchanged_verdict_is_not_flagged_after_rule_update(row):
     PlanRow.objects.update(rule_pack="2020-01-01-0000000000")
     row.refresh_from_db()
 
@@ -117,7 +117,7 @@ def test_a_verdict_that_stays_is_not_called_changed(row):
     assert row.revisions.get().rule_pack == row.rule_pack
 
 
-def test_downloaded_policy_is_one_for_the_command_line(sign_in, alice, team):
+def test_downloaded_policy_json_parses_back_to_team_policy(sign_in, alice, team):
     team.policy = {"refused": [RULE], "vcpus_per_core_limit": 4.5}
     team.save()
 

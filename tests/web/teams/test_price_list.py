@@ -48,7 +48,7 @@ def post(team, alice):
     return send
 
 
-def test_pasted_prices_are_those_of_a_new_offer(team, alice, post):
+def test_new_offer_uses_prices_pasted_into_price_list(team, alice, post):
     pasted = post(**{"paste-prices": "1", "prices-text": PASTED})
     assert "4 rows added. Review, then save." in pasted.text
     assert not price_list(team)
@@ -73,7 +73,7 @@ def test_pasted_prices_are_those_of_a_new_offer(team, alice, post):
     assert (offer.day_rate_cents, offer.currency, offer.vat_percent) == (128000, "EUR", 19)
 
 
-def test_an_exported_list_comes_back_changed_in_excel(team, post, alice):
+def test_exported_price_list_can_be_edited_and_reimported(team, post, alice):
     pasted = post(**{"paste-prices": "1", "prices-text": PASTED})
     post(pasted)
     web = Client()
@@ -97,7 +97,7 @@ def test_an_exported_list_comes_back_changed_in_excel(team, post, alice):
         ("Name,Price\nConsultant,1280", 128000, "EUR"),
     ],
 )
-def test_prices_keep_their_currency(team, post, text, cents, currency):
+def test_price_import_detects_currency_or_uses_team_default(team, post, text, cents, currency):
     file = SimpleUploadedFile("p.csv", text.encode())
     post(post(**{"paste-prices": "1", "prices-file": file}))
 
@@ -106,21 +106,21 @@ def test_prices_keep_their_currency(team, post, text, cents, currency):
     assert price.kind == ("day" if "day" in text.casefold() or "Tag" in text else "server")
 
 
-def test_two_currencies_in_a_row_are_asked(team, post):
+def test_price_row_with_two_currencies_is_rejected(team, post):
     wrong = post(post(**{"paste-prices": "1", "prices-text": "Name;Price;Currency\nA;$5;EUR"}))
 
     assert "A: This amount is in USD, the row in EUR. Use one currency." in wrong.text
     assert not price_list(team)
 
 
-def test_another_date_of_the_list_tells_the_order(team, post):
+def test_ambiguous_date_uses_day_month_order_of_other_rows(team, post):
     text = "Name\tPrice\tGültig bis\nA\t5\t05/01/2035\nB\t5\t31/12/2035"
     post(post(**{"paste-prices": "1", "prices-text": text}))
 
     assert [str(each.valid_until) for each in price_list(team)] == ["2035-01-05", "2035-12-31"]
 
 
-def test_the_memory_of_a_list_has_the_unit_of_its_header(team, post):
+def test_price_import_converts_memory_using_unit_in_header(team, post):
     text = "Model\tCores\tMemory (TB)\tPrice\nR760\t32\t1\t5\nTotal\t\t\t5"
     shown = post(**{"paste-prices": "1", "prices-text": text})
     post(shown)
@@ -129,13 +129,13 @@ def test_the_memory_of_a_list_has_the_unit_of_its_header(team, post):
     assert [each.memory_gib for each in price_list(team)] == [1024]
 
 
-def test_an_old_workbook_is_named_as_such(post):
+def test_xls_upload_is_reported_as_old_excel_workbook(post):
     file = SimpleUploadedFile("p.xls", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(100))
 
     assert "old Excel workbook (.xls)" in post(**{"paste-prices": "1", "prices-file": file}).text
 
 
-def test_errors_name_the_cell_and_nothing_is_saved(team, post):
+def test_invalid_price_row_shows_errors_and_saves_nothing(team, post):
     row = {"prices-total": 1, "prices-0-name": "SN3600B", "prices-0-kind": "switch"}
 
     wrong = post(**row, **{"prices-0-cents": "a lot", "prices-0-cores": "8"})
@@ -146,7 +146,7 @@ def test_errors_name_the_cell_and_nothing_is_saved(team, post):
     assert not price_list(team)
 
 
-def test_a_colleague_who_was_faster_is_told(team, post):
+def test_stale_price_list_form_does_not_overwrite_concurrent_change(team, post):
     row = {"prices-total": 1, "prices-0-name": "SN3600B", "prices-0-kind": "switch"}
     post(**row)
 

@@ -26,7 +26,7 @@ def send(web, name, team, **sent):
     return web.post(address, form_data(web.get(address)) | sent, follow=True)
 
 
-def test_examples_become_the_texts_of_the_team(team, web):
+def test_saved_standard_texts_replace_examples_in_new_offers(team, web):
     plans = {"A": a_plan(a_node("HV01"), capacity=CapacityPolicy(growth_percent=0))}
     examples = new_offer(team=team, plans=plans)
     assert "Have a lawyer review the terms" in web.get(reverse("team-texts", args=[team.pk])).text
@@ -43,7 +43,7 @@ def test_examples_become_the_texts_of_the_team(team, web):
     assert (offer.terms[1:], offer.goals) == (examples.terms[1:], examples.goals)
 
 
-def test_payments_have_to_come_to_the_whole_price(team, web):
+def test_payment_schedule_must_total_100_percent(team, web):
     filled = {
         "address": "Elm Street 1",
         "currency": "chf",

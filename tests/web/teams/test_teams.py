@@ -33,7 +33,7 @@ def carol_joins(client, token):
 # Creating and managing a team
 
 
-def test_a_new_team_belongs_to_its_creator(sign_in, mallory):
+def test_team_creator_becomes_its_owner(sign_in, mallory):
     response = sign_in(mallory).post("/teams/", {"name": "Storage"})
 
     team = Team.objects.get(name="Storage")
@@ -41,7 +41,7 @@ def test_a_new_team_belongs_to_its_creator(sign_in, mallory):
     assert roles(team) == {"mallory@example.org": "owner"}
 
 
-def test_each_control_has_an_id_of_its_own(sign_in, alice, bob, team):
+def test_team_page_has_no_duplicate_element_ids(sign_in, alice, bob, team):
     """An invitation field once shared its ID with a member's role field and lost its label."""
     page = sign_in(alice).get(f"/teams/{team.pk}/").content.decode()
 
@@ -50,13 +50,13 @@ def test_each_control_has_an_id_of_its_own(sign_in, alice, bob, team):
     assert sorted(ids) == sorted(set(ids))
 
 
-def test_team_list_shows_only_my_teams(sign_in, team, mallory):
+def test_team_list_shows_only_users_own_teams(sign_in, team, mallory):
     response = sign_in(mallory).get("/teams/")
 
     assert [each.team.name for each in response.context["memberships"]] == ["Elsewhere"]
 
 
-def test_owner_sees_the_controls_and_a_member_does_not(sign_in, team, alice, bob):
+def test_only_owner_sees_invite_and_remove_controls(sign_in, team, alice, bob):
     owner = sign_in(alice).get(f"/teams/{team.pk}/").text
     member = sign_in(bob).get(f"/teams/{team.pk}/").text
 
@@ -66,9 +66,7 @@ def test_owner_sees_the_controls_and_a_member_does_not(sign_in, team, alice, bob
 
 
 @pytest.mark.parametrize("extra", [0, 3])
-def test_team_page_asks_the_same_number_of_questions_for_any_size(
-    sign_in, team, alice, django_assert_num_queries, extra
-):
+def test_team_page_query_count_is_constant(sign_in, team, alice, django_assert_num_queries, extra):
     for number in range(extra):
         user = User.objects.create_user(f"u{number}@example.org", name=f"U{number}")
         Membership.objects.create(team=team, user=user)
@@ -92,7 +90,9 @@ TEAM_POSTS = [
 
 @pytest.mark.parametrize(("path", "data"), TEAM_POSTS)
 @pytest.mark.parametrize("who", ["bob", "mallory"])
-def test_only_owners_manage(request, sign_in, team, bob, token, path, data, who):
+def test_non_owner_gets_404_on_team_management_routes(
+    request, sign_in, team, bob, token, path, data, who
+):
     before = roles(team)
     ids = {"member": team.memberships.get(user=bob).pk, "invitation": Invitation.objects.get().pk}
     client = sign_in(request.getfixturevalue(who))
@@ -106,19 +106,19 @@ def test_only_owners_manage(request, sign_in, team, bob, token, path, data, who)
 
 @pytest.mark.parametrize("method", ["get", "post"])
 @pytest.mark.parametrize("path", ["", "leave/"])
-def test_strangers_cannot_find_a_team(sign_in, team, mallory, method, path):
+def test_non_member_gets_404_for_team_pages(sign_in, team, mallory, method, path):
     response = getattr(sign_in(mallory), method)(f"/teams/{team.pk}/{path}")
 
     assert response.status_code == (405 if (method, path) == ("get", "leave/") else 404)
 
 
-def test_visitors_are_asked_to_sign_in(client, team):
+def test_team_page_redirects_anonymous_visitor_to_sign_in(client, team):
     response = client.get(f"/teams/{team.pk}/")
 
     assert response.headers["Location"] == f"/account/login/?next=/teams/{team.pk}/"
 
 
-def test_an_owner_cannot_reach_members_of_another_team(sign_in, team, bob, mallory):
+def test_owner_cannot_remove_member_of_other_team(sign_in, team, bob, mallory):
     hers = mallory.teams.get()
     member = team.memberships.get(user=bob)
 
@@ -128,7 +128,7 @@ def test_an_owner_cannot_reach_members_of_another_team(sign_in, team, bob, mallo
     assert roles(team)["bob@example.org"] == "editor"
 
 
-def test_owner_changes_a_role(sign_in, team, alice, bob):
+def test_owner_can_change_member_role(sign_in, team, alice, bob):
     member = team.memberships.get(user=bob)
 
     sign_in(alice).post(f"/teams/{team.pk}/members/{member.pk}/", {"role": "viewer"})
@@ -136,7 +136,7 @@ def test_owner_changes_a_role(sign_in, team, alice, bob):
     assert roles(team) == {"alice@example.org": "owner", "bob@example.org": "viewer"}
 
 
-def test_a_role_that_is_none_changes_nothing(sign_in, team, alice, bob):
+def test_unknown_role_leaves_membership_unchanged(sign_in, team, alice, bob):
     member = team.memberships.get(user=bob)
 
     sign_in(alice).post(f"/teams/{team.pk}/members/{member.pk}/", {"role": "king"})
@@ -145,7 +145,7 @@ def test_a_role_that_is_none_changes_nothing(sign_in, team, alice, bob):
 
 
 @pytest.mark.parametrize(("heir", "opened"), [("alice", 200), (None, 404)])
-def test_links_of_who_goes_are_handed_over_or_rest(
+def test_removed_members_share_links_work_only_if_transferred(
     request, client, sign_in, team, alice, bob, heir, opened
 ):
     row = create_plan(team=team, plan=a_plan(), by=bob)
@@ -160,7 +160,9 @@ def test_links_of_who_goes_are_handed_over_or_rest(
 
 
 @pytest.mark.parametrize("heir", ["bob", "carol", "mallory"])
-def test_nobody_is_handed_links_who_may_not_share(request, sign_in, team, alice, bob, heir):
+def test_member_removal_is_refused_if_new_link_owner_is_ineligible(
+    request, sign_in, team, alice, bob, heir
+):
     carol = User.objects.create_user(CAROL)
     Membership.objects.create(team=team, user=carol, role="reviewer")
     user = carol if heir == "carol" else request.getfixturevalue(heir)
@@ -171,7 +173,7 @@ def test_nobody_is_handed_links_who_may_not_share(request, sign_in, team, alice,
     assert "bob@example.org" in roles(team)
 
 
-def test_owner_removes_a_member(sign_in, team, alice, bob):
+def test_owner_can_remove_member(sign_in, team, alice, bob):
     member = team.memberships.get(user=bob)
 
     sign_in(alice).post(f"/teams/{team.pk}/members/{member.pk}/remove/")
@@ -179,7 +181,7 @@ def test_owner_removes_a_member(sign_in, team, alice, bob):
     assert roles(team) == {"alice@example.org": "owner"}
 
 
-def test_a_member_leaves_one_team_and_stays_in_the_others(sign_in, team, alice, bob):
+def test_leaving_team_keeps_other_memberships(sign_in, team, alice, bob):
     other = create_team(name="Other", by=bob)
 
     response = sign_in(bob).post(f"/teams/{team.pk}/leave/")
@@ -193,7 +195,7 @@ def test_a_member_leaves_one_team_and_stays_in_the_others(sign_in, team, alice, 
     ("path", "data"),
     [("members/{}/", {"role": "viewer"}), ("members/{}/remove/", {}), ("leave/", {})],
 )
-def test_the_last_owner_stays(sign_in, team, alice, bob, path, data):
+def test_last_owner_cannot_leave_or_be_demoted_or_removed(sign_in, team, alice, bob, path, data):
     mine = team.memberships.get(user=alice).pk
 
     response = sign_in(alice).post(f"/teams/{team.pk}/" + path.format(mine), data, follow=True)
@@ -204,7 +206,7 @@ def test_the_last_owner_stays(sign_in, team, alice, bob, path, data):
     ]
 
 
-def test_one_of_two_owners_may_go(team, alice, bob):
+def test_owner_can_leave_when_another_owner_remains(team, alice, bob):
     members.change_role(membership=team.memberships.get(user=bob), role="owner", by=alice)
 
     members.remove_member(membership=team.memberships.get(user=alice), by=alice)
@@ -215,7 +217,7 @@ def test_one_of_two_owners_may_go(team, alice, bob):
 # Invitations
 
 
-def test_invitation_link_is_shown_once_and_kept_as_a_digest(sign_in, team, alice):
+def test_invitation_link_is_shown_once_and_stored_as_hash(sign_in, team, alice):
     client = sign_in(alice)
 
     shown = client.post(f"/teams/{team.pk}/", {"email": "Carol@Example.org", "role": "viewer"})
@@ -230,7 +232,7 @@ def test_invitation_link_is_shown_once_and_kept_as_a_digest(sign_in, team, alice
 
 
 @pytest.mark.parametrize("mailed", [True, False])
-def test_the_link_is_mailed_where_it_is_wanted(
+def test_invitation_link_is_emailed_only_on_request(
     sign_in, team, alice, mail_server, django_capture_on_commit_callbacks, mailed
 ):
     data = {"email": CAROL, "role": "reviewer"} | ({"mailed": "on"} if mailed else {})
@@ -244,7 +246,7 @@ def test_the_link_is_mailed_where_it_is_wanted(
     assert [(each.to, link in each.body) for each in mail_server] == [([CAROL], True)] * mailed
 
 
-def test_without_a_mail_server_the_link_has_to_be_copied(sign_in, team, alice):
+def test_invitation_without_mail_server_asks_owner_to_copy_link(sign_in, team, alice):
     web, page = sign_in(alice), f"/teams/{team.pk}/"
 
     form = web.get(page).text
@@ -255,7 +257,7 @@ def test_without_a_mail_server_the_link_has_to_be_copied(sign_in, team, alice):
 
 
 @pytest.mark.slow
-def test_removal_and_another_role_hold_from_the_next_request(client, team, alice, bob):
+def test_member_role_change_and_removal_apply_on_next_request(client, team, alice, bob):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     client.force_login(bob)
     page, delete = f"/plans/{row.code}/", f"/plans/{row.code}/delete/"
@@ -271,7 +273,7 @@ def test_removal_and_another_role_hold_from_the_next_request(client, team, alice
     assert client.get(f"/teams/{team.pk}/").status_code == 404
 
 
-def test_invitation_of_a_member_is_refused(sign_in, team, alice, bob):
+def test_inviting_existing_member_is_refused(sign_in, team, alice, bob):
     data = {"email": "BOB@example.org", "role": "owner"}
 
     response = sign_in(alice).post(f"/teams/{team.pk}/", data)
@@ -282,14 +284,14 @@ def test_invitation_of_a_member_is_refused(sign_in, team, alice, bob):
     assert Invitation.objects.count() == 0
 
 
-def test_a_second_invitation_ends_the_first(client, team, alice, token):
+def test_second_invitation_to_same_email_invalidates_first(client, team, alice, token):
     newer = teams.invite(team=team, email=CAROL, role="viewer", by=alice)
 
     assert client.get(f"/join/{token}/").status_code == 404
     assert client.get(f"/join/{newer}/").status_code == 200
 
 
-def test_owner_withdraws_an_invitation(sign_in, client, team, alice, token):
+def test_withdrawn_invitation_link_returns_404(sign_in, client, team, alice, token):
     row = Invitation.objects.get()
 
     sign_in(alice).post(f"/teams/{team.pk}/invitations/{row.pk}/withdraw/")
@@ -298,7 +300,7 @@ def test_owner_withdraws_an_invitation(sign_in, client, team, alice, token):
     assert client.get(f"/join/{token}/").status_code == 404
 
 
-def test_invited_stranger_makes_an_account_and_joins(client, team, token):
+def test_invited_new_user_creates_account_and_joins_team(client, team, token):
     response = carol_joins(client, token)
 
     carol = User.objects.get(email=CAROL)
@@ -308,7 +310,7 @@ def test_invited_stranger_makes_an_account_and_joins(client, team, token):
     assert client.session["_auth_user_id"] == str(carol.pk)
 
 
-def test_a_link_works_once(client, team, token):
+def test_invitation_link_works_only_once(client, team, token):
     carol_joins(client, token)
     client.logout()
 
@@ -322,13 +324,13 @@ def test_a_link_works_once(client, team, token):
 @pytest.mark.parametrize(
     ("left", "status"), [(timedelta(seconds=-1), 404), (timedelta(minutes=1), 200)], ids=str
 )
-def test_a_link_ends_when_its_time_is_over(client, token, left, status):
+def test_invitation_link_returns_404_after_expiry(client, token, left, status):
     Invitation.objects.update(expires_at=timezone.now() + left)
 
     assert client.get(f"/join/{token}/").status_code == status
 
 
-def test_a_link_holds_for_seven_days(token):
+def test_invitation_expires_after_seven_days(token):
     row = Invitation.objects.get()
 
     assert row.expires_at - row.created_at == pytest.approx(
@@ -336,7 +338,7 @@ def test_a_link_holds_for_seven_days(token):
     )
 
 
-def test_the_address_cannot_be_chosen_by_the_one_who_joins(client, team, token):
+def test_invitee_cannot_sign_up_with_different_email(client, team, token):
     data = {"name": "Eve", "password": PASSWORD, "email": "eve@example.org"}
 
     client.post(f"/join/{token}/", data)
@@ -345,7 +347,7 @@ def test_the_address_cannot_be_chosen_by_the_one_who_joins(client, team, token):
     assert not User.objects.filter(email="eve@example.org").exists()
 
 
-def test_somebody_else_cannot_use_the_link(sign_in, team, mallory, token):
+def test_other_user_gets_403_when_accepting_invitation(sign_in, team, mallory, token):
     client = sign_in(mallory)
 
     seen = client.get(f"/join/{token}/")
@@ -356,12 +358,12 @@ def test_somebody_else_cannot_use_the_link(sign_in, team, mallory, token):
     assert Invitation.objects.open().count() == 1
 
 
-def test_the_service_refuses_somebody_else(mallory, token):
+def test_accept_invitation_raises_for_wrong_user(mallory, token):
     with pytest.raises(teams.WrongPersonError):
         teams.accept_invitation(token=token, user=mallory)
 
 
-def test_an_existing_account_signs_in_and_joins(client, team, alice, mallory):
+def test_existing_user_must_sign_in_to_accept_invitation(client, team, alice, mallory):
     token = teams.invite(team=team, email="Mallory@example.org", role="viewer", by=alice)
 
     asked = client.get(f"/join/{token}/")
@@ -377,7 +379,7 @@ def test_an_existing_account_signs_in_and_joins(client, team, alice, mallory):
     assert roles(team)["mallory@example.org"] == "viewer"
 
 
-def test_joining_never_lowers_a_role(team, alice, mallory):
+def test_accepting_invitation_does_not_lower_existing_role(team, alice, mallory):
     token = teams.invite(team=team, email=mallory.email, role="viewer", by=alice)
     Membership.objects.create(team=team, user=mallory, role="editor")
 
@@ -386,16 +388,14 @@ def test_joining_never_lowers_a_role(team, alice, mallory):
     assert roles(team)["mallory@example.org"] == "editor"
 
 
-def test_a_weak_password_keeps_the_link_open(client, token):
+def test_weak_password_is_rejected_and_invitation_stays_open(client, token):
     response = client.post(f"/join/{token}/", {"name": "Carol", "password": "carol@example.org"})
 
     assert list(response.context["form"].errors) == ["password"]
     assert Invitation.objects.open().count() == 1
 
 
-def test_an_address_that_joined_through_another_link_a_moment_ago_is_asked_to_sign_in(
-    client, team, token, monkeypatch
-):
+def test_concurrent_sign_up_with_same_email_is_asked_to_sign_in(client, team, token, monkeypatch):
     """Two requests both checked for an account before either of them had created it."""
     User.objects.create_user(CAROL, PASSWORD, name="Carol")
     with monkeypatch.context() as patched:
@@ -409,7 +409,7 @@ def test_an_address_that_joined_through_another_link_a_moment_ago_is_asked_to_si
     assert Invitation.objects.open().count() == 1
 
 
-def test_the_page_says_how_many_links_stop_with_a_member(sign_in, team, alice, bob):
+def test_team_page_warns_about_share_links_of_departing_member(sign_in, team, alice, bob):
     carol = User.objects.create_user(CAROL, name="Carol")
     Membership.objects.create(team=team, user=carol, role="editor")
     row = create_plan(team=team, plan=a_plan(), by=bob)

@@ -66,7 +66,7 @@ def empty(team, alice):
     return create_plan(team=team, plan=a_plan(title="Next"), by=alice)
 
 
-def test_a_template_carries_the_design_and_nothing_of_the_client(team, alice, row):
+def test_plan_template_keeps_design_and_drops_client_data(team, alice, row):
     keep(alice, row, "plan", "Small office")
     entry = LibraryEntry.objects.get()
 
@@ -82,7 +82,7 @@ def test_a_template_carries_the_design_and_nothing_of_the_client(team, alice, ro
 
 
 @pytest.mark.parametrize("name", sorted(each.name for each in EXAMPLES.glob("*.json")))
-def test_every_example_serves_as_a_template(name):
+def test_remove_client_leaves_valid_plan_for_every_example(name):
     plan = plan_json.loads((EXAMPLES / name).read_bytes())
 
     bare = remove_client(plan)
@@ -93,11 +93,11 @@ def test_every_example_serves_as_a_template(name):
     assert not [each.address for each in bare.addresses]
 
 
-def test_a_template_has_no_label_of_a_cable():
+def test_remove_client_drops_cable_labels():
     assert [nic.cable for nic in remove_client(PLAN).nodes[0].nics] == [None]
 
 
-def test_a_template_is_offered_where_plans_are_made(alice, bob, mallory, row):
+def test_plan_template_is_usable_only_by_own_teams_editors(alice, bob, mallory, row):
     keep(alice, row, "plan", "Small office")
 
     assert "Small office" in web_of(alice).get(reverse("plan-new")).text
@@ -109,7 +109,7 @@ def test_a_template_is_offered_where_plans_are_made(alice, bob, mallory, row):
         assert answer.status_code == 404
 
 
-def test_a_scheme_adds_what_is_not_there(alice, row, team):
+def test_network_template_adds_only_missing_items(alice, row, team):
     keep(alice, row, "networks")
     other = a_network("lan", "vm", vlan=99)
     next_one = create_plan(team=team, plan=a_plan(networks=(other,)), by=alice)
@@ -120,7 +120,7 @@ def test_a_scheme_adds_what_is_not_there(alice, row, team):
     assert plan_of(next_one).teams == PLAN.teams
 
 
-def test_nodes_of_a_profile_are_numbered_and_name_only_what_is_there(alice, row, empty):
+def test_node_template_numbers_nodes_and_drops_dangling_references(alice, row, empty):
     keep(alice, row, "node/HV01")
 
     add(alice, empty, LibraryEntry.objects.get(), 2)
@@ -131,7 +131,7 @@ def test_nodes_of_a_profile_are_numbered_and_name_only_what_is_there(alice, row,
     assert first.nics == (a_nic("NIC1"),)
 
 
-def test_a_vm_of_a_profile_does_not_take_a_name_that_is_taken(alice, row):
+def test_vm_from_template_gets_unique_name(alice, row):
     keep(alice, row, "vm/SQL")
 
     add(alice, row, LibraryEntry.objects.get())
@@ -140,7 +140,7 @@ def test_a_vm_of_a_profile_does_not_take_a_name_that_is_taken(alice, row):
     assert plan_of(row).vms[1] == replace(VM, name="SQL 2", count=1, nics=(VmNic(name="a"),))
 
 
-def test_a_name_is_used_once_and_the_words_stay_in_the_form(alice, row):
+def test_duplicate_template_name_is_rejected_and_input_is_kept(alice, row):
     keep(alice, row, "vm/SQL", "Database")
 
     page = keep(alice, row, "vm/SQL", "DATABASE")
@@ -150,7 +150,7 @@ def test_a_name_is_used_once_and_the_words_stay_in_the_form(alice, row):
     assert LibraryEntry.objects.count() == 1
 
 
-def test_pieces_of_another_team_are_not_added(alice, mallory, row):
+def test_template_from_other_team_cannot_be_added(alice, mallory, row):
     keep(alice, row, "node/HV01")
     hers = create_plan(team=mallory.teams.get(), plan=a_plan(), by=mallory)
 
@@ -160,7 +160,7 @@ def test_pieces_of_another_team_are_not_added(alice, mallory, row):
     assert plan_of(hers).nodes == ()
 
 
-def test_the_page_of_a_thing_leads_to_keeping_it(alice, row):
+def test_node_and_vm_pages_link_to_save_as_template_form(alice, row):
     web = web_of(alice)
     for page, kind, link, what in (
         ("servers", "nodes", "?of=HV01", "node/HV01"),

@@ -23,7 +23,7 @@ def row(team, alice):
 
 def vms(count):
     disks = (a_vm_disk("System", size_gib=60.0), a_vm_disk("Data", size_gib=100.0))
-    return tuple(a_vm(f"VM{at:05}", memory_gib=8.0, disks=disks) for at in range(count))
+    return tuple(a_vm(f"VM{index:05}", memory_gib=8.0, disks=disks) for index in range(count))
 
 
 @pytest.fixture
@@ -71,7 +71,7 @@ class LongestTransaction:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("way", ["import_vms", "upload_plan"])
-def test_many_vms_are_processed_before_the_database_is_locked(request, way):
+def test_saving_10000_vms_locks_database_for_under_tenth_of_run_time(request, way):
     work, machines, longest = request.getfixturevalue(way), vms(10_000), LongestTransaction()
 
     start = time.perf_counter()
@@ -83,7 +83,7 @@ def test_many_vms_are_processed_before_the_database_is_locked(request, way):
     assert 0 < longest.seconds < seconds / 10
 
 
-def test_what_a_colleague_saves_meanwhile_stays(import_vms, row, alice, monkeypatch):
+def test_vm_import_keeps_changes_saved_concurrently(import_vms, row, alice, monkeypatch):
     pack = vm_import.packed_section
 
     def pack_while_somebody_saves(plan, section):

@@ -27,7 +27,7 @@ PLAN = example("article-fc")
         (lambda: clusterwright.size(b"", SERVERS, growth=-1), "growth", "less than 0"),
     ],
 )
-def test_faults_name_the_place_and_what_is_allowed(call, place, allowed):
+def test_api_errors_name_invalid_argument_and_allowed_values(call, place, allowed):
     with pytest.raises(clusterwright.ClusterwrightError) as raised:
         call()
 
@@ -37,7 +37,7 @@ def test_faults_name_the_place_and_what_is_allowed(call, place, allowed):
 
 
 @pytest.mark.slow
-def test_answers_may_name_an_export_in_a_folder(tmp_path):
+def test_quick_start_reads_vm_export_only_when_given_folder(tmp_path):
     (tmp_path / "vms.csv").write_text("Name,vCPUs,Memory GB,Disk GB\nerp,8,64,500\n")
     answers = {
         "client": "Fabrikam",
@@ -55,18 +55,18 @@ def test_answers_may_name_an_export_in_a_folder(tmp_path):
         clusterwright.quick_start(answers)
 
 
-def test_price_is_open_until_everything_has_one():
+def test_price_total_is_none_until_all_items_are_priced():
     needed = clusterwright.price(PLAN, {})
     some = clusterwright.price(PLAN, dict.fromkeys(needed.open[1:], 100.5))
-    whole = clusterwright.price(PLAN, dict.fromkeys(needed.open, 100.5))
+    complete = clusterwright.price(PLAN, dict.fromkeys(needed.open, 100.5))
 
     assert needed.total is None
     assert (some.total, some.open) == (None, needed.open[:1])
-    assert whole.total == sum(line.quantity for line in whole.lines) * 100.5
+    assert complete.total == sum(line.quantity for line in complete.lines) * 100.5
 
 
 @pytest.mark.slow
-def test_import_loads_neither_settings_nor_documents():
+def test_checking_plan_imports_neither_django_nor_weasyprint():
     code = (
         "import sys, clusterwright; clusterwright.check(clusterwright.read(sys.argv[1])); "
         "print(*{'django', 'weasyprint', 'planner.settings'} & set(sys.modules))"

@@ -26,7 +26,7 @@ def printed(name, *options):
 
 
 @pytest.mark.very_slow
-def test_no_saved_edit_is_lost_where_many_save_and_workers_are_killed():
+def test_concurrent_edits_survive_killed_web_workers():
     table = printed("lost_updates", "--edits", "160", "--seed", "3")
 
     assert table["edits"] == "160"
@@ -34,7 +34,7 @@ def test_no_saved_edit_is_lost_where_many_save_and_workers_are_killed():
 
 
 @pytest.mark.very_slow
-def test_nothing_is_lost_or_torn_where_anything_is_killed():
+def test_killing_any_process_loses_or_corrupts_no_data():
     table = printed("kills", "--kills", "8", "--seed", "3", "--ready", "60")
 
     assert table["kills"] == "8"

@@ -58,7 +58,7 @@ def fill(web, address, wanted, row):
 @pytest.mark.parametrize(
     "storage", ["iscsi", pytest.param("storage_spaces_direct", marks=pytest.mark.very_slow)]
 )
-def test_a_derived_plan_is_the_same_as_one_typed_page_by_page(web, alice, team, storage):
+def test_manually_entered_plan_equals_quick_start_plan(web, alice, team, storage):
     derived = replace(derive(replace(TWO_NODES, storage=storage)), assumed=())
     wanted = create_plan(team=team, plan=derived, by=alice)
     new = {"title": "New", "environment": "lab", "windows_server": "2025", "team": team.pk}

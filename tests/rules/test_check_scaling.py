@@ -32,8 +32,8 @@ def grown(name, vms):
     return replace(
         plan,
         vms=tuple(
-            replace(plan.vms[at % len(plan.vms)], name=f"VM{at:04}", owners=(), depends_on=())
-            for at in range(vms)
+            replace(plan.vms[index % len(plan.vms)], name=f"VM{index:04}", owners=(), depends_on=())
+            for index in range(vms)
         ),
     )
 
@@ -61,7 +61,7 @@ def steps(plan):
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("windows_server", ["2008r2", "2022"])
 @pytest.mark.parametrize("name", EXAMPLE_NAMES)
-def test_twice_the_vms_take_at_most_twice_the_steps(name, windows_server):
+def test_check_cost_grows_linearly_with_vm_count(name, windows_server):
     few, twice, four_times = (
         steps(replace(grown(name, number), windows_server=windows_server))
         for number in (FEW, 2 * FEW, 4 * FEW)

@@ -17,7 +17,7 @@ def texts(table):
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_duties_rest_on_facts_of_the_version(version):
+def test_operational_duties_cite_facts_valid_for_plan_version(version):
     plan = storage(a_plan(windows_server=version), type="iscsi", volumes=(a_volume(),))
     known = facts()
 
@@ -50,13 +50,13 @@ def test_duties_rest_on_facts_of_the_version(version):
         ),
     ],
 )
-def test_a_later_version_comes_by_the_way_the_version_allows(version, expected):
+def test_upgrade_advice_depends_on_rolling_upgrade_support(version, expected):
     rows = {row[0]: row[1] for row in texts(operation.duties(a_plan(windows_server=version)))}
 
     assert rows["Newer Windows Server version"] == expected
 
 
-def test_validation_after_a_change_is_only_noted_before_2012():
+def test_revalidation_table_has_caveat_only_before_2012():
     old, new = (
         operation.validation_duties(a_plan(windows_server=each)) for each in ("2008r2", "2012")
     )
@@ -66,7 +66,7 @@ def test_validation_after_a_change_is_only_noted_before_2012():
     assert texts(new)[0][0] == "Server replaced or node added"
 
 
-def test_every_fact_of_the_lists_has_a_row_with_its_source():
+def test_sources_table_lists_every_cited_fact():
     plan = example("article-3nic-iscsi")
 
     rows = texts(sources.facts_table(plan))

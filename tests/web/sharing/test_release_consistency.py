@@ -144,7 +144,7 @@ def files(client, team, alice):
 
 
 @pytest.mark.slow
-def test_files_and_page_of_a_release_agree(files):
+def test_pdf_word_excel_and_shared_page_show_same_figures(files):
     pdf, word, workbook, page = files
     sheet = {squeezed(row[1]): row for row in workbook.active.iter_rows(values_only=True)}
     cells = {
@@ -169,7 +169,7 @@ def test_files_and_page_of_a_release_agree(files):
     assert told == [*totals]
     parts = [row for row in page.rows if len(row) == 3 and "VAT" not in row[0]]
     parts = [row[1:] for row in parts if re.search(r"\.\d\d(\||$)", "|".join(row[1:]))]
-    sums = [sum(number(row[at].replace("\u2013", "0")) for row in parts) for at in (0, 1)]
+    sums = [sum(number(row[column].replace("\u2013", "0")) for row in parts) for column in (0, 1)]
     assert sums == totals[0]
     for each in (pdf, word):
         tax = each.found(rf"With8.1%VAT\(EUR{AMOUNT}\)youpayEUR{AMOUNT}")

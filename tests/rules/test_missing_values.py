@@ -45,8 +45,8 @@ def answers(part, place=()):
         if is_dataclass(value):
             yield from answers(value, (*place, key))
         elif isinstance(value, tuple) and value and is_dataclass(value[0]):
-            for at, each in enumerate(value):
-                yield from answers(each, (*place, key, at))
+            for index, each in enumerate(value):
+                yield from answers(each, (*place, key, index))
         elif (
             value is not None
             and type(None) in get_args(annotation)
@@ -55,7 +55,7 @@ def answers(part, place=()):
             yield (*place, key)
 
 
-def at(part, place):
+def value_at(part, place):
     for step in place:
         part = part[step] if isinstance(step, int) else getattr(part, step)
     return part
@@ -70,7 +70,7 @@ def answered(part, place, value):
 
 
 def leads_on(plan, place):
-    thing = at(plan, place[:-1])
+    thing = value_at(plan, place[:-1])
     return place[-1] in LEADS_ON or ref_of(field_annotations(type(thing))[place[-1]]) is not None
 
 
@@ -78,7 +78,7 @@ def subject_of(plan, place):
     """Return the finding subject (a path of names) of the object holding the value at ``place``."""
     names = []
     for length, step in enumerate(place[:-1], 1):
-        thing = at(plan, place[:length])
+        thing = value_at(plan, place[:length])
         names.append(
             step if isinstance(step, str) else getattr(thing, "name", None) or thing.network
         )
@@ -134,7 +134,7 @@ def follows(subject, thing):
         ("pool_and_san_2025", "storage", "type"),
     ],
 )
-def test_one_open_answer_is_no_fault(design, thing, answer):
+def test_removing_one_value_causes_no_new_problem(design, thing, answer):
     plan = DESIGNS[design]()
 
     assert faults(check(edited(plan, thing, **{answer: None}))) - faults(check(plan)) == set()
@@ -145,7 +145,7 @@ TITLE_AND_CHANCE = st.tuples(st.sampled_from(list(PLANS)), st.integers())
 
 
 @for_any(TITLE_AND_CHANCE, few=60, many=5000)
-def test_an_open_answer_is_no_fault(drawn):
+def test_removing_random_values_causes_no_new_problem(drawn):
     title, seed = drawn
     plan = PLANS[title]
     gappy, gaps = with_gaps(plan, random.Random(seed))  # noqa: S311 -- gaps to try, not a secret
@@ -154,7 +154,7 @@ def test_an_open_answer_is_no_fault(drawn):
 
 
 @for_any(TITLE_AND_CHANCE, few=40, many=3000)
-def test_an_answer_leads_only_to_questions_that_follow(drawn):
+def test_setting_missing_value_raises_only_related_open_questions(drawn):
     title, seed = drawn
     plan = PLANS[title]
     chance = random.Random(seed)  # noqa: S311 -- gaps to try, not a secret
@@ -163,7 +163,7 @@ def test_an_answer_leads_only_to_questions_that_follow(drawn):
     before = questions(check(gappy))
     waited = {rule for rule, _, field in before if field.rpartition("/")[2] == place[-1]}
 
-    after = questions(check(answered(gappy, place, at(plan, place))))
+    after = questions(check(answered(gappy, place, value_at(plan, place))))
 
     thing = subject_of(plan, place)
     strange = {

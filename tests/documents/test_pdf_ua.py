@@ -34,19 +34,19 @@ def small():
 @pytest.mark.sampled(5)
 @pytest.mark.parametrize("name", NAMES)
 @pytest.mark.parametrize("statement", ua.STATEMENTS)
-def test_the_document(tagged, name, statement):
+def test_example_build_plan_passes_pdf_ua_check(tagged, name, statement):
     assert ua.STATEMENTS[statement](tagged(name)) == []
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_the_contents_are_read_at_all(tagged, name):
+def test_table_of_contents_parser_finds_more_than_ten_entries(tagged, name):
     """Guard against the table of contents check passing by comparing two empty lists."""
     assert len(ua.contents(tagged(name))) > 10
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
-def test_other_readers_find_no_fault(drawn, name, tmp_path):
+def test_qpdf_and_pdfinfo_accept_build_plan_as_tagged_pdf(drawn, name, tmp_path):
     file = tmp_path / "plan.pdf"
     file.write_bytes(drawn(name))
 
@@ -77,7 +77,7 @@ def test_other_readers_find_no_fault(drawn, name, tmp_path):
 @pytest.mark.parametrize(
     ("name", "make"), FAULTS, ids=[f"{at}-{name}" for at, (name, _) in enumerate(FAULTS)]
 )
-def test_a_statement_finds_its_fault(name, make):
+def test_pdf_ua_check_detects_injected_fault(name, make):
     document = pikepdf.open(io.BytesIO(small()))
 
     make(document)
@@ -86,9 +86,9 @@ def test_a_statement_finds_its_fault(name, make):
 
 
 @pytest.mark.parametrize("statement", ua.STATEMENTS)
-def test_a_statement_is_content_with_a_document_that_keeps_it(statement):
+def test_pdf_ua_check_passes_on_conforming_document(statement):
     assert ua.STATEMENTS[statement](Tagged(pikepdf.open(io.BytesIO(small())))) == []
 
 
-def test_every_statement_has_its_fault():
+def test_every_pdf_ua_check_has_injected_fault():
     assert set(ua.STATEMENTS) == {name for name, _make in FAULTS}

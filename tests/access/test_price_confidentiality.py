@@ -13,7 +13,7 @@ from planner.services.offers.storing import create_offer, current_offer
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import kept_snapshot
-from tests.access.test_clients_apart import (
+from tests.access.test_client_isolation import (
     GLOBEX,
     all_that_a_guest_reads,
     as_document,
@@ -27,7 +27,7 @@ pytestmark = pytest.mark.django_db
 SECRETS = ("schneeglocke", "7,654,321", "7654321", "765432100")
 
 
-def test_prices_stay_in_the_team(team, alice, sign_in):
+def test_prices_do_not_leak_to_guests_links_exports_or_copies(team, alice, sign_in):
     row = create_plan(team=team, plan=a_plan(a_node("HV01"), client=GLOBEX), by=alice)
     offer = new_offer(team=team, plans={"A": kept_snapshot(row)}, by=alice)
     line = Price(

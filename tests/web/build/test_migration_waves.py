@@ -50,7 +50,7 @@ def address(row, name):
 
 
 @pytest.mark.slow
-def test_steps_move_vms_only_where_an_export_says_which(web, row, team, alice):
+def test_build_steps_include_migration_only_after_vm_import(web, row, team, alice):
     """This applies to the progress page, the build workbook and the build plan."""
     new = create_plan(team=team, plan=replace(a_plan(), vms=snapshot(row).vms), by=alice)
 
@@ -71,7 +71,7 @@ def names(row):
 
 
 @pytest.mark.slow
-def test_running_vms_count_and_switches_add_or_remove_the_others(web, row):
+def test_running_vms_are_counted_and_options_add_or_remove_others(web, row):
     page = web.get(address(row, "requirements-existing"))
     assert "14 VMs to move, 1 of them blocked" in page.text
     assert {each.why for each in page.context["existing"].left_out} == {"Powered off", "Template"}
@@ -92,7 +92,7 @@ def test_running_vms_count_and_switches_add_or_remove_the_others(web, row):
 
 
 @pytest.mark.slow
-def test_a_vm_whose_size_was_changed_in_the_plan_stays(web, row, alice):
+def test_manually_resized_vm_stays_in_plan_after_recount(web, row, alice):
     web.post(
         address(row, "requirements-existing"), {"version": row.version, "own": "on", "off": "on"}
     )
@@ -107,7 +107,7 @@ def test_a_vm_whose_size_was_changed_in_the_plan_stays(web, row, alice):
 
 
 @pytest.mark.slow
-def test_obstacles_have_owners(web, row):
+def test_migration_issue_can_be_assigned_to_owner(web, row):
     sent = {"obstacle": "old_guest-2003", "owner": " Server  team "}
 
     page = web.post(address(row, "requirements-existing"), sent, follow=True)
@@ -117,7 +117,7 @@ def test_obstacles_have_owners(web, row):
 
 
 @pytest.mark.slow
-def test_waves_have_dates_and_can_be_downloaded(web, row):
+def test_waves_are_scheduled_and_exported_as_calendar_and_workbook(web, row):
     sent = form_data(web.get(address(row, "move")), "inputs")
     dates = {"first_day": "2027-01-14", "vmware_ends": "2027-01-20", "window_hours": "2.5"}
 
@@ -146,7 +146,7 @@ def test_waves_have_dates_and_can_be_downloaded(web, row):
         ("most_vms", "", "This field is required."),
     ],
 )
-def test_wrong_limits_are_not_stored(web, row, field, value, error):
+def test_invalid_wave_settings_are_rejected_and_not_saved(web, row, field, value, error):
     sent = form_data(web.get(address(row, "move")), "inputs")
 
     page = web.post(address(row, "move"), {**sent, field: value})
@@ -156,27 +156,27 @@ def test_wrong_limits_are_not_stored(web, row, field, value, error):
 
 
 @pytest.mark.slow
-def test_an_application_moves_together(web, row):
+def test_vms_of_one_application_are_grouped_in_same_wave(web, row):
     sent = {"name": "Shop", "vms": "web0*, erp", "criticality": "high"}
 
     page = web.post(address(row, "move"), sent, follow=True)
 
     groups = {each.name: each for wave in page.context["waves"] for each in wave.wave.wave.groups}
-    assert set(groups["Shop"].names) == {*(f"web0{at}" for at in range(10)), "erp"}
+    assert set(groups["Shop"].names) == {*(f"web0{number}" for number in range(10)), "erp"}
     web.post(address(row, "move"), {"remove": "Shop"})
     assert stored_move(row).settings.waves.applications == ()
 
 
 @pytest.mark.slow
-def test_the_workbook_of_the_waves_comes_back_with_other_applications(web, row):
+def test_wave_workbook_upload_stores_only_changed_applications(web, row):
     """Only the two changed applications are stored. The others remain suggestions."""
     book = openpyxl.load_workbook(io.BytesIO(web.get(address(row, "move-workbook")).content))
-    heads, *lines = book["VMs"].iter_rows()
-    at = {cell.value: column for column, cell in enumerate(heads)}
+    headers, *lines = book["VMs"].iter_rows()
+    columns = {cell.value: column for column, cell in enumerate(headers)}
     for line in lines:
-        if line[at["VM"]].value in ("web00", "web01"):
-            line[at["Application"]].value = "Intranet"
-            line[at["Criticality"]].value = "high"
+        if line[columns["VM"]].value in ("web00", "web01"):
+            line[columns["Application"]].value = "Intranet"
+            line[columns["Criticality"]].value = "high"
     file = io.BytesIO()
     book.save(file)
     file.seek(0)
@@ -198,7 +198,7 @@ def test_the_workbook_of_the_waves_comes_back_with_other_applications(web, row):
 
 
 @pytest.mark.slow
-def test_a_list_names_vms_that_do_not_move(web, row):
+def test_application_list_reports_unknown_vms_and_missing_column(web, row):
     sent = {"rows": "VM,Application\nweb02,Shop\nweb99,Shop\n"}
 
     page = web.post(address(row, "move"), sent, follow=True)
@@ -209,7 +209,7 @@ def test_a_list_names_vms_that_do_not_move(web, row):
     assert page.context["list_form"].errors == {"rows": [error]}
 
 
-def test_totals_alone_are_enough(web, team, alice):
+def test_workload_can_be_entered_as_totals_without_vm_list(web, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sent = {"version": 1, "vms": "60", "windows_vms": "54", "vcpus": "180", "memory_gib": "720"}
     wrong = web.post(address(row, "requirements-totals"), {**sent, "windows_vms": "61"})
@@ -223,7 +223,7 @@ def test_totals_alone_are_enough(web, team, alice):
 
 
 @pytest.mark.slow
-def test_a_plan_begins_with_an_export_that_the_worker_reads(web, team):
+def test_plan_is_created_from_rvtools_export_by_worker(web, team):
     file = io.BytesIO(EXPORT)
     file.name = "rvtools.xlsx"
     sent = {"client": "Contoso", "file": file, "team": team.pk}
@@ -238,7 +238,7 @@ def test_a_plan_begins_with_an_export_that_the_worker_reads(web, team):
 
 
 @pytest.mark.slow
-def test_a_broken_file_is_refused_with_its_cure(web, team, alice):
+def test_truncated_export_shows_reason_and_leaves_plan_unchanged(web, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     file = io.BytesIO(EXPORT[:2000])
     file.name = "cut.xlsx"
@@ -253,7 +253,7 @@ def test_a_broken_file_is_refused_with_its_cure(web, team, alice):
 
 
 @pytest.mark.slow
-def test_another_client_gets_nothing_of_the_former_export(web, row, alice):
+def test_changing_client_hides_previous_clients_vm_import(web, row, alice):
     change_settings(row, lambda now: now)
     for name in ("Contoso", "Fabrikam"):
         held = PlanRow.objects.get(pk=row.pk)

@@ -32,8 +32,8 @@ def digest(pdf):
 
 @pytest.fixture(scope="module")
 def plan():
-    whole = example("article-2nic-lab")
-    return replace(whole, nodes=whole.nodes[:1], vms=whole.vms[:1])
+    full_plan = example("article-2nic-lab")
+    return replace(full_plan, nodes=full_plan.nodes[:1], vms=full_plan.vms[:1])
 
 
 @pytest.fixture(scope="module")
@@ -43,7 +43,7 @@ def alone(plan):
 
 
 @pytest.mark.very_slow
-def test_hash_seed_time_zone_and_language_leave_no_trace(plan, alone):
+def test_pdf_is_independent_of_hash_seed_time_zone_and_locale(plan, alone):
     """The reference PDF also comes from a new process, which has its own hash seed."""
     environment = {"PYTHONHASHSEED": "4242", "TZ": "Asia/Tokyo", "LANG": "C"}
 
@@ -74,11 +74,11 @@ def test_hash_seed_time_zone_and_language_leave_no_trace(plan, alone):
     ids=lambda other: next(iter(other)),
 )
 @pytest.mark.very_slow
-def test_everything_known_about_a_document_is_in_its_bytes(plan, alone, other):
+def test_changing_document_info_field_changes_pdf_bytes(plan, alone, other):
     assert digest(render(plan, replace(INFO, **other))) != alone
 
 
-def test_info_survives_json_with_its_look():
+def test_document_info_with_branding_survives_json_round_trip():
     info = DocumentInfo(made_on="2026-11-20", team="Platform", accent="#1f4e79")
 
     assert DocumentInfo(**info.as_json()) == info

@@ -48,12 +48,12 @@ def log():
 def behind_doors(there, actor):
     """Yield a label and the actor's response for each ``DOORS`` route, search and bad POST."""
     for name, ownership in product(DOORS, OWNERSHIPS):
-        at = there.address(name, actor, ownership)
-        yield f"{name}, {ownership}", there.ask(actor, "GET", at)
-    for kind, words in there.marks.items():
+        url = there.address(name, actor, ownership)
+        yield f"{name}, {ownership}", there.ask(actor, "GET", url)
+    for kind, markers in there.marks.items():
         for name, parameter in (("search", "q"), ("hardware", "q"), ("team-activity", "q")):
-            at = there.address(name, actor, "own")
-            yield f"{name} for {kind}", there.ask(actor, "GET", at, {parameter: words[0][:5]})
+            url = there.address(name, actor, "own")
+            yield f"{name} for {kind}", there.ask(actor, "GET", url, {parameter: markers[0][:5]})
     yield "wrong request", there.ask(actor, "POST", there.address("plan-servers", actor, "own"))
 
 
@@ -62,9 +62,9 @@ def by_program(there, actor):
     if actor.name not in there.users:
         return
     user, plans = there.users[actor.name], [there.plan(actor, each) for each in OWNERSHIPS]
-    words = [each[0][:5] for each in there.marks.values()]
+    queries = [each[0][:5] for each in there.marks.values()]
     with world.undone():
-        yield from api_answers(user, plans, queries=words)
+        yield from api_answers(user, plans, queries=queries)
     for scope in ("read", "write"):
         with world.undone():
             yield from api_refusals(user, plans, scope=scope)
@@ -76,17 +76,17 @@ def by_program(there, actor):
     [each if each.name in ALWAYS else pytest.param(each, marks=SLOW) for each in world.ACTORS],
     ids=lambda actor: actor.name,
 )
-def test_nobody_finds_elsewhere_what_pages_hide(there, log, actor):
+def test_hidden_data_does_not_leak_through_routes_api_or_log(there, log, actor):
     found, seen = set(), set()
     for door, answer in (*behind_doors(there, actor), *by_program(there, actor)):
         text = text_of(answer)
         assert answer.status_code < 500, door
-        for kind, words in there.marks.items():
-            if any(word in text for word in words):
+        for kind, markers in there.marks.items():
+            if any(word in text for word in markers):
                 (seen if actor.name in READS[kind] else found).add((kind, door))
 
     assert found == set()
     assert {kind for kind, _ in seen} == {kind for kind, who in READS.items() if actor.name in who}
     assert log
     written = "\n".join(log).casefold()
-    assert [w for words in there.marks.values() for w in words if w in written] == []
+    assert [w for markers in there.marks.values() for w in markers if w in written] == []

@@ -46,13 +46,15 @@ def verdicts(web, row, team):
 
 
 @pytest.mark.slow
-def test_a_proposal_is_supported_on_every_page_although_questions_wait(row, team, alice, sign_in):
+def test_proposal_verdict_is_supported_everywhere_despite_later_questions(
+    row, team, alice, sign_in
+):
     found = verdicts(sign_in(alice), row, team)
 
     assert found == {name: {"supported"} for name in found}
 
 
-def test_the_client_reads_the_same(row, alice, client):
+def test_share_link_shows_supported_verdict_with_certification_caveat(row, alice, client):
     _, token = sharing.create_link(row=row, by=alice, label="For the client", days=30)
 
     page = client.get(f"/s/{token}/").text
@@ -62,9 +64,7 @@ def test_the_client_reads_the_same(row, alice, client):
 
 
 @pytest.mark.slow
-def test_a_plan_to_build_by_is_incomplete_on_every_page_until_they_are_answered(
-    row, team, alice, sign_in
-):
+def test_construction_release_makes_verdict_incomplete_on_every_page(row, team, alice, sign_in):
     release_plan(row=row, by=alice, status="construction")
 
     found = verdicts(sign_in(alice), row, team)

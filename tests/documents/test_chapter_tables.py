@@ -17,7 +17,7 @@ def texts(table):
     return [tuple(cell.text for cell in row) for row in table.rows]
 
 
-def test_a_template_that_asks_for_nothing_we_know_fails():
+def test_undefined_template_variable_raises_lookup_error():
     template = document_engine().from_string("{{ nothing.of.this }}")
 
     with pytest.raises(LookupError, match=r"nothing\.of\.this"):
@@ -30,14 +30,14 @@ def _context():
     return Context({}, use_l10n=False)
 
 
-def test_info_names_the_rule_pack_and_survives_json():
+def test_document_info_has_rule_pack_and_survives_json_round_trip():
     info = DocumentInfo(made_on="2026-11-20")
 
     assert info.rule_pack != ""
     assert DocumentInfo(**info.as_json()) == info
 
 
-def test_not_set_cells_are_marked_open():
+def test_cells_with_unset_values_are_marked_as_open():
     rows = storage.volume_table(with_storage(a_plan(), volumes=(a_volume(),))).rows
 
     marked = {cell.text for row in rows for cell in row if cell.is_open}
@@ -45,7 +45,7 @@ def test_not_set_cells_are_marked_open():
     assert marked == {"not set"}
 
 
-def test_accepted_findings_stand_apart_with_who_and_why():
+def test_accepted_findings_are_listed_separately_with_author_and_reason():
     plan = example("broken-everything")
     finding = check(plan).at("blocker")[0]
     accepted = AcceptedFinding(
@@ -75,7 +75,7 @@ def test_accepted_findings_stand_apart_with_who_and_why():
     assert (finding.rule.id, finding.place) not in open_places
 
 
-def test_every_finding_stands_in_the_document_once_and_folded_by_rule():
+def test_open_findings_are_grouped_into_one_entry_per_rule_and_level():
     report = check(example("broken-everything"))
 
     entries = [entry for group in findings.open_groups(report) for entry in group.entries]
@@ -90,7 +90,7 @@ def test_every_finding_stands_in_the_document_once_and_folded_by_rule():
     assert set(keys) == expected
 
 
-def test_questions_fold_by_field_and_name_the_rules_that_wait():
+def test_open_questions_are_grouped_by_field_and_list_affected_rules():
     report = check(example("half-done-2019"))
 
     questions = findings.open_questions(report)
@@ -104,7 +104,7 @@ def test_questions_fold_by_field_and_name_the_rules_that_wait():
     assert "" not in where.values()
 
 
-def test_a_question_names_all_hardware_that_its_answer_is_for():
+def test_open_question_lists_all_affected_hardware():
     plan = example("iscsi-2node-2025")
     nodes = tuple(
         dataclasses.replace(
@@ -119,13 +119,15 @@ def test_a_question_names_all_hardware_that_its_answer_is_for():
     assert (question.field, question.where) == ("NIC: Certification", "8 NICs of HV01, HV02")
 
 
-def test_the_memory_sum_is_printed_line_by_line():
+def test_memory_table_totals_show_usable_remaining_needed_and_free():
     plan = example("article-3nic-iscsi")
 
     memory = memory_of(plan)
 
     rows = texts(memory.sum)
-    totals = {row[0]: row[1] for at, row in enumerate(rows) if at in memory.sum.totals}
+    totals = {
+        row[0]: row[1] for row_index, row in enumerate(rows) if row_index in memory.sum.totals
+    }
     assert totals == {
         "Usable memory of all nodes": "128\u202fGiB",
         "Remaining with 1 node down": "64\u202fGiB",
@@ -134,19 +136,19 @@ def test_the_memory_sum_is_printed_line_by_line():
     }
 
 
-def test_a_sum_that_cannot_be_made_names_what_is_missing():
+def test_incomplete_memory_calculation_lists_missing_values():
     memory = memory_of(a_plan(a_node(), vms=(a_vm(memory_gib=4),)))
 
     assert memory.undecided == ("Memory of HV01",)
 
 
-def test_a_node_without_usable_memory_takes_none_away():
+def test_failed_node_without_usable_memory_subtracts_zero():
     rows = texts(memory_of(example("broken-everything")).sum)
 
     assert ("minus HV-PRODUCTION-BERLIN-01, down", "0\u202fGiB") in rows
 
 
-def test_an_open_cell_of_numbers_stands_where_the_numbers_stand():
+def test_unset_numeric_cell_keeps_number_alignment():
     assert [make_cell(None, kind).kind for kind in ("text", "code", "number")] == [
         "text",
         "text",
@@ -154,7 +156,7 @@ def test_an_open_cell_of_numbers_stands_where_the_numbers_stand():
     ]
 
 
-def test_votes_are_laid_out_with_the_witness():
+def test_vote_table_lists_nodes_witness_and_totals():
     rows = texts(quorum.vote_tables(example("article-3nic-iscsi")).votes)
 
     assert [(row[0], row[2]) for row in rows] == [
@@ -175,8 +177,8 @@ def test_votes_are_laid_out_with_the_witness():
         (17, 1, 1),
     ],
 )
-def test_many_nodes_that_are_identical_share_a_row(count, votes, usable):
-    nodes = (a_node(f"HV{at:02}", memory_gib=64) for at in range(1, count + 1))
+def test_many_identical_nodes_share_one_memory_and_vote_row(count, votes, usable):
+    nodes = (a_node(f"HV{number:02}", memory_gib=64) for number in range(1, count + 1))
     plan = a_plan(*nodes)
 
     memory = memory_of(plan)
@@ -186,8 +188,8 @@ def test_many_nodes_that_are_identical_share_a_row(count, votes, usable):
     assert len([row for row in texts(survival.votes) if "node" in row[1]]) == votes
 
 
-def test_lines_that_are_put_together_keep_their_sum():
-    nodes = [a_node(f"HV{at:02}", memory_gib=64) for at in range(1, 18)]
+def test_grouped_memory_rows_add_up_to_total():
+    nodes = [a_node(f"HV{number:02}", memory_gib=64) for number in range(1, 18)]
     plan = a_plan(*nodes, a_node("BIG", memory_gib=128))
 
     rows = texts(memory_of(plan).sum)

@@ -75,8 +75,8 @@ def _lineage(path):
 @pytest.fixture(scope="module")
 def plan():
     """Return the JSON of a small, quickly rendered plan that is filled with malicious text."""
-    whole = example("article-3nic-iscsi")
-    small = replace(whole, nodes=whole.nodes[:1], vms=whole.vms[:2])
+    full_plan = example("article-3nic-iscsi")
+    small = replace(full_plan, nodes=full_plan.nodes[:1], vms=full_plan.vms[:2])
     return plan_json.dumps(filled(repaired(small), MARKUP)).encode()
 
 
@@ -121,7 +121,7 @@ def opened(watched):
     }
 
 
-def test_the_hook_sees_what_is_done(tmp_path):
+def test_audit_hook_records_files_sockets_and_subprocesses(tmp_path):
     """Without this check, an empty audit log in the other tests would prove nothing."""
     log = tmp_path / "events"
     code = (
@@ -139,7 +139,7 @@ def test_the_hook_sees_what_is_done(tmp_path):
     assert {"socket.__new__", "subprocess.Popen"} <= {event for event, _arguments in seen}
 
 
-def test_no_socket_is_made_and_nothing_but_data_is_fetched(watched):
+def test_pdf_rendering_opens_no_socket_and_fetches_only_data_urls(watched):
     network = [each for each in watched[1] if each[0].startswith(("socket.", "http.", "ftplib."))]
     fetched = {
         arguments[0].partition(":")[0]
@@ -151,20 +151,20 @@ def test_no_socket_is_made_and_nothing_but_data_is_fetched(watched):
     assert fetched <= {"data"}
 
 
-def test_no_program_is_started_but_the_search_for_libraries(watched):
+def test_pdf_rendering_starts_no_program_except_library_lookup(watched):
     starting = ("subprocess.", "os.exec", "os.posix_spawn", "os.spawn", "os.system", "pty.")
     started = {str(each[1][0]) for each in watched[1] if each[0].startswith(starting)}
 
     assert started <= {"/sbin/ldconfig", "ld"}  # started by ctypes; ld is not found without a PATH
 
 
-def test_only_libraries_fonts_and_our_own_files_are_read(watched, folder):
+def test_pdf_rendering_reads_only_libraries_fonts_and_project_files(watched, folder):
     paths = {path for path, _ in opened(watched)}
 
     assert elsewhere(paths, [*PYTHON, *SYSTEM, *FONTS, *OURS, folder]) == []
 
 
-def test_only_temporary_files_are_written(watched, folder):
+def test_pdf_rendering_writes_only_temporary_files(watched, folder):
     written = {path for path, writes in opened(watched) if writes}
 
     assert elsewhere(written, [folder, "/dev/null"]) == []
@@ -174,7 +174,7 @@ def test_only_temporary_files_are_written(watched, folder):
 
 
 @pytest.mark.slow
-def test_every_text_stands_in_the_document_word_by_word(watched):
+def test_malicious_text_appears_verbatim_in_pdf(watched):
     with pikepdf.open(io.BytesIO(watched[0])) as document:
         pieces = painted(document).pieces
     text = "".join("".join(piece.text.split()) for piece in pieces if piece.mcid is not None)
@@ -184,7 +184,7 @@ def test_every_text_stands_in_the_document_word_by_word(watched):
     assert missing == []
 
 
-def test_nothing_of_it_acts(watched):
+def test_malicious_text_adds_no_active_content_to_pdf(watched):
     with pikepdf.open(io.BytesIO(watched[0])) as document:
         links = [each for page in document.pages for each in page.get("/Annots", [])]
         actions = {str(each.A.S) for each in links if "/A" in each}
@@ -251,7 +251,7 @@ needs_strace = pytest.mark.skipif(not _can_trace(), reason="needs strace, and th
 
 @pytest.mark.slow
 @needs_strace
-def test_the_press_makes_no_socket(traced):
+def test_pdf_process_opens_no_socket(traced):
     network = {"socket", "connect", "bind", "sendto", "sendmsg", "accept", "accept4", "listen"}
 
     assert [call for call in traced if call[0] in network] == []
@@ -259,7 +259,7 @@ def test_the_press_makes_no_socket(traced):
 
 @pytest.mark.slow
 @needs_strace
-def test_the_press_starts_python_alone(traced):
+def test_pdf_process_executes_only_python_and_ldconfig(traced):
     started = [arguments.split('"')[1] for name, arguments in traced if name.startswith("execve")]
 
     assert started[:2] == [sys.executable, sys.executable]
@@ -268,7 +268,7 @@ def test_the_press_starts_python_alone(traced):
 
 @pytest.mark.slow
 @needs_strace
-def test_the_press_reads_and_writes_where_it_may(traced, folder):
+def test_pdf_process_reads_and_writes_only_allowed_paths(traced, folder):
     reads, writes = set(), set()
     for name, arguments in traced:
         if name.startswith(("open", "creat")):

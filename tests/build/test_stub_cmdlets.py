@@ -7,7 +7,7 @@ from tests.build.kits import KITS
 from tests.documents.build_steps.commands import commands_of
 
 
-def test_every_parameter_of_a_stand_in_is_in_the_reference(simulation):
+def test_stub_cmdlet_parameters_exist_in_microsoft_reference(simulation):
     known = {}
     for version in VERSIONS:
         for name, parameters in commands_of(version).items():
@@ -34,7 +34,7 @@ def test_every_parameter_of_a_stand_in_is_in_the_reference(simulation):
         ("iscsi", "New-Cluster -StaticAddres 10.0.0.1 -Nodes HV01", "parameter"),
     ],
 )
-def test_a_script_gets_only_what_its_version_has(delivered, kit, command, error):
+def test_simulator_rejects_unavailable_cmdlets_and_parameters(delivered, kit, command, error):
     cluster = delivered(KITS[kit]())
     (cluster.folder / "99-Try.ps1").write_text(command, "utf-8")
 
@@ -43,7 +43,7 @@ def test_a_script_gets_only_what_its_version_has(delivered, kit, command, error)
     assert error in found
 
 
-def test_a_script_may_start_others_and_leave_a_file_beside_them(delivered):
+def test_simulated_script_can_call_other_scripts_and_write_files(delivered):
     cluster = delivered(KITS["smb"]())
     node = cluster.plan.nodes[0].name
     (cluster.folder / "Try.ps1").write_text(

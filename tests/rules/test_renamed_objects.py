@@ -66,8 +66,8 @@ def found(plan, subject=str):
     report = check(plan)
 
     def where(finding):  # a missing value may name an object, too: addresses/LAN/address
-        whole = "/".join(filter(None, (finding.subject, finding.missing)))
-        return subject(finding.subject), subject(whole)
+        field_path = "/".join(filter(None, (finding.subject, finding.missing)))
+        return subject(finding.subject), subject(field_path)
 
     return report.verdict, Counter(
         (each.rule.id, each.level, *where(each)) for each in report.findings
@@ -85,10 +85,10 @@ def same_under_other_names(plan):
 
 @pytest.mark.sampled(13)
 @pytest.mark.parametrize("plan", SOUND, ids=lambda plan: plan.title)
-def test_a_sound_plan_is_as_sound_under_other_names(plan):
+def test_renaming_objects_in_valid_plan_keeps_verdict_and_findings(plan):
     same_under_other_names(plan)
 
 
 @for_any(st.tuples(BENT), few=25, many=1000)
-def test_other_names_change_no_finding(drawn):
+def test_renaming_objects_in_randomly_altered_plan_keeps_findings(drawn):
     same_under_other_names(*drawn)

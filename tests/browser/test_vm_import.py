@@ -29,7 +29,7 @@ def read_export(page):
 @pytest.mark.parametrize(
     "page", ["script", pytest.param("no script", marks=pytest.mark.very_slow)], indirect=True
 )
-def test_vms_come_in_and_hand_made_changes_stay(page, team, alice):
+def test_repeated_vm_import_keeps_manual_changes(page, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/requirements/")
@@ -52,7 +52,7 @@ def test_vms_come_in_and_hand_made_changes_stay(page, team, alice):
     expect(page.locator("input[name='vms-2-name']")).to_have_value("sample-archive-01")
 
 
-def test_choosing_has_no_barriers(scripted, team, alice):
+def test_vm_import_pages_are_accessible(scripted, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     scripted.emulate_media(color_scheme="dark")
     sign_in(scripted, "alice@example.org")

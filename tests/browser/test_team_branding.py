@@ -19,7 +19,7 @@ def picture():
     return {"name": "logo.png", "mimeType": "image/png", "buffer": file.getvalue()}
 
 
-def test_a_look_is_given_and_seen(page, alice, team):
+def test_branding_form_saves_logo_and_suggested_accent_color(page, alice, team):
     sign_in(page, "alice@example.org")
     page.goto(f"/teams/{team.pk}/branding/")
     page.get_by_label("Accent colour").fill("#ff8800")
@@ -33,7 +33,7 @@ def test_a_look_is_given_and_seen(page, alice, team):
     assert TeamBranding.objects.get().accent == "#b56000"
 
 
-def test_the_look_has_no_barriers(scripted, alice, team):
+def test_branding_pages_have_no_accessibility_violations(scripted, alice, team):
     teams.save_branding(team=team, name="Platform", accent="#1f4e79", logo=picture()["buffer"])
     sign_in(scripted, "alice@example.org")
 
