@@ -79,7 +79,7 @@ def test_node_names_collapse_to_range_only_when_consecutive(names, written):
 @pytest.mark.parametrize(
     ("mpio", "text"),
     [
-        (Mpio(), ""),
+        (Mpio(), "SAN01 has 2 sessions in total."),
         (Mpio(enabled=False), "MPIO is not used"),
         (Mpio(enabled=True, dsm="vendor", policy="Least Queue Depth"), "Least Queue Depth"),
     ],

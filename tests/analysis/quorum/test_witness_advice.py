@@ -70,7 +70,7 @@ def test_recommended_witness_causes_no_quorum_findings(name):
     report = check(replace(plan, quorum=replace(plan.quorum, witness=witness)))
 
     about = ("quorum.", "witness.", "witness_place.", "voters.")
-    assert [each.rule for each in report.findings if str(each.rule).startswith(about)] == []
+    assert [each.rule.id for each in report.findings if each.rule.id.startswith(about)] == []
 
 
 def test_advice_mentions_disabled_dynamic_quorum():

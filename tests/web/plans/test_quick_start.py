@@ -288,7 +288,7 @@ def test_previously_uploaded_vm_file_is_ignored_when_unchecked(send, answers):
     ("changes", "said"),
     [
         ({"export": a_file(b"")}, "empty"),
-        ({"export": a_file(b"no list of anything")}, ""),
+        ({"export": a_file(b"no list of anything")}, "No VM table found"),
         ({"export": a_file(EXPORT.replace(b",on", b",off"))}, "no VM that is powered on"),
         ({"held": "made up", "use_held": "on"}, "Choose the file again"),
     ],

@@ -161,8 +161,6 @@ def test_releasing_plan_with_blockers_requires_confirmation(team, alice, sign_in
 
 
 def test_release_form_warns_about_concurrently_saved_revision(row, alice, bob, team, sign_in):
-    team.issues_without_approval = True
-    team.save()
     web = sign_in(alice)
     address = page(row, "documents-release", 1)
     assert "what changed since" not in web.get(address).text
