@@ -1,1 +1,1 @@
-"""What ``static/`` holds that a command makes: ``.venv/bin/python -m assets``."""
+"""Build scripts for the generated style sheet and fonts: ``.venv/bin/python -m assets``."""

@@ -1,4 +1,7 @@
-"""Make what is made: ``.venv/bin/python -m assets``. The tests tell when it has to be run again."""
+"""Regenerate the style sheet and fonts: ``.venv/bin/python -m assets``.
+
+The tests fail when the generated files are out of date.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +11,7 @@ from assets import bootstrap, font, print_fonts
 
 
 def main() -> None:
-    """Write the trimmed style sheet and the fonts, and say how long they are."""
+    """Write the trimmed style sheet and the fonts, and print their file sizes."""
     bootstrap.MADE.write_text(bootstrap.trimmed())
     font.MADE.write_bytes(font.cut())
     printed = [print_fonts.MADE / name for name in print_fonts.FONTS]

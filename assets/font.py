@@ -1,7 +1,7 @@
-"""The font of the pages, cut from a longer one.
+"""Builds the web font as a subset of the full Inter font.
 
-Pages need fewer of its weights and features: from regular to bold, kerning and figures of one
-width. The characters are all there.
+The subset keeps every character, but only the weights from regular to bold and the features for
+kerning and tabular figures.
 """
 
 from __future__ import annotations
@@ -16,12 +16,12 @@ from fontTools.varLib.instancer import instantiateVariableFont
 HERE = Path(__file__).resolve().parent
 WHOLE = HERE / "inter" / "inter-latin.woff2"
 MADE = HERE.parent / "static" / "fonts" / "inter-web.woff2"
-WEIGHTS = (400, 400, 700)  # least, default, most
+WEIGHTS = (400, 400, 700)  # minimum, default, maximum
 FEATURES = ["kern", "tnum"]
 
 
 def cut() -> bytes:
-    """The smaller font; the same bytes every time."""
+    """Return the subset web font as WOFF2. The output is identical on every run."""
     font = TTFont(WHOLE, recalcTimestamp=False)
     options = Options(hinting=False, glyph_names=False, notdef_outline=True)
     options.layout_features = FEATURES

@@ -1,4 +1,4 @@
-"""The fonts that documents are printed with: single weights, each in one file."""
+"""Builds the fonts for PDF documents, with one static font file per weight."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ FONTS = {
 
 
 def print_font(name: str) -> bytes:
-    """One font of ``FONTS``; the same bytes every time."""
+    """Build the font named ``name`` in ``FONTS``. The output is identical on every run."""
     parts, weight = FONTS[name]
     with TemporaryDirectory() as folder:
         files = [
@@ -33,7 +33,7 @@ def print_font(name: str) -> bytes:
         ]
         font = Merger().merge(files) if len(files) > 1 else TTFont(files[0], recalcTimestamp=False)
         font.recalcTimestamp = False
-        font["head"].created = font["head"].modified = CREATED  # else the time of the merge
+        font["head"].created = font["head"].modified = CREATED  # for reproducible output
         out = io.BytesIO()
         font.save(out)
     return out.getvalue()
@@ -42,7 +42,7 @@ def print_font(name: str) -> bytes:
 def _one_weight(variable: Path, weight: int, target: Path) -> str:
     font = instantiateVariableFont(TTFont(variable, recalcTimestamp=False), {"wght": weight})
     font["OS/2"].usWeightClass = weight
-    del font["STAT"]  # axes, which it no longer has
+    del font["STAT"]  # describes axes that a static font does not have
     font.flavor = None
     font.save(target)
     return str(target)

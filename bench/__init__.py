@@ -1,1 +1,1 @@
-"""Measurements: one command each, ``.venv/bin/python -m bench.<name>``."""
+"""Benchmarks and stress tests. Run each one with ``.venv/bin/python -m bench.<name>``."""

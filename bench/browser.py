@@ -1,4 +1,4 @@
-"""A server with an empty database, and the browser that asks it."""
+"""Helpers that start a server with an empty database and drive it with a browser."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ ARGUMENTS = ["--disable-gpu", "--disable-background-networking", "--no-first-run
 
 @contextmanager
 def served(database: Path | None = None) -> Iterator[tuple[str, str]]:
-    """A server with an empty database: its address and the set-up code.
+    """Run a server with an empty database, and yield its URL and setup code.
 
-    A copy of ``database`` spares it the time to create tables.
+    If ``database`` is given, the server starts from a copy of it, which saves creating the tables.
     """
     with tempfile.TemporaryDirectory() as var:
         if database:
@@ -51,13 +51,13 @@ def served(database: Path | None = None) -> Iterator[tuple[str, str]]:
 
 
 def chromium() -> str | None:
-    """The installed browser, the fastest first; None where Playwright has its own."""
+    """Return the path of the fastest installed Chromium, or None to use Playwright's own."""
     names = ("chromium-headless-shell", "chromium", "chromium-browser")
     return next(filter(None, map(shutil.which, names)), None)
 
 
 def wait_for(log: Path, pattern: str) -> str:
-    """The output of the server, once there is some."""
+    """Wait until ``pattern`` appears in the server log, and return its first group."""
     until = time.monotonic() + WAIT_S
     while time.monotonic() < until:
         found = re.search(pattern, log.read_text())
@@ -68,7 +68,7 @@ def wait_for(log: Path, pattern: str) -> str:
 
 
 def wait_until_open(port: int) -> None:
-    """Wait until the port is open."""
+    """Wait until the local port accepts connections, or raise ``RuntimeError`` on timeout."""
     until = time.monotonic() + WAIT_S
     while time.monotonic() < until:
         with socket.socket() as probe:
@@ -79,7 +79,7 @@ def wait_until_open(port: int) -> None:
 
 
 def set_up(page: Page, code: str) -> None:
-    """Create the first account, which signs it in; ends on the list of plans."""
+    """Create the first account, which signs the user in and opens the plan list."""
     page.goto("/setup/")
     answers = {"code": code, "name": "Alice", "email": "alice@example.org", "password": PASSWORD}
     for name, text in answers.items():

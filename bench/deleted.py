@@ -1,4 +1,4 @@
-"""Runs tests without one permission check: a pytest plugin for ``bench.permissions``."""
+"""Pytest plugin that runs tests with one permission check removed, for ``bench.permissions``."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from bench.permissions import ROOT, put_in_place
 
 
 def pytest_collection_finish() -> None:
-    """Delete the line in the environment variable, once all views can be imported."""
+    """Import all views, then remove the check named by the ``DELETED`` environment variable."""
     from django.urls import get_resolver
 
     get_resolver().reverse_dict  # noqa: B018 - imports all views

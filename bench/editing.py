@@ -1,7 +1,8 @@
-"""Simulated users who edit plans, and the check that no saved change was lost.
+"""Simulated users who edit plans, and a check that no saved change was lost.
 
-Every edit writes a unique word, and its author records the previous value. So the history of a
-field has to be a chain: each value was written once, by somebody who had seen the one before it.
+Every edit writes a unique word and records the value that it replaces. The history of a field must
+therefore form a chain, in which each value was written once, by a user who had seen the previous
+value.
 """
 
 from __future__ import annotations
@@ -28,12 +29,12 @@ CHOICE = re.compile(
     r'name="(choice:[^"]+)" value="theirs"[^>]*>.*?</span> (.*?)</label>', re.DOTALL
 )
 SEEN = re.compile(r'name="seen" value="(\d+)"')
-GIVES_WAY = 0.3  # how often a conflict is resolved with the other value
+GIVES_WAY = 0.3  # share of conflicts resolved with the other user's value
 
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """A field of a form, and the path of its value in the document of a section."""
+    """A form field to edit, with a getter that reads its value from the stored plan section."""
 
     page: str
     field: str
@@ -63,9 +64,10 @@ SHARE_OF_VMS = 0.1
 
 @dataclass(slots=True)
 class Edit:
-    """A word written to a field, ``None`` for the name of a new VM.
+    """One simulated edit, which writes a unique word to a form field.
 
-    ``saved`` is None where it is unknown: the response was lost, and then another value was kept.
+    \\n``place`` is None if the word is the name of a new VM. ``saved`` is None if the outcome is
+    unknown, because the response was lost and another value was then kept.
     """
 
     word: str
@@ -77,7 +79,7 @@ class Edit:
 
 @dataclass(slots=True)
 class Editor:
-    """A user who edits plans, one field at a time, and records the results."""
+    """A simulated user who edits plans one field at a time and records the results."""
 
     name: str
     browser: Browser
@@ -90,7 +92,7 @@ class Editor:
     faults: list[str] = field(default_factory=list)
 
     def edit(self) -> None:
-        """Change one field of one plan, with as many retries as needed."""
+        """Change a random field of a random plan, retrying as often as needed."""
         place = None if self.chance.random() < SHARE_OF_VMS else self.chance.choice(PLACES)
         edit = Edit(f"{self.name}-{len(self.edits) + 1}", self.chance.choice(self.plans), place)
         self.edits.append(edit)
@@ -102,7 +104,7 @@ class Editor:
         self._save(edit, address, {**data, name: [edit.word], "stay": ["1"]})
 
     def _save(self, edit: Edit, address: str, data: dict[str, list[str]]) -> None:
-        """Send the form until there is a response, and resolve conflicts as the page asks."""
+        """Submit the form until the server responds, and resolve any edit conflicts."""
         unsure = False
         edit.saved = True
         until = time.monotonic() + PATIENCE_S
@@ -137,7 +139,7 @@ class Editor:
 
 
 def editors(port: int, count: int, plans: int, chance: random.Random) -> list[Editor]:
-    """Create a team with this many signed-in users and plans."""
+    """Create a team with ``count`` signed-in users and ``plans`` plans; return the users."""
     from django.conf import settings
     from django.test import Client
 
@@ -161,7 +163,7 @@ def editors(port: int, count: int, plans: int, chance: random.Random) -> list[Ed
 
 
 def faults_of_edits(edits: Iterable[Edit]) -> Iterator[str]:
-    """Compare all edits with the history of their plans, and check the plans."""
+    """Yield a message for each corrupt plan, broken revision chain, or lost or repeated edit."""
     from planner.models import Plan as PlanRow
     from planner.services.audit_verification import first_broken_revision
     from planner.services.backup.integrity_check import broken_plans
@@ -179,7 +181,7 @@ def faults_of_edits(edits: Iterable[Edit]) -> Iterator[str]:
 
 
 def _lost(row: Any, edits: list[Edit]) -> Iterator[str]:
-    """Words that are not there exactly once, or were replaced by somebody who had not seen them."""
+    """Yield a message for each edit that was lost, duplicated or overwrote an unseen value."""
     contents = _Contents()
     history = [each.digests for each in row.revisions.order_by("number").only("digests").iterator()]
     written: Counter[str] = Counter()
@@ -202,7 +204,7 @@ def _lost(row: Any, edits: list[Edit]) -> Iterator[str]:
 
 
 class _Contents:
-    """Sections of revisions by their digest, each read once."""
+    """A cache that loads each stored plan section by its digest only once."""
 
     def __init__(self) -> None:
         self.read: dict[str, dict[str, Any]] = {}

@@ -1,9 +1,9 @@
-"""Effort of a consultant's tasks: ``.venv/bin/python -m bench.entry``.
+"""Benchmark of the effort that a consultant's tasks take: ``.venv/bin/python -m bench.entry``.
 
-Does each task in a real Chromium, on a server with an empty database, and finds fields and buttons
-by the labels that a user reads. A field is one value typed or selected, a page one that the browser
-loads after the list of plans, where tasks begin, or after the plan that they change. Ends with 1 if
-a task needs more than its limit.
+Performs each task in a real Chromium against a server with an empty database, and finds fields and
+buttons by their visible labels. Each typed or selected value counts as a field. Each page load
+counts as a page, starting from the plan list, or from the plan if the task changes one. Exits with
+status 1 if a task exceeds its limit.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ WORK = {"Currency": "EUR", "Price of a day of work": "1,200", "Days for Build an
 
 
 class Hand:
-    """Operates a page as a person does, and counts fields and pages."""
+    """A simulated user who operates the browser and counts fields entered and pages loaded."""
 
     def __init__(self, page: Page) -> None:
         self.page = page
@@ -57,23 +57,23 @@ class Hand:
         self.pages += 1
 
     def enter(self, values: Mapping[str, str]) -> None:
-        """Type or select values by their labels, or the beginning of these."""
+        """Type or select each value in the field with the given label or label prefix."""
         for label, value in values.items():
             field = self.page.get_by_label(label).first
             if field.evaluate("field => field.matches('select')"):
                 field.select_option(label=value)
             else:
                 field.fill(value)
-                field.blur()  # a page that calculates takes the value then
+                field.blur()  # pages that recalculate read the value on blur
             self.fields += 1
 
     def complete(self, values: Mapping[str, str]) -> None:
-        """Enter the values whose fields are empty."""
+        """Enter the given values, but only in fields that are still empty."""
         lacks = {each for each in values if not self.page.get_by_label(each).first.input_value()}
         self.enter({label: value for label, value in values.items() if label in lacks})
 
     def press(self, name: str) -> None:
-        """Press a button or follow a link that leads to another page."""
+        """Click the named button or link, and wait for the next page to load."""
         button = self.page.get_by_role("button", name=name, exact=True)
         link = self.page.get_by_role("main").get_by_role("link", name=name, exact=True)
         with self.page.expect_navigation():
@@ -83,13 +83,13 @@ class Hand:
 
 
 def create_plan(hand: Hand, answers: Mapping[str, str]) -> None:
-    """Answer the quick start, which is open."""
+    """Fill in the open quick start form and create the plan."""
     hand.enter(answers)
     hand.press("Create plan")
 
 
 def enter_prices(hand: Hand) -> None:
-    """Fill what the proposal of a new plan lacks."""
+    """Create a proposal for a new plan and enter its missing prices."""
     hand.press("Open proposal")
     hand.press("Create proposal")
     hand.complete(WORK)
@@ -100,13 +100,13 @@ def enter_prices(hand: Hand) -> None:
 
 
 def release(hand: Hand) -> None:
-    """Release the proposal that is open; its PDF is created in the background."""
+    """Release the open proposal. Its PDF is generated in the background."""
     hand.press("Send")
     hand.press("Create release")
 
 
 def share(hand: Hand, client: str) -> str:
-    """Create the link of the released proposal; return the address that the client gets."""
+    """Create a share link for the released proposal and return its URL."""
     hand.page.get_by_role("link", name="Share with client").first.wait_for()
     hand.press("Share with client")
     hand.complete({"Recipient": client})
@@ -115,7 +115,10 @@ def share(hand: Hand, client: str) -> str:
 
 
 def first_proposal(hand: Hand) -> None:
-    """From nothing to a proposal that the client can open: the list is the quick start itself."""
+    """Create a team's first plan, then price, release and share its proposal.
+
+    The empty plan list already shows the quick start form.
+    """
     create_plan(hand, FIRST)
     enter_prices(hand)
     release(hand)
@@ -123,7 +126,7 @@ def first_proposal(hand: Hand) -> None:
 
 
 def second_proposal(hand: Hand) -> None:
-    """Another client, with more VMs and more storage."""
+    """Create and share a proposal for a second client with more VMs and more storage."""
     hand.press("New plan")
     hand.press("Start")
     create_plan(hand, SECOND)
@@ -133,7 +136,7 @@ def second_proposal(hand: Hand) -> None:
 
 
 def change_of_design(hand: Hand) -> None:
-    """Local NVMe instead of the array, and 5 more VMs."""
+    """Switch the plan from a storage array to local NVMe, and add five VMs."""
     hand.press("Change answers")
     hand.enter({"Storage": "Storage Spaces Direct", "Quantity of Small": "35"})
     hand.press("Save changes")
@@ -141,9 +144,10 @@ def change_of_design(hand: Hand) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """What to do, and the most fields and pages that it may take; None for any number.
+    """A task to measure, with the maximum number of fields and pages that it may take.
 
-    ``changes`` is the client whose plan is open at the beginning.
+    \\n``pages`` is None if there is no page limit. ``changes`` names the client whose plan is open
+    when the task starts.
     """
 
     name: str
@@ -161,7 +165,7 @@ TASKS = (
 
 
 def main() -> None:
-    """Do the tasks one after the other, and print their effort."""
+    """Run the tasks in order, and print how many fields and pages each one took."""
     is_within = True
     with sync_playwright() as playwright, served() as (address, code):
         browser = playwright.chromium.launch(executable_path=chromium(), args=ARGUMENTS)

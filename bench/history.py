@@ -1,7 +1,7 @@
-"""Time and queries of comparing two revisions: ``.venv/bin/python -m bench.history``.
+"""Benchmark of comparing two revisions: ``.venv/bin/python -m bench.history``.
 
-Each time is that of a server without cached plans: both are read, checked and compared, and the
-page is rendered. Measured is CPU time.
+Reports CPU time and the number of queries. The plan caches are cleared first, so each time includes
+reading, checking and comparing both revisions and producing the text of the differences.
 """
 
 from __future__ import annotations
@@ -21,14 +21,14 @@ ROUNDS = 5
 
 
 def few(plan: Plan) -> Plan:
-    """Another VLAN, and more memory in each node."""
+    """Return the plan with one VLAN changed and more memory in each node."""
     first, *rest = plan.networks
     nodes = tuple(replace(node, memory_gib=2048) for node in plan.nodes)
     return replace(plan, networks=(replace(first, vlan=7), *rest), nodes=nodes)
 
 
 def every(plan: Plan) -> Plan:
-    """Every VM has another size, all different, and every third another name."""
+    """Return the plan with a unique memory size for every VM and every third VM renamed."""
     vms = tuple(
         replace(vm, memory_gib=1 + at / 8, name=f"{vm.name}-NEW" if at % 3 == 0 else vm.name)
         for at, vm in enumerate(plan.vms)
@@ -37,7 +37,7 @@ def every(plan: Plan) -> Plan:
 
 
 def anew(plan: Plan) -> Plan:
-    """All VMs are replaced by as many others."""
+    """Return the plan with its VMs replaced by VMs with different names and vCPU counts."""
     return replace(plan, vms=tuple(replace(vm, name=f"N{vm.name}", vcpus=3) for vm in plan.vms[1:]))
 
 
@@ -49,7 +49,7 @@ CHANGES: dict[str, Callable[[Plan], Plan]] = {
 
 
 def main() -> None:
-    """Print one line a size and kind of change."""
+    """Print the comparison time for each plan size and type of change."""
     team, user = in_memory()
     from planner.services.plans.saving import create_plan, save_plan
 

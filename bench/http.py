@@ -1,13 +1,15 @@
-"""Response times of the server and of minimal views: ``.venv/bin/python -m bench.http``.
+"""Benchmark of response times against minimal views: ``.venv/bin/python -m bench.http``.
 
-Starts gunicorn as ``bin/serve`` does, with a database of its own, and asks over one connection that
-is kept alive: a page and a bare view in turn, so that both meet the same moments of the machine.
-Saving Networks, with a real change each time, is held against a bare view that writes one row;
-pages against a bare view that reads session and user. Cold answers are not counted.
+Starts gunicorn as ``bin/serve`` does, with a separate database, and sends requests over one
+keep-alive connection. Requests alternate between a real page and a minimal view, so that both run
+under the same system load. Saving the Networks section, with a real change each time, is compared
+with a view that writes one row. Pages are compared with a view that reads the session and user.
+Warm-up requests are not counted.
 
-"step first" is the step right after its save, which a browser asks for by itself, and "hub first"
-and "list first" the overview and the list after it; "again" are the same pages while nothing
-changes. Answers are compressed, as browsers ask for them.
+In the output, "step first" is the section page right after a save, which a browser loads
+automatically. "hub first" and "list first" are the plan overview and the plan list after that save.
+"again" marks the same pages when nothing has changed. Responses are compressed, as they are for
+browsers.
 """
 
 from __future__ import annotations
@@ -48,7 +50,7 @@ Pair = tuple[float, float]  # milliseconds of the page and of the minimal view
 
 @dataclass(slots=True)
 class Browser:
-    """One connection with one session, like that of a browser."""
+    """An HTTP client that uses one connection and one session, as a browser does."""
 
     connection: HTTPConnection
     cookies: dict[str, str]
@@ -57,7 +59,10 @@ class Browser:
     sizes: dict[str, int] = field(default_factory=dict)
 
     def ask(self, method: str, path: str, body: str | None, status: int) -> float:
-        """Milliseconds until the whole response has arrived; its text is ``content``."""
+        """Send a request and return the milliseconds until the response is complete.
+
+        The response body is stored in ``content``.
+        """
         headers = {
             "Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items()),
             "Accept": "text/html",
@@ -86,7 +91,7 @@ class Browser:
 
 
 class NetworksStep:
-    """The section Networks of one plan, saved with another VLAN each time."""
+    """The Networks form of one plan, which the benchmark saves with a new VLAN each time."""
 
     def __init__(self, browser: Browser, code: UUID) -> None:
         self.browser = browser
@@ -96,7 +101,7 @@ class NetworksStep:
         self.vlan = 1000
 
     def save(self) -> float:
-        """Save a change; the next one is based on the new version."""
+        """Save a new VLAN, advance the form's version and return the milliseconds taken."""
         self.vlan += 1
         self.data |= {
             CHANGED: [str(self.vlan)],
@@ -109,11 +114,11 @@ class NetworksStep:
         return took
 
     def look(self) -> float:
-        """Show the section."""
+        """Load the Networks page and return the milliseconds taken."""
         return self.browser.ask("GET", self.address, None, 200)
 
     def check(self) -> None:
-        """Check that every save was stored: the page shows the last value and version."""
+        """Exit unless the page shows the last saved VLAN and version."""
         self.look()
         shown = form_data(self.browser)
         for key in (CHANGED, "version"):
@@ -122,7 +127,7 @@ class NetworksStep:
 
 
 def main() -> None:
-    """Print one table; a line a size and page."""
+    """Run the benchmark and print a table row for each plan size and page."""
     parser = argparse.ArgumentParser(description="Measure the server against bare views.")
     parser.add_argument("--pairs", type=int, default=PAIRS, help=f"at least {MIN_PAIRS}")
     parser.add_argument("--size", type=int, help="only this many nodes")
@@ -151,7 +156,7 @@ def main() -> None:
 
 
 def _prepared(sizes: list[tuple[int, int]]) -> tuple[dict[str, str], list[UUID]]:
-    """Create the database with a signed-in user; return the cookies, and the plans to measure."""
+    """Create the database, a user and plans; return the session cookie and the plan codes."""
     from django.conf import settings
     from django.test import Client
 
@@ -173,7 +178,7 @@ def _prepared(sizes: list[tuple[int, int]]) -> tuple[dict[str, str], list[UUID]]
 
 @contextmanager
 def _server() -> Iterator[int]:
-    """Run gunicorn with the command of the product; return its port."""
+    """Run gunicorn with the production command line, and yield its port."""
     from planner.management.commands.serve import web_server
 
     with socket.socket() as probe:
@@ -201,7 +206,10 @@ def _wait_for(port: int) -> None:
 
 
 def _measured(browser: Browser, code: UUID, pairs: int) -> dict[str, list[Pair]]:
-    """Pairs by page: each page next to the minimal view, in alternating order."""
+    """Return pairs of response times for each page and its minimal view.
+
+    The order of the two requests alternates from one pair to the next.
+    """
     step = NetworksStep(browser, code)
 
     def look(path: str) -> Callable[[], float]:

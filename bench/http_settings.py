@@ -1,4 +1,4 @@
-"""The product's settings for ``bench.http``, with the minimal views in addition."""
+"""Django settings for ``bench.http``: the production settings plus the minimal views."""
 
 from planner.settings import *  # noqa: F403 - all of them hold, one is changed
 

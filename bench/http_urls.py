@@ -1,7 +1,8 @@
-"""The product's routes, and two minimal views to compare them with, which are never deployed.
+"""URL configuration for ``bench.http``: the production routes plus two minimal views.
 
-They cost what a Django view with a session costs in the same process, through the same middleware:
-one reads the user, and the one for POST writes one row.
+The minimal views are never deployed. They show the baseline cost of a Django view with a session,
+in the same process and with the same middleware. One reads the user, and the other handles a POST
+by writing one row.
 """
 
 from __future__ import annotations
@@ -19,14 +20,14 @@ from planner.models import User
 @login_required
 @require_safe
 def session(request: HttpRequest) -> HttpResponse:
-    """Return the name of the user."""
+    """Return the signed-in user's ID, as the baseline for loading a page."""
     return HttpResponse(str(request.user.pk))
 
 
 @login_required
 @require_POST
 def write(request: HttpRequest) -> HttpResponse:
-    """Write one row and redirect, as a save does."""
+    """Write one row and redirect, as the baseline for saving a form."""
     asking = cast(User, request.user)
     User.objects.filter(pk=asking.pk).update(name=request.POST["name"])
     return HttpResponseRedirect("/bare/session/")

@@ -1,13 +1,13 @@
-"""``kill -9`` at random moments: ``.venv/bin/python -m bench.kills [--kills 200]``.
+"""Stress test with random ``kill -9``: ``.venv/bin/python -m bench.kills [--kills 200]``.
 
-People save and import plans in the running service, and it makes documents for them. By turns it is
-hit during a save, an import, an export and a migration: a web worker, a document worker, or all of
-it, which is then started again as a service manager does. Each time it has to be ready again within
-five seconds. In the end all that was answered has to be there, every plan has to be whole, and each
-document has to be made once.
+Simulated users save and import plans while the service generates documents. The test kills
+processes during a save, an import, an export and a database migration in turn. It kills a web
+worker, a document worker or the whole service, which it then restarts as a service manager would.
+The service must be ready again within five seconds each time. At the end, every confirmed change
+must be stored, every plan must be intact, and each document must have been generated exactly once.
 
-Runs on SQLite, or with DATABASE_URL on an empty PostgreSQL database (``bin/with-postgres`` makes
-one). Ends with status 1 where anything is amiss.
+Runs on SQLite, or on an empty PostgreSQL database given in DATABASE_URL (``bin/with-postgres``
+creates one). Exits with status 1 if any check fails.
 """
 
 from __future__ import annotations
@@ -29,9 +29,9 @@ from bench.serving import PATIENCE_S, Browser, NoAnswerError, Service, family, i
 
 EXAMPLE = Path(__file__).resolve().parent.parent / "planner" / "examples" / "article-2nic-lab.json"
 LIMIT_LOCKED_S = 10  # after a web worker is killed while it counts the uploads of a user
-PEOPLE, PLANS = 4, 2  # the last of them imports
-PAUSE_S = 0.5  # between two actions of a person, so that documents are created as well
-KILLS_A_DOCUMENT = 8  # after this many, all requested documents are finished without kills
+PEOPLE, PLANS = 4, 2  # the last user imports instead of editing
+PAUSE_S = 0.5  # between a user's actions, to leave time for generating documents
+KILLS_A_DOCUMENT = 8  # after this many kills, pending documents finish undisturbed
 READY_S = 5.0
 LEASE_S = 5
 SETTLE_S = 600.0
@@ -40,20 +40,23 @@ BOUNDARY = "a-part-of-the-form"
 
 
 def main() -> int:
-    """Kill, check, and print the results."""
+    """Run the kill test, print the results and return the exit status."""
     parser = argparse.ArgumentParser(description="Kill processes and see that nothing is lost.")
     parser.add_argument("--kills", type=int, default=20)
     parser.add_argument("--seed", type=int, default=int(time.time()))
     parser.add_argument("--ready", type=float, default=READY_S, help="seconds until it answers")
     asked = parser.parse_args()
-    attempts = str(asked.kills + 3)  # otherwise documents that are killed too often would fail
+    attempts = str(asked.kills + 3)  # or documents that are killed repeatedly would fail
     with installation(DOCUMENT_LEASE_SECONDS=str(LEASE_S), DOCUMENT_ATTEMPTS=attempts):
         return Run(random.Random(asked.seed), asked.ready).go(asked.kills, asked.seed)  # noqa: S311 - no secret
 
 
 @dataclass(slots=True)
 class Importer:
-    """A user who imports plans; ``made`` says for each title whether there was a response."""
+    """A simulated user who imports plan files.
+
+    \\n``made`` maps each plan title to whether the server confirmed the import.
+    """
 
     browser: Browser
     team: int
@@ -61,7 +64,7 @@ class Importer:
     faults: list[str] = field(default_factory=list)
 
     def bring_in(self) -> None:
-        """Upload one file, once."""
+        """Upload one plan file with a unique title, without retrying if the response is lost."""
         title = f"Import {len(self.made) + 1}"
         self.browser.page("/plans/new/")
         self.made[title] = False
@@ -77,7 +80,7 @@ class Importer:
         self.made[title] = answer == 302
 
     def _send(self, text: str) -> int:
-        """Send the file like a browser; return the status of the response."""
+        """Upload the plan file as a multipart form, and return the HTTP status."""
         fields = {"csrfmiddlewaretoken": self.browser.cookies["csrftoken"], "team": self.team}
         parts = [
             f'--{BOUNDARY}\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{value}\r\n'
@@ -93,7 +96,7 @@ class Importer:
 
 @dataclass(slots=True)
 class Kill:
-    """What was killed, during what, and how long it took until it was ready again."""
+    """A record of one kill: the process, the operation it interrupted and the recovery time."""
 
     moment: str
     victim: str
@@ -101,7 +104,7 @@ class Kill:
 
 
 class Run:
-    """One run: the service, its users, and all kills."""
+    """One run of the kill test, with its service, simulated users and recorded kills."""
 
     def __init__(self, chance: random.Random, ready_s: float) -> None:
         self.chance = chance
@@ -117,7 +120,7 @@ class Run:
         self.over = Event()
 
     def go(self, kills: int, seed: int) -> int:
-        """Run everything; return the exit status."""
+        """Perform ``kills`` kills, verify the data and return the exit status."""
         moments = (self.during_a_save, self.during_an_import, self.during_an_export)
         begun = time.monotonic()
         faults: list[str] = []
@@ -149,11 +152,11 @@ class Run:
 
     @property
     def people(self) -> list[Editor | Importer]:
-        """All users of the service."""
+        """Return all simulated users: the editors and the importer."""
         return [*self.editors, self.importer]
 
     def work(self, person: Editor | Importer) -> None:
-        """Save or import, until the run is over."""
+        """Keep a simulated user saving or importing until the run ends."""
         act = person.edit if isinstance(person, Editor) else person.bring_in
         try:
             while not self.over.wait(PAUSE_S):
@@ -162,15 +165,15 @@ class Run:
             person.faults.append(f"somebody gave up: {error!r}")
 
     def during_a_save(self, number: int) -> None:
-        """Kill during a save."""
+        """Kill a web worker or the whole service while a user is saving."""
         self.hit_the_web("a save", number, [each.browser for each in self.editors])
 
     def during_an_import(self, number: int) -> None:
-        """Kill while a file is being read."""
+        """Kill a web worker or the whole service while a plan file is being imported."""
         self.hit_the_web("an import", number, [self.importer.browser])
 
     def hit_the_web(self, moment: str, number: int, browsers: list[Browser]) -> None:
-        """Kill a web worker, or every other time all processes, during a request."""
+        """Kill a web worker during a request, or the whole service if ``number`` is odd."""
         wait_until(lambda: any(each.sending for each in browsers))
         time.sleep(self.chance.uniform(0.0, 0.1))
         if number % 2:
@@ -182,7 +185,7 @@ class Run:
         self.kills.append(Kill(moment, "a web worker", time.monotonic() - begun))
 
     def hit_all(self, moment: str) -> None:
-        """Kill all processes, and start the service again."""
+        """Kill all processes, restart the service and record the recovery time."""
         self.service.kill()
         begun = time.monotonic()
         self.service.start()
@@ -190,7 +193,7 @@ class Run:
         self.kills.append(Kill(moment, "everything", time.monotonic() - begun))
 
     def during_an_export(self, number: int) -> None:
-        """Kill a worker while it creates a document: every other time with its child processes."""
+        """Kill a worker that is generating a document, and its children if ``number`` is odd."""
         from planner.models import DocumentWorker, Export
 
         wait_until(Export.objects.filter(state=Export.State.RUNNING).exists)
@@ -206,7 +209,7 @@ class Run:
         self.kills.append(Kill("an export", "a document worker", time.monotonic() - begun))
 
     def during_a_migration(self, number: int) -> None:
-        """Revert the database to an earlier release, and kill during the migration."""
+        """Roll back the latest migrations, then kill the service while it reapplies them."""
         from django.core.management import call_command
         from django.db import connection
         from django.db.migrations.loader import MigrationLoader
@@ -220,7 +223,7 @@ class Run:
         self.hit_all("a migration")
 
     def ask_for_a_document(self) -> None:
-        """Ensure that a document is being created."""
+        """Request a new document unless one is already pending."""
         from planner.models import Plan as PlanRow
         from planner.services.documents import exports
 
@@ -233,13 +236,13 @@ class Run:
             exports.request_document(row=row[0], by=None)
 
     def no_document_waits(self) -> bool:
-        """Whether all requested documents are finished."""
+        """Return whether all requested documents are finished."""
         from planner.models import Export
 
         return not Export.objects.filter(state__in=["waiting", "running"]).exists()
 
     def unmade_documents(self) -> list[str]:
-        """Wait for the documents; return those that were not created exactly once."""
+        """Wait for all documents, and describe those that were not generated exactly once."""
         from django.conf import settings
 
         wait_until(self.no_document_waits, SETTLE_S)
@@ -253,7 +256,10 @@ class Run:
         return found
 
     def lost_imports(self) -> list[str]:
-        """Confirmed imports that are not there exactly once; ``broken_plans`` are incomplete."""
+        """Return a message for each import that is duplicated, or was confirmed but lost.
+
+        Incomplete imports are detected separately by ``broken_plans``.
+        """
         from planner.models import Plan as PlanRow
 
         there = list(PlanRow.objects.values_list("title", flat=True))
@@ -264,7 +270,7 @@ class Run:
         ]
 
     def report(self, seed: int, took_s: float, faults: list[str], late: list[str]) -> None:
-        """Print the table."""
+        """Print the recovery times, totals and faults of the run."""
         from django.db import connection
 
         edits = [edit for each in self.editors for edit in each.edits]
@@ -291,7 +297,7 @@ class Run:
 
 
 def wait_until(true: Callable[[], bool], seconds: float = PATIENCE_S) -> None:
-    """Wait for a condition; end the program where it does not become true."""
+    """Wait until a condition is true, or exit the program after ``seconds``."""
     until = time.monotonic() + seconds
     while not true():
         if time.monotonic() > until:

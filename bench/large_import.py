@@ -1,11 +1,13 @@
-"""How long saves take while one person imports many VMs.
+"""Benchmark of save times while one user imports a large number of VMs.
 
     python -m bench.large_import [--vms 50000] [--people 20] [--pause 10]
 
-Everybody saves one change after the other through the real server, with a pause between them. One
-of them also uploads a workbook of RVTools, which the worker reads, looks at the VMs, and imports
-them. Runs on SQLite, or with DATABASE_URL on an empty PostgreSQL database (``bin/with-postgres``
-makes one). Ends with status 1 where a save failed, or took longer than a second.
+All users save one change after another through the real server, with a pause in between. One of
+them also uploads an RVTools workbook, waits for the worker to read it, reviews the VMs and imports
+them.
+
+Runs on SQLite, or on an empty PostgreSQL database given in DATABASE_URL (``bin/with-postgres``
+creates one). Exits with status 1 if a save fails or takes longer than a second.
 """
 
 from __future__ import annotations
@@ -34,14 +36,14 @@ LONGEST_S = 1.0
 
 @dataclass(slots=True)
 class Phases:
-    """Times of saves by what the importer did when they began."""
+    """The durations of other users' saves, grouped by the phase of the VM import."""
 
     people: list[Editor]
     took_s: dict[str, list[float]] = field(default_factory=dict)
 
     @contextmanager
     def phase(self, name: str) -> Iterator[None]:
-        """Collect the saves that end meanwhile, and print them."""
+        """Record the saves that finish during the ``with`` block, and print their statistics."""
         before = [len(each.took_s) for each in self.people]
         begun = time.monotonic()
         yield
@@ -59,7 +61,7 @@ class Phases:
 
 
 def upload(browser: Browser, path: str, data: bytes) -> str:
-    """Send a workbook like a browser; return the address of the page that waits for it."""
+    """Upload a workbook as a multipart form, and return the URL of the progress page."""
     head = (
         f'--{BOUNDARY}\r\nContent-Disposition: form-data; name="csrfmiddlewaretoken"\r\n\r\n'
         f"{browser.cookies['csrftoken']}\r\n--{BOUNDARY}\r\n"
@@ -71,14 +73,14 @@ def upload(browser: Browser, path: str, data: bytes) -> str:
 
 
 def location(answer: Answer) -> str:
-    """Where a form leads that was accepted."""
+    """Return the redirect URL of an accepted form, or exit if the response is not a 302."""
     if answer.status != 302:
         raise SystemExit(f"The import was answered {answer.status}.")
     return answer.location
 
 
 def save_on(person: Editor, pause_s: float, over: Event) -> None:
-    """Save until the run is over; the pauses differ, so that people do not save in step."""
+    """Keep saving edits until the run ends, with random pauses to stagger the users."""
     while not over.wait(pause_s * person.chance.uniform(0.5, 1.5)):
         try:
             person.edit()
@@ -87,7 +89,7 @@ def save_on(person: Editor, pause_s: float, over: Event) -> None:
 
 
 def run(people: list[Editor], importer: Browser, plan: str, data: bytes) -> Phases:
-    """Import the workbook into a plan while people save."""
+    """Import the workbook into a plan while other users save, and return their save times."""
     path = f"{plan}import-vms/"
     phases = Phases(people)
     with phases.phase("alone"):
@@ -113,7 +115,7 @@ def run(people: list[Editor], importer: Browser, plan: str, data: bytes) -> Phas
 
 
 def main() -> int:
-    """Run the server, the people and the import."""
+    """Run the import alongside the simulated users, and return the exit status."""
     parser = argparse.ArgumentParser(description="Measure saves while many VMs are imported.")
     parser.add_argument("--vms", type=int, default=50_000)
     parser.add_argument("--people", type=int, default=20)

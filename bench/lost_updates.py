@@ -1,11 +1,12 @@
-"""Simultaneous edits, none lost: ``.venv/bin/python -m bench.lost_updates [--edits 5000]``.
+"""Stress test for lost updates: ``.venv/bin/python -m bench.lost_updates [--edits 5000]``.
 
-Eight people edit four plans in the real forms of the running service at the same time, while its
-web workers are killed at random. Conflicts are answered as the page asks, and a form whose answer
-was lost is sent again. In the end each saved edit has to be in its plan exactly once, written over
-a value that its writer had seen, and the revisions have to be a chain without a gap. Runs on
-SQLite, or with DATABASE_URL on an empty PostgreSQL database (``bin/with-postgres`` makes one). Ends
-with status 1 where anything is amiss.
+Eight simulated users edit four plans concurrently through the real forms while web workers are
+killed at random. They resolve conflicts on the conflict page, and resubmit a form if its response
+is lost. At the end, each saved edit must appear in its plan exactly once and must have replaced a
+value that its author had seen. The revisions must form an unbroken chain.
+
+Runs on SQLite, or on an empty PostgreSQL database given in DATABASE_URL (``bin/with-postgres``
+creates one). Exits with status 1 if any check fails.
 """
 
 from __future__ import annotations
@@ -21,11 +22,11 @@ from bench.editing import Editor, editors, faults_of_edits
 from bench.serving import Service, installation, kill
 
 PEOPLE, PLANS, WEB_WORKERS = 8, 4, 4
-BETWEEN_KILLS = (5, 40)  # edits, so that a slow computer makes progress as well
+BETWEEN_KILLS = (5, 40)  # counted in edits, so that a slow computer still makes progress
 
 
 def main() -> int:
-    """Edit, check, and print the results."""
+    """Run the concurrent edits, verify them, print the results and return the exit status."""
     parser = argparse.ArgumentParser(description="Edit plans at once and see that nothing is lost.")
     parser.add_argument("--edits", type=int, default=5000)
     parser.add_argument("--seed", type=int, default=int(time.time()))
@@ -55,7 +56,7 @@ def main() -> int:
 
 
 def edit_all(service: Service, people: list[Editor], count: int, chance: random.Random) -> int:
-    """Run all users until there are enough edits; return how many workers were killed."""
+    """Have the users make ``count`` edits while killing web workers; return the kill count."""
 
     def edit_on(person: Editor) -> None:
         try:
@@ -80,7 +81,7 @@ def edit_all(service: Service, people: list[Editor], count: int, chance: random.
 
 
 def report(people: list[Editor], kills: int, took_s: float) -> None:
-    """Print the table."""
+    """Print the edit, conflict and kill counts and the save times."""
     from django.db import connection
 
     from planner.models import Revision

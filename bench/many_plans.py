@@ -1,8 +1,9 @@
-"""Time of the list, the search and a save in a team with 10 plans, alone and beside 10,000.
+"""Benchmark of how 10,000 plans in other teams affect listing, searching and saving.
 
     python -m bench.many_plans
 
-Processor time, median of 15 requests; the database is SQLite in memory.
+The measured team has 10 plans. Times are the median CPU time of 15 requests, with an in-memory
+SQLite database.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ ROUNDS = 15
 
 
 def copied(row: Any, **changes: Any) -> Any:
-    """A row of the database again, as a new one."""
+    """Return an unsaved copy of a model instance, with ``changes`` applied."""
     new = copy(row)
     new.pk = None
     new._state = copy(row._state)
@@ -34,7 +35,7 @@ def copied(row: Any, **changes: Any) -> Any:
 
 
 def fill(template: Any) -> None:
-    """Copy a plan with its revision, hardware and search terms into 200 other teams."""
+    """Copy a plan, with its revision, hardware and search terms, into 200 other teams."""
     from planner.models import Node, Plan as PlanRow, Revision, SearchTerm, Team
 
     teams = Team.objects.bulk_create([Team(name=f"Team {at}") for at in range(TEAMS)])
@@ -52,7 +53,7 @@ def fill(template: Any) -> None:
 
 
 def measured(work: Callable[[], object]) -> float:
-    """Milliseconds of the processor."""
+    """Return the median CPU time of ``work`` in milliseconds."""
     took = []
     for _ in range(ROUNDS):
         start = time.process_time()
@@ -62,7 +63,7 @@ def measured(work: Callable[[], object]) -> float:
 
 
 def main() -> None:
-    """Print the times before and after."""
+    """Print the list, search and save times before and after adding the other teams' plans."""
     team, user = in_memory()
     from django.conf import settings
     from django.test import Client, override_settings

@@ -1,4 +1,4 @@
-"""An in-memory database with a team and a user."""
+"""Sets up an in-memory database with a team and a user for benchmarks."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import django
 
 
 def in_memory() -> tuple[Any, Any]:
-    """Set Django up on an empty in-memory database; return a team and a user."""
+    """Set up Django with an empty in-memory database, and return a new team and user."""
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "planner.settings")
     django.setup()
     from django.conf import settings

@@ -1,4 +1,4 @@
-"""Finds the permission checks in the code, and their text after deletion."""
+"""Finds the permission checks in the source code and produces the source without each one."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ NO_PARTS = {"counts", "open_comments"}  # columns of a plan
 
 @dataclass(frozen=True)
 class Line:
-    """One permission check: its position, and the text of its module without it."""
+    """One permission check, with its location and the module's source without the check."""
 
     path: str
     line: int
@@ -32,12 +32,12 @@ class Line:
 
     @property
     def module(self) -> str:
-        """The name to import it by."""
+        """Return the dotted name of the module that contains the check."""
         return self.path.removesuffix(".py").replace("/", ".")
 
 
 def permission_lines(root: Path) -> Iterator[Line]:
-    """Every permission check in views and in their querysets."""
+    """Yield every permission check in the views and in the querysets that they use."""
     views = sorted(str(each.relative_to(root)) for each in (root / "planner/web").rglob("*.py"))
     for path in (*MODELS, *views):
         source = (root / path).read_text()
@@ -58,7 +58,7 @@ def permission_lines(root: Path) -> Iterator[Line]:
 
 
 def _deleted(node: ast.AST, source: str) -> Iterator[tuple[ast.expr, str]]:
-    """Nodes of the syntax tree that check a permission, and their replacement without the check."""
+    """Yield each permission check in an AST node, with replacement code that disables it."""
     if isinstance(node, ast.FunctionDef):
         for each in node.decorator_list:
             if isinstance(each, ast.Name) and each.id in SIGNED_IN:
@@ -91,7 +91,7 @@ def _in_call(node: ast.Call, source: str) -> Iterator[tuple[ast.expr, str]]:
 
 
 def _in_dict(node: ast.AST) -> Iterator[tuple[ast.expr, str]]:
-    """Conditions that a queryset has in a dict."""
+    """Yield each permission filter in a dict literal, with replacement code that drops it."""
     for key, value in (
         zip(node.keys, node.values, strict=True) if isinstance(node, ast.Dict) else ()
     ):
@@ -107,7 +107,7 @@ def _is_part(node: ast.Attribute) -> bool:
 
 
 def _other_roles(table: ast.Dict) -> Iterator[tuple[ast.expr, str]]:
-    """The sets in the table of permissions, each with one role less, or one more."""
+    """Yield each role set of the permission table with one role added or removed."""
     for able in table.values:
         roles = {each.attr for each in able.args[0].elts}
         for role in ROLES:

@@ -1,10 +1,11 @@
-"""Deletes permission checks one by one: ``.venv/bin/python -m bench.permissions [--only TEXT]``.
+"""Mutation test of permission checks: ``.venv/bin/python -m bench.permissions [--only TEXT]``.
 
-Each place in the views and their querysets that says who may do what is deleted in turn, and the
-access matrix (``tests/support/matrix.py``) is asked until a cell answers otherwise than it should;
-where none does, the tests that open the same pages are run. A line that nobody misses ends the
-command with status 1. No file is changed: a process of its own puts each deletion in place of the
-code that it has, with a copy of a database that was made for this.
+Removes each permission check from the views and their querysets in turn, and runs the access matrix
+(``tests/support/matrix.py``) until a cell gives the wrong response. If none does, it runs the tests
+that open the same pages. Exits with status 1 if any removal goes undetected.
+
+No file is changed. Each removal is applied to the loaded code of a separate process, which uses its
+own copy of a test database.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ SURVIVED = "nobody misses it"
 
 
 def main() -> int:
-    """Create two teams, delete each check, and print the test that failed."""
+    """Remove each permission check in turn, and print the test that detected the removal."""
     arguments = argparse.ArgumentParser(description="Delete permission lines, each in turn.")
     arguments.add_argument("--only", default="", help="lines with this in their description")
     arguments.add_argument("--processes", type=int, default=os.cpu_count() or 1)
@@ -57,7 +58,7 @@ def main() -> int:
 
 
 def build(folder: Path) -> Any:
-    """Create a database with all roles, and import all views."""
+    """Create a test database with users in every role, and import all views."""
     (folder / "static").mkdir()
     os.environ |= {
         "DJANGO_SETTINGS_MODULE": "planner.settings",
@@ -89,7 +90,7 @@ def build(folder: Path) -> Any:
 
 
 def judge(there: Any, line: Line | None) -> str:
-    """The result of the permission matrix without a check: the first wrong cell, or SURVIVED."""
+    """Remove a check and return the first matrix cell or test that fails, or ``SURVIVED``."""
     from django.db import connection
 
     copy = Path(f"{connection.settings_dict['NAME']}.{os.getpid()}")
@@ -131,7 +132,7 @@ def _first_wrong(there: Any, routes: list[str], *, thorough: bool) -> str:
 
 
 def failing_test(line: Line) -> str:
-    """The first test of the same pages that fails without a check, and passes with it."""
+    """Return the first related test that fails only without the check, or ``SURVIVED``."""
     pages = [each for each in _patterns() if each.callback.__module__ == line.module]
     parts = {part for each in pages for part in _as_written(each)}
     name = Path(line.path).stem
@@ -142,7 +143,7 @@ def failing_test(line: Line) -> str:
     ]
     if not files:
         return SURVIVED
-    files.sort(key=lambda each: (name not in each.name, each))  # the closest first
+    files.sort(key=lambda each: (name not in each.name, each))  # most closely related first
     failed = re.search(r"^FAILED (\S+)", _run(map(str, files), str(line)), re.MULTILINE)
     if failed is None:
         return SURVIVED
@@ -152,7 +153,7 @@ def failing_test(line: Line) -> str:
 
 
 def _as_written(pattern: Any) -> Iterator[str]:
-    """How tests write an address: by its name, or by its ending."""
+    """Yield the strings that tests use to refer to a URL pattern: its name and path suffix."""
     yield f'"{pattern.name}"'
     end = str(pattern.pattern).rpartition(">")[2]
     if len(end) > len("/x/"):
@@ -175,7 +176,7 @@ def _run(tests: Iterable[str], deleted: str) -> str:
 
 
 def put_in_place(line: Line) -> None:
-    """Continue in this process as if the check did not exist."""
+    """Patch the code loaded in this process so that it runs without the permission check."""
     code = compile(line.source, str(ROOT / line.path), "exec", dont_inherit=True)
     module = sys.modules[line.module]
     if line.path == "planner/models/access.py":
@@ -208,7 +209,7 @@ def _codes(code: CodeType) -> Iterator[CodeType]:
 
 
 def _replace_module(module: ModuleType, code: CodeType) -> None:
-    """Run a module again, and replace its old functions wherever they are used."""
+    """Execute a module's new code, and replace every reference to its old functions."""
     fresh = {**{name: vars(module)[name] for name in ("__name__", "__package__", "__spec__")}}
     exec(code, fresh)  # noqa: S102 - our own source
     others = {
@@ -225,7 +226,7 @@ def _replace_module(module: ModuleType, code: CodeType) -> None:
 
 
 def _routes_of(module: str) -> list[str]:
-    """Routes with a view in a module; all where it has none."""
+    """Return the names of the routes whose views are in ``module``, or all if it has none."""
     from tests.support.policy import ROUTES
 
     found = [each.name for each in _patterns() if each.callback.__module__ == module]

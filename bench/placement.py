@@ -1,10 +1,10 @@
-"""Time and quality of placement: ``.venv/bin/python -m bench.placement [rounds]``.
+"""Benchmark of VM placement speed and quality: ``.venv/bin/python -m bench.placement [rounds]``.
 
-A *first-fit pass* is the measure: the machines of each of 64 nodes are put, large ones first, on
-the first other node that takes them, in plain Python. Sizes come from a menu of 12 or 114 kinds.
+The baseline is a *first-fit pass* in plain Python: for each of 64 nodes, its VMs are placed,
+largest first, on the first other node that has capacity. The VMs come in 12 or 114 sizes.
 
-CP-SAT is measured too where it can be imported. It is no part of the project, so install it beside
-it: ``python3 -m venv DIR && DIR/bin/pip install ortools``, and run the command with
+CP-SAT is also measured if it can be imported. It is not a dependency of the project, so install it
+separately with ``python3 -m venv DIR && DIR/bin/pip install ortools`` and run the benchmark with
 ``PYTHONPATH=DIR/lib/python3.11/site-packages``.
 """
 
@@ -41,7 +41,7 @@ VCPUS = (1, 2, 4, 8, 12, 16)
 
 
 def mixed(vms: int, menu: int) -> Plan:
-    """64 equal nodes, nine tenths full, with machines of so many kinds."""
+    """Return a plan with 64 identical nodes, 90% full, and VMs in ``menu`` random sizes."""
     random = Random(menu)  # noqa: S311 - sizes, no secrets
     sizes = [(random.choice(MEMORY_GIB), random.choice(VCPUS)) for _ in range(menu)]
     plan = plan_of(NODES, vms)
@@ -61,14 +61,14 @@ def mixed(vms: int, menu: int) -> Plan:
 
 
 def timed(work: Callable[[], Any]) -> float:
-    """Milliseconds of CPU time."""
+    """Return the CPU time of one call to ``work`` in milliseconds."""
     start = time.process_time()
     work()
     return (time.process_time() - start) * 1000
 
 
 def first_fit(plan: Plan) -> Callable[[], None]:
-    """Put the machines of each node in turn on the first other node that takes them."""
+    """Return the baseline function, which moves each node's VMs to other nodes by first fit."""
     everyone = vm_instances(plan)
     kinds = [[everyone[name].kind for name in names] for names in running_placement(plan).on_node]
     sizes = [sorted([(k.memory, k.vcpus) for k in there], reverse=True) for there in kinds]
@@ -89,7 +89,7 @@ def first_fit(plan: Plan) -> Callable[[], None]:
 
 
 def speed(rounds: int, menu: int) -> None:
-    """Print how long the running state takes, and all failures as ratios to a first-fit pass."""
+    """Print the times for placement and failure scenarios, relative to a first-fit pass."""
     plan = mixed(8000, menu)
     assert not placement_faults(plan, place_all(plan))
     took: dict[str, list[float]] = {"placement": [], "single failures": [], "pairs": []}
@@ -108,7 +108,7 @@ def speed(rounds: int, menu: int) -> None:
 
 
 def against_solver(rounds: int) -> None:
-    """Print how much longer CP-SAT takes to place 2,000 VMs, by two models."""
+    """Print how much longer CP-SAT takes to place 2,000 VMs, using two different models."""
     if find_spec("ortools") is None:
         print("CP-SAT is not installed")
         return
@@ -128,7 +128,7 @@ def against_solver(rounds: int) -> None:
 
 
 def _solve(demand: list[tuple[VmKind, int]], room: int) -> tuple[float, float]:
-    """Milliseconds of wall time to build the model and to solve it."""
+    """Return the wall-clock milliseconds to build the CP-SAT model and to solve it."""
     from ortools.sat.python import cp_model
 
     start = time.perf_counter()
@@ -148,7 +148,7 @@ def _solve(demand: list[tuple[VmKind, int]], room: int) -> tuple[float, float]:
 
 
 def fewest_hosts(mixes: int) -> None:
-    """Print for how many mixes the VMs fit as few nodes as the lower bound allows."""
+    """Print the share of random VM mixes that pack onto the lower bound of nodes."""
     random = Random(1)  # noqa: S311 - sizes, no secrets
     more: Counter[int] = Counter()
     start = time.process_time()
@@ -176,7 +176,7 @@ def _empty(room: NodeRoom, nodes: int) -> NodeCapacity:
 
 
 def main(rounds: int) -> None:
-    """Print everything."""
+    """Run the speed, solver and packing quality benchmarks and print their results."""
     for menu in (12, 114):
         speed(rounds, menu)
     against_solver(rounds)

@@ -1,4 +1,4 @@
-"""Creates plans of any size from an example, for the measurements."""
+"""Generates benchmark plans of any size from an example plan."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ EXAMPLE = Path(__file__).resolve().parent.parent / "planner" / "examples" / "isc
 
 
 def plan_of(nodes: int, vms: int) -> Plan:
-    """An iSCSI plan with the given numbers of nodes and VM rows, each with its own addresses."""
+    """Return an iSCSI plan with ``nodes`` uniquely addressed nodes and ``vms`` VM rows."""
     base = plan_json.loads(EXAMPLE.read_bytes())
     return replace(
         base,

@@ -1,7 +1,7 @@
-"""Time of checking every set of failures: ``.venv/bin/python -m bench.quorum``.
+"""Benchmark of checking quorum for every failure set: ``.venv/bin/python -m bench.quorum``.
 
-The processor time of all 65,536 sets of 16 voters, lost at once and one after another, against
-asking the same model about each set by itself; the median of some rounds.
+Measures the median CPU time to evaluate all 65,536 subsets of 16 voters, for both simultaneous and
+successive failures. The baseline evaluates each subset separately with the same model.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ ROUNDS = 20
 
 
 def main() -> None:
-    """Print both times."""
+    """Print the time to evaluate all failure sets together and one by one."""
     counting = VoteCounting(frozenset(NODES), witness=True)
     together_ms = _median_ms(
         lambda: (

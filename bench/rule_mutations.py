@@ -1,9 +1,10 @@
-"""Which unit tests of a rule module notice a fault that its examples miss.
+"""Mutation test that finds which unit tests of a rule module catch bugs that its examples miss.
 
     python -m bench.rule_mutations planner.rules.checks.storage.iscsi tests.rules.storage.test_iscsi
 
-Each comparison, condition, number, compared text and ``yield`` of the module is changed in turn,
-in this process. Where no example notices, the tests are run. Those never needed can be removed.
+Each comparison, condition, number, compared string and ``yield`` in the module is mutated in turn,
+within this process. If no example detects the mutation, the unit tests are run. Tests that are
+never needed can be removed.
 """
 
 from __future__ import annotations
@@ -47,7 +48,7 @@ Call = Callable[[], object]
 
 
 def changed_modules(source: str) -> Iterator[tuple[int, ast.Module]]:
-    """Yield the module with one change each, and the line of the change."""
+    """Yield a line number and a mutated AST for each possible mutation of the source."""
     tree = ast.parse(source)
     for at, node in enumerate(ast.walk(tree)):
         for change in _changes(node):
@@ -76,7 +77,7 @@ def _changes(node: ast.AST) -> Iterator[Callable[[Any], None]]:
 
 
 def _texts(node: ast.AST) -> list[ast.Constant]:
-    """Texts that something is compared with."""
+    """Return the string literals directly inside a comparison or a collection literal."""
     if not isinstance(node, ast.Compare | ast.Set | ast.Tuple | ast.Dict | ast.List):
         return []
     inner = ast.iter_child_nodes(node)
@@ -92,7 +93,7 @@ def _codes(code: CodeType) -> Iterator[CodeType]:
 
 @contextmanager
 def replaced(functions: list[FunctionType], module: CodeType) -> Iterator[bool]:
-    """Run functions with the code of a changed module; False where none of them differs."""
+    """Temporarily give functions the code of a mutated module; yield whether any changed."""
     codes = {(each.co_qualname, each.co_firstlineno): each for each in _codes(module)}
     before = [each.__code__ for each in functions]
     after = [codes[each.co_qualname, each.co_firstlineno] for each in before]
@@ -106,7 +107,7 @@ def replaced(functions: list[FunctionType], module: CodeType) -> Iterator[bool]:
 
 
 def calls_of_tests(module: ModuleType) -> Iterator[tuple[str, Call]]:
-    """Every call of a test that needs no fixture, with the name of the test."""
+    """Yield the name and a callable for each test case in a module that needs no fixture."""
     for name, function in vars(module).items():
         if name.startswith("test_"):
             sets = [_parameters(mark) for mark in getattr(function, "pytestmark", ())]
@@ -127,7 +128,7 @@ def _parameters(mark: Any) -> list[list[tuple[str, object]]]:
 
 
 def findings_of_examples(checked: ModuleType) -> Callable[[], Iterator[object]]:
-    """What the tests of the examples see of the rules in a module."""
+    """Return a function that yields the results of a module's rules on their example plans."""
     from planner.rules import RULES, Problem
     from planner.web.rules.examples import examples
     from tests.rules import test_examples
@@ -156,7 +157,7 @@ def findings_of_examples(checked: ModuleType) -> Callable[[], Iterator[object]]:
 
 
 def fewest(needed: dict[str, set[int]]) -> list[str]:
-    """Tests that notice every change which any test notices."""
+    """Greedily select a small set of tests that detects every mutation that any test detects."""
     left, kept = set().union(*needed.values()), []
     while left:
         kept.append(max(sorted(needed), key=lambda name: len(needed[name] & left)))
@@ -165,7 +166,7 @@ def fewest(needed: dict[str, set[int]]) -> list[str]:
 
 
 def main() -> None:
-    """Print the tests that are needed, those that are not, and the changes that nobody notices."""
+    """Print the undetected mutations, the tests that are needed and those that are not."""
     django.setup()
     from planner.core.plan import Plan
 
@@ -180,7 +181,7 @@ def main() -> None:
     ]
 
     def outcome(call: Call) -> object:
-        for plan in plans:  # forget what functions of the rules cached with them
+        for plan in plans:  # clear the results that rule functions cached on the plans
             for key in [key for key in vars(plan) if key.startswith("planner.rules")]:
                 del vars(plan)[key]
         try:

@@ -1,14 +1,16 @@
-"""Time of checking a plan: ``.venv/bin/python -m bench.rules [rounds]``.
+"""Benchmark of checking a plan against the rules: ``.venv/bin/python -m bench.rules [rounds]``.
 
-Every round checks every plan once, each as a fresh ``Plan`` whose indexes have yet to be built, in
-processor time, so that other work on the machine counts little. Printed are the median and the
-quartiles, and how much longer each plan takes than the one with half as many VMs (median of the
-ratios, round by round); then the rules that take longest in the largest plans.
+Each round checks every plan once, as a fresh ``Plan`` whose indexes have not been built yet. It
+measures CPU time, so other load on the computer has little effect. The output shows the median, the
+quartiles and how much longer each plan takes than the plan with half as many VMs (the median of the
+per-round ratios). It then lists the slowest rules for the largest plans.
 
-* ``alike``: an iSCSI plan whose VMs repeat those of an example.
-* ``varied``: the same, but every VM has sizes, a guest and an address of its own.
-* ``broken`` and ``undecided``: nodes and VMs of the example with a fault of every
-  kind, and of the half-done example, repeated: the plans with most findings.
+* ``alike``: an iSCSI plan that repeats the VMs of an example.
+* ``varied``: the same plan, but every VM has its own sizes, guest OS and address.
+* ``broken``: repeats the nodes and VMs of the example that has every type of fault.
+* ``undecided``: repeats the nodes and VMs of the half-done example.
+
+The last two produce the most findings.
 """
 
 from __future__ import annotations
@@ -35,7 +37,7 @@ SHOWN = 12
 
 
 def varied(nodes: int, vms: int) -> Plan:
-    """The plan of ``plan_of`` with VMs that all differ."""
+    """Return the plan from ``plan_of``, changed so that no two VMs are identical."""
     plan = plan_of(nodes, vms)
     there = next(network for network in plan.networks if "vm" in network.purposes)
     return replace(
@@ -61,7 +63,7 @@ def _varied(vm: Vm, at: int, there: Network) -> Vm:
 
 
 def repeated(example: str) -> Callable[[int, int], Plan]:
-    """Create plans of any size from an example by repeating its nodes and VMs."""
+    """Return a function that builds plans of any size from an example's nodes and VMs."""
     base = plan_json.loads(EXAMPLE.with_name(f"{example}.json").read_bytes())
 
     def built(nodes: int, vms: int) -> Plan:
@@ -94,14 +96,14 @@ KINDS = {
 
 @dataclass
 class Timed:
-    """A plan, and the CPU time of checking it in each round."""
+    """A benchmark plan and the CPU time that checking it took in each round."""
 
     kind: str
     plan: Plan
     took_ms: list[float] = field(default_factory=list)
 
     def judge(self) -> None:
-        """Check the plan once, without the indexes of the round before."""
+        """Check a fresh copy of the plan, without cached indexes, and record the CPU time."""
         fresh = replace(self.plan)
         start = time.process_time()
         check(fresh)
@@ -109,9 +111,9 @@ class Timed:
 
 
 def main(rounds: int) -> None:
-    """Print one line a plan, then the slowest rules at the largest of each kind."""
+    """Print the check time of each plan, then the slowest rules for the largest plans."""
     plans = [Timed(kind, build(*size)) for kind, build in KINDS.items() for size in SIZES]
-    gc.freeze()  # as the server does: the waiting plans are not garbage collected again and again
+    gc.freeze()  # like the server, so that the garbage collector does not rescan the plans
     for _ in range(rounds):
         for each in plans:
             each.judge()
@@ -139,7 +141,10 @@ def _line(each: Timed, half: Timed | None) -> str:
 
 
 def slow_rules(plan: Plan) -> list[tuple[float, str]]:
-    """How long each rule for the plan's version takes, once the indexes are built."""
+    """Return the milliseconds and ID of each rule for the plan's Windows Server version.
+
+    The plan's indexes are built before the rules are timed.
+    """
     check(plan)
     took = []
     for rule in RULES.values():

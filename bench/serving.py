@@ -1,4 +1,4 @@
-"""Runs the service like an installation, with simulated browsers: for the stress tests."""
+"""Stress test helpers that run the service as in production and simulate browsers."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ PATIENCE_S = 300.0
 
 
 class NoAnswerError(Exception):
-    """The connection ended before the whole response had arrived, or there was none."""
+    """Raised when the connection fails or closes before the complete response arrives."""
 
 
 @contextmanager
 def installation(**settings: str) -> Iterator[None]:
-    """Set up a temporary installation, with SQLite or in the empty database of DATABASE_URL.
+    """Set up a temporary installation on SQLite or on the empty database in DATABASE_URL.
 
-    Ends the program where somebody uses that database: its data would be at risk.
+    Exit the program if that database already has users, because its data would be at risk.
     """
     with tempfile.TemporaryDirectory(prefix="clusterwright-bench-") as folder:
         os.environ |= {"DJANGO_SETTINGS_MODULE": "planner.settings", "VAR_DIR": folder, **settings}
@@ -49,7 +49,7 @@ def installation(**settings: str) -> Iterator[None]:
 
 @dataclass(slots=True)
 class Answer:
-    """A response: status, redirect, and the page."""
+    """An HTTP response with its status code, redirect location and body."""
 
     status: int
     location: str
@@ -58,7 +58,7 @@ class Answer:
 
 @dataclass(slots=True)
 class Browser:
-    """One connection with one session, opened again when it breaks."""
+    """An HTTP client with one session and one connection, which it reopens after an error."""
 
     port: int
     cookies: dict[str, str]
@@ -66,14 +66,20 @@ class Browser:
     sending: bool = False
 
     def ask(self, path: str, data: Mapping[str, Any] | None = None) -> Answer:
-        """Get a page, or send a form to it; NoAnswerError where no complete response arrived."""
+        """Send a GET request, or POST ``data`` as a form, and return the response.
+
+        Raise ``NoAnswerError`` if no complete response arrives.
+        """
         if data is None:
             return self.send("GET", path)
         token = {"csrfmiddlewaretoken": self.cookies["csrftoken"]}
         return self.send("POST", path, urlencode({**data, **token}, doseq=True).encode(), FORM)
 
     def send(self, method: str, path: str, body: bytes | None = None, kind: str = "") -> Answer:
-        """Send any request; ``sending`` is set during one that may change something."""
+        """Send an HTTP request and return the response.
+
+        \\n``sending`` is true while a request with a body, which may change data, is in flight.
+        """
         headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
         if kind:
             headers["Content-Type"] = kind
@@ -96,7 +102,7 @@ class Browser:
         return Answer(answer.status, answer.getheader("Location") or "", content)
 
     def page(self, path: str) -> Answer:
-        """Get a page, with retries while there is no response, like somebody who reloads."""
+        """Get a page, retrying until the server responds or ``PATIENCE_S`` has passed."""
         until = time.monotonic() + PATIENCE_S
         while True:
             try:
@@ -107,7 +113,7 @@ class Browser:
                 time.sleep(0.05)
 
     def close(self) -> None:
-        """Close the connection."""
+        """Close the connection if it is open."""
         if self.connection is not None:
             self.connection.close()
             self.connection = None
@@ -115,14 +121,14 @@ class Browser:
 
 @dataclass(slots=True)
 class Service:
-    """The processes of ``bin/serve`` on a free port."""
+    """The web and worker processes that ``bin/serve`` starts, running on a free port."""
 
     port: int = field(default_factory=lambda: free_port())
     process: subprocess.Popen[bytes] | None = None
     log: Path = field(default_factory=lambda: Path(os.environ["VAR_DIR"], "service.log"))
 
     def start(self) -> None:
-        """Start it as a service manager does, without waiting for a response."""
+        """Start the service as a service manager would, without waiting until it is ready."""
         command = [sys.executable, "manage.py", "serve", "--bind", HOST, "--port", str(self.port)]
         compiled = os.environ | {"PYTHONDONTWRITEBYTECODE": ""}  # as in ``bin/serve``
         with self.log.open("ab") as log:
@@ -131,7 +137,7 @@ class Service:
             )
 
     def wait(self, browser: Browser, path: str) -> None:
-        """Return as soon as a page responds."""
+        """Wait until ``path`` responds with status 200, or exit with the log on timeout."""
         until = time.monotonic() + PATIENCE_S
         while True:
             with suppress(NoAnswerError):
@@ -143,28 +149,29 @@ class Service:
             time.sleep(0.01)
 
     def last_words(self) -> str:
-        """The end of its log, without messages about the kills."""
+        """Return the last 60 lines of the service log, omitting SIGKILL messages."""
         lines = self.log.read_text("utf-8", "replace").splitlines()
         return "\n".join([line for line in lines if "SIGKILL" not in line][-60:])
 
     def web_workers(self) -> list[int]:
-        """Processes that serve pages."""
+        """Return the PIDs of the gunicorn workers."""
         return [pid for pid in self.processes() if "gunicorn" in command_of(parent_of(pid))]
 
     def document_workers(self) -> list[int]:
-        """Processes that create documents."""
+        """Return the PIDs of the workers that generate documents."""
         return [pid for pid in self.processes() if command_of(pid)[-1:] == ["worker"]]
 
     def processes(self) -> list[int]:
-        """All processes of the service."""
+        """Return the PIDs of all processes of the service."""
         if self.process is None or self.process.poll() is not None:
             return []
         return [self.process.pid, *family(self.process.pid)]
 
     def kill(self) -> None:
-        """Kill all its processes at once, as in a power failure; return when all have ended.
+        """Kill all service processes at once, as in a power failure, and wait until they end.
 
-        A process that is started at this moment is in its group, but may be in no list.
+        The process group is killed too, because a process that is just starting may not be listed
+        yet.
         """
         if self.process is None:
             return
@@ -178,7 +185,7 @@ class Service:
                 time.sleep(0.002)
 
     def end(self) -> None:
-        """Stop it as a service manager does."""
+        """Stop the service with SIGTERM, then kill any processes that remain."""
         if self.process is not None and self.process.poll() is None:
             self.process.terminate()
             with suppress(subprocess.TimeoutExpired):
@@ -187,7 +194,7 @@ class Service:
 
 
 def free_port() -> int:
-    """A free port."""
+    """Return a local TCP port that is not in use."""
     with socket.socket() as probe:
         probe.bind((HOST, 0))
         port: int = probe.getsockname()[1]
@@ -195,13 +202,13 @@ def free_port() -> int:
 
 
 def kill(pid: int) -> None:
-    """``kill -9``; it may have ended already."""
+    """Send SIGKILL to a process, ignoring the error if it has already ended."""
     with suppress(ProcessLookupError):
         os.kill(pid, signal.SIGKILL)
 
 
 def command_of(pid: int) -> list[str]:
-    """The command line of a process; empty where it has ended."""
+    """Return the command line of a process, or an empty list if it has ended."""
     try:
         return Path(f"/proc/{pid}/cmdline").read_text().split("\0")[:-1]
     except OSError:
@@ -209,7 +216,7 @@ def command_of(pid: int) -> list[str]:
 
 
 def parent_of(pid: int) -> int:
-    """The parent of a process; 0 where it has ended."""
+    """Return the parent PID of a process, or 0 if the process has ended."""
     try:
         return int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])
     except OSError:
@@ -217,7 +224,7 @@ def parent_of(pid: int) -> int:
 
 
 def family(pid: int) -> list[int]:
-    """The children of a process, and their children."""
+    """Return the PIDs of all descendants of a process."""
     children: dict[int, list[int]] = {}
     for folder in Path("/proc").glob("[0-9]*"):
         children.setdefault(parent_of(int(folder.name)), []).append(int(folder.name))

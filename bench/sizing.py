@@ -1,8 +1,8 @@
-"""Time to choose servers for exported VMs: ``.venv/bin/python -m bench.sizing [mixes]``.
+"""Benchmark of sizing servers for exported VMs: ``.venv/bin/python -m bench.sizing [mixes]``.
 
-Each mix has 800 VMs of 2 to 200 sizes, and 500 servers to choose from. ``bench.sizing exports``
-measures RVTools workbooks instead, a quarter of whose VMs are off: the command ``size``, and the
-pages that show its result.
+Each random mix has 800 VMs in 2 to 200 sizes, and 500 servers to choose from. ``bench.sizing
+exports`` instead measures the ``size`` command and the pages that show its result, using RVTools
+workbooks in which a quarter of the VMs are powered off.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ PLAN = Plan(
 
 
 def seconds(seed: int) -> float:
-    """Seconds of CPU time for one mix, including the proof of the three best."""
+    """Return the CPU seconds to compare servers for one mix, including verifying the top 3."""
     random = Random(seed)  # noqa: S311 - sizes, no secrets
     menu = [
         (random.choice(MEMORY_GIB), random.choice(VCPUS))
@@ -68,7 +68,10 @@ PRICES = "Name,Cores,Memory GB,Price\n" + "".join(
 
 
 def command(export: Path, prices: Path) -> tuple[float, float]:
-    """CPU seconds of ``size`` and the most memory of a process in MiB, with its child."""
+    """Run the ``size`` command, and return its CPU seconds and peak memory in MiB.
+
+    Both figures take its subprocess into account.
+    """
     size = [sys.executable, "-m", "planner.cli", "size", str(export), "--servers", str(prices)]
     process = subprocess.Popen(size, stdout=subprocess.DEVNULL)  # noqa: S603 - our own command
     _, status, used = os.wait4(process.pid, 0)
@@ -78,7 +81,7 @@ def command(export: Path, prices: Path) -> tuple[float, float]:
 
 
 def pages(exports: dict[int, Path]) -> Iterator[tuple[int, str, float]]:
-    """CPU seconds of the server for each page, the first time and again."""
+    """Yield the VM count, label and CPU seconds for two loads of each sizing page."""
     with own_server() as (web, user, team):
         from planner.importers.vms.files import read_inventory
         from planner.services.import_vms import add_export
@@ -97,7 +100,7 @@ def pages(exports: dict[int, Path]) -> Iterator[tuple[int, str, float]]:
 
 
 def measure_exports() -> None:
-    """Print what the command and the pages take for exports of each size."""
+    """Print the time that the ``size`` command and the sizing pages take for each export."""
     with tempfile.TemporaryDirectory() as folder:
         prices = Path(folder) / "servers.csv"
         prices.write_text(PRICES)
@@ -112,7 +115,7 @@ def measure_exports() -> None:
 
 
 def main() -> None:
-    """Print the median and the worst."""
+    """Print the median and maximum sizing time, or run the ``exports`` benchmark."""
     if sys.argv[1:] == ["exports"]:
         measure_exports()
         return

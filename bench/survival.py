@@ -1,7 +1,7 @@
-"""How long the failure matrix takes: ``.venv/bin/python -m bench.survival [--rounds N]``.
+"""Benchmark of the failure matrix: ``.venv/bin/python -m bench.survival [--rounds N]``.
 
-The VMs are placed before the clock starts, since every page of the plan needs that. A plan
-remembers its matrix, so each round has a plan of its own.
+The VMs are placed before timing starts, because every page of a plan needs the placement anyway.
+The matrix is cached on the plan, so each round uses a fresh copy.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ EXAMPLES = Path(__file__).resolve().parent.parent / "planner" / "examples"
 
 
 def wide(nodes: int, vms: int) -> Plan:
-    """A plan whose nodes have capacity for all VMs with one of them down."""
+    """Return a plan that has capacity for all VMs even with one node down."""
     plan = plan_of(nodes, vms)
     needed_gib = sum((vm.memory_gib or 0) * vm.count for vm in plan.vms)
     memory_gib = round(needed_gib / max(1, nodes - 2) * 1.15) + 64
@@ -35,7 +35,7 @@ def wide(nodes: int, vms: int) -> Plan:
 
 
 def milliseconds(plan: Plan, answer: Callable[[Plan], object], rounds: int) -> float:
-    """Median CPU time of a result on fresh plans, in ms."""
+    """Return the median CPU milliseconds that ``answer`` takes on fresh copies of the plan."""
     taken = []
     for _ in range(rounds):
         fresh = replace(plan)
@@ -47,7 +47,7 @@ def milliseconds(plan: Plan, answer: Callable[[Plan], object], rounds: int) -> f
 
 
 def main() -> None:
-    """Print a line for each plan."""
+    """Print the time for the full failure matrix and for one node failure in each plan."""
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("--rounds", type=int, default=7)
     rounds = options.parse_args().rounds

@@ -1,10 +1,11 @@
-"""Transferred size of the pages: ``.venv/bin/python -m bench.weight``.
+"""Benchmark of the bytes transferred for each page: ``.venv/bin/python -m bench.weight``.
 
-Starts the server as ``bin/serve`` does and opens pages in a real Chromium, once with an empty cache
-and once more with a warm one. Bytes are those transferred, response headers included, as the
-browser counts them; what its cache holds counts nothing. The goal: the first visit, which is the
-sign-in page or a step with an empty cache, is at most 110 KB, and a step with a warm cache at most
-30 KB.
+Starts the server as ``bin/serve`` does and opens each page in a real Chromium, once with an empty
+cache and once with a warm one. Sizes are the transferred bytes as the browser counts them,
+including response headers. Files served from the cache count as zero.
+
+The goal is at most 110 KB for a first visit (the sign-in page or a plan section with an empty
+cache) and at most 30 KB for a plan section with a warm cache.
 """
 
 from __future__ import annotations
@@ -31,23 +32,23 @@ FIRST_KB, LATER_KB = 110, 30
 
 @dataclass(slots=True)
 class Weight:
-    """The transferred size of one page."""
+    """The number of requests and bytes that loading a page takes."""
 
     requests: int = 0
     bytes: int = 0
 
     @property
     def kb(self) -> float:
-        """In units of 1,000 bytes."""
+        """Return the transferred size in kilobytes (1,000 bytes)."""
         return self.bytes / 1000
 
     def __add__(self, other: Weight) -> Weight:
-        """Add the sizes of two pages."""
+        """Return the combined requests and bytes of two pages."""
         return Weight(self.requests + other.requests, self.bytes + other.bytes)
 
 
 class Scale:
-    """Measures the pages that a tab opens."""
+    """Measures the network traffic of the pages that one browser tab loads."""
 
     def __init__(self, page: Page) -> None:
         self.page = page
@@ -70,13 +71,13 @@ class Scale:
         self.sizes[event["requestId"]] = int(event["encodedDataLength"])
 
     def slow_down(self) -> None:
-        """A slow connection: the files of a page arrive one after the other."""
+        """Emulate a slow connection, so that a page's files arrive one after another."""
         speed = {"downloadThroughput": 20_000, "uploadThroughput": 20_000}
         line = {"offline": False, "latency": 20, **speed}
         self.session.send("Network.emulateNetworkConditions", line)
 
     def weigh(self, address: str) -> Weight:
-        """Open a page and wait until it is complete."""
+        """Load a page completely and return the requests and bytes that it took."""
         self.addresses.clear()
         self.sizes.clear()
         answer = self.page.goto(address)
@@ -87,14 +88,14 @@ class Scale:
         return Weight(len(self.addresses), sum(self.sizes.get(each, 0) for each in self.addresses))
 
     def parts(self) -> list[tuple[str, int]]:
-        """The files of the last page, the largest first."""
+        """Return the URL and size of each file that the last page loaded, largest first."""
         found = [(address, self.sizes.get(each, 0)) for each, address in self.addresses.items()]
         return sorted(found, key=lambda part: -part[1])
 
 
 @contextmanager
 def opened(browser: Browser, address: str, state: str | None) -> Iterator[BrowserContext]:
-    """A browser with an empty cache, signed in with ``state``."""
+    """Yield a browser context with an empty cache, signed in if ``state`` is given."""
     context = browser.new_context(
         base_url=address,
         viewport={"width": 1440, "height": 900},
@@ -106,7 +107,7 @@ def opened(browser: Browser, address: str, state: str | None) -> Iterator[Browse
 
 
 def planned(page: Page, nodes: int, vms: int) -> str:
-    """Import a plan of that size from a file; return its address."""
+    """Upload a generated plan of the given size and return its URL path."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "plan.json"
         file.write_text(plan_json.dumps(plan_of(nodes, vms)))
@@ -119,19 +120,19 @@ def planned(page: Page, nodes: int, vms: int) -> str:
 
 
 def both(browser: Browser, base: str, state: str | None, address: str) -> tuple[Weight, Weight]:
-    """A page with an empty cache, and once more."""
+    """Return a page's transferred size with an empty cache and with a warm cache."""
     with opened(browser, base, state) as context:
         scale = Scale(context.new_page())
         return scale.weigh(address), scale.weigh(address)
 
 
 def line(name: str, cold: Weight, warm: Weight) -> str:
-    """One line of the table."""
+    """Format a table row with a page's requests and size for a cold and a warm cache."""
     return f"{name:24}{cold.requests:9}{cold.kb:10.1f}{warm.requests:12}{warm.kb:10.1f}"
 
 
 def main() -> None:
-    """Print one line a page, and a table of files if requested."""
+    """Print the transferred size of each page, and of each file if ``--parts`` is given."""
     parser = argparse.ArgumentParser(description="Weigh pages on the wire.")
     parser.add_argument("--parts", action="store_true", help="list what first visits are made of")
     options = parser.parse_args()
@@ -157,7 +158,7 @@ def main() -> None:
 
 
 def visit(browser: Browser, base: str, state: str, plan: str, *, parts: bool) -> None:
-    """The first visit: sign-in page, then the first section, with one cache."""
+    """Print the transferred size of a first visit: the sign-in page, then the first section."""
     with opened(browser, base, None) as context:
         scale = Scale(context.new_page())
         first = scale.weigh("/account/login/")

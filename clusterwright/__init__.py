@@ -1,7 +1,7 @@
-"""Plan Hyper-V failover clusters from Python: without server, database and settings.
+"""Python API for planning Hyper-V failover clusters, with no server, database or settings.
 
-``docs/api.md`` shows how. Input that cannot be used raises a ``ClusterwrightError``, whose
-``faults`` name each place and what is allowed there.
+See ``docs/api.md`` for usage. Invalid input raises ``ClusterwrightError``, whose ``faults`` give
+the location of each problem and the values that are allowed there.
 """
 
 from clusterwright.analysis import capacity, check, diff, fail, failures, price

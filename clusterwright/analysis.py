@@ -1,4 +1,4 @@
-"""What follows from a plan: findings, capacity, failures, changes and price."""
+"""API functions that analyze a plan: findings, capacity, failures, differences and price."""
 
 from __future__ import annotations
 
@@ -34,32 +34,35 @@ def check(
     date: str | None = None,
     policy: TeamPolicy | FilePath | None = None,
 ) -> Report:
-    """Check a plan: ``verdict``, ``acceptable`` and ``findings``, the worst first.
+    """Check a plan and return a report with ``verdict``, ``acceptable`` and ``findings``.
 
-    With a ``stage`` (``proposal``, ``order``, ``build`` or ``handover``), questions that can be
-    answered later do not count. ``date`` such as ``2026-01-31`` is the day to check for, today if
-    not given. ``policy`` is a team policy, or its file.
+    Findings are sorted with the most severe first. With a ``stage`` (``proposal``, ``order``,
+    ``build`` or ``handover``), open questions that can be answered later do not count. ``date`` is
+    the day to check against, such as ``2026-01-31``, and defaults to today. ``policy`` is a team
+    policy or the path of a policy file.
     """
     return rules.check(plan, _policy(policy), today=day_of(date), stage=stage)
 
 
 def capacity(plan: Plan, failures: int | None = None) -> Tolerance:
-    """Whether all VMs fit with nodes down: as many as the plan tolerates, or ``failures``.
+    """Check whether all VMs fit on the remaining nodes when ``failures`` nodes are down.
 
-    ``fits`` is None where the plan lacks a value; ``undecided`` then names them.
+    \\n``failures`` defaults to the number of node failures that the plan must tolerate. If the plan
+    lacks required values, ``fits`` is None and ``undecided`` lists them.
     """
     return placement_tolerance(plan, failures)
 
 
 def failures(plan: Plan) -> FailureMatrix:
-    """The effect of each single failure, and of each pair that is worse than its members."""
+    """Return the effect of each single failure, and of each pair that is worse than either."""
     return failure_matrix(plan)
 
 
 def fail(plan: Plan, *components: str, in_order: bool = False) -> FailureResult:
-    """The effect of these components failing together, such as ``node:HV01`` and ``nic:HV02/NIC1``.
+    """Simulate the failure of components such as ``node:HV01`` and ``nic:HV02/NIC1``.
 
-    With ``in_order`` they fail one at a time, with recovery in between.
+    The components fail simultaneously. With ``in_order``, they fail one at a time and the cluster
+    recovers in between.
     """
     return simulate_failure(plan, parse_components(plan, ",".join(components)), in_order=in_order)
 
@@ -71,7 +74,7 @@ def diff(
     date: str | None = None,
     policy: TeamPolicy | FilePath | None = None,
 ) -> PlanComparison:
-    """What changed from one plan to another: values, findings and verdict."""
+    """Compare two plans and return the changes in their values, findings and verdict."""
     policy = _policy(policy)
     return compare_plans(
         check(before, date=date, policy=policy), check(after, date=date, policy=policy)
@@ -79,12 +82,12 @@ def diff(
 
 
 def price(plan: Plan, prices: Mapping[str, float | str]) -> PlanPrice:
-    """What the hardware and licences of a plan cost, by the unit price of each name.
+    """Calculate the cost of a plan's hardware and licenses from unit prices keyed by name.
 
-    ``lines`` has what the plan needs. Names without a price are ``open``, and ``total`` is None
-    until there is none.
+    \\n``lines`` lists the items that the plan needs, and ``open`` the names that have no price.
+    ``total`` is None until every item has a price.
     """
-    from planner.documents.proposal.plan_price import price_plan  # checks need none of it
+    from planner.documents.proposal.plan_price import price_plan  # not needed for checks
 
     return price_plan(plan, prices)
 

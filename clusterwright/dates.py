@@ -1,4 +1,4 @@
-"""The day that a check or a document is for."""
+"""Parses the ``date`` argument of the API's check and document functions."""
 
 import datetime
 
@@ -7,7 +7,7 @@ from planner.schema.fields import normalize_date
 
 
 def day_of(date: str | None) -> str:
-    """Return a date such as 2026-01-31, today if none is given."""
+    """Return ``date`` validated and in ISO format (2026-01-31), or today's UTC date if None."""
     if date is None:
         return datetime.datetime.now(datetime.UTC).date().isoformat()
     try:

@@ -1,6 +1,8 @@
-"""Documents of a plan. Each function returns the file, and writes it where a name is given.
+"""API functions that generate a plan's documents.
 
-PDF and Word files are created in processes with limits of time and memory, which end with them.
+Each function returns the document as bytes, and also writes it to ``file`` if a path is given. PDF
+and Word files are generated in subprocesses with time and memory limits, which exit when the file
+is done.
 """
 
 from __future__ import annotations
@@ -16,21 +18,21 @@ if TYPE_CHECKING:
 
 
 def pdf(plan: Plan, file: FilePath | None = None, *, date: str | None = None) -> bytes:
-    """Create the build plan as PDF; ``date`` is the one on its cover, today if not given."""
+    """Generate the build plan as a PDF, with ``date`` (default: today) on its cover."""
     from planner.documents.pdf.process import render
 
     return written(render(plan, _info(date)), file)
 
 
 def word(plan: Plan, file: FilePath | None = None, *, date: str | None = None) -> bytes:
-    """Create the build plan for Word (.docx)."""
+    """Generate the build plan as a Word document (.docx)."""
     from planner.documents.pdf.process import render
 
     return written(render(plan, _info(date), form="docx"), file)
 
 
 def registers(plan: Plan, file: FilePath | None = None, *, date: str | None = None) -> bytes:
-    """Create the registers (.xlsx): nodes, cables, addresses, volumes, VMs and tests."""
+    """Generate the build workbook (.xlsx): nodes, cables, addresses, volumes, VMs and tests."""
     from planner.documents.registers import register_workbook
 
     return written(register_workbook(plan, day_of(date)), file)
@@ -39,9 +41,9 @@ def registers(plan: Plan, file: FilePath | None = None, *, date: str | None = No
 def build_kit(
     plan: Plan, file: FilePath | None = None, *, date: str | None = None, annex: bool = False
 ) -> bytes:
-    """Create the build kit (.zip): build plan, registers and scripts.
+    """Generate the build kit (.zip) with the build plan, build workbook and scripts.
 
-    With ``annex``, also sources, validation forecast and all pairs of failures.
+    With ``annex``, also include the sources, the validation forecast and all pairs of failures.
     """
     from planner.documents.build_zip import build_zip
 

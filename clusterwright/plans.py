@@ -1,4 +1,4 @@
-"""Plans and servers: from answers, files and exports."""
+"""API functions that create, read and write plans, and size servers for a VM export."""
 
 from __future__ import annotations
 
@@ -19,9 +19,10 @@ if TYPE_CHECKING:
 
 
 def quick_start(answers: Mapping[str, Any], folder: FilePath | None = None) -> Plan:
-    """Create a complete plan from twelve answers, as ``clusterwright quick-start`` takes them.
+    """Create a complete plan from the twelve answers that ``clusterwright quick-start`` takes.
 
-    ``"vms": "file:export.xlsx"`` reads an export in ``folder``; without one, no file is read.
+    The answer ``"vms": "file:export.xlsx"`` reads a VM export from ``folder``. If ``folder`` is not
+    given, no file is read.
     """
     try:
         return sizing.quick_start(answers, None if folder is None else Path(folder))
@@ -30,8 +31,8 @@ def quick_start(answers: Mapping[str, Any], folder: FilePath | None = None) -> P
 
 
 def read(file: FilePath | bytes) -> Plan:
-    """Read a plan: the path or the content of a JSON file, or of a build plan as PDF."""
-    from planner.importers.plan_pdf import plan_from_pdf  # plans as JSON need neither
+    """Read a plan from a JSON file or a build plan PDF, given as a path or as bytes."""
+    from planner.importers.plan_pdf import plan_from_pdf  # imported only when needed
     from planner.services.plans.wrong_file import wrong_file_message
 
     data = content(file)
@@ -41,7 +42,7 @@ def read(file: FilePath | bytes) -> Plan:
 
 
 def write(plan: Plan, file: FilePath | None = None) -> str:
-    """Return a plan as JSON, always the same for the same plan; write it to ``file`` if given."""
+    """Serialize a plan as deterministic JSON, and also write it to ``file`` if given."""
     text = plan_json.dumps(plan)
     written(text.encode(), file)
     return text
@@ -58,10 +59,11 @@ def size(
     basis: Basis = "allocated",
     storage: SizedStorage = "san",
 ) -> dict[str, Any]:
-    """Choose the cheapest servers of a price list for the VMs of an export.
+    """Choose the cheapest servers from a price list that can run the VMs in an export.
 
-    ``growth`` is in percent, ``failures`` the nodes that may be down at once. The result is that of
-    ``clusterwright size --format json``; ``choices`` has the cheapest first.
+    \\n``growth`` is in percent, and ``failures`` is the number of nodes that may be down at once.
+    The result matches the output of ``clusterwright size --format json``, with the cheapest option
+    first in ``choices``.
     """
     return sizing.size(
         content(export),

@@ -1,3 +1,3 @@
-"""Clusterwright: plans Hyper-V failover clusters and checks the plans."""
+"""Clusterwright, a Django app for planning and checking Hyper-V failover clusters."""
 
 __version__ = "1.0.0"

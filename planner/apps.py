@@ -1,17 +1,17 @@
-"""The one app."""
+"""Django app configuration for ``planner``, the project's only app."""
 
 from django.apps import AppConfig
 from django.contrib.auth.signals import user_logged_in
 
 
 class PlannerConfig(AppConfig):
-    """Plans, their rules and their documents."""
+    """Configuration of the app that holds the plans, their rules and their documents."""
 
     name = "planner"
     default_auto_field = "django.db.models.BigAutoField"
 
     def ready(self) -> None:
-        """Follow sign-ins: limit and renew sessions, and confirm what the provider knows."""
+        """Connect the sign-in signals that limit sessions and confirm SSO email addresses."""
         from allauth.account.signals import authentication_step_completed
         from allauth.socialaccount.signals import social_account_added
 

@@ -1,4 +1,4 @@
-"""Settings. Only this file reads the environment; docs/deployment.md lists what it reads."""
+"""Django settings. Only this file reads environment variables; docs/deployment.md lists them."""
 
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -35,9 +35,9 @@ PORT = env_int("PORT", 8000)  # also a flag of manage.py serve
 
 DEBUG = env_bool("DEBUG", default=False)
 SECRET_KEY = env_secret("SECRET_KEY", VAR_DIR / "secret_key")
-SECRET_KEY_FALLBACKS = env_text("SECRET_KEY_FALLBACKS").split()  # until manage.py reencrypt ran
+SECRET_KEY_FALLBACKS = env_text("SECRET_KEY_FALLBACKS").split()  # until manage.py reencrypt has run
 SIGNING_KEY = env_secret("SIGNING_KEY", VAR_DIR / "signing_key")  # signs released documents
-SIGNING_KEY_FALLBACKS = env_text("SIGNING_KEY_FALLBACKS").split()  # earlier ones, still valid
+SIGNING_KEY_FALLBACKS = env_text("SIGNING_KEY_FALLBACKS").split()  # old keys, still accepted
 ALLOWED_HOSTS = [host for host in [urlsplit(PUBLIC_URL).hostname] if host] or [
     "127.0.0.1",
     "localhost",
@@ -129,7 +129,7 @@ LOGIN_URL = "account_login"
 LOGIN_REDIRECT_URL = "plans"
 LOGOUT_REDIRECT_URL = "account_login"
 
-# E-mails are printed where no mail server is set; see services/mail.py.
+# Emails are printed to the console if no mail server is set. See services/mail.py.
 _mail = env_mail("EMAIL_URL")
 MAIL_LEAVES = bool(_mail.host)
 EMAIL_BACKEND = f"django.core.mail.backends.{'smtp' if MAIL_LEAVES else 'console'}.EmailBackend"
@@ -147,29 +147,29 @@ ACCOUNT_SIGNUP_FIELDS = ["email*", "password1*", "password2*"]
 ACCOUNT_USER_MODEL_USERNAME_FIELD = None
 ACCOUNT_EMAIL_VERIFICATION = "none"
 ACCOUNT_PREVENT_ENUMERATION = True
-ACCOUNT_RATE_LIMITS = {  # those of signing in as usual
-    "verify": "20/5m/ip",  # uploaded for comparison without an account
+ACCOUNT_RATE_LIMITS = {  # in addition to allauth's default sign-in limits
+    "verify": "20/5m/ip",  # anonymous uploads for document verification
     "document": "30/m/user",
     "import": "60/5m/user",
-    "api": "300/m/user",  # without reading
+    "api": "300/m/user",  # read requests do not count
     "email": "100/h/user",  # invitations and share links
 }
-ACCOUNT_REAUTHENTICATION_METHODS = ("password", "mfa")  # no codes by e-mail
+ACCOUNT_REAUTHENTICATION_METHODS = ("password", "mfa")  # no email codes
 ACCOUNT_LOGOUT_ON_GET = False
 ACCOUNT_SESSION_REMEMBER = True
 ACCOUNT_CHANGE_EMAIL = True
 ACCOUNT_EMAIL_NOTIFICATIONS = True
 
-# Without a mail server no address can be confirmed, so nothing may require it.
+# Without a mail server, no email address can be verified, so nothing may require that.
 MFA_ALLOW_UNVERIFIED_EMAIL = not MAIL_LEAVES
 MFA_SUPPORTED_TYPES = ["totp", "webauthn", "recovery_codes"]
 MFA_PASSKEY_LOGIN_ENABLED = True
 MFA_TOTP_ISSUER = "Clusterwright"
 MFA_TOTP_TOLERANCE = (
-    1  # clocks of phones are inaccurate; planner/web/accounts/forms.py accepts a code once
+    1  # phone clocks drift; planner/web/accounts/forms.py accepts each code only once
 )
 MFA_ADAPTER = "planner.web.accounts.adapters.SecondFactorAdapter"
-SECOND_FACTOR_FOR = env_teams("SECOND_FACTOR_FOR")  # who has to have one
+SECOND_FACTOR_FOR = env_teams("SECOND_FACTOR_FOR")  # teams that must use a second factor
 PASSWORD_RESET_TIMEOUT = 3 * 3600
 
 # Single sign-on with one provider; its adapter decides who may sign in.
@@ -180,7 +180,7 @@ OIDC_DOMAINS = frozenset(env_text("OIDC_DOMAINS").lower().replace(",", " ").spli
 OIDC_TEAM = env_int("OIDC_TEAM", 0)
 OIDC_ROLE = env_choice("OIDC_ROLE", ("viewer", "reviewer", "editor"))
 SOCIALACCOUNT_ADAPTER = "planner.web.accounts.adapters.SingleSignOnAdapter"
-SOCIALACCOUNT_EMAIL_AUTHENTICATION = True  # by addresses that the provider has verified
+SOCIALACCOUNT_EMAIL_AUTHENTICATION = True  # only for provider-verified addresses
 SOCIALACCOUNT_EMAIL_AUTHENTICATION_AUTO_CONNECT = True
 SOCIALACCOUNT_PROVIDERS = {
     "openid_connect": {
@@ -211,8 +211,8 @@ CACHES = {
     }
 }
 
-# Documents and other jobs are done by workers, one at a time each. A worker without a heartbeat
-# within a lease counts as dead, and another one starts its job again; so often before it fails.
+# Each worker runs one job at a time. A worker that sends no heartbeat within the lease counts as
+# dead, and another worker restarts its job, up to DOCUMENT_ATTEMPTS attempts in total.
 DOCUMENT_WORKERS = env_int("DOCUMENT_WORKERS", 1)
 WEB_WORKERS = env_int("WEB_WORKERS", 2)
 DOCUMENT_LEASE_SECONDS = env_int("DOCUMENT_LEASE_SECONDS", 20)
@@ -227,7 +227,7 @@ USE_TZ = True
 STATIC_URL = "static/"
 STATIC_ROOT = VAR_DIR / "static"
 STATICFILES_DIRS = [BASE_DIR / "static"]
-# Files that browsers never ask for, or that are compressed: anything else takes long to compress.
+# Compression is slow, so skip files that are already compressed or that browsers never request.
 WHITENOISE_SKIP_COMPRESS_EXTENSIONS = ("gif", "ico", "jpg", "map", "png", "woff", "woff2", "zip")
 WHITENOISE_KEEP_ONLY_HASHED_FILES = True
 WHITENOISE_MIMETYPES = {".svg": "image/svg+xml; charset=utf-8"}
@@ -250,7 +250,8 @@ if _bucket:
         "OPTIONS": _bucket,
     }
 
-# Hosts, with their port if it is not 443, that webhooks may call; no other typed address is called.
+# Hosts that webhooks may call, with the port if it is not 443. No other user-supplied URL is ever
+# requested.
 WEBHOOK_HOSTS = frozenset(env_text("WEBHOOK_HOSTS").lower().replace(",", " ").split())
 
 CRISPY_ALLOWED_TEMPLATE_PACKS = ["bootstrap5"]
@@ -273,34 +274,35 @@ SECURE_CSP = {
 }
 CONTENT_SECURITY_POLICY = {"DIRECTIVES": SECURE_CSP}
 
-# Proxies whose header about the client's address is trusted; without HTTPS there is none.
+# Proxies whose client address header is trusted. Without HTTPS, the default is none.
 TRUSTED_PROXIES = env_networks("TRUSTED_PROXIES", "127.0.0.1 ::1" if HTTPS else "")
 
 SECURE_CONTENT_TYPE_NOSNIFF = True
-# Probes come without TLS. Programs are refused, since after a redirect they would not notice.
+# Health probes use plain HTTP. API requests over HTTP are rejected instead of redirected, because a
+# client that follows the redirect would not notice its mistake.
 SECURE_REDIRECT_EXEMPT = [r"^(healthz|readyz|metrics)$", r"^api/(?!docs)"]
 SECURE_REFERRER_POLICY = "same-origin"
 X_FRAME_OPTIONS = "DENY"
 MESSAGE_STORAGE = "planner.web.message_cookie.MessageStorage"
 SESSION_COOKIE_HTTPONLY = True
-SESSION_COOKIE_AGE = env_int("SESSION_DAYS", 14) * 24 * 3600  # from signing in
+SESSION_COOKIE_AGE = env_int("SESSION_DAYS", 14) * 24 * 3600  # counted from sign-in
 SESSION_IDLE_SECONDS = env_int("SESSION_IDLE_HOURS", 12) * 3600
 if HTTPS:
     CSRF_TRUSTED_ORIGINS = [PUBLIC_URL]
     SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
     SECURE_SSL_REDIRECT = True
     SECURE_HSTS_SECONDS = 365 * 24 * 3600
-    # Browsers remember it for a year, also for hosts of other owners.
+    # Browsers remember this for a year, even for subdomains that others operate.
     _hsts = env_choice("HSTS", ("host", "subdomains", "preload"))
     SECURE_HSTS_INCLUDE_SUBDOMAINS = _hsts != "host"
     SECURE_HSTS_PRELOAD = _hsts == "preload"
-    SILENCED_SYSTEM_CHECKS = ["security.W005", "security.W021"]  # which require both
+    SILENCED_SYSTEM_CHECKS = ["security.W005", "security.W021"]  # they demand both
     SESSION_COOKIE_SECURE = True
     SESSION_COOKIE_NAME = "__Host-session"
     CSRF_COOKIE_SECURE = True
     CSRF_COOKIE_NAME = "__Host-csrf"
 
-METRICS_TOKEN = env_text("METRICS_TOKEN")  # for /metrics; without one there is no such page
+METRICS_TOKEN = env_text("METRICS_TOKEN")  # /metrics is disabled without a token
 LOG_FORMAT = env_choice("LOG_FORMAT", ("text", "json"))
 LOGGING = {
     "version": 1,

@@ -1,4 +1,4 @@
-"""Settings of gunicorn: ``gunicorn --config python:planner.web_server planner.wsgi``."""
+"""Gunicorn settings. Run ``gunicorn --config python:planner.web_server planner.wsgi``."""
 
 import gc
 import sys
@@ -8,22 +8,25 @@ from planner import settings
 
 workers = settings.WEB_WORKERS
 threads = 4
-keepalive = 30  # seconds: a program that asks every two would meet the end of its connection
-preload_app = True  # a replacement for a worker starts faster
+# In seconds. With a short timeout, a client that polls every two seconds would hit connections as
+# they close.
+keepalive = 30
+preload_app = True  # replacement workers start faster
 control_socket_disable = True
 loglevel = "warning"
 logger_class = "planner.web.request_log.ServerLog"
 
 
-# A thread that computes long lets others go on after a millisecond, not five: a save reads and
-# writes many times, and waits for its turn after each.
+# Switch threads after 1 ms instead of 5 ms. A save does many reads and writes, and after each one
+# it has to wait for any CPU-bound thread.
 sys.setswitchinterval(0.001)
 
 
 def when_ready(server: Any) -> None:
-    """Load all pages before there are workers, instead of in each with its first request.
+    """Import all views before the workers fork, instead of on each worker's first request.
 
-    What is loaded stays: garbage collections, which would take a tenth of a second, leave it out.
+    The loaded objects are frozen so that garbage collection skips them, because scanning them would
+    take a tenth of a second.
     """
     import planner.urls  # noqa: F401
 

@@ -1,4 +1,4 @@
-"""The WSGI entry point."""
+"""The WSGI entry point for the Clusterwright web server."""
 
 import os
 

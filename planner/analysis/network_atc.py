@@ -1,4 +1,4 @@
-"""Network ATC: the intents that set up the planned NICs, and the names that follow from them."""
+"""Derives Network ATC intents from the planned NICs, and the names that Network ATC assigns."""
 
 import re
 from dataclasses import dataclass, replace
@@ -11,15 +11,15 @@ from planner.core.renaming import rename_all_references
 from planner.schema import Network, Nic, Node, VirtualSwitch
 
 NAMED_BY_INTENT = re.compile(r"(?:Converged|Compute)Switch\((?P<intent>.+)\)", re.IGNORECASE)
-STORAGE = {"smb", "cluster", "live_migration"}  # what an intent of this type carries
+STORAGE = {"smb", "cluster", "live_migration"}  # the traffic that a storage intent carries
 
 
 @dataclass(frozen=True, slots=True)
 class Intent:
-    """An intent: NICs by name and what they are for.
+    """A Network ATC intent, with its NICs and the traffic that they carry.
 
-    ``storage`` has the network of each NIC, in their order. With a ``virtual_switch``, the NICs are
-    below it, and VMs use them too.
+    \\n``storage`` lists the network of each NIC, in the same order. If ``virtual_switch`` is set,
+    the NICs are its uplinks and also carry VM traffic.
     """
 
     name: str
@@ -39,19 +39,19 @@ class Intent:
 
     @property
     def switch_name(self) -> str:
-        """The name that Network ATC gives the virtual switch."""
+        """Return the name that Network ATC gives to the intent's virtual switch."""
         kind = "Compute" if self.types == ("Compute",) else "Converged"
         return f"{kind}Switch({self.name})"
 
 
 def uses_network_atc(plan: Plan) -> bool:
-    """Whether Network ATC sets up the network: never that of a running cluster."""
+    """Return whether Network ATC sets up the network, which it never does for an upgrade."""
     new = plan.cluster.upgrade_from is None and at_least(plan.oldest_version, "2025")
     return plan.network_setup == "network_atc" and new
 
 
 def typical_node(plan: Plan) -> Node | None:
-    """The first node whose NICs most nodes have; None where there are no nodes."""
+    """Return the first node with the most common NIC configuration, or None without nodes."""
     kinds = [[(nic.name, nic.model, nic.speed_gbps) for nic in node.nics] for node in plan.nodes]
     numbered = zip(map(kinds.count, kinds), plan.nodes, strict=True)
     return max(numbered, key=itemgetter(0), default=(0, None))[1]
@@ -59,7 +59,7 @@ def typical_node(plan: Plan) -> Node | None:
 
 @once_per_plan
 def intents(plan: Plan) -> tuple[Intent, ...]:
-    """The intents for the networks of a node: one for each virtual switch, one for storage."""
+    """Return the Network ATC intents: one per external virtual switch and one for storage NICs."""
     node = typical_node(plan)
     if node is None:
         return ()
@@ -93,7 +93,7 @@ def _of_switch(plan: Plan, node: Node, switch: VirtualSwitch) -> Intent:
 
 
 def intent_name(switch: VirtualSwitch) -> str:
-    """The name of an intent by that of its virtual switch, which then contains it."""
+    """Derive an intent's name from the name of its virtual switch."""
     named = NAMED_BY_INTENT.fullmatch(switch.name)
     return named["intent"] if named else re.sub(r"[^\w-]+", "_", switch.name).strip("_")
 
@@ -101,14 +101,14 @@ def intent_name(switch: VirtualSwitch) -> str:
 def _over_switch(
     plan: Plan, node: Node, switch: VirtualSwitch
 ) -> tuple[list[Connection], list[Connection]]:
-    """Host networks over a virtual switch: for management, and for storage."""
+    """Return a node's management and storage connections that use a virtual switch."""
     met = [c for c in plan.connections_by_node[node.name.casefold()] if c.virtual_switch is switch]
     managed = [each for each in met if "management" in each.network.purposes]
     return managed, [each for each in met if each not in managed and _is_storage(each)]
 
 
 def _is_storage(connection: Connection) -> bool:
-    """Whether an intent for storage fits: it needs NICs with RDMA, and carries no iSCSI."""
+    """Return whether a connection suits a storage intent, which needs RDMA and excludes iSCSI."""
     purposes = set(connection.network.purposes)
     fits = bool(purposes & STORAGE) and not purposes & {"management", "iscsi"}
     return fits and bool(connection.nics) and all(map(has_rdma, connection.nics))
@@ -119,7 +119,7 @@ def has_rdma(nic: Nic) -> bool:
 
 
 def host_adapter(plan: Plan, connection: Connection) -> str | None:
-    """The host adapter that Network ATC creates for a network; None where it creates none."""
+    """Return the name of the host adapter that Network ATC creates for a connection, if any."""
     switch = connection.virtual_switch
     if switch is None:
         return None
@@ -133,7 +133,7 @@ def host_adapter(plan: Plan, connection: Connection) -> str | None:
 
 
 def with_network_atc(plan: Plan) -> Plan:
-    """The plan set up by Network ATC: its virtual switches with SET teams and without weights."""
+    """Convert a plan to Network ATC, with its switch names, SET teams and no bandwidth weights."""
     names = {i.virtual_switch.name: i.switch_name for i in intents(plan) if i.virtual_switch}
     switches = tuple(
         replace(each, name=names[each.name], bandwidth_mode="none") if each.name in names else each

@@ -1,6 +1,7 @@
-"""What happens to VMs when the whole cluster is lost: where they come back, when, at what cost.
+"""Estimates disaster recovery for groups of VMs: method, data loss, downtime and bandwidth.
 
-The times of the methods are those of about a hundred VMs: only a test gives the true ones.
+The recovery times of the methods are typical for about a hundred VMs. Only a test gives the real
+figures.
 """
 
 from collections.abc import Mapping
@@ -15,17 +16,19 @@ from planner.schema.fields import Version, same_name
 
 HOUR, DAY, YEAR = 60, 24 * 60, 365 * 24 * 60  # in minutes
 GB_PER_GIB = 1024**3 / 1e9
-USABLE = 0.7  # the share of a line that copies may take
-# Of the changes of a day, how many fall into how many hours.
+USABLE = 0.7  # the share of a link's bandwidth that replication may use
+# The share of a day's changes that falls within the busy hours, and the number of those hours.
 BUSY_SHARE, BUSY_HOURS = 0.6, 8
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Method:
-    """A way to another place; ``hours`` are how long it usually takes until the VMs run there.
+    """A disaster recovery method, with its possible data loss and typical recovery time.
 
-    ``minutes`` are what it loses at most, by what can be set, the least first. ``by_itself``:
-    nobody has to start it. ``copies_disks``: over a line, with a first copy of everything.
+    \\n``hours`` is the usual range of time until the VMs run again. ``minutes`` lists the maximum
+    data loss for each available setting, smallest first. ``by_itself`` means that failover is
+    automatic. ``copies_disks`` means that disks are replicated over a link, starting with a full
+    initial copy.
     """
 
     minutes: tuple[float, ...]
@@ -48,11 +51,13 @@ METHODS: Mapping[str, Method] = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class GroupRecovery:
-    """How a group comes back; ``key`` is that of the method, None where nothing tells which.
+    """The recovery method, data loss and replication bandwidth of one recovery group.
 
-    ``is_suggested``: the plan leaves the method open. ``minutes`` are lost at most. ``gib`` is the
-    first copy, ``copy_hours`` what it takes over the line, ``needed_mbps`` the line for the changes
-    of the busy hours; None where a value is missing, or nothing is copied.
+    \\n``key`` identifies the method and is None if it cannot be determined. ``is_suggested`` is
+    true if the plan does not set the method. ``minutes`` is the maximum data loss. ``gib`` is the
+    size of the initial copy, ``copy_hours`` is its transfer time, and ``needed_mbps`` is the
+    bandwidth for the changes during busy hours. These three are None if a value is missing or
+    nothing is copied.
     """
 
     group: RecoveryGroup
@@ -75,7 +80,7 @@ class GroupRecovery:
 
 
 def duration(minutes: float) -> str:
-    """A rough duration in its largest unit: ``30 seconds``, ``5 minutes``, ``51 hours``."""
+    """Format minutes as a rough duration, such as ``30 seconds`` or ``51 hours``."""
     if minutes < 1:
         return pluralize(round(minutes * 60), "second")
     if minutes < HOUR:
@@ -87,14 +92,14 @@ def duration(minutes: float) -> str:
 
 @once_per_plan
 def vms_without_group(plan: Plan) -> tuple[Vm, ...]:
-    """VMs that no group has, where the plan has groups."""
+    """Return the VMs that are in no recovery group, or () if the plan has no groups."""
     found = {vm.name for each in recovery_groups(plan) for vm in each.vms}
     return tuple(vm for vm in plan.vms if vm.name not in found) if plan.recovery else ()
 
 
 @once_per_plan
 def recovery_groups(plan: Plan) -> tuple[GroupRecovery, ...]:
-    """The groups of the plan, each with its VMs, its method and the line that it needs."""
+    """Return the plan's recovery groups, each with its VMs, method and required bandwidth."""
     by_name = {vm.name.casefold(): vm for vm in plan.vms}
     named = {name.casefold() for group in plan.recovery for name in group.vms}
     rest = tuple(vm for vm in plan.vms if vm.name.casefold() not in named)
@@ -125,7 +130,7 @@ def _group(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecove
 
 
 def _suggested(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> str | None:
-    """The simplest method that loses no more than allowed."""
+    """Return the simplest recovery method that stays within the group's allowed data loss."""
     if vms and all(any(a.copies_itself for a in applications_of(plan, vm)) for vm in vms):
         return "application"
     if group.lost_minutes is None:
@@ -137,7 +142,11 @@ def _suggested(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> str | N
 
 
 def _minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:
-    """What a method loses at most: the longest interval that the group allows, or the shortest."""
+    """Return a method's maximum data loss in minutes for a recovery group.
+
+    This is the longest replication interval that the group allows or, if it allows none, the
+    shortest.
+    """
     if key == "backup" and plan.operations.backup_interval_days:
         return plan.operations.backup_interval_days * DAY
     choices = METHODS[key].minutes
@@ -148,7 +157,7 @@ def _minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:
 
 
 def _size(vms: tuple[Vm, ...]) -> float | None:
-    """All disks at their full size; None while one has none."""
+    """Return the total full size of the VMs' disks in GiB, or None if a size is missing."""
     sizes = [(disk.size_gib, vm.count) for vm in vms for disk in vm.disks]
     if not sizes or any(size is None for size, _ in sizes):
         return None
@@ -156,7 +165,7 @@ def _size(vms: tuple[Vm, ...]) -> float | None:
 
 
 def _line_to(plan: Plan, target: str | None) -> float | None:
-    """The slowest site link to a site of the plan."""
+    """Return the bandwidth in Mbit/s of the slowest site link to ``target``, or None."""
     speeds = [
         link.bandwidth_mbps
         for link in plan.site_links
@@ -166,7 +175,7 @@ def _line_to(plan: Plan, target: str | None) -> float | None:
 
 
 def needed_mbps(changed_gib_per_day: float) -> float:
-    """The line that takes the changes of the busy hours, and has room for other traffic."""
+    """Return the Mbit/s needed to replicate busy-hour changes, with headroom for other traffic."""
     megabits = changed_gib_per_day * GB_PER_GIB * 8000
     return megabits * BUSY_SHARE / (BUSY_HOURS * 3600) / USABLE
 

@@ -1,6 +1,6 @@
-"""Whether a plan meets what the client demands, and the figure that shows it.
+"""Checks whether a plan meets the client's requirements, and gives the supporting figures.
 
-A value that is not set never counts as a pass: the requirement stays open until it is.
+A missing value never counts as a pass. The requirement stays open until the value is set.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -33,9 +33,9 @@ COMPONENTS = tuple(kind for kind in KINDS if kind not in ("rack", "site"))
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """Whether a requirement is met, None while that is open, and why.
+    """Whether a requirement is met, with the reason. ``is_met`` is None if that is still open.
 
-    ``failure`` is the worst of the simulated failures that the reason is about.
+    \\n``failure`` is the worst of the simulated failures that the reason refers to.
     """
 
     is_met: bool | None
@@ -49,7 +49,7 @@ class Answer:
 
 @dataclass(frozen=True, slots=True)
 class AnsweredRequirement:
-    """A requirement with its number in the list, and the answer of a plan."""
+    """A numbered client requirement and the result of checking a plan against it."""
 
     number: int
     requirement: Requirement
@@ -57,20 +57,22 @@ class AnsweredRequirement:
 
     @property
     def title(self) -> str:
-        """``R3 All VMs run with one server down``."""
+        """Return the numbered title, such as ``R3 All VMs run with one server down``."""
         return f"R{self.number} {self.requirement.name}"
 
     @property
     def said(self) -> str:
-        """Who demands it, and since when: ``Petra Lang, IT manager, 12 Nov 2026``."""
+        """Return who stated the requirement and when: ``Petra Lang, IT manager, 12 Nov 2026``."""
         day = self.requirement.said_on
         return ", ".join(filter(None, (self.requirement.said_by, day and date(day))))
 
 
 def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) -> Answer:
-    """The answer of a plan; ``support`` is that of the rules, for "everything is supported".
+    """Return whether a plan meets a requirement, and why.
 
-    What a person says counts where no analysis can tell. A failed test counts in any case.
+    \\n``support`` is the rules' result for the requirement that everything is supported. A user's
+    statement that a requirement is met counts only if no analysis can decide. A statement that it
+    is not met, such as a failed test, always counts.
     """
     measure, evidence = requirement.measure, requirement.evidence or ""
     if requirement.met is False:
@@ -84,7 +86,7 @@ def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) ->
 
 
 def _measured(plan: Plan, measure: str) -> Answer:
-    """What an analysis of the plan says."""
+    """Run the analysis named by ``measure`` and return whether the plan passes it."""
     if measure in FAILURES:
         if gaps := _gaps(plan):
             return Answer(None, _not_set(gaps))
@@ -97,9 +99,9 @@ def _measured(plan: Plan, measure: str) -> Answer:
 def _of_failures(
     plan: Plan, tried: Iterable[FailureResult], gaps: tuple[Place, ...] = ()
 ) -> Answer:
-    """Whether all VMs run after each of these failures: the worst decides.
+    """Return whether all VMs run after each of these failures, based on the worst one.
 
-    ``gaps`` are missing values without which some failures could not be tried.
+    \\n``gaps`` are missing values that prevented some failures from being simulated.
     """
     results = tuple(tried)
     worst = max(results, key=lambda each: _badness(plan, each))
@@ -125,12 +127,12 @@ def _of_failures(
 
 
 def _stopped(after: FailureResult) -> tuple[str, ...]:
-    """VMs that do not run, or run without their network."""
+    """Return the VMs that are down or have lost their network after a failure."""
     return (*after.vms_not_placed, *after.gone, *after.cut_off)
 
 
 def _badness(plan: Plan, after: FailureResult) -> tuple[bool, int, int, int]:
-    """Sort key: the worst is the largest, and one that is certain is worse than an open one."""
+    """Return a sort key that is largest for the worst failure, ranking proven outages highest."""
     stopped, moved = len(_stopped(after)), len(after.restarted) + len(after.moved)
     is_certain = after.proven and not _worst_case_values(plan, after)
     stops = bool(stopped) or after.effect == OUTAGE
@@ -138,7 +140,7 @@ def _badness(plan: Plan, after: FailureResult) -> tuple[bool, int, int, int]:
 
 
 def _worst_case_values(plan: Plan, after: FailureResult) -> tuple[Place, ...]:
-    """Missing values for which the simulation assumed the worst."""
+    """Return the missing values for which the simulation assumed the worst case."""
     places = list(after.rests_on)
     if after.votes is not None and after.votes.undecided and not after.keeps_quorum:
         places.append(("quorum", "witness/type"))
@@ -149,7 +151,7 @@ def _worst_case_values(plan: Plan, after: FailureResult) -> tuple[Place, ...]:
 
 
 def _single_failures(plan: Plan, *kinds: str) -> tuple[FailureResult, ...]:
-    """The failures of components of these kinds, one at a time; identical ones once."""
+    """Return the single failures of components of these types, counting identical ones once."""
     tried = _every_single_failure(plan)
     return tuple(after for part, after in tried.items() if part.kind in kinds)
 
@@ -168,7 +170,7 @@ def _node_failure(plan: Plan) -> Answer:
 
 @once_per_plan
 def _maintenance_failure(plan: Plan) -> Answer:
-    """Two nodes leave one after the other; the cluster recovers in between."""
+    """Check whether all VMs run when two nodes leave in turn, with recovery in between."""
     if len(plan.nodes) < 3:
         return Answer(False, "During maintenance of one node, no other is left to take over.")
     memory = SharedResults(plan)
@@ -209,7 +211,7 @@ def _site_failure(plan: Plan) -> Answer:
 
 
 def _gaps(plan: Plan) -> tuple[Place, ...]:
-    """Missing values without which no failure tells anything about the VMs."""
+    """Return the missing values that make it impossible to tell how failures affect the VMs."""
     if not plan.nodes or not plan.vms:
         return (("", "vms" if plan.nodes else "nodes"),)
     if place_all(plan).undecided:
@@ -222,7 +224,7 @@ def _gaps(plan: Plan) -> tuple[Place, ...]:
 
 
 def _wiring_gaps(plan: Plan) -> tuple[Place, ...]:
-    """Missing cables and power feeds: the failure of what is not in the plan cannot be tried."""
+    """Return the missing cables and power feeds, whose failure cannot be simulated."""
     feeds = (each for each in powered_components(plan) if not each.power_feeds)
     return (
         *_missing_cables(plan),
@@ -238,7 +240,10 @@ def _wiring_gaps(plan: Plan) -> tuple[Place, ...]:
 
 
 def _missing_cables(plan: Plan) -> Iterator[Place]:
-    """NICs and HBAs in use whose switch is not set: they would survive the failure of any."""
+    """Yield the NICs and HBAs in use that have no switch, and the nodes without networking.
+
+    A port without a switch would appear to survive the failure of any switch.
+    """
     for node in plan.nodes:
         if not node.nics or not node.interfaces:
             yield _subject(node), "interfaces" if node.nics else "nics"
@@ -259,7 +264,7 @@ def _subject(each: Node | Switch | StorageArray) -> str:
 
 
 def _not_set(places: tuple[Place, ...]) -> str:
-    """The first missing field, with everything that lacks it."""
+    """Return a message that names the first missing field and all objects that lack it."""
     (first, field), *_ = places
     owners = [
         subject_label(subject) for subject, other in places if other == field and "/" in subject
@@ -270,7 +275,7 @@ def _not_set(places: tuple[Place, ...]) -> str:
 
 @once_per_plan
 def _growth(plan: Plan) -> Answer:
-    """Whether VMs and their disks fit with the growth reserve, on the nodes that are left."""
+    """Check whether the VMs and their disks fit with growth after the tolerated node failures."""
     growth, down = plan.capacity.growth, plan.capacity.node_failures_to_tolerate
     if not any(growth):
         return Answer(None, "The growth reserve is 0 %: enter it in the capacity policy.")
@@ -295,7 +300,10 @@ def _growth(plan: Plan) -> Answer:
 
 
 def _volume_shortfall(plan: Plan) -> str:
-    """The volume that lacks most space for grown disks; what the plan keeps free may be used."""
+    """Describe the volume with the largest shortfall after growth, or return an empty string.
+
+    The space that the plan keeps free on a volume counts as usable here.
+    """
     spaces = (*volume_spaces(plan), *unplaced_spaces(plan)[1:])
     least, name = min(
         ((each.spare_gib or 0) + (each.free_gib or 0), each.volume.name) for each in spaces
@@ -304,7 +312,7 @@ def _volume_shortfall(plan: Plan) -> str:
 
 
 def _space_gaps(plan: Plan) -> tuple[Place, ...]:
-    """Missing sizes of volumes and virtual disks."""
+    """Return the missing sizes of volumes and virtual disks."""
     if not volume_spaces(plan):
         return (("storage", "volumes"),)
     volumes = tuple(
@@ -318,7 +326,10 @@ def _space_gaps(plan: Plan) -> tuple[Place, ...]:
 
 
 def _recovery(plan: Plan) -> Answer:
-    """The group that is worst off decides; times that are only estimates stay open."""
+    """Check the recovery requirement against the worst recovery group.
+
+    The requirement stays open if it depends on a time that is only an estimate.
+    """
     groups = recovery_groups(plan)
     if not groups:
         return Answer(None, "No recovery groups yet.")

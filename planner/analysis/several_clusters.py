@@ -1,4 +1,4 @@
-"""Clusters beside each other, each with its own plan: names and addresses that two of them have."""
+"""Finds computer names and IP addresses that conflict between the plans of neighboring clusters."""
 
 from collections import defaultdict
 from collections.abc import Iterable
@@ -10,17 +10,17 @@ from planner.schema import Network
 
 
 def computer_names(plan: Plan) -> tuple[str, ...]:
-    """The names of the cluster and its nodes: a domain has each only once."""
+    """Return the names of the cluster and its nodes, which must be unique in a domain."""
     return (*filter(None, [plan.cluster.name]), *(node.name for node in plan.nodes))
 
 
 def names_in_use(plans: Iterable[Plan]) -> frozenset[str]:
-    """The computer names of all plans."""
+    """Return the cluster and node names of all the given plans."""
     return frozenset(name for plan in plans for name in computer_names(plan))
 
 
 def names_used_twice(plans: Iterable[Plan]) -> tuple[str, ...]:
-    """The computer names that several plans have."""
+    """Return the computer names that appear in more than one plan."""
     known: set[str] = set()
     found: dict[str, str] = {}
     for plan in plans:
@@ -31,9 +31,9 @@ def names_used_twice(plans: Iterable[Plan]) -> tuple[str, ...]:
 
 
 def addresses_used_twice(plans: Iterable[Plan]) -> tuple[str, ...]:
-    """The addresses that different devices of several plans have.
+    """Return the IP addresses that different devices in different plans both use.
 
-    A rule reports those that one plan has twice.
+    Duplicates within one plan are reported by a rule.
     """
     known: defaultdict[Address, list[PlacedAddress]] = defaultdict(list)
     found: dict[Address, None] = {}
@@ -48,7 +48,7 @@ def addresses_used_twice(plans: Iterable[Plan]) -> tuple[str, ...]:
 
 
 def _are_in_conflict(one: PlacedAddress, other: PlacedAddress) -> bool:
-    """Whether two devices have one address. A router, or an array, may serve both clusters."""
+    """Return whether two uses of an address conflict. Clusters may share a router or an array."""
     kinds = {one.names[0], other.names[0]}
     if "networks" in kinds and kinds <= {"networks", "vms"}:
         return False
@@ -58,6 +58,6 @@ def _are_in_conflict(one: PlacedAddress, other: PlacedAddress) -> bool:
 
 
 def _are_apart(one: Network, other: Network) -> bool:
-    """Whether nothing connects two networks: they have different VLANs, and no router."""
+    """Return whether two networks are isolated, with different VLANs and no gateway."""
     has_router = one.gateway or other.gateway
     return bool(one.vlan and other.vlan and one.vlan != other.vlan and not has_router)

@@ -1,4 +1,4 @@
-"""Whether Windows Admin Center's virtualization mode takes a cluster."""
+"""Checks whether Windows Admin Center's virtualization mode can manage a planned cluster."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -10,9 +10,10 @@ from planner.core.plan import Plan, at_least
 
 @dataclass(frozen=True, slots=True)
 class Condition:
-    """What the tool needs; ``refusal`` says why the plan does not meet it, "" where it does.
+    """A prerequisite of Windows Admin Center's virtualization mode, checked against a plan.
 
-    ``note`` is what to know though it is met.
+    \\n``refusal`` says why the plan does not meet it and is empty if it does. ``note`` is a caveat
+    that applies even though it is met.
     """
 
     text: str
@@ -21,7 +22,10 @@ class Condition:
 
 
 def conditions(plan: Plan) -> Iterator[Condition]:
-    """Each condition that a plan can tell of; a value that is not set refuses nothing."""
+    """Yield the virtualization mode prerequisites that can be checked against the plan.
+
+    A value that is not set never causes a refusal.
+    """
     old = [node.name for node in plan.nodes if not at_least(plan.version_of(node), "2022")]
     yield Condition(
         "Windows Server 2022 or 2025 on every node",

@@ -1,4 +1,4 @@
-"""Compares a running cluster with its plan, and takes its values over."""
+"""Compares a running cluster with its plan, and updates the plan from the cluster."""
 
 from planner.as_built.comparison import (
     OtherClusterError,

@@ -1,4 +1,4 @@
-"""Compares a running cluster with its plan: ``compare_with_cluster(plan, report)``."""
+"""Compares a running cluster with its plan. The entry point is ``compare_with_cluster``."""
 
 from __future__ import annotations
 
@@ -38,19 +38,22 @@ from planner.importers.cluster_report.hardware import hardware_register
 from planner.importers.cluster_report.reading import Remark
 from planner.rules import Finding, Level, Report, check
 
-MAX_CHECKS = 50  # of one comparison, each for a deviation that may have caused a finding
-MAX_CHECKS_OF_MANY = 6  # where a check takes long
+MAX_CHECKS = 50  # rule checks per comparison, one for each deviation that may cause a finding
+MAX_CHECKS_OF_MANY = 6  # for plans with many VMs, where a check is slow
 MANY_VMS = 1000
 OF_PLAN = ("windows_server", "edition", "installation")
-GENERAL = (CHANGED, UNEVEN, RESIZED)  # consequences: that of a finding says more
+GENERAL = (CHANGED, UNEVEN, RESIZED)  # generic consequences; a finding's is more specific
 
 
 class OtherClusterError(ValueError):
-    """The report is about other servers; the text says which."""
+    """Raised when a cluster report describes different servers than the plan does."""
 
 
 def compare_with_cluster(plan: Plan, report: ClusterReport, *, today: str = "") -> AsBuilt:
-    """List what left the plan. Raises OtherClusterError where the report is about other servers."""
+    """Return the configuration drift between a plan and a report from the running cluster.
+
+    Raise ``OtherClusterError`` if the report is about different servers.
+    """
     doubts = _doubts(plan, report)
     read = lay_over(report, plan)
     plan = read.planned
@@ -102,7 +105,10 @@ def compare_with_cluster(plan: Plan, report: ClusterReport, *, today: str = "") 
 def take_over(
     plan: Plan, report: ClusterReport, values: Iterable[ChangedValue] | None = None
 ) -> Plan:
-    """The plan with these values as the cluster has them; None for all that Windows knows."""
+    """Return the plan with the given ``values`` updated from the running cluster.
+
+    If ``values`` is None, update every value that the cluster report provides.
+    """
     read = lay_over(report, plan)
     if values is None:
         return read.plan
@@ -110,7 +116,7 @@ def take_over(
 
 
 def _effective(change: Change, plan: Plan, as_read: Plan) -> Change:
-    """A node without a version, edition or installation of its own has that of the plan."""
+    """Fill in the plan's version, edition or installation where a node does not set its own."""
     if change.part is not schema.Node or change.field not in OF_PLAN:
         return change
     before, after = (
@@ -121,7 +127,10 @@ def _effective(change: Change, plan: Plan, as_read: Plan) -> Change:
 
 
 def _doubts(plan: Plan, report: ClusterReport) -> tuple[str, ...]:
-    """Why the report may be about something else. Raises OtherClusterError where it is."""
+    """Return warnings that the report may be about a different cluster.
+
+    Raise ``OtherClusterError`` if it certainly is, or if the plan has no nodes.
+    """
     planned = {node.name.casefold(): node.name for node in plan.nodes}
     seen = {name.casefold(): name for name in report.node_names}
     if not planned:
@@ -138,7 +147,7 @@ def _doubts(plan: Plan, report: ClusterReport) -> tuple[str, ...]:
 
 
 def _equal_updates(differing: Sequence[Change]) -> dict[int, Change]:
-    """Newer updates, drivers and firmware, by identity, where all nodes have the same."""
+    """Return the update, driver and firmware changes common to all nodes, keyed by ``id``."""
     found: dict[tuple[str, ...], list[Change]] = {}
     for change in differing:
         if name_of(change) in UPDATES:
@@ -170,7 +179,7 @@ def _note(remark: Remark) -> Note:
 def _causes(
     drafts: Sequence[Draft], came: Sequence[Finding], plan: Plan, as_read: Plan, today: str
 ) -> dict[int, list[Finding]]:
-    """The new findings that each deviation causes: those that go when its planned value is back."""
+    """Map each draft's index to the new findings that go away when its values are restored."""
     left = {_key(finding): finding for finding in came}
     causes: dict[int, list[Finding]] = {}
     candidates = [
@@ -192,7 +201,7 @@ def _causes(
 
 
 def _is_near(draft: Draft, came: Iterable[Finding]) -> bool:
-    """Whether a finding is about the same object, so that the deviation is its likely cause."""
+    """Return whether a new finding is about the deviation's object, making it a likely cause."""
     places = {value.subject.casefold() for value in draft.values}
     return any(finding.subject.casefold() in places for finding in came)
 
@@ -206,7 +215,7 @@ def _keys(report: Report) -> set[tuple[str, str]]:
 
 
 def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
-    """A deviation has its own level, or that of the worst finding that it caused."""
+    """Build a deviation from a draft, raising its level to that of the worst finding it caused."""
     worst = min(findings, key=lambda each: each.level.rank, default=None)
     level, consequence = draft.level, draft.consequence
     if worst is not None:
@@ -228,7 +237,7 @@ def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
 
 
 def summary(result: AsBuilt) -> str:
-    """Summarise a comparison: ``8 deviations: 2 unsupported, 5 risks, 1 recommendation``."""
+    """Summarize a comparison: ``8 deviations: 2 unsupported, 5 risks, 1 recommendation``."""
     words = {
         "blocker": "blocker",
         "unsupported": "unsupported",

@@ -1,4 +1,4 @@
-"""Copies single values of one plan into another, each by its place."""
+"""Copies individual values from one plan to another, addressed by subject path and field."""
 
 from collections.abc import Iterable
 from dataclasses import replace
@@ -11,7 +11,10 @@ from planner.core.rename_detection import LISTS, apply_renames
 
 
 def copy_values(target: Plan, source: Plan, values: Iterable[ChangedValue]) -> Plan:
-    """``target`` with these values of ``source``; objects that it does not have are left out."""
+    """Return ``target`` with the given values copied from ``source``.
+
+    A field is skipped if its object is missing from either plan.
+    """
     for value in values:
         steps = names_in(value.subject) if value.subject else []
         if value.new_name:
@@ -22,13 +25,13 @@ def copy_values(target: Plan, source: Plan, values: Iterable[ChangedValue]) -> P
 
 
 def differs(one: Plan, other: Plan, value: ChangedValue) -> bool:
-    """Whether two plans have another value at this place."""
+    """Return whether two plans differ at the location of ``value``."""
     steps = names_in(value.subject) if value.subject else []
     return bool(_value(one, steps, value.field) != _value(other, steps, value.field))
 
 
 def _value(part: Any, steps: list[str], field: str) -> Any:
-    """The value at a place; None where there is no such object."""
+    """Return the value at a path and field, or None if the object does not exist."""
     steps = list(steps)
     while steps and part is not None:
         inner = part_of(type(part), key := steps.pop(0))
@@ -39,7 +42,7 @@ def _value(part: Any, steps: list[str], field: str) -> Any:
 
 
 def _renamed(plan: Plan, steps: list[str], name: str) -> Plan:
-    """The plan with another name for an object of one of its lists, and for what refers to it."""
+    """Return the plan with an object renamed and all references to it updated."""
     *place, old = steps
     kind = next((kind for where, kind in LISTS if where == tuple(place)), None)
     return plan if kind is None else apply_renames(plan, tuple(place), kind, {old: name})

@@ -1,4 +1,4 @@
-"""Deviations: changes of the plan, and remarks about the cluster, each with level and cure."""
+"""Turns differences between plan and cluster into deviations with a level and a remediation."""
 
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence
@@ -30,9 +30,9 @@ HINTS = {
     "Drive.count": "Look for a failed drive.",
     "Nic.speed_gbps": "Look at the cable, the module and the switch port.",
 }
-MANY = 20  # objects that are told one by one; more share a line
+MANY = 20  # objects reported individually; more are combined into one line
 
-# Where an empty value of the plan is a decision, so that another one is a deviation.
+# Fields where an empty value in the plan is a decision, so any other value is a deviation.
 DECIDED_BY_DEFAULT = {
     *("Vm.owners", "Vm.dynamic_memory", "Quorum.no_vote", "Host.other_roles"),
 }
@@ -87,7 +87,7 @@ SCRIPTS = {
 
 @dataclass(slots=True)
 class Draft:
-    """A deviation before the rules have judged it."""
+    """A deviation from the plan, before the rule findings have been used to adjust its level."""
 
     key: str
     level: Level
@@ -106,7 +106,7 @@ def name_of(change: Change) -> str:
 
 
 def subject_of(change: Change) -> str:
-    """The path of the object that a change is in."""
+    """Return the path of the object that a change belongs to."""
     items, kind, steps = iter(change.at.items), Plan, list[str]()
     for key in change.at.keys:
         inner = part_of(kind, key)
@@ -121,7 +121,7 @@ def subject_of(change: Change) -> str:
 
 
 def is_deviation(change: Change) -> bool:
-    """Whether the plan says something else; what it leaves open is filled, not changed."""
+    """Return whether a change contradicts the plan rather than filling in an unset value."""
     if change.field == ORDER:
         return False
     if not change.field or change.before not in (None, ()):
@@ -132,7 +132,7 @@ def is_deviation(change: Change) -> bool:
 
 
 def drafts_of_changes(changes: Iterable[Change]) -> Iterator[Draft]:
-    """One deviation for what people see as one thing, in the order of the plan."""
+    """Yield one draft deviation for each group of related changes, in plan order."""
     groups: dict[Hashable, list[Change]] = {}
     changes = list(changes)
     moved = {
@@ -157,7 +157,7 @@ def drafts_of_changes(changes: Iterable[Change]) -> Iterator[Draft]:
 def _group(change: Change, moved: set[str], lost: set[tuple[str, str]]) -> Hashable:
     name, items = name_of(change), change.at.items
     if change.part in (Nic, Interface) and not change.field and not change.came:
-        # A NIC that is gone takes its addresses with it.
+        # A missing NIC and its missing addresses are one deviation.
         nic = (items[0].name, getattr(items[1], "via", None) or items[1].name)
         if nic in lost:
             return "lost", nic
@@ -223,7 +223,7 @@ def _hardware(group: Sequence[Change], tops: list[str], inner: list[str]) -> str
 
 
 def _judged(change: Change) -> tuple[Level, str]:
-    """Level and consequence of another value, where no rule objects to it."""
+    """Return the default level and consequence of a changed value, before rules are applied."""
     name, before, after = name_of(change), change.before, change.after
     if name in CAPACITY and not _is_more(before, after):
         return Level.RISK, MISSING
@@ -245,7 +245,7 @@ def _is_more(before: Any, after: Any) -> bool:
 
 
 def _is_weaker(before: Any, after: Any) -> bool:
-    """Whether a protection is gone, or less than planned."""
+    """Return whether a protective setting is off or weaker than planned."""
     order = {"none": 0, "off": 0, "one_way": 1, "1.2": 1, "mutual": 2, "2.0": 2}
     if after in order and before in order:
         return order[after] < order[before]
@@ -253,7 +253,7 @@ def _is_weaker(before: Any, after: Any) -> bool:
 
 
 def _local_disks(group: Sequence[Change]) -> Draft | None:
-    """Disks of a VM on a drive of one node: one deviation, however many disks there are."""
+    """Return one deviation for all of a VM's disks that are on a node's local drive, or None."""
     own = next((each for each in group if name_of(each) == "Vm.local_device"), None)
     if own is None or not own.after:
         return None
@@ -267,7 +267,7 @@ def _local_disks(group: Sequence[Change]) -> Draft | None:
     draft = Draft("", Level.RISK, text, join_names(volumes), consequence, path("vms", vm.name))
     if volumes:
         folder = f"C:\\ClusterStorage\\{next(iter(volumes))}\\{vm.name}"
-        # Without the name of its first parameter, which changed with Windows Server 2016.
+        # The first parameter is positional, because its name changed in Windows Server 2016.
         draft.command = (
             f"Move-VMStorage {_quoted(vm.name)} -DestinationStoragePath {_quoted(folder)}"
         )
@@ -275,7 +275,7 @@ def _local_disks(group: Sequence[Change]) -> Draft | None:
 
 
 def _many_vms(group: Sequence[Change]) -> Draft | None:
-    """Many objects that only the plan or only the cluster has, in one line."""
+    """Return one deviation for many objects that exist only in the plan or in the cluster."""
     first = group[0]
     if first.field or len(group) == 1 or first.part is not group[-1].part:
         return None
@@ -288,7 +288,7 @@ def _many_vms(group: Sequence[Change]) -> Draft | None:
 
 
 def _item(change: Change) -> Draft | None:
-    """An object that only the plan or only the cluster has."""
+    """Return the deviation for an object that exists only in the plan or in the cluster."""
     if change.field:
         return None
     item = change.after if change.came else change.before
@@ -313,7 +313,7 @@ def _item(change: Change) -> Draft | None:
 
 
 def _values(item: Any) -> str:
-    """The values that people recognise an object by."""
+    """Summarize the values that help a user recognize an object, such as a VM's size."""
     if isinstance(item, Vm):
         volumes = dict.fromkeys(disk.volume for disk in item.disks if disk.volume)
         size = sum(disk.size_gib or 0 for disk in item.disks)
@@ -337,7 +337,7 @@ def _quoted(text: str) -> str:
 
 
 def _command(change: Change) -> str:
-    """The command that sets a VM back to its plan, where one does."""
+    """Return the PowerShell command that restores a VM's planned value, or an empty string."""
     if not change.at.items or not isinstance(change.at.items[0], Vm) or not change.field:
         return ""
     vm, value = _quoted(change.at.items[0].name), change.before
@@ -377,7 +377,7 @@ def draft_of_remark(remark: Remark) -> Draft:
 
 
 def draft_of_uneven(values: Sequence[UnevenValue], part: type) -> Draft:
-    """A value that some nodes have otherwise than the others, of one object or of several."""
+    """Return the deviation for a setting that differs between nodes, on one or more objects."""
     first = values[0]
     name = f"{part.__name__}.{first.field}"
     tops = [each.subject.rpartition("/")[2] for each in values if "/" in each.subject]

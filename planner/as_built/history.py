@@ -1,4 +1,4 @@
-"""What a report says beside the one before: new deviations, and those that are gone."""
+"""Tracks which deviations are new and which are resolved since the previous cluster report."""
 
 import re
 from dataclasses import replace
@@ -7,10 +7,10 @@ from planner.as_built.results import AsBuilt, Deviation, Note
 
 
 def with_history(result: AsBuilt, before: AsBuilt | None) -> AsBuilt:
-    """The comparison with the time since when it has each deviation, and with what was solved.
+    """Return ``result`` with the time each deviation was first seen and the resolved ones.
 
-    A deviation of a node that could not be read this time is not solved: it stays with what was not
-    read.
+    A deviation on a node that could not be read this time does not count as resolved. It is listed
+    under ``not_read`` instead.
     """
     if before is None:
         first = tuple(replace(each, since=result.read_at) for each in result.deviations)
@@ -35,7 +35,7 @@ def with_history(result: AsBuilt, before: AsBuilt | None) -> AsBuilt:
 
 
 def _unread_nodes(result: AsBuilt) -> list[str]:
-    """The nodes that did not answer."""
+    """Return the names of the nodes that did not respond when the report was collected."""
     found = (re.fullmatch(r"nodes/([^/:]+):node", note.key) for note in result.not_read)
     return [match[1] for match in found if match]
 

@@ -1,6 +1,7 @@
-"""Works with uploaded reports in a child process with limits: they are untrusted, and may be large.
+"""Processes uploaded cluster reports in a subprocess with time and memory limits.
 
-The request is one JSON object in a line, then the plan, then the report.
+The reports are untrusted and may be large. A request to the subprocess consists of one line of
+JSON, followed by the plan and then the report.
 """
 
 import json
@@ -18,28 +19,33 @@ LIMITS = sandbox.Limits(seconds=60, memory_mib=3072)
 
 
 class RefusedReportError(ValueError):
-    """The report cannot be used; the text says why, and what to do."""
+    """The cluster report cannot be used. The message says why and what to do about it."""
 
 
 def compare(plan: Plan, data: bytes, *, before: AsBuilt | None = None, today: str = "") -> AsBuilt:
-    """Compare a plan with a report, and with the result of the report before.
+    """Compare a plan with the cluster report in ``data`` and return the deviations.
 
-    Raises RefusedReportError.
+    \\n``before`` is the result of the previous comparison, used to identify new and resolved
+    deviations. Raise ``RefusedReportError`` if the report cannot be used.
     """
     request = {"today": today, "before": before and plan_json.document(before)}
     return plan_json.part_from_text(AsBuilt, _ask("compare", data, plan, request))
 
 
 def plan_as_read(data: bytes, plan: Plan | None = None) -> Plan:
-    """A plan of what exists: a new one, or ``plan`` with all that Windows knows.
+    """Return a plan that describes the running cluster in the report ``data``.
 
-    Raises RefusedReportError.
+    If ``plan`` is given, update it with every value that Windows reports. Otherwise, create a new
+    plan. Raise ``RefusedReportError`` if the report cannot be used.
     """
     return plan_json.loads(_ask("read", data, plan, {}))
 
 
 def plan_with_values(plan: Plan, data: bytes, values: Iterable[ChangedValue]) -> Plan:
-    """The plan with these values as the cluster has them. Raises RefusedReportError."""
+    """Return ``plan`` with the selected ``values`` updated from the cluster report ``data``.
+
+    Raise ``RefusedReportError`` if the report cannot be used.
+    """
     request = {"values": plan_json.document(tuple(values))}
     return plan_json.loads(_ask("take", data, plan, request))
 
@@ -54,7 +60,7 @@ def _ask(work: str, data: bytes, plan: Plan | None, request: Mapping[str, Any]) 
 
 
 def answer(request: bytes) -> bytes:
-    """Do the work of a request: in the child."""
+    """Handle one request inside the subprocess and return the result as JSON."""
     head, _, rest = request.partition(b"\n")
     asked = json.loads(head)
     text, data = rest[: asked["plan"]], rest[asked["plan"] :]

@@ -1,4 +1,7 @@
-"""What a comparison of a running cluster with its plan finds, for pages, documents and JSON."""
+"""Data classes for the result of comparing a running cluster with its plan.
+
+Pages, documents and the JSON output all use them.
+"""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, fields
@@ -16,10 +19,11 @@ NOT_VISIBLE = (
 
 @dataclass(frozen=True, slots=True)
 class ChangedValue:
-    """A value of the plan that the cluster has otherwise: a field of the object at a path.
+    """A reference to a plan value that is different on the running cluster.
 
-    ``field`` is "" for the object itself, which the plan or the cluster does not have. One that was
-    renamed has its ``new_name``.
+    \\n``subject`` is the path of an object, and ``field`` is one of its fields. ``field`` is "" if
+    the whole object is missing from the plan or from the cluster. ``new_name`` is set if the object
+    was renamed.
     """
 
     subject: str
@@ -29,12 +33,13 @@ class ChangedValue:
 
 @dataclass(frozen=True, slots=True)
 class Deviation:
-    """A difference that somebody has to act on, or to take over into the plan.
+    """A difference between cluster and plan that must be fixed or copied into the plan.
 
-    ``key`` is the same in every report, whatever the values are. ``planned`` is the value of the
-    plan, "" where it has none. ``values`` are those to take over; there are none where a plan has
-    no field for it. ``command`` puts the cluster right; or the build script ``script`` does.
-    ``since`` is the time of the first report in a row that has it.
+    \\n``key`` identifies the deviation across reports, regardless of the values. ``planned`` is the
+    value in the plan, or "" if it has none. ``values`` are the values to copy into the plan, and
+    are empty if plans have no field for the deviation. Either ``command`` or the build script
+    ``script`` corrects the cluster. ``since`` is the time of the first of the consecutive reports
+    that contain the deviation.
     """
 
     key: str
@@ -56,7 +61,7 @@ class Deviation:
 
 @dataclass(frozen=True, slots=True)
 class Note:
-    """A line that is no deviation; ``advice`` says what to do about it, if anything."""
+    """An informational line in a cluster comparison, with optional ``advice`` on what to do."""
 
     key: str
     text: str
@@ -65,12 +70,14 @@ class Note:
 
 @dataclass(frozen=True, slots=True)
 class AsBuilt:
-    """A running cluster beside its plan. ``deviations`` are worst first.
+    """The result of comparing a running cluster with its plan.
 
-    ``found`` are findings about values that the plan left open, ``better`` those of the plan that
-    the cluster does not have. ``equal`` counts the values that are as planned, by section, and
-    ``new_values`` those that only the cluster has. ``doubts`` say why the report may be about
-    something else. ``solved`` are deviations of the report before, which was read at ``previous``.
+    \\n``deviations`` are sorted by severity, worst first. ``found`` lists findings about values
+    that the plan left unset, and ``better`` lists findings of the plan that do not apply to the
+    cluster. ``equal`` counts the values that match the plan, by section, and ``new_values`` counts
+    those that only the cluster has. ``doubts`` are reasons why the report may describe a different
+    cluster. ``solved`` lists the deviations resolved since the previous report, which was collected
+    at ``previous``.
     """
 
     cluster: str
@@ -89,16 +96,16 @@ class AsBuilt:
 
     @property
     def counts(self) -> dict[str, int]:
-        """How many deviations have each level, the worst first."""
+        """Return the number of deviations at each level, worst level first."""
         levels = [deviation.level for deviation in self.deviations]
         return {str(level): levels.count(level) for level in Level if level in levels}
 
     def is_new(self, deviation: Deviation) -> bool:
-        """Whether the report before did not have it."""
+        """Return whether there is a previous report and it did not contain ``deviation``."""
         return bool(self.previous) and deviation.since == self.read_at
 
     def as_json(self) -> dict[str, Any]:
-        """The comparison as ``cluster-deviations/1``."""
+        """Return the comparison as a JSON object in the ``cluster-deviations/1`` format."""
         return {
             "format": FORMAT,
             "cluster": self.cluster,

@@ -1,12 +1,13 @@
-"""Deviations in words: what the cluster has, as a sentence."""
+"""Builds the sentences that describe how a running cluster deviates from its plan."""
 
 from typing import Any
 
 from planner.core.formatting import join_names, value_text
 from planner.core.labels import label, lower_first
 
-# By field: the sentence with the value that was found. ``on`` and ``off`` are those of a value that
-# is true or false, ``none`` that of a missing one. Other fields are told by their label.
+# Sentence templates for the value found on the cluster, by field. The keys ``on`` and ``off`` are
+# for booleans, and ``none`` is for a missing value. Fields that are not listed get a generic
+# sentence built from their label.
 SENTENCES: dict[str, dict[str, str]] = {
     "Plan.windows_server": {"": "The cluster runs {value}."},
     "Node.windows_server": {"": "{where} {run} {value}."},
@@ -117,7 +118,7 @@ SENTENCES: dict[str, dict[str, str]] = {
         "off": "Cluster networks lack client or server of SMB.",
     },
 }
-# The planned value where "on" and "off" do not answer the sentence: for true and for false.
+# Texts for a planned value of true and of false, where "on" and "off" would not fit the sentence.
 PLANNED = {
     "Host.domain_controller_role": ("domain controllers", "no domain controllers"),
     "Host.ntlm_blocked": ("blocked", "not blocked"),
@@ -132,7 +133,7 @@ PLANNED = {
     "Vm.virtual_tpm": ("with a virtual TPM", "without a virtual TPM"),
     "Volume.bitlocker": ("encrypted", "not encrypted"),
 }
-# One and several: {have} is "has" after HV01, and "have" after HV01 and HV02.
+# Singular and plural forms: {have} is "has" after "HV01" and "have" after "HV01 and HV02".
 VERBS = {
     "have": ("has", "have"),
     "be": ("is", "are"),
@@ -144,7 +145,7 @@ NAMES = 4
 
 
 def place_text(tops: list[str], inner: list[str]) -> str:
-    """Objects by name: ``HV01 and HV02``, or ``SET-1 of HV01``."""
+    """Format object names for a sentence, such as ``HV01 and HV02`` or ``SET-1 of HV01``."""
     owners = join_names(tops, NAMES)
     return f"{inner[-1]} of {owners}" if inner else owners
 
@@ -152,7 +153,7 @@ def place_text(tops: list[str], inner: list[str]) -> str:
 def value_sentence(
     part: type, field: str, value: Any, tops: list[str], inner: list[str] | None = None
 ) -> str:
-    """Say which value was found, and where."""
+    """Return a sentence that states which value was found on the cluster and where."""
     inner = inner or []
     where, text = place_text(tops, inner), value_text(part, field, value)
     if field == "name" and tops:
@@ -190,7 +191,7 @@ def _by_label(part: type, field: str, value: Any, text: str, where: str) -> str:
 
 
 def planned_text(part: type, field: str, value: Any) -> str:
-    """The planned value in a few words."""
+    """Return a short description of a planned value, such as ``file share witness``."""
     if isinstance(value, bool):
         on, off = PLANNED.get(f"{part.__name__}.{field}", ("on", "off"))
         return on if value else off

@@ -1,4 +1,4 @@
-"""``python -m planner.cli``."""
+"""Entry point for ``python -m planner.cli``."""
 
 import sys
 

@@ -1,4 +1,7 @@
-"""``clusterwright check``: findings as text, JSON or SARIF, and what counts as a failure."""
+"""The ``clusterwright check`` command, which prints findings as text, JSON or SARIF.
+
+This module also decides which findings make the command fail.
+"""
 
 import argparse
 import json
@@ -21,7 +24,7 @@ from planner.rules.stages import STAGES
 from planner.schema.fields import normalize_date
 
 OK, NOT_ACCEPTABLE, UNUSABLE = 0, 1, 2
-PLACES_SHOWN = 12  # names and ranges in the line of a finding; the rest is counted
+PLACES_SHOWN = 12  # names or ranges listed per finding; the rest are only counted
 COUNTED = {
     "blocker": ("blocker", "blockers"),
     "unsupported": ("unsupported", "unsupported"),
@@ -41,7 +44,7 @@ SERVER_POLICY = "the server has the policy of its team. Export the plan, or omit
 
 
 def run_check(options: argparse.Namespace) -> int:
-    """Check plans. Exit code 1 if one is not acceptable, 2 if one cannot be read."""
+    """Check plans. Exit with 1 if a plan is not acceptable, or 2 if a plan cannot be read."""
     policy = policy_in(options)
     worst = OK
     checked: list[CheckedFile] = []
@@ -77,7 +80,7 @@ def run_check(options: argparse.Namespace) -> int:
 
 
 def _stored(code: str, options: argparse.Namespace) -> tuple[str, dict[str, Any]]:
-    """The environment of a stored plan and its findings, as its server sees them."""
+    """Fetch the environment and the findings report of a stored plan from the server."""
     if options.policy:
         raise UnusableError(SERVER_POLICY)
     found = server.read_findings(code, stage=options.stage, today=options.date)
@@ -85,7 +88,12 @@ def _stored(code: str, options: argparse.Namespace) -> tuple[str, dict[str, Any]
 
 
 def _fails(report: Mapping[str, Any], fail_on: str | None) -> bool:
-    """Whether a plan fails: by its verdict, or by findings of a level that nobody accepted."""
+    """Return whether a plan's report should make the command fail.
+
+    Without ``fail_on``, the verdict decides. With it, the plan fails on any finding at that level
+    or worse that has not been accepted. Blockers and findings that the team policy refuses always
+    count.
+    """
     if fail_on is None:
         return not report["acceptable"]
     return any(
@@ -99,15 +107,15 @@ def _fails(report: Mapping[str, Any], fail_on: str | None) -> bool:
 
 
 def policy_in(options: argparse.Namespace) -> TeamPolicy | None:
-    """The team policy that ``--policy`` names."""
+    """Load the team policy from the ``--policy`` file, or return None if none was given."""
     if not options.policy:
         return None
-    options.file = options.policy  # errors name it
+    options.file = options.policy  # so that error messages name this file
     return read_policy(read_bytes(options.policy))
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    """The arguments of ``check``."""
+    """Add the arguments of the ``check`` command to ``parser``."""
     parser.add_argument("files", nargs="+", metavar="FILE", help="a plan, or - for standard input")
     parser.add_argument(
         "--format",
@@ -137,12 +145,12 @@ def add_policy_option(parser: argparse.ArgumentParser) -> None:
 
 
 def _write(content: Mapping[str, Any]) -> None:
-    """Print one JSON object on one line."""
+    """Print ``content`` as a single line of JSON."""
     sys.stdout.write(json.dumps(content, ensure_ascii=False) + "\n")
 
 
 def report_lines(file: str, environment: str, report: dict[str, Any]) -> list[str]:
-    """Write a report (``cluster-plan-findings/1``) for a terminal."""
+    """Format a findings report (``cluster-plan-findings/1``) as lines of terminal output."""
     fits = "acceptable" if report["acceptable"] else "not acceptable"
     counts = ", ".join(
         pluralize(count, *COUNTED[level]) for level, count in report["counts"].items() if count
@@ -157,24 +165,24 @@ def report_lines(file: str, environment: str, report: dict[str, Any]) -> list[st
 
 
 def _kind(finding: dict[str, Any]) -> tuple[str, ...]:
-    """Key by which findings share a line."""
+    """Return the key that groups similar findings onto one line of output."""
     what = finding["rule"] if finding["missing"] is None else finding["message"]
     return (finding["level"], what, finding.get("policy", ""), str(finding["accepted"] is not None))
 
 
 def finding_lines(findings: Sequence[dict[str, Any]]) -> list[str]:
-    """Write findings of one kind for a terminal: what is wrong, where, and what to do."""
+    """Format a group of similar findings as two lines: the problem and its remediation."""
     first = findings[0]
     named = [subject_label(finding["subject"]) for finding in findings]
     places = shortened_names(named, PLACES_SHOWN)
     messages = list(dict.fromkeys(finding["message"] for finding in findings))
-    rule = RULES.get(first["rule"])  # None for one that only the server has
+    rule = RULES.get(first["rule"])  # None if only the server knows the rule
     if rule and len(messages) > 1 and len(set(named)) == len(findings):
         text = f"{rule.title}: {places}."
-    else:  # their places alone would be ambiguous
+    else:  # the locations alone would be ambiguous
         more = len(messages) - PLACES_SHOWN
         rest = [f"{more} more."] if more > 0 else []
-        place = f"{places}: " if places else ""  # the plan as a whole has none
+        place = f"{places}: " if places else ""  # plan-wide findings have no location
         text = f"{place}{' '.join([*messages[:PLACES_SHOWN], *rest])}"
     accepted = " (accepted)" if first["accepted"] else ""
     policy = POLICY.get(first.get("policy", ""), "")

@@ -1,4 +1,8 @@
-"""A running cluster for the command line: its plan, and what left its plan."""
+"""The ``read`` and ``drift`` commands, which work with the report of a running cluster.
+
+\\n``read`` creates a plan from the report, and ``drift`` lists the deviations from an existing
+plan.
+"""
 
 import argparse
 import json
@@ -37,7 +41,7 @@ TOO_LITTLE = (
 
 
 def _read_file(options: argparse.Namespace) -> bytes:
-    options.file = options.report  # errors name it
+    options.file = options.report  # so that error messages name this file
     return read_bytes(options.report, MAX_BYTES)
 
 
@@ -60,7 +64,7 @@ def _draft_from(data: bytes) -> Plan:
 
 
 def run_read(options: argparse.Namespace) -> int:
-    """Make a plan of a running cluster: from its report, or a draft from that of Test-Cluster."""
+    """Create a plan from a cluster report, or a draft plan from a Test-Cluster report."""
     data = _read_file(options)
     if options.plan:
         report = _report_in(data)
@@ -81,7 +85,7 @@ def run_read(options: argparse.Namespace) -> int:
 
 
 def run_drift(options: argparse.Namespace) -> int:
-    """List what left the plan on a running cluster. Exit code 1 if anything did."""
+    """List how a running cluster has drifted from its plan. Exit with 1 if there is drift."""
     report = _report_in(_read_file(options))
     options.file = options.plan
     try:
@@ -97,7 +101,7 @@ def run_drift(options: argparse.Namespace) -> int:
 
 
 def _lines(result: AsBuilt) -> Iterator[str]:
-    """A comparison for a terminal."""
+    """Yield the comparison of a cluster with its plan as lines of terminal output."""
     yield f"{result.cluster}, read on {result.read_at}: {summary(result)}"
     yield from result.doubts
     for each in result.deviations:
@@ -119,7 +123,7 @@ def _notes(title: str, notes: Iterable[Note]) -> Iterator[str]:
 
 
 def add_options(reading: argparse.ArgumentParser, comparing: argparse.ArgumentParser) -> None:
-    """The arguments of ``read`` and of ``drift``."""
+    """Add the arguments of the ``read`` and ``drift`` commands to their parsers."""
     script = "what Get-ClusterReport.ps1 wrote"
     reading.add_argument(
         "report", metavar="REPORT", help=f"{script}, or the report of Test-Cluster (.htm), or -"

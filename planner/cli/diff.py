@@ -1,4 +1,4 @@
-"""``clusterwright diff``: what changed from one plan to another, in words."""
+"""The ``clusterwright diff`` command, which describes the changes between two plans."""
 
 import argparse
 import json
@@ -14,7 +14,7 @@ from planner.core.plan import Plan
 
 
 def run_diff(options: argparse.Namespace) -> int:
-    """Compare two plans: values, findings and verdict."""
+    """Compare the values, findings and verdicts of two plans."""
     policy = policy_in(options)
     before, after = (_read(file, options) for file in (options.before, options.after))
     found = clusterwright.diff(before, after, policy=policy)
@@ -27,12 +27,12 @@ def run_diff(options: argparse.Namespace) -> int:
 
 
 def _read(file: str, options: argparse.Namespace) -> Plan:
-    options.file = file  # errors name it
+    options.file = file  # so that error messages name this file
     return read_plan(file)
 
 
 def _lines(found: PlanComparison) -> Iterator[str]:
-    """The comparison for a terminal."""
+    """Yield the comparison of two plans as lines of terminal output."""
     reports = found.finding_changes
     before, after = (VERDICT_WORDS[each.verdict] for each in (reports.before, reports.after))
     yield f"Verdict: {before}" if before == after else f"Verdict: {before} → {after}"
@@ -60,7 +60,7 @@ def _findings(title: str, lines: Iterable[FindingLine]) -> Iterator[str]:
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    """The arguments of ``diff``."""
+    """Add the arguments of the ``diff`` command to ``parser``."""
     parser.add_argument("before", metavar="BEFORE", help="a plan, or - for standard input")
     parser.add_argument("after", metavar="AFTER", help="the changed plan, or -")
     parser.add_argument("--format", choices=("text", "json"), default="text")

@@ -1,4 +1,4 @@
-"""The lines of a JSON document on which its values are."""
+"""Finds the line numbers of values in a JSON document."""
 
 from __future__ import annotations
 
@@ -9,18 +9,18 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|[^\s"\[\]{},:]+|[\[\]{}]')
-NAMED_BY = ("name", "network")  # of a member of a list
+NAMED_BY = ("name", "network")  # keys that identify a list item
 
 
 @dataclass(slots=True)
 class Located:
-    """A value and the line where it begins."""
+    """A parsed JSON value and the number of the line on which it starts."""
 
     line: int
     value: dict[str, Located] | list[Located] | str
 
     def child(self, step: str | int) -> Located | None:
-        """The value of a key, or the member of a list with this name or number."""
+        """Return the value under a key, or the list item with this name or index, or None."""
         if isinstance(self.value, dict):
             return self.value.get(str(step))
         if isinstance(self.value, str):
@@ -30,7 +30,7 @@ class Located:
         return next((each for each in self.value if each.is_named(step)), None)
 
     def is_named(self, name: str) -> bool:
-        """Whether this is the object with a name, as references find it."""
+        """Return whether this value is a JSON object with the given name, ignoring case."""
         if not isinstance(self.value, dict):
             return False
         own = next((self.value[key].value for key in NAMED_BY if key in self.value), "")
@@ -38,7 +38,7 @@ class Located:
 
 
 def locate(document: str) -> Located:
-    """Find every value of a valid JSON document."""
+    """Parse a valid JSON document into a tree that records the line of every value."""
     breaks = [match.start() for match in re.finditer("\n", document)]
     tokens = ((bisect(breaks, m.start()) + 1, m[0]) for m in TOKEN.finditer(document))
     return _value(*next(tokens), tokens)
@@ -60,7 +60,10 @@ def _value(line: int, text: str, tokens: Iterator[tuple[int, str]]) -> Located:
 
 
 def line_of(document: Located, steps: Iterable[str | int]) -> int:
-    """The line of a value; where the document lacks it, of what would hold it."""
+    """Return the line number of the value at the path ``steps``.
+
+    If the value does not exist, return the line of its nearest existing parent.
+    """
     found = document
     for step in steps:
         inner = found.child(step)

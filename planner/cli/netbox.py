@@ -1,4 +1,4 @@
-"""The command ``netbox``: a plan as files for NetBox's import, or written over its REST API."""
+"""The ``netbox`` command, which exports a plan to NetBox as CSV files or over its REST API."""
 
 import argparse
 import os
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from planner.documents.netbox.comparison import Change, Result
 
 TOKEN = "NETBOX_TOKEN"  # noqa: S105 - its name in the environment
-MAX_LINES, MAX_NAMES = 20, 4  # the rest is counted
+MAX_LINES, MAX_NAMES = 20, 4  # anything beyond these limits is only counted
 
 
 def add_netbox_options(adding: argparse.ArgumentParser) -> None:
@@ -41,11 +41,11 @@ def add_netbox_options(adding: argparse.ArgumentParser) -> None:
 
 
 def run_netbox(options: argparse.Namespace) -> int:
-    """Write devices, cables, VLANs, addresses and VMs to NetBox, or as files for its import."""
+    """Export devices, cables, VLANs, addresses and VMs to NetBox or to NetBox import files."""
     if not options.url and not options.output:
         raise UnusableError("name a NetBox with --url, or a file with -o")
     if options.output:
-        from planner.documents.netbox.files import netbox_zip  # other commands start sooner
+        from planner.documents.netbox.files import netbox_zip  # keeps startup fast
 
         try:
             Path(options.output).write_bytes(netbox_zip(read_plan(options.file), every=options.all))
@@ -55,7 +55,10 @@ def run_netbox(options: argparse.Namespace) -> int:
 
 
 def _write_to_netbox(options: argparse.Namespace) -> int:
-    """Show what is new, and write it if somebody agrees; 1 if something stays unwritten."""
+    """Preview the changes to NetBox and write them if the user confirms.
+
+    Return exit code 1 if anything cannot be written.
+    """
     from planner.documents.netbox.comparison import Comparison, rename
     from planner.documents.netbox.mapping import netbox_objects
     from planner.documents.netbox.removal import remove
@@ -109,11 +112,11 @@ def _tell(text: str) -> None:
 
 def _print(lines: Iterable[str]) -> None:
     sys.stdout.writelines(f"{line}\n" for line in lines)
-    sys.stdout.flush()  # before what is told on standard error
+    sys.stdout.flush()  # so that this appears before the messages on standard error
 
 
 def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
-    """The preview: what would be created, changed, left alone, and what cannot be written."""
+    """Yield a preview of what would be created, changed, left alone or rejected in NetBox."""
     from planner.documents.netbox.comparison import counted
 
     new = [f"{counted(kind, len(e))}: {_names(e)}" for kind, e in result.created.items()]
@@ -157,5 +160,5 @@ def _change(change: "Change") -> str:
 
 
 def _field(name: str) -> str:
-    """A field as NetBox's pages call it."""
+    """Return the label that NetBox's web interface uses for the API field ``name``."""
     return name.replace("terminations", "side").replace("_", " ")

@@ -1,4 +1,4 @@
-"""Findings as SARIF 2.1.0, which code hosts and editors show beside the line."""
+"""Formats findings as SARIF 2.1.0, so that code hosts and editors can show them inline."""
 
 import json
 import re
@@ -24,13 +24,13 @@ LEVELS = {
     "advice": "note",
     "unknown": "note",
 }
-INVALID = "plan.invalid"  # the id of faults in a file that is no plan
-STEP = re.compile(r"(\w+)|\[(\d+)\]")  # of a place such as nodes[0].memory_gib
+INVALID = "plan.invalid"  # rule ID for errors in a file that is not a valid plan
+STEP = re.compile(r"(\w+)|\[(\d+)\]")  # one step of a path such as nodes[0].memory_gib
 
 
 @dataclass(frozen=True, slots=True)
 class CheckedFile:
-    """A file with its findings, or with the faults why it is no plan."""
+    """A checked file with its findings, or with the errors that make it an invalid plan."""
 
     file: str
     data: bytes
@@ -39,7 +39,7 @@ class CheckedFile:
 
 
 def sarif_log(files: Iterable[CheckedFile]) -> dict[str, Any]:
-    """One run with the results of all files."""
+    """Return a SARIF log with a single run that contains the results for all files."""
     results = [*chain.from_iterable(map(_results, files))]
     ids = sorted({each["ruleId"] for each in results})
     for each in results:
@@ -55,7 +55,7 @@ def sarif_log(files: Iterable[CheckedFile]) -> dict[str, Any]:
 
 def _rule(rule_id: str) -> dict[str, Any]:
     rule = RULES.get(rule_id)
-    if rule is None:  # only a server of another version has it, or it is INVALID
+    if rule is None:  # INVALID, or a rule that only another server version has
         title = "Not a valid plan" if rule_id == INVALID else rule_id
         return {"id": rule_id, "shortDescription": {"text": title}}
     source = f"\n\nSource: [{rule.source.title}]({rule.source.url})" if rule.source.url else ""
@@ -107,12 +107,16 @@ def _line_of_fault(text: str, steps: Sequence[str | int]) -> int:
         return line_of(locate(text), steps)
     except json.JSONDecodeError as error:
         return error.lineno
-    except (ValueError, RecursionError):  # other limits of the reader
+    except (ValueError, RecursionError):  # the JSON parser hit one of its limits
         return 1
 
 
 def _location(file: str, line: int) -> dict[str, Any]:
-    """A place in a file; code hosts want addresses that are relative to the repository."""
+    """Return the SARIF location of a line in a file.
+
+    The URI is relative to the working directory where possible, because code hosts expect paths
+    relative to the repository.
+    """
     address = Path(file).absolute().as_uri()
     here = f"{Path.cwd().as_uri()}/"
     return {

@@ -1,4 +1,4 @@
-"""``bin/plan size --by``: the servers of several clusters, beside those of one for all VMs."""
+"""Sizes a separate cluster for each group of VMs, for ``bin/plan size --by``."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -14,7 +14,7 @@ from planner.sizing.server_choice import ServerChoice
 
 @dataclass(frozen=True, slots=True)
 class ClusterOfGroup:
-    """A cluster for one group of VMs, with its best servers; None where none fits."""
+    """The sizing result for one group of VMs. ``choice`` is None if no server model fits."""
 
     name: str
     vms: int
@@ -22,10 +22,10 @@ class ClusterOfGroup:
 
 
 def clusters_apart(sizing: ExportSizing, by: SplitBy) -> tuple[ClusterOfGroup, ...]:
-    """Size a cluster for each group of an export, the largest first."""
+    """Size a separate cluster for each group of VMs in the export, largest group first."""
     name_of = group_names(by, Pools())
     groups = by_key((name_of(vm), vm) for vm in sizing.inventory.machines)
-    policy = sizing.plan.capacity  # by the chosen basis, which a group may have no measurement for
+    policy = sizing.plan.capacity  # from the chosen basis; a group may lack measurements
     clusters = []
     for name, vms in groups.items():
         inventory = replace(sizing.inventory, machines=tuple(vms))
@@ -37,7 +37,7 @@ def clusters_apart(sizing: ExportSizing, by: SplitBy) -> tuple[ClusterOfGroup, .
 
 
 def clusters_text(apart: Sequence[ClusterOfGroup]) -> Iterator[str]:
-    """The clusters for a terminal."""
+    """Yield the sizing of the separate clusters as lines of terminal output."""
     yield from ("", pluralize(len(apart), "separate cluster"))
     for each in apart:
         found = each.choice

@@ -1,4 +1,7 @@
-"""Compares two states of a plan: changes, new and resolved findings. Pure Python, like the core."""
+"""Compares two versions of a plan to find changed values and new and resolved findings.
+
+Like ``planner.core``, this package is pure Python.
+"""
 
 from planner.comparison.change_lines import ChangeLine, change_lines, lines_by_section
 from planner.comparison.changes import Change, changes, new_names

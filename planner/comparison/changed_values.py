@@ -1,4 +1,4 @@
-"""Changed values as lists show them: what, before, after, and at which places."""
+"""Converts plan changes into display rows with a label, old and new values, and locations."""
 
 from dataclasses import dataclass
 
@@ -13,7 +13,7 @@ WHOLE_PLAN = "The plan"
 
 @dataclass(frozen=True, slots=True)
 class ChangedValue:
-    """A value that changes from ``before`` to ``after`` at one place or several."""
+    """A display row for a value that changed from ``before`` to ``after`` in ``places``."""
 
     label: str
     before: str
@@ -22,12 +22,15 @@ class ChangedValue:
 
 
 def changed_values(before: Plan, after: Plan) -> list[ChangedValue]:
-    """Every changed value, in the order of the plan; list items are matched by name."""
+    """Return a display row for every value that differs between two plans, in plan order.
+
+    List items are matched by name.
+    """
     return [changed_value(line) for line in change_lines(changes(before, after))]
 
 
 def changed_value(line: ChangeLine) -> ChangedValue:
-    """A line of changes as lists show it."""
+    """Convert a ``ChangeLine`` into a ``ChangedValue`` row for display."""
     before, after = line.before, line.after
     if before is None:
         before, after = NOTHING, f"{ADDED}: {_named(line)}{after}"
@@ -37,5 +40,5 @@ def changed_value(line: ChangeLine) -> ChangedValue:
 
 
 def _named(line: ChangeLine) -> str:
-    """The name of a single item, before its values."""
+    """Return the item's type and name to put before its values, or "" for several items."""
     return f"{line.what} {item_name(line.change.at.items[-1])}; " if line.count == 1 else ""

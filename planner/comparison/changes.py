@@ -1,4 +1,4 @@
-"""Every value that differs between two states of a plan; list items are matched by name."""
+"""Finds every value that differs between two versions of a plan, matching list items by name."""
 
 from __future__ import annotations
 
@@ -11,19 +11,19 @@ from planner.core.plan import Plan, path
 from planner.core.references import KEYS, field_annotations, part_of
 from planner.core.rename_detection import LISTS, apply_renames, items_at
 
-ORDER = "order"  # in place of a field: the items of a list are in another order
+ORDER = "order"  # used in place of a field name when a list was reordered
 Key = tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class ChangeLocation:
-    """A path in the plan: keys, and the list items between them."""
+    """The path to an object in a plan: the field names, and the list items along the way."""
 
     keys: tuple[str, ...] = ()
     items: tuple[Any, ...] = ()
 
     def under(self, key: str) -> ChangeLocation:
-        """The path one key further down."""
+        """Return this path extended by the field name ``key``."""
         return ChangeLocation((*self.keys, key), self.items)
 
     def item(self, item: Any) -> ChangeLocation:
@@ -32,9 +32,10 @@ class ChangeLocation:
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """A changed field of an object; ``field`` is "" where the last item was added or removed.
+    """One difference between two plans: a changed field, or an added or removed list item.
 
-    A missing value, before or after, is None. Items of ``at`` are those after the change.
+    \\n``field`` is "" if the last item in ``location`` was added or removed. A missing old or new
+    value is None. The items in ``location`` are those after the change.
     """
 
     at: ChangeLocation
@@ -53,10 +54,10 @@ class Change:
 
 
 def changes(before: Plan, after: Plan) -> Iterator[Change]:
-    """All changes, in the order of the plan.
+    """Yield every change between two plans, in plan order.
 
-    A renamed item is still the same one where most of its values are the same; references to it
-    then count as unchanged.
+    A renamed item counts as the same item if most of its values are unchanged. References to it
+    then count as unchanged too.
     """
     renames: dict[tuple[str, ...], list[tuple[Any, Any]]] = {}
     for place, kind in LISTS:
@@ -71,9 +72,9 @@ def changes(before: Plan, after: Plan) -> Iterator[Change]:
 
 
 def new_names(all_changes: Iterable[Change]) -> Mapping[str, str]:
-    """New names of renamed items, by their old path.
+    """Return the new names of renamed items, keyed by their old path.
 
-    Renamed parents are in the path by their new name.
+    Parents that were also renamed appear in the path under their new name.
     """
     return {
         _subject(change.at, change.before).casefold(): path(change.after)
@@ -83,7 +84,7 @@ def new_names(all_changes: Iterable[Change]) -> Mapping[str, str]:
 
 
 def _subject(at: ChangeLocation, name: str) -> str:
-    """The path of the last item, with the name ``name``."""
+    """Return the path of the last item in ``location``, using ``name`` as that item's name."""
     items = iter(at.items[:-1])
     steps: list[str] = []
     kind: type = Plan
@@ -102,9 +103,11 @@ def _subject(at: ChangeLocation, name: str) -> str:
 def renamed_items(
     old: tuple[Any, ...], new: tuple[Any, ...], keys: tuple[str, ...]
 ) -> list[tuple[Any, Any]]:
-    """Pairs of renamed items: same values and the same item before them in the list.
+    """Return ``(old, new)`` pairs of the list items that appear to have been renamed.
 
-    Where their numbers differ, only exact matches are pairs.
+    Two items are a pair if they have similar values and follow the same item in their lists. If the
+    lists have different numbers of candidates at that position, only items with identical values
+    are paired.
     """
     old, new = without_common_ends(old, new)
     if not old or not new:
@@ -119,7 +122,7 @@ def renamed_items(
 def _by_neighbour(
     items: Iterable[Any], keys: tuple[str, ...], others: Set[Key]
 ) -> dict[Key | None, list[Any]]:
-    """The items that the other list lacks, by the last common item before them."""
+    """Group the items missing from the other list by the last shared item before them."""
     neighbours: dict[Key | None, list[Any]] = {}
     last = None
     for item in items:
@@ -143,14 +146,14 @@ def _pairs(gone: list[Any], come: list[Any], keys: tuple[str, ...]) -> Iterator[
 
 
 def _but_for(item: Any, keys: tuple[str, ...]) -> tuple[Any, ...]:
-    """All values of an item, without names."""
+    """Return the values of all of an item's fields except those in ``keys``."""
     return tuple(getattr(item, name) for name in field_annotations(type(item)) if name not in keys)
 
 
 def without_common_ends(
     old: tuple[Any, ...], new: tuple[Any, ...]
 ) -> tuple[tuple[Any, ...], tuple[Any, ...]]:
-    """The rest of two lists without their common beginning and end."""
+    """Return both sequences with their common prefix and common suffix removed."""
     start = _equal(old, new)
     old, new = old[start:], new[start:]
     end = _equal(reversed(old), reversed(new))
@@ -158,7 +161,7 @@ def without_common_ends(
 
 
 def _equal(old: Iterable[Any], new: Iterable[Any]) -> int:
-    """The number of equal items before the first difference."""
+    """Return the number of leading items that are equal in both sequences."""
     count = 0
     for was, now in zip(old, new, strict=False):
         if was is not now and was != now:
@@ -168,7 +171,10 @@ def _equal(old: Iterable[Any], new: Iterable[Any]) -> int:
 
 
 def _is_similar(one: Any, other: Any, keys: tuple[str, ...]) -> bool:
-    """Whether at least half of the values of either are the same, without names."""
+    """Return whether two items agree in at least half of their values.
+
+    The fields in ``keys`` and fields that are empty in both items are ignored.
+    """
     same = different = 0
     for name in field_annotations(type(one)):
         mine, theirs = getattr(one, name), getattr(other, name)

@@ -1,20 +1,20 @@
-"""JSON Merge Patch (RFC 7396) for documents whose lists have named members.
+"""JSON Merge Patch (RFC 7396), extended so that list members can be patched by name.
 
-An object in place of a list changes its members by name; a list still replaces the whole list::
-
-    {"nodes": {"HV01": {"memory_gib": 512}, "HV02": null}}
+An object in place of a list changes the list's members by name, as in ``{"nodes": {"HV01":
+{"memory_gib": 512}, "HV02": null}}``. A list in the patch still replaces the whole list.
 """
 
 from typing import Any
 
 from planner.core.references import KEYS
 
-# What identifies a member where that is not its name; more than one key cannot be written so.
+# The keys that identify a list's members where that is not ``name``. Lists whose members need more
+# than one key cannot be patched by name.
 IDENTIFIED_BY = {"options": ("key",), **KEYS}
 
 
 class PatchError(ValueError):
-    """A patch that does not fit the document: where, and why."""
+    """A patch cannot be applied to the document. ``place`` says where and ``message`` why."""
 
     def __init__(self, place: str, message: str) -> None:
         self.place = place
@@ -23,7 +23,7 @@ class PatchError(ValueError):
 
 
 def apply_patch(document: Any, patch: Any, place: str = "") -> Any:
-    """Return ``document`` with the changes of ``patch``. Raises PatchError."""
+    """Return ``document`` with ``patch`` applied, or raise ``PatchError`` if it does not fit."""
     if not isinstance(patch, dict):
         return patch
     if isinstance(document, list):
@@ -59,7 +59,7 @@ def _patched_list(members: list[Any], patch: dict[str, Any], place: str) -> list
 
 
 def _key(place: str) -> str | None:
-    """The field that identifies the members of a list, None where one is not enough."""
+    """Return the field that identifies a list's members, or None if several are needed."""
     keys = IDENTIFIED_BY.get(place.rpartition(".")[2], ("name",))
     return keys[0] if len(keys) == 1 else None
 
@@ -69,7 +69,7 @@ def _is(member: dict[str, Any], key: str, name: str) -> bool:
 
 
 def patch_between(before: dict[str, Any], after: dict[str, Any], place: str = "") -> dict[str, Any]:
-    """The patch that makes ``after`` of ``before``."""
+    """Return the merge patch that turns ``before`` into ``after``."""
     patch: dict[str, Any] = dict.fromkeys(before.keys() - after.keys())
     for key, new in after.items():
         old = before.get(key)
@@ -86,13 +86,13 @@ def patch_between(before: dict[str, Any], after: dict[str, Any], place: str = ""
 
 
 def _patch_between_lists(old: list[Any], new: list[Any], place: str) -> Any:
-    """By name where that says it all, else the whole new list."""
+    """Return a patch by member name if that can express the change, otherwise the new list."""
     key = _key(place)
     was, now = _by_name(old, key), _by_name(new, key)
     if not was or not now:
         return new
     kept = [name for name in was if name in now]
-    if list(now)[: len(kept)] != kept:  # in another order
+    if list(now)[: len(kept)] != kept:  # the members were reordered
         return new
     patch: dict[str, Any] = {was[name][key]: None for name in was if name not in now}
     for name, member in now.items():
@@ -104,7 +104,7 @@ def _patch_between_lists(old: list[Any], new: list[Any], place: str) -> Any:
 
 
 def _by_name(members: list[Any], key: str | None) -> dict[str, Any]:
-    """Members by their folded name; empty where they have none, or one is there twice."""
+    """Index list members by case-folded name, or return {} if a name is missing or repeated."""
     if not all(isinstance(each, dict) and each.get(key or "") for each in members):
         return {}
     named = {str(each[key or ""]).casefold(): each for each in members}

@@ -1,4 +1,4 @@
-"""The comparison of two checked plans: values, findings and verdict."""
+"""Compares the values, findings and verdicts of two checked plans."""
 
 from dataclasses import asdict, dataclass
 from typing import Any
@@ -13,18 +13,18 @@ from planner.rules import Report
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanComparison:
-    """The changes from one plan to another."""
+    """The changed values and the changed findings between two plans."""
 
     lines: tuple[ChangeLine, ...]
     finding_changes: FindingsComparison
 
     @property
     def summary(self) -> str:
-        """The changes in a few phrases; "" where there are none."""
+        """Return a short summary of the changed values, or "" if nothing changed."""
         return changes_summary(self.finding_changes.before.plan, self.finding_changes.after.plan)
 
     def as_json(self) -> dict[str, Any]:
-        """The comparison as plain values, for the command line and the API."""
+        """Return the comparison as JSON-serializable data for the command line and the API."""
         found = self.finding_changes
         return {
             "summary": self.summary,
@@ -37,7 +37,7 @@ class PlanComparison:
 
 
 def compare_plans(before: Report, after: Report) -> PlanComparison:
-    """Compare two plans by their reports."""
+    """Compare two plans and their findings, given the check report of each."""
     changed = tuple(changes(before.plan, after.plan))
     return PlanComparison(
         lines=tuple(change_lines(changed)),

@@ -1,1 +1,4 @@
-"""The plan and values derived from it: pure Python, no Django, no network, no clock."""
+"""The plan data model and the values derived from it.
+
+This package is pure Python and does not use Django, the network or the clock.
+"""

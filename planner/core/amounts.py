@@ -1,7 +1,8 @@
-"""Amounts as people, spreadsheets and exports write them: number, unit, and several in one cell.
+"""Parses amounts as people, spreadsheets and exports write them, with or without units.
 
-A single separator before exactly three digits is ambiguous: ``1,500`` is 1500 or 1.5. The other
-values of the column decide (``decimal_separator``); where they don't, ``AmbiguousError`` is raised.
+A cell may contain several amounts. A single separator before exactly three digits is ambiguous:
+``1,500`` can mean 1500 or 1.5. The other values in the column decide (see ``decimal_separator``).
+If they don't, ``AmbiguousError`` is raised.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from itertools import chain
 from planner.core.units import conversion_factor
 
 LARGEST = 2.0**53
-SMALLER = {"GiB": ("MiB", "bytes"), "Gbit/s": ("Mbit/s", "bit/s")}  # what programs write
+SMALLER = {"GiB": ("MiB", "bytes"), "Gbit/s": ("Mbit/s", "bit/s")}  # common in exports
 NO_AMOUNT = "has to be a number of 0 or more, such as 1024 or 1.5"
 
 # Spaces used only between thousands; a plain space may also separate two values.
@@ -35,7 +36,7 @@ _TIMES = r"\s*[x\u00d7*]\s*"
 _REPEATED = re.compile(  # 2 x 100 GB, 100 GB x 2
     rf"([1-9][0-9]?){_TIMES}([0-9].*)|([0-9].*?){_TIMES}([1-9][0-9]?)", re.IGNORECASE
 )
-_LABEL = re.compile(  # C: 60, D 100, Disk 2: 80, Data 200; never a unit
+_LABEL = re.compile(  # labels such as C: 60, D 100, Disk 2: 80, Data 200; never a unit
     r"(?<![^\W_])\(?(?:[A-Z]\s?[:=]\\?|[C-FHIJLNQRSUVWYZ](?=\s[0-9])"
     r"|(?<![0-9]\s)(?![KMGTP]i?[BO]?\b)[^\W\d_]{2,}(?:\s[^\W\d_]{2,})*"
     r"(?:(?:\s?[0-9]{1,2})?\s?[:=]|\s?[0-9](?=\s[0-9]{2})|(?=\s[0-9])))\)?\s*=?\s*(?=[0-9])",
@@ -50,17 +51,17 @@ _BETWEEN = re.compile(  # a comma too, unless it is between two digits
 
 _WITH_SIGN = re.compile(r"(?<![0-9.,])[0-9]+[.,](?:[0-9.,]*[0-9])")
 
-_FULL_WIDTH = {0xFEE0 + code: code for code in range(0x21, 0x7F)}  # as East Asian keyboards write
+_FULL_WIDTH = {0xFEE0 + code: code for code in range(0x21, 0x7F)}  # East Asian keyboards
 TWO_VALUES = re.compile(r"[1-9][0-9]+(?:,[1-9][0-9]+)+")
 
 Values = tuple[float, ...]
-Readings = dict[Values, str]  # with a text that gives these values unambiguously
+Readings = dict[Values, str]  # each interpretation with its unambiguous spelling
 
 
 class AmbiguousError(ValueError):
-    """An ambiguous amount.
+    """An amount such as ``1,500`` can be read in more than one way.
 
-    ``likely`` are the values of the only reading in the usual range, if there is one.
+    If only one interpretation is within the usual range, ``likely`` holds its values.
     """
 
     def __init__(self, texts: Iterable[str], likely: Values | None = None) -> None:
@@ -69,21 +70,23 @@ class AmbiguousError(ValueError):
 
 
 def unambiguous_text(value: float) -> str:
-    """A number that can be read in one way only: ``2125``, ``1.5``, ``2.1250``."""
+    """Format a number so that it can be read in only one way: ``2125``, ``1.5``, ``2.1250``."""
     text = str(int(value)) if value == int(value) else format(value, ".12f").rstrip("0")
     return f"{text}0" if _MISTAKABLE.fullmatch(text) else text
 
 
 @dataclass(frozen=True, slots=True)
 class AmountReader:
-    """Reads the amounts of one field or one column.
+    """A parser for the amounts in one form field or one spreadsheet column.
 
-    ``unit`` is that of the result, as in the plan format ("" for a count). ``said`` is the unit of
-    numbers without one, as the column header names it, ``decimal`` the decimal separator where it
-    is known. A ``whole`` number has no decimals and none is above ``most``, which settles many a
-    ``1,500``; the ``usual`` range only tells which reading is likely.
+    \\n``unit`` is the unit of the result, as in the plan format ("" for a count). ``said`` is the
+    unit given in the column header, which applies to numbers that have none. ``decimal`` is the
+    decimal separator, if known. ``integer`` forbids decimals and ``maximum`` is the upper limit,
+    which together resolve many ambiguous amounts such as ``1,500``. The ``usual`` range only
+    indicates which interpretation is likely.
 
-    Its methods raise ValueError; the text continues the name of the field: "has to be a number …".
+    The methods raise ``ValueError`` with a message that is meant to follow the field's name, such
+    as "has to be a number …".
     """
 
     unit: str = ""
@@ -96,10 +99,10 @@ class AmountReader:
     def fitted(
         self, texts: Iterable[str], said: str = "", *, several: bool = False
     ) -> AmountReader:
-        """The reader for a column of these cells; ``said`` is the unit in its header.
+        """Return a reader adapted to a column, given its cells and the unit in its header.
 
-        The cells show the decimal separator. Without any unit, amounts that would be enormous are
-        in a smaller one.
+        The decimal separator is inferred from ``texts``. If no unit is given (``said``) and the
+        amounts would be implausibly large, they are assumed to be in a smaller unit.
         """
         cells = [text.translate(_FULL_WIDTH) for text in texts if text.strip()]
         decimal = self.decimal or decimal_separator(cells, several=several)
@@ -120,18 +123,18 @@ class AmountReader:
         return reader
 
     def unit_in(self, text: str) -> str:
-        """The unit of a text: its own, else that of the column."""
+        """Return the unit written in ``text``, falling back to the unit of the column."""
         match = _AMOUNT.fullmatch(text.translate(_FULL_WIDTH).strip())
         return (match and match[2]) or self.said or self.unit
 
     def one(self, text: str) -> float:
-        """The amount in a text such as ``8``, ``8 GB`` or ``8,192 MiB``."""
+        """Parse a single amount, such as ``8``, ``8 GB`` or ``8,192 MiB``."""
         return self._settled([self._readings(text, several=False)])[0]
 
     def several(self, text: str) -> Values:
-        """All amounts in a cell, whatever separates them; ``2 x 100`` are two.
+        """Parse all amounts in a cell, whatever separates them. ``2 x 100`` counts as two.
 
-        Where only some have a unit, the header has to name that of the others.
+        If only some of the amounts have a unit, the column header must give the unit of the others.
         """
         readings: list[Readings] = []
         factors = set()
@@ -144,7 +147,7 @@ class AmountReader:
         return self._settled(readings)
 
     def _settled(self, parts: Sequence[Readings]) -> Values:
-        """The values of all parts, each with a single reading. Raises AmbiguousError."""
+        """Return the values of all parts, or raise ``AmbiguousError`` if a part is ambiguous."""
         most = max(map(len, parts), default=1)
         if most == 1:
             return _joined(next(iter(each)) for each in parts)
@@ -155,7 +158,7 @@ class AmountReader:
         raise AmbiguousError(whole, _joined(each[0] for each in usual) if sure else None)
 
     def _readings(self, text: str, *, several: bool) -> Readings:
-        """All readings of one part of a cell: one value, or several without a separator."""
+        """Return every way to interpret one part of a cell, as one value or as several."""
         match = _AMOUNT.fullmatch(text.translate(_FULL_WIDTH).strip())
         if match is None:
             raise ValueError(NO_AMOUNT)
@@ -166,7 +169,7 @@ class AmountReader:
         figures = match[1]
         single: list[Values] = [(value,) for value in possible_values(figures, self.decimal)]
         if len(single) > 1:
-            possible = single[:1] if times < 1 else single  # a small unit has no decimals
+            possible = single[:1] if times < 1 else single  # small units have no decimals
             single = [each for each in possible if self._is_possible(each[0] * times)] or possible
         lists = self._lists(figures) if several else []
         if single:
@@ -186,7 +189,7 @@ class AmountReader:
         }
 
     def _lists(self, figures: str) -> list[Values]:
-        """Digits as several values with spaces or commas between, if they can be that."""
+        """Return the ways to read ``figures`` as several space- or comma-separated values."""
         lists = []
         padded = re.search(",[0-9]{2}0$", figures)  # nobody writes 100.200
         for sign in " " if self.decimal == "," and not padded else " ,":
@@ -204,7 +207,7 @@ class AmountReader:
 
 
 def _parts(text: str) -> Iterator[str]:
-    """The amounts in a cell, without the names of their drives; ``2 x 100`` are two."""
+    """Yield each amount in a cell without its drive label, expanding ``2 x 100`` to two."""
     for part in filter(None, _BETWEEN.split(_LABEL.sub(";", text).strip())):
         match = _REPEATED.fullmatch(part)
         before, size, other, behind = match.groups() if match else ("", part, "", "")
@@ -222,7 +225,7 @@ def _joined(parts: Iterable[Values]) -> Values:
 
 
 def possible_values(figures: str, decimal: str = "") -> Values:
-    """All numbers that the digits may mean: none, one, or two (``1,500``)."""
+    """Return every number that ``figures`` could mean: none, one, or two (for ``1,500``)."""
     figures = figures.translate(_FULL_WIDTH).strip()
     match = _GROUPS.fullmatch(figures) or _LAKHS.fullmatch(figures)
     match = match or _THOUSANDS.fullmatch(figures)
@@ -242,9 +245,10 @@ def possible_values(figures: str, decimal: str = "") -> Values:
 
 
 def decimal_separator(texts: Iterable[str], *, several: bool = False) -> str:
-    """The decimal separator of a column; "" where its values are ambiguous or disagree.
+    """Infer a column's decimal separator, or return "" if its values are inconclusive.
 
-    Where cells hold ``several`` values, ``60,80`` proves nothing.
+    Values are inconclusive if they are all ambiguous or contradict each other. If cells can hold
+    ``several`` values, ``60,80`` is not evidence of a decimal comma.
     """
     figures = (each[0] for text in texts for each in _WITH_SIGN.finditer(text))
     signs = {_sign_in(each) for each in figures if not (several and TWO_VALUES.fullmatch(each))} - {
@@ -254,7 +258,10 @@ def decimal_separator(texts: Iterable[str], *, several: bool = False) -> str:
 
 
 def _sign_in(figures: str) -> str:
-    """The decimal separator that digits prove: ``8,5`` has a comma, and so has ``1.234.567``."""
+    """Return the decimal separator that a number implies, or "" if it implies none.
+
+    Both ``8,5`` and ``1.234.567`` imply a decimal comma.
+    """
     signs = re.sub(r"[0-9]", "", figures)
     if len(possible_values(figures)) != 1 or not signs:
         return ""
@@ -266,7 +273,7 @@ def _sign_in(figures: str) -> str:
 # Placeholders that people enter instead of an amount.
 NO_ANSWER = re.compile(r"[-\u2013\u2014?]+|n/?a|n\.a\.|k\.\s?a\.|tbd", re.IGNORECASE)
 NOTHING = re.compile(rf"{NO_ANSWER.pattern}|none|null|keine?|aucune?", re.IGNORECASE)
-# By field name; tells what 1,400 and what 10000 without a unit is.
+# Typical ranges by field name. They decide how to read 1,400, or 10000 without a unit.
 USUAL: dict[str, tuple[float, float]] = {
     "memory_gib": (8, 32_768),
     "mtu": (576, 9216),

@@ -1,7 +1,8 @@
-"""Applications in VMs, and what is supported for each: one table for rules and build steps.
+"""Detects applications in VMs and records which Hyper-V features each one supports.
 
-Live migration is supported for all of them. A VM has an application by its roles, or where its
-guest OS or its name says so in full. A short name like EX01 says nothing.
+Rules and build steps share this table. Live migration is supported for all of the applications. An
+application is detected from a VM's roles, or if its guest OS or name spells the application out. An
+abbreviation such as EX01 is not enough.
 """
 
 import re
@@ -17,14 +18,17 @@ Support = bool | None  # None where Microsoft makes no statement
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Application:
-    """What Microsoft supports for the VMs of an application; ``name`` follows "runs".
+    """Microsoft's support statements for VMs that run one application.
 
-    ``replica`` is Hyper-V Replica, which needs all disks in one state with ``write_order``;
-    ``copied_storage`` is a replica of the array or volume below. ``growing_disks`` are dynamically
-    expanding ones on an SMB share. With ``cold_boot``, the VM may never resume from a saved state.
-    ``host_time``: whether it may take its time from the host. ``vcpus_per_core`` is the most that
-    its hosts may have. One that ``copies_itself`` needs nothing else for another site; ``own_copy``
-    is what it then has there. ``backup`` is what its backup needs.
+    \\n``name`` is worded to follow the verb "runs". ``replica`` is support for Hyper-V Replica, and
+    ``write_order`` means that it must keep all disks consistent with each other. ``copied_storage``
+    is support for replicating the underlying array or volume. ``growing_disks`` is support for
+    dynamically expanding disks on an SMB share. With ``cold_boot``, the VM must never resume from a
+    saved state. ``host_time`` is whether the VM may synchronize its time with the host.
+    ``vcpus_per_core`` is the highest ratio allowed on its hosts.
+
+    An application that ``copies_itself`` needs no other replication to a second site. ``own_copy``
+    describes its counterpart at that site, and ``backup`` says how to back it up.
     """
 
     name: str
@@ -94,7 +98,8 @@ APPLICATIONS: Mapping[str, Application] = {
 
 _SQL = r"(?<![a-z])(?:ms ?)?sql ?(?:server|20\d\d)"
 _CLUSTERED = r"availability group|always ?on|failover cluster instance|(?<![a-z])fci(?![a-z])"
-# In a guest OS or a name, without capitals, hyphens and underscores.
+# Patterns for a guest OS or VM name, after case folding and turning hyphens and underscores into
+# spaces.
 _WORDS = {
     "exchange": r"(?<![a-z])exchange ?(?:server|se(?![a-z])|20\d\d)|(?:microsoft|ms) ?exchange",
     "sql_cluster": rf"{_SQL}.*(?:{_CLUSTERED})|(?:{_CLUSTERED}).*{_SQL}",
@@ -103,7 +108,8 @@ _WORDS = {
     "domain_controller": r"domain ?controller",
     "remote_desktop": r"remote ?desktop ?session ?host",
 }
-# In a guest OS, "Exchange" is Exchange Server; a name may mean another one, such as for files.
+# In a guest OS, "Exchange" means Exchange Server. In a VM name, it may mean something else, such as
+# a file exchange.
 _IN_GUEST_OS = {**_WORDS, "exchange": r"(?<![a-z])exchange(?![a-z])"}
 _IN_NAME = {
     **_WORDS,
@@ -118,7 +124,7 @@ def _plain(words: str) -> str:
 
 
 def _spelled_out(words: str, patterns: Mapping[str, str]) -> tuple[str, ...]:
-    """The applications that a guest OS or a name spells out."""
+    """Return the keys of the applications that a guest OS or a VM name spells out."""
     text = _plain(words)
     if not any(hint in text for hint in _HINTS):
         return ()
@@ -128,7 +134,10 @@ def _spelled_out(words: str, patterns: Mapping[str, str]) -> tuple[str, ...]:
 
 @once_per_plan
 def vms_by_application(plan: Plan) -> dict[str, list[Vm]]:
-    """The VMs of each application, in the order of the table; those without VMs are missing."""
+    """Return the VMs of each application in the plan, in the order of ``APPLICATIONS``.
+
+    Applications without VMs are left out.
+    """
     guests = {
         words: _spelled_out(words, _IN_GUEST_OS)
         for words in {vm.guest_os for vm in plan.vms}
@@ -150,7 +159,7 @@ def vms_by_application(plan: Plan) -> dict[str, list[Vm]]:
 
 
 def applications(plan: Plan) -> Iterator[tuple[Application, list[Vm]]]:
-    """The applications in the VMs of the plan, each with its VMs."""
+    """Yield each application that the plan's VMs run, together with those VMs."""
     for key, vms in vms_by_application(plan).items():
         yield APPLICATIONS[key], vms
 

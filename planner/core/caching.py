@@ -1,4 +1,4 @@
-"""Caches results: for the life of the process, or with a plan."""
+"""Decorators that cache results for the lifetime of the process or of a plan object."""
 
 from __future__ import annotations
 
@@ -14,17 +14,19 @@ R = TypeVar("R")
 
 
 def cached_for_process(function: Callable[P, R]) -> Callable[P, R]:
-    """Cache each result for the life of the process.
+    """Cache a function's results for the lifetime of the process.
 
-    It is ``functools.cache`` with the types of the function, so that classes may be arguments.
+    This is ``functools.cache``, but it keeps the function's type signature, so that type checkers
+    accept classes as arguments.
     """
     return cast("Callable[P, R]", cache(function))
 
 
 def once_per_plan(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
-    """Cache the result with the plan, which never changes.
+    """Cache a function's result on the immutable plan that it was called with.
 
-    For functions that read nothing but the plan; nobody may change what they return.
+    Use this only for functions that depend on nothing but the plan. Callers must not modify the
+    result.
     """
     key = _key(function)
 
@@ -39,12 +41,15 @@ def once_per_plan(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
 
 
 def copy_cached(function: Callable[[Plan], R], old: Plan, new: Plan) -> None:
-    """Reuse the result of ``function`` for another plan, where it would be the same."""
+    """Copy the cached result of ``function``, if there is one, from plan ``old`` to ``new``.
+
+    The caller must know that the result is the same for both plans.
+    """
     key = _key(function)
     if key in vars(old):
         vars(new)[key] = vars(old)[key]
 
 
 def _key(function: Callable[[Plan], R]) -> str:
-    """The key of a cached result: with a dot, so that it is not the name of an attribute."""
+    """Return a function's cache key, which contains a dot so that it cannot hide an attribute."""
     return f"{function.__module__}.{function.__qualname__}"

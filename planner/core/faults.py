@@ -1,4 +1,4 @@
-"""The exceptions of functions for programs: one family, whose ``faults`` name every place."""
+"""Exceptions of the public Python API, each of which lists its errors in ``faults``."""
 
 from collections.abc import Collection
 from dataclasses import dataclass
@@ -6,20 +6,20 @@ from typing import Protocol
 
 
 class Fault(Protocol):
-    """One fault of an input: the field, and what to do about it."""
+    """Protocol for a single input error, with its location and a message."""
 
     @property
     def place(self) -> str:
-        """The field or row, such as ``nodes[0].memory_gib``; "" for all of it."""
+        """Return the field or row, such as ``nodes[0].memory_gib``, or "" for the whole input."""
 
     @property
     def message(self) -> str:
-        """What is wrong, and what is allowed."""
+        """Return a message that says what is wrong and what is allowed."""
 
 
 @dataclass(frozen=True, slots=True)
 class FieldFault:
-    """A fault of a field (``nodes[0].memory_gib``, "" for the whole input)."""
+    """An error in one field, such as ``nodes[0].memory_gib``, or in the whole input ("")."""
 
     place: str
     message: str
@@ -29,20 +29,20 @@ class FieldFault:
 
 
 class ClusterwrightError(Exception):
-    """What cannot be done, in a sentence for people; ``faults`` has every reason by itself."""
+    """Base class for errors with a user-readable message. ``faults`` lists each cause."""
 
     @property
     def faults(self) -> tuple[Fault, ...]:
-        """Every fault with its place; at least one."""
+        """Return the individual errors with their locations. There is always at least one."""
         return (FieldFault("", str(self)),)
 
 
 class InputError(ClusterwrightError, ValueError):
-    """An input that cannot be used."""
+    """Raised for input that is invalid or cannot be read."""
 
 
 class ArgumentError(InputError):
-    """An argument of a function that cannot be used."""
+    """Raised when a function is called with an invalid argument."""
 
     def __init__(self, argument: str, message: str) -> None:
         self.argument, self.message = argument, message
@@ -50,11 +50,11 @@ class ArgumentError(InputError):
 
     @property
     def faults(self) -> tuple[Fault, ...]:
-        """The argument, and what it may be."""
+        """Return a single error that names the argument and says what is allowed."""
         return (FieldFault(self.argument, self.message),)
 
 
 def check_choice(argument: str, value: object, choices: Collection[str]) -> None:
-    """Raise ArgumentError for a value that is no choice."""
+    """Raise ``ArgumentError`` if ``value`` is not one of ``choices``."""
     if value not in choices:
         raise ArgumentError(argument, f'there is no "{value}": use {" or ".join(choices)}')

@@ -1,4 +1,4 @@
-"""Groups things by a key."""
+"""A helper that groups key-value pairs into a dictionary of lists."""
 
 from collections.abc import Hashable, Iterable
 from typing import TypeVar
@@ -8,7 +8,7 @@ V = TypeVar("V")
 
 
 def by_key(pairs: Iterable[tuple[K, V]]) -> dict[K, list[V]]:
-    """The values of each key; keys and values stay in the order in which they come."""
+    """Group ``(key, value)`` pairs into a list of values per key, preserving their order."""
     groups: dict[K, list[V]] = {}
     for key, value in pairs:
         groups.setdefault(key, []).append(value)

@@ -1,6 +1,7 @@
-"""Devices of a host that a VM uses: a GPU, a part of one, or something that only this host has.
+"""Detects VMs that use a host device, such as a GPU, a GPU partition or other local hardware.
 
-From Windows Server 2025 on, a cluster restarts a VM with a GPU on another node that has one.
+With Windows Server 2025 or later, a cluster can restart a VM that uses a GPU on another node that
+has one.
 """
 
 import re
@@ -23,7 +24,7 @@ def uses_gpu_partition(vm: Vm) -> bool:
 
 
 def has_assigned_device(vm: Vm) -> bool:
-    """Whether what ties the VM to its host is a device assigned to it."""
+    """Return whether the VM's host-bound resource is an assigned device, such as a GPU."""
     return uses_gpu(vm) or _OTHER.search(vm.local_device or "") is not None
 
 
@@ -33,7 +34,7 @@ def vms_with_gpu(plan: Plan) -> list[Vm]:
 
 
 def has_gpu(node: Node) -> bool | None:
-    """Whether the node has a GPU for VMs; None where nothing is set."""
+    """Return whether the node has a GPU for VMs, or None if the plan does not say."""
     if node.gpu_count is None and node.gpu_model is None:
         return None
     return node.gpu_count != 0
@@ -41,12 +42,12 @@ def has_gpu(node: Node) -> bool | None:
 
 @once_per_plan
 def nodes_with_gpu(plan: Plan) -> frozenset[str]:
-    """Nodes with a GPU for VMs, by folded name."""
+    """Return the case-folded names of the nodes that have a GPU for VMs."""
     return frozenset(node.name.casefold() for node in plan.nodes if has_gpu(node))
 
 
 def is_tied(plan: Plan, vm: Vm) -> bool:
-    """Whether the VM runs on its own host or not at all, for the device or file that it needs."""
+    """Return whether the VM can only run on its own host because of a local device or file."""
     if vm.local_device is None:
         return False
     return not (

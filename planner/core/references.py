@@ -1,4 +1,4 @@
-"""References by name: names are unique in their list and every reference resolves."""
+"""Checks that names in a plan are unique within their list and that every reference resolves."""
 
 from __future__ import annotations
 
@@ -23,9 +23,10 @@ KEYS: dict[str, tuple[str, ...]] = {
 
 @dataclass(frozen=True, slots=True)
 class ReferenceFault:
-    """An error in the names: where, as keys and positions, and what.
+    """A duplicate name or a dangling reference in a plan.
 
-    ``names`` is what a dangling reference names, ``kinds`` the lists that it may refer to.
+    \\n``place`` is its path, as field names and list indexes. For a dangling reference, ``names``
+    is the name that was not found, and ``kinds`` are the lists that it may refer to.
     """
 
     place: tuple[str | int, ...]
@@ -36,16 +37,16 @@ class ReferenceFault:
 
 @cached_for_process
 def field_annotations(part: type) -> dict[str, Any]:
-    """Field annotations of a class of the plan, with their metadata."""
+    """Return the type annotations of a plan class's fields, including ``Annotated`` metadata."""
     hints = get_type_hints(part, include_extras=True)
     return {each.name: hints[each.name] for each in fields(part)}
 
 
 @cached_for_process
 def ref_of(annotation: Any) -> Ref | None:
-    """Return the reference metadata of a field, also inside ``X
+    """Return the ``Ref`` metadata of a field annotation, or None if it is not a reference.
 
-    None`` and ``tuple[X, ...]``.
+    The metadata is also found inside ``X | None`` and ``tuple[X, ...]``.
     """
     if get_origin(annotation) is Annotated:
         return next((m for m in annotation.__metadata__ if isinstance(m, Ref)), None)
@@ -56,7 +57,10 @@ def ref_of(annotation: Any) -> Ref | None:
 
 @cached_for_process
 def part_of(part: type, name: str) -> tuple[type, bool] | None:
-    """Return the class of a field with an object, and whether it is a list of them."""
+    """Return the dataclass that a field holds and whether the field is a list of them.
+
+    Return None if the field holds plain values.
+    """
     annotation = field_annotations(part).get(name)
     for each in (annotation, *get_args(annotation)):
         if isinstance(each, type) and is_dataclass(each):
@@ -66,7 +70,7 @@ def part_of(part: type, name: str) -> tuple[type, bool] | None:
 
 @cached_for_process
 def references_in(part: type) -> tuple[tuple[tuple[str, Ref], ...], tuple[str, ...]]:
-    """Fields of an object that are references, and those that hold objects."""
+    """Return a plan class's reference fields and the names of its fields with nested objects."""
     refs = []
     rest = []
     for name, annotation in field_annotations(part).items():
@@ -79,10 +83,13 @@ def references_in(part: type) -> tuple[tuple[tuple[str, Ref], ...], tuple[str, .
 
 
 class Targets:
-    """Names that references may use, per list: folded name to spelling; each list on first use."""
+    """A lazily built index of the names that references in a plan can point to.
+
+    For each list, it maps the case-folded names to their original spelling.
+    """
 
     def __init__(self, plan: Plan, known: Mapping[str, dict[str, str]] | None = None) -> None:
-        """``known`` are lists that differ from the plan's."""
+        """Index ``plan``, using the names in ``known`` in place of the corresponding lists."""
         self._plan = plan
         self._found = dict(known or {})
         self._above: Targets | None = None
@@ -93,14 +100,14 @@ class Targets:
         return self._found[kind]
 
     def beside(self, node: Any) -> Targets:
-        """The same within a node: its own NICs are known."""
+        """Return the targets for references inside ``node``, which include its own NICs."""
         inner = Targets(self._plan, {"own_nics": _named(node.nics)})
         inner._above = self
         return inner
 
 
 def list_of(plan: Plan, kind: str) -> tuple[Any, ...]:
-    """The list of the plan with the names of ``kind``; for NICs the nodes."""
+    """Return the plan's list that references of type ``kind`` point to (the nodes for NICs)."""
     if kind in ("arrays", "volumes"):
         in_storage: tuple[Any, ...] = getattr(plan.storage, kind)
         return in_storage
@@ -125,7 +132,7 @@ def _named(things: tuple[Any, ...]) -> dict[str, str]:
 
 @cached_for_process
 def referenced_lists(part: type) -> frozenset[str]:
-    """The lists that references of an object, or of the objects in it, may refer to."""
+    """Return the names of the lists that a plan class or its nested classes can refer to."""
     refs, rest = references_in(part)
     names = {to for _, ref in refs for to in ref.to}
     for name in rest:
@@ -136,9 +143,10 @@ def referenced_lists(part: type) -> frozenset[str]:
 
 
 def already_checked(plan: Plan, stored: Plan | None) -> frozenset[str]:
-    """Fields of the plan that need no check, because the stored plan was checked.
+    """Return the plan's top-level fields that need no check because ``stored`` was checked.
 
-    They are the same object there, and the lists that they refer to have the same names.
+    A field qualifies if it is the same object in both plans and the lists that it refers to contain
+    the same names.
     """
     if stored is None:
         return frozenset()
@@ -176,9 +184,9 @@ WORDS = {
 
 
 def reference_faults(plan: Plan, stored: Plan | None = None) -> tuple[ReferenceFault, ...]:
-    """List every duplicate name and every dangling reference of the plan, in the plan's order.
+    """Return every duplicate name and every dangling reference in the plan, in plan order.
 
-    What it shares with a ``stored`` plan, which is valid, is not checked again.
+    Fields that are unchanged from the valid plan ``stored`` are not checked again.
     """
     return tuple(_faults(plan, (), Targets(plan), already_checked(plan, stored)))
 
@@ -236,7 +244,7 @@ def _doubles(
 
 
 def references_to(plan: Plan, kind: str, *names: str) -> tuple[tuple[str | int, ...], ...]:
-    """Places, as keys and positions, that name one of the objects ``names`` of list ``kind``."""
+    """Return the paths of all references to the objects ``names`` in the list ``kind``."""
     wanted = set(map(str.casefold, names))
     names_left = {key: text for key, text in Targets(plan)[kind].items() if key not in wanted}
     targets = Targets(plan, {kind: names_left})
@@ -248,5 +256,5 @@ def references_to(plan: Plan, kind: str, *names: str) -> tuple[tuple[str | int, 
 
 
 def member_name(member: Any) -> str:
-    """What names a member of a list: an interface has the name of its network."""
+    """Return a list member's name, or its network's name if it has none, like an interface."""
     return str(getattr(member, "name", None) or member.network)

@@ -1,4 +1,7 @@
-"""What the client demands: one list for all plans of a deal, with the evidence of each plan."""
+"""Keeps the client's requirements in sync across all plans of a deal.
+
+The plans share one list of requirements, but each plan has its own evidence for meeting them.
+"""
 
 from collections.abc import Iterable
 from dataclasses import replace
@@ -11,9 +14,9 @@ from planner.schema import Requirement
 def with_own_evidence(
     demanded: Iterable[Requirement], own: Iterable[Requirement]
 ) -> tuple[Requirement, ...]:
-    """The requirements with what a person says of them in a plan that has this ``own`` list.
+    """Return the shared requirements with the status and evidence from a plan's ``own`` list.
 
-    Evidence that another plan still has to bring is expected of this one, too.
+    Evidence that another plan has yet to provide is expected of this plan too.
     """
     said = {each.name.casefold(): each for each in own}
     unsaid = Requirement(name="")
@@ -24,9 +27,10 @@ def with_own_evidence(
 def follow_requirements(
     plan: Plan, old: Plan, new: Plan, before: Iterable[Requirement] = ()
 ) -> Plan:
-    """``plan`` with the list of another plan of its deal, which changes from ``old`` to ``new``.
+    """Return ``plan`` with the requirement changes made in another plan of the same deal.
 
-    Requirements that only ``plan`` has stay. One that comes back has its evidence ``before``.
+    The other plan changed from ``old`` to ``new``. Requirements that only ``plan`` has are kept. A
+    requirement that is restored gets its earlier evidence back from ``before``.
     """
     place, moves = ("requirements",), moved_paths(old, new)
     names = {

@@ -1,4 +1,8 @@
-"""Traffic classes for RoCE (DCB): what hosts and switch ports reserve for SMB and heartbeats."""
+"""Data Center Bridging (DCB) traffic classes for RoCE.
+
+They define the priority and bandwidth that hosts and switch ports reserve for SMB and cluster
+heartbeats.
+"""
 
 from dataclasses import dataclass
 
@@ -9,13 +13,13 @@ from planner.schema import Nic, Node
 
 ROCE = ("roce", "roce_v2")
 SMB_PRIORITY, SMB_PERCENT, HEARTBEAT_PRIORITY = 3, 50, 7  # RDMA-03, RDMA-04
-HEARTBEAT_PERCENTS = 2, 1  # of a link of HEARTBEAT_GBPS or less, and of a faster one (RDMA-04)
+HEARTBEAT_PERCENTS = 2, 1  # for links up to HEARTBEAT_GBPS, and for faster ones (RDMA-04)
 HEARTBEAT_GBPS = 10
 
 
 @dataclass(frozen=True, slots=True)
 class TrafficClass:
-    """The priority of a kind of traffic, and its share of the bandwidth in percent."""
+    """The DCB priority of one type of traffic and its share of the bandwidth in percent."""
 
     priority: int
     percent: int
@@ -23,7 +27,10 @@ class TrafficClass:
 
 @dataclass(frozen=True, slots=True)
 class TrafficClasses:
-    """The classes of a host and its switch ports; ``smb`` is lossless, the rest is for others."""
+    """The DCB traffic classes of a host and its switch ports.
+
+    \\n``smb`` is lossless. The unreserved bandwidth is left for all other traffic.
+    """
 
     smb: TrafficClass
     heartbeat: TrafficClass
@@ -42,7 +49,10 @@ def has_roce(plan: Plan) -> bool:
 
 
 def traffic_classes(plan: Plan, node: Node) -> TrafficClasses:
-    """The planned values, else the usual ones, which depend on the slowest RoCE NIC of the node."""
+    """Return a node's DCB traffic classes, using the defaults for values the plan omits.
+
+    The default heartbeat bandwidth depends on the node's slowest RoCE NIC.
+    """
     host = plan.host
     speeds = [nic.speed_gbps for nic in roce_nics(node) if nic.speed_gbps]
     usual = HEARTBEAT_PERCENTS[min(speeds, default=HEARTBEAT_GBPS) > HEARTBEAT_GBPS]
@@ -59,7 +69,7 @@ def traffic_classes(plan: Plan, node: Node) -> TrafficClasses:
 
 
 def traffic_classes_text(plan: Plan) -> str:
-    """The values for hosts and switch ports in words; "" without RoCE."""
+    """Describe the DCB settings for hosts and switch ports, or return "" without RoCE."""
     nodes = [node for node in plan.nodes if roce_nics(node)]
     if not nodes:
         return ""

@@ -1,6 +1,6 @@
-"""Update levels of Windows Server, read from the text of a plan: a month, a KB number or a build.
+"""Parses Windows Server update levels from free text: a month, a KB number or a build number.
 
-``2026-05 cumulative update``, ``KB5072033``, ``20348.5020`` and ``September 2019`` are all in use.
+Examples are ``2026-05 cumulative update``, ``KB5072033``, ``20348.5020`` and ``September 2019``.
 """
 
 import re
@@ -28,10 +28,11 @@ _AS_RELEASED = re.compile(r"\b(?:rtm|ga|without updates|no updates)\b")
 
 @dataclass(frozen=True, slots=True)
 class Update:
-    """A cumulative update: year and month as ``2512``, KB number, and build after the dot.
+    """A cumulative update, identified by month, KB number and build revision.
 
-    If it was released after the monthly update of its month, ``month`` and ``kb`` are those of the
-    next monthly update: the first that is sure to contain it.
+    \\n``month`` is written as YYMM, such as ``2512``, and ``build`` is the number after the dot.
+    For an update that was released after its month's regular update, ``month`` and ``kb`` are those
+    of the next monthly update, which is the first that is certain to contain it.
     """
 
     month: int
@@ -41,16 +42,19 @@ class Update:
 
 @dataclass(frozen=True, slots=True)
 class UpdateLevel:
-    """The months, KB numbers and builds that a text names."""
+    """The months, KB numbers and build numbers found in the text of an update level."""
 
     named: tuple[tuple[Form, int], ...]
 
     def is_before(self, update: Update) -> bool:
-        """Whether all that is named is older; False where nothing is named."""
+        """Return whether the level names any updates and all are older than ``update``."""
         return bool(self.named) and all(self._older(update))
 
     def names_one_before(self, update: Update) -> bool:
-        """Whether anything named is older, such as the media below a newer update."""
+        """Return whether the level names anything older than ``update``.
+
+        An example is old installation media that is listed together with a newer update.
+        """
         return any(self._older(update))
 
     def _older(self, update: Update) -> Iterator[bool]:
@@ -59,7 +63,7 @@ class UpdateLevel:
 
 @lru_cache(maxsize=4096)
 def parse_update_level(words: str | None, version: Version) -> UpdateLevel:
-    """Read the update level of a Windows Server version; builds of other versions do not count."""
+    """Parse an update level for a Windows Server version, ignoring other versions' builds."""
     return UpdateLevel(tuple(_named((words or "").casefold(), version)))
 
 

@@ -1,1 +1,1 @@
-"""Diagrams of a plan as boxes, lines and labels with coordinates; templates write them as SVG."""
+"""Lays out diagrams of a plan as boxes, lines and labels, which templates render as SVG."""

@@ -1,7 +1,7 @@
-"""Writes diagrams for draw.io: boxes with their text, and lines that stay connected to them.
+"""Exports diagrams to draw.io as labeled boxes with lines that stay attached to them.
 
-A file has a page for each diagram. The format is that of the editor (``mxGraphModel``), without
-compression. Text of a plan is escaped twice, as it stands as HTML in an attribute.
+A file has one page per diagram, in the editor's uncompressed ``mxGraphModel`` format. Text from a
+plan is escaped twice, because it is stored as HTML inside an XML attribute.
 """
 
 from __future__ import annotations
@@ -15,10 +15,10 @@ from planner.diagrams.shapes import Box, Diagram, Dot, Label, Line, ShapeGroup
 from planner.diagrams.svg import COLOURS, DASHED, EDGE, EDGES, INK
 
 NEAR = 1.5  # pixels between the end of a line and the edge that it touches
-THIN = 8  # shapes up to this size, such as ports, are met by a line anywhere on them
-INDENT = 16  # text that starts further right in a box has its own place there
+THIN = 8  # lines attach anywhere on shapes up to this size, such as ports
+INDENT = 16  # text indented further than this is exported as a separate shape
 NO_FRAME = "strokeColor=none;fillColor=none"
-DOT = 6  # pixels across
+DOT = 6  # diameter in pixels
 TEXT_TOP = 5  # pixels that draw.io keeps free above a text at the top of its shape
 
 Point = tuple[float, float]
@@ -26,7 +26,7 @@ Point = tuple[float, float]
 
 @dataclass(frozen=True, slots=True)
 class Anchor:
-    """A shape that lines can be connected to, with its frame."""
+    """The ID and bounding box of a draw.io shape that lines can be attached to."""
 
     id: str
     x: float
@@ -35,7 +35,7 @@ class Anchor:
     height: float
 
     def touches(self, point: Point) -> bool:
-        """Whether a point is on the edge of the shape."""
+        """Return whether a point is on the shape's edge, or anywhere on a thin shape."""
         x, y = point
         if not (
             self.x - NEAR <= x <= self.x + self.width + NEAR
@@ -48,7 +48,7 @@ class Anchor:
         return is_thin or min(distances) <= NEAR
 
     def share(self, point: Point) -> Point:
-        """Where a point is on the shape, as shares of its width and height."""
+        """Return a point's position as fractions of the shape's width and height."""
         return (
             (point[0] - self.x) / self.width if self.width else 0.5,
             (point[1] - self.y) / self.height if self.height else 0.5,
@@ -76,7 +76,7 @@ class _Page:
 
 
 def drawio_file(diagrams: Iterable[tuple[str, Diagram]]) -> bytes:
-    """The file with a page for each diagram, which has its title."""
+    """Return a draw.io file with one page for each ``(title, diagram)`` pair."""
     file = ElementTree.Element("mxfile", host="Clusterwright")
     for number, (title, diagram) in enumerate(diagrams, start=1):
         page = ElementTree.SubElement(file, "diagram", id=f"page-{number}", name=title)
@@ -91,7 +91,7 @@ def drawio_file(diagrams: Iterable[tuple[str, Diagram]]) -> bytes:
 
 
 def _draw(page: _Page, diagram: Diagram) -> None:
-    """Shapes first, then the lines between them: those of one group may end at another."""
+    """Add a diagram to a page, with all shapes first so that lines can attach to any of them."""
     lines = [line for group in diagram.groups for line in group.lines]
     ends = [end for line in lines if line.kind == "drop" for end in _ends(line)]
     trunks = [line for line in lines if line.kind == "bus" or any(_crosses(line, e) for e in ends)]
@@ -102,7 +102,7 @@ def _draw(page: _Page, diagram: Diagram) -> None:
         for path in _joined([line for line in group.lines if line not in trunks]):
             _draw_line(page, path, dots)
     at_ends = {end for line in lines if line not in trunks for end in _ends(line)}
-    for dot in (dot for place, dot in dots.items() if place not in at_ends):  # of the legend
+    for dot in (dot for place, dot in dots.items() if place not in at_ends):  # legend dots
         fill, edge = ("#ffffff" if dot.hollow else COLOURS[dot.family]), COLOURS[dot.family]
         frame = (dot.x - DOT / 2, dot.y - DOT / 2, DOT, DOT)
         page.vertex(frame, f"ellipse;fillColor={fill};strokeColor={edge};html=1")
@@ -113,7 +113,10 @@ def _ends(line: Line) -> tuple[Point, Point]:
 
 
 def _crosses(line: Line, end: Point) -> bool:
-    """Whether another line ends between the ends of this one, which is then a shape."""
+    """Return whether the point ``end`` lies on ``line``, strictly between its two ends.
+
+    Such a line is exported as a shape, so that other lines can attach to it.
+    """
     (left, right), (top, bottom) = sorted((line.x1, line.x2)), sorted((line.y1, line.y2))
     x, y = end
     if top == bottom:
@@ -153,7 +156,10 @@ def _frame(box: Box) -> tuple[float, float, float, float]:
 
 
 def _labels_in(box: Box, left: list[Label]) -> list[Label]:
-    """The labels of a box, which are taken from ``left``: smaller boxes come first."""
+    """Remove the labels that belong inside ``box`` from the list ``left`` and return them.
+
+    Call this for smaller boxes first, so that a label goes to the innermost box.
+    """
     found = [
         label
         for label in left
@@ -178,7 +184,7 @@ def _style(box: Box, inside: Sequence[Label]) -> str:
 
 
 def _html(labels: Sequence[Label]) -> str:
-    """The text of a shape as HTML, one label below the other."""
+    """Render a shape's labels as HTML, one per line."""
     lines = []
     for label in sorted(labels, key=lambda each: (each.y, each.x)):
         text = escape(label.text)
@@ -188,7 +194,7 @@ def _html(labels: Sequence[Label]) -> str:
 
 
 def _joined(lines: Sequence[Line]) -> Iterator[tuple[Line, list[Point]]]:
-    """Lines that meet in a corner, as one path with its points."""
+    """Join lines that meet at corners, yielding each path's first line and its points."""
     left = list(lines)
     while left:
         first = left.pop(0)
@@ -201,7 +207,10 @@ def _joined(lines: Sequence[Line]) -> Iterator[tuple[Line, list[Point]]]:
 
 
 def _next(end: Point, first: Line, left: Sequence[Line]) -> tuple[Line, Point] | None:
-    """The only line of the same kind that goes on at a point, and its other end."""
+    """Return the line that continues a path at ``end``, together with its far end.
+
+    Return None unless exactly one line of the same type and family starts or ends there.
+    """
     found = [
         (line, other)
         for line in left
@@ -242,7 +251,7 @@ def _draw_line(page: _Page, drawn: tuple[Line, list[Point]], dots: dict[Point, D
 
 
 def _anchor_at(page: _Page, point: Point) -> Anchor | None:
-    """The smallest shape whose edge has the point."""
+    """Return the smallest shape whose edge touches ``point``, or None."""
     found = [each for each in page.anchors if each.touches(point)]
     return min(found, key=lambda each: each.width * each.height, default=None)
 

@@ -1,1 +1,5 @@
-"""Documents: ``content`` is the model, ``chapters`` fill it, ``pdf`` and ``word`` write it."""
+"""Generates the documents for a plan.
+
+\\n``content`` defines the document model, ``chapters`` fills it, and ``pdf`` and ``word`` render
+it.
+"""

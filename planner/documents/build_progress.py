@@ -1,4 +1,4 @@
-"""How far a build is: the build steps and acceptance tests of a plan, with what was recorded."""
+"""Tracks build progress by matching recorded attempts to build steps and acceptance tests."""
 
 import re
 from collections.abc import Iterable, Mapping
@@ -13,14 +13,15 @@ from planner.documents.build_steps.model import Moves
 from planner.documents.content.document_info import Attempt
 
 DONE, SKIPPED = "done", "skipped"
-ONCE = ""  # instead of a node, for what is done once
+ONCE = ""  # used in place of a node name for a task that is done once
 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """A build step or an acceptance test, with the last attempt on each node.
+    """A build step or acceptance test, with the latest attempt on each node.
 
-    ``nodes`` are those that need it; none: it is done once. ``last`` has then one attempt at most.
+    \\n``nodes`` are the nodes on which it must be done. If there are none, the task is done once,
+    and ``last`` has at most one attempt.
     """
 
     number: str
@@ -31,12 +32,12 @@ class Task:
 
     @property
     def places(self) -> tuple[str, ...]:
-        """Each node that has a result of its own, or ``ONCE``."""
+        """Return the nodes that each need a result, or ``(ONCE,)`` for a one-time task."""
         return self.nodes or (ONCE,)
 
     @property
     def anchor(self) -> str:
-        """Its id on a page."""
+        """Return the task's HTML element ID."""
         return f"step-{self.number.replace('.', '-')}"
 
     @property
@@ -45,12 +46,15 @@ class Task:
 
     @property
     def is_next(self) -> bool:
-        """Whether somebody still has to do it, somewhere: what was skipped was decided."""
+        """Return whether the task is still pending, meaning not done or skipped everywhere."""
         return any(self._result(each) not in (DONE, SKIPPED) for each in self.places)
 
     @property
     def ticked(self) -> dict[str, str]:
-        """The day of each place where it is done; ``ONCE`` only where it is done everywhere."""
+        """Return the completion date for each node on which the task is done.
+
+        The key ``ONCE`` is included, with the latest date, only if the task is done everywhere.
+        """
         found = {
             each: self.last[each].ended[:10] for each in self.places if self._result(each) == DONE
         }
@@ -61,7 +65,7 @@ class Task:
 
 
 class TaskGroup(NamedTuple):
-    """A phase of the build, or acceptance tests that belong together."""
+    """The tasks of one build phase, or of one group of acceptance tests."""
 
     title: str
     tasks: tuple[Task, ...]
@@ -78,7 +82,10 @@ def phase_title(phase: Phase) -> str:
 def step_progress(
     plan: Plan, attempts: Iterable[Attempt], *, moves: Moves = None
 ) -> tuple[TaskGroup, ...]:
-    """The phases of the build; ``moves`` as for ``steps``."""
+    """Return the build steps by phase, each with its latest attempts.
+
+    \\n``moves`` are the migration waves, as for ``steps``.
+    """
     groups = [
         (
             phase_title(phase),
@@ -90,7 +97,7 @@ def step_progress(
 
 
 def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGroup, ...]:
-    """The acceptance tests."""
+    """Return the acceptance tests by group, each with its latest attempts."""
     names = tuple(node.name for node in plan.nodes)
     groups = [
         (title, [Task(e.number, e.do, "", names if e.each_node else ()) for e in tests])
@@ -100,14 +107,14 @@ def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGr
 
 
 def all_tasks(plan: Plan) -> tuple[Task, ...]:
-    """Every build step and acceptance test that a record may be of."""
+    """Return every build step and acceptance test for which a result can be recorded."""
     groups = (*step_progress(plan, (), moves=()), *acceptance_progress(plan, ()))
     return tuple(task for group in groups for task in group.tasks)
 
 
 @dataclass(frozen=True, slots=True)
 class BuildState:
-    """The build in figures: steps that are done, all steps, and the next one."""
+    """A summary of build progress: completed steps, total steps and the next step."""
 
     done: int
     total: int
@@ -151,7 +158,10 @@ def _with_attempts(
 
 
 def _last(task: Task, attempts: Mapping[str, Attempt]) -> Mapping[str, Attempt]:
-    """What is done once is done where one node did it, whatever others tried."""
+    """Return the attempts to show for a task, reduced to one if the task is done only once.
+
+    A successful attempt on any node takes precedence over all other attempts.
+    """
     if task.nodes or not attempts:
         return attempts
     newest = sorted(attempts.values(), key=lambda each: (each.result == DONE, each.started))
@@ -159,10 +169,10 @@ def _last(task: Task, attempts: Mapping[str, Attempt]) -> Mapping[str, Attempt]:
 
 
 class TaskIndex:
-    """Finds the task of an attempt by its title, or by its script where the title has changed.
+    """Finds the task that a recorded attempt belongs to, by title or else by script name.
 
-    The plan may have changed since, and with it the numbers: these only tell tasks with equal
-    titles apart.
+    Step numbers may have changed along with the plan, so they are only used to choose between tasks
+    with the same title.
     """
 
     def __init__(self, tasks: Iterable[Task]) -> None:
@@ -184,17 +194,17 @@ def _is_test(number: str) -> bool:
 
 
 def plain_title(title: str) -> str:
-    """A title without what spreadsheets and limits of length may change."""
+    """Normalize a task title's whitespace, case and length, which spreadsheets may alter."""
     return " ".join(title.split()).casefold()[:200]
 
 
 def _script(name: str) -> str:
-    """The name of a script without its number."""
+    """Return a script's case-folded file name without its leading step number."""
     return name.partition("-")[2].casefold()
 
 
 def _position(text: str) -> tuple[int, ...]:
-    """The number of a step, also as spreadsheets or names of scripts have it."""
+    """Parse the step number at the start of a spreadsheet cell or script name into integers."""
     match = re.match(r"\D?(\d{1,4})(?:\.(\d{1,4}))?", text)
     return tuple(int(each or 0) for each in match.groups()) if match else ()
 

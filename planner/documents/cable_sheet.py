@@ -1,4 +1,4 @@
-"""The register of cables: a row for each, by rack, unit and port."""
+"""The build workbook's Cables sheet, with one row per cable, sorted by rack, unit and port."""
 
 from typing import NamedTuple
 
@@ -27,7 +27,7 @@ Row = tuple[Cell, ...]
 
 
 class _Facts(NamedTuple):
-    """What a row says that nobody fills in."""
+    """Read-only values in a cable row, which are derived from the plan."""
 
     card: str | None = None
     networks: str | None = None
@@ -35,9 +35,10 @@ class _Facts(NamedTuple):
 
 
 def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Register:
-    """Every cable once, with the networks that its switch port carries.
+    """Return the Cables sheet, listing each cable once with the networks on its switch port.
 
-    Earlier, both ends of a direct cable had a row: that of the second is still read.
+    Older workbooks had a row for each end of a direct cable, so the import still accepts the row
+    for the second end.
     """
     of_device = by_key((id(port.device), port) for port in cabled_ports(plan))
     listed = [port for _, device in in_rack_order(plan) for port in of_device.get(id(device), ())]
@@ -84,7 +85,7 @@ def _row(plan: Plan, port: CabledPort, cable: Cable) -> Row:
 
 
 def _way(plan: Plan, port: CabledPort) -> str:
-    """From which rack and unit to which, as far as they are known."""
+    """Return the rack and unit of both ends of a cable as "from > to", omitting unknown ends."""
     ends = map(_location, (port.device, device_at_other_end(plan, port)))
     return " > ".join(filter(None, ends))
 
@@ -96,7 +97,10 @@ def _location(device: Device | None) -> str:
 
 
 def _other_end(plan: Plan, port: CabledPort) -> Row:
-    """Switch and switch port; people note the ports of a link between switches."""
+    """Return the Switch and Switch port cells for a cable.
+
+    For a link between switches, the port cell is left blank for the user's notes.
+    """
     part = part_at(plan, port.place)
     if isinstance(part, Switch):
         return Cell(port.switch), Cell(noted=True)
@@ -108,7 +112,7 @@ def _other_end(plan: Plan, port: CabledPort) -> Row:
 
 
 def _names(part: object, *names: str) -> tuple[str, ...]:
-    """Fields of a port; those of a BMC are fields of its node."""
+    """Return a port's field names, prefixed with ``management_`` for a node's BMC port."""
     return tuple(f"management_{name}" for name in names) if isinstance(part, Node) else names
 
 
@@ -133,7 +137,7 @@ def _facts(plan: Plan, port: CabledPort) -> _Facts:
 
 
 def _cable(plan: Plan, port: CabledPort, cable: Cable) -> Row:
-    """Colour, length and labels of a cable; what nobody entered is a proposal."""
+    """Return a cable's color, length and label cells, marking values not entered as suggested."""
     part = part_at(plan, port.place)
     place = (*port.place, *_names(part, "cable"))
     is_link = isinstance(part, Switch)

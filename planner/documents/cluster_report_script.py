@@ -1,4 +1,4 @@
-"""The script by which administrators read a running cluster, as they download it."""
+"""Provides Get-ClusterReport.ps1, which administrators download to read a running cluster."""
 
 import re
 from dataclasses import dataclass
@@ -12,7 +12,7 @@ NAME = "Get-ClusterReport.ps1"
 
 @dataclass(frozen=True, slots=True)
 class ReportScript:
-    """The file, with what people need to see that it is the right one."""
+    """The cluster report script, with the version and SHA-256 hash for verifying a download."""
 
     name: str
     data: bytes
@@ -22,7 +22,7 @@ class ReportScript:
 
 @cache
 def report_script() -> ReportScript:
-    """Read the script. It is the same for every Windows Server version."""
+    """Return the cluster report script, which is the same for all Windows Server versions."""
     text = script_text(NAME, "2025")
     found = re.search(r"^\$version = '([\d.]+)'$", text, re.MULTILINE)
     if found is None:

@@ -1,4 +1,4 @@
-"""Registers for network and storage teams: free addresses, RoCE, iSCSI sessions, firewall ports."""
+"""Workbook sheets for network and storage teams: subnets, RoCE, iSCSI sessions and firewall."""
 
 from planner.analysis.connections.storage_paths import paths
 from planner.analysis.connections.subnets import subnet_uses
@@ -10,16 +10,16 @@ from planner.documents.prerequisites.openings import openings
 from planner.importers.registers import Cell, Register
 from planner.rules.queries.network import served_by_roce
 
-MAX_RANGES = 6  # free ranges of a subnet; the rest is counted
+MAX_RANGES = 6  # free ranges per subnet; the rest are counted
 
 
 def network_sheets(plan: Plan) -> tuple[Register, ...]:
-    """Sheets that go to others as they are; nobody fills them in."""
+    """Return the reference sheets for other teams, which have no cells to fill in."""
     return subnets(plan), roce_ports(plan), iscsi_sessions(plan), firewall(plan)
 
 
 def subnets(plan: Plan) -> Register:
-    """Each subnet with its free addresses."""
+    """Return the sheet that lists each subnet with its free IP addresses."""
     rows = []
     for use in subnet_uses(plan):
         network, ranges = use.network, [str(each) for each in use.free]
@@ -42,7 +42,7 @@ def subnets(plan: Plan) -> Register:
 
 
 def roce_ports(plan: Plan) -> Register:
-    """Each switch port with RoCE, and what to configure there: the same as on the hosts."""
+    """Return the sheet of RoCE switch ports with the DCB settings that must match the hosts."""
     ports = [
         (nic.switch, nic.switch_port, f"{node.name} {nic.name}", traffic_classes(plan, node))
         for node in plan.nodes
@@ -76,7 +76,7 @@ def roce_ports(plan: Plan) -> Register:
 
 
 def iscsi_sessions(plan: Plan) -> Register:
-    """Every session of every node: from which address to which portal."""
+    """Return the sheet of each node's iSCSI sessions, with initiator and portal addresses."""
     rows = tuple(
         (
             Cell(node.name),
@@ -96,7 +96,7 @@ def iscsi_sessions(plan: Plan) -> Register:
 
 
 def firewall(plan: Plan) -> Register:
-    """What to ask of those who run the firewalls."""
+    """Return the sheet of firewall rules to request from the firewall team."""
     rows = tuple(
         (
             Cell(each.source),
@@ -114,5 +114,5 @@ def firewall(plan: Plan) -> Register:
 
 
 def _listed(addresses: tuple[str, ...]) -> str:
-    """Addresses one below the other, consecutive ones as a range."""
+    """List IP addresses one per line, merging consecutive ones into ranges."""
     return "\n".join(name_ranges(addresses))

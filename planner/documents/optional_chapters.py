@@ -1,4 +1,4 @@
-"""Chapters of the build plan that a team may leave out: no signature or release rests on them."""
+"""Build plan chapters that a team may omit, because no signature or release depends on them."""
 
 CHAPTERS = {
     "nodes": "Nodes and networks",

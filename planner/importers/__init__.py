@@ -1,1 +1,1 @@
-"""Parsers of files, one module per format; a parser returns the content, it never saves."""
+"""Parsers for imported files, one module per format. They return data and never save it."""

@@ -1,4 +1,4 @@
-"""A list that says to which application each VM belongs, such as an edited waves workbook."""
+"""Parser for a list that assigns VMs to applications, such as an edited waves workbook."""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -18,7 +18,7 @@ MAX_ROWS = 20_000
 
 
 class ListedVm(NamedTuple):
-    """A VM and its application; ``criticality`` is "" where the list does not say it."""
+    """A VM and its application. ``criticality`` is "" if the list does not specify it."""
 
     vm: str
     application: str
@@ -26,9 +26,9 @@ class ListedVm(NamedTuple):
 
 
 def read_applications(data: bytes) -> tuple[ListedVm, ...]:
-    """Read a list, CSV or a workbook; rows without an application are left out.
+    """Parse a .csv file or workbook that assigns VMs to applications.
 
-    Raises FaultyListError with every error.
+    Rows without an application are skipped. Raise ``FaultyListError`` with all errors found.
     """
     try:
         tables = read_tables(data)

@@ -1,8 +1,8 @@
-"""Reads the record of a build: what Build-node.ps1 did, and when, on one node.
+"""Parser for the build record, the log of the steps that Build-node.ps1 ran on one node.
 
-People look at such a file in Excel and may save it again: with other separators and dates, and with
-step 5.10 as a number. So a step is recognised by its title, and its number only tells equal titles
-apart.
+Users open the file in Excel and may save it again, which changes separators and date formats and
+turns step 5.10 into a number. A step is therefore identified by its title, and its number only
+distinguishes steps with the same title.
 """
 
 import datetime
@@ -21,7 +21,7 @@ from planner.schema.fields import printable_text
 
 MAX_BYTES = 5 * 1024 * 1024
 MAX_LINES = 10_000
-LONGEST_NAME = 200  # characters of everything but messages
+LONGEST_NAME = 200  # maximum characters in a field, except titles and messages
 COLUMNS = (
     *("Plan", "Node", "Step", "Title", "Script"),
     *("Started", "Ended", "Result", "Message", "Account"),
@@ -45,17 +45,18 @@ NUL = b"\0"
 
 
 class NoRecordError(ValueError):
-    """The file is no record; the text continues its name."""
+    """The file is not a usable build record. The message is worded to follow the file name."""
 
 
 class OtherFileError(NoRecordError):
-    """The file is something else, such as a script from the same folder."""
+    """The file is not a build record at all, but for example a script from the same folder."""
 
 
 class StepLine(NamedTuple):
-    """One attempt at a step; times without an offset are those of the node.
+    """One attempt to run a build step, as logged in a build record.
 
-    ``line`` is its number in the file, ``plan`` the fingerprint of the plan that the scripts had.
+    \\n``line`` is the line number in the file, and ``plan`` is the fingerprint of the plan that the
+    scripts were generated from. Times without a UTC offset are in the node's local time.
     """
 
     line: int
@@ -73,17 +74,23 @@ class StepLine(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class BuildRecord:
-    """The lines of a record; ``faults`` say which ones could not be read, why, and the cure."""
+    """A parsed build record.
+
+    Each message in ``faults`` says which lines could not be read, why, and how to fix them.
+    """
 
     lines: tuple[StepLine, ...]
     faults: tuple[str, ...]
 
 
 def read_record(data: bytes) -> BuildRecord:
-    """Read a record. Raises NoRecordError; a line with an error does not hide the others."""
+    """Parse a build record, or raise ``NoRecordError`` if the file as a whole is unusable.
+
+    Invalid lines are reported in ``faults``, and the other lines are still read.
+    """
     if len(data) > MAX_BYTES:
         raise NoRecordError(TOO_LARGE)
-    if NUL not in data[:4]:  # a node that lost power while it wrote leaves them in UTF-8 text
+    if NUL not in data[:4]:  # a power loss during a write leaves NUL bytes in UTF-8 text
         data = data.replace(NUL, b"")
     try:
         tables = read_tables(data)
@@ -104,7 +111,7 @@ def read_record(data: bytes) -> BuildRecord:
 
 
 def _numbered(rows: Sequence[Row]) -> Iterator[tuple[int, Row]]:
-    """The rows that are not empty, each with its line; a message may have several."""
+    """Yield each non-empty row with its line number, allowing for multiline messages."""
     line = 1
     for row in rows:
         if any(row):
@@ -113,7 +120,7 @@ def _numbered(rows: Sequence[Row]) -> Iterator[tuple[int, Row]]:
 
 
 class _Line:
-    """The cells of a line by the names of their columns."""
+    """One line of a build record, with access to its cells by column name."""
 
     def __init__(self, number: int, row: Row, places: dict[str, int | None]) -> None:
         self.number, self._row, self._places = number, row, places
@@ -140,14 +147,14 @@ def _read_lines(lines: Sequence[_Line]) -> BuildRecord:
 
 
 def lines_text(numbers: Sequence[int]) -> str:
-    """Name lines of a file: ``line 7``, or ``7 lines from line 12 on``."""
+    """Format line numbers for a message: ``line 7`` or ``7 lines from line 12 on``."""
     if len(numbers) == 1:
         return f"line {numbers[0]}"
     return f"{pluralize(len(numbers), 'line')} from line {numbers[0]} on"
 
 
 def _step_line(line: _Line, *, day_first: bool | None) -> StepLine:
-    """Read a line. Raises ValueError with the error and its cure."""
+    """Parse one line of a build record, or raise ``ValueError`` that says how to fix it."""
     empty = [e for e in ("Plan", "Node", "Title", "Started", "Ended") if not line.text(e)]
     if empty:
         are = "is" if len(empty) == 1 else "are"
@@ -181,7 +188,7 @@ def _time(line: _Line, name: str, *, day_first: bool | None) -> datetime.datetim
     try:
         return datetime.datetime.fromisoformat(text)
     except ValueError:
-        pass  # saved again by a spreadsheet
+        pass  # a spreadsheet application may have changed the format
     match = TIME.fullmatch(text)
     if match is None:
         raise ValueError(f'{name} is "{text[:40]}". Write a time such as 2026-11-30T14:05:00.')

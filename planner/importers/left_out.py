@@ -1,4 +1,4 @@
-"""Rows of a table that are no entries, in every list that people keep in a spreadsheet."""
+"""Detects spreadsheet rows that hold no data, such as totals, notes and repeated headers."""
 
 import re
 from collections.abc import Sequence
@@ -15,13 +15,14 @@ TOTALS = re.compile(
 IS_TOTAL = "Row of totals"
 IS_HEADS = "Repeated header row"
 IS_ONLY_A_NAME = "Only a name and no values, like a note or heading"
-MIN_HEADS = 2  # equal to their headers; a VM may be called "Name"
+MIN_HEADS = 2  # cells that must equal their header, since a VM may be called "Name"
 
 
 def reason_left_out(row: Row, heads: Row, at: int | None) -> str:
-    """Why a row is no entry, "" where it may be one; ``at`` is the column of names.
+    """Return the reason to skip a row, or "" if it may be a data row.
 
-    The word "Total" may be in another column, where that of names has a number or nothing.
+    \\n``name_index`` is the index of the name column. If that cell is empty or a number, a label
+    such as "Total" is also recognized in another column.
     """
     name = text_at(row, at)
     if name and name.casefold() == text_at(heads, at).casefold():
@@ -35,7 +36,7 @@ def reason_left_out(row: Row, heads: Row, at: int | None) -> str:
 
 
 def has_only_a_name(row: Row) -> bool:
-    """Whether just one cell is filled: a note, where other rows have values."""
+    """Return whether exactly one cell in a row is filled, which suggests a note or heading."""
     return len(row) - row.count("") - row.count(None) == 1
 
 
@@ -45,7 +46,10 @@ def _equal_heads(texts: Sequence[str], heads: Sequence[str]) -> int:
 
 
 def hidden_rows_note(sheet: str, hidden: int) -> str:
-    """The remark on rows that a filter hides: their reader cannot know whether they count."""
+    """Return a note telling the user that rows hidden by a filter were imported too.
+
+    The importer cannot know whether the user meant to exclude them.
+    """
     rows = "1 row is" if hidden == 1 else f"{hidden:,} rows are"
     return (
         f"{rows} hidden in the sheet {sheet}, as by a filter, and read too. To leave them out, "

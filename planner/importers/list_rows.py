@@ -1,4 +1,4 @@
-"""The rows of a list that people keep in a spreadsheet, below their headers."""
+"""Finds the header row and the data rows in a manually maintained spreadsheet list."""
 
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
@@ -7,11 +7,11 @@ from planner.importers.left_out import hidden_rows_note, reason_left_out
 from planner.importers.text_tables import unescape_formula
 from planner.importers.vms.workbook import Sheet
 
-LAST_HEAD = 10  # rows that may precede the headers, and they
+LAST_HEAD = 10  # the header row must be within this many rows of the top
 
 
 class LeftOut(NamedTuple):
-    """A row that is no entry: its number, its first text, and why."""
+    """A skipped spreadsheet row, with its number, its first non-empty cell and the reason."""
 
     number: int
     text: str
@@ -19,9 +19,10 @@ class LeftOut(NamedTuple):
 
 
 class ListRows:
-    """A list whose headers are the row with most known columns, such as below a title.
+    """A spreadsheet list split into a header row and data rows.
 
-    After ``entries`` there is ``left_out``.
+    The header row is the one with the most recognized column names, so it may be below a title.
+    Iterating over ``entries`` collects the skipped rows in ``left_out``.
     """
 
     def __init__(self, sheet: Sheet, count_known: Callable[[Sequence[str]], int]) -> None:
@@ -35,7 +36,10 @@ class ListRows:
         self.left_out: list[LeftOut] = []
 
     def entries(self, names: int | None) -> Iterator[tuple[int, Sequence[str]]]:
-        """The numbers and cells of rows that are entries; ``names`` is the column of names."""
+        """Yield the row number and cells of each data row, skipping totals and the like.
+
+        \\n``name_index`` is the index of the name column.
+        """
         for number, row in enumerate(self.rows, self.first):
             if not any(row):
                 continue
@@ -49,7 +53,7 @@ class ListRows:
 
     @property
     def hidden_note(self) -> str:
-        """The remark on rows that a filter hides; "" for none."""
+        """Return a note about rows that a filter hides, or "" if there are none."""
         last = self.first + len(self.rows)
         hidden = sum(self.first <= number < last for number in self.sheet.hidden)
         return hidden_rows_note(self.sheet.name, hidden) if hidden else ""

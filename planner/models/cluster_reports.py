@@ -1,4 +1,4 @@
-"""Reports of running clusters, each compared with the plan that was built."""
+"""The model for uploaded reports of running clusters and their comparison with the plan."""
 
 from django.db import models
 
@@ -7,10 +7,11 @@ from planner.models.plans import Plan
 
 
 class ClusterReport(Job):
-    """An uploaded file of Get-ClusterReport.ps1, which the worker compares with the plan.
+    """An uploaded Get-ClusterReport.ps1 file, which a worker compares with the plan.
 
-    ``original`` is compressed. ``compared_with`` is the revision of the plan, ``result`` the
-    ``as_built.AsBuilt`` as JSON, and ``counts`` has its deviations by level, for lists.
+    \\n``original`` is the compressed file, and ``compared_with`` is the plan revision used.
+    ``result`` is an ``as_built.AsBuilt`` as JSON. ``counts`` holds the number of deviations by
+    level, for list pages.
     """
 
     plan = models.ForeignKey(Plan, on_delete=models.CASCADE, related_name="cluster_reports")

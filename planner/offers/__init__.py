@@ -1,1 +1,1 @@
-"""Offers: what a consultant enters for a client proposal, besides the plans that it offers."""
+"""Offers: the prices and texts that a consultant enters for a client proposal."""

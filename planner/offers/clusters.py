@@ -1,4 +1,4 @@
-"""An option of a proposal that consists of several clusters, each with a plan of its own."""
+"""Support for a proposal option that consists of several clusters, each with its own plan."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, fields
@@ -9,21 +9,22 @@ from planner.core.plan import Plan
 
 @dataclass(frozen=True, kw_only=True)
 class PlanOfClusters(Plan):
-    """The plans of an option by the names of their clusters, the first one first.
+    """A combined plan for a proposal option that consists of several clusters.
 
-    Its own values are those of the first, with the VMs of all.
+    \\n``by_cluster`` lists each cluster's name and plan in order. The other fields come from the
+    first plan, except that ``vms`` holds the VMs of all clusters.
     """
 
     by_cluster: tuple[tuple[str, Plan], ...]
 
 
 def clusters_of(plan: Plan) -> tuple[tuple[str, Plan], ...]:
-    """The clusters of an option by name; the plan itself, without a name, where there is one."""
+    """Return an option's (cluster name, plan) pairs. A single-cluster plan has the name ""."""
     return plan.by_cluster if isinstance(plan, PlanOfClusters) else (("", plan),)
 
 
 def plan_of_clusters(plans: Mapping[str, Plan]) -> Plan:
-    """The plan of an option; ``plans`` are those of its clusters."""
+    """Combine the plans of an option's clusters into one, or return the only plan unchanged."""
     first, *others = plans.values()
     if not others:
         return first
@@ -33,10 +34,10 @@ def plan_of_clusters(plans: Mapping[str, Plan]) -> Plan:
 
 
 def as_texts(plan: Plan) -> list[list[str]]:
-    """The clusters of an option as JSON, for another process."""
+    """Serialize an option's clusters as [name, plan JSON] pairs to pass to another process."""
     return [[name, plan_json.dumps(own)] for name, own in clusters_of(plan)]
 
 
 def from_texts(texts: list[list[str]]) -> Plan:
-    """The plan of ``as_texts``."""
+    """Rebuild an option's plan from the output of ``as_texts``."""
     return plan_of_clusters({name: plan_json.loads(text) for name, text in texts})

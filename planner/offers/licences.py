@@ -1,4 +1,4 @@
-"""Counts the Windows Server licences of a plan, by version and edition."""
+"""Counts the Windows Server licenses that a plan needs, by version and edition."""
 
 import math
 from collections import Counter
@@ -11,10 +11,11 @@ from planner.core.vms import vms_by_guest
 from planner.offers.schema import Piece
 from planner.schema.fields import Edition, Version
 
-CORES_IN_A_PACK = 16  # cores in a licence pack of Windows Server from 2016 on
-# Sets of Standard for the VMs of a node: more cost more than Datacenter, at list prices of 2026.
+CORES_IN_A_PACK = 16  # cores per license pack in Windows Server 2016 and later
+# With more Standard license sets per node than this, Datacenter is cheaper at 2026 list prices.
 MAX_STANDARD_SETS = 5
-# Stored with each price: another text would open the prices of stored offers.
+# These names are stored with each price. Changing one would leave that item unpriced in existing
+# offers.
 EDITIONS: dict[Edition | None, str] = {
     "enterprise": "Windows Server Enterprise",
     "standard": "Windows Server Standard",
@@ -25,9 +26,10 @@ DESKTOPS = "Licences for desktop Windows"
 
 
 def licence_pieces(plan: Plan) -> dict[Piece, int]:
-    """Packs of 16 cores, or licences of versions before 2016, for all nodes.
+    """Return the quantity of each license item that a plan's nodes need.
 
-    A node whose number is not known yet counts as one piece that ``lacks`` a value.
+    Quantities are 16-core packs, or individual licenses for versions before 2016. A node whose
+    licenses cannot be counted yet adds one piece whose ``lacks`` names the missing value.
     """
     counts: Counter[Piece] = Counter()
     failures = plan.capacity.node_failures_to_tolerate
@@ -45,7 +47,7 @@ def licence_pieces(plan: Plan) -> dict[Piece, int]:
                 continue
         lacks, number = _number(version, edition, low, high)
         counts[_piece(version, edition, lacks)] += number
-    if vms := desktops(plan):  # sold by user or device, which a plan does not count
+    if vms := desktops(plan):  # licensed per user or device, which a plan does not count
         counts[Piece(kind="licences", model=DESKTOPS, inside=(pluralize(vms, "VM"),))] = 1
     return {
         piece: math.ceil(number / CORES_IN_A_PACK) if is_pack(piece) else number
@@ -54,12 +56,12 @@ def licence_pieces(plan: Plan) -> dict[Piece, int]:
 
 
 def is_pack(piece: Piece) -> bool:
-    """Whether licences are sold in packs for cores; a node that ``lacks`` a value has none."""
+    """Return whether a piece is a license sold in core packs, with a known quantity."""
     return piece.kind == "licences" and not piece.lacks and at_least(piece.type, "2016")
 
 
 def _with_windows(plan: Plan) -> Plan:
-    """The plan as if every VM without a guest OS ran Windows."""
+    """Return a copy of the plan in which every VM without a guest OS runs Windows Server."""
     if None not in vms_by_guest(plan):
         return plan
     vms = (replace(vm, guest_os=vm.guest_os or "Windows Server") for vm in plan.vms)
@@ -67,16 +69,16 @@ def _with_windows(plan: Plan) -> Plan:
 
 
 def _smaller_edition(version: Version) -> Edition:
-    """The edition that is licensed by the number of Windows VMs."""
+    """Return the edition of a version whose license count depends on the number of Windows VMs."""
     return "enterprise" if version == "2008r2" else "standard"
 
 
 def _number(
     version: Version, edition: Edition | None, low: NodeLicences, high: NodeLicences
 ) -> tuple[str, int]:
-    """The licences of a node, or what is missing to count them.
+    """Return ("", license count) for a node, or (name of the missing value, 1).
 
-    ``low`` leaves out VMs without a guest OS, which ``high`` counts as Windows.
+    \\n``low`` ignores VMs without a guest OS, whereas ``high`` counts them as Windows.
     """
     if edition in ("datacenter", "datacenter_azure"):
         return ("", low.datacenter) if low.datacenter else ("cores", 1)

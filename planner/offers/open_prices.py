@@ -1,4 +1,4 @@
-"""Compares the prices of an offer with the plans of its options: which are open, and why."""
+"""Finds the prices in an offer that are missing or no longer match its options' plans."""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -13,12 +13,14 @@ Reason = Literal["line", "price", "configuration", "quantity", "plan"]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OpenPrice:
-    """A price that is open in the option ``key``, and so its total.
+    """A missing or outdated price that leaves the total of option ``key`` incomplete.
 
-    There is no ``line`` or no ``price``, or one for another ``configuration``, or the ``quantity``
-    is not that of the plan, or the ``plan`` lacks a value. ``piece`` is what the plan needs, None
-    for a line of something else. ``lines`` are the numbers of its lines in the offer, and ``was``
-    is the piece that their price is for; None where the offer does not say.
+    \\n``reason`` is "line" if the offer has no line for the item, "price" if the line has no price,
+    "configuration" if the price is for another configuration, "quantity" if the quantity differs
+    from the plan, or "plan" if the plan lacks a value.
+    \\n``piece`` is the item that the plan needs, or None for other lines. ``lines`` are the indexes
+    of its lines in the offer. ``was`` is the item that these lines were priced for, or None if the
+    offer does not say.
     """
 
     key: str
@@ -36,9 +38,9 @@ def group_of(piece: Piece) -> Group:
 
 
 def open_prices(offer: Offer, plans: Mapping[str, Plan]) -> tuple[OpenPrice, ...]:
-    """Every open price, by option.
+    """Return all missing or outdated prices in an offer, ordered by option.
 
-    The total of an option without any is the price of everything that its plan needs.
+    If an option has none, its total covers everything that its plan needs.
     """
     return tuple(
         each
@@ -57,12 +59,12 @@ def _hardware(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPric
     bought = {at: e for at, e in enumerate(lines) if e.quantity.get(key) and not e.is_extra}
     former = {at: each for at, each in bought.items() if each.piece and each.piece not in needed}
     others = {at: each for at, each in bought.items() if each.piece is None}
-    replaced = {  # prices of what the design had before
+    replaced = {  # prices of items that the design no longer has
         at: each
         for at, each in enumerate(lines)
         if each.counts == DESIGN and not each.quantity and each.unit_price_cents is not None
     }
-    priced = dict(bought)  # lines whose quantity is right
+    priced = dict(bought)  # lines whose quantity is correct
     for piece, count in needed.items():
         own = tuple(at for at, each in bought.items() if each.piece == piece)
         number = sum(bought[at].quantity[key] for at in own)
@@ -115,7 +117,10 @@ def _former_line(
     others: Mapping[int, Price],
     replaced: Mapping[int, Price],
 ) -> int | None:
-    """The line whose price was for what ``piece`` replaces, if possible of the same model."""
+    """Return the index of the line for the item that ``piece`` replaces, or None.
+
+    A line for the same model is preferred.
+    """
     same, alike = _alike(piece, former)
     before, older = _alike(piece, replaced)
     unknown = [
@@ -127,7 +132,7 @@ def _former_line(
 
 
 def _alike(piece: Piece, lines: Mapping[int, Price]) -> tuple[list[int], list[int]]:
-    """The lines for pieces of the same model, and all of the same kind; the newest come first."""
+    """Return the indexes of lines with the same model, and with the same kind, newest first."""
     kind = piece.kind, piece.cluster
     alike = {
         at: e.piece
@@ -139,16 +144,19 @@ def _alike(piece: Piece, lines: Mapping[int, Price]) -> tuple[list[int], list[in
 
 
 def changed_quantities(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[OpenPrice]:
-    """Yield the lines that count something of the plan, but have another quantity.
+    """Yield the price lines whose quantity differs from the count in an option's plan.
 
-    Lines for a piece of their own are left out, unless they are below the total.
+    Lines tied to a specific ``piece`` are skipped unless they are optional or annual.
     """
     for key, plan in plans.items():
         yield from _changed(offer.prices or (), key, plan)
 
 
 def _changed(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice]:
-    """Lines that count the same may have its number together."""
+    """Yield the price lines whose quantity in one option differs from the count in its plan.
+
+    Lines that count the same item also match if their quantities add up to the plan's count.
+    """
     for at, price in enumerate(lines):
         if price.counts in (None, DESIGN) or (price.piece and not price.is_extra):
             continue
@@ -168,9 +176,10 @@ def _changed(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice
 def with_open_lines(
     offer: Offer, open_ones: Sequence[OpenPrice], line_of: Callable[[Piece], Price]
 ) -> Offer:
-    """The offer as a document shows it: an open price is a line without one.
+    """Return the offer for display, with an unpriced line for each missing or outdated price.
 
-    Its quantity is that of the plan. ``line_of`` gives the name and the unit of a piece.
+    Each such line has the quantity from the plan. ``line_of`` supplies the name and unit for a
+    piece.
     """
     lines = list(offer.prices or ())
     added: dict[Piece | tuple[int, ...], Price] = {}

@@ -1,4 +1,7 @@
-"""The rules: one module per domain, one small function per rule, checked by ``engine.check``."""
+"""The design rules, with one module per topic and one function per rule.
+
+\\n``engine.check`` runs them against a plan.
+"""
 
 from importlib import import_module
 from pkgutil import walk_packages
@@ -20,5 +23,5 @@ __all__ = [
     "pack_version",
 ]
 
-for _each in walk_packages(__path__, f"{__name__}."):  # a module's rules register themselves
+for _each in walk_packages(__path__, f"{__name__}."):  # importing a module registers its rules
     import_module(_each.name)

@@ -1,4 +1,4 @@
-"""A team policy as a JSON file, with the content of the page *Team policy*."""
+"""Reading and validation of team policy JSON files, which mirror the Team policy page."""
 
 import json
 from collections.abc import Collection, Iterator
@@ -10,9 +10,9 @@ from planner.core.formatting import and_list
 from planner.rules.base import RULES, Level
 from planner.rules.team_policy import TeamPolicy
 
-SCHEMA = "$schema"  # by which editors find a schema; it may stand in every file
+SCHEMA = "$schema"  # lets editors find the schema; allowed in any file
 RULE_LISTS = ("refused", "raised", "silenced")
-LIMITS = {  # the least and the most of each figure, and whether it is a whole number
+LIMITS = {  # (minimum, maximum, must be an integer)
     "node_failures_to_tolerate": (0, 63, True),
     "vcpus_per_core_limit": (0.1, 64, False),
     "volume_free_percent": (0, 99, False),
@@ -20,7 +20,7 @@ LIMITS = {  # the least and the most of each figure, and whether it is a whole n
 
 
 class InvalidPolicyError(InputError):
-    """A file that is no team policy; ``faults`` lists every error."""
+    """Raised for a file that is not a valid team policy. ``faults`` lists all the errors."""
 
     def __init__(self, faults: Collection[FieldFault]) -> None:
         self._faults = tuple(faults)
@@ -28,15 +28,15 @@ class InvalidPolicyError(InputError):
 
     @property
     def faults(self) -> tuple[FieldFault, ...]:
-        """Every error with its place."""
+        """Return all the errors, each with its location in the file."""
         return self._faults
 
 
 def read_policy(data: bytes) -> TeamPolicy:
-    """Read a team policy. Raises InvalidPolicyError with every error."""
+    """Parse a team policy from JSON, or raise ``InvalidPolicyError`` listing all the errors."""
     try:
         content = json.loads(data)
-    except ValueError as error:  # also what is not UTF-8
+    except ValueError as error:  # includes invalid UTF-8
         raise InvalidPolicyError([FieldFault("", f"The file is not JSON: {error}.")]) from None
     if not isinstance(content, dict):
         raise InvalidPolicyError([FieldFault("", "The file is JSON, but not an object.")])
@@ -73,7 +73,10 @@ def _figure_faults(key: str, value: Any) -> Iterator[FieldFault]:
 
 
 def rule_fault(rule_id: str, choice: str, chosen: Collection[str]) -> str:
-    """Why a policy cannot treat a rule so; "" where it can. ``chosen`` are the rules before."""
+    """Return an error message if the rule cannot be in the policy list ``choice``, else ``""``.
+
+    \\n``chosen`` holds the IDs of the rules that the policy has already listed.
+    """
     rule = RULES.get(rule_id)
     if rule is None:
         near = get_close_matches(rule_id, RULES, n=1)

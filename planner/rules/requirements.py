@@ -1,4 +1,4 @@
-"""Answers to what the client demands, with the verdict of the rules on vendor support."""
+"""Checks whether a plan meets the client's requirements, including vendor support."""
 
 from collections.abc import Iterable
 
@@ -14,7 +14,10 @@ MAX_TITLES = 2
 def answered_requirements(
     report: Report, requirements: Iterable[Requirement] | None = None
 ) -> tuple[AnsweredRequirement, ...]:
-    """Each requirement with the answer of the report's plan: by default those of the plan."""
+    """Return each requirement with an answer that says whether the report's plan meets it.
+
+    \\n``requirements`` defaults to the plan's own requirements.
+    """
     asked = report.plan.requirements if requirements is None else requirements
     support = support_answer(report)
     return tuple(
@@ -24,7 +27,10 @@ def answered_requirements(
 
 
 def support_answer(report: Report) -> Answer:
-    """Whether vendors support everything; questions that may wait until later count as open."""
+    """Return an answer that says whether the vendors support the whole design.
+
+    Open questions that are only due at a later project stage also leave the answer undecided.
+    """
     titles = list(dict.fromkeys(f.rule.title for f in report.findings if f.level in GRAVE))
     if titles:
         rest = f" and {len(titles) - MAX_TITLES} more" if len(titles) > MAX_TITLES else ""

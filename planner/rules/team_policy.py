@@ -1,4 +1,4 @@
-"""Team policy: requirements beyond vendor support, and recommendations to ignore."""
+"""Team policy: a team's requirements beyond vendor support, and the recommendations it ignores."""
 
 from __future__ import annotations
 
@@ -11,11 +11,12 @@ from planner.rules.base import RULES, Level
 
 @dataclass(frozen=True, slots=True)
 class TeamPolicy:
-    """The policy of one team, by the ids of rules.
+    """A team's overrides of rule levels, and its minimum capacity requirements.
 
-    Findings of ``raised`` rules are at least a risk, those of ``refused`` rules must be fixed.
-    Recommendations of ``silenced`` rules are ignored, graver findings never. The figures are
-    minimum requirements: a plan's own capacity policy counts where it is stricter.
+    The three sets hold rule IDs. Findings of ``raised`` rules count as at least a risk, and
+    findings of ``refused`` rules must be fixed. Recommendations of ``silenced`` rules are ignored,
+    but more severe findings never are. A plan's own capacity policy applies where it is stricter
+    than the numbers here.
     """
 
     raised: frozenset[str] = frozenset()
@@ -27,19 +28,19 @@ class TeamPolicy:
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> TeamPolicy:
-        """Read the result of ``as_json``; ids of rules that no longer exist are left out."""
+        """Build a policy from the output of ``as_json``, dropping IDs of unknown rules."""
         values: dict[str, Any] = {key: stored.get(key) for key in _FIGURES}
         values |= {key: frozenset(stored.get(key, ())).intersection(RULES) for key in _SETS}
         return cls(**values)
 
     def as_json(self) -> dict[str, Any]:
-        """The policy as a JSON object, without values that are not set."""
+        """Return the policy as a JSON object, omitting values that are not set."""
         values = {key: sorted(getattr(self, key)) for key in _SETS}
         values |= {key: getattr(self, key) for key in _FIGURES}
         return {key: value for key, value in values.items() if value not in (None, [])}
 
     def held(self, plan: Plan) -> Plan:
-        """The plan with the stricter value of its own capacity policy and the team policy."""
+        """Return the plan with its capacity policy tightened wherever the team's is stricter."""
         policy = plan.capacity
         failures = max(policy.node_failures_to_tolerate, self.node_failures_to_tolerate or 0)
         stricter = replace(
@@ -51,7 +52,11 @@ class TeamPolicy:
         return plan if stricter == policy else replace(plan, capacity=stricter)
 
     def silences(self, rule_id: str, level: Level) -> bool:
-        """Tell whether a finding is ignored, or a question of a rule that only recommends."""
+        """Return whether the policy suppresses a finding of this rule and level.
+
+        Only recommendations are suppressed, along with open questions of rules that can report
+        nothing worse than a recommendation.
+        """
         if rule_id not in self.silenced:
             return False
         return level is Level.ADVICE or (

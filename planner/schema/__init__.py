@@ -1,7 +1,7 @@
-"""The objects and fields of ``cluster-plan/1``; ``planner.core.plan.Plan`` combines them.
+"""The classes and fields of ``cluster-plan/1``, which ``planner.core.plan.Plan`` combines.
 
-Names, units and the order of fields are those of the format. ``None`` means *not set*, and lists
-are tuples. References are names, which ``planner.core.references`` checks.
+Names, units and field order follow the file format. ``None`` means *not set*, and lists are tuples.
+Objects refer to each other by name, and ``planner.core.references`` checks these references.
 """
 
 from planner.schema.cluster import (

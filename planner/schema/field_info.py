@@ -1,4 +1,4 @@
-"""Declares the fields of a plan: label, unit, help and traits stand on the field, as in Django."""
+"""Helpers that declare plan fields with a label, unit, help text and traits, as Django does."""
 
 from dataclasses import MISSING, dataclass, field, fields
 from functools import cache
@@ -10,17 +10,17 @@ STRICT: dict[str, Any] = {"extra": "forbid", "strict": True}
 
 @dataclass(frozen=True, slots=True)
 class FieldInfo:
-    """What forms, grids, documents and copies need to know about a field."""
+    """Metadata of a plan field, used by forms, grids and documents and when copying a plan."""
 
     label: str
     help: str = ""
     unit: str = ""
-    empty: str | None = None  # what an empty input means, where that is not "not set"
+    empty: str | None = None  # meaning of an empty input, if other than "not set"
     # A test requires text fields and cables to state these two, so None means "not decided".
-    client_data: bool | None = None  # removed from a copy for another client
+    client_data: bool | None = None  # removed when the plan is copied for another client
     unique: bool | None = None  # left empty in a copy of the node, NIC or other list item
     in_library: bool = False  # part of a hardware model in the team's library
-    added: bool = False  # newer than the format: written only where set, to keep fingerprints
+    added: bool = False  # added to the format later; omitted if unset to keep fingerprints
 
 
 def required(label: str, hint: str = "", **traits: Any) -> Any:
@@ -40,7 +40,7 @@ def optional(
 
 @dataclass_transform(kw_only_default=True, frozen_default=True, field_specifiers=(required,))
 def plan_model(cls: type[T]) -> type[T]:
-    """Make a class a part of the plan: immutable, and strict about JSON."""
+    """Turn a class into a frozen plan dataclass with strict JSON validation."""
     cls.__pydantic_config__ = STRICT  # type: ignore[attr-defined]  # read by pydantic
     return dataclass(frozen=True, slots=True, kw_only=True)(cls)
 
@@ -51,5 +51,5 @@ def field_infos(model: type) -> dict[str, FieldInfo]:
 
 
 def fields_with(model: type, trait: str) -> tuple[str, ...]:
-    """The names of the fields that have a trait, such as ``client_data``."""
+    """Return the names of the model's fields that have a trait, such as ``client_data``."""
     return tuple(name for name, info in field_infos(model).items() if getattr(info, trait))

@@ -1,7 +1,7 @@
-"""Field types of ``cluster-plan/1``: valid values, defined once for JSON, forms and rows.
+"""Field types of ``cluster-plan/1``, which define valid values for JSON, forms and grid rows.
 
-The types are ordinary Python types with metadata in ``Annotated``. That metadata narrows a pydantic
-schema, which is a plain dict, so that this module needs no import of pydantic.
+They are ordinary Python types with metadata in ``Annotated``. The metadata builds pydantic core
+schemas as plain dicts, so this module does not need to import pydantic.
 """
 
 import datetime
@@ -18,7 +18,7 @@ Handler = Callable[[Any], Schema]
 
 @dataclass(frozen=True, slots=True)
 class WholeNumber:
-    """A whole number within bounds; JSON's ``4.0`` is one too."""
+    """Field annotation for an integer within bounds. A JSON float such as ``4.0`` is accepted."""
 
     least: int = 0
     most: int | None = None
@@ -32,7 +32,7 @@ class WholeNumber:
 
 @dataclass(frozen=True, slots=True)
 class Amount:
-    """A number of zero or more, finite."""
+    """Field annotation for a finite, non-negative number."""
 
     def __get_pydantic_core_schema__(self, source: object, handler: Handler) -> Schema:
         return {"type": "float", "strict": True, "ge": 0, "allow_inf_nan": False}
@@ -40,7 +40,7 @@ class Amount:
 
 @dataclass(frozen=True, slots=True)
 class FreeText:
-    """Free text. Empty equals null."""
+    """Field annotation for free text with optional length limits. Empty is equivalent to null."""
 
     least: int = 0
     most: int | None = None
@@ -56,12 +56,12 @@ class FreeText:
 
 @dataclass(frozen=True, slots=True)
 class Normalized:
-    """Text in a notation of its own; ``spell`` normalises it or raises ValueError."""
+    """Field annotation for text with a canonical form: an IP address, subnet, date or WWN."""
 
     kind: Literal["address", "subnet", "date", "wwn"]
 
     def spell(self, text: str) -> str:
-        """Return the normalised ``text``; ValueError says in words what is wrong with it."""
+        """Return ``text`` in canonical form, or raise ``ValueError`` explaining what is wrong."""
         return SPELLINGS[self.kind](text)
 
     def __get_pydantic_core_schema__(self, source: object, handler: Handler) -> Schema:
@@ -74,13 +74,13 @@ class Normalized:
 
 @dataclass(frozen=True, slots=True)
 class Ref:
-    """A reference by name; ``to`` names the lists that may contain the object."""
+    """Field annotation for a reference by name. ``to`` names the lists that may hold the target."""
 
     to: tuple[str, ...]
 
 
 def convert_first(function: Callable[[Any], Any], schema: Schema) -> Schema:
-    """Wrap ``schema`` so that ``function`` gets the raw value first."""
+    """Wrap a pydantic core schema so that ``function`` converts the value before validation."""
     return {
         "type": "function-before",
         "function": {"type": "no-info", "function": function},
@@ -89,7 +89,7 @@ def convert_first(function: Callable[[Any], Any], schema: Schema) -> Schema:
 
 
 def without_fraction(value: object) -> object:
-    """Turn a float without a fraction into an int; leave everything else as it is."""
+    """Convert a float such as ``4.0`` to an int, and return any other value unchanged."""
     if isinstance(value, float) and value.is_integer():
         return int(value)
     return value
@@ -106,7 +106,7 @@ def normalize_address(text: str) -> str:
 
 
 def normalize_subnet(text: str) -> str:
-    """Return a subnet in CIDR form; it must not have host bits set."""
+    """Return a subnet in CIDR notation. Raise ``ValueError`` if invalid or host bits are set."""
     if not re.fullmatch(r"[0-9A-Fa-f.:]+/[0-9]{1,3}", text):
         raise ValueError("is not a subnet such as 192.168.10.0/24")
     try:
@@ -121,7 +121,7 @@ def normalize_subnet(text: str) -> str:
 
 
 def normalize_date(text: str) -> str:
-    """Return an ISO 8601 calendar date such as 2026-01-31."""
+    """Validate a date and return it in ISO 8601 form, such as 2026-01-31."""
     if not re.fullmatch(r"[0-9]{4}-[0-9]{2}-[0-9]{2}", text):
         raise ValueError("is not a date such as 2026-01-31")
     try:
@@ -131,9 +131,10 @@ def normalize_date(text: str) -> str:
 
 
 def normalize_wwn(text: str) -> str:
-    """Return a WWPN or WWNN in lower case with colons; other text is returned unchanged.
+    """Return a WWPN or WWNN in lowercase with colons, or any other text unchanged.
 
-    The format allows any text here, so that a plan can be saved before the label can be read.
+    The format allows any text here, so that a plan can be saved before the hardware label is
+    available.
     """
     digits = re.sub(r"[\s:.\-]", "", text).lower().removeprefix("0x")
     if re.fullmatch(r"[0-9a-f]{16}", digits):
@@ -142,14 +143,14 @@ def normalize_wwn(text: str) -> str:
 
 
 def normalize_text(text: str) -> str:
-    """Return a text as plans keep it, so that two that look alike are one.
+    """Normalize Unicode text for storing in a plan, so that identical-looking texts are equal.
 
-    Word, chats and Windows add characters that nobody sees. Spaces of every kind become ordinary
-    ones, a letter and its accent one character, and what is invisible goes, but for the joiners
-    that emoji and some scripts are written with. Typographic quotes and dashes stay.
+    Word, chat apps and Windows add invisible characters. Every kind of space becomes an ordinary
+    space, a letter and its accent become one character, and invisible characters are removed,
+    except for the joiners that emoji and some scripts need. Typographic quotes and dashes are kept.
 
-    ValueError says where a control character is, or one that reverses what follows: only the
-    author knows what the text should be.
+    Raise ``ValueError`` with the location of any control character or text direction override,
+    because only the author knows what the text should be.
     """
     if wrong := _REFUSED.search(text):
         before = " ".join(text[: wrong.start()].split())[-20:]
@@ -161,22 +162,25 @@ def normalize_text(text: str) -> str:
 
 
 def normalize_line(text: str) -> str:
-    """Return a text as ``normalize_text`` does, on one line and with single spaces."""
+    """Normalize text like ``normalize_text``, then collapse it to one line with single spaces."""
     return " ".join(normalize_text(text).split())
 
 
 def one_line(text: str) -> str:
-    """Return the line of ``normalize_line`` for a text that nobody can correct, such as a cell."""
+    """Normalize text like ``normalize_line``, but replace control characters with spaces.
+
+    Use this for text that the user cannot correct, such as a cell.
+    """
     return normalize_line(_REFUSED.sub(" ", text))
 
 
 _REFUSED = re.compile("[\x00-\x08\x0e-\x1f\x7f-\x84\x86-\x9f\u202d\u202e\ud800-\udfff\ufffe\uffff]")
 _ACCENTED = re.compile(r"[^\W\d_][\u0300-\u036f]+")
-# Soft hyphens, spaces of no width, joiners, and marks of the direction of text.
+# Soft hyphens, zero-width spaces, joiners and text direction marks.
 _INVISIBLE = re.compile(
     "[\u00ad\u034f\u061c\u180e\u200b-\u200f\u202a-\u202c\u2060-\u2064\u2066-\u206f\ufeff]"
 )
-_CONTROL_LINE_END = re.compile("\r\n|[\r\v\f\x85]")  # \v is a line break of Word
+_CONTROL_LINE_END = re.compile("\r\n|[\r\v\f\x85]")  # Word uses \v as a line break
 _LINE_END = re.compile(f"{_CONTROL_LINE_END.pattern}|[\u2028\u2029]")
 _SPACE = re.compile(r"[^\S\n]")
 _JOINERS = "\u200c\u200d"
@@ -184,7 +188,7 @@ _VIRAMA = 9  # combining class of the sign that joins Indic letters
 
 
 def _joins(match: re.Match[str]) -> bool:
-    """Tell whether an invisible character changes how its neighbours look (RFC 5892, A.1)."""
+    """Return whether an invisible character is a joiner that affects rendering (RFC 5892, A.1)."""
     before, after = match.string[: match.start()][-1:], match.string[match.end() :][:1]
     if match[0] not in _JOINERS or not before or not after:
         return False
@@ -194,7 +198,10 @@ def _joins(match: re.Match[str]) -> bool:
 
 
 def printable_text(text: str) -> str:
-    """Return text that every format supports: line ends as ``\\n``, no other control characters."""
+    """Return the text with line endings normalized and other control characters removed.
+
+    Tabs become spaces. Every output format supports the result.
+    """
     text = _CONTROL_LINE_END.sub("\n", text).replace("\t", " ")
     return "".join(filter(_is_printable, text))
 
@@ -224,7 +231,7 @@ Count = Annotated[int, WholeNumber()]
 CountFromOne = Annotated[int, WholeNumber(least=1)]
 VlanId = Annotated[int, WholeNumber(0, 4094)]
 Weight = Annotated[int, WholeNumber(0, 100)]
-PartPercent = Annotated[int, WholeNumber(1, 99)]  # for objects with another component below them
+PartPercent = Annotated[int, WholeNumber(1, 99)]  # a share that leaves room for another
 Number = Annotated[float, Amount()]
 
 SiteRef = Annotated[str, FreeText(least=1), Ref(("sites",))]
@@ -252,5 +259,5 @@ Purpose = Literal[
 
 
 def same_name(one: str, other: str) -> bool:
-    """Tell whether two names mean the same object: names ignore case."""
+    """Return whether two object names are equal, ignoring case."""
     return one.casefold() == other.casefold()

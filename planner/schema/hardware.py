@@ -1,4 +1,4 @@
-"""Certification status and cables, which nodes, adapters and storage arrays have in common."""
+"""Plan classes for certification status and cables, shared by nodes, adapters and arrays."""
 
 from typing import Literal
 
@@ -12,7 +12,7 @@ CableColour = Literal[
 
 @plan_model
 class Certification:
-    """The result of a look-up in the Windows Server Catalog, and for which version."""
+    """A product's status in the Windows Server Catalog, and the version that it applies to."""
 
     status: Literal["certified", "not_certified", "unknown"] | None = optional(
         "Certification", "As listed in the Windows Server Catalog."
@@ -27,9 +27,9 @@ class Certification:
 
 @plan_model
 class Cable:
-    """The cable of a port; ``far_label`` is that of its other end.
+    """The cable attached to a port. ``far_label`` is the label on its other end.
 
-    ``analysis.connections.cables`` proposes what is not set.
+    \\n``analysis.connections.cables`` suggests values for the fields that are not set.
     """
 
     colour: CableColour | None = optional("Cable colour", "Of the cable, or of its marker.")

@@ -1,4 +1,4 @@
-"""Sites, physical switches, networks, NIC teams, virtual switches and virtual SANs."""
+"""Plan classes for sites, switches, networks, NIC teams, virtual switches and virtual SANs."""
 
 from typing import Any, Literal
 
@@ -22,7 +22,7 @@ from planner.schema.fields import (
 
 @plan_model
 class Site:
-    """A room or data centre."""
+    """A server room or datacenter."""
 
     name: Name = required("Site")
     witness_only: bool = optional("Witness-only site", default=False)
@@ -30,7 +30,7 @@ class Site:
 
 @plan_model
 class SiteLink:
-    """The site link between two sites."""
+    """The network link between two sites."""
 
     name: Name = required("Site link")
     a: SiteRef | None = optional("From site")
@@ -41,9 +41,10 @@ class SiteLink:
 
 @plan_model
 class Switch:
-    """A physical switch, Ethernet or Fibre Channel.
+    """A physical Ethernet or Fibre Channel switch.
 
-    ``connected_to`` are linked switches; a link named on one side counts for both.
+    \\n``connected_to`` lists the switches that it is linked to. A link only has to be listed on one
+    side.
     """
 
     name: Name = required("Switch")
@@ -84,7 +85,7 @@ class Switch:
 
 @plan_model
 class Network:
-    """A network with its purposes; ``mtu`` is in bytes, ``vlan`` 0 means untagged."""
+    """A network and its traffic types. ``mtu`` is in bytes, and ``vlan`` 0 means untagged."""
 
     name: Name = required("Network")
     purposes: tuple[Purpose, ...] = optional("Traffic types", default=())
@@ -129,7 +130,7 @@ class Network:
 
 @plan_model
 class NicTeam:
-    """A NIC team, the same on every node; NICs refer to it."""
+    """A NIC team that exists on every node. Member NICs refer to it by name."""
 
     name: Name = required("Team")
     kind: Literal["lbfo", "set", "vendor"] | None = optional("Type")
@@ -137,7 +138,7 @@ class NicTeam:
 
     @classmethod
     def __get_pydantic_core_schema__(cls, source: type, handler: Any) -> Schema:
-        """Keep the name ``Team``, under which the JSON Schema and OpenAPI publish this class."""
+        """Publish this class under the name ``Team`` in the JSON Schema and OpenAPI."""
         schema: Schema = handler.resolve_ref_schema(handler(source))
         return {**schema, "ref": f"{__name__}.Team"}
 
@@ -176,6 +177,6 @@ class VirtualSwitch:
 
 @plan_model
 class VirtualSan:
-    """A Hyper-V virtual SAN, the same on every node; HBAs refer to it."""
+    """A Hyper-V virtual SAN that exists on every node. HBAs refer to it by name."""
 
     name: Name = required("Virtual SAN", "Same name on every node.")

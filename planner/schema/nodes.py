@@ -1,4 +1,4 @@
-"""The nodes of a cluster, with their processors, NICs, HBAs, drives and IP addresses."""
+"""Plan classes for cluster nodes and their processors, NICs, HBAs, drives and IP addresses."""
 
 from typing import Literal
 
@@ -39,14 +39,14 @@ class Processor:
 
     @property
     def cores(self) -> int | None:
-        """Physical cores of the node, or None where not set."""
+        """Return the node's number of physical cores, or None if it is unknown."""
         if self.sockets is None or self.cores_per_socket is None:
             return None
         return self.sockets * self.cores_per_socket
 
     @property
     def logical_processors(self) -> int | None:
-        """Hardware threads of the node, or None where not set."""
+        """Return the node's number of logical processors, or None if it is unknown."""
         if self.cores is None or self.threads_per_core is None:
             return None
         return self.cores * self.threads_per_core
@@ -54,10 +54,10 @@ class Processor:
 
 @plan_model
 class Nic:
-    """One port of a network adapter; ``card`` groups the ports that fail together.
+    """One port of a network adapter. Ports with the same ``card`` fail together.
 
-    Devices of one ``card`` and ``port`` share one physical port (a converged adapter). With
-    ``direct_cable`` the ``switch_port`` is the port at the other end.
+    Devices with the same ``card`` and ``port`` share one physical port (a converged adapter). If
+    ``direct_cable`` is set, ``switch_port`` is the port at the other end of the cable.
     """
 
     name: Name = required("NIC")
@@ -92,7 +92,7 @@ class Nic:
 
 @plan_model
 class Hba:
-    """One port of an HBA; ``card``, ``port`` and ``direct_cable`` as in ``Nic``."""
+    """One port of an HBA. ``card``, ``port`` and ``direct_cable`` work as they do in ``Nic``."""
 
     name: Name = required("HBA port")
     kind: Literal["fibre_channel", "fcoe", "sas", "iscsi"] | None = optional(
@@ -132,7 +132,10 @@ class Hba:
 
 @plan_model
 class Interface:
-    """A host's interface on a network: over a virtual switch, a team or a NIC, in this order."""
+    """A host's IP interface on a network.
+
+    \\n``via`` names a virtual switch, a NIC team or a NIC, and is looked up in that order.
+    """
 
     network: NetworkRef = required("Network", unique=True)
     via: InterfaceRef = required("Adapter", "NIC, team or virtual switch of this node.")
@@ -141,7 +144,7 @@ class Interface:
 
 @plan_model
 class Drive:
-    """A model of local drive for Storage Spaces Direct; ``size_gib`` is that of one drive."""
+    """A group of identical local drives for Storage Spaces Direct. ``size_gib`` is per drive."""
 
     name: Name = required("Drives")
     model: Text | None = optional(
@@ -161,7 +164,11 @@ class Drive:
 
 @plan_model
 class Node:
-    """One server of the cluster. ``windows_server`` to ``domain`` override the plan's."""
+    """A server in the cluster.
+
+    If set, ``windows_server``, ``edition``, ``installation`` and ``domain`` override the plan's
+    values.
+    """
 
     name: Name = required("Node", "Computer name: up to 15 letters, digits and hyphens.")
     site: SiteRef | None = optional("Site")

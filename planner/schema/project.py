@@ -1,4 +1,4 @@
-"""The client, the client's requirements, accepted findings and assumed values."""
+"""Plan classes for the client, the client's requirements, accepted findings and assumptions."""
 
 from typing import Literal
 
@@ -8,7 +8,7 @@ from planner.schema.fields import Date, Name, Text
 
 @plan_model
 class Client:
-    """Client and project of the plan."""
+    """The client that the plan is for, with a contact and an order or project number."""
 
     name: Text | None = optional("Client", empty="", client_data=True)
     contact: Text | None = optional("Contact", empty="", client_data=True)
@@ -19,9 +19,10 @@ class Client:
 
 @plan_model
 class Requirement:
-    """What the client demands, in one statement; ``measure`` is what an analysis has to show.
+    """A single client requirement. ``measure`` selects the analysis that verifies it.
 
-    ``met`` and ``evidence`` are for what no analysis can tell, such as a test at the handover.
+    \\n``met`` and ``evidence`` record the result when no analysis can verify the requirement, for
+    example a test at handover.
     """
 
     name: Name = required("Requirement", "One statement that can be met or missed.")
@@ -46,10 +47,10 @@ class Requirement:
 
 @plan_model
 class AcceptedFinding:
-    """An accepted finding, ``until`` a date or permanently.
+    """A finding that has been accepted, either permanently or until the date in ``until``.
 
-    ``state`` describes the subject when it was accepted (``core.accepted_findings.subject_state``):
-    the acceptance ends when that changes.
+    \\n``state`` records the state of the finding's subject at the time of acceptance (see
+    ``core.accepted_findings.subject_state``). The acceptance ends when that state changes.
     """
 
     rule: Name = required("Rule")
@@ -63,11 +64,12 @@ class AcceptedFinding:
 
 @plan_model
 class Assumption:
-    """A kind of assumed value, derived from other values.
+    """Marks a plan field whose values were derived from other values and are only assumed.
 
-    ``field`` is its path with ``*`` for names: ``nodes/*/memory_gib``. ``sort`` says who can
-    confirm it: nobody (``design``), the person who orders the hardware, or the client. ``settled``
-    are the places that were edited or confirmed since, as paths by names.
+    \\n``field`` is the field's path with ``*`` in place of names, such as ``nodes/*/memory_gib``.
+    ``sort`` says who can confirm the values: nobody (``design``), the person who orders the
+    hardware (``order``) or the client. ``settled`` lists the paths, with actual names, that have
+    since been edited or confirmed.
     """
 
     field: Name = required("Value", client_data=False, unique=False)

@@ -1,4 +1,4 @@
-"""Shared storage: its type, the arrays and their ports, MPIO and volumes."""
+"""Plan classes for shared storage: arrays and their ports, MPIO and volumes."""
 
 from typing import Literal
 
@@ -22,7 +22,7 @@ from planner.schema.hardware import Cable, Certification
 
 @plan_model
 class Mpio:
-    """Multipath I/O, the same on every node."""
+    """Multipath I/O (MPIO) settings, which are the same on every node."""
 
     enabled: bool | None = optional("MPIO installed on all nodes")
     dsm: Literal["microsoft", "vendor"] | None = optional("Device-specific module (DSM)")
@@ -47,7 +47,7 @@ class ArrayPort:
 
 @plan_model
 class StorageArray:
-    """A storage array or file server; ``type`` None means that of the plan's storage."""
+    """A storage array or file server. If ``type`` is not set, the plan's storage type applies."""
 
     name: Name = required("Array")
     type: Literal["iscsi", "fibre_channel", "sas", "smb"] | None = optional(
@@ -91,7 +91,10 @@ class StorageArray:
 
 @plan_model
 class Volume:
-    """A LUN, share or Storage Spaces Direct volume. ``presented_to`` None means every node."""
+    """A LUN, SMB share or Storage Spaces Direct volume.
+
+    If ``presented_to`` is not set, the volume is presented to every node.
+    """
 
     name: Name = required("Volume")
     array: ArrayRef | None = optional("Array")
@@ -138,7 +141,7 @@ class Volume:
 
 @plan_model
 class Storage:
-    """The shared storage of the nodes."""
+    """The cluster's shared storage: its type, MPIO settings, arrays and volumes."""
 
     type: Literal["iscsi", "fibre_channel", "sas", "smb", "storage_spaces_direct"] | None = (
         optional("Storage type")

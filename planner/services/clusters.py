@@ -1,4 +1,4 @@
-"""Several clusters instead of one: a plan for each."""
+"""Splits a plan into several clusters, each with its own plan."""
 
 from dataclasses import replace
 
@@ -16,7 +16,7 @@ from planner.sizing.move_settings import ClusterSplit
 
 
 def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
-    """The plans of the other clusters of a deal, as far as the user may read them."""
+    """Return the plans of the other clusters in the same deal that the user may read."""
     if not row.cluster:
         return ()
     rows = PlanRow.objects.visible_to(user).of_deal(row).exclude(pk=row.pk)
@@ -25,10 +25,11 @@ def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
 
 @transaction.atomic
 def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
-    """Create a plan for each cluster that the VMs of a plan are split into, the largest first.
+    """Create one plan for each cluster that a plan's VMs are split into, largest first.
 
-    They are one deal: the first one has the proposal for all.
-    Each has its part of the export, and what was entered beside the plan. The plan itself stays.
+    The new plans form one deal, and the first holds the proposal for all of them. Each gets its
+    share of the VM export and the migration data stored with the plan. The original plan is not
+    changed.
     """
     overview, stored = move_overview(row, plan)
     parts, split, pools = overview.parts, overview.split, stored.settings.pools

@@ -1,4 +1,4 @@
-"""Hardware models that a team knows: those of its library, and servers of its other plans."""
+"""Hardware models to suggest to a team, from its library and from servers in its other plans."""
 
 from dataclasses import dataclass, replace
 
@@ -15,12 +15,16 @@ from planner.schema.fields import Version, same_name
 from planner.services.library import LibraryItem, Wanted, offer_hardware
 from planner.services.plans.stored_plan import kept_snapshot, stored_servers
 
-MAX_SERVERS = 5  # of other plans that a page lists, the most common ones
+MAX_SERVERS = 5  # most common server models from other plans that a page lists
 
 
 @dataclass(frozen=True, slots=True)
 class KnownModel:
-    """A model in the library or in ``plans`` other plans: ``latest`` has it in ``server``."""
+    """A hardware model that is in the team's library, is used in its other plans, or both.
+
+    \\n``plans`` counts those other plans. ``latest`` is the newest of them, and ``server`` is its
+    node of this model.
+    """
 
     name: str
     version: Version
@@ -31,7 +35,7 @@ class KnownModel:
 
     @property
     def facts(self) -> str:
-        """Its processors, and its certification for a ``version`` of Windows Server."""
+        """Return a summary of the model's cores, certification status and use in other plans."""
         model = self.item.model if self.item else model_of(self.server) if self.server else None
         facts = []
         if model and isinstance(model.part, Node) and (cores := model.part.processor.cores):
@@ -47,7 +51,7 @@ class KnownModel:
         return " ".join(facts)
 
     def read(self) -> tuple[HardwareModel | None, list[HardwareModel]]:
-        """The model, and the NICs that a server of this model has in another plan."""
+        """Return the hardware model, and the NIC models that such a server has in another plan."""
         nodes = kept_snapshot(self.latest).nodes if self.latest else ()
         node = next((each for each in nodes if same_name(model_name(each), self.name)), None)
         nics = [model_of(nic).without_notes() for nic in node.nics if nic.model] if node else []
@@ -59,9 +63,10 @@ class KnownModel:
 def known_models(
     row: PlanRow, like: LikeParts, name: str, search: str
 ) -> tuple[dict[str, KnownModel], int]:
-    """The models by name, and the size of the library where it has to be searched.
+    """Return the team's known models by name, and the library size if it needs a search.
 
-    The model with this ``name`` is always among them, if it is known.
+    The size is 0 if the whole library can be listed. The model called ``name`` is always included
+    if it is known.
     """
     (items,), size = offer_hardware(row.team, [Wanted(SLUGS[like.kind], name)], search)
     models = {each.entry.name: KnownModel(each.entry.name, like.version, each) for each in items}

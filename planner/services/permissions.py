@@ -1,4 +1,4 @@
-"""Decides whether a person may do something with a plan. Pages, REST and saves all ask here."""
+"""Plan permission checks, shared by the web pages, the REST API and the save services."""
 
 from collections.abc import Collection
 from uuid import UUID
@@ -8,7 +8,7 @@ from planner.models.access import allowed_to
 
 
 class NotAllowedError(Exception):
-    """The person may read the plan, but their role does not allow this action."""
+    """Raised when a user may read a plan, but their role does not allow the requested action."""
 
     def __init__(self, *, is_guest: bool) -> None:
         self.is_guest = is_guest
@@ -25,12 +25,13 @@ def authorize(
 ) -> PlanRow:
     """Return the plan with this code if the user may perform the action on it.
 
-    ``others`` are the other plans that the change writes to; each of them has to allow it too.
-    ``for_team`` marks what belongs to the team rather than to one plan: the proposal, the options
-    and stage of a deal, the library, and copying or deleting. Only the role in the team counts
-    there, never an invitation as a guest.
+    \\n``others`` are further plans that the change writes to, and each must allow the action too.
+    Set ``for_team`` for things that belong to the team rather than to one plan: the proposal, a
+    deal's options and stage, the library, and copying or deleting. Only the user's team role counts
+    then, never a guest invitation.
 
-    Raises Plan.DoesNotExist if the user may not read the plan, and NotAllowedError if they may.
+    Raise ``Plan.DoesNotExist`` if the user may not read the plan, and ``NotAllowedError`` if they
+    may read it but not perform the action.
     """
     rows = PlanRow.objects.with_roles_of(user)
     row = rows.visible_to(user).select_related("team", "changed_by", "option_of").get(code=code)
@@ -41,11 +42,11 @@ def authorize(
 
 
 def allowed_actions(row: PlanRow, *, for_team: bool = False) -> frozenset[Action]:
-    """Everything that the person may do with a plan that ``authorize`` returned for them."""
+    """Return the actions that the user may perform on a plan returned by ``authorize``."""
     roles = vars(row)
     return allowed_to(roles["member_role"], None if for_team else roles["guest_role"])
 
 
 def is_member(row: PlanRow) -> bool:
-    """Whether the person is in the team of a plan that ``authorize`` returned for them."""
+    """Return whether the user is a member of the team of a plan returned by ``authorize``."""
     return vars(row)["member_role"] is not None

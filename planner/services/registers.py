@@ -1,4 +1,4 @@
-"""Registers that were filled in on site: whose they are, and what they change in a plan."""
+"""Reads a build workbook that was filled in on site, and checks that it belongs to the plan."""
 
 from planner.core.client_names import same_client
 from planner.core.plan import Plan
@@ -18,10 +18,11 @@ from planner.services.teams.teams import cable_pattern
 
 
 def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[Filled, str]:
-    """The new values, compared with the revision that the workbook was made from, and a warning.
+    """Return the values that were entered in a build workbook, and a warning.
 
-    The warning is empty unless the workbook was made for another plan or client. ``plan`` is the
-    content of the row. Raises NoRegisterError.
+    Values are compared with the revision that the workbook was generated from. The warning is empty
+    unless the workbook was made for another plan or client. ``plan`` is the current content of
+    ``row``. Raise ``NoRegisterError`` if the file is not a build workbook.
     """
     sheets = read_workbook(data)
     before, warning = plan, ""
@@ -36,9 +37,10 @@ def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[Filled, str]:
 
 
 def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
-    """The newest revision of this plan that the workbook can have been made from.
+    """Return the newest revision that the workbook could have been generated from, or None.
 
-    Names are compared with those of that revision, because the plan may have been renamed since.
+    The title and client are compared with those of each revision, because the plan may have been
+    renamed since.
     """
     revisions = row.revisions.order_by("-number")
     if origin.revision is not None:
@@ -57,7 +59,7 @@ def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
 
 
 def _was_split_off(row: PlanRow, origin: Origin) -> bool:
-    """Whether the workbook's revision has since moved to a plan with another code."""
+    """Return whether the workbook came from a plan whose earlier history has been split off."""
     split = PlanRow.objects.filter(team=row.team, history_from__gt=origin.revision or 1)
     return origin.code in map(str, split.values_list("code", flat=True))
 
@@ -69,7 +71,10 @@ def _is_for_former_client(revision: Revision, row: PlanRow, plan: Plan) -> bool:
 
 
 def _warning(origin: Origin) -> str:
-    """Quote only the workbook, so that a guest learns nothing about a former client."""
+    """Return the warning for a workbook from another plan or client.
+
+    It quotes only the workbook, so that a guest learns nothing about a former client.
+    """
     revision = "" if origin.revision is None else f"revision {origin.revision} of "
     client = f" for {origin.client.removesuffix('.')}" if origin.client else ""
     return (

@@ -1,4 +1,4 @@
-"""From answers to a plan, and from an export to servers: two functions for other programs."""
+"""Entry points for other programs: derive a plan from answers, and size servers for a VM export."""
 
 from __future__ import annotations
 
@@ -13,19 +13,19 @@ if TYPE_CHECKING:
 
 
 def quick_start(answers: Mapping[str, Any], folder: Path | None = None) -> Plan:
-    """Create a complete plan from the answers of ``clusterwright quick-start``.
+    """Create a complete plan from the same answers that ``clusterwright quick-start`` takes.
 
-    Answers can name an export in ``folder``; without one they read no file. Raises AnswersError, a
-    ValueError, with the answer that cannot be used.
+    The answers can name a VM export in ``folder``. Without ``folder``, no file is read. Raise
+    ``AnswersError``, a ``ValueError``, which names the invalid answer.
     """
-    from planner.sizing.answer_file import read_answers  # modules of this package need neither
+    from planner.sizing.answer_file import read_answers  # lazy, so that submodules load neither
     from planner.sizing.derivation import derive
 
     return derive(read_answers(json.dumps(dict(answers)), folder))
 
 
 def size(export: bytes, servers: bytes, **options: Any) -> dict[str, Any]:
-    """Choose servers for the VMs of an export; see ``export_sizing.size_export``."""
+    """Choose servers for the VMs in an export. See ``export_sizing.size_export`` for options."""
     from planner.sizing.export_sizing import size_export
 
     return size_export(export, servers, **options)

@@ -1,4 +1,4 @@
-"""Several clusters from one export: its VMs apart, compared with one cluster for all."""
+"""Splits the VMs in an export into several clusters, and compares that with a single cluster."""
 
 import re
 from collections import Counter, defaultdict
@@ -22,7 +22,7 @@ DATABASES, OTHERS = "Databases", "Other VMs"
 NOWHERE = {"cluster": "Without a cluster", "site": "Without a datacenter"}
 DATABASE = re.compile(
     r"sql|oracle|postgres|mongo|mariadb"
-    r"|(?<![a-z])(?:db|ora|hana)(?![a-z])"  # DB of DB01 and APP-DB, not of SANDBOX
+    r"|(?<![a-z])(?:db|ora|hana)(?![a-z])"  # matches DB01 and APP-DB, but not SANDBOX
     r"|db(?=prod|test|tst|dev|srv|server|\d|\b)",
     re.IGNORECASE,
 )
@@ -30,9 +30,9 @@ LONGEST_TITLE = 200
 
 
 def group_names(by: SplitBy, pools: Pools) -> Callable[[SourceVm], str]:
-    """A function that names the group of a VM: its old cluster, its site or its purpose.
+    """Return a function that maps a VM to its group: its source cluster, site or purpose.
 
-    A VM is a database by its name or folder, or by the names that ``pools`` has for databases.
+    A VM counts as a database if its name or folder suggests one, or if ``pools`` lists it as one.
     """
     if by == "cluster":
         return lambda vm: vm.cluster or NOWHERE[by]
@@ -47,14 +47,17 @@ def group_names(by: SplitBy, pools: Pools) -> Callable[[SourceVm], str]:
 
 
 def possible_splits(vms: Iterable[SourceVm], pools: Pools) -> tuple[SplitBy, ...]:
-    """The ways to split that give more than one group."""
+    """Return the split criteria that divide these VMs into more than one group."""
     vms = [*vms]
     return tuple(by for by in get_args(SplitBy) if len({*map(group_names(by, pools), vms)}) > 1)
 
 
 @dataclass(frozen=True, slots=True)
 class ClusterPart:
-    """VMs that get a cluster of their own; ``groups`` are those of the export."""
+    """The VMs that get a cluster of their own.
+
+    \\n``groups`` lists the export's groups that they come from, each with its VM count.
+    """
 
     name: str
     groups: tuple[tuple[str, int], ...]
@@ -68,7 +71,7 @@ class ClusterPart:
 def split_vms(
     vms: Iterable[Vm], exported: Iterable[SourceVm], split: ClusterSplit, pools: Pools
 ) -> tuple[ClusterPart, ...]:
-    """The VMs of a plan by new cluster, the largest first; ``exported`` knows their groups."""
+    """Group a plan's VMs by new cluster, largest first, using their groups in ``exported``."""
     name_of = group_names(split.by or "cluster", pools)
     group_of = {vm.name.casefold(): name_of(vm) for vm in exported}
     groups = by_key((group_of[vm.name.casefold()], vm) for vm in vms)
@@ -86,9 +89,9 @@ def split_vms(
 
 @dataclass(frozen=True, slots=True)
 class SizedCluster:
-    """A cluster with its best servers; ``spare`` of its nodes may fail.
+    """A new cluster with its best server choice. ``spare`` is the node failures it tolerates.
 
-    ``choice`` is None where no server fits, and ``why`` says so of the first one.
+    If no server fits, ``choice`` is None and ``why`` gives the reason for the first candidate.
     """
 
     part: ClusterPart
@@ -102,30 +105,30 @@ class SizedCluster:
 
     @property
     def cores(self) -> int:
-        """The cores of all nodes, by which SQL Server and others may be licensed."""
+        """Return the total cores of all nodes, which matters for licensing SQL Server."""
         return self.choice.nodes * self.choice.server.cores if self.choice else 0
 
     @property
     def licensed_cores(self) -> int:
-        """The core licences of Windows Server."""
+        """Return the number of Windows Server core licenses that the cluster needs."""
         return self.choice.licences.cores(self.choice.edition) if self.choice else 0
 
 
 @dataclass(frozen=True, slots=True)
 class ClusterComparison:
-    """One cluster for all VMs, and several ``apart``, the largest first."""
+    """Compares one cluster for all VMs (``together``) with several (``apart``, largest first)."""
 
     together: SizedCluster
     apart: tuple[SizedCluster, ...]
 
     @property
     def is_complete(self) -> bool:
-        """Whether there are servers for each of the clusters apart."""
+        """Return whether a server was found for each of the separate clusters."""
         return all(each.choice for each in self.apart)
 
     @property
     def nodes(self) -> int:
-        """The nodes of the clusters apart."""
+        """Return the total number of nodes in the separate clusters."""
         return sum(each.choice.nodes for each in self.apart if each.choice)
 
     @property
@@ -148,9 +151,9 @@ def size_cluster(
     prices: LicencePrices,
     pools: Pools,
 ) -> SizedCluster:
-    """Find the best servers for a part of the VMs of a plan, by its growth and failures."""
+    """Find the best servers for a subset of a plan's VMs, using the plan's capacity policy."""
     policy = plan.capacity
-    if pools.ratio(plan.vms) == policy.vcpus_per_core_limit:  # else somebody has changed it since
+    if pools.ratio(plan.vms) == policy.vcpus_per_core_limit:  # unless a user changed it
         policy = replace(policy, vcpus_per_core_limit=pools.ratio(part.vms))
     own = replace(plan, vms=part.vms, capacity=policy)
     found = compare_servers(own, Workload.of_vms(part.vms), servers, prices) if servers else None
@@ -158,7 +161,7 @@ def size_cluster(
 
 
 def best_of(plan: Plan, part: ClusterPart, found: ServerComparison | None) -> SizedCluster:
-    """The cluster with the best servers of a comparison; None without any candidates."""
+    """Return the cluster with the best choice in ``found``, which is None without candidates."""
     if found is None:
         return SizedCluster(part, None, 0)
     if not found.choices:
@@ -167,7 +170,7 @@ def best_of(plan: Plan, part: ClusterPart, found: ServerComparison | None) -> Si
 
 
 def plan_of_cluster(plan: Plan, part: ClusterPart) -> Plan:
-    """A plan for the VMs of one cluster, without nodes, networks and volumes yet."""
+    """Return a new plan for one cluster's VMs, without any nodes, networks or volumes yet."""
     more = f", {part.name}"
     alone = Plan(
         title=f"{plan.title[: LONGEST_TITLE - len(more)]}{more}",
@@ -194,10 +197,11 @@ def split_export(
     split: ClusterSplit,
     pools: Pools,
 ) -> tuple[Inventory, ...]:
-    """The export of each new cluster: its VMs, and the old hosts on which most of them run.
+    """Split a VM export into one inventory per new cluster.
 
-    Each row is in one of them, those that are no VMs of the plan too, so that each old host counts
-    once in the renewal. ``exported`` are the VMs of the plan.
+    Each row goes to exactly one inventory, including rows that are not VMs of the plan. The
+    existing hosts go to the cluster that receives most of their VMs, so that each host counts only
+    once in the VMware renewal. ``exported`` holds the VMs of the plan.
     """
     name_of = group_names(split.by or "cluster", pools)
     names = [part.name for part in parts]

@@ -1,4 +1,4 @@
-"""Measured use of VMs: the cores that they need by it, and VMs larger than what they use."""
+"""Sizes by measured VM usage: the cores that VMs really need, and oversized or idle VMs."""
 
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -15,12 +15,12 @@ BASES: Mapping[Basis, str] = {
     "p95": "95th percentile",
     "peak": "Peak use",
 }
-FIGURES: Mapping[Basis, tuple[str, str]] = {  # of ``SourceUse``, for processors and memory
+FIGURES: Mapping[Basis, tuple[str, str]] = {  # ``SourceUse`` fields for CPU and memory
     "average": ("cpu_percent", "memory_gib"),
     "p95": ("cpu_95_percent", "memory_95_gib"),
     "peak": ("peak_cpu_percent", "peak_memory_gib"),
 }
-# Rules of thumb: how busy the new cores may be, and the most vCPUs that share one.
+# Rules of thumb: the target load of the new cores, and the maximum vCPUs per core.
 TARGET_LOAD, MAX_PER_CORE = 0.7, 8
 USE_NOTE = (
     f"By measured use, the new cores are at most {TARGET_LOAD:.0%} busy, and one runs at most "
@@ -32,10 +32,11 @@ USE_NOTE = (
 
 @dataclass(frozen=True, slots=True)
 class MeasuredUse:
-    """What VMs use by one measure.
+    """The measured usage of VMs on one basis: average, 95th percentile or peak.
 
-    ``measured`` of all ``vms`` have a figure for their processors; the others count as allocated,
-    also in ``memory_gib``. At ``vcpus_per_core``, the cores have the target load.
+    \\n``measured`` of the ``vms`` have a CPU measurement. The others count with their allocated
+    size, also in ``memory_gib``. ``vcpus_per_core`` is the ratio at which the cores reach the
+    target load.
     """
 
     basis: Basis
@@ -50,7 +51,10 @@ class MeasuredUse:
 
 
 def measured_uses(vms: Iterable[SourceVm], usual_ratio: float) -> tuple[MeasuredUse, ...]:
-    """The use by each measure that an export has; ``usual_ratio`` is that of allocated vCPUs."""
+    """Return the VMs' usage for each basis that has measurements.
+
+    \\n``usual_ratio`` is the vCPU-to-core ratio for VMs without a measurement.
+    """
     sized = [vm for vm in vms if is_sized(vm)]
     uses = (_use(sized, basis, usual_ratio) for basis in FIGURES)
     return tuple(each for each in uses if each.measured)
@@ -69,18 +73,21 @@ def _use(vms: Sequence[SourceVm], basis: Basis, usual_ratio: float) -> MeasuredU
         if percent:
             measured += vm.count
             cores += own * min(100, percent) / 100 / TARGET_LOAD
-        else:  # 0 is what programs write of a VM that was off
+        else:  # tools report 0 for a VM that was off
             cores += own / usual_ratio
     most = max(MAX_PER_CORE, usual_ratio)
     fitting = math.floor(round(100 * vcpus / cores, 6)) / 100 if cores else usual_ratio
     return MeasuredUse(basis, sum(vm.count for vm in vms), measured, min(most, fitting), memory_gib)
 
 
-SPARE_PERCENT = 20  # of memory above the measured peak: a rule of thumb
+SPARE_PERCENT = 20  # memory headroom above the measured peak: a rule of thumb
 
 
 def with_less_memory(vms: Iterable[SourceVm]) -> tuple[tuple[SourceVm, ...], int]:
-    """All VMs with sizes, with memory for their measured peak, and how many of them get less."""
+    """Return the VMs with memory cut to their measured peak plus headroom, and how many shrank.
+
+    VMs without a known size are left out.
+    """
     smaller, number = [], 0
     for vm in filter(is_sized, vms):
         peak_gib = vm.use.peak_memory_gib if vm.use else None
@@ -93,19 +100,19 @@ def with_less_memory(vms: Iterable[SourceVm]) -> tuple[tuple[SourceVm, ...], int
 
 @dataclass(frozen=True, slots=True)
 class TooLarge:
-    """A VM that uses little of what it has, even at its peak."""
+    """An oversized VM, which uses little of its memory even at its peak."""
 
     name: str
     memory_gib: float
     peak_memory_gib: float
 
 
-LITTLE = 0.5  # of the memory, at the peak: a rule of thumb
-IDLE_CPU_PERCENT, IDLE_IOPS = 2, 2  # at the peak: hardly more than its operating system
+LITTLE = 0.5  # peak share of allocated memory: a rule of thumb
+IDLE_CPU_PERCENT, IDLE_IOPS = 2, 2  # peaks barely above an idle operating system
 
 
 def too_large(vms: Sequence[SourceVm]) -> tuple[TooLarge, ...]:
-    """VMs whose measured peak is below half of their memory, the largest saving first."""
+    """Return the VMs that peak below half of their memory, largest possible saving first."""
     vms_too_large = [
         TooLarge(vm.name, vm.memory_gib, vm.use.peak_memory_gib)
         for vm in vms
@@ -118,7 +125,7 @@ def too_large(vms: Sequence[SourceVm]) -> tuple[TooLarge, ...]:
 
 
 def idle(vms: Sequence[SourceVm]) -> Iterator[str]:
-    """Names of VMs that did hardly anything while they were measured."""
+    """Yield the names of VMs that were almost idle during the measurement period."""
     for vm in vms:
         use = vm.use
         if (

@@ -1,4 +1,4 @@
-"""What the pages from an export to the waves keep beside the plan: scope, prices, dates."""
+"""Settings that the VMware migration pages store next to the plan: scope, prices and dates."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from planner.sizing.prices import Price
 from planner.sizing.waves import MoveRules
 
 Renewal = Literal["vcf", "vvf"]
-Term = Literal[1, 3, 5]  # years for which VMware is sold
+Term = Literal[1, 3, 5]  # VMware subscription term in years
 SplitBy = Literal["cluster", "site", "purpose"]
 Pool = Literal["database", "test"]
 POOLS: tuple[Pool, ...] = get_args(Pool)
@@ -27,11 +27,12 @@ POOLS: tuple[Pool, ...] = get_args(Pool)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Pools:
-    """VMs with their own ratio of vCPUs to cores, by names with ``*``; ``general`` is for others.
+    """Pools of VMs that each have their own vCPU-to-core ratio.
 
-    ``general`` is None while the plan's ratio is that of all VMs. These are ratios of allocated
-    vCPUs; by another ``basis``, the measured use decides instead. ``given`` is what they gave the
-    plan as its vCPUs per core.
+    \\n``database`` and ``test`` hold VM name patterns with ``*`` wildcards. ``general`` is the
+    ratio for all other VMs, and is None while the plan's ratio applies to every VM. The ratios
+    refer to allocated vCPUs; with any other ``basis``, measured usage decides instead. ``given`` is
+    the vCPUs-per-core value that these pools last wrote to the plan.
     """
 
     general: float | None = None
@@ -41,7 +42,7 @@ class Pools:
     given: float | None = None
 
     def ratio(self, vms: Iterable[Vm]) -> float:
-        """One ratio that needs as many cores as the pools by themselves."""
+        """Return one vCPU-to-core ratio that needs as many cores as the separate pools."""
         general = self.general or USUAL_RATIOS["general"]
         ratios: defaultdict[float, int] = defaultdict(int)
         for vm in vms:
@@ -50,16 +51,17 @@ class Pools:
         return round(combined_ratio(ratios), 3) if any(ratios.values()) else general
 
     def has(self, name: str, pool: Pool) -> bool:
-        """Whether a VM of this name is in a pool."""
+        """Return whether the VM name matches one of the pool's patterns, ignoring case."""
         name = name.casefold()
         return any(fnmatchcase(name, each.casefold()) for each in getattr(self, pool))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ClusterSplit:
-    """How the VMs are split into several clusters; None for the first way that makes several.
+    """Settings for splitting the exported VMs into several clusters.
 
-    ``names`` are those of new clusters, by the groups of the export that were renamed or merged.
+    If ``by`` is None, the first criterion that produces several clusters is used. ``names`` maps
+    the export's groups that were renamed or merged to the names of their new clusters.
     """
 
     by: SplitBy | None = None
@@ -68,13 +70,13 @@ class ClusterSplit:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WaveSettings:
-    """Dates and limits of the waves; None is derived."""
+    """Dates and limits of the migration waves. A value of None is derived automatically."""
 
     first_day: datetime.date | None = None
     vmware_ends: datetime.date | None = None
     start_hour: int = 20
     days_between: int = 7
-    days_to_return: int = 14  # for which the old VMs stay
+    days_to_return: int = 14  # how long the old VMs are kept for rollback
     method: str = "backup"
     rules: MoveRules = field(default_factory=MoveRules)
     applications: tuple[Application, ...] = ()
@@ -82,11 +84,12 @@ class WaveSettings:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CostSettings:
-    """The assumptions of the comparison of costs; None and "" are derived.
+    """Assumptions for the cost comparison with VMware. Values of None and "" are derived.
 
-    With ``least_order``, VMware sells no fewer cores than its minimum. ``term`` is the only one to
-    compare. The watts are those of all hosts of a side. ``prices`` has those that were entered, by
-    the name of their item, and ``left_out`` the lines that somebody does not compare.
+    \\n``least_order`` applies VMware's minimum number of cores per order. If ``term`` is set, only
+    that term is compared. The watts are totals for all old hosts and for all new hosts. ``prices``
+    holds the prices that users entered, by item name, and ``left_out`` lists the cost lines that
+    are excluded from the comparison.
     """
 
     renewal: Renewal = "vcf"
@@ -104,10 +107,10 @@ class CostSettings:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MoveSettings:
-    """Everything that was entered on these pages and is no part of the plan.
+    """All values entered on the migration pages that are not part of the plan itself.
 
-    ``servers`` are candidates that were entered on ``servers_on``, ``owners`` say who removes an
-    obstacle, by its slug.
+    \\n``servers`` are the candidate servers, entered on the date ``servers_on``. ``owners`` maps
+    the slug of each migration issue to the person who resolves it.
     """
 
     count: CountRules = field(default_factory=CountRules)
@@ -120,5 +123,5 @@ class MoveSettings:
     clusters: ClusterSplit = ClusterSplit()
 
     def without_prices(self) -> MoveSettings:
-        """These settings for guests of a plan."""
+        """Return a copy without server offers and cost settings, for guests of the plan."""
         return replace(self, servers=(), costs=CostSettings())

@@ -1,4 +1,4 @@
-"""The steps of a wave, from the talk with its users to the last day of its rollback."""
+"""The steps of a migration wave, from agreeing on downtime to the last day for a rollback."""
 
 import datetime
 import math
@@ -10,12 +10,15 @@ from planner.sizing.move_methods import MoveMethod
 from planner.sizing.schedule import ScheduledWave
 
 DAYS_OF_NOTICE = 7
-MINUTES_APART = 15  # of the times of an evening, which nobody knows to the minute
+MINUTES_APART = 15  # granularity of cutover times, which are only estimates
 
 
 @dataclass(frozen=True, slots=True)
 class MoveStep:
-    """What to do from a time on, or on a day; ``is_way_back`` is the last time to return."""
+    """One step of a migration wave, scheduled for a time of day or only for a date.
+
+    \\n``is_way_back`` marks the rollback deadline.
+    """
 
     starts: datetime.datetime
     text: str
@@ -24,7 +27,10 @@ class MoveStep:
 
 
 def wave_steps(wave: ScheduledWave, method: MoveMethod) -> Iterator[MoveStep]:
-    """The steps in their order; times follow from the copy speed, and so from the pilot."""
+    """Yield the steps of a migration wave in order.
+
+    The times depend on the copy speed, which the pilot wave measures.
+    """
     rules, groups = wave.wave.rules, wave.wave.groups
     copied = wave.starts + _quarters(sum(map(rules.last_copy_hours, groups)))
     back = wave.ends - datetime.timedelta(minutes=rules.fixed_minutes)
@@ -49,6 +55,6 @@ def wave_steps(wave: ScheduledWave, method: MoveMethod) -> Iterator[MoveStep]:
 
 
 def _quarters(duration: float) -> datetime.timedelta:
-    """Hours in whole quarters, rounded up."""
+    """Convert a duration in hours to a timedelta, rounded up to a quarter of an hour."""
     steps = math.ceil(round(duration * 60 / MINUTES_APART, 6))
     return datetime.timedelta(minutes=steps * MINUTES_APART)

@@ -1,1 +1,1 @@
-"""Filters and tags of the templates."""
+"""Custom template filters and tags."""

@@ -1,7 +1,7 @@
-"""A draft of a plan from the report of Test-Cluster alone.
+"""Draft a plan from nothing but a Test-Cluster validation report.
 
-The report lists the servers, their adapters and the networks of a cluster that exists or is about
-to be made. What it does not say stays open.
+The report lists the servers, network adapters and networks of a cluster that exists or is about to
+be created. Values that the report does not contain are left unset.
 """
 
 import ipaddress
@@ -39,7 +39,7 @@ NO_VERSION = (
     "the System Configuration tests, and upload that report."
 )
 MAX_NODES = 64
-MAX_FOUND = 5000  # adapters, interfaces or shared disks of one cluster
+MAX_FOUND = 5000  # adapters, interfaces or shared disks per cluster
 TOO_MANY_NODES = f"The report has {{}} nodes; a cluster has up to {MAX_NODES}."
 
 NETWORKS = "Validate Cluster Network Configuration"
@@ -48,10 +48,10 @@ POOL_DISKS = "List All Disks for Storage Spaces Direct"
 
 USES = {"enabled": "cluster_and_client", "internal": "cluster_only", "disabled": "none"}
 PURPOSES = {"cluster_and_client": ["management"], "cluster_only": ["cluster"]}
-SHARED_BUSES = {"isc": "iscsi", "fib": "fibre_channel", "sas": "sas"}  # by their first letters
+SHARED_BUSES = {"isc": "iscsi", "fib": "fibre_channel", "sas": "sas"}  # by bus type prefix
 PROCESSOR_DRIVERS = ("intelppm", "amdppm", "processor")
 DUMP = re.compile(r"memory dump setting is '(Small|Kernel|Complete|Automatic|Active)\b")
-EDITIONS = {  # the first that is in the name of the system
+EDITIONS = {  # the first key found in the operating system name wins
     "azure edition": "datacenter_azure",
     "hyper-v server": "hyper_v_server",
     "datacenter": "datacenter",
@@ -61,9 +61,9 @@ EDITIONS = {  # the first that is in the name of the system
 INSTALLATIONS = {"core": "server_core", "full": "desktop_experience"}
 
 TEAM = "Microsoft Network Adapter Multiplexor Driver"
-TEAM_VLAN = re.compile(r"(.+) - VLAN ([0-9]{1,4})")  # as Windows names the adapter of a VLAN
+TEAM_VLAN = re.compile(r"(.+) - VLAN ([0-9]{1,4})")  # Windows' name for a team's VLAN adapter
 VIRTUAL = re.compile(r"vEthernet \((.+)\)")
-# Adapters that Windows makes by itself, and those of management controllers.
+# Adapters that Windows creates itself, and those of management controllers.
 NO_NIC = re.compile(r"Failover Cluster Virtual|Loopback|ISATAP|Teredo|6to4|IP-HTTPS|Remote NDIS")
 UNNAMED_SWITCH = "Virtual switch (not named in the report)"
 
@@ -71,12 +71,12 @@ AMOUNT = re.compile(r"([0-9][0-9., ]{0,12}) ?([KMGT])(?:B|bit/s)")
 
 
 def plan_from_validation_report(data: bytes) -> Plan:
-    """Draft a plan from the file of a report. Raises NotAReportError."""
+    """Draft a plan from a validation report file, or raise ``NotAReportError``."""
     return plan_json.part_from_text(Plan, read_in_child(__name__, data))
 
 
 def draft_as_json(data: bytes) -> bytes:
-    """Read the file and return the plan as JSON: the part that runs in the child process."""
+    """Parse a report file and return the draft plan as JSON. This runs in the subprocess."""
     report, sections = report_and_sections(data)
     document = _Draft(report, Tables(sections)).document()
     plan = plan_json.part_from_document(Plan, document)
@@ -84,7 +84,10 @@ def draft_as_json(data: bytes) -> bytes:
 
 
 class _Draft:
-    """A plan as plain objects; ``nodes`` are by their key."""
+    """Builder that assembles a plan from a validation report as plain dicts and lists.
+
+    \\n``nodes`` is keyed by ``server_key``.
+    """
 
     def __init__(self, report: ValidationReport, tables: Tables) -> None:
         machines = {key: each for each in report.machines if (key := server_key(each.name))}
@@ -110,7 +113,7 @@ class _Draft:
             "nodes": list(self.nodes.values()),
             "storage": {"volumes": []},
         }
-        # What the plan calls the adapters of Windows, by node and folded name.
+        # The plan's name for each Windows adapter, by node key and case-folded adapter name.
         self.via: dict[tuple[str, str], str] = {}
         self.vlans: dict[tuple[str, str], int] = {}
         self.dns_servers: dict[tuple[str, str], tuple[str, ...]] = {}
@@ -126,18 +129,18 @@ class _Draft:
         return self.plan
 
     def records(self, *tests: str) -> Iterator[tuple[str, Record]]:
-        """What tests list about the nodes, with their keys."""
+        """Yield the node key and record for each entry that the tests list about a node."""
         for test in tests:
             for record in self.tables.records(test):
                 if record.server in self.nodes:
                     yield record.server, record
 
     def texts(self, test: str, name: str) -> dict[str, str]:
-        """A value of each node, where the test has it."""
+        """Return the value called ``name`` from a test's output, by node key, where present."""
         return {key: text for key, each in self.records(test) if (text := each.text(name))}
 
     def put_common(self, top: Part, field: str, values: Mapping[str, str]) -> None:
-        """Set what most nodes have, and on the others their own."""
+        """Set the most common value on ``top``, and override it on the nodes that differ."""
         if values:
             top[field] = Counter(values.values()).most_common(1)[0][0]
         for key, value in values.items():
@@ -160,7 +163,7 @@ class _Draft:
         self.put_common(self.plan, "installation", _meanings(installed, INSTALLATIONS))
 
     def read_servers(self) -> None:
-        """Make, model, firmware, memory and processors."""
+        """Read each node's vendor, model, firmware, memory and processors."""
         for key, each in self.records("List System Information"):
             chip = (each.text("Processor #1") or "").partition(" ")[0].casefold()
             sockets = each.text("Number Of Processors") or ""
@@ -183,7 +186,7 @@ class _Draft:
             self.nodes[key]["memory_gib"] = _giga(text, 1024)
 
     def read_host(self) -> None:
-        """Settings of Windows that are the same on every node."""
+        """Read the Windows settings that are the same on every node."""
         host = self.plan["host"]
         drives = self.texts("Validate System Drive Variable", "System Drive")
         zones = self.texts("List System Information", "Time Zone")
@@ -196,7 +199,7 @@ class _Draft:
         host["memory_dump"] = _shared(dumps)
 
     def read_directory(self) -> None:
-        """The domain, and where Windows makes the name of the cluster: beside the nodes."""
+        """Read the domain, the AD sites and the OU of the nodes, which also holds the CNO."""
         test = "Validate Active Directory Configuration"
         roles = [text.casefold() for text in self.texts(test, "Domain Role").values()]
         domains = self.texts("List System Information", "Domain") | self.texts(test, "Domain")
@@ -214,12 +217,12 @@ class _Draft:
             parts = [unit, *(f"DC={each}" for each in domain.split("."))]
             self.plan["cluster"]["organizational_unit"] = ",".join(parts)
         sites = self.texts(test, "Site Name")
-        if len(set(sites.values())) > 1:  # one site needs no name
+        if len(set(sites.values())) > 1:  # a single site needs no name
             for key, site in sites.items():
                 self.nodes[key]["site"] = _named_or_new(self.plan["sites"], site)["name"]
 
     def read_adapters(self) -> None:
-        """NICs, teams and virtual switches, as far as they have addresses of their own."""
+        """Read the NICs, teams and virtual switches that have their own IP configuration."""
         own: dict[str, list[str]] = {}
         switches = self.plan["virtual_switches"]
         for key, text in self.texts(SWITCHES, "Virtual Ethernet Switches").items():
@@ -244,7 +247,11 @@ class _Draft:
                 self.via[place] = self.add_nic(key, name, model, order.get(place))
 
     def switch_of(self, adapter: str, own: list[str]) -> str:
-        """The virtual switch below an adapter of the host: the only one, or that of its name."""
+        """Return the name of the virtual switch behind a host virtual NIC.
+
+        This is the switch named like the adapter, or else the node's only switch, or else a
+        placeholder.
+        """
         same = [each for each in own if each.casefold() == adapter.casefold()]
         name = (same or own)[0] if same or len(own) == 1 else UNNAMED_SWITCH
         switch = _named_or_new(self.plan["virtual_switches"], name)
@@ -270,7 +277,7 @@ class _Draft:
         return str(nic["name"])
 
     def read_networks(self) -> None:
-        """The networks of the cluster as Windows makes them, and the addresses of the nodes."""
+        """Read the cluster networks as Windows would create them, and the node addresses."""
         networks: dict[str, list[Record]] = {}
         for each in _few(self.tables.records(NETWORKS)):
             label, _, name = each.above.partition(": ")
@@ -282,7 +289,7 @@ class _Draft:
             roles = [""] * len(networks)
         for (name, records), role in zip(networks.items(), roles, strict=True):
             subnets = [subnet for each in records if (subnet := _subnet(each))]
-            if subnets:  # only management controllers have none
+            if subnets:  # only management controller networks have no subnet
                 self.add_network(name, subnets[0], USES.get(role), records)
 
     def add_network(
@@ -298,7 +305,7 @@ class _Draft:
             place = (server_key(server), adapter.casefold())
             if place in self.via:
                 places.append(place)
-                # Addresses from DHCP change.
+                # DHCP addresses can change, so they are left out.
                 found = () if each.flag("DHCP Enabled") else _addresses(each.texts("IP Address"))
                 own = (text for text in found if ipaddress.ip_address(text) in subnet)
                 self.add_interface(place, name, next(own, None))
@@ -324,9 +331,9 @@ class _Draft:
             interfaces.append({"network": network, "via": via, "address": address})
 
     def read_storage(self) -> None:
-        """The kind of storage, the disks that several nodes see, and the drives of a pool."""
+        """Read the storage type, and the shared disks or the Storage Spaces Direct drives."""
         storage = self.plan["storage"]
-        if POOL_DISKS in self.tables:  # this test runs only when asked for
+        if POOL_DISKS in self.tables:  # this test runs only on request
             storage["type"] = "storage_spaces_direct"
             self.read_drives()
             return
@@ -369,12 +376,12 @@ class _Draft:
 
 def _title(report: ValidationReport, names: list[str]) -> str:
     days = {time.date() for time in possible_times(report.completed or report.started)}
-    day = f" of {days.pop()}" if len(days) == 1 else ""  # 4/5/2025 is in April or in May
+    day = f" of {days.pop()}" if len(days) == 1 else ""  # 4/5/2025 may be April or May
     return f"{join_names(names, most=3)[:150]}: draft from the validation report{day}"
 
 
 def _version(machine: ReportedNode, system: str) -> Version | None:
-    """The version by its name, else by its build."""
+    """Detect the Windows Server version from the OS name, or else from the build number."""
     for version in reversed(VERSIONS):
         if VERSION_WORDS[version].casefold() in system.casefold():
             return version
@@ -384,14 +391,17 @@ def _version(machine: ReportedNode, system: str) -> Version | None:
 
 
 def _few(found: list[V]) -> list[V]:
-    """What was found, if a cluster can have as much: comparing all names takes time."""
+    """Return the list, or raise ``Refusal`` if it is too long to belong to one cluster.
+
+    The limit exists because comparing all the names would be slow.
+    """
     if len(found) > MAX_FOUND:
         raise sandbox.Refusal(TOO_MUCH)
     return found
 
 
 def _named_or_new(parts: list[Part], name: str) -> Part:
-    """The object of a list with this name, which is added where there is none."""
+    """Return the object with this name from the list, appending a new one if there is none."""
     part = named(parts, name)
     if part is None:
         part = {"name": name}
@@ -400,7 +410,7 @@ def _named_or_new(parts: list[Part], name: str) -> Part:
 
 
 def _meanings(texts: Mapping[str, str], meanings: Mapping[str, str]) -> dict[str, str]:
-    """What the texts of nodes mean: the first entry whose key is in the text."""
+    """Map each node's text to the value of the first ``meanings`` key that it contains."""
     found = {
         key: next((value for part, value in meanings.items() if part in text.casefold()), None)
         for key, text in texts.items()
@@ -409,17 +419,21 @@ def _meanings(texts: Mapping[str, str], meanings: Mapping[str, str]) -> dict[str
 
 
 def _shared(values: Iterable[T | None]) -> T | None:
-    """The value that all have; None where they differ."""
+    """Return the value that all items share, or None if they differ."""
     found = set(values)
     return found.pop() if len(found) == 1 else None
 
 
 def _giga(text: str | None, step: int) -> float | None:
-    """An amount such as ``1,023 MB`` or ``20 Gbit/s`` in units of a thousand millions."""
+    """Parse an amount such as ``1,023 MB`` or ``20 Gbit/s`` into GiB or Gbit/s.
+
+    \\n``step`` is the factor between unit prefixes, 1024 or 1000. Return None if the text is
+    unreadable.
+    """
     match = AMOUNT.fullmatch(text or "")
     if not match:
         return None
-    # Windows writes three digits, so three after a separator are thousands.
+    # Windows shows three significant digits, so three digits after a separator mean thousands.
     digits = re.sub(r"[., ](?=[0-9]{3}(?:[^0-9]|$))", "", match[1].strip()).replace(",", ".")
     try:
         return round(float(digits) * float(step) ** ("KMGT".index(match[2]) - 2), 2)
@@ -437,7 +451,7 @@ def _subnet(record: Record) -> Subnet | None:
 
 
 def _addresses(texts: Iterable[str]) -> tuple[str, ...]:
-    """The addresses in texts, which may list several."""
+    """Extract the unique IP addresses from texts that may each list several."""
     found = []
     for text in re.split(r"[\s,;]+", " ".join(texts)):
         with suppress(ValueError):
@@ -446,7 +460,10 @@ def _addresses(texts: Iterable[str]) -> tuple[str, ...]:
 
 
 def _is_local(disk: Record) -> bool:
-    """Whether Windows starts from a disk: cloned servers have the same identifier there."""
+    """Return whether the disk is a boot or system disk.
+
+    Such disks can look shared, because cloned servers report the same identifier for them.
+    """
     traits = disk.text("Disk Characteristics") or ""
     return "boot volume" in traits or "system volume" in traits
 

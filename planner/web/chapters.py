@@ -1,4 +1,4 @@
-"""The choice of chapters beside the button that downloads a document, which the plan remembers."""
+"""The chapter selection next to a document's download button, which is stored with the plan."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -8,12 +8,12 @@ from django.http import QueryDict
 from planner.models import Plan as PlanRow
 from planner.services.documents.exports import leave_out
 
-FIELD = "chapters"  # also sent without a selected chapter
+FIELD = "chapters"  # sent even if no chapter is selected
 
 
 @dataclass(frozen=True, slots=True)
 class ChapterChoice:
-    """The chapters that documents of a plan may do without, by key, for ``_chapters.html``."""
+    """The optional chapters of a plan's documents, by key, as shown by ``_chapters.html``."""
 
     row: PlanRow
     chapters: Mapping[str, str]
@@ -27,5 +27,5 @@ class ChapterChoice:
         return f"Chapters: {len(self.left_out)} left out" if self.left_out else "Chapters: all"
 
     def take(self, sent: QueryDict) -> bool:
-        """Remember the sent choice, if there is one; return whether it is another than before."""
+        """Save the submitted chapter selection, if any, and return whether it changed."""
         return FIELD in sent and leave_out(self.row, self.chapters, sent.getlist(FIELD))

@@ -1,7 +1,7 @@
-"""One-click downloads: the button requests a document, and its status follows it to the file.
+"""One-click downloads: a button requests a document, and a status view polls until it is ready.
 
-With htmx, the status replaces the content of an element beside the button. Without JavaScript, a
-page of its own reloads until the file is ready.
+With htmx, the status replaces the content of an element next to the button. Without JavaScript, a
+separate page reloads until the file is ready.
 """
 
 from dataclasses import dataclass
@@ -28,10 +28,10 @@ State = Document.State
 
 @dataclass(frozen=True)
 class Download:
-    """The status of a requested document, for ``_download_status.html``.
+    """The status of a requested document, as shown by ``_download_status.html``.
 
-    If it ``starts``, the browser saves the file as soon as it is ready. A list of many documents
-    turns ``checks_file`` off, because each check may be a request to the document store.
+    With ``starts``, the browser saves the file as soon as it is ready. Long document lists turn off
+    ``checks_file``, because each check may be a request to the document store.
     """
 
     row: PlanRow
@@ -41,7 +41,7 @@ class Download:
 
     @cached_property
     def state(self) -> str:
-        """The state of the job, or "gone" or "away" if its finished file cannot be read."""
+        """Return the job's state, or "gone" or "away" if its finished file cannot be read."""
         if self.document.state == State.DONE and self.checks_file:
             file = exports.file_state(self.document)
             if file != "there":
@@ -50,7 +50,7 @@ class Download:
 
     @cached_property
     def ahead(self) -> int:
-        """The number of documents that are created before this one."""
+        """Return the number of documents ahead of this one in the queue."""
         if self.state != State.WAITING:
             return 0
         before = Q(state=State.WAITING, asked_at__lt=self.document.asked_at)
@@ -66,7 +66,10 @@ class Download:
 
     @property
     def signature(self) -> str:
-        """A checksum of what the status shows, so that only a change is sent and announced."""
+        """Return a checksum of the displayed status, so that only changes are sent.
+
+        This also keeps screen readers from announcing an unchanged status.
+        """
         progress = self.document.progress_words
         shown = (self.state, self.ahead, self.has_worker, self.refresh, progress)
         return str(crc32(" ".join(map(str, shown)).encode()))
@@ -93,7 +96,7 @@ class Download:
 
     @property
     def has_print_view(self) -> bool:
-        """Whether the browser can print the same content instead."""
+        """Return whether the same content can be printed from the browser instead."""
         document = self.document
         return (
             isinstance(document, Export)
@@ -103,7 +106,7 @@ class Download:
 
 
 def visible_documents(opened: OpenedPlan) -> tuple[QuerySet[Export], QuerySet[OfferDocument]]:
-    """Return the documents of a plan and of its proposal that this user may see.
+    """Return the documents of a plan and of its proposal that the user may see.
 
     Guests see neither prices nor the documents of a former client.
     """
@@ -122,7 +125,7 @@ def find_document(opened: OpenedPlan, code: UUID) -> Export | OfferDocument | No
 def start_download(
     request: PageRequest, row: PlanRow, document: Export | OfferDocument, **context: object
 ) -> HttpResponse:
-    """Respond to the click that has requested a document."""
+    """Respond to a download click with the document's status, or with the file if it is ready."""
     download = Download(row, document, starts=True)
     if wants_fragment(request):
         return render(request, "_download_status.html", {"download": download, **context})
@@ -133,7 +136,7 @@ def start_download(
 @plan_page
 @require_safe
 def status(request: PageRequest, code: UUID, export: UUID) -> HttpResponse:
-    """Show the status of a document; htmx gets no content while it has not changed."""
+    """Show a document's status. For htmx polling, return 204 if the status has not changed."""
     opened = open_plan(request, code)
     document = find_document(opened, export)
     starts = "watch" not in request.GET

@@ -1,4 +1,4 @@
-"""Types of requests in our views, and helpers for them."""
+"""Typed request classes and HTTP helper functions for the views."""
 
 from __future__ import annotations
 
@@ -20,46 +20,50 @@ Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 
 
 class PageRequest(HttpRequest):
-    """A request of a signed-in user, as guaranteed by ``login_required``."""
+    """A request from a signed-in user, as guaranteed by ``login_required``."""
 
     user: User
     htmx: HtmxDetails
 
 
 class PublicRequest(HttpRequest):
-    """A request with or without a user."""
+    """A request to a public page, where the user may be anonymous."""
 
     htmx: HtmxDetails
 
 
 def wants_fragment(request: PageRequest | PublicRequest) -> bool:
-    """Whether htmx will insert the response into a page, rather than show it as one."""
+    """Return whether this is an htmx request for a page fragment rather than a full page."""
     htmx = request.htmx
     return bool(htmx) and not htmx.boosted and not htmx.history_restore_request
 
 
 def mail_server(request: HttpRequest) -> dict[str, bool]:
-    """Tell every template whether e-mails leave the server; a context processor."""
+    """Add ``mail_leaves`` to the template context, which says whether emails are delivered."""
     return {"mail_leaves": settings.MAIL_LEAVES}
 
 
 def file_headers(name: str, *, inline: bool = False) -> dict[str, str]:
-    """The headers of a file to download or, ``inline``, to show; any text may be its name."""
+    """Return the ``Content-Disposition`` header for a download, or for ``inline`` display.
+
+    \\n``name`` may be any text, because it is sanitized here.
+    """
     name = one_line(name).replace("/", "-") or "file"
     header = content_disposition_header(not inline, name)
     return {"Content-Disposition": header or ""}
 
 
 def is_of_api(request: HttpRequest) -> bool:
-    """Whether a program asks, which reads JSON and not pages."""
+    """Return whether the request is for the REST API and so expects JSON rather than HTML."""
     return request.path.startswith("/api/")
 
 
 def client_address(request: HttpRequest) -> str:
-    """Return the nearest address that is none of ``TRUSTED_PROXIES``.
+    """Return the client's IP address, which is the nearest hop not in ``TRUSTED_PROXIES``.
 
-    Values that a client writes into ``X-Forwarded-For`` itself are left of those that the proxies
-    add, so they are never reached. A request without an address came through a local socket.
+    Values that a client puts into ``X-Forwarded-For`` itself are to the left of those that the
+    proxies add, so they are never reached. A request without an address came through a local
+    socket.
     """
     here = _address(request.META.get("REMOTE_ADDR") or "127.0.0.1")
     if here is None:
@@ -85,7 +89,7 @@ def _is_proxy(address: Address) -> bool:
 
 
 def public_url(request: HttpRequest, path: str) -> str:
-    """Return the full address of a page, by ``PUBLIC_URL`` rather than by the browser's headers."""
+    """Return the absolute URL for a path, preferring ``PUBLIC_URL`` to the request's headers."""
     return (
         f"{settings.PUBLIC_URL}{path}" if settings.PUBLIC_URL else request.build_absolute_uri(path)
     )

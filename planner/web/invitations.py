@@ -1,4 +1,4 @@
-"""Invitations into a team or to one plan: the link is shown once, and sent by e-mail if wanted."""
+"""Invitations to a team or a single plan. The link is shown once and can also be emailed."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from planner.web.rate_limits import may_email
 
 @dataclass(frozen=True, slots=True)
 class Invited:
-    """The one-time message about a new invitation."""
+    """The details of a new invitation, which are shown to the inviter only once."""
 
     email: str
     link: str
@@ -31,7 +31,10 @@ class Invited:
 def invite(
     request: PageRequest, form: InvitationForm, *, team: Team, plan: PlanRow | None = None
 ) -> Invited | None:
-    """Create the requested invitation; None where there is none, or the form has errors."""
+    """Create the invitation that the form describes, and email it if requested.
+
+    Return None if the form was not submitted or has errors.
+    """
     if not form.is_valid():
         return None
     email, role = form.cleaned_data["email"], form.cleaned_data["role"]
@@ -54,12 +57,12 @@ def invite(
 
 
 def open_invitations(invitations: QuerySet[Invitation]) -> QuerySet[Invitation]:
-    """The valid ones of the invitations, for a list."""
+    """Filter a queryset to the invitations that can still be accepted."""
     return invitations.filter(pk__in=Invitation.objects.open()).select_related("invited_by")
 
 
 class InvitationForm(forms.Form):
-    """The address to invite, its role of ``roles``, and whether to send an e-mail."""
+    """Asks for the invitee's email address, a role from ``roles`` and whether to email the link."""
 
     email = forms.EmailField(
         label="E-mail address",

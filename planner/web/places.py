@@ -1,7 +1,8 @@
-"""The pages of a plan by place: its own, then Requirements, Design, Analysis, Proposal, Build.
+"""The pages of a plan, grouped into navigation areas called places.
 
-The navigation, the help and the overview follow from this list. A page has one word: it ends the
-address, and names the route, the view, the template, the tests and the chapter of the guide.
+The places are Plan, Requirements, Design, Analysis, Proposal and Build. The navigation, the help
+links and the overview are derived from this list. Each page has a one-word slug that ends its URL
+and names its route, view, template, tests and chapter in the user guide.
 """
 
 from collections.abc import Mapping
@@ -14,9 +15,9 @@ from django.urls import reverse
 
 @dataclass(frozen=True, slots=True)
 class PlacePage:
-    """A page; routes that begin with its own are below it.
+    """A page in a plan's navigation. Routes that start with its route name are its subpages.
 
-    One ``for_team`` has prices: guests of the plan have no access.
+    A ``for_team`` page shows prices, so the plan's guests cannot open it.
     """
 
     word: str
@@ -33,7 +34,7 @@ class PlacePage:
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """Pages that belong together; the first one opens with the place."""
+    """A group of related plan pages in the navigation. Selecting it opens its first page."""
 
     title: str
     pages: tuple[PlacePage, ...]
@@ -84,7 +85,7 @@ PAGES = {page.word: page for place in PLACES for page in place.pages}
 
 
 def places(*, is_guest: bool) -> tuple[Place, ...]:
-    """The places with the pages that somebody may open."""
+    """Return the navigation groups, limited to the pages that a member or guest may open."""
     if not is_guest:
         return PLACES
     shown = (
@@ -95,9 +96,10 @@ def places(*, is_guest: bool) -> tuple[Place, ...]:
 
 
 def page_at(route: str, kwargs: Mapping[str, Any]) -> PlacePage:
-    """The page that a route of a plan belongs to, or the first one of the place that it names.
+    """Return the navigation page that a plan route belongs to.
 
-    The others belong to the plan's own page.
+    A route named after a place belongs to that place's first page. Any other route belongs to the
+    plan's overview page.
     """
     if kwargs.get("page") in PAGES:
         return PAGES[kwargs["page"]]

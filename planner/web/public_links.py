@@ -1,4 +1,4 @@
-"""What share links and links with client questions have in common."""
+"""The form and helpers shared by share links and client question links."""
 
 from django import forms
 from django.contrib import messages
@@ -12,11 +12,11 @@ TOO_MANY = "This plan already has {most} active links. Revoke one first."
 DAYS = 30
 MAX_DAYS = 365
 MIN_PASSWORD = 8
-LONGEST_PASSWORD = 128  # every try costs a password hash
+LONGEST_PASSWORD = 128  # limits the cost of hashing each attempt
 
 
 class PublicLinkForm(forms.Form):
-    """The recipient of a link, its expiry date, and other fields."""
+    """Base form for a public link, with its recipient, days of validity and optional password."""
 
     label = forms.CharField(
         label="Recipient",
@@ -43,7 +43,7 @@ class PublicLinkForm(forms.Form):
 
 
 def extend_any_link(request: PageRequest, link: ShareLink | QuestionLink) -> None:
-    """Extend a link of any kind, and return a message with the new date, or why not."""
+    """Extend a share link or question link, and show the new date or an error as a message."""
     try:
         until = sharing.extend_link(link=link, by=request.user)
     except sharing.TooManyLinksError:

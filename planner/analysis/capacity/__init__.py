@@ -1,1 +1,1 @@
-"""Capacity of the cluster: what the VMs need, what the hardware provides, and the calculation."""
+"""Capacity calculations that compare what the VMs need with what the hardware provides."""

@@ -1,4 +1,4 @@
-"""Labels of cables from a pattern, such as ``{device}-{port} > {other}-{other_port}``."""
+"""Generates cable labels from a pattern such as ``{device}-{port} > {other}-{other_port}``."""
 
 import re
 from typing import NamedTuple
@@ -6,7 +6,7 @@ from typing import NamedTuple
 DEFAULT_PATTERN = "{device} {port} > {other} {other_port}"
 MAX_CHARACTERS = 100
 PLACEHOLDER = re.compile(r"\{([^{}]*)\}")
-# Each stands for a field of the labelled end, or of the other one.
+# Each placeholder maps to a field of the labeled end (0) or of the other end (1).
 PLACEHOLDERS = {
     "device": (0, "device"),
     "port": (0, "port"),
@@ -24,7 +24,7 @@ EMPTY_BRACKETS = re.compile(r"\s*(\(\s*\)|\[\s*\])")
 
 
 class CableEnd(NamedTuple):
-    """Where a cable ends; "" for what the plan does not say."""
+    """The device, port, rack and rack unit at one end of a cable. Unknown values are empty."""
 
     device: str = ""
     port: str = ""
@@ -33,11 +33,14 @@ class CableEnd(NamedTuple):
 
 
 class InvalidPatternError(ValueError):
-    """A pattern that makes no labels; the text says what to change."""
+    """Raised for an invalid cable label pattern, with a message that says how to fix it."""
 
 
 def check_pattern(pattern: str) -> None:
-    """Raise InvalidPatternError for unknown placeholders, and where cables would look alike."""
+    """Raise ``InvalidPatternError`` for an unknown placeholder, stray brace or missing port.
+
+    Without a port placeholder, all cables of a device would have the same label.
+    """
     pieces = PLACEHOLDER.split(pattern)
     names = pieces[1::2]
     unknown = next((name for name in names if name not in PLACEHOLDERS), None)
@@ -52,7 +55,7 @@ def check_pattern(pattern: str) -> None:
 
 
 def cable_label(pattern: str, end: CableEnd, other: CableEnd) -> str:
-    """The label at ``end``; a value that is not known goes with what sets it apart."""
+    """Return the label for one end of a cable, omitting unknown values and their separators."""
     pieces = PLACEHOLDER.split(pattern)
     texts, names = pieces[::2], pieces[1::2]
     sides = [PLACEHOLDERS[name][0] for name in names]

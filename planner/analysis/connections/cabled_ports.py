@@ -1,4 +1,4 @@
-"""Every port of a plan with a cable: of nodes, their BMCs, arrays, and links between switches."""
+"""Lists the cabled ports of a plan's nodes, BMCs, storage arrays and inter-switch links."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -11,18 +11,19 @@ from planner.core.plan import Plan, path
 from planner.core.positions import Place
 from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 
-Use = tuple[str, str]  # what a cable is for: "network" and its name, for example
-BMC = "BMC"  # the name of its port
+Use = tuple[str, str]  # a cable's purpose, such as ("network", its name)
+BMC = "BMC"  # the port name used for a BMC
 
 
 @dataclass(frozen=True, slots=True)
 class CabledPort:
-    """A port with its path by names, and its position: of a BMC, those of its node.
+    """A port that has a cable, with its device, switch connection and purpose.
 
-    ``uses`` say what its cable is for, such as a network.
-
-    ``socket`` is the same for devices that share a physical port, and so a cable. A port ``loose``
-    of any switch may have a direct cable. Ports of switches are not in the plan and have no name.
+    \\n``subject`` is the port's path by names and ``place`` its position in the plan. A BMC uses
+    those of its node. ``uses`` says what the cable is for, such as a network. ``socket`` is the
+    same for devices that share a physical port, and therefore a cable. A ``loose`` port is not
+    connected to a switch and may have a direct cable. Switch ports are not modeled in the plan and
+    have no name.
     """
 
     subject: str
@@ -39,7 +40,11 @@ class CabledPort:
 
 @once_per_plan
 def cabled_ports(plan: Plan) -> tuple[CabledPort, ...]:
-    """Every port; BMCs and switches last, so that the others keep the colours proposed to them."""
+    """Return every cabled port in the plan.
+
+    BMCs and switches come last, so that adding them does not change the cable colors suggested for
+    the other ports.
+    """
     return (*_node_ports(plan), *_array_ports(plan), *_bmc_ports(plan), *_link_ports(plan))
 
 
@@ -82,7 +87,7 @@ def _array_ports(plan: Plan) -> Iterator[CabledPort]:
 
 
 def _bmc_ports(plan: Plan) -> Iterator[CabledPort]:
-    """BMCs that the plan knows; one that shares the port of a NIC shares its cable."""
+    """Yield the BMC port of each node that has one. A BMC on a NIC's port shares its cable."""
     for at, node in enumerate(plan.nodes):
         cable = (node.management_switch, node.management_switch_port, node.management_cable)
         if not any((node.management_address, *cable)):
@@ -113,7 +118,7 @@ def _link_ports(plan: Plan) -> Iterator[CabledPort]:
 
 @once_per_plan
 def switch_links(plan: Plan) -> Mapping[str, tuple[Switch, Switch]]:
-    """Switches that are stacked or connected, each pair once, by the path of the link."""
+    """Return each pair of stacked or connected switches once, keyed by the link's path."""
     links: dict[str, tuple[Switch, Switch]] = {}
     seen: set[frozenset[str]] = set()
     for switch in plan.switches:
@@ -127,7 +132,7 @@ def switch_links(plan: Plan) -> Mapping[str, tuple[Switch, Switch]]:
 
 
 def _uses(plan: Plan, node: Node) -> dict[tuple[str, str], set[Use]]:
-    """What each physical port of a node is for: its networks, its team, its fabric."""
+    """Return the networks, virtual switches and fabrics that each physical port serves."""
     uses: dict[tuple[str, str], set[Use]] = {physical_port(port): set() for port in ports(node)}
     for connection in plan.connections_by_node[node.name.casefold()]:
         for nic in connection.nics:

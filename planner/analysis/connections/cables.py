@@ -1,4 +1,4 @@
-"""The cables of a plan: colour, length and labels of each, proposed where nobody entered them."""
+"""Determines each cable's color, length and labels, and suggests values that are not set."""
 
 import re
 from collections.abc import Iterable, Mapping
@@ -12,20 +12,20 @@ from planner.core.labels import choices
 from planner.core.plan import Plan
 from planner.schema import Cable, CableColour, Node, StorageArray
 
-# Lengths in metres that are sold, for copper and for fibre.
+# Cable lengths in meters that are available in both copper and fiber.
 IN_ONE_RACK = (1.0, 1.5, 2.0, 3.0)  # the last reaches from the top to the bottom
 TO_NEXT_RACK = 5.0
 IN_ONE_ROOM = 10.0
-UNIT, SLACK = 0.0445, 1.0  # metres: a rack unit, and the way to the side of the rack and back
+UNIT, SLACK = 0.0445, 1.0  # meters: one rack unit, and routing to the side of the rack and back
 
 
 def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Mapping[str, Cable]:
-    """The cable of each port, by the port's path by names; that of a BMC by the path of its node.
+    """Return the cable of each port, keyed by the port's path, with suggested values filled in.
 
-    Both ends of a direct cable have it. Those between switches are by the paths of
-    ``switch_links``. The cables of a network or a fabric have one colour: what somebody entered for
-    one of them goes for all. What does not follow from the plan stays None, such as the length to a
-    switch without a rack.
+    A BMC's cable is keyed by its node's path, and inter-switch cables by the paths from
+    ``switch_links``. A direct cable appears under both of its ends. All cables of a network or
+    fabric have the same color, so a color entered for one applies to all. Values that cannot be
+    derived from the plan stay None, such as the length to a switch that has no rack.
     """
     colours = _colours(cabled_ports(plan))
     names: dict[tuple[str, ...], str] = {}  # devices of a converged adapter share a cable
@@ -51,7 +51,7 @@ def device_at_other_end(plan: Plan, port: CabledPort) -> Device | None:
 
 
 def _entered(port: CabledPort, partner: CabledPort | None) -> Cable:
-    """What somebody entered about a cable, at this end or the other."""
+    """Return the cable values that the user entered at this port or at its other end."""
     own, other = port.entered, partner.entered if partner else Cable()
     return Cable(
         colour=own.colour or other.colour,
@@ -69,9 +69,9 @@ def _end(device: Device, port: str) -> CableEnd:
 def _other_end(
     plan: Plan, port: CabledPort, partner: CabledPort | None
 ) -> tuple[Device | None, CableEnd]:
-    """The other end, and its device where the plan has it.
+    """Return the device at a cable's other end, if it is in the plan, and that end's details.
 
-    The text at a direct cable may begin with the name of a device.
+    For a direct cable, the ``switch_port`` text may start with the name of a device.
     """
     if partner is not None:
         return partner.device, _end(partner.device, partner.name)
@@ -88,9 +88,9 @@ def _other_end(
 
 
 def _colours(cabled: Iterable[CabledPort]) -> dict[str, CableColour]:
-    """The colour of each cable whose use is known; uses beyond the last colour have none."""
+    """Assign a color to each cable whose purpose is known, until the colors run out."""
     cabled = [port for port in cabled if port.uses]
-    groups: list[frozenset[Use]] = []  # uses that a cable has in common look alike
+    groups: list[frozenset[Use]] = []  # uses that share a cable get the same color
     for uses in dict.fromkeys(port.uses for port in cabled):
         joined = [group for group in groups if group & uses]
         groups = [*(group for group in groups if group not in joined), uses.union(*joined)]
@@ -110,7 +110,10 @@ def _colours(cabled: Iterable[CabledPort]) -> dict[str, CableColour]:
 
 
 def _length(here: Device, there: Device | None) -> float | None:
-    """The length that reaches from one device to the other, where the racks of both are known."""
+    """Suggest a cable length in meters between two devices, or None if it cannot be derived.
+
+    Both devices must have a rack and be in the same site.
+    """
     if there is None or not here.rack or not there.rack:
         return None
     if (here.site or "").casefold() != (there.site or "").casefold():
@@ -128,7 +131,7 @@ def _length_in_rack(here: float | None, there: float | None) -> float:
 
 
 def _are_neighbours(one: str, other: str) -> bool:
-    """Whether two racks have consecutive numbers in one row, such as R1 and R2."""
+    """Return whether two racks have consecutive numbers in the same row, such as R1 and R2."""
     found = [re.fullmatch(r"(.*?)([0-9]{1,4})", rack.casefold()) for rack in (one, other)]
     rows = {match[1] for match in found if match}
     numbers = [int(match[2]) for match in found if match]

@@ -1,4 +1,4 @@
-"""Direct cables: which port is at the other end."""
+"""Matches the two ends of each direct cable, which connects ports without a switch."""
 
 from collections.abc import Iterable, Mapping
 
@@ -11,7 +11,7 @@ from planner.schema import Node, StorageArray
 
 @once_per_plan
 def second_ends(plan: Plan) -> frozenset[str]:
-    """The paths of ports whose direct cable begins at a port before them in ``cabled_ports``."""
+    """Return the path of each direct cable's second port, in the order of ``cabled_ports``."""
     order = {port.subject: at for at, port in enumerate(cabled_ports(plan))}
     return frozenset(
         subject
@@ -22,7 +22,7 @@ def second_ends(plan: Plan) -> frozenset[str]:
 
 @once_per_plan
 def direct_partners(plan: Plan) -> Mapping[str, CabledPort]:
-    """The port at the other end of each direct cable, where the plan has it, by both paths."""
+    """Map the path of each directly cabled port to the port at the other end, where known."""
     loose = [port for port in cabled_ports(plan) if port.loose]
     by_name = by_key((_folded(f"{port.device.name} {port.name}"), port) for port in loose)
     by_text = by_key((_folded(port.switch_port), port) for port in loose)
@@ -49,19 +49,22 @@ def _folded(text: str | None) -> str:
 
 
 def _is_short_for(text: str, port: CabledPort) -> bool:
-    """Whether a text such as ``MSA A1`` means port A1 of MSA01."""
+    """Return whether ``text`` abbreviates the port, as ``MSA A1`` does for port A1 of MSA01."""
     start = text.removesuffix(f" {_folded(port.name)}")
     return bool(start) and start != text and _folded(port.device.name).startswith(start)
 
 
 def _alike(port: CabledPort, others: Iterable[CabledPort]) -> list[CabledPort]:
-    """Ports that may be at the other end; of several those with the same name."""
+    """Return the ports that could be at the other end, preferring those with the same name."""
     found = [each for each in others if _may_share_a_cable(port, each)]
     return [each for each in found if _folded(each.name) == _folded(port.name)] or found
 
 
 def _may_share_a_cable(one: CabledPort, other: CabledPort) -> bool:
-    """Whether two ports with the same text, which is no port number, are ends of one cable."""
+    """Return whether two ports with the same ``switch_port`` text could be one cable's ends.
+
+    They must be on different nodes and have the same uses, and the text must not be a port number.
+    """
     return (
         isinstance(one.device, Node)
         and isinstance(other.device, Node)

@@ -1,4 +1,4 @@
-"""The subnets of a plan: how many of their addresses are in use, and which are free."""
+"""Calculates the used addresses and free address ranges in each subnet of a plan."""
 
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
@@ -9,12 +9,12 @@ from planner.schema import Network
 
 Subnet = IPv4Network | IPv6Network
 Address = IPv4Address | IPv6Address
-SMALLEST_WITH_ENDS = 2  # host bits: a smaller subnet has no address to reserve
+SMALLEST_WITH_ENDS = 2  # host bits; smaller subnets reserve no network or broadcast address
 
 
 @dataclass(frozen=True, slots=True)
 class AddressRange:
-    """Free addresses, both ends included."""
+    """An inclusive range of free IP addresses."""
 
     first: Address
     last: Address
@@ -29,7 +29,7 @@ class AddressRange:
 
 @dataclass(frozen=True, slots=True)
 class SubnetUse:
-    """The subnet of a network: the number of addresses in use, and the free ranges in order."""
+    """The number of used addresses and the sorted free ranges in one network's subnet."""
 
     network: Network
     used: int
@@ -41,7 +41,7 @@ class SubnetUse:
 
 
 def subnet_uses(plan: Plan) -> tuple[SubnetUse, ...]:
-    """What is used and free in the subnet of each network that has one."""
+    """Return the used and free addresses of each network that has a subnet."""
     used = addresses_in_use(plan)
     found = []
     for network in plan.networks:
@@ -53,7 +53,7 @@ def subnet_uses(plan: Plan) -> tuple[SubnetUse, ...]:
 
 
 def network_with(plan: Plan, address: str) -> Network | None:
-    """The network with the smallest subnet that an address is in."""
+    """Return the network with the smallest subnet that contains ``address``, or None."""
     wanted = ip_address(address)
     subnets = [(ip_network(each.subnet), each) for each in plan.networks if each.subnet]
     fitting = [(subnet.prefixlen, network) for subnet, network in subnets if wanted in subnet]
@@ -61,12 +61,12 @@ def network_with(plan: Plan, address: str) -> Network | None:
 
 
 def free_ranges(plan: Plan, subnet: Subnet) -> tuple[AddressRange, ...]:
-    """The free addresses of a subnet, which may be that of no network."""
+    """Return the free address ranges in a subnet, which need not belong to a planned network."""
     return _free(plan, subnet, {each for each in addresses_in_use(plan) if each in subnet})
 
 
 def _free(plan: Plan, subnet: Subnet, taken: set[Address]) -> tuple[AddressRange, ...]:
-    """What these addresses leave; smaller subnets of other networks inside it are not free."""
+    """Return a subnet's ranges that are not ``taken`` or in another network's nested subnet."""
     inner = {
         other
         for other in (ip_network(network.subnet) for network in plan.networks if network.subnet)
@@ -78,7 +78,7 @@ def _free(plan: Plan, subnet: Subnet, taken: set[Address]) -> tuple[AddressRange
 
 @once_per_plan
 def addresses_in_use(plan: Plan) -> frozenset[Address]:
-    """Every address that the plan names."""
+    """Return every IP address that appears in the plan, including DNS servers."""
     servers = {*plan.directory.dns_servers}
     servers |= {server for network in plan.networks for server in network.dns_servers}
     placed = (each.address for each in plan.addresses)
@@ -86,11 +86,11 @@ def addresses_in_use(plan: Plan) -> frozenset[Address]:
 
 
 def _between(subnet: Subnet, pieces: list[tuple[int, int]]) -> tuple[AddressRange, ...]:
-    """The ranges that these pieces leave.
+    """Return the ranges of host addresses in a subnet that lie outside the sorted ``pieces``.
 
-    Hosts have neither the number of the subnet itself nor, in IPv4, the broadcast address (RFC
-    950). In IPv6, the first one is that of any router (RFC 4291, 2.6.1). Subnets of one or two
-    addresses have no such ends (RFC 3021, RFC 6164).
+    Hosts cannot use the network address or, in IPv4, the broadcast address (RFC 950). In IPv6, the
+    first address is the subnet-router anycast address (RFC 4291, 2.6.1). Subnets of one or two
+    addresses reserve neither (RFC 3021, RFC 6164).
     """
     kind = IPv4Address if subnet.version == 4 else IPv6Address
     start, end = int(subnet.network_address), int(subnet.broadcast_address)

@@ -1,4 +1,4 @@
-"""Failure analysis: remove components from the plan and see what keeps running."""
+"""Failure analysis, which simulates component failures and determines what keeps running."""
 
 from planner.analysis.failures.components import (
     Component,

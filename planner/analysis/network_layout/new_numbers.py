@@ -1,4 +1,4 @@
-"""VLANs, subnets and addresses for what is new in a plan that was laid out before."""
+"""Assigns VLANs, subnets and addresses to the networks and nodes added to an existing layout."""
 
 from collections.abc import Collection
 from dataclasses import replace
@@ -15,9 +15,9 @@ End = TypeVar("End", Interface, ArrayPort)
 
 
 def with_new_numbers(plan: Plan, before: Plan, others: tuple[Plan, ...] = ()) -> Plan:
-    """The plan, whose new networks and nodes get numbers that are free beside the former ones.
+    """Give the networks and nodes that are new since ``before`` free VLANs, subnets and IPs.
 
-    ``others`` are the plans of clusters beside this one: what they use is not free.
+    \\n``others`` are the plans of neighboring clusters, whose values also count as used.
     """
     networks = {
         network.name
@@ -33,7 +33,7 @@ def with_new_numbers(plan: Plan, before: Plan, others: tuple[Plan, ...] = ()) ->
     supernet = default_supernet(numbered)
     ranges = FreeRanges(numbered, supernet, FIRST_VLAN, len(networks), others=others)
     numbered = NetworkDefaults(numbered, ranges, LayoutOptions(), networks, networks).filled()
-    # Those of management come first, as a host has the same last number on every network.
+    # Assign management addresses first, because a node keeps its host number on every network.
     numbered = with_addresses(numbered, ranges, {e.name for e in plan.networks_for("management")})
     numbered = with_addresses(numbered, ranges, {network.name for network in plan.networks})
     numbered = with_array_ports(numbered, ranges, networks)
@@ -45,7 +45,7 @@ def with_new_numbers(plan: Plan, before: Plan, others: tuple[Plan, ...] = ()) ->
 
 
 def _without_numbers(plan: Plan, networks: Collection[str], nodes: Collection[str]) -> Plan:
-    """The plan without the numbers of these networks, and without the addresses of these nodes."""
+    """Clear the VLANs, subnets and addresses of these networks, and these nodes' addresses."""
 
     def emptied(part: End) -> End:
         return replace(part, address=None) if part.network in networks else part
@@ -77,6 +77,9 @@ def _without_numbers(plan: Plan, networks: Collection[str], nodes: Collection[st
 
 
 def _with_known_addresses(node: Node, was: Node, new: Collection[str]) -> Node:
-    """The node with other addresses in new networks only; one that somebody removed stays so."""
+    """Return the node with its previous addresses restored, except on the ``new`` networks.
+
+    An address that the user removed therefore stays empty.
+    """
     pairs = zip(node.interfaces, was.interfaces, strict=True)
     return replace(node, interfaces=tuple(now if now.network in new else old for now, old in pairs))

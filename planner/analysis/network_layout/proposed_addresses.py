@@ -1,7 +1,7 @@
-"""A free address for each host, BMC, HBA, array port and cluster name that has none yet.
+"""Suggests a free address for each host, BMC, HBA, array port and cluster name without one.
 
-It continues the pattern of the plan: a host ends with the same number on every network, and the
-next one has the next number.
+Suggestions continue the plan's numbering pattern: a node has the same host number on every network,
+and the next node has the next number.
 """
 
 from collections import Counter
@@ -19,14 +19,14 @@ from planner.schema import Hba, Interface
 
 ROUTER_AT = 1
 ROUND_STEP = 10
-# A BMC network that is no part of the plan is taken for one of this size.
+# The prefix length assumed for a BMC network that is not in the plan, by IP version.
 BMC_PREFIX = {4: 24, 6: 64}
 Offsets = dict[int, int]  # from the start of the subnet, by position in the series
 
 
 @dataclass(slots=True)
 class _Series:
-    """Alike objects in one subnet: their known offsets, and the places of missing addresses."""
+    """A sequence of similar objects in one subnet, with their known and missing addresses."""
 
     subnet: Subnet
     start: int
@@ -42,7 +42,7 @@ class _Series:
 
 @once_per_plan
 def proposed_addresses(plan: Plan) -> Mapping[Place, str]:
-    """The address for each place without one; no two are equal, and none is in use."""
+    """Return a unique, unused address for each address field in the plan that is empty."""
     found: dict[Place, str] = {}
     free: dict[Subnet, tuple[AddressRange, ...]] = {}
     taken: set[int] = set()
@@ -62,12 +62,15 @@ def proposed_addresses(plan: Plan) -> Mapping[Place, str]:
 
 @once_per_plan
 def free_address_by_part(plan: Plan) -> Mapping[int, str]:
-    """The same by the ``id`` of the object without an address."""
+    """Return the suggested addresses, keyed by the ``id`` of the object that lacks one."""
     return {id(part_at(plan, at[:-1])): text for at, text in proposed_addresses(plan).items()}
 
 
 def _kinds(plan: Plan) -> Iterator[list[_Series]]:
-    """Series that share a pattern; the next ones are those after the addresses of the last."""
+    """Yield the groups of series that share a numbering pattern: hosts, ports, cluster name.
+
+    Each group is built only after the previous one has been assigned its addresses.
+    """
     hosts = [*_hosts(plan), *_controllers(plan)]
     yield hosts
     yield list(_ports(plan))
@@ -75,7 +78,7 @@ def _kinds(plan: Plan) -> Iterator[list[_Series]]:
 
 
 def _subnets(plan: Plan) -> dict[str, Subnet]:
-    """The subnets with static addresses, by the folded name of their network."""
+    """Return the subnets with static addressing, keyed by casefolded network name."""
     return {
         network.name.casefold(): ip_network(network.subnet)
         for network in plan.networks
@@ -84,7 +87,7 @@ def _subnets(plan: Plan) -> dict[str, Subnet]:
 
 
 def _hosts(plan: Plan) -> Iterator[_Series]:
-    """Hosts on each network; a second adapter there has a series of its own."""
+    """Yield a series of host addresses per network, plus one for each additional adapter."""
     subnets = _subnets(plan)
     found: dict[tuple[str, int], _Series] = {}
     for at, node in enumerate(plan.nodes):
@@ -105,7 +108,7 @@ def _hosts(plan: Plan) -> Iterator[_Series]:
 
 
 def _controllers(plan: Plan) -> Iterator[_Series]:
-    """The BMCs, once the address of one tells their subnet."""
+    """Yield the series of BMC addresses, provided that one is set to indicate the subnet."""
     known = next((node.management_address for node in plan.nodes if node.management_address), None)
     if known is None:
         return
@@ -119,7 +122,7 @@ def _controllers(plan: Plan) -> Iterator[_Series]:
 
 
 def _ports(plan: Plan) -> Iterator[_Series]:
-    """The ports of arrays and file servers on each network."""
+    """Yield a series of array and file server port addresses for each network."""
     start = max(STORAGE_AT, NODES_AT + len(plan.nodes))
     found = {name: _Series(subnet, start) for name, subnet in _subnets(plan).items()}
     seen = Counter[str]()
@@ -134,7 +137,7 @@ def _ports(plan: Plan) -> Iterator[_Series]:
 
 
 def _cluster_name(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
-    """The cluster name on each of its networks: just before the first node."""
+    """Yield a series for each cluster IP address, starting just before the first node's."""
     if plan.cluster.addressing not in (None, "static"):
         return
     subnets = _subnets(plan)
@@ -150,7 +153,7 @@ def _cluster_name(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
 
 
 def _continued(at: int, series: _Series, others: Iterable[Offsets]) -> int:
-    """The offset that the pattern of the series asks for, whether it is free or not."""
+    """Return the offset that continues the series' pattern at ``index``, even if it is taken."""
     known, size = series.known, series.subnet.num_addresses
     for other in others:
         shifts = {known[each] - other[each] for each in known.keys() & other.keys()}
@@ -166,7 +169,10 @@ def _continued(at: int, series: _Series, others: Iterable[Offsets]) -> int:
 
 
 def _step(known: Offsets) -> int:
-    """The distance of neighbours: 1, unless it is a round one, or that of three and more."""
+    """Return the step between consecutive addresses in a series, which defaults to 1.
+
+    Another step counts only if it is a multiple of ten or holds across at least three addresses.
+    """
     pairs = list(pairwise(sorted(known)))
     steps = {divmod(known[after] - known[before], after - before) for before, after in pairs}
     step, rest = steps.pop() if len(steps) == 1 else (1, 0)
@@ -177,9 +183,9 @@ def _step(known: Offsets) -> int:
 def _next_free(
     subnet: Subnet, wanted: int, free: Iterable[AddressRange], taken: set[int]
 ) -> Address | None:
-    """The free address at an offset or the next after it, else the first one of the subnet.
+    """Take the first free address from offset ``wanted`` on, wrapping to the subnet's start.
 
-    The first address stays free for a router.
+    The subnet's first address stays free for a router.
     """
     least = int(subnet.network_address) + ROUTER_AT + 1
     for lowest in (int(subnet.network_address) + wanted, least):

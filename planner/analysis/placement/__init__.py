@@ -1,4 +1,4 @@
-"""VM placement: which VM runs on which node, now and after nodes have failed."""
+"""VM placement, which decides the node that each VM runs on, before and after node failures."""
 
 from planner.analysis.placement.after_failure import place_after_failure
 from planner.analysis.placement.model import Placement

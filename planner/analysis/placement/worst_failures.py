@@ -1,4 +1,4 @@
-"""Which nodes are the worst to fail together: a few sets represent all."""
+"""Selects the few sets of nodes whose joint failure can be the worst case for VM placement."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ Tied = Mapping[int, Sequence[VmKind]]
 
 @dataclass(frozen=True, slots=True)
 class _Class:
-    """Nodes that are identical for every VM; ``tied`` are VMs that never leave them."""
+    """A group of nodes that are equivalent for every VM. ``tied`` VMs never leave them."""
 
     room: NodeRoom
     may_run: int
@@ -22,7 +22,7 @@ class _Class:
     nodes: tuple[int, ...]
 
     def is_worse_failure(self, other: _Class) -> bool:
-        """Tell whether whatever fits without this node also fits without the other."""
+        """Return whether losing a node of this group is at least as bad as one of ``other``."""
         return (
             self is not other
             and self.tied == other.tied == ()
@@ -34,10 +34,11 @@ class _Class:
 def worst_node_sets(
     plan: Plan, rooms: Sequence[NodeRoom], number: int, tied: Tied
 ) -> Iterator[tuple[int, ...]]:
-    """Yield the sets of this many nodes, by number, that can be the worst to fail.
+    """Yield each set of ``number`` node indexes that could be the worst to fail.
 
-    The first of identical nodes represent all. A node fails only together with all that have at
-    least as much of everything; ``tied`` VMs make a node different from any other.
+    The first of several identical nodes represent them all. A node is included only together with
+    every node that has at least as much of each resource. A node with ``tied`` VMs is not
+    comparable with other nodes.
     """
     identical: defaultdict[tuple[NodeRoom, int, tuple[VmKind, ...]], list[int]] = defaultdict(list)
     for at, room in enumerate(rooms):
@@ -55,7 +56,7 @@ def _choose(
     left: int,
     taken: dict[int, int],
 ) -> Iterator[dict[int, int]]:
-    """How many nodes of each class fail; the worst classes come first."""
+    """Yield each way to distribute the failures across the node classes, worst classes first."""
     if len(taken) == len(classes):
         if not left:
             yield taken

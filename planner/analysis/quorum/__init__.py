@@ -1,1 +1,1 @@
-"""Quorum: which failures the cluster tolerates."""
+"""Quorum analysis, which determines the node, witness and link failures that a cluster survives."""

@@ -1,4 +1,4 @@
-"""The acceptance tests as they are printed: numbered, with the failover tests of the plan."""
+"""Numbers the acceptance tests for printing and adds the plan's generated failover tests."""
 
 from dataclasses import dataclass
 from itertools import count
@@ -12,7 +12,7 @@ LETTER = "A"
 
 @dataclass(frozen=True, slots=True)
 class AcceptanceTest:
-    """One test; ``each_node`` has a box to tick for each node."""
+    """A numbered acceptance test. With ``each_node``, it has a checkbox for each node."""
 
     number: str
     do: str

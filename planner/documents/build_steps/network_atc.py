@@ -1,4 +1,4 @@
-"""Network ATC: its intents, which a cluster gets once it exists, and the steps around them."""
+"""Network ATC intents and their build steps, which run after the cluster has been created."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -18,12 +18,12 @@ from planner.documents.build_steps.plan_terms import behind_switch_or_team, jumb
 from planner.documents.build_steps.psd1 import Data, given
 from planner.schema import Host
 
-ETHERNET_HEADER = 14  # drivers count it as part of the frame
+ETHERNET_HEADER = 14  # drivers include it in the frame size
 BALANCING = {"dynamic": "Dynamic", "hyper_v_port": "HyperVPort"}
 
 
 def intent_data(plan: Plan) -> list[Data]:
-    """The intents for ``Add-NetIntent``, with what the plan decides instead of Network ATC."""
+    """Return the ``Add-NetIntent`` data for each intent, including the plan's overrides."""
     return [_intent(plan, each) for each in intents(plan)] if uses_network_atc(plan) else []
 
 
@@ -46,7 +46,10 @@ def _intent(plan: Plan, intent: Intent) -> dict[str, Data]:
 
 
 def _traffic_classes(plan: Plan) -> dict[str, Data] | None:
-    """The planned classes where they differ from those of Network ATC, which are the usual ones."""
+    """Return the planned traffic classes, or None if they match Network ATC's defaults.
+
+    The result is also None if the nodes have no RoCE NICs.
+    """
     node = typical_node(plan)
     if node is None or not roce_nics(node):
         return None
@@ -57,7 +60,7 @@ def _traffic_classes(plan: Plan) -> dict[str, Data] | None:
 
 
 def intent_steps(plan: Plan) -> Iterator[Step]:
-    """What replaces the steps for virtual switches, host adapters, RDMA and quality of service."""
+    """Yield the Network ATC steps that replace the virtual switch, adapter, RDMA and QoS steps."""
     if not uses_network_atc(plan) or not intents(plan):
         return
     switches = [each.switch_name for each in intents(plan) if each.virtual_switch]

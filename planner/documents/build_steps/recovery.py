@@ -1,4 +1,4 @@
-"""B-23: the copies of VMs at another site, and the test that they start there."""
+"""Build phase B-23: VM replication to a disaster recovery site, and the recovery test."""
 
 from collections.abc import Iterator
 
@@ -25,12 +25,12 @@ def other_site(plan: Plan) -> Phase:
 
 
 def replica_data(plan: Plan) -> dict[str, Data]:
-    """The VMs that Hyper-V Replica copies, by group."""
+    """Return the script data for the VMs that Hyper-V Replica protects, by recovery group."""
     groups: list[Data] = [
         {
             "Names": [name for vm in each.vms for name in vm_names(vm) if is_usable(name)],
             "Seconds": round((each.minutes or 0) * 60),
-            # SQL Server needs its disks in one state.
+            # SQL Server needs a consistent write order across its disks.
             **given(
                 KeepWriteOrder=[
                     name
@@ -98,7 +98,7 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
 
 
 def _step(plan: Plan, each: GroupRecovery) -> Step:
-    """The step of a method that the tools of others set up."""
+    """Return the manual setup step for a group that uses a method other than Hyper-V Replica."""
     group, names = each.group.name, join_names(vm.name for vm in each.vms)
     if each.key == "application":
         members = dict.fromkeys(a.own_copy for vm in each.vms for a in applications_of(plan, vm))

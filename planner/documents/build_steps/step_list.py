@@ -1,4 +1,4 @@
-"""``steps.psd1``: the steps of the build plan, for the script that goes through them on a node."""
+"""Generates ``steps.psd1``, the list of build steps that Build-node.ps1 runs on each node."""
 
 from collections.abc import Iterator
 
@@ -19,7 +19,10 @@ CREATE_VMS = "Create-VMs.ps1"
 
 
 def step_list(plan: Plan, *, moves: bool) -> str:
-    """Write the file; ``moves`` says whether VMs come from another platform."""
+    """Return the text of ``steps.psd1``.
+
+    \\n``moves`` is true if VMs are migrated from another platform.
+    """
     data: dict[str, Data] = {
         "Plan": plan_json.fingerprint(plan_json.document(plan)),
         "Steps": list(step_data(plan, moves=moves)),
@@ -30,19 +33,20 @@ def step_list(plan: Plan, *, moves: bool) -> str:
 def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
     phases = steps(plan, moves=() if moves else None)
     found = [step for phase in phases if phase.id != MOVE for step in phase.steps]
-    # In an upgrade, a node is back in the cluster before the next one leaves it.
+    # In a rolling upgrade, each node rejoins the cluster before the next one is removed.
     rejoin = [at for at, step in enumerate(found) if step.script.endswith(REJOIN)]
     for at, step in enumerate(found):
-        # Only a person knows which VMs are new, and which come from the other platform.
+        # Only the engineer knows which VMs are new and which are migrated from the other platform.
         by_hand = moves and step.script.endswith(CREATE_VMS)
         yield _step(step, by_hand=by_hand, alone=at <= max(rejoin, default=-1))
 
 
 def _step(step: Step, *, by_hand: bool, alone: bool) -> dict[str, Data]:
-    """``Where`` is a place beside the node: a person does the step there, and starts its script.
+    """Return the ``steps.psd1`` entry for one build step.
 
-    A step without ``Nodes`` is done once. For one with ``Together``, the other nodes have to be as
-    far. ``ByHand`` is one that a person does, or whose script a person starts.
+    \\n``Where`` is set if the engineer performs the step somewhere other than this node. A step
+    without ``Nodes`` is done once. ``Together`` means that the other nodes must have reached the
+    same step. ``ByHand`` means that the engineer performs the step or starts its script.
     """
     where = "another node" if step.script.endswith(ON_ANOTHER_NODE) else step.where
     beside = where not in (EVERY_NODE, ONE_NODE)

@@ -1,4 +1,4 @@
-"""What left the plan on the running cluster, and its hardware: for a release as built."""
+"""The "as built" chapter: configuration drift and hardware inventory of the running cluster."""
 
 from planner import plan_json
 from planner.as_built import NOT_VISIBLE, AsBuilt, Deviation, summary
@@ -14,7 +14,7 @@ AS_BUILT = "As built"
 
 
 def as_built(info: DocumentInfo) -> tuple[Block, ...]:
-    """Only a release as built has this chapter."""
+    """Return the chapter's blocks, or nothing unless the release has the status "As built"."""
     if info.stamp is None or info.issues[0].status != AS_BUILT:
         return ()
     if not info.as_built:

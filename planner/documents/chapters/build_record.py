@@ -1,4 +1,4 @@
-"""The evidence of a build: every recorded attempt, also failed ones, in the order of time."""
+"""The build record chapter: a chronological list of all step attempts, including failures."""
 
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field, replace
@@ -20,7 +20,10 @@ ABOUT = "What was done when, by whom, and with which result. Failed attempts are
 
 @dataclass(slots=True)
 class _Line:
-    """The same step with the same result on one day; ``last`` is the end of the last attempt."""
+    """A table row that merges one day's attempts at the same step with the same result.
+
+    \\n``last`` is the end time of the last attempt.
+    """
 
     first: Attempt
     message: str
@@ -29,10 +32,10 @@ class _Line:
 
 
 def build_record(plan: Plan, info: DocumentInfo) -> tuple[Block, ...]:
-    """A group for each day, with one row for all nodes on which a step had the same result."""
+    """Return the build record, grouped by day, with one row per step and result for all nodes."""
     days: defaultdict[str, dict[tuple[str, ...], _Line]] = defaultdict(dict)
     for each in sorted(info.attempts, key=lambda each: each.started):
-        # What a script said when all went well differs by node, and tells nothing here.
+        # The output of a successful script differs by node and adds nothing here.
         message = "" if each.result == "done" and each.script else each.message
         same = (each.title, each.step, each.result, message, each.account)
         line = days[each.started[:10]].setdefault(same, _Line(each, message, each.ended))
@@ -57,7 +60,7 @@ def _time(line: _Line) -> str:
 
 
 def _nodes(plan: Plan, counts: Counter[str]) -> str:
-    """The nodes, with the number of attempts where one had several with the same result."""
+    """List the nodes in a row, adding the number of attempts for any node that had several."""
     if len(counts) > 2 and counts == Counter(node.name for node in plan.nodes):
         return f"all {len(counts)}"
     return ", ".join(f"{name} ({n} times)" if n > 1 else name for name, n in counts.items())

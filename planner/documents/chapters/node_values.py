@@ -1,6 +1,7 @@
-"""Ports, cables and addresses of the nodes: tables with a row for each node.
+"""Tables of the nodes' ports, cables and IP addresses, with one row per node.
 
-A build step that needs them has them below it; without the steps, they are in the chapter on nodes.
+Each table is printed below the build step that needs it. If the document omits the build steps, the
+tables appear in the chapter on nodes instead.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -29,13 +30,13 @@ from planner.documents.content.lean import lean
 from planner.schema import Hba, Network, Nic, Node
 
 CABLES_BESIDE, ADDRESSES_BESIDE = 7, 6  # columns that fit on a page
-FEW_NODES = 3  # more are in several columns, where there is room
+FEW_NODES = 3  # with more nodes, narrow tables wrap into side-by-side blocks
 
 Port = Nic | Hba
 
 
 def beside_step(plan: Plan, step: Step) -> tuple[Table, ...]:
-    """The values that a step needs, of its nodes."""
+    """Return the tables of per-node values to print below a build step."""
     if step.shows is None:
         return ()
     nodes = [plan.node_by_name[name.casefold()] for name in step.nodes]
@@ -43,9 +44,9 @@ def beside_step(plan: Plan, step: Step) -> tuple[Table, ...]:
 
 
 def values_without_steps(plan: Plan, *, steps_are_printed: bool) -> Iterator[Table]:
-    """Cables and addresses, except those that a printed step has for every node."""
+    """Yield the cable and address tables that no printed build step already shows for all nodes."""
     shown: set[NodeValues | None] = set()
-    if steps_are_printed and not is_rolling_upgrade(plan):  # which has steps for some nodes alone
+    if steps_are_printed and not is_rolling_upgrade(plan):  # upgrade steps omit some nodes
         shown = {step.shows for phase in steps(plan) for step in phase.steps}
     left = [
         each
@@ -58,12 +59,12 @@ def values_without_steps(plan: Plan, *, steps_are_printed: bool) -> Iterator[Tab
 
 
 def has_values(found: Table) -> bool:
-    """Whether a table says more than the names of the nodes."""
+    """Return whether a table has a note or any column besides the node names."""
     return len(found.headings) > 1 or bool(found.note)
 
 
 def _slots(_plan: Plan, nodes: Sequence[Node]) -> Iterator[Table]:
-    """Where each NIC is: one row where that is the same in every node."""
+    """Yield tables of each NIC's slot, with a single row if all nodes are identical."""
     names = dict.fromkeys(nic.name for node in nodes for nic in node.nics)
     places = {node.name: {nic.name: _slot(nic) for nic in node.nics} for node in nodes}
     if not any(filter(None, (slot for found in places.values() for slot in found.values()))):
@@ -84,7 +85,7 @@ def _text_column(label: str, text: Callable[[Node], str | None]) -> Column[Node]
 
 
 def _cables(plan: Plan, nodes: Sequence[Node]) -> Iterator[Table]:
-    """The BMC address, and a column for each port with its switch."""
+    """Yield tables of each node's switch connection per port, plus its BMC address and cable."""
     names = dict.fromkeys(port.name for node in nodes for port in ports(node))
     columns = [_of_port(nodes, name) for name in names]
     columns.append(_text_column("BMC address", lambda node: node.management_address))
@@ -144,7 +145,7 @@ def _addresses(
     connections: Iterable[Connection],
     adapter: Callable[[Connection], str],
 ) -> Iterator[Table]:
-    """A column for each network that a node has an address in, with the adapter that has it."""
+    """Yield tables of the nodes' IP addresses, with a column for each network and its adapter."""
     by_network: dict[str, list[Connection]] = {}
     for each in connections:
         by_network.setdefault(each.network.name, []).append(each)
@@ -181,7 +182,7 @@ def _beside(
     head: str = "Node",
     caption: str = "",
 ) -> Iterator[Table]:
-    """One table, or several where the columns do not fit beside each other."""
+    """Yield the columns as one table, or as several if there are more than ``max_columns``."""
     name: Column[Node] = Column(head, 12, lambda node: node.name, "strong")
     first = (name,) if head else ()
     parts = -(-len(columns) // most)
@@ -193,7 +194,7 @@ def _beside(
 
 
 def _folded(narrow: Table, most: int) -> Table:
-    """The rows of a narrow table in several blocks side by side."""
+    """Rearrange the rows of a narrow table into several side-by-side blocks."""
     blocks = min(most // max(1, len(narrow.headings)), -(-len(narrow.rows) // FEW_NODES))
     if blocks < 2 or len(narrow.headings) < 2:
         return narrow

@@ -1,4 +1,4 @@
-"""What the loss of the whole cluster means: how each recovery group comes back, and its line."""
+"""Disaster recovery summary: method, RPO, RTO and replication bandwidth per recovery group."""
 
 from collections.abc import Iterator
 
@@ -16,7 +16,7 @@ NOT_COPIED = "None"
 
 
 def recovery_table(plan: Plan) -> Table:
-    """A row for each group of the plan; without rows where it has none."""
+    """Return the disaster recovery table, with one row for each recovery group in the plan."""
     columns: tuple[Column[GroupRecovery], ...] = (
         Column("Group", 20, _group),
         Column("Method", 22, _method),
@@ -34,7 +34,7 @@ def recovery_table(plan: Plan) -> Table:
 
 
 def recovery_lines(plan: Plan, failure: FailureResult) -> Iterator[str]:
-    """How groups with stopped VMs come back elsewhere, if the cluster or a site is down."""
+    """Yield a recovery summary for each group that loses VMs in a cluster or site outage."""
     if failure.effect != OUTAGE and all(part.kind != "site" for part in failure.parts):
         return
     stopped = {*failure.vms_not_placed, *failure.gone}

@@ -1,1 +1,1 @@
-"""A plan for NetBox 4: as files for its import, and written over its REST API."""
+"""Exports plans to NetBox 4, either as bulk import files or through its REST API."""

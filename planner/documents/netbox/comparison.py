@@ -1,4 +1,4 @@
-"""The objects of a plan beside those in NetBox, and what to write so that they are the same."""
+"""Compares a plan's objects with those in NetBox and writes the differences to NetBox."""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -21,19 +21,19 @@ from planner.documents.netbox.rest import BATCH, NetBox, RefusedError, Row
 from planner.documents.netbox.rows import ENDS, by_key, current, differences, keys, marks, text
 
 TAGS = "extras/tags"
-TYPES = {  # as NetBox names models in references to several
+TYPES = {  # NetBox's model names for generic references
     "interfaces": "dcim.interface",
     "vm-interfaces": "virtualization.vminterface",
     "sites": "dcim.site",
 }
 PRIMARY = ("primary_ip4", "primary_ip6", "oob_ip")
-ADDRESSED = ("devices", "virtual-machines")  # kinds that have them
-ALWAYS = ("id", "display", "tags", "device")  # fields that are read of all objects
+ADDRESSED = ("devices", "virtual-machines")  # kinds that have the PRIMARY fields
+ALWAYS = ("id", "display", "tags", "device")  # fields read for every object
 
 
 @dataclass(slots=True)
 class Change:
-    """An object with new values, by field: the text of the old one and of the new one."""
+    """A changed object. ``fields`` maps each field name to its old and new value as text."""
 
     kind: str
     name: str
@@ -42,11 +42,11 @@ class Change:
 
 @dataclass(slots=True)
 class Result:
-    """What was written, or would be.
+    """The outcome of a NetBox sync or dry run.
 
-    ``others`` are objects that the plan has differently, but that are not of this plan alone.
-    ``shared`` counts those of other plans that get the tag of this one too. ``gone`` have its tag,
-    but are not in it any more.
+    \\n``others`` lists objects that differ from the plan but do not belong to this plan
+    exclusively. ``shared`` counts objects of other plans that also get this plan's tag. ``gone``
+    holds objects that have this plan's tag but are no longer in the plan.
     """
 
     created: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
@@ -59,7 +59,7 @@ class Result:
 
 
 class Comparison:
-    """Goes through the kinds of objects in order, and writes at once what differs, if it may."""
+    """Compares a plan with NetBox one model at a time, applying changes if ``writes`` is true."""
 
     def __init__(
         self,
@@ -74,15 +74,15 @@ class Comparison:
         self.writes = writes
         self.tell = tell
         self.result = Result(refused=list(objects.left_out))
-        self.ids: dict[Item, int] = {}  # those that are only planned have numbers below 0
+        self.ids: dict[Item, int] = {}  # in a dry run, new objects get negative IDs
         self.rows: dict[str, dict[int, Row]] = {kind: {} for kind in KINDS}
-        self.fresh: set[int] = set()  # devices of this run: NetBox adds ports by their type
-        self.unread: set[str] = set()  # kinds of which an object may be there, but was not found
+        self.fresh: set[int] = set()  # devices created in this run; NetBox adds their ports
+        self.unread: set[str] = set()  # kinds with objects that could not be looked up
         self.blocked: set[Item] = set()
         self.new: set[Item] = set()
-        self.elsewhere: set[Item] = set()  # addresses that somebody has at another port
+        self.elsewhere: set[Item] = set()  # IP addresses assigned to another interface
         self.planned = count(-1, -1)
-        self.unfinished = False  # whether the cluster has to get its site
+        self.unfinished = False  # whether the cluster's site still has to be set
         self.is_known = False  # whether NetBox has the plan's tag
         self.tag = slug(objects.tag)
 
@@ -99,7 +99,10 @@ class Comparison:
         return self.result
 
     def _compare(self, kind: str, items: list[Item]) -> None:
-        """Find the items of a kind, then write in turns: some need others of the same kind."""
+        """Match the items of one kind with NetBox objects, then update or create them.
+
+        This takes several passes, because an item may refer to another item of the same kind.
+        """
         items = [item for item in items if self._has_place(item)]
         found = self._find(kind, items)
         new = {item for item in items if item not in found and item not in self.blocked}
@@ -115,7 +118,10 @@ class Comparison:
             self._refuse(item, "an object that it needs is missing")
 
     def _has_place(self, item: Item) -> bool:
-        """Whether everything of other kinds is there that the item refers to."""
+        """Return whether all objects of other kinds that an item refers to exist.
+
+        If one is missing, the item is recorded as refused.
+        """
         missing = [e for e in _references(item) if e.kind != item.kind and e not in self.ids]
         if missing:
             self.unread.add(item.kind)
@@ -129,7 +135,7 @@ class Comparison:
         self.result.refused.append(f"{KINDS[item.kind].one} {item.name}: {reason}")
 
     def _find(self, kind: str, items: list[Item]) -> dict[Item, Row]:
-        """The rows of NetBox that the items are."""
+        """Return the existing NetBox object for each item that has a match."""
         wanted = {item: self._payload(item.values) for item in items}
         rows = self._read(kind, wanted)
         found: dict[Item, Row] = {}
@@ -148,7 +154,7 @@ class Comparison:
         return {item: row for item, row in found.items() if item not in self.blocked}
 
     def _read(self, kind: str, wanted: Mapping[Item, Row]) -> dict[int, Row]:
-        """What NetBox has where the items belong, and what it has of this plan."""
+        """Fetch the NetBox objects that could match the items or that have this plan's tag."""
         identity = IDENTITIES[kind]
         values = {payload.get(identity.by) for payload in wanted.values()}
         if kind == "cables":
@@ -164,7 +170,7 @@ class Comparison:
         return rows
 
     def _give_way(self, kind: str, wanted: Mapping[Item, Row], others: Sequence[Row]) -> None:
-        """Leave to other objects what only one can have."""
+        """Resolve conflicts over ports, rack units and VLAN names in favor of existing objects."""
         fields = {"cables": ENDS, "devices": ("rack", "position"), "vlans": ("group", "name")}
         taken = by_key(others, fields[kind]) if kind in fields else {}
         for item, payload in wanted.items() if taken else ():
@@ -178,7 +184,7 @@ class Comparison:
                 unit = f"rack unit {item.values.pop('position'):g} of {item.name}"
                 self.result.refused.append(f"{unit}: {row['display']} is there in NetBox")
                 del item.values["face"]
-            else:  # two plans may have VLANs with the same name: the number tells them apart
+            else:  # two plans may use the same VLAN name, so append the VLAN ID
                 item.values["name"] = fitted(f"{item.values['name']} {item.values['vid']}", SHORT)
 
     def _change(self, kind: str, pairs: Sequence[tuple[Item, Row]]) -> None:
@@ -212,17 +218,17 @@ class Comparison:
             self._send(self._replug(kind, patches), partial(self._patch, kind))
 
     def _release(self, kind: str, patches: Sequence[Row]) -> None:
-        """Give up what stands in the way of changes to others."""
-        if kind == "clusters" and not self.unfinished:  # its nodes follow to another site
+        """Clear the values in NetBox that would block the given patches."""
+        if kind == "clusters" and not self.unfinished:  # its nodes change site afterward
             for patch in patches:
                 if "scope_id" in patch:
                     patch |= {"scope_type": None, "scope_id": None}
                     self.unfinished = True
-        if kind == "devices":  # two may swap their rack units
+        if kind == "devices":  # two devices may swap rack units
             moved = [{"id": e["id"], "position": None} for e in patches if "position" in e]
             if len(moved) > 1:
                 self._patch(kind, moved)
-        if kind == "ip-addresses":  # NetBox moves no address that is primary elsewhere
+        if kind == "ip-addresses":  # NetBox cannot reassign a primary IP address
             ids = {patch["id"] for patch in patches if "assigned_object_id" in patch}
             for owner in ADDRESSED:
                 for row in self.rows[owner].values():
@@ -232,7 +238,10 @@ class Comparison:
                         row |= held
 
     def _replug(self, kind: str, patches: Sequence[tuple[Item, Row]]) -> Sequence[tuple[Item, Row]]:
-        """Replace cables that swap their ports, as NetBox has no loose ones; return the others."""
+        """Recreate cables that swap ports, and return the remaining patches.
+
+        NetBox does not allow a cable to be disconnected temporarily.
+        """
         moved = [(item, patch) for item, patch in patches if patch.keys() & set(ENDS)]
         if kind != "cables" or len(moved) < 2:
             return patches
@@ -265,7 +274,11 @@ class Comparison:
     def _send(
         self, rows: Sequence[tuple[Item, Row]], write: Callable[[list[Row]], list[Row] | None]
     ) -> dict[Item, Row]:
-        """Write in batches, and once more what may have waited for others, such as a number."""
+        """Write rows in batches, retrying refused rows for as long as others succeed.
+
+        A row may be refused only because another object still holds a unique value, such as a
+        number.
+        """
         done: dict[Item, Row] = {}
         refused: dict[Item, str] = {}
         while True:
@@ -285,7 +298,10 @@ class Comparison:
         write: Callable[[list[Row]], list[Row] | None],
         refused: dict[Item, str],
     ) -> dict[Item, Row]:
-        """Write a batch. NetBox refuses it as a whole for one object: its halves go on."""
+        """Write one batch, splitting it in half recursively to isolate refused objects.
+
+        NetBox rejects the whole batch if a single object is invalid.
+        """
         try:
             answer = write([row for _, row in rows]) or [{}] * len(rows)
         except RefusedError as error:
@@ -298,7 +314,10 @@ class Comparison:
         return {item: row for (item, _), row in zip(rows, answer, strict=True)}
 
     def _set_primary(self) -> None:
-        """Addresses by which people reach devices and VMs: NetBox wants them assigned before."""
+        """Set the primary and out-of-band IP addresses of devices and VMs.
+
+        This runs last, because NetBox requires the addresses to be assigned to an interface first.
+        """
         patches: dict[str, dict[Item, Row]] = defaultdict(lambda: defaultdict(dict))
         for owner, name, address in self.objects.primary:
             row = self.rows[owner.kind].get(self.ids.get(owner, 0))
@@ -319,7 +338,7 @@ class Comparison:
         self.netbox.change(KINDS[kind].path, rows)
 
     def _payload(self, values: Mapping[str, Value]) -> Row:
-        """Values as the API takes them, as far as the objects exist that they refer to."""
+        """Convert values to an API payload, skipping references to objects that do not exist."""
         payload: Row = {}
         for name, value in values.items():
             if any(each not in self.ids for each in _items(value)):
@@ -340,12 +359,12 @@ class Comparison:
         return {f"{name}_type": TYPES[item.kind], f"{name}_id": self.ids[item]}
 
     def _is_own(self, row: Row) -> bool:
-        """Whether an object is of this plan alone."""
+        """Return whether an object has this plan's tag and no other plan's."""
         return marks(row) == {self.tag}
 
 
 def counted(kind: str, number: int) -> str:
-    """Some objects with their number: ``12 devices``."""
+    """Format a count of NetBox objects, such as "12 devices"."""
     return f"{number} {KINDS[kind].one if number == 1 else KINDS[kind].many}"
 
 
@@ -361,7 +380,7 @@ def _references(item: Item) -> Iterator[Item]:
 
 
 def _owner(address: Row) -> str:
-    """Who has an IP address."""
+    """Return the device or VM and the interface that an IP address is assigned to, as text."""
     port = address.get("assigned_object") or {}
     owner = port.get("device") or port.get("virtual_machine") or {"display": "no interface"}
     return f"{owner['display']} {port.get('display', '')}".strip()
@@ -376,7 +395,7 @@ def _described(item: Item, row: Row, new: Row) -> Change:
 
 
 def rename(netbox: NetBox, old: Objects, new: Objects) -> None:
-    """Give what NetBox has by the former title of a plan the names by its title of today."""
+    """Rename the NetBox tag and objects that are named after a plan's former title."""
     pairs: list[tuple[str, Mapping[str, Value], Mapping[str, Value]]] = [
         (TAGS, {"name": old.tag}, {"name": new.tag, "slug": slug(new.tag)})
     ]

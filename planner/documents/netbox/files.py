@@ -1,7 +1,8 @@
-"""A plan as files for the import of NetBox 4: one for each kind of object, in the order to import.
+"""Exports a plan as CSV files for NetBox 4 bulk import, one per model, numbered in import order.
 
-``FEW`` are enough for a NetBox without other clients, and programs read them by their names.
-Columns are those of NetBox's import forms (``forms/bulk_import.py`` of its apps).
+The reduced set in ``FEW`` is enough for a NetBox instance with a single client, and external
+programs rely on its file names. The columns match NetBox's import forms (``forms/bulk_import.py``
+in each of its apps).
 """
 
 import io
@@ -16,9 +17,10 @@ from planner.importers.table_export import csv_text
 from planner.importers.text_tables import escape_formula
 
 Row = dict[str, str]
-FIRST = (1980, 1, 1, 0, 0, 0)  # equal plans make equal files
+FIRST = (1980, 1, 1, 0, 0, 0)  # fixed timestamp, so that the ZIP file is reproducible
 FILES = {kind: f"{number:02}-{kind}" for number, kind in enumerate(("tags", *KINDS), 1)}
-# Names that other clients have too: NetBox finds these by their description, which is unique.
+# Other clients may use the same names for these objects, so the files refer to them by their unique
+# description.
 DESCRIBED = ("clusters", "devices", "virtual-machines", "vlans")
 FEW = {  # the kind and the columns of each file
     "01-sites": ("sites", "name slug status"),
@@ -41,7 +43,7 @@ OWNERS = {"interfaces": "device", "vm-interfaces": "virtual_machine"}
 
 
 def netbox_files(plan: Plan) -> dict[str, list[Row]]:
-    """The rows of each file, in the order in which NetBox has to import them."""
+    """Return the rows of every NetBox import file by file name, in import order."""
     objects = netbox_objects(plan)
     tag = slug(objects.tag)
     mark = {"name": objects.tag, "slug": tag, "color": TAG_COLOUR, "weight": "1000"}
@@ -60,12 +62,15 @@ def netbox_files(plan: Plan) -> dict[str, list[Row]]:
 
 
 def few_netbox_files(plan: Plan) -> dict[str, list[Row]]:
-    """The rows of ``FEW``: they name devices and VLANs by what one client has once."""
+    """Return the rows of the reduced set of import files defined in ``FEW``.
+
+    These files identify devices and VLANs by values that are unique only within one client.
+    """
     items = netbox_objects(plan).items
     files = {}
     for name, (kind, columns) in FEW.items():
         rows = [_row(item, described=()) | _site_of_vlan(item) for item in items[kind].values()]
-        needed = "device" if kind == "ip-addresses" else "name"  # VMs and the cluster have none
+        needed = "device" if kind == "ip-addresses" else "name"  # skip VM and cluster IPs
         files[name] = [
             {column: row.get(column, "") for column in columns.split()}
             for row in rows
@@ -75,7 +80,7 @@ def few_netbox_files(plan: Plan) -> dict[str, list[Row]]:
 
 
 def _site_of_vlan(item: Item) -> Row:
-    """The site of a VLAN, or of that of a prefix; "" where all sites share it."""
+    """Return the site column for a VLAN or a prefix's VLAN, or {} if all sites share the VLAN."""
     vlan = item.values.get("vlan") if item.kind == "prefixes" else item
     group = vlan.values.get("group") if isinstance(vlan, Item) else None
     site = group.values.get("scope") if isinstance(group, Item) else None
@@ -84,7 +89,10 @@ def _site_of_vlan(item: Item) -> Row:
 
 
 def netbox_zip(plan: Plan, *, every: bool = False) -> bytes:
-    """The files as ZIP, ``FEW`` or ``every`` one; empty ones are left out."""
+    """Return the non-empty import files as a ZIP file.
+
+    The ZIP file has the reduced set in ``FEW`` unless ``every`` is true.
+    """
     files = netbox_files(plan) if every else few_netbox_files(plan)
     made = io.BytesIO()
     with ZipFile(made, "w", ZIP_DEFLATED) as archive:
@@ -101,16 +109,16 @@ def _csv(rows: list[Row]) -> str:
 
 
 def _after_no_break_space(text: str) -> str:
-    """A text that spreadsheets take for text, and that reaches NetBox as it is.
+    """Prefix text with a non-breaking space if a spreadsheet would treat it as a formula.
 
-    NetBox removes the spaces around each cell (``parse_csv``); the apostrophe of our other lists
-    would become a part of the name.
+    NetBox strips whitespace from each cell (``parse_csv``), whereas the apostrophe used in our
+    other CSV files would become part of the name.
     """
     return text if escape_formula(text) == text else f"{NO_BREAK}{text}"
 
 
 def _row(item: Item, described: Collection[str] = DESCRIBED) -> Row:
-    """The cells of an object; it names others of ``described`` kinds by their description."""
+    """Return an item's CSV row, referring to objects of ``described`` kinds by description."""
     row: Row = {}
     for name, value in (item.first | item.values).items():
         if name in SIDES and isinstance(value, tuple):
@@ -130,14 +138,14 @@ def _row(item: Item, described: Collection[str] = DESCRIBED) -> Row:
 
 
 def _port(port: Item, before: str, name: str, described: Collection[str]) -> Row:
-    """The columns for an interface: its device or VM, and its name there."""
+    """Return the CSV columns that identify an interface by its device or VM and its name."""
     owner = OWNERS[port.kind]
     column = _column(f"{before}{owner}", port.values[owner], described)
     return {column: _text(port.values[owner], described), name: _text(port)}
 
 
 def _column(name: str, value: Value, described: Collection[str]) -> str:
-    """A column says by which field it names an object, where that is not the usual one."""
+    """Return a column name, adding ".description" if it refers to objects by description."""
     is_vlan = name in ("untagged_vlan", "tagged_vlans") and "vlans" in described
     is_described = isinstance(value, Item) and value.kind in described
     return f"{name}.description" if is_vlan or is_described else name

@@ -1,4 +1,4 @@
-"""By what an object of a plan is found again in NetBox."""
+"""Defines how each kind of plan object is matched with an existing object in NetBox."""
 
 from typing import NamedTuple
 
@@ -6,17 +6,21 @@ from planner.documents.netbox.rows import ENDS
 
 
 class Key(NamedTuple):
-    """Fields that an object alone has; ``own`` finds only those of this plan alone."""
+    """Fields that uniquely identify an object.
+
+    If ``own`` is true, the key matches only objects that belong exclusively to this plan.
+    """
 
     fields: tuple[str, ...]
     own: bool = False
 
 
 class Identity(NamedTuple):
-    """How an object is found: the filter to read by, the field whose values it takes, and keys.
+    """How to look up one kind of object in NetBox.
 
-    The first key that fits decides. Those for ``own`` objects find what has got another name,
-    number or address.
+    \\n``filter`` is the API filter, and ``by`` is the field that supplies its values. The first
+    matching key in ``keys`` wins. Keys marked ``own`` find objects whose name, number or address
+    has changed.
     """
 
     filter: str
@@ -42,7 +46,7 @@ IDENTITIES = {
         (Key(("group", "name"), own=True), Key(("group", "vid")), Key(("name",), own=True)),
     ),
     "prefixes": Identity("vrf_id", "vrf", (Key(("vrf", "prefix")), Key(("vrf", "vlan"), own=True))),
-    "clusters": Identity(  # a plan has one
+    "clusters": Identity(  # one per plan
         "tenant_id", "tenant", (Key(("tenant", "name")), Key(("tenant",), own=True))
     ),
     "devices": Identity(

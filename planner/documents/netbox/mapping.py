@@ -1,4 +1,4 @@
-"""A plan as objects of NetBox: the one mapping for its REST API and for its import."""
+"""Maps a plan to NetBox objects, for both the REST API sync and the import files."""
 
 from ipaddress import ip_address, ip_network
 from math import ceil
@@ -25,7 +25,7 @@ from planner.documents.netbox.objects import (
 )
 from planner.schema import Cable, Hba, Network, Nic, Node, Vm
 
-ROLES = {"Server": "2196f3", "Switch": "4caf50", "Storage": "ff9800"}  # and their colours
+ROLES = {"Server": "2196f3", "Switch": "4caf50", "Storage": "ff9800"}  # role name to color
 COLOURS = {  # in NetBox's notation
     "blue": "2196f3",
     "yellow": "ffeb3b",
@@ -38,7 +38,7 @@ COLOURS = {  # in NetBox's notation
     "aqua": "00bcd4",
     "black": "111111",
 }
-NOT_CHOSEN = "Not chosen yet"  # manufacturer and model, which NetBox needs
+NOT_CHOSEN = "Not chosen yet"  # NetBox requires a manufacturer and a model
 CLUSTER_TYPE = "Hyper-V failover cluster"
 ETHERNET = {
     1: "1000base-t",
@@ -53,18 +53,18 @@ ETHERNET = {
 FIBRE_CHANNEL = {8: "8gfc-sfpp", 16: "16gfc-sfpp", 32: "32gfc-sfp28", 128: "128gfc-qsfp28"}
 OTHER, VIRTUAL, LAG = "other", "virtual", "lag"
 OF_VLANS = ("mode", "untagged_vlan", "tagged_vlans")  # fields of an interface
-USUAL_RACK = 42  # units; plans have no height of racks
-MIB = 1024  # of a GiB: NetBox has the memory and disks of VMs in MiB
-SERIAL = 50  # letters
+USUAL_RACK = 42  # rack units; plans do not store rack heights
+MIB = 1024  # per GiB; NetBox stores VM memory and disk sizes in MiB
+SERIAL = 50  # maximum length of a serial number
 
 
 def netbox_objects(plan: Plan) -> Objects:
-    """Everything in a plan that NetBox has a place for."""
+    """Return the NetBox objects for everything in a plan that NetBox can represent."""
     return _Mapping(plan).objects()
 
 
 class _Mapping:
-    """Adds the objects of a plan, those that others need first."""
+    """Builds the NetBox objects for a plan in dependency order."""
 
     def __init__(self, plan: Plan) -> None:
         self.plan = plan
@@ -72,7 +72,8 @@ class _Mapping:
         names = dict.fromkeys((client, plan.title))
         self.made = Objects(fitted(f"{MARK}: {', '.join(names)}", LONG))
         self.tenant = self._named("tenants", fitted(client, LONG))
-        # Clients use the same subnets: each has a VRF, and NetBox still refuses doubles within it.
+        # Clients may use the same subnets, so each gets its own VRF, within which NetBox still
+        # rejects duplicates.
         vrf: Values = {"name": self.tenant.name, "tenant": self.tenant}
         self.vrf = self.made.add("vrfs", (self.tenant.name,), vrf, {"enforce_unique": True})
         self.sites = {each.name.casefold(): self._site(each.name) for each in plan.sites}
@@ -80,7 +81,7 @@ class _Mapping:
         places = list(dict.fromkeys(self._site_of(node.site) for node in plan.nodes))
         self.place = places[0] if len(places) == 1 else None  # None: the cluster is stretched
         self.devices: dict[str, Item] = {}
-        self.sockets: dict[Item, tuple[str, ...]] = {}  # at the other end of each cabled port
+        self.sockets: dict[Item, tuple[str, ...]] = {}  # the socket cabled to each far-end port
         tops = [each.top for rack in racks(plan) for shelf in rack.shelves for each in shelf]
         self.rack_height = max(USUAL_RACK, *map(ceil, tops), 0)
         self.units = self._rack_units()
@@ -115,9 +116,9 @@ class _Mapping:
         return self.made.add(kind, (name,), {"name": name, "slug": slug(name)}, first)
 
     def _site(self, name: str) -> Item:
-        """A site with the client in its name: another client may have one like it.
+        """Add a site, prefixed with the client name to keep it distinct from other clients.
 
-        The site of a plan that names none has its title, so that its racks are apart from others.
+        A plan without sites uses its title as the site name, which keeps its racks separate.
         """
         full = f"{self.plan.client.name} - {name}" if self.plan.client.name else name
         values: Values = {"name": fitted(full, LONG), "tenant": self.tenant}
@@ -136,7 +137,7 @@ class _Mapping:
             self.made.add("prefixes", (prefix,), values | ({"vlan": vlan} if vlan else {}), first)
 
     def _vlan(self, number: int | None, network: Network | None) -> Item | None:
-        """A VLAN, in the group of its site: in another site its number may be another network."""
+        """Add a VLAN to its site's VLAN group, because other sites may reuse the VLAN ID."""
         if not number:
             return None
         own = network.site if network else None
@@ -146,12 +147,12 @@ class _Mapping:
         group = self.made.add("vlan-groups", (place.name,), named | scope)
         name = fitted(network.name if network else f"VLAN {number}", SHORT)
         values: Values = {"vid": number, "name": name, "group": group, "tenant": self.tenant}
-        about = _about(str(number), place).replace(",", ";")  # commas divide the VLANs of a port
+        about = _about(str(number), place).replace(",", ";")  # VLAN lists are comma-separated
         first: Values = {"status": "active", "description": about}
         return self.made.add("vlans", (place.name, str(number)), values, first, f"{number} {name}")
 
     def _in(self, network: str | None) -> Values:
-        """The VLAN settings of a port that is in one network."""
+        """Return the VLAN settings for a port that belongs to a single network."""
         found = self.plan.network_by_name.get((network or "").casefold())
         return _vlan_mode(self._vlan(found.vlan, found) if found else None, ())
 
@@ -164,7 +165,7 @@ class _Mapping:
         return self.made.add("clusters", (name,), values, first)
 
     def _rack_units(self) -> dict[str, float]:
-        """The rack units of devices that have them to themselves."""
+        """Return the rack unit of each device that does not share its position with another."""
         units = {}
         for rack in racks(self.plan):
             for shelf in rack.shelves:
@@ -178,7 +179,7 @@ class _Mapping:
 
     def _add_device(self, device: Device, role: str, vendor: str, serial: str | None = "") -> None:
         model = device.model or NOT_CHOSEN
-        if not vendor and device.model:  # switches have no field for it: "Dell PowerSwitch S5248F"
+        if not vendor and device.model:  # switches have no vendor field: "Dell PowerSwitch S5248F"
             vendor, _, rest = device.model.partition(" ")
             model = rest or model
         maker = self._named("manufacturers", fitted(vendor or NOT_CHOSEN, LONG))
@@ -214,14 +215,14 @@ class _Mapping:
         return {"rack": rack} | ({"position": unit, "face": "front"} if unit else {})
 
     def _port(self, device: str, port: str, medium: str, **values: Value) -> Item:
-        """An interface; one of an unknown kind gets its type from people."""
+        """Add an interface. If its type is unknown, later syncs leave the type to NetBox users."""
         known: Values = {"type": medium} if medium != OTHER else {}
         given = {name: value for name, value in values.items() if name != "wwn" or value}
         named: Values = {"device": self.devices[device.casefold()], "name": fitted(port, SHORT)}
         return self.made.add("interfaces", (device, port), named | known | given, {"type": medium})
 
     def _add_ports(self, node: Node) -> None:
-        """Teams first: their members name them."""
+        """Add a node's team, NIC, HBA and BMC interfaces, teams first since NICs refer to them."""
         members = {nic.team: nic for nic in node.nics if nic.team}
         teams = {each.name for each in self.plan.teams if each.kind != "set"}
         for name in sorted(teams & members.keys()):
@@ -246,7 +247,7 @@ class _Mapping:
         return _vlan_mode(next(filter(None, own), None), tuple(filter(None, others)))
 
     def _add_host_addresses(self, node: Node) -> None:
-        """The adapters of the host, each in its network; the first for management is primary."""
+        """Add a node's host adapters and IP addresses, making the first management IP primary."""
         primary = None
         for each in self.plan.connections_by_node[node.name.casefold()]:
             vlans = self._in(each.network.name)
@@ -266,7 +267,7 @@ class _Mapping:
     def _add_address(
         self, address: str | None, port: Item | None, network: str | None
     ) -> Item | None:
-        """An address with the length of its subnet; without a port it is one of the cluster."""
+        """Add an IP address with its prefix length. Without a port, it is a cluster address."""
         if not address:
             return None
         found = self.plan.network_by_name.get((network or "").casefold())
@@ -287,7 +288,7 @@ class _Mapping:
         return made
 
     def _add_cable(self, port: CabledPort) -> None:
-        """A cable whose ends the plan knows, with what somebody entered: proposals are no facts."""
+        """Add a cable if both ends are known, exporting entered values but not suggested ones."""
         end = self.made.get("interfaces", port.device.name, port.name)
         partner = direct_partners(self.plan).get(port.subject)
         if end is None or port.subject in second_ends(self.plan):
@@ -299,7 +300,7 @@ class _Mapping:
         if other is None:
             return
         if other in self.sockets:
-            if self.sockets[other] != port.socket:  # devices of one socket share its cable
+            if self.sockets[other] != port.socket:  # devices on one socket share a cable
                 self.made.left_out.append(f"cable of {end.name}: {other.name} has another cable")
             return
         self.sockets[other] = port.socket
@@ -309,7 +310,7 @@ class _Mapping:
         self.made.add("cables", (port.subject,), values, {"status": "planned"}, name)
 
     def _switch_port(self, port: CabledPort, end: Item) -> Item | None:
-        """The port at the other end, with the VLANs of the one at this end."""
+        """Add the switch port at the far end of a cable, with the same VLANs as the near end."""
         if not port.switch or not port.switch_port or port.switch.casefold() not in self.devices:
             return None
         team = end.values.get("lag")
@@ -343,7 +344,7 @@ class _Mapping:
 
 
 def _about(name: str, place: Item) -> str:
-    """A description that no other object has: files for the import name objects by it."""
+    """Return a unique description, which the import files use to refer to the object."""
     return fitted(f"{name} of {place.first.get('description', place.name)}", LONGEST)
 
 
@@ -363,7 +364,7 @@ def _medium_of_hba(hba: Hba) -> str:
 
 
 def _entered(near: Cable, far: Cable) -> Values:
-    """What somebody entered about a cable, at one of its ends."""
+    """Return the label, color and length that a user entered at either end of a cable."""
     label = near.label or far.far_label
     colour = near.colour or far.colour
     length = near.length_metres or far.length_metres

@@ -1,4 +1,4 @@
-"""The objects of NetBox 4 that a plan becomes, for its REST API and for the files of its import."""
+"""Data structures for a plan's NetBox 4 objects, shared by the REST sync and the import files."""
 
 import re
 import unicodedata
@@ -6,12 +6,15 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 from typing import NamedTuple
 
-SHORT, LONG, LONGEST = 64, 100, 200  # letters that NetBox has room for, by field
-MARK, TAG_COLOUR = "Clusterwright", "3f51b5"  # how the tags of plans begin, and look
+SHORT, LONG, LONGEST = 64, 100, 200  # maximum field lengths in NetBox
+MARK, TAG_COLOUR = "Clusterwright", "3f51b5"  # prefix and color of plan tags
 
 
 class Kind(NamedTuple):
-    """A model of NetBox. What is ``common`` is created where missing, and then left to people."""
+    """A NetBox model with its API path and its singular and plural labels.
+
+    Objects of a ``common`` model are created if missing, but the sync does not update them.
+    """
 
     path: str
     one: str
@@ -19,7 +22,7 @@ class Kind(NamedTuple):
     common: bool = False
 
 
-KINDS = {  # those that others need come first
+KINDS = {  # in dependency order
     "manufacturers": Kind("dcim/manufacturers", "manufacturer", "manufacturers", True),
     "device-types": Kind("dcim/device-types", "device type", "device types", True),
     "device-roles": Kind("dcim/device-roles", "device role", "device roles", True),
@@ -44,9 +47,10 @@ KINDS = {  # those that others need come first
 
 @dataclass(eq=False, slots=True)
 class Item:
-    """An object of NetBox; a value may be another one. ``name`` is for people.
+    """A NetBox object to be synced, whose values may refer to other items.
 
-    ``values`` follow the plan. ``first`` are only for its creation: people change them later.
+    \\n``name`` is for display. ``values`` are kept in sync with the plan. ``first`` holds values
+    that are set only on creation, so that users can change them later.
     """
 
     kind: str
@@ -61,10 +65,10 @@ Values = dict[str, Value]
 
 @dataclass(slots=True)
 class Objects:
-    """The items by kind and key; of two with the same key, the first stays.
+    """All NetBox items for a plan, by kind and key. For duplicate keys, the first item wins.
 
-    ``primary`` has devices and VMs with a field for an address, and that address. ``left_out`` says
-    what NetBox has no room for.
+    \\n``primary`` holds (device or VM, field name, IP address) tuples. ``left_out`` describes the
+    data that NetBox cannot represent.
     """
 
     tag: str
@@ -82,7 +86,7 @@ class Objects:
         first: Values | None = None,
         name: str = "",
     ) -> Item:
-        """Add an item, unless there is one with this key; return the one that is there."""
+        """Add an item unless its key already exists, and return the stored item."""
         made = Item(kind, name or " ".join(key), values, first or {})
         return self.items[kind].setdefault(_folded(key), made)
 
@@ -95,7 +99,7 @@ def _folded(key: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def slug(text: str) -> str:
-    """A name as NetBox wants it in addresses; names that differ do not get the same one."""
+    """Return a NetBox slug for a name, adding a hash if needed to keep different names distinct."""
     plain = unicodedata.normalize("NFKD", text).encode("ascii", "ignore").decode().lower()
     plain = re.sub(r"[^a-z0-9]+", "-", plain).strip("-")
     if plain.replace("-", " ") == text.casefold() and len(plain) <= SHORT:
@@ -104,7 +108,7 @@ def slug(text: str) -> str:
 
 
 def fitted(text: str, most: int) -> str:
-    """A text in the room that NetBox has; a shortened one stays unlike all others."""
+    """Truncate text to ``max_length``, ending it with a hash so that it stays unique."""
     return text if len(text) <= most else f"{text[: most - 7]}-{_digest(text)}"
 
 

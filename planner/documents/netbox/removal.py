@@ -1,4 +1,4 @@
-"""Deletes from NetBox what a plan no longer has, and nothing that others use or added."""
+"""Deletes NetBox objects that are no longer in a plan, unless others use or have added to them."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
@@ -12,7 +12,7 @@ COMPONENTS = (
     *("console-ports", "console-server-ports", "power-ports", "power-outlets", "interfaces"),
     *("front-ports", "rear-ports", "device-bays", "module-bays", "inventory-items"),
 )
-# What would go or change with an object: where it is, the filter for it, and its field.
+# Objects that a deletion would also delete or change, as (API path, filter, field).
 ADDRESSES, IN_VM = "ipam/ip-addresses", ("virtual_machine_id", "virtual_machine")
 USES = {
     "vlans": (("ipam/prefixes", "vlan_id", "vlan"),),
@@ -27,12 +27,15 @@ USES = {
 
 
 def remove(netbox: NetBox, tag: str, gone: Mapping[str, Sequence[Row]]) -> list[str]:
-    """Delete the objects, those within others first; say what stays, and why."""
+    """Delete objects, children first, and return a message for each one that had to be kept.
+
+    Objects that other plans share only lose this plan's tag.
+    """
     said = []
-    devices: dict[int, str] = {}  # with something that stays
+    devices: dict[int, str] = {}  # devices with a component that is kept
     for kind in reversed(KINDS):
         model, rows = KINDS[kind], gone.get(kind, ())
-        shared = [row for row in rows if marks(row) != {tag}]  # other plans have these too
+        shared = [row for row in rows if marks(row) != {tag}]  # also used by other plans
         if shared:
             netbox.change(model.path, [_without_tag(row, tag) for row in shared])
         own = [row for row in rows if row not in shared]
@@ -55,7 +58,7 @@ def _without_tag(row: Row, tag: str) -> Row:
 
 
 def _delete(netbox: NetBox, path: str, rows: Sequence[Row]) -> dict[int, str]:
-    """Delete all that NetBox allows; return what it says about the others."""
+    """Delete as many rows as NetBox allows, and return its error message for the rest by ID."""
     try:
         netbox.delete(path, rows)
     except RefusedError as error:
@@ -67,7 +70,7 @@ def _delete(netbox: NetBox, path: str, rows: Sequence[Row]) -> dict[int, str]:
 
 
 def _uses(netbox: NetBox, kind: str, rows: Sequence[Row]) -> Iterator[tuple[int, str]]:
-    """What others have at the objects, by their number."""
+    """Yield the ID and a reason for each object that something else in NetBox still uses."""
     ids = [row["id"] for row in rows]
     for path, name, field in USES.get(kind, ()):
         found = netbox.read(path, name, ids, ("id", "display", field))
@@ -77,7 +80,7 @@ def _uses(netbox: NetBox, kind: str, rows: Sequence[Row]) -> Iterator[tuple[int,
         yield from ((e["id"], f"cable {e['cable']['display']} uses it") for e in rows if e["cable"])
     if kind == "vlans":
         for path in ("dcim/interfaces", "virtualization/interfaces"):
-            for number in ids:  # this filter takes one
+            for number in ids:  # this filter accepts only one ID
                 for each in netbox.read(path, "vlan_id", [number], ("id", "display")):
                     yield number, f"{each['display']} uses it"
     if kind == "devices":
@@ -85,7 +88,7 @@ def _uses(netbox: NetBox, kind: str, rows: Sequence[Row]) -> Iterator[tuple[int,
 
 
 def _later_parts(netbox: NetBox, ids: Sequence[int]) -> Iterator[tuple[int, str]]:
-    """Parts that somebody added to devices."""
+    """Yield the device ID and a message for each component added after the device was created."""
     counts = {each: f"{each[:-1].replace('-', '_')}_count" for each in COMPONENTS}
     fields = ("id", "created", *counts.values())
     devices = {row["id"]: row for row in netbox.read("dcim/devices", "id", ids, fields)}

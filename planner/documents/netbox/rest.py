@@ -1,4 +1,4 @@
-"""A small client of NetBox's REST API."""
+"""A minimal client for the NetBox REST API."""
 
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -12,22 +12,22 @@ Row = dict[str, Any]
 LOCAL = ("localhost", "127.0.0.1", "::1")
 TIMEOUT_S = 180  # NetBox itself gives up after two minutes
 PAGE = 500
-BATCH = 50  # objects to write in a request: NetBox needs seconds for them
-FILTERED = 100  # values in one address
+BATCH = 50  # objects per write request; a batch takes NetBox several seconds
+FILTERED = 100  # filter values per URL
 OLDEST = (4, 3)  # clusters have a scope since 4.2, VLAN groups a tenant since 4.3
-REFUSED = (400, 409, 500)  # the last is what NetBox answers to some doubles within one request
+REFUSED = (400, 409, 500)  # NetBox returns 500 for some duplicates within one request
 
 
 class NetBoxError(Exception):
-    """NetBox cannot be used; the text is for the user."""
+    """Raised if NetBox cannot be reached or used. The message is shown to the user."""
 
 
 class RefusedError(NetBoxError):
-    """NetBox refused what was sent; the text has its own words."""
+    """Raised if NetBox rejects a write. The message is NetBox's own error text."""
 
 
 class _NoRedirects(HTTPRedirectHandler):
-    """Sends the token to the named server only."""
+    """Disables redirects, so that the API token is only sent to the configured server."""
 
     def redirect_request(self, *args: Any, **options: Any) -> None:
         return
@@ -39,7 +39,7 @@ class NetBox:
         if parts.scheme != "https" and not (parts.scheme == "http" and parts.hostname in LOCAL):
             raise NetBoxError(f"{url} has to begin with https://, as the token is secret")
         self.url = url.rstrip("/").removesuffix("/api")
-        scheme = "Bearer" if token.startswith("nbt_") else "Token"  # tokens of version 2 and 1
+        scheme = "Bearer" if token.startswith("nbt_") else "Token"  # v2 or v1 token
         self._opener = build_opener(_NoRedirects)
         self._headers = {
             "Authorization": f"{scheme} {token}",
@@ -48,7 +48,7 @@ class NetBox:
         }
 
     def version(self) -> str:
-        """Its version, if it is one that has what is written."""
+        """Return the NetBox version, or raise ``NetBoxError`` if it is older than 4.3."""
         answer = self._ask("GET", "status/")
         version = str(answer.get("netbox-version", "")) if isinstance(answer, dict) else ""
         numbers = tuple(int(part) for part in version.split(".")[:2] if part.isdecimal())
@@ -59,14 +59,20 @@ class NetBox:
     def read(
         self, path: str, name: str, values: Iterable[object], fields: Iterable[str]
     ) -> Iterator[Row]:
-        """All objects that have one of the values in a filter, with these fields: others cost."""
+        """Yield all objects for which the filter ``name`` matches one of ``values``.
+
+        Only ``fields`` are requested, because additional fields slow the query down.
+        """
         wanted = sorted({str(value) for value in values})
         for at in range(0, len(wanted), FILTERED):
             terms = [(name, value) for value in wanted[at : at + FILTERED]]
             yield from self._pages(path, [*terms, ("fields", ",".join(fields))])
 
     def _pages(self, path: str, terms: Sequence[tuple[str, str]]) -> Iterator[Row]:
-        """Every page, by number: the addresses in the answers may name another host."""
+        """Yield the objects on all result pages.
+
+        Pages are requested by offset, because the "next" URLs in responses may name another host.
+        """
         read = 0
         while True:
             page = {"limit": PAGE, "offset": read, "ordering": "id"}
@@ -78,12 +84,12 @@ class NetBox:
                 return
 
     def create(self, path: str, rows: Sequence[Row]) -> list[Row]:
-        """Create objects, all or none; return them in the same order."""
+        """Create objects atomically, and return them in the same order."""
         made: list[Row] = self._ask("POST", f"{path}/", rows)
         return made
 
     def change(self, path: str, rows: Sequence[Row]) -> None:
-        """Change objects by their ``id``, all or none."""
+        """Update objects atomically, identifying each by its ``id``."""
         self._ask("PATCH", f"{path}/", rows)
 
     def delete(self, path: str, rows: Sequence[Row]) -> None:
@@ -123,7 +129,7 @@ class NetBox:
 
 
 def _words(answer: object, field: str = "") -> Iterator[str]:
-    """The messages in an answer, each with its field."""
+    """Yield the error messages in a NetBox response, each prefixed with its field name."""
     if isinstance(answer, Mapping):
         if "exception" in answer:  # an error inside NetBox
             yield str(answer.get("error"))

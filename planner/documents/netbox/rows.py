@@ -1,4 +1,4 @@
-"""Objects as NetBox's API gives them: what they are, and how they differ from new values."""
+"""Helpers to identify objects from the NetBox API and compare them with planned values."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
@@ -6,16 +6,16 @@ from typing import Any
 from planner.documents.netbox.objects import MARK, Item, slug
 from planner.documents.netbox.rest import Row
 
-ENDS = ("a_terminations", "b_terminations")  # of cables
+ENDS = ("a_terminations", "b_terminations")  # the two ends of a cable
 
 
 def marks(row: Row) -> set[str]:
-    """The tags of plans that an object has."""
+    """Return the slugs of the Clusterwright plan tags on a NetBox object."""
     return {each["slug"] for each in row.get("tags", ()) if each["slug"].startswith(slug(MARK))}
 
 
 def current(value: Any) -> Any:
-    """A value that NetBox gave, as it takes it."""
+    """Convert a value from a NetBox response to the form that write requests use."""
     if isinstance(value, dict):
         return value["value"] if "value" in value else value.get("id")
     if isinstance(value, list):
@@ -26,11 +26,11 @@ def current(value: Any) -> Any:
 
 
 def differences(row: Row, payload: Row) -> Row:
-    """The new values that an object does not have yet."""
+    """Return the payload values that differ from the object's current values."""
     new = {name: e for name, e in payload.items() if not _same(current(row.get(name)), e)}
     if new.keys() & set(ENDS):
         ends = [[each for name in ENDS for each in current(e[name])] for e in (row, payload)]
-        if all(each in ends[0] for each in ends[1]):  # the other way round
+        if all(each in ends[0] for each in ends[1]):  # same cable with its ends swapped
             return {name: value for name, value in new.items() if name not in ENDS}
     return new
 
@@ -42,7 +42,10 @@ def _same(old: Any, new: Any) -> bool:
 
 
 def keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:
-    """What identifies an object by some fields, if it has them all; of a cable, each end does."""
+    """Yield an object's lookup key for ``fields``, unless one of those fields is empty.
+
+    A cable yields one key for each end.
+    """
     if fields[0] in ENDS:
         for name in fields:
             yield from ((e["object_type"], e["object_id"]) for e in row.get(name) or ())
@@ -53,7 +56,7 @@ def keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:
 
 
 def _folded(name: str, value: Any) -> Any:
-    if name == "address" and value:  # its length may change
+    if name == "address" and value:  # the prefix length may change
         return value.partition("/")[0]
     return value.casefold() if isinstance(value, str) else value
 
@@ -63,7 +66,7 @@ def by_key(rows: Iterable[Row], fields: Sequence[str]) -> dict[tuple[Any, ...], 
 
 
 def text(value: Any) -> str:
-    """A value for people."""
+    """Format a NetBox value for display."""
     if isinstance(value, Item):
         return value.name
     if isinstance(value, dict):

@@ -1,4 +1,4 @@
-"""The system libraries that WeasyPrint needs, and what to tell somebody who lacks them."""
+"""Checks for the system libraries that WeasyPrint needs, and explains how to install them."""
 
 from ctypes import CDLL
 

@@ -1,4 +1,4 @@
-"""The warning about characters that no installed font has, and which therefore print as boxes."""
+"""Warns about characters that print as boxes because no installed font covers them."""
 
 import unicodedata
 import warnings
@@ -12,7 +12,7 @@ CJK_FONTS, SYMBOL_FONTS, OTHER_FONTS = "fonts-noto-cjk", "fonts-symbola", "fonts
 
 
 class MissingCharactersWarning(UserWarning):
-    """A document was created, but some of its ``characters`` appear as boxes."""
+    """Warns that a document was created, but some of its ``characters`` appear as boxes."""
 
     def __init__(self, characters: str) -> None:
         self.characters = characters
@@ -20,7 +20,7 @@ class MissingCharactersWarning(UserWarning):
 
 
 def describe_missing(characters: str, *, on_server: bool = False) -> str:
-    """Say which characters print as boxes, and which fonts to install."""
+    """Return a message that lists the characters that print as boxes and the fonts to install."""
     listed = ", ".join(map(_label, characters[:MAX_LISTED]))
     if len(characters) > MAX_LISTED:
         listed += f" and {len(characters) - MAX_LISTED} more"
@@ -42,7 +42,10 @@ def _label(character: str) -> str:
 
 
 def _package(character: str) -> str:
-    """The package to install; "" for an unassigned, private or invisible character."""
+    """Return the Debian font package that covers a character.
+
+    Return "" for an unassigned, private-use or invisible character.
+    """
     name = unicodedata.name(character, "")
     if not name or not character.isprintable():
         return ""
@@ -53,7 +56,7 @@ def _package(character: str) -> str:
 
 @contextmanager
 def collect_missing() -> Iterator[set[str]]:
-    """Collect the missing characters of all documents created in the block, instead of warning."""
+    """Collect the missing characters of documents created in the block instead of warning."""
     missing: set[str] = set()
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always", MissingCharactersWarning)

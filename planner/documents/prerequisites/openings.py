@@ -1,4 +1,4 @@
-"""What firewalls between hosts, storage and services must let through."""
+"""The ports that firewalls between hosts, storage and services must allow."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
@@ -14,7 +14,7 @@ OTHER_NODES = "the other nodes"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Opening:
-    """Ports that ``source`` must reach on ``target``; the addresses are those of the plan."""
+    """A firewall rule that lets ``source`` reach ``target``, with IP addresses from the plan."""
 
     source: str
     source_addresses: tuple[str, ...] = ()
@@ -27,12 +27,12 @@ class Opening:
 
     @property
     def what(self) -> str:
-        """Protocol and ports: ``TCP 445``."""
+        """Return the protocol and ports as text, such as "TCP 445"."""
         return f"{self.protocol} {self.ports}".strip()
 
 
 def openings(plan: Plan) -> Iterator[Opening]:
-    """All openings that the plan needs, those of the nodes first."""
+    """Yield all firewall rules that the plan needs, starting with those between the nodes."""
     yield from _between_nodes(plan)
     yield from _directory(plan)
     yield from _storage(plan)
@@ -48,7 +48,7 @@ def openings(plan: Plan) -> Iterator[Opening]:
 
 
 def node_addresses(plan: Plan, *purposes: str) -> tuple[str, ...]:
-    """Addresses of the nodes on networks with one of these purposes, in order."""
+    """Return the nodes' sorted IP addresses on networks that have any of the given purposes."""
     networks = {network.name for network in plan.networks_for(*purposes)}
     found = (e.interface.address for e in plan.connections if e.network.name in networks)
     return _in_order(found)

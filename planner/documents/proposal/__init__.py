@@ -1,1 +1,1 @@
-"""The client proposal: an offer and the plans of its options, as a document for the buyer."""
+"""The client proposal, a document that presents an offer and its options' plans to the buyer."""

@@ -1,4 +1,4 @@
-"""The price of one plan by a price list: everything that it needs, and what is still open."""
+"""Prices the hardware and licenses of a single plan from a price list."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ ONLY = "A"  # the key of the only option
 
 @dataclass(frozen=True, slots=True)
 class PricedLine:
-    """Hardware or licences of a plan; prices are None while the list has none."""
+    """A hardware or license line item. Its prices are None if it is not in the price list."""
 
     name: str
     quantity: float
@@ -29,21 +29,21 @@ class PricedLine:
 
 @dataclass(frozen=True, slots=True)
 class PlanPrice:
-    """What the hardware and licences of a plan cost. ``total`` is None while a price is open."""
+    """The cost of a plan's hardware and licenses. ``total`` is None if any price is missing."""
 
     lines: tuple[PricedLine, ...]
     total: float | None
 
     @property
     def open(self) -> tuple[str, ...]:
-        """The names that the price list lacks."""
+        """Return the names of the line items that have no price."""
         return tuple(each.name for each in self.lines if each.price is None)
 
 
 def price_plan(plan: Plan, price_list: Mapping[str, float | str]) -> PlanPrice:
-    """Price a plan by names, as the lines of a proposal have them.
+    """Price a plan from a price list that is keyed by the item names used in proposals.
 
-    Amounts may be text, as CSV files have them. Raises ArgumentError for one that is no price.
+    Amounts may be strings, as read from a CSV file. Raise ``ArgumentError`` for an invalid amount.
     """
     texts = LANGUAGES["en"].texts
     listed = {name.casefold(): _cents(name, amount) for name, amount in price_list.items()}

@@ -1,1 +1,1 @@
-"""Writes documents of the content model as editable Word files."""
+"""Renders documents from the content model as editable Word files."""

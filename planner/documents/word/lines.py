@@ -1,4 +1,4 @@
-"""Adds paragraphs and columns to a Word document, or to a cell of a table."""
+"""Helpers that add paragraphs and column layouts to a Word document or a table cell."""
 
 from collections.abc import Iterator, Sequence
 from typing import TypeVar
@@ -13,22 +13,26 @@ from planner.documents.word.markup import keep_whole, set_widths
 from planner.documents.word.styles import TINT
 
 GAP_MM = 5  # between columns
-MIN_LETTERS = 12  # width of a column for short texts
+MIN_LETTERS = 12  # minimum column width, in characters
 
 T = TypeVar("T")
 Place = WordDocument | _Cell
 
 
 class Lines:
-    """Adds text in the styles of a document, whose colours are ``accent`` and ``tint``."""
+    """Adds styled paragraphs and columns to a Word document, using its ``accent`` and ``tint``."""
 
     def __init__(self, word: WordDocument, accent: str) -> None:
         self.accent, self.tint = accent, tint(accent, TINT)
-        # To set a style by its name takes python-docx a hundred times longer.
+        # Setting a style by name is about a hundred times slower in python-docx.
         self._style_ids = {style.name: style.style_id for style in word.styles}
 
     def line(self, place: Place, style: str) -> Paragraph:
-        """Return the next paragraph: a new cell has an empty one, and so has one below a table."""
+        """Return the next paragraph to write to, with the given style.
+
+        A cell's trailing empty paragraph is reused. One exists in a new cell and after a nested
+        table.
+        """
         line: Paragraph | None = place.paragraphs[-1] if isinstance(place, _Cell) else None
         if line is None or len(line._p):
             line = place.add_paragraph()
@@ -43,12 +47,12 @@ class Lines:
         return line
 
     def mark(self, line: Paragraph, style: str) -> None:
-        """Give the words of a line a character style."""
+        """Apply a character style to all text in a paragraph."""
         for run in line.runs:
             run._r.style = self._style_ids[style]
 
     def gap(self, place: Place) -> Paragraph:
-        """Add a little space: without a paragraph between them Word joins two tables."""
+        """Add a spacer paragraph, without which Word would merge two adjacent tables."""
         return self.line(place, "Gap")
 
     def grid(self, place: Place, rows: int, columns: int) -> WordTable:
@@ -61,16 +65,19 @@ class Lines:
     def columns(
         self, place: Place, items: Sequence[T], width: float, *, gap: float = GAP_MM, most: int = 0
     ) -> Iterator[tuple[_Cell, T]]:
-        """Add a column of equal width for each item, and return both; ``most`` are in a row."""
+        """Add an equal-width cell for each item, and return (cell, item) pairs.
+
+        \\n``per_row`` limits the number of cells in a row. By default, all items share one row.
+        """
         number = most or len(items)
         return self._shared(place, items, [width / number] * number, gap)
 
     def fitted(
         self, place: Place, items: Sequence[tuple[str, str]], width: float, *, scale: float = 1
     ) -> Iterator[tuple[_Cell, tuple[str, str]]]:
-        """Add a column for each pair of short texts, as wide as they need.
+        """Add a column for each pair of short texts, sized in proportion to their length.
 
-        ``scale`` is how much larger the first text is.
+        \\n``scale`` is the font size of the first text relative to the second.
         """
         needs = [max(MIN_LETTERS, scale * len(one), len(other)) for one, other in items]
         return self._shared(place, items, [width * need / sum(needs) for need in needs], GAP_MM)
@@ -78,7 +85,7 @@ class Lines:
     def _shared(
         self, place: Place, items: Sequence[T], widths: list[float], gap: float
     ) -> Iterator[tuple[_Cell, T]]:
-        """Add columns of some widths, with as many rows as the items need."""
+        """Add a layout table with the given column widths, and return (cell, item) pairs."""
         table = self.grid(place, -(-len(items) // len(widths)), len(widths))
         set_widths(table, widths, gap if len(widths) > 1 else 0)
         for row in table.rows:

@@ -1,4 +1,4 @@
-"""Writes the tables of the content model as those of Word, with heads that are repeated."""
+"""Renders content model tables as Word tables with repeating header rows."""
 
 from docx.enum.table import WD_TABLE_ALIGNMENT
 from docx.enum.text import WD_ALIGN_PARAGRAPH
@@ -11,15 +11,15 @@ from planner.documents.word.lines import Lines, Place
 from planner.documents.word.markup import BOX, TICKED, keep_whole, make_clickable, paint, set_widths
 from planner.documents.word.styles import BOX_FONT, HAIR, INK
 
-CELL_GAP_MM, NUMBER_GAP_MM = 3, 5  # between columns, and between a number and a text
-INDENT_MM = 5  # of a table below a row
-OPTION_MM = 2  # from the edge of a background to the text of an option
+CELL_GAP_MM, NUMBER_GAP_MM = 3, 5  # between columns; between number and text columns
+INDENT_MM = 5  # for a table nested below a row
+OPTION_MM = 2  # left padding in option comparison cells
 
 
 def write_table(
     lines: Lines, place: Place, block: Table, width: float, *, is_inner: bool = False
 ) -> None:
-    """Write a table with its title and its note; ``is_inner`` is one below a row of another."""
+    """Write a table with its caption and note. ``is_inner`` marks a table nested in another."""
     if not block.rows:
         if block.empty:
             lines.add(place, "Small", block.empty)
@@ -76,7 +76,7 @@ class _Rows:
                 self.lines.mark(line, "Accent")
 
     def row(self, row: _Row, at: int) -> None:
-        """Write one row; the heading of a group is as wide as the table."""
+        """Write one table row, merging its cells if it is a group heading."""
         keep_whole(row)
         block, cells = self.block, self.block.rows[at]
         if at in block.groups:
@@ -104,20 +104,23 @@ class _Rows:
                 self.lines.mark(line, "Accent")
 
     def is_kept(self, at: int) -> bool:
-        """Whether no page ends below a row: none starts or ends with a single row of a table."""
+        """Return whether a row must stay on the same page as the content that follows it.
+
+        This prevents a single table row from being stranded at the top or bottom of a page.
+        """
         block, last = self.block, len(self.block.rows) - 1
         if block.rows[at][0].below or (at == last and block.note):
             return True
         return at < last and (block.is_short or at == last - 1 or self.starts(at))
 
     def starts(self, at: int) -> bool:
-        """Whether a row is the first of its group, or of all, with a second one that is short."""
+        """Return whether a row starts a group or table and is followed by an ordinary row."""
         block = self.block
         is_alone = at + 1 in block.groups or bool(block.rows[at + 1][0].below)
         return (at == 0 or at - 1 in block.groups) and not is_alone
 
     def below(self, row: _Row, block: Table, *, is_last: bool) -> None:
-        """Write a table into one cell that is as wide as the row."""
+        """Write a nested table into a row whose cells are merged to full width."""
         keep_whole(row)
         cell = row.cells[0].merge(row.cells[-1])
         paint(cell, right_mm=0, bottom=(HAIR, 4 if is_last else 0))
@@ -149,14 +152,17 @@ class _Rows:
         return line
 
     def gap_after(self, column: int) -> float | None:
-        """The space right of a column, where it differs: numbers at the end are flush."""
+        """Return a column's right padding in mm, or None to use the table's default.
+
+        A final number column has no padding, so that it is flush with the table's edge.
+        """
         kind, *others = (heading.kind for heading in self.block.headings[column:])
         if kind == "box" or (kind == "number" and not others):
             return 0
         return NUMBER_GAP_MM if kind == "number" and others[0] != "number" else None
 
     def align(self, line: Paragraph, kind: str) -> None:
-        """Align numbers right, and keep compared options off the edge of their background."""
+        """Right-align numbers, and indent option text from the edge of its shaded background."""
         if kind == "number":
             line.alignment = WD_ALIGN_PARAGRAPH.RIGHT
         if kind in ("option", "chosen"):

@@ -1,4 +1,4 @@
-"""The colour of a team as the first accent of the theme: Word's *Colors* then changes it all."""
+"""Stores the team color as the Word theme's first accent, so users can recolor in one step."""
 
 import re
 
@@ -15,9 +15,9 @@ FIRST_ACCENT = re.compile(rb'(<a:accent1>\s*<a:srgbClr val=")[0-9A-Fa-f]{6}')
 
 
 def use_theme(word: WordDocument, accent: str) -> None:
-    """Let text, lines and backgrounds in the team's colour follow the theme."""
+    """Link all text, borders and backgrounds in the team's accent color to the theme color."""
     colour, pale = accent.lstrip("#").upper(), tint(accent, TINT).lstrip("#").upper()
-    if colour == INK.upper():  # text would follow it too
+    if colour == INK.upper():  # body text would be recolored too
         return
     _set_accent(word, colour.encode())
     for root in (word.element, word.styles.element, word.part.numbering_part.element):

@@ -1,4 +1,4 @@
-"""Reads a running cluster: the file of Get-ClusterReport.ps1, as a plan."""
+"""Importer that turns the Get-ClusterReport.ps1 report of a running cluster into a plan."""
 
 from planner.importers.cluster_report.as_read import (
     ClusterAsRead,

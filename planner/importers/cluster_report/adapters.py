@@ -1,4 +1,4 @@
-"""NICs, host bus adapters and host addresses."""
+"""Reads NICs, HBAs and host IP addresses from a cluster report into the plan."""
 
 import re
 from collections.abc import Iterable
@@ -30,7 +30,7 @@ PORTS: dict[str | int, str] = {
 
 
 def read_nics(reading: Reading) -> None:
-    """Physical ports by name, else by their address or slot."""
+    """Read each node's physical NICs, matching them to the plan by name, IP address or slot."""
     reading.section = "adapters"
     for node, answers in reading.nodes:
         adapters = answers.rows("Get-NetAdapter")
@@ -41,7 +41,7 @@ def read_nics(reading: Reading) -> None:
         for port in ports:
             name, nic = port.text("Name") or "NIC", pairs.get(id(port))
             if nic is None and not reading.is_new and not _is_used(answers, port):
-                continue  # servers have ports that nobody planned to use
+                continue  # servers often have spare ports that are not in the plan
             if nic is None:
                 nic = {"name": free_name(name, node["nics"])}
                 node["nics"].append(nic)
@@ -52,13 +52,13 @@ def read_nics(reading: Reading) -> None:
 
 
 def is_port(adapter: Values) -> bool:
-    """Whether an adapter is a physical port, and not that of a management controller."""
+    """Return whether an adapter is a physical port other than the BMC's USB adapter."""
     is_usb = (adapter.text("PnPDeviceID") or "").upper().startswith("USB\\")
     return adapter.flag("HardwareInterface") is True and not is_usb
 
 
 def _is_used(answers: Answers, port: Values) -> bool:
-    """Whether a port that the plan lacks carries something: an address, a team or a switch."""
+    """Return whether a port has an IP address or belongs to a team or virtual switch."""
     name = (port.text("Name") or "").casefold()
     addresses = answers.rows("Get-NetIPAddress") or ()
     teams = answers.rows("Get-NetLbfoTeam") or ()
@@ -76,7 +76,7 @@ def _is_used(answers: Answers, port: Values) -> bool:
 
 
 def _pair_nics(node: Part, answers: Answers, ports: Iterable[Values]) -> dict[int, Part]:
-    """The planned NIC of each port, by the identity of the port."""
+    """Match the reported ports to planned NICs, and return the NICs keyed by ``id(port)``."""
     left = {(nic["name"].casefold()): nic for nic in node["nics"]}
     pairs: dict[int, Part] = {}
     for port in ports:
@@ -108,7 +108,7 @@ def _pair_nics(node: Part, answers: Answers, ports: Iterable[Values]) -> dict[in
 
 
 def _at_slot(left: dict[str, Part], seen: Values | None) -> Part | None:
-    """The planned NIC in the slot and port that Windows names, if only one is there."""
+    """Return the planned NIC in the reported slot and port, or None unless exactly one matches."""
     slot, port = (seen.whole("Slot"), seen.whole("Function")) if seen else (None, None)
     if slot is None or port is None:
         return None
@@ -164,7 +164,7 @@ def _row_of(answers: Answers, command: str, adapter: str) -> Values | None:
 
 
 def _property(answers: Answers, adapter: str, keyword: str) -> str | None:
-    """A driver setting of an adapter, by the keyword of the registry."""
+    """Return an adapter's advanced driver property, looked up by its registry keyword."""
     for each in answers.rows("Get-NetAdapterAdvancedProperty") or ():
         if (
             each.text("RegistryKeyword") == keyword
@@ -175,14 +175,14 @@ def _property(answers: Answers, adapter: str, keyword: str) -> str | None:
 
 
 def read_interfaces(reading: Reading) -> None:
-    """Host addresses, and what each network has from its adapters."""
+    """Read each node's IP addresses, and derive each network's settings from its adapters."""
     taken = cluster_addresses(reading)
     by_network: dict[str, dict[str, list[tuple[str, Any]]]] = {}
     for node, answers in reading.nodes:
         rows = answers.rows("Get-NetIPAddress")
         adapters = ("Get-NetAdapter", "Get-VMSwitch", "Get-VMNetworkAdapter -ManagementOS")
         if rows is None or any(answers.rows(each) is None for each in adapters):
-            continue  # what is below an address would be a guess
+            continue  # without these, the adapter behind an address would be a guess
         reading.section = "adapters"
         found: dict[tuple[str, str], list[tuple[str, str]]] = {}
         for each in rows:
@@ -208,7 +208,7 @@ def read_interfaces(reading: Reading) -> None:
 
 
 def _via(reading: Reading, node: Part, answers: Answers, alias: str) -> str | None:
-    """What the plan calls the adapter below an address: a virtual switch, a team or a NIC."""
+    """Return the plan's name for the virtual switch, team or NIC behind an interface alias."""
     virtual = _virtual_adapter(answers, alias)
     if virtual is not None:
         return reading.switches.get((virtual.text("SwitchName") or "").casefold())
@@ -217,7 +217,7 @@ def _via(reading: Reading, node: Part, answers: Answers, alias: str) -> str | No
         team = named(reading.plan["teams"], team_nic.text("Team"))
         return team["name"] if team else None
     nic = reading.nics.get((node["name"].casefold(), alias.casefold()))
-    if nic is None:  # such as the adapter of a vendor's team, which Windows does not explain
+    if nic is None:  # for example, a vendor team, whose members Windows does not report
         return next(
             (
                 each["name"]
@@ -246,7 +246,7 @@ def _interfaces(
     answers: Answers,
     found: dict[tuple[str, str], list[tuple[str, str]]],
 ) -> list[Part]:
-    """The interfaces of a node, those of the plan in its order."""
+    """Return a node's interfaces as reported, with the planned ones first and in plan order."""
     order = {each["network"]: at for at, each in enumerate(node["interfaces"])}
     planned = {(each["network"], each["via"].casefold()): each for each in node["interfaces"]}
     interfaces = []
@@ -254,12 +254,13 @@ def _interfaces(
         here = planned.get((network, via.casefold())) or {"network": network, "via": via}
         known = here.get("address")
         settings = _row_by_alias(answers, "Get-NetIPInterface", addresses[0][1])
-        if settings is None or not settings.flag("Dhcp"):  # addresses from DHCP change
+        # DHCP addresses change, so they are not stored
+        if settings is None or not settings.flag("Dhcp"):
             own = [address for address, _ in addresses]
             reading.put(here, "address", known if known in own else own[0])
         interfaces.append(here)
-    # Addresses tell the network of an adapter by its subnet. Without a subnet it cannot be found,
-    # and one with DHCP may have no address yet.
+    # Adapters are matched to networks by subnet. Keep a planned interface if its network has no
+    # subnet to match, or uses DHCP and may not have assigned an address yet.
     subnets = {each["name"]: each.get("subnet") for each in reading.plan["networks"]}
     waiting = {each["name"] for each in reading.plan["networks"] if each.get("dhcp")}
     waiting -= {each["network"] for each in interfaces}
@@ -281,7 +282,10 @@ def _row_by_alias(answers: Answers, command: str, alias: str) -> Values | None:
 
 
 def _adapter_values(answers: Answers, alias: str) -> dict[str, Any]:
-    """What an adapter gives its network; only what was read."""
+    """Return the network settings reported for an adapter, such as MTU, DNS servers and VLAN.
+
+    Settings that could not be read are missing or None.
+    """
     values: dict[str, Any] = {}
     settings = _row_by_alias(answers, "Get-NetIPInterface", alias)
     if settings is not None:
@@ -304,7 +308,7 @@ def _adapter_values(answers: Answers, alias: str) -> dict[str, Any]:
         return values
     team_nic = _row_of(answers, "Get-NetLbfoTeamNic", alias)
     tag = _property(answers, alias, "VlanID")
-    # 0 says nothing here: the port of the switch may set the VLAN.
+    # VLAN 0 counts as unknown here, because the physical switch port may set the VLAN.
     values["vlan"] = (
         team_nic.whole("VlanID") if team_nic else int(tag) if tag and tag.isdigit() else None
     ) or None
@@ -312,7 +316,10 @@ def _adapter_values(answers: Answers, alias: str) -> dict[str, Any]:
 
 
 def vlan_of(adapter: Values) -> int | None:
-    """The VLAN of a virtual adapter: Network ATC sets it as isolation; None for a trunk."""
+    """Return the VLAN ID of a virtual NIC, or None in trunk or private mode.
+
+    The isolation ID takes precedence, because Network ATC sets the VLAN there.
+    """
     isolation = adapter.whole("IsolationSetting.DefaultIsolationID")
     if isolation:
         return isolation
@@ -324,7 +331,7 @@ def vlan_of(adapter: Values) -> int | None:
 
 
 def read_hbas(reading: Reading) -> None:
-    """Fibre Channel ports by their WWPN."""
+    """Read each node's iSCSI initiator name and Fibre Channel ports, matching ports by WWPN."""
     reading.section = "adapters"
     for node, answers in reading.nodes:
         rows = answers.rows("Get-InitiatorPort")
@@ -335,7 +342,7 @@ def read_hbas(reading: Reading) -> None:
             for each in rows
             if each.choice("ConnectionType", PORTS) == "iscsi"
         }
-        # Windows names itself for iSCSI even where nothing uses it.
+        # Windows reports an iSCSI initiator name even if iSCSI is not in use.
         if own and (node.get("iscsi_initiator") or answers.rows("Get-IscsiSession")):
             reading.section = "storage"
             reading.put(node, "iscsi_initiator", next(iter(own)))

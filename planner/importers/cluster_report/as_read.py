@@ -1,4 +1,4 @@
-"""A plan as the running cluster shows it: over a planned one, or new."""
+"""Builds a plan from a cluster report, either by updating an existing plan or from scratch."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -42,8 +42,8 @@ STEPS = (
     *(read_storage, read_drives, read_volumes, read_quorum, read_live_migration, read_vms),
 )
 REPAIRS = 9
-NAMING = ("network", "via")  # references that name an object of a list without names
-# What people call the readings whose commands do not say it.
+NAMING = ("network", "via")  # reference fields that identify list items without a name
+# Display names for commands whose names do not make clear what they read.
 READINGS = {
     "Win32_Tpm": "TPM",
     "Confirm-SecureBootUEFI": "Secure Boot",
@@ -60,9 +60,11 @@ READINGS = {
 
 @dataclass(frozen=True, slots=True)
 class ClusterAsRead:
-    """The plan as read, and what it has no field for. ``counts`` are the values read by section.
+    """The result of applying a cluster report to a plan.
 
-    ``planned`` is the plan before, where VMs that differ from their entry have their own.
+    \\n``plan`` holds the reported values, and ``remarks`` the observations that a plan has no field
+    for. ``planned`` is the original plan, except that VMs that differ from their shared entry have
+    been split into separate entries. ``counts`` is the number of values read per section.
     """
 
     planned: Plan
@@ -73,12 +75,15 @@ class ClusterAsRead:
 
 
 def lay_over(report: ClusterReport, plan: Plan) -> ClusterAsRead:
-    """The plan with the values of the cluster; what Windows does not know stays as planned."""
+    """Overlay a plan with the values from a cluster report.
+
+    Values that Windows does not report stay as planned.
+    """
     return _read(Reading(report, plan, is_new=False), plan)
 
 
 def new_plan(report: ClusterReport) -> Plan:
-    """A plan of a cluster that exists; what Windows does not know is not set."""
+    """Create a plan from a cluster report, leaving values that Windows does not report unset."""
     title = f"{report.name} as built on {date(report.read_at.date())}"
     empty = Plan(title=title[:200], environment="production", windows_server="2022")
     reading = Reading(report, empty, is_new=True)
@@ -99,14 +104,14 @@ def _read(reading: Reading, before: Plan) -> ClusterAsRead:
 
 
 def _split(plan: Plan, vms: list[Part]) -> Plan:
-    """The plan with these entries of VMs; the same one where there are as many."""
+    """Return the plan with ``vms`` as its VM entries, or unchanged if no entry was split."""
     if len(vms) == len(plan.vms):
         return plan
     return replace(plan, vms=plan_json.part_from_document(tuple[Vm, ...], vms))
 
 
 def _put_dns_servers(reading: Reading) -> None:
-    """The DNS servers of the directory are those of the management network."""
+    """Copy the management network's DNS servers to the plan's directory settings."""
     for network in reading.plan["networks"]:
         if "management" in network["purposes"] and network.get("dns_servers"):
             reading.plan["directory"]["dns_servers"] = list(network["dns_servers"])
@@ -127,13 +132,13 @@ def _note_unread(reading: Reading) -> None:
 
 
 def without_dangling(plan: Plan) -> Plan:
-    """The plan without references to objects that it does not have."""
+    """Return the plan with all references to nonexistent objects removed."""
     return _without_dangling(plan_json.document(plan)) if reference_faults(plan) else plan
 
 
 def _without_dangling(document: Part) -> Plan:
     plan = _valid_plan(document)
-    for _ in range(REPAIRS):  # what is removed may leave others without their object
+    for _ in range(REPAIRS):  # each removal may leave new dangling references
         faults = reference_faults(plan)
         if not faults:
             break
@@ -144,7 +149,7 @@ def _without_dangling(document: Part) -> Plan:
 
 
 def _valid_plan(document: Part) -> Plan:
-    """The plan of a document, without values that no plan can hold: a report may have any."""
+    """Build a plan from a document, dropping any invalid values that came from the report."""
     for _ in range(REPAIRS):
         try:
             return plan_json.part_from_document(Plan, document)
@@ -156,13 +161,13 @@ def _valid_plan(document: Part) -> Plan:
 
 
 def _steps(place: str) -> Iterator[str | int]:
-    """The keys and positions in a place such as ``nodes[0].nics[2].speed_gbps``."""
+    """Yield the keys and list indexes of a path such as ``nodes[0].nics[2].speed_gbps``."""
     for key, position in re.findall(r"(\w+)|\[(\d+)\]", place):
         yield key or int(position)
 
 
 def _remove(document: Part, place: tuple[str | int, ...]) -> None:
-    """Clear a value; where it names its object, or an object needs it, remove that."""
+    """Remove the value at a path, or its whole object if the value identifies that object."""
     *above, last = place
     holder: Any = document
     for step in above:
@@ -170,7 +175,7 @@ def _remove(document: Part, place: tuple[str | int, ...]) -> None:
     is_needed = last == "name" or (last in NAMING and "name" not in holder)
     if isinstance(last, int):
         del holder[last]
-    elif is_needed and above:  # an interface, an address of the cluster, or a thing without a name
+    elif is_needed and above:  # an interface, a cluster address, or an object losing its name
         _remove(document, tuple(above))
     else:
         holder.pop(last, None)

@@ -1,4 +1,7 @@
-"""The hardware register: what support asks for, and no plan has before the servers are there."""
+"""Builds the hardware inventory from a cluster report.
+
+It lists the details that vendor support asks for, which are unknown until the servers arrive.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -11,7 +14,10 @@ from planner.schema.fields import normalize_wwn
 
 @dataclass(frozen=True, slots=True)
 class HardwareItem:
-    """A server or a component of it; ``identifier`` is a serial number, MAC address or WWPN."""
+    """A server or one of its components.
+
+    \\n``identifier`` is a serial number, MAC address or WWPN.
+    """
 
     node: str
     component: str

@@ -1,4 +1,4 @@
-"""The host baseline: settings of Windows that are the same on every node."""
+"""Reads the host baseline, the Windows settings common to all nodes, from a cluster report."""
 
 from collections.abc import Callable
 from typing import Any
@@ -21,13 +21,13 @@ DUMPS = {1: "complete", 2: "kernel", 3: "small", 7: "automatic"}
 CREDENTIAL_GUARD = "1"
 BLOCKED = 2
 SMB_PORT = 445
-USUAL_CLASSES = {  # what a plan without a value means
+USUAL_CLASSES = {  # the defaults that apply if the plan sets no value
     "smb_priority": (SMB_PRIORITY,),
     "smb_bandwidth_percent": (SMB_PERCENT,),
     "heartbeat_priority": (HEARTBEAT_PRIORITY,),
     "heartbeat_bandwidth_percent": HEARTBEAT_PERCENTS,
 }
-# Roles that do not belong on a Hyper-V host; what Windows installs by itself is not named.
+# Roles that do not belong on a Hyper-V host. Roles that Windows installs by default are omitted.
 OTHER_ROLES = {
     "AD-Certificate": "Active Directory Certificate Services",
     "AD-Domain-Services": "Active Directory Domain Services",
@@ -68,7 +68,7 @@ def read_host(reading: Reading) -> None:
     put("remote_registry", _runs_remote_registry)
     put("smb_bindings", _smb_bindings(reading))
     put("antivirus", lambda answers: _service(answers, "WinDefend", "State", "running") or None)
-    if host.get("firewall") != "third_party":  # it switches that of Windows off
+    if host.get("firewall") != "third_party":  # a third-party firewall turns Windows Firewall off
         put("firewall", _firewall)
     if not host.get("other_roles"):
         put("other_roles", _other_roles)
@@ -78,7 +78,10 @@ def read_host(reading: Reading) -> None:
 
 
 def _read_traffic_classes(reading: Reading, host: Part) -> None:
-    """Priorities and shares for RoCE; the usual ones are no value of a plan that has none."""
+    """Read the DCB priorities and bandwidth percentages of nodes that use RoCE.
+
+    A field that the plan leaves unset stays unset if the nodes use the default value.
+    """
     of_nodes = [
         (answers.name, _traffic_classes(answers))
         for node, answers in reading.nodes
@@ -91,7 +94,10 @@ def _read_traffic_classes(reading: Reading, host: Part) -> None:
 
 
 def _traffic_classes(answers: Answers) -> dict[str, int | None]:
-    """The classes of a node. Scripts and Network ATC name them differently, so SMB has its port."""
+    """Return a node's DCB priorities and bandwidth percentages for SMB and heartbeat traffic.
+
+    The SMB policy is identified by its port, because scripts and Network ATC name it differently.
+    """
     shares = {
         priority: each.whole("BandwidthPercentage")
         for each in answers.rows("Get-NetQosTrafficClass") or ()
@@ -123,7 +129,7 @@ def _memory_dump(own: Values) -> str | None:
 
 
 def _power_plan(answers: Answers) -> str | None:
-    """Names of power plans are translated, their identifiers are not."""
+    """Return the node's power plan, identified by GUID because the names are localized."""
     text = answers.text("Win32_PowerPlan") or ""
     return POWER_PLANS.get(text.rpartition("{")[2].strip("}").casefold())
 
@@ -142,7 +148,7 @@ def _is_domain_controller(own: Values) -> bool | None:
 
 
 def _service(answers: Answers, name: str, field: str, wanted: str) -> bool | None:
-    """Whether a value of a service is this one; None where there is no such service."""
+    """Return whether a Windows service's ``field`` is ``wanted``, or None without that service."""
     for each in answers.rows("Win32_Service") or ():
         if each.text("Name") == name:
             return (each.text(field) or "").casefold() == wanted
@@ -150,7 +156,11 @@ def _service(answers: Answers, name: str, field: str, wanted: str) -> bool | Non
 
 
 def _runs_remote_registry(answers: Answers) -> bool | None:
-    """The service starts when it is needed, so it is often stopped."""
+    """Return whether the Remote Registry service is enabled, or None if it is not reported.
+
+    The service starts on demand and is often stopped, so its start mode is checked instead of its
+    state.
+    """
     disabled = _service(answers, "RemoteRegistry", "StartMode", "disabled")
     return None if disabled is None else not disabled
 
@@ -170,8 +180,12 @@ def _other_roles(answers: Answers) -> list[str] | None:
 
 
 def _smb_bindings(reading: Reading) -> Callable[[Answers], bool | None]:
-    """Whether the adapters of cluster networks have client and server of SMB."""
-    # A network that the plan keeps from the cluster lacks them on purpose.
+    """Return a function that checks a node's SMB client and server bindings.
+
+    The function returns whether both are enabled on every adapter in a network that the cluster
+    uses.
+    """
+    # A network that the plan excludes from cluster use lacks these bindings on purpose.
     kept = {each.name for each in reading.planned.networks if each.cluster_use == "none"}
     used = {
         each["name"]
@@ -210,7 +224,10 @@ def _time_source(own: Values) -> str | None:
 
 
 def _is_planned_time_source(reading: Reading, planned: str | None) -> bool:
-    """Whether the nodes have the planned source, which is free text: the domain, or a server."""
+    """Return whether all nodes use the planned time source.
+
+    The planned source is free text that names either the domain hierarchy or a server.
+    """
     found = [_value("W32Time", _time_source)(answers) for answers in reading.report.nodes]
     text = (planned or "").casefold()
     return bool(planned) and all(

@@ -1,4 +1,4 @@
-"""Networks, NIC teams and virtual switches."""
+"""Reads networks, NIC teams and virtual switches from a cluster report into the plan."""
 
 import ipaddress
 from collections.abc import Iterable
@@ -53,7 +53,7 @@ TEAM_ADAPTERS = ("Teamed-Interface", "Microsoft Network Adapter Multiplexor Driv
 
 
 def read_networks(reading: Reading) -> None:
-    """Networks are the same where their subnets are: their names differ often."""
+    """Read the cluster networks, matching them to the plan by subnet since names often differ."""
     reading.section = "networks"
     networks = reading.plan["networks"]
     for seen in reading.cluster.rows("Get-ClusterNetwork") or ():
@@ -76,7 +76,7 @@ def read_networks(reading: Reading) -> None:
 
 
 def _subnet(seen: Values) -> ipaddress.IPv4Network | ipaddress.IPv6Network | None:
-    """The subnet of a cluster network; None for the link-local one of a management controller."""
+    """Return a cluster network's subnet, or None if it is link-local, as a BMC's network is."""
     pairs = [(seen.text("Address"), seen.text("AddressMask"))]
     pairs += zip(seen.texts("Ipv6Addresses"), seen.texts("Ipv6PrefixLengths"), strict=False)
     for address, length in pairs:
@@ -90,7 +90,10 @@ def _subnet(seen: Values) -> ipaddress.IPv4Network | ipaddress.IPv6Network | Non
 
 
 def read_switches(reading: Reading) -> None:
-    """Virtual switches by name, else by their NICs; what differs between nodes is a deviation."""
+    """Read the virtual switches, matching them to the plan by name or else by their NICs.
+
+    A setting that differs between nodes is recorded as a deviation.
+    """
     reading.section = "adapters"
     known = reading.plan["virtual_switches"]
     answered = [each for each in reading.report.nodes if each.rows("Get-VMSwitch") is not None]
@@ -109,7 +112,11 @@ def read_switches(reading: Reading) -> None:
 
 
 def _renamed(reading: Reading, answers: Answers, seen: Values, name: str) -> Part | None:
-    """The planned switch over the same NICs, if no switch has its name any more."""
+    """Return the planned virtual switch that was renamed to ``name``, and record a remark.
+
+    A switch counts as renamed if it has the same NICs and its planned name no longer exists on the
+    node. Return None if there is no such switch.
+    """
     there = {(each.text("Name") or "").casefold() for each in answers.rows("Get-VMSwitch") or ()}
     node = named(reading.plan["nodes"], answers.name)
     members = {each.casefold() for each in uplinks(answers, seen) or ()}
@@ -131,7 +138,7 @@ def _renamed(reading: Reading, answers: Answers, seen: Values, name: str) -> Par
 
 
 def _own(reading: Reading, switch: Part, command: str) -> dict[str, Values]:
-    """What each node says of a virtual switch of the plan, by the name of the node."""
+    """Return each node's ``command`` output for a planned virtual switch, keyed by node name."""
     return {
         answers.name: seen
         for answers in reading.report.nodes
@@ -157,17 +164,18 @@ def _read_switch(reading: Reading, switch: Part, answered: Iterable[Answers]) ->
     modes = {
         n: each.choice("BandwidthReservationMode", BANDWIDTH_MODES) for n, each in external.items()
     }
-    if switch.get("bandwidth_mode") != "default":  # Windows names the mode that it chose
+    # Windows reports the mode that "default" resolved to
+    if switch.get("bandwidth_mode") != "default":
         put("bandwidth_mode", modes)
     teams = _own(reading, switch, "Get-VMSwitchTeam").items()
     put("load_balancing", {n: e.choice("LoadBalancingAlgorithm", BALANCING) for n, e in teams})
 
 
 def uplinks(answers: Answers, switch: Values) -> tuple[str, ...] | None:
-    """The adapters of Windows below a virtual switch; None where they cannot be told.
+    """Return the names of a virtual switch's uplink adapters, or None if they are unknown.
 
-    Windows Server 2016 has no identifiers here: there, all adapters with an enabled binding belong
-    to the only external switch.
+    Windows Server 2016 does not report adapter GUIDs for a switch. In that case, if there is only
+    one external switch, all adapters with an enabled switch binding belong to it.
     """
     adapters = answers.rows("Get-NetAdapter") or ()
     names = {identifier(each.text("InterfaceGuid")): each.text("Name") or "" for each in adapters}
@@ -190,9 +198,9 @@ def uplinks(answers: Answers, switch: Values) -> tuple[str, ...] | None:
 
 
 def read_teams(reading: Reading) -> None:
-    """The team of each NIC, and the uplink of each virtual switch.
+    """Read the team membership of each NIC and the uplink of each virtual switch.
 
-    A SET team has no name in Windows: it has that of the plan, or of its switch.
+    A SET team has no name in Windows, so it keeps its planned name or is named after its switch.
     """
     reading.section = "adapters"
     teams, switches = reading.plan["teams"], reading.plan["virtual_switches"]
@@ -233,7 +241,7 @@ def _set_team(reading: Reading, switch: Part) -> str:
 
 
 def _put_uplink(reading: Reading, node: Part, answers: Answers, switch: Part, adapter: str) -> None:
-    """The uplink of a switch without a team of its own: an LBFO team, or one NIC."""
+    """Set the uplink of a virtual switch that does not use SET to an LBFO team or a single NIC."""
     nics = {
         (each.text("Name") or "").casefold(): each
         for each in answers.rows("Get-NetLbfoTeamNic") or ()
@@ -268,7 +276,11 @@ def _put_members(reading: Reading, node: Part, member_of: dict[str, str | None])
 
 
 def _is_hidden(reading: Reading, node: Part, team: str) -> bool:
-    """Whether Windows names no team, but has the adapter of this one, or a switch on a team."""
+    """Return whether a planned team appears to exist although Windows reports no LBFO teams.
+
+    The evidence is an IP interface with the team's name, or a virtual switch that is planned on
+    this team and is bound to a team adapter.
+    """
     answers = reading.answers[node["name"].casefold()]
     if answers.rows("Get-NetLbfoTeam"):
         return False
@@ -283,7 +295,7 @@ def _is_hidden(reading: Reading, node: Part, team: str) -> bool:
 
 
 def add_vm_networks(reading: Reading) -> None:
-    """A network for each VLAN of VMs that no other one has."""
+    """Add a network for each VLAN that VMs use and that no network in the plan has yet."""
     reading.section = "networks"
     networks = reading.plan["networks"]
     vlans = {nic.get("vlan") for vm in reading.plan["vms"] for nic in vm["nics"]} - {None}
@@ -293,7 +305,7 @@ def add_vm_networks(reading: Reading) -> None:
 
 
 def guess_purposes(reading: Reading) -> None:
-    """What a network that no plan knows is for, as far as its use shows it."""
+    """Infer the purposes of each network that has none from how the cluster uses it."""
     reading.section = "networks"
     plan = reading.plan
     iscsi = {port.get("network") for array in plan["storage"]["arrays"] for port in array["ports"]}

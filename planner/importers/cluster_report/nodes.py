@@ -1,4 +1,4 @@
-"""Servers: their hardware, updates and drives."""
+"""Reads the nodes and their hardware, update level and drives from a cluster report."""
 
 from collections import Counter
 
@@ -34,11 +34,14 @@ DISK_BUSES: dict[str | int, str] = {
     "scm": "pmem",
 }
 HEALTHY = ("healthy", "0")
-SAME_SIZE = 0.08  # a drive of "3.84 TB" has 3,576 GiB, and people enter either
+SAME_SIZE = 0.08  # size tolerance: a "3.84 TB" drive has 3,576 GiB, and users enter either
 
 
 def read_nodes(reading: Reading) -> None:
-    """The nodes of the cluster: one that was evicted is gone, one that did not answer is not."""
+    """Update the plan's node list to match the cluster's members.
+
+    An evicted node is removed, but a node that did not respond is kept.
+    """
     nodes = reading.plan["nodes"]
     members = {name.casefold(): name for name in reading.report.node_names}
     if reading.cluster.rows("Get-ClusterNode") is not None:
@@ -60,11 +63,12 @@ def read_nodes(reading: Reading) -> None:
 def read_hardware(reading: Reading) -> None:
     reading.section = "nodes"
     builds = {build for answers in reading.report.nodes if (build := _build(answers))}
-    # During a rolling upgrade, the nodes have two versions with updates of their own.
+    # A rolling upgrade mixes two Windows versions, so compare update levels only within a version.
     are_unlike = len(builds) > len({build.partition(".")[0] for build in builds})
     for node, answers in reading.nodes:
         _read_server(reading, node, answers)
-        # Plans name an update, Windows a build: of interest where the nodes differ.
+        # Plans name an update, but Windows reports a build number. Overwrite a planned value only
+        # if the nodes differ.
         if are_unlike or not node.get("update_level"):
             reading.put(node, "update_level", _build(answers))
 
@@ -118,14 +122,15 @@ def _read_processor(reading: Reading, node: Part, answers: Answers, computer: Va
         reading.put(processor, "sockets", len(chips))
         reading.put(processor, "cores_per_socket", cores)
         reading.put(processor, "threads_per_core", threads // cores if threads and cores else None)
-    # Hyper-V starts only with all of these; Windows denies them while it runs.
+    # Hyper-V requires all of these features, but Windows reports them as absent while it is
+    # running.
     if computer.flag("HypervisorPresent"):
         for field in ("x64", "hardware_virtualization", "slat", "dep"):
             reading.put(processor, field, True)
 
 
 def read_drives(reading: Reading) -> None:
-    """Drives of Storage Spaces Direct, without those that Windows boots from."""
+    """Read each node's Storage Spaces Direct drives, excluding its boot drives."""
     reading.section = "storage"
     own = reading.cluster.one("Get-Cluster")
     if own is None or not own.flag("S2DEnabled"):

@@ -1,4 +1,4 @@
-"""How the cluster treats its VMs: roles, who is kept apart, and who starts first."""
+"""Reads the clustered roles, anti-affinity and start order of VMs from a cluster report."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -12,19 +12,24 @@ SEPARATE = ("differentnode", "differentfaultdomain", "2", "4")
 
 @dataclass(slots=True)
 class Placement:
-    """What the cluster knows of VMs, by their folded names.
+    """The cluster's placement settings for VMs, which are identified by casefolded name.
 
-    ``after`` is None where this version has no start order, or it could not be read.
+    \\n``after`` maps each VM to the VMs that start before it. It is None if the Windows Server
+    version does not support a start order or the order could not be read.
     """
 
     roles: dict[str, Values] = field(default_factory=dict)
-    apart: dict[str, set[str]] = field(default_factory=dict)  # by rule or class
-    planned_apart: dict[str, set[str]] = field(default_factory=dict)  # by group of the plan
+    apart: dict[str, set[str]] = field(default_factory=dict)  # VMs by affinity rule or class
+    planned_apart: dict[str, set[str]] = field(default_factory=dict)  # VMs by planned group
     after: dict[str, list[str]] | None = None
-    disks: dict[str, list[str]] = field(default_factory=dict)  # cluster disks of a role
+    disks: dict[str, list[str]] = field(default_factory=dict)  # cluster disks by role
 
     def group_of(self, name: str, planned: str | None) -> str | None:
-        """The planned anti-affinity group while its VMs are kept apart, by whatever rule."""
+        """Return the name of a VM's anti-affinity group, or None if it has none.
+
+        The planned name is kept as long as some rule or class on the cluster keeps all VMs of the
+        planned group apart.
+        """
         own = [label for label, members in self.apart.items() if name in members]
         if planned is not None and any(
             self.planned_apart[planned] <= self.apart[each] for each in own
@@ -34,9 +39,10 @@ class Placement:
 
 
 def vm_names(vms: Iterable[Part]) -> dict[str, list[str]]:
-    """The VMs of each entry: several are numbered, as the build scripts create them.
+    """Return the names of the individual VMs that each VM entry in the plan represents.
 
-    A number that has an entry of its own is left out.
+    An entry with several VMs gets numbered names, as in the build scripts. A numbered name that has
+    its own entry is skipped.
     """
     vms = list(vms)
     single = {vm["name"].casefold() for vm in vms if (vm.get("count") or 1) == 1}
@@ -77,7 +83,7 @@ def read_placement(reading: Reading) -> Placement:
 
 
 def _start_order(sets: Iterable[Values]) -> dict[str, list[str]]:
-    """The VMs that start before each one. Windows orders sets of them."""
+    """Map each VM to the VMs that start before it, based on the cluster's group sets."""
     sets = list(sets)
     members = {(each.text("Name") or "").casefold(): each.texts("GroupNames") for each in sets}
     after: dict[str, list[str]] = {}
@@ -93,7 +99,10 @@ def _start_order(sets: Iterable[Values]) -> dict[str, list[str]]:
 def put_dependencies(
     reading: Reading, placement: Placement, members: Mapping[str, list[str]]
 ) -> None:
-    """Which entries of the plan start first; ``members`` are the VMs of those that were planned."""
+    """Update ``depends_on`` of each VM entry from the cluster's start order.
+
+    \\n``members`` maps each planned entry to the names of its VMs.
+    """
     if placement.after is None:
         return
     names = {vm["name"]: members.get(vm["name"]) or [vm["name"]] for vm in reading.plan["vms"]}

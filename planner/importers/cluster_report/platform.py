@@ -1,4 +1,4 @@
-"""Windows, the cluster and its directory, quorum and live migration."""
+"""Reads Windows, cluster, directory, quorum and live migration settings from a cluster report."""
 
 import ipaddress
 from collections import Counter
@@ -31,7 +31,8 @@ INSTALLATIONS: dict[str | int, str] = {
     "servercore": "server_core",
     "server": "desktop_experience",
 }
-# Values that nobody set: the defaults of all versions. Storage Spaces Direct raises the cache.
+# Each Windows property with its default values across all versions. Storage Spaces Direct has a
+# larger default cache.
 PROPERTIES = {
     "same_subnet_delay_ms": ("SameSubnetDelay", (1000,)),
     "same_subnet_threshold": ("SameSubnetThreshold", (5, 10, 20)),
@@ -53,13 +54,16 @@ PERFORMANCES: dict[str | int, str] = {0: "tcpip", 1: "compression", 2: "smb"} | 
 
 
 def version_of_build(build: int | None) -> Version | None:
-    """The version of Windows Server that a build belongs to."""
+    """Return the Windows Server version that a build number belongs to."""
     known = [version for first, version in BUILDS.items() if build and build >= first]
     return known[-1] if known else None
 
 
 def read_windows(reading: Reading) -> None:
-    """Version, edition, installation and domain: of the plan, or of a node that differs."""
+    """Read the Windows Server version, edition and installation type.
+
+    Each is set for the plan as a whole, with an override on any node that differs.
+    """
     reading.section = "platform"
     builds = {
         (each.text("Name") or "").casefold(): version_of_build(each.whole("BuildNumber"))
@@ -68,7 +72,7 @@ def read_windows(reading: Reading) -> None:
     versions = {name: version for name, version in builds.items() if version}
     ranks: dict[str, int] = {version: rank for rank, version in enumerate(VERSIONS)}
     found = sorted(versions.values(), key=lambda each: ranks[each])
-    # The version of a plan is the newer one of a rolling upgrade.
+    # During a rolling upgrade, the plan's version is the newer of the two.
     _put_overrides(reading, reading.plan, "windows_server", versions, found[-1] if found else None)
     for field, name, words in (
         ("edition", "EditionID", EDITIONS),
@@ -79,7 +83,8 @@ def read_windows(reading: Reading) -> None:
         )
     own = reading.cluster.one("Get-Cluster")
     level = LEVELS.get((own and own.whole("ClusterFunctionalLevel")) or 0)
-    # Nodes that are older than planned are deviations of their own.
+    # For an existing plan, compare with the oldest node. Nodes that are older than planned are
+    # reported as separate deviations.
     reached = found[-1 if reading.is_new else 0] if found else None
     is_behind = level is not None and reached is not None and ranks[level] < ranks[reached]
     if is_behind and not reading.plan["cluster"].get("upgrade_from"):
@@ -101,7 +106,7 @@ def _by_node(
 def _put_overrides(
     reading: Reading, top: Part, field: str, values: Mapping[str, str], common: str | None = None
 ) -> None:
-    """Set a value that nodes have from the plan unless they have their own."""
+    """Set a plan-wide value on ``top``, with an override on each node whose value differs."""
     nodes = {node["name"].casefold(): node for node in reading.plan["nodes"]}
     seen = {name: value for name, value in values.items() if name in nodes}
     if not seen:
@@ -122,7 +127,7 @@ def _put_overrides(
 
 
 def read_cluster(reading: Reading) -> None:
-    """The cluster name object, its addresses, and settings that are not the default."""
+    """Read the cluster's name, IP addresses, directory settings and non-default properties."""
     reading.section = "platform"
     cluster, own = reading.plan["cluster"], reading.cluster.one("Get-Cluster") or Values({})
     reading.put(cluster, "name", own.text("Name"))
@@ -178,7 +183,10 @@ def resource_values(resource: Values) -> Values:
 
 
 def cluster_addresses(reading: Reading) -> set[str]:
-    """Addresses of the cluster and its roles: the node that owns them has them too."""
+    """Return the IP addresses of the cluster and its roles.
+
+    The node that currently owns such an address also reports it as one of its own.
+    """
     found = (*resources(reading, "IP Address"), *resources(reading, "IPv6 Address"))
     return {address for each in found if (address := resource_values(each).text("Address"))}
 
@@ -210,7 +218,10 @@ def _read_addresses(reading: Reading) -> None:
 
 
 def network_of(reading: Reading, address: str) -> Part | None:
-    """The smallest network of an address: a wide one of VMs may hold the subnets of others."""
+    """Return the network with the smallest subnet that contains ``address``, or None.
+
+    Several networks may match, because a large VM network can contain other subnets.
+    """
     try:
         wanted = ipaddress.ip_address(address)
     except ValueError:
@@ -224,7 +235,10 @@ def network_of(reading: Reading, address: str) -> Part | None:
 
 
 def read_quorum(reading: Reading) -> None:
-    """Witness and votes. ``DynamicWeight`` changes by itself, and is not read."""
+    """Read the quorum witness and the node votes.
+
+    \\n``DynamicWeight`` is ignored because the cluster changes it automatically.
+    """
     reading.section = "quorum"
     quorum, own = reading.plan["quorum"], reading.cluster.one("Get-ClusterQuorum")
     if own is not None:
@@ -283,7 +297,7 @@ def read_live_migration(reading: Reading) -> None:
             )
             if key not in excluded
         ]
-        # A cable between two nodes may be no network of the cluster.
+        # A direct cable between two nodes may not be listed as a cluster network.
         planned = [each for each in live["networks"] if each in reading.networks.values()]
         unlisted = [each for each in live["networks"] if each not in planned]
         used = [each for each in used if each in planned or uses.get(each) != "none"]
@@ -301,7 +315,7 @@ def read_live_migration(reading: Reading) -> None:
             "simultaneous",
             lambda each: each.whole("MaximumVirtualMachineMigrations"),
         )
-    if live.get("authentication") != "certificate":  # Windows has no such value to read
+    if live.get("authentication") != "certificate":  # Windows does not report this value
         name = "VirtualMachineMigrationAuthenticationType"
         _put_host(reading, live, "authentication", lambda each: each.choice(name, AUTHENTICATIONS))
     name_ = "VirtualMachineMigrationPerformanceOption"
@@ -317,7 +331,7 @@ def _put_host(reading: Reading, part: Part, field: str, value: Any) -> None:
 
 
 def read_sites(reading: Reading) -> None:
-    """Sites, racks and chassis, where somebody set them as fault domains."""
+    """Read each node's site, rack and chassis, if they are configured as fault domains."""
     reading.section = "nodes"
     found = {
         (each.text("Name") or "").casefold(): each

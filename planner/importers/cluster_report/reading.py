@@ -1,4 +1,4 @@
-"""What the reading of a cluster builds: a plan as plain objects, and remarks beside it."""
+"""Shared state and helper functions for reading a cluster report into a plan."""
 
 import re
 from collections import Counter
@@ -13,24 +13,24 @@ from planner.core.sections import TITLES
 from planner.importers.cluster_report.report import Answers, ClusterReport
 
 GIB = 1 << 30
-Part = dict[str, Any]  # an object of the plan's document
+Part = dict[str, Any]  # an object in the plan's JSON document
 
 
 class RemarkKind(StrEnum):
-    """What a remark says about the cluster."""
+    """The category of a remark about a running cluster."""
 
     FAULT = "fault"  # a planned component does not work
-    RENAMED = "renamed"  # a component has another name than planned
-    NORMAL = "normal"  # differs from the plan without being a deviation
+    RENAMED = "renamed"  # a component's name differs from the plan
+    NORMAL = "normal"  # differs from the plan, but does not count as a deviation
     UNREAD = "unread"  # could not be read
 
 
 @dataclass(frozen=True, slots=True)
 class Remark:
-    """Something that a plan has no field for, about the object ``subject`` of the plan.
+    """An observation about the plan object ``subject`` that the plan has no field for.
 
-    ``topic`` is the same in every report of the cluster; ``planned`` is what the plan says instead,
-    ``advice`` what to do.
+    \\n``topic`` identifies the remark across reports of the same cluster. ``planned`` is what the
+    plan specifies instead, and ``advice`` says what to do.
     """
 
     kind: RemarkKind
@@ -43,7 +43,10 @@ class Remark:
 
 @dataclass(frozen=True, slots=True)
 class UnevenValue:
-    """A value that the plan has once, and that differs between nodes: each with its nodes."""
+    """A setting that has a single value in the plan but differs between the nodes.
+
+    \\n``found`` pairs each reported value with the names of the nodes that have it.
+    """
 
     subject: str
     part: str
@@ -53,7 +56,11 @@ class UnevenValue:
 
 
 class Reading:
-    """A plan that takes the values of a report; what Windows does not know stays as planned."""
+    """The working state while a cluster report is read into a plan.
+
+    It holds a mutable copy of the plan and the remarks collected so far. Values that Windows does
+    not report stay as planned.
+    """
 
     def __init__(self, report: ClusterReport, plan: Plan, *, is_new: bool) -> None:
         self.report, self.cluster, self.is_new = report, report.cluster, is_new
@@ -65,7 +72,8 @@ class Reading:
         self.counts = Counter[str](dict.fromkeys(TITLES, 0))
         self.section = ""
         self.planned_vms: list[Part] = self.plan["vms"]
-        # Names of the plan by those of Windows, folded; NICs also by node.
+        # These map casefolded Windows names (IDs for networks) to names in the plan. NICs are also
+        # keyed by node.
         self.networks: dict[str, str] = {}
         self.switches: dict[str, str] = {}
         self.volumes: dict[str, str] = {}
@@ -73,7 +81,7 @@ class Reading:
 
     @property
     def nodes(self) -> list[tuple[Part, Answers]]:
-        """The nodes of the plan that answered."""
+        """Return the plan's nodes that responded, each paired with its command output."""
         pairs = ((node, self.answers.get(node["name"].casefold())) for node in self.plan["nodes"])
         return [(node, answers) for node, answers in pairs if answers is not None]
 
@@ -89,7 +97,7 @@ class Reading:
         self.remarks.append(Remark(kind, subject, topic, text, planned, advice))
 
     def put(self, part: Part, field: str, value: Any) -> None:
-        """Set a value that was read; None was not read, and changes nothing."""
+        """Set a field to a reported value. Do nothing if it is None, which means not read."""
         if value is None:
             return
         self.counts[self.section] += 1
@@ -105,7 +113,7 @@ class Reading:
         subject: str,
         kind: str,
     ) -> None:
-        """Set a value that the plan has once, and each node by itself."""
+        """Read a setting from every node with ``read``, and store it with ``put_common``."""
         values = [(answers.name, read(answers)) for answers in self.report.nodes]
         self.put_common(part, field, values, subject=subject, kind=kind)
 
@@ -118,7 +126,11 @@ class Reading:
         subject: str,
         kind: str,
     ) -> None:
-        """The same with the values of the nodes, each with the name of its node."""
+        """Set a field that should be the same on all nodes, given (node name, value) pairs.
+
+        If the nodes disagree, record an ``UnevenValue`` and keep the planned value. If no value is
+        planned, use the most common one.
+        """
         found: dict[Any, list[str]] = {}
         for name, value in values:
             if value is not None:
@@ -138,7 +150,7 @@ class Reading:
 
 
 def _same_text(planned: object, value: object) -> bool:
-    """Whether two values are the same text: Windows ignores case."""
+    """Return whether both values are strings that are equal ignoring case, as in Windows."""
     are_texts = isinstance(planned, str) and isinstance(value, str)
     return are_texts and str(planned).casefold() == str(value).casefold()
 
@@ -149,13 +161,13 @@ def _most_common(found: dict[Any, list[str]]) -> Any:
 
 
 def named(parts: Iterable[Part], name: str | None) -> Part | None:
-    """The object of a list with this name; Windows ignores case."""
+    """Return the object with the given name, ignoring case as Windows does, or None."""
     wanted = (name or "").casefold()
     return next((part for part in parts if part["name"].casefold() == wanted), None)
 
 
 def free_name(name: str, parts: Collection[Part]) -> str:
-    """The name, or the first free one after it: names are unique in their list."""
+    """Return a name that is unique among ``parts``, appending a number to ``name`` if needed."""
     taken = {part["name"].casefold() for part in parts}
     number, free = 1, name
     while free.casefold() in taken:
@@ -165,21 +177,22 @@ def free_name(name: str, parts: Collection[Part]) -> str:
 
 
 def gib(size: float | None) -> float | None:
-    """Bytes in GiB, whole where they are."""
+    """Convert bytes to GiB, as an integer if exact and otherwise rounded to two decimals."""
     if size is None:
         return None
     return int(size) // GIB if int(size) % GIB == 0 else round(size / GIB, 2)
 
 
 def identifier(text: object) -> str:
-    """A GUID for comparison: with or without braces, in any case."""
+    """Normalize a GUID for comparison by removing its braces and casefolding it."""
     return text.strip("{} ").casefold() if isinstance(text, str) else ""
 
 
 def same_model(planned: str | None, seen: str | None) -> bool:
-    """Whether a planned model is the one that Windows names: all its words with a digit are in it.
+    """Return whether a planned model name matches the model name that Windows reports.
 
-    Where it has none, all its words are.
+    Every word of the planned name that contains a digit must occur in the reported name. If no word
+    contains a digit, all words must occur.
     """
     words = (planned or "").casefold().replace("(", " ").replace(")", " ").split()
     telling = [word for word in words if any(map(str.isdigit, word))] or words
@@ -187,7 +200,10 @@ def same_model(planned: str | None, seen: str | None) -> bool:
 
 
 def plain_model(text: str | None) -> str | None:
-    """A model as people write it: ``Xeon Gold 6426Y`` for ``Intel(R) Xeon(R) Gold 6426Y CPU``."""
+    """Shorten a reported model or vendor name to the form that people normally write.
+
+    For example, ``Intel(R) Xeon(R) Gold 6426Y CPU`` becomes ``Xeon Gold 6426Y``.
+    """
     text = re.sub(r"\((?:R|TM|C)\)", "", text or "", flags=re.IGNORECASE)
     text = re.sub(r" CPU\b.*| @ .*| \d+-Core Processor.*| #\d+$", "", text)
     text = re.sub(r"^(?:Intel|AMD) (?=Xeon|EPYC)|,? (?:Inc|Corp|Corporation|Ltd)\.?$", "", text)

@@ -1,6 +1,6 @@
-"""The file of Get-ClusterReport.ps1: what the commands of Windows answered on a running cluster.
+"""Parser for the JSON file in which Get-ClusterReport.ps1 saves a cluster's command output.
 
-Anything may stand anywhere in an uploaded file: a value of another type counts as not read.
+An uploaded file can contain anything, so a value of an unexpected type is treated as not read.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from planner.schema.fields import one_line
 T = TypeVar("T")
 
 FORMAT = "cluster-report/1"
-MAX_BYTES = 50 * 1024 * 1024  # 64 nodes with 8,000 VMs have some 20 MiB
+MAX_BYTES = 50 * 1024 * 1024  # 64 nodes with 8,000 VMs take about 20 MiB
 MAX_NODES = 64
 LONGEST_TEXT = 1000
 LARGEST = 1 << 62
@@ -35,11 +35,11 @@ CHANGED = "Upload the file as Get-ClusterReport.ps1 wrote it."
 
 
 class NotAClusterReportError(ValueError):
-    """The text says what is wrong with the file, and what to do."""
+    """The file is not a usable cluster report. The message says why and what to do."""
 
 
 class Values:
-    """What a command said about one thing, by the names of Windows."""
+    """One object of Windows command output, with typed access by Windows property name."""
 
     def __init__(self, values: Mapping[str, Any]) -> None:
         self._values = values
@@ -49,7 +49,7 @@ class Values:
         return name in self._values
 
     def text(self, name: str) -> str | None:
-        """The text of a value, in one line; None where there is none."""
+        """Return a property as a single line of text, or None if it is missing or empty."""
         return _text(self._values.get(name))
 
     def number(self, name: str) -> int | float | None:
@@ -60,14 +60,14 @@ class Values:
         return None if value is None else int(value)
 
     def flag(self, name: str) -> bool | None:
-        """A value that is on or off: a truth value, a number, or a word of an enumeration."""
+        """Return a property as a bool, accepting booleans, numbers and words like "Enabled"."""
         value = self._values.get(name)
         if isinstance(value, str):
             return _FLAGS.get(value.strip().casefold())
         return None if _number(value) is None and not isinstance(value, bool) else bool(value)
 
     def choice(self, name: str, meanings: Mapping[str | int, T]) -> T | None:
-        """The meaning of an enumerated value, which Windows gives as a word or as a number."""
+        """Look up an enum property in ``meanings``. Windows may give its name or its number."""
         value = self._values.get(name)
         if isinstance(value, bool):
             return None
@@ -80,7 +80,10 @@ class Values:
         return _texts(self._values.get(name)) or ()
 
     def rows(self, name: str) -> tuple[Values, ...] | None:
-        """The answers of a command; None where it could not be read, which is not an empty list."""
+        """Return the objects that a command output, or None if the output could not be read.
+
+        An empty tuple means that the command ran and returned nothing.
+        """
         if name not in self._rows:
             value = self._values.get(name)
             found = [value] if isinstance(value, dict) else value
@@ -92,12 +95,12 @@ class Values:
         return self._rows[name]
 
     def one(self, name: str) -> Values | None:
-        """The answer of a command that has only one."""
+        """Return the output of a command that returns a single object, or None."""
         return next(iter(self.rows(name) or ()), None)
 
 
 class Answers(Values):
-    """All that one node answered, or the cluster as a whole."""
+    """The output of all commands that were run on one node, or for the cluster as a whole."""
 
     def __init__(self, values: Mapping[str, Any]) -> None:
         super().__init__(values)
@@ -109,20 +112,20 @@ class Answers(Values):
         self.failed = frozenset(reading for reading, _ in self.problems)
 
     def has_read(self, name: str) -> bool:
-        """Whether a command answered, be it with nothing."""
+        """Return whether a command ran successfully, even if its output was empty."""
         return name in self and name not in self.failed
 
     def all_texts(self, name: str) -> tuple[str, ...] | None:
-        """The answers of a command that gives plain texts; None where it could not be read."""
+        """Return the strings that a command output, or None if they could not be read."""
         return _texts(self._values.get(name))
 
 
 @dataclass(frozen=True, slots=True)
 class ClusterReport:
-    """A running cluster at a moment (UTC).
+    """A snapshot of a running cluster, taken at ``read_at`` (UTC).
 
-    ``unreachable`` are the nodes that did not answer, each with the message of Windows. Without
-    ``has_vm_names`` the VMs have invented names.
+    \\n``unreachable`` maps each node that did not respond to the Windows error message. If
+    ``has_vm_names`` is false, the VM names are placeholders.
     """
 
     read_at: datetime.datetime
@@ -138,14 +141,14 @@ class ClusterReport:
 
     @property
     def node_names(self) -> tuple[str, ...]:
-        """All nodes of the cluster, also those that did not answer."""
+        """Return the names of all cluster nodes, including those that did not respond."""
         members = [each.text("Name") or "" for each in self.cluster.rows("Get-ClusterNode") or ()]
         names = (*members, *(each.name for each in self.nodes), *self.unreachable)
         return tuple({name.casefold(): name for name in reversed(names) if name}.values())[::-1]
 
 
 def read_cluster_report(data: bytes) -> ClusterReport:
-    """Read the file. Raises NotAClusterReportError."""
+    """Parse a cluster report, or raise ``NotAClusterReportError`` if it is not usable."""
     if len(data) > MAX_BYTES:
         raise NotAClusterReportError(TOO_LARGE)
     content = _content(data)
@@ -181,9 +184,9 @@ def read_cluster_report(data: bytes) -> ClusterReport:
 
 
 def check_size_and_format(data: bytes) -> None:
-    """Raise NotAClusterReportError for a file that is too large, or something else.
+    """Raise ``NotAClusterReportError`` if a file is too large or is not a cluster report.
 
-    That is quick: the content is read later.
+    This is a quick check that does not parse the content.
     """
     if len(data) > MAX_BYTES:
         raise NotAClusterReportError(TOO_LARGE)
@@ -193,7 +196,7 @@ def check_size_and_format(data: bytes) -> None:
 
 
 def looks_like_report(data: bytes) -> bool:
-    """Whether a file says that it is a cluster report, be it complete or not."""
+    """Return whether a file starts like a cluster report, even if it is incomplete."""
     return _names(data, FORMAT)
 
 
@@ -202,7 +205,7 @@ def _names(data: bytes, form: str) -> bool:
 
 
 def _content(data: bytes) -> dict[str, Any]:
-    """The file as plain objects: UTF-8, or UTF-16 as Notepad saves it."""
+    """Decode the report's JSON from UTF-8, or from UTF-16 as saved by Notepad."""
     coding = "utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
     try:
         content = json.loads(data.decode(coding), parse_constant=lambda _: None)

@@ -1,4 +1,4 @@
-"""Shared storage: its type, paths, arrays and volumes."""
+"""Reads the storage type, paths, arrays and volumes from a cluster report into the plan."""
 
 import re
 from collections import Counter
@@ -50,8 +50,8 @@ FILE_SYSTEMS: dict[str | int, str] = {
 STYLES: dict[str | int, str] = {1: "mbr", 2: "gpt", "mbr": "mbr", "gpt": "gpt"}
 SHARED_FOLDER = re.compile(r"[a-z]:\\clusterstorage\\([^\\]+)", re.IGNORECASE)
 SHARE = re.compile(r"\\\\([^\\]+)\\([^\\]+)")
-PARTITION_GIB = 1  # by which a partition may be smaller than its disk
-OWN_VOLUME = "clusterperformancehistory"  # Storage Spaces Direct creates it by itself
+PARTITION_GIB = 1  # how much smaller than its disk a partition may be
+OWN_VOLUME = "clusterperformancehistory"  # created by Storage Spaces Direct
 BLOCK_REDIRECTED = ("blockredirected", "4")
 
 
@@ -65,7 +65,7 @@ def read_storage(reading: Reading) -> None:
         if disk.flag("IsClustered") and (bus := disk.choice("BusType", BUSES))
     )
     if not any(answers.rows("Get-IscsiSession") for answers in reading.report.nodes):
-        del buses["iscsi"]  # no disk comes over iSCSI without a session
+        del buses["iscsi"]  # an iSCSI disk requires a session
     if own.flag("S2DEnabled"):
         reading.put(storage, "type", "storage_spaces_direct")
     elif buses and storage.get("type") not in buses:
@@ -78,7 +78,7 @@ def read_storage(reading: Reading) -> None:
 
 
 def _shares(reading: Reading) -> set[tuple[str, str]]:
-    """File servers and shares with disks of VMs."""
+    """Return the (file server, share) pairs on which virtual disks are stored."""
     return {
         (match[1], match[2])
         for answers in reading.report.nodes
@@ -114,7 +114,7 @@ def _read_mpio(reading: Reading) -> None:
 
 
 def _sessions(answers: Answers) -> list[tuple[str, str, Values]] | None:
-    """Target, address of its port, and session, for each connection; None where not read."""
+    """Return (target, port address, session) for each iSCSI connection, or None if not read."""
     rows = answers.rows("Get-IscsiSession")
     if rows is None:
         return None
@@ -128,7 +128,10 @@ def _sessions(answers: Answers) -> list[tuple[str, str, Values]] | None:
 
 
 def _read_sessions(reading: Reading) -> None:
-    """iSCSI sessions: each port of an array in a subnet of a node should have one."""
+    """Read the iSCSI sessions, and record a remark if any are missing or not persistent.
+
+    A node should have a session with every array port that is in one of its subnets.
+    """
     storage = reading.plan["storage"]
     by_node = {
         answers.name: found
@@ -182,7 +185,7 @@ def _check_ports(reading: Reading, array: Part, name: str, connected: set[str]) 
 
 
 def _add_targets(reading: Reading, sessions: Iterable[list[tuple[str, str, Values]]]) -> None:
-    """Arrays of a new plan: one for each iSCSI target."""
+    """Add a storage array to a new plan for each iSCSI target."""
     arrays = reading.plan["storage"]["arrays"]
     ends = {(target, address) for found in sessions for target, address, _ in found}
     disks = [
@@ -204,7 +207,10 @@ def _add_targets(reading: Reading, sessions: Iterable[list[tuple[str, str, Value
 
 
 def _read_paths(reading: Reading) -> None:
-    """Disks that a node reaches over fewer paths than others; iSCSI is told by its sessions."""
+    """Record a remark for each node that has fewer paths to a disk than other nodes have.
+
+    This applies to Fibre Channel and SAS. iSCSI paths are checked through their sessions.
+    """
     if reading.plan["storage"].get("type") not in ("fibre_channel", "sas"):
         return
     paths: dict[str, dict[str, int]] = {}
@@ -226,7 +232,10 @@ def _read_paths(reading: Reading) -> None:
 
 
 def read_volumes(reading: Reading) -> None:
-    """Volumes by folder or cluster disk, else by a size that only one of them has."""
+    """Read the cluster's volumes and match them to the planned ones.
+
+    Volumes are matched by folder name or cluster disk name, or else by a size that is unique.
+    """
     if not reading.cluster.has_read("Get-ClusterSharedVolume"):
         return
     reading.section = "storage"
@@ -242,7 +251,7 @@ def read_volumes(reading: Reading) -> None:
     types = {each["name"]: each.get("type") or storage.get("type") for each in storage["arrays"]}
     kept = []
     for volume in storage["volumes"]:
-        # Shares of file servers and raw disks of VMs are not among them.
+        # File shares and pass-through disks are not among the reported volumes, so keep them.
         is_shown = types.get(volume.get("array"), storage.get("type")) != "smb"
         if (
             volume["name"] in pairs.values()
@@ -294,7 +303,7 @@ def _shared_volumes(reading: Reading, disks: dict[str, Values]) -> list[Part]:
 
 
 def _inner_name(name: str) -> str:
-    """The virtual disk in the name of a resource: ``Cluster Virtual Disk (Volume01)``."""
+    """Return the disk name from a resource name such as ``Cluster Virtual Disk (Volume01)``."""
     match = re.fullmatch(r"[^(]*\((.+)\)", name)
     return match[1] if match else name
 
@@ -305,7 +314,11 @@ def _windows_volume(reading: Reading, path: str | None) -> Values | None:
 
 
 def _check_redirection(reading: Reading, name: str, folder: str) -> None:
-    """A node that lost its paths reaches a volume over another one. ReFS in a pool always does."""
+    """Record a remark for each node that accesses a CSV in block redirected mode.
+
+    This mode means that the node has lost its own storage paths. File system redirection is
+    ignored, because ReFS in a storage pool always uses it.
+    """
     states = reading.cluster.rows("Get-ClusterSharedVolumeState") or ()
     nodes = [
         state.text("Node") or ""
@@ -322,7 +335,7 @@ def _check_redirection(reading: Reading, name: str, folder: str) -> None:
 
 
 def _cluster_disks(reading: Reading, disks: dict[str, Values]) -> list[Part]:
-    """Disks of the cluster that are no shared volume, with the witness."""
+    """Return the cluster disks that are not CSVs, including the witness disk."""
     shared = {
         (each.text("Name") or "").casefold()
         for each in reading.cluster.rows("Get-ClusterSharedVolume") or ()
@@ -351,12 +364,12 @@ def _cluster_disks(reading: Reading, disks: dict[str, Values]) -> list[Part]:
 
 
 def _pair_volumes(reading: Reading, found: list[Part]) -> dict[int, str]:
-    """The planned name of each volume that was found, by its position."""
+    """Match reported volumes to the plan, and return their planned names by index in ``found``."""
     planned = {volume["name"].casefold(): volume for volume in reading.plan["storage"]["volumes"]}
     pairs: dict[int, str] = {}
     for at, seen in enumerate(found):
         keys = {name.casefold() for name in seen["names"]}
-        # A label of Windows has up to 32 characters.
+        # Windows limits volume labels to 32 characters.
         name = next((key for key in planned if key in keys or key[:32] in keys), None)
         if name is not None:
             pairs[at] = planned.pop(name)["name"]
@@ -377,7 +390,10 @@ def _pair_volumes(reading: Reading, found: list[Part]) -> dict[int, str]:
 
 
 def _is_size(planned: float | None, size: float) -> bool:
-    """Whether a size is the planned one: partitions are a little smaller than their disk."""
+    """Return whether a size in bytes matches the planned size in GiB.
+
+    A small difference is allowed, because a partition is slightly smaller than its disk.
+    """
     return planned is not None and abs(planned - size / GIB) <= PARTITION_GIB
 
 
@@ -390,7 +406,7 @@ def _put_volume(reading: Reading, volume: Part, seen: Part) -> None:
     if volume.get("purpose") in (None, "csv", "disk"):
         reading.put(volume, "purpose", seen["purpose"])
     disk, inner, pooled = seen["disk"], seen["volume"], seen["pooled"]
-    reading.put(volume, "dynamic_disk", False)  # a cluster takes no others
+    reading.put(volume, "dynamic_disk", False)  # clusters do not accept dynamic disks
     style = disk.choice("PartitionStyle", STYLES) if disk else _common_style(reading)
     reading.put(volume, "partition_style", style)
     if inner is not None:
@@ -405,7 +421,10 @@ def _put_volume(reading: Reading, volume: Part, seen: Part) -> None:
 
 
 def _common_style(reading: Reading) -> str | None:
-    """The partition style of all cluster disks: Windows does not say which has a shared volume."""
+    """Return the partition style that all cluster disks share, or None if they differ.
+
+    This is a fallback, because Windows does not report which disk holds a CSV.
+    """
     styles = {
         disk.choice("PartitionStyle", STYLES)
         for answers in reading.report.nodes
@@ -424,9 +443,9 @@ def _is_encrypted(reading: Reading, path: str | None) -> bool | None:
 
 
 def _resiliency(reading: Reading, disk: Values) -> str | None:
-    """The resiliency of a virtual disk, or of its tiers where it has some."""
+    """Return the resiliency type of a virtual disk, based on its storage tiers if it has any."""
     tiers = disk.rows("Get-StorageTier") or ()
-    # Four copies are two in each of two nodes, or in each of two racks.
+    # Four copies means two on each of two nodes, or two in each of two racks.
     four = (
         "nested_two_way_mirror" if len(reading.plan["nodes"]) == 2 else "rack_level_nested_mirror"
     )
@@ -449,12 +468,15 @@ def _layout(each: Values, four: str) -> str | None:
 
 
 def is_local(reading: Reading, path: str) -> bool:
-    """Whether a file is on a drive of its node: neither a shared volume nor a file share."""
+    """Return whether a path is on a node's local drive rather than on a CSV or file share."""
     return not SHARED_FOLDER.match(path) and not SHARE.match(path)
 
 
 def volume_of_path(reading: Reading, path: str) -> str | None:
-    """The volume of the plan that a file is on."""
+    """Return the name of the plan's volume that contains a file, or None.
+
+    In a new plan, a volume is added for a file share that is not listed yet.
+    """
     match = SHARED_FOLDER.match(path)
     if match:
         volume = named(reading.plan["storage"]["volumes"], match[1])
@@ -484,7 +506,7 @@ def _file_server(reading: Reading, name: str) -> str:
 
 
 def raw_disk(reading: Reading, answers: Answers, number: int) -> tuple[str | None, float | None]:
-    """Volume and size of a disk that a VM has to itself."""
+    """Return the volume name and the size in GiB of a pass-through disk, given its disk number."""
     for disk in answers.rows("Get-Disk") or ():
         if disk.whole("Number") != number:
             continue

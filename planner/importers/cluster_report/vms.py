@@ -1,4 +1,4 @@
-"""VMs and how the cluster treats them."""
+"""Reads VMs and their cluster settings from a cluster report into the plan."""
 
 import json
 import re
@@ -48,7 +48,7 @@ NO_NAMES = "The names of VMs were left out of the report, so VMs were not compar
 
 @dataclass(frozen=True, slots=True)
 class SeenVm:
-    """A VM with the node that it runs on."""
+    """A VM found in a cluster report, with the command output of the node that it runs on."""
 
     answers: Answers
     values: Values
@@ -97,10 +97,11 @@ def _planned(
     seen: Mapping[str, SeenVm],
     placement: Placement,
 ) -> Iterator[Entry]:
-    """An entry of the plan, as its VMs are (None: there are none any more), and their names.
+    """Compare a planned VM entry with its running VMs, and yield (planned, actual, VM names).
 
-    Several VMs share an entry while they are alike; one that differs gets its own. A VM whose node
-    did not answer is still a role of the cluster, or may be.
+    The actual entry is None if none of its VMs exist anymore. Identical VMs keep sharing one entry,
+    and a VM that differs is split into its own. A VM does not count as removed if it is still a
+    cluster role or if some node's VMs could not be read.
     """
     is_whole = not reading.report.unreachable and all(
         answers.rows("Get-VM") is not None for answers in reading.report.nodes
@@ -141,7 +142,11 @@ def _with_new(
     new: list[tuple[SeenVm, Part]],
     placement: Placement,
 ) -> Iterator[Part]:
-    """The VMs that there are. The only new one like the only one that is gone was renamed."""
+    """Yield the VM entries that still exist, followed by the new ones.
+
+    If exactly one missing VM and exactly one new VM have the same configuration, treat them as a
+    single VM that was renamed.
+    """
     gone = Counter(_shape(vm) for vm, now in entries if now is None)
     come = Counter(_shape(vm) for _, vm in new)
     renamed = set()
@@ -157,13 +162,13 @@ def _with_new(
 
 
 def _shape(vm: Part) -> tuple[Any, ...]:
-    """What makes a VM recognisable without its name."""
+    """Return the count, vCPUs, memory, generation and disk sizes that identify a renamed VM."""
     sizes = sorted(disk.get("size_gib") or 0 for disk in vm["disks"])
     return vm.get("count"), vm.get("vcpus"), vm.get("memory_gib"), vm.get("generation"), *sizes
 
 
 def _vm(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) -> Part:
-    """A VM of the plan with the values of one that runs."""
+    """Return a copy of a plan's VM entry, updated with the values of the running VM."""
     vm, values = dict(vm), seen.values
     group = placement.roles.get(seen.name.casefold())
     reading.put(vm, "vcpus", values.whole("ProcessorCount"))
@@ -225,7 +230,10 @@ def _is_same_system(planned: str | None, seen: str) -> bool:
 
 
 def _read_disks(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) -> None:
-    """Disks have no names in Windows: they are paired by volume and size."""
+    """Read a VM's disks, matching them to the plan by size and volume.
+
+    They cannot be matched by name, because Windows does not name them.
+    """
     drives = seen.values.rows("Get-VMHardDiskDrive")
     if drives is None:
         return
@@ -235,7 +243,7 @@ def _read_disks(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) 
         text = f"{seen.name} has a checkpoint."
         reading.remark(RemarkKind.NORMAL, f"vms/{vm['name']}", f"checkpoint of {seen.name}", text)
     read = [_disk(reading, seen, drive, placement, local) for drive in drives]
-    # The best pairs first, so that a disk that moved does not take the place of another.
+    # Assign the best matches first, so that a disk that moved does not take another disk's entry.
     pairs = sorted(
         (
             (_likeness(disk, here), -at, -index)
@@ -298,7 +306,7 @@ def _disk(
     ]
     volume = volume_of_path(reading, path)
     if path and volume is None and is_local(reading, path):
-        if len(own) == 1:  # a cluster disk that moves with its VM
+        if len(own) == 1:  # a cluster disk that fails over with its VM
             volume = own[0]
         elif not own:
             local.add(path[:2].upper())
@@ -313,7 +321,7 @@ def _disk(
 
 
 def _read_nics(reading: Reading, vm: Part, seen: SeenVm) -> None:
-    """Virtual NICs by name, else in their order."""
+    """Read a VM's virtual NICs, matching them to the plan by name or else by order."""
     adapters = seen.values.rows("Get-VMNetworkAdapter")
     if adapters is None:
         return
@@ -346,7 +354,10 @@ def _read_nics(reading: Reading, vm: Part, seen: SeenVm) -> None:
 
 
 def _has_names(planned: list[Part], adapters: Iterable[Values]) -> bool:
-    """Whether the adapters have the names of the plan, so that others are new."""
+    """Return whether any reported adapter has the name of a planned NIC.
+
+    If so, the adapters with other names are new.
+    """
     names = {(adapter.text("Name") or "").casefold() for adapter in adapters}
     return any(nic["name"].casefold() in names for nic in planned)
 

@@ -1,1 +1,1 @@
-"""Exports of VMs: workbooks and lists of RVTools and Live Optics, and our own list."""
+"""VM import from RVTools, Live Optics and other exports, and from Clusterwright's own list."""

@@ -1,4 +1,4 @@
-"""Converts a VM of an export to a VM of the plan."""
+"""Converts a VM from an imported export into a VM of the plan."""
 
 from __future__ import annotations
 
@@ -13,14 +13,15 @@ from planner.schema import Vm, VmDisk, VmNic
 
 WITHOUT_GENERATIONS = ("2008r2", "2012")
 BOOT_DISK_GIB = 100.0
-LARGEST_BOOT_DISK_GIB = 2048  # of generation 1
+LARGEST_BOOT_DISK_GIB = 2048  # the limit for generation 1 VMs
 
 
 @dataclass(frozen=True, slots=True)
 class PlanContext:
-    """The objects of the plan that imported VMs may use; volumes and switches by folded name.
+    """The plan's volumes and virtual switches, and the user's choices, for converting VMs.
 
-    ``only_switch`` is the plan's virtual switch where it has just one.
+    \\n``volumes`` and ``switches`` are keyed by casefolded name. ``only_switch`` is set if the plan
+    has exactly one virtual switch.
     """
 
     volumes: Mapping[str, str]
@@ -31,7 +32,7 @@ class PlanContext:
 
     @classmethod
     def of(cls, plan: Plan, choices: ImportChoices) -> PlanContext:
-        """Collect the objects of this plan that imported VMs may use."""
+        """Collect the volumes and virtual switches of a plan that imported VMs may use."""
         switches = [each.name for each in plan.virtual_switches]
         return cls(
             volumes={each.name.casefold(): each.name for each in plan.storage.volumes},
@@ -43,7 +44,7 @@ class PlanContext:
 
 
 def as_vm(vm: SourceVm, name: str, around: PlanContext) -> Vm:
-    """The VM under its name in the plan; values missing in the export are not set."""
+    """Convert an imported VM to a plan VM called ``name``, leaving missing values unset."""
     apart = (each for each in vm.rules if each in around.choices.apart)
     return Vm(
         name=name,
@@ -100,14 +101,14 @@ def _disks(vm: SourceVm, around: PlanContext) -> tuple[VmDisk, ...]:
 
 
 def _likely_sizes(together_gib: float) -> tuple[float, ...]:
-    """The total as one disk; as two where it is too large to boot from."""
+    """Return a total disk size as one disk, or as two if it is too large for a boot disk."""
     if together_gib <= LARGEST_BOOT_DISK_GIB:
         return (together_gib,)
     return BOOT_DISK_GIB, together_gib - BOOT_DISK_GIB
 
 
 def open_fields(vm: SourceVm, around: PlanContext) -> Iterator[str]:
-    """Remarks about values that are not set, because the plan lacks the object or the field."""
+    """Yield a remark for each value of an imported VM that cannot be set in the plan."""
     volumes = {each.volume for each in vm.disks if each.volume}
     switches = {each.virtual_switch for each in vm.nics if each.virtual_switch}
     for what, names, known in (

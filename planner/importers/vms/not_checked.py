@@ -1,4 +1,4 @@
-"""What an export could not tell: the checks that it lacks a sheet or a column for."""
+"""Lists the migration checks that could not run because a VM export lacks sheets or columns."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -8,7 +8,7 @@ from planner.core.grouping import by_key
 from planner.importers.vms.inventory import Inventory, SourceVm, Trait
 
 RVTOOLS = "RVTools"
-# Of each trait: the sheet of RVTools, its column unless every row counts, and what it shows.
+# For each trait: the RVTools sheet, the column ("" if every row counts), and a description.
 TRAITS: dict[Trait, tuple[str, str, str]] = {
     "snapshots": ("vSnapshot", "", "snapshots"),
     "tools_not_running": ("vTools", "", "VMware Tools that do not run"),
@@ -37,7 +37,7 @@ EVERY = (*TRAITS.values(), GUEST_OS, GENERATION, DISKS, VLANS, HOSTS)
 
 @dataclass(frozen=True, slots=True)
 class NotChecked:
-    """What could not be checked, and the sheet, column or export that it needs."""
+    """A check that could not run, with the sheet, column or type of export that it needs."""
 
     what: str
     needs: str
@@ -47,7 +47,7 @@ class NotChecked:
 
 
 def not_checked(inventory: Inventory) -> tuple[NotChecked, ...]:
-    """The checks that the export does not allow for any VM; () where it has everything."""
+    """Return the checks that could not run for any VM because the export lacks the data."""
     vms = [
         vm
         for vm in inventory.machines
@@ -79,7 +79,7 @@ def _missing_in_rvtools(
 
 
 def _of_sheets(missing: Sequence[tuple[str, str, str]]) -> Iterator[NotChecked]:
-    """One line for each sheet: its name alone where all of it is missing, else the columns."""
+    """Yield one entry per RVTools sheet, naming its columns unless the whole sheet is missing."""
     for sheet, theirs in by_key((each[0], each) for each in missing).items():
         is_absent = {*theirs} == {each for each in EVERY if each[0] == sheet}
         columns = "" if is_absent else ", ".join(dict.fromkeys(each[1] for each in theirs))
@@ -96,7 +96,10 @@ def _of_list(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotCheck
 
 
 def _use(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotChecked]:
-    """Use over time, which RVTools does not have: its figures are those of one moment."""
+    """Yield an entry if no VM has utilization data measured over time.
+
+    RVTools never provides this, because its figures are a snapshot.
+    """
     if not any(vm.use for vm in vms):
         is_live_optics = inventory.source == "Live Optics"
         needs = "VM Performance" if is_live_optics else "Live Optics, or a CSV for Azure Migrate"

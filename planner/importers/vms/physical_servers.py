@@ -1,4 +1,4 @@
-"""Physical servers that become VMs: a list of them, beside an export of VMs or alone."""
+"""Imports physical servers that will become VMs, on their own or along with a VM export."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -9,7 +9,10 @@ HEADERS = "Name,Cores,Memory (GiB),Disks in use (GiB),OS,CPU average %,CPU peak 
 
 
 def as_physical(inventory: Inventory) -> tuple[SourceVm, ...]:
-    """The rows of a list as physical servers; without disk sizes, what is in use counts."""
+    """Return a list's rows marked as physical servers.
+
+    If a row has no disk sizes, its used space is taken as the total size.
+    """
     return tuple(
         replace(
             each,
@@ -26,7 +29,7 @@ def physical_servers(inventory: Inventory) -> tuple[SourceVm, ...]:
 
 
 def with_physical_servers(inventory: Inventory, servers: Sequence[SourceVm]) -> Inventory:
-    """The export with these servers after its rows, instead of physical ones of the same name."""
+    """Return the inventory with ``servers`` appended, replacing physical ones of the same name."""
     names = {each.name.casefold() for each in servers}
     machines = [
         each

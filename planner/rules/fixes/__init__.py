@@ -1,4 +1,7 @@
-"""Fixes: named pure functions that correct findings, each with a button where it applies."""
+"""Automatic fixes: named pure functions that change a plan to resolve a finding.
+
+Each fix is offered as a button on the findings that it applies to.
+"""
 
 from importlib import import_module
 from pkgutil import iter_modules

@@ -1,4 +1,4 @@
-"""Fixes of the network setup: Network ATC with all that follows from it, or scripts."""
+"""Fixes that switch the network setup method to Network ATC or to build scripts."""
 
 from dataclasses import replace
 
@@ -9,7 +9,7 @@ from planner.rules.fixes.base import fix
 
 @fix(title="Use Network ATC", resolves=("atc.fits", "atc.virtual-switch"))
 def use_network_atc(plan: Plan, subject: str) -> Plan | None:
-    """Network ATC, with virtual switches as it creates them."""
+    """Select Network ATC, and adjust the virtual switches to match those that it creates."""
     new = with_network_atc(plan)
     return None if new == plan else new
 

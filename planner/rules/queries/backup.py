@@ -1,4 +1,4 @@
-"""Queries of rules about backup clients, by their names."""
+"""Recognition of clustered backup clients by product name, for use in rules."""
 
 import re
 
@@ -8,5 +8,5 @@ CLUSTERED = re.compile(r"\bcluster(?:ed)?\b|\bgeneric (?:service|application)\b"
 
 
 def is_clustered_backup(role: str) -> bool:
-    """Whether a role of the hosts is a backup client that the cluster moves between nodes."""
+    """Return whether the host role is a backup client that fails over between cluster nodes."""
     return bool(IBM_CLIENT.search(role) or (BACKUP_CLIENT.search(role) and CLUSTERED.search(role)))

@@ -1,4 +1,4 @@
-"""The oldest installation media that setup accepts for the processors and storage of a plan."""
+"""The oldest Windows Server installation media that work with a plan's processors and storage."""
 
 import re
 from collections.abc import Callable, Iterator
@@ -23,14 +23,17 @@ def is_epyc(node: Node, series: re.Pattern[str]) -> bool:
 
 
 def has_many_core_epyc(node: Node) -> bool:
-    """Whether it has EPYC 9004 or 9005 processors with more than 64 cores."""
+    """Return whether the node has AMD EPYC 9004 or 9005 processors with over 64 cores each."""
     cores = node.processor.cores_per_socket or 0
     return cores > MANY_CORES and is_epyc(node, EPYC_9004_9005)
 
 
 @dataclass(frozen=True, slots=True)
 class NeededMedia:
-    """The oldest media of a version for some nodes; ``reason`` is the hardware or feature."""
+    """The oldest installation media of a Windows Server version that work on certain nodes.
+
+    \\n``reason`` returns the hardware or feature that makes a node need these media, or ``None``.
+    """
 
     version: Version
     oldest: Update
@@ -54,7 +57,7 @@ def _pool(plan: Plan, node: Node) -> str | None:
     return "Storage Spaces Direct" if uses_s2d(plan) else None
 
 
-# Newest first: only the first that concerns a node counts.
+# Newest first, because only the first entry that applies to a node counts.
 NEEDED_MEDIA = (
     NeededMedia("2022", Update(2207, 5015879, 859), "July 2022", _many_cores),
     NeededMedia("2019", Update(2210, 5018419, 3532), "October 2022", _many_cores),
@@ -64,7 +67,7 @@ NEEDED_MEDIA = (
 
 
 def needed_media(plan: Plan) -> Iterator[tuple[Node, NeededMedia, str]]:
-    """Nodes that cannot be installed from all media of their version, with what they need."""
+    """Yield (node, oldest usable media, reason) for each node that needs updated setup media."""
     for node in plan.nodes:
         version = plan.version_of(node)
         for each in NEEDED_MEDIA:

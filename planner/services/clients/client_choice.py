@@ -1,4 +1,4 @@
-"""Decides what a new client name in a save means: a rename, or a different client."""
+"""Decides whether a changed client name in a saved plan is a rename or a different client."""
 
 import enum
 
@@ -11,21 +11,25 @@ from planner.services.clients import client_change
 
 
 class ClientChange(enum.StrEnum):
-    """What a new name means. People and programs choose between the first two."""
+    """The meaning of a changed client name.
+
+    Users and API clients choose between ``RENAME`` and ``DIFFERENT``.
+    """
 
     RENAME = "rename"
     DIFFERENT = "different"
-    RETURN = "return"  # the plan goes back to its former client, as if it had never left
-    ASK = "ask"  # nobody has chosen yet, and there is a person to ask
+    RETURN = "return"  # the plan returns to its former client, undoing the change
+    ASK = "ask"  # no choice has been made yet, and the user can be asked
 
 
 CHOICES = {each.value: each for each in (ClientChange.RENAME, ClientChange.DIFFERENT)}
 
 
 class ClientQuestionError(Exception):
-    """A person has to say what the new name means; nothing was written.
+    """Raised when the user must choose whether a new client name is a rename or another client.
 
-    ``returns`` is set if choosing a different client would take the plan back to its former one.
+    Nothing is saved. ``returns`` is true if choosing a different client would return the plan to
+    its former client.
     """
 
     def __init__(self, before: str, name: str, *, returns: bool) -> None:
@@ -36,7 +40,10 @@ class ClientQuestionError(Exception):
 
 
 class CannotReturnError(Exception):
-    """A change of client cannot be undone, and nothing was written; the text is for the user."""
+    """Raised when a change of client cannot be undone.
+
+    Nothing is saved, and the message is shown to the user.
+    """
 
     def __init__(self) -> None:
         super().__init__(
@@ -48,10 +55,11 @@ class CannotReturnError(Exception):
 
 
 def names_other_client(row: PlanRow, old: Plan, new: Plan, stated: ClientChange | None) -> bool:
-    """Whether a save may name another client.
+    """Return whether the client name in a save could refer to a different client.
 
-    A person is asked about everything but the legal form, so that the rule is easy to predict.
-    Without one to ask, a name that only corrects or completes the old one is the same client.
+    An interactive user is asked about every change except to the legal form, which keeps the rule
+    predictable. If nobody can be asked, a name that only corrects or completes the old name counts
+    as the same client.
     """
     name = normalized_name(new.client.name)
     if name == normalized_name(old.client.name):
@@ -69,10 +77,11 @@ def names_other_client(row: PlanRow, old: Plan, new: Plan, stated: ClientChange 
 def decide_client_change(
     row: PlanRow, old: Plan, new: Plan, stated: ClientChange | None
 ) -> ClientChange:
-    """Decide what a save means that ``names_other_client``; never returns ASK.
+    """Return the kind of client change for a save where ``names_other_client`` is true.
 
-    Without a stated choice it is a different client, because that shows nothing to the wrong
-    people. Raises ClientQuestionError and CannotReturnError.
+    The result is never ``ASK``. Without a stated choice, assume a different client, because that
+    reveals nothing to the wrong people. Raise ``ClientQuestionError`` if the user has to be asked,
+    and ``CannotReturnError`` if the plan cannot return to its former client.
     """
     if stated is ClientChange.RENAME:
         return stated
@@ -89,7 +98,7 @@ def decide_client_change(
 
 
 def choice_for_undo(row: PlanRow, undone: Revision) -> ClientChange:
-    """What it means if undoing a revision brings back an earlier name."""
+    """Return the kind of client change to use when undoing a revision restores an earlier name."""
     if undone.starts_client and undone.made_at == row.client_since_at:
         return ClientChange.RETURN
     is_present = client_change.present_revisions(row).filter(number=undone.number - 1).exists()
@@ -97,9 +106,10 @@ def choice_for_undo(row: PlanRow, undone: Revision) -> ClientChange:
 
 
 def _can_return(row: PlanRow) -> bool:
-    """Whether nothing that was entered for the present client would reach the former one.
+    """Return whether the plan can go back to its former client without exposing newer work.
 
-    Revisions can be withheld, but what they changed lives on in the plan until it is undone.
+    Revisions for the current client can be withheld, but their changes remain in the plan until
+    they are undone.
     """
     kinds: set[type[Model]] = {*client_change.BY_REVISION, *client_change.BY_TIME}
     work = [kind for kind in kinds - {Revision, Export} if hasattr(kind, "plan")]

@@ -1,8 +1,8 @@
-"""Prints a PDF before anybody asks for it, so that the click on Download finds it finished.
+"""Pre-renders PDFs before they are requested, so that they are ready for download.
 
-Such a document is not ``is_requested``. Nothing lists it, the worker takes it only when it is
-otherwise idle, and it gives way as soon as somebody waits for another job. A request for the same
-content turns it into an ordinary document, in whatever state it is.
+A pre-rendered document has ``is_requested`` set to False and is not listed anywhere. The worker
+only renders it when idle, and interrupts it as soon as somebody is waiting for another job. A
+request for the same content turns it into an ordinary document, whatever its state.
 """
 
 import datetime
@@ -28,18 +28,21 @@ State = Document.State
 
 
 def prepare_build_plan(row: PlanRow, by: User) -> None:
-    """Start printing the build plan of the current revision, unless it exists."""
+    """Queue the current revision's build plan for pre-rendering, unless it already exists."""
     _prepare(row.exports, by, exports.export_values(row, ExportOptions()))
 
 
 def prepare_proposal(stored: Offer, proposal: Draft, by: User) -> None:
-    """Start printing the saved proposal, unless it exists."""
+    """Queue the saved proposal for pre-rendering, unless it already exists."""
     values = offer_documents.draft_values(stored, proposal, offer_documents.PDF)
     _prepare(stored.documents, by, values)
 
 
 def _prepare(documents: Manager[Any], by: User, values: dict[str, Any]) -> None:
-    """Queue the document. A plan keeps one such file, and a person has one such job waiting."""
+    """Queue a document for pre-rendering, and discard the pre-rendered documents it supersedes.
+
+    A plan keeps only one such document, and each user has only one such job in the queue.
+    """
     key = values["key"]
     if documents.filter(key=key).exists():
         return
@@ -54,7 +57,7 @@ def print_next(
     work_by_model: Mapping[type[Job], Callable[[Claim[Any]], None]],
     is_worker_needed: Callable[[], bool],
 ) -> bool:
-    """Print one document that nobody has requested yet; return False if there is none."""
+    """Pre-render one document that nobody has requested yet, and return False if there is none."""
     for model in MODELS:
         document = _unrequested(model).filter(state=State.WAITING).order_by("asked_at").first()
         if document and (claim := jobs.claim_job(document)):
@@ -65,7 +68,7 @@ def print_next(
 
 
 def _give_way(claim: Claim[Document], is_worker_needed: Callable[[], bool]) -> None:
-    """Stop a job that was discarded, and put it back in the queue if another one is urgent."""
+    """Abort a pre-rendering job if it was discarded, or requeue it if another job is urgent."""
     is_requested = claim.held.values_list("is_requested", flat=True).first()
     if is_requested is None:
         raise LostClaimError
@@ -75,7 +78,7 @@ def _give_way(claim: Claim[Document], is_worker_needed: Callable[[], bool]) -> N
 
 
 def delete_unused(*, now: datetime.datetime | None = None) -> None:
-    """Delete the documents that nobody has requested within a day."""
+    """Delete pre-rendered documents that nobody requested within a day."""
     cutoff = (now or timezone.now()) - KEPT_FOR
     for model in MODELS:
         _unrequested(model).filter(asked_at__lt=cutoff).delete()

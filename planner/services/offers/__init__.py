@@ -1,1 +1,1 @@
-"""Offers of plans: stored with their revisions, written as proposals, approved and released."""
+"""Services that store offers and their revisions, and render, approve and release proposals."""

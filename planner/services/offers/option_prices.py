@@ -1,4 +1,4 @@
-"""What the options of a deal cost: as accepted, else as the proposal has them now."""
+"""Total prices of a deal's options, from the accepted release or else the current draft."""
 
 from collections.abc import Mapping
 
@@ -11,12 +11,15 @@ from planner.services.offers.storing import current_offer, read_offer
 
 
 def option_prices(first: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, int | None]]:
-    """The offer, and the total of each option in cents without VAT; None while a price is open."""
+    """Return the offer and each option's total in cents, excluding VAT.
+
+    A total is None while any of its items is not priced.
+    """
     stored = current_offer(first)
     if stored is None:
         return None, {}
     accepted = released_offer(first) if first.accepted_id else None
-    if accepted:  # the price holds, whatever becomes of the draft
+    if accepted:  # the accepted price stands, even if the draft changes
         return accepted, {key: total(accepted, key) for key in accepted.keys}
     offer = read_offer(stored)
     return offer, draft(first, offer, user).prepared.proposal.totals

@@ -1,4 +1,4 @@
-"""Brings back a proposal that was hidden because a renamed client counted as a different one."""
+"""Restores a proposal that was hidden because a renamed client was treated as a different one."""
 
 from django.db import transaction
 from django.db.models import F
@@ -12,17 +12,18 @@ RECOVERED = "Restored after the client was renamed"
 
 
 def has_hidden_proposal(row: PlanRow) -> bool:
-    """Whether the plan has a proposal from before it changed to its present client."""
+    """Return whether the plan has a proposal from before it was assigned to its current client."""
     at = row.client_since_at
     return at is not None and row.offers.filter(made_at__lt=at).exists()
 
 
 @transaction.atomic
 def recover_renamed_client(*, row: PlanRow, by: User) -> None:
-    """Confirm that the client was only renamed, and bring back the proposal from before.
+    """Confirm that the client was only renamed, and restore the earlier proposal.
 
-    Somebody may have started the proposal again in the meantime. The one that was released last
-    goes on then, or the original if none was, and the other appears among its revisions.
+    If somebody has started a new proposal in the meantime, the most recently released one stays
+    current, or the original if neither was released. The other one becomes part of its revision
+    history.
     """
     confirm_same_client(row=row, by=by)
     first = PlanRow.objects.get(pk=row.option_of_id or row.pk)

@@ -1,4 +1,4 @@
-"""Changes that reach beyond one plan: all plans of a deal share the client and the requirements."""
+"""Propagates changes to the client and the requirements, which all plans in a deal share."""
 
 from dataclasses import dataclass, replace
 
@@ -11,9 +11,10 @@ from planner.services.plans.stored_plan import kept_snapshot
 
 
 class SharedChangeError(Exception):
-    """A save would change more than the person may edit, so nothing was written.
+    """Raised when a save would change plans that the user may not edit. Nothing is saved.
 
-    The text is for the user. It names no other plan, because they may not be allowed to see it.
+    The message is shown to the user. It names no other plan, because the user may not be allowed to
+    see it.
     """
 
     def __init__(self, subject: str) -> None:
@@ -33,7 +34,7 @@ class PlanChange:
 
 
 def shared_changes(change: PlanChange, *, is_undo: bool) -> list[PlanChange]:
-    """Lock the other plans of the deal, and return what a save changes in them."""
+    """Lock the deal's other plans, and return the changes that a save causes in them."""
     old, new = change.old, change.new
     new_client, new_list = old.client != new.client, old.requirements != new.requirements
     if not (new_client or new_list):
@@ -55,9 +56,9 @@ def shared_changes(change: PlanChange, *, is_undo: bool) -> list[PlanChange]:
 def authorize_shared(
     change: PlanChange, others: list[PlanChange], by: User, *, for_team: bool
 ) -> None:
-    """Raise SharedChangeError unless the person may edit everything that a save reaches.
+    """Raise ``SharedChangeError`` unless the user may edit every plan that a save affects.
 
-    ``for_team`` is set if the save names another client, which affects the team's proposal.
+    Set ``for_team`` if the save names another client, which affects the team's proposal.
     """
     if not (others or for_team):
         return

@@ -1,4 +1,4 @@
-"""The forecast of Microsoft's cluster validation: the expected result of each test."""
+"""Forecast the result of each test in Microsoft's cluster validation (Test-Cluster)."""
 
 from planner.validation.forecast.catalogue import CATEGORIES, TESTS, find_test
 from planner.validation.forecast.engine import forecast

@@ -1,4 +1,4 @@
-"""What the tests of a report list in tables: servers, adapters, networks and disks."""
+"""Read the tables in a validation report that list servers, adapters, networks and disks."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -6,20 +6,21 @@ from dataclasses import dataclass, field
 from planner.schema.fields import one_line
 from planner.validation.report_files.html_report import HtmlSection
 
-NOTHING = ("", "value not found", "<unknown>", "unknown")  # how the report says that it has none
+NOTHING = ("", "value not found", "<unknown>", "unknown")  # placeholders for no value
 FLAGS = {"true": True, "yes": True, "false": False, "no": False}
 
 
 def server_key(name: str) -> str:
-    """The key of a server: the name of the computer without its domain, folded."""
+    """Return the lookup key for a server: its case-folded computer name without the domain."""
     return one_line(name.partition(".")[0]).casefold()
 
 
 @dataclass(slots=True)
 class Record:
-    """One thing in a table: a row below column heads, or a whole table of items and values.
+    """One object in a report table: either a row under column headers or a whole item table.
 
-    ``node`` is the full name of the server that it is about, ``above`` the text over its table.
+    An item table has one name and value per row. ``node`` is the full name of the server that the
+    record describes, and ``above`` is the text before its table.
     """
 
     node: str
@@ -28,7 +29,7 @@ class Record:
 
     @property
     def server(self) -> str:
-        """The key of that server."""
+        """Return the lookup key of the server that this record describes."""
         return server_key(self.node or self.text("Node") or self.text("Fqdn") or "")
 
     def add(self, name: str, value: str) -> None:
@@ -37,11 +38,11 @@ class Record:
             self.values.setdefault(name, []).append(text)
 
     def text(self, name: str) -> str | None:
-        """A value; None where the report has none."""
+        """Return the first value called ``name``, or None if the report has none."""
         return next(iter(self.texts(name)), None)
 
     def texts(self, name: str) -> list[str]:
-        """All values of an item that a table has several times, such as addresses."""
+        """Return all values called ``name``, for repeated items such as IP addresses."""
         return self.values.get(name, [])
 
     def flag(self, name: str) -> bool | None:
@@ -49,26 +50,26 @@ class Record:
 
 
 class Tables:
-    """The output of the tests, by their names."""
+    """The tables and messages of a validation report, looked up by test name."""
 
     def __init__(self, sections: Iterable[HtmlSection]) -> None:
         self._sections = {each.title: each for each in reversed(list(sections))}
 
     def __contains__(self, test: str) -> bool:
-        """Whether a test was run."""
+        """Return whether the report contains the output of this test."""
         return test in self._sections
 
     def messages(self, test: str) -> list[str]:
         return [each.text for each in self._section(test).messages]
 
     def records(self, test: str) -> list[Record]:
-        """What the tables of a test list; nothing where it did not run."""
+        """Return the records in a test's tables, or an empty list if the test did not run."""
         found: list[Record] = []
         heads: list[str] = []
         for row in self._section(test).rows:
             if row.is_head:
                 heads = row.cells
-            has_items = heads[:1] == ["Item"]  # then the whole table is about one thing
+            has_items = heads[:1] == ["Item"]  # such a table describes a single object
             if row.is_head == has_items:
                 found.append(Record(row.node, row.above))
             if has_items and len(row.cells) == 2 and not row.is_head:

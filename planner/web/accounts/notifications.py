@@ -1,4 +1,4 @@
-"""The settings page that every comment notification links to."""
+"""The notification settings page, which every comment notification links to."""
 
 from django.contrib import messages
 from django.contrib.auth.decorators import login_required
@@ -16,7 +16,7 @@ from planner.web.plan.comment_forms import NotificationForm
 @never_cache
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest) -> HttpResponse:
-    """Choose when notifications about comments are sent."""
+    """Let the user choose how often comment notifications are emailed."""
     form = NotificationForm(request.POST or None, chosen=request.user.comment_emails)
     if form.is_valid():
         comment_notifications.choose_frequency(

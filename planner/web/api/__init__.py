@@ -1,1 +1,1 @@
-"""The REST API: plans, findings, analyses and sizing for programs, with a token of a person."""
+"""The REST API for plans, findings, analyses and sizing, authenticated by personal API tokens."""

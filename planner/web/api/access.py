@@ -1,4 +1,4 @@
-"""What every request of the API does first: find the plan, count, and record what was read."""
+"""Shared helpers for API endpoints: plan lookup, permissions, rate limits and audit logging."""
 
 from typing import cast
 from uuid import UUID
@@ -23,12 +23,15 @@ from planner.web.rate_limits import longest_wait, within_limit
 
 
 def user_of(request: HttpRequest) -> User:
-    """The owner of the token."""
+    """Return the user who owns the request's API token."""
     return cast(User, request.user)
 
 
 def check_limit(request: HttpRequest, action: str) -> None:
-    """Answer 429 to a person who does this too often; pages count too."""
+    """Respond with 429 if the user has exceeded the action's rate limit.
+
+    Requests to the web pages count toward the same limit.
+    """
     if not within_limit(request, action):
         raise Throttled(wait=longest_wait(action))
 
@@ -36,7 +39,10 @@ def check_limit(request: HttpRequest, action: str) -> None:
 def find_plan(
     request: HttpRequest, code: UUID, action: Action = Action.READ, *, for_team: bool = False
 ) -> PlanRow:
-    """The plan, if the owner of the token may do this with it; else 404. See ``authorize``."""
+    """Return the plan row if the token's owner may perform ``action`` on it, or raise 404.
+
+    See ``authorize`` for the permission rules.
+    """
     try:
         return authorize(user_of(request), code, action, for_team=for_team)
     except (PlanRow.DoesNotExist, NotAllowedError):
@@ -46,46 +52,49 @@ def find_plan(
 def open_plan(
     request: HttpRequest, code: UUID, action: Action = Action.READ, *, for_team: bool = False
 ) -> OpenedPlan:
-    """The same with its content, as pages have it."""
+    """Authorize like ``find_plan``, and return the plan with its content as an ``OpenedPlan``."""
     row = find_plan(request, code, action, for_team=for_team)
     may = allowed_actions(row, for_team=for_team)
     return OpenedPlan(row, kept_snapshot(row), may, is_closed=row.is_closed)
 
 
 def deal_of_team(request: HttpRequest, code: UUID, action: Action = Action.READ) -> PlanRow:
-    """The plan that has the offer: the first of its deal. Guests see no prices."""
+    """Return the deal's first plan, which holds the offer, or raise 404 for non-members.
+
+    Guests must not see prices.
+    """
     return find_plan(request, code, action, for_team=True).first_of_deal
 
 
 def tell_download(request: HttpRequest, name: str, team: Team, plan: PlanRow | None = None) -> None:
-    """Record in the activity what a program got."""
+    """Record in the team's activity log that a file was downloaded with an API token."""
     token: ApiToken = vars(request)["auth"]
     record_token_download(token=token, team=team, name=name, plan=plan)
 
 
 def may_write(request: HttpRequest) -> bool:
-    """Whether the token may change anything."""
+    """Return whether the request's API token has write access."""
     token: ApiToken = vars(request)["auth"]
     return token.scope == ApiToken.Scope.WRITE
 
 
 def as_page(request: HttpRequest) -> PageRequest:
-    """The request for functions that pages call, which need a person and no browser."""
+    """Cast an API request to ``PageRequest``, for page helpers that need only the user."""
     return cast(PageRequest, request)
 
 
 def approval_page(request: HttpRequest, code: UUID) -> str:
-    """The address of the page with approval and releases, for e-mails."""
+    """Return the public URL of the approval and release page, for use in emails."""
     return public_url(request, reverse("plan-proposal-send", args=[code]))
 
 
 def refuse(place: str, message: str) -> ValidationError:
-    """A refusal of one value: 422."""
+    """Return a ``ValidationError`` for one field, which the API reports as 422."""
     return ValidationError([{"loc": (place,), "msg": message}])
 
 
 def check_form(form: BaseForm) -> None:
-    """Refuse what a page would refuse, with each field and its fault."""
+    """Raise ``ValidationError`` with all field errors if the Django form is invalid."""
     if not form.is_valid():
         raise ValidationError(
             [

@@ -1,4 +1,4 @@
-"""Reports of running clusters over the API: a scheduled task sends them, and reads what changed."""
+"""API endpoints for scheduled tasks to upload reports of running clusters and read the drift."""
 
 import datetime
 import uuid
@@ -31,7 +31,10 @@ REPORT: dict[str, Any] = {
 
 
 class ClusterReportState(Schema):
-    """A report: waiting, running, done or failed; ``counts`` are its deviations by level."""
+    """The status of a cluster report: waiting, running, done or failed.
+
+    \\n``counts`` gives the number of deviations from the plan at each level.
+    """
 
     code: uuid.UUID
     read_at: datetime.datetime
@@ -42,7 +45,7 @@ class ClusterReportState(Schema):
 
     @classmethod
     def of(cls, report: ClusterReport) -> "ClusterReportState":
-        """Describe a row."""
+        """Build the response schema from a ``ClusterReport`` row."""
         return cls(**{name: getattr(report, name) for name in cls.model_fields})
 
 
@@ -50,7 +53,7 @@ class ClusterReportState(Schema):
 def list_cluster_reports(
     request: HttpRequest, response: HttpResponse, code: uuid.UUID, paging: Query[OptionalPaging]
 ) -> list[ClusterReportState]:
-    """List the reports of the running cluster, the newest first."""
+    """List the reports of the running cluster, newest first."""
     row = find_plan(request, code)
     rows = cluster_reports.reports_of(row)
     seen = rows if is_member(row) else since_client_change(rows, row)
@@ -68,7 +71,7 @@ def send_cluster_report(
     code: uuid.UUID,
     file_name: Annotated[str, Query(max_length=200)] = "report.json",
 ) -> Status[ClusterReportState]:
-    """Send what Get-ClusterReport.ps1 wrote; it is compared with the released plan."""
+    """Upload the output of Get-ClusterReport.ps1 to compare it with the released plan."""
     check_limit(request, "import")
     row = find_plan(request, code, Action.EDIT)
     try:
@@ -88,7 +91,7 @@ def send_cluster_report(
 def get_cluster_comparison(
     request: HttpRequest, code: uuid.UUID, report: uuid.UUID
 ) -> dict[str, Any]:
-    """Say what left the plan: as `clusterwright drift --format json`."""
+    """Get the configuration drift in a report, like `clusterwright drift --format json`."""
     row = find_plan(request, code)
     rows = ClusterReport.objects.filter(plan=row)
     found = get_object_or_404(
@@ -105,7 +108,10 @@ def get_cluster_comparison(
     openapi_extra={**GIVES_PLAN, **REPORT},
 )
 def create_plan_of_cluster(request: HttpRequest) -> HttpResponse:
-    """Create a plan of a running cluster; store it with `POST /api/plans/`."""
+    """Generate a plan from the report of a running cluster.
+
+    The plan is not stored. To store it, send it to `POST /api/plans/`.
+    """
     check_limit(request, "import")
     try:
         plan = plan_as_read(request.body)

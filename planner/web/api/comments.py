@@ -1,4 +1,4 @@
-"""Comments over the API: read, written, answered and resolved."""
+"""API endpoints to read, write, reply to and resolve comments on a plan."""
 
 import datetime
 from typing import Annotated, Any, Literal
@@ -30,7 +30,7 @@ NOT_NOW: dict[str, Any] = {
 
 
 class Reply(Schema):
-    """A comment. ``text`` is empty where it was deleted, or is not for this reader."""
+    """A comment or reply. ``text`` is empty if it was deleted or you may not read it."""
 
     id: int
     text: str
@@ -41,7 +41,7 @@ class Reply(Schema):
 
 
 class Comment(Reply):
-    """A comment with its place in the plan and its replies."""
+    """A comment with its location in the plan and its replies."""
 
     section: str = Field(description="The section of the plan; empty for the whole plan.")
     subject: str = Field(description="The object, as findings name it: `nodes/HV01`.")
@@ -53,19 +53,19 @@ class Comment(Reply):
 
 
 class CommentPage(Page):
-    """A part of the list of comments."""
+    """One page of a list of comments."""
 
     items: list[Comment]
 
 
 class CommentFilter(Paging):
-    """Which comments are wanted."""
+    """Filter and paging parameters for listing comments."""
 
     state: Literal["open", "resolved"] | None = None
 
 
 class NewReply(Schema):
-    """A reply to a comment; `@Name` or `@address` notifies a reader of the plan."""
+    """A reply to a comment. Mention `@Name` or `@address` to notify a reader of the plan."""
 
     model_config = ConfigDict(extra="forbid")
 
@@ -74,7 +74,10 @@ class NewReply(Schema):
 
 
 class NewComment(NewReply):
-    """A comment on the plan, or on what ``subject``, ``field`` and ``rule`` of a finding name."""
+    """A new comment on the whole plan or on a location in it.
+
+    \\n``subject``, ``field`` and ``rule`` identify the location in the same way as in a finding.
+    """
 
     section: str = Field("", max_length=20)
     subject: str = Field("", max_length=1000, examples=["nodes/HV01"])
@@ -83,7 +86,10 @@ class NewComment(NewReply):
 
 
 class CommentChange(Schema):
-    """What changes: your own text for half an hour, or whether the comment is resolved."""
+    """A change to a comment: its text or its resolved state.
+
+    You can edit only your own text, and only for half an hour after posting it.
+    """
 
     model_config = ConfigDict(extra="forbid")
 
@@ -95,7 +101,7 @@ class CommentChange(Schema):
 def list_comments(
     request: HttpRequest, response: HttpResponse, code: UUID, wanted: Query[CommentFilter]
 ) -> CommentPage:
-    """List the comments on a plan with their replies, the newest first."""
+    """List the comments on a plan with their replies, newest first."""
     row = find_plan(request, code)
     rows = comments.threads_on([row], for_guest=not is_member(row)).order_by("-made_at", "-pk")
     if wanted.state:
@@ -108,7 +114,7 @@ def list_comments(
 def create_comment(
     request: HttpRequest, response: HttpResponse, code: UUID, new: NewComment
 ) -> Status[Comment]:
-    """Comment on a plan, or on a place in it; the people concerned are notified."""
+    """Comment on a plan or on a location in it, and notify the people involved."""
     opened = open_plan(request, code, Action.COMMENT)
     about = QueryDict(mutable=True)
     about.update({"on": new.section, "subject": new.subject, "field": new.field, "rule": new.rule})
@@ -144,7 +150,7 @@ def get_comment(request: HttpRequest, code: UUID, comment: int) -> Comment:
 def reply_to_comment(
     request: HttpRequest, response: HttpResponse, code: UUID, comment: int, new: NewReply
 ) -> Status[Comment]:
-    """Reply to a comment; everybody who wrote there is notified."""
+    """Reply to a comment, and notify everyone who has written in the thread."""
     row = find_plan(request, code, Action.COMMENT)
     thread = _thread(row, comment)
     try:
@@ -159,7 +165,7 @@ def reply_to_comment(
 def update_comment(
     request: HttpRequest, code: UUID, comment: int, change: CommentChange
 ) -> Comment:
-    """Resolve or reopen a comment, or edit your own text, also that of a reply."""
+    """Resolve or reopen a comment, or edit the text of your own comment or reply."""
     row, user = find_plan(request, code, Action.COMMENT), user_of(request)
     found = _comment(row, comment)
     if found.thread_id and change.resolved is not None:
@@ -195,7 +201,10 @@ def _thread(row: PlanRow, pk: int) -> models.Comment:
 
 
 def _comment(row: PlanRow, pk: int) -> models.Comment:
-    """A comment or reply that this person sees, or a thread in which they see a reply."""
+    """Return a comment or reply that the user can see, or raise 404.
+
+    A thread's first comment also counts if the user can see one of its replies.
+    """
     found = comments.comments_on([row], for_guest=not is_member(row)).filter(pk=pk).first()
     return found or _thread(row, pk)
 

@@ -1,4 +1,4 @@
-"""The comparison of two revisions over the API: in words, and as a patch."""
+"""API endpoint that compares two revisions of a plan, as readable changes and as a patch."""
 
 from typing import Annotated, Any
 from uuid import UUID
@@ -19,7 +19,7 @@ router = Router(tags=["Plans"])
 
 
 class ValueChange(Schema):
-    """A changed value in words; ``places`` are the objects that have it."""
+    """A changed value as readable text. ``places`` lists the objects in which it changed."""
 
     label: str
     before: str
@@ -28,14 +28,14 @@ class ValueChange(Schema):
 
     @classmethod
     def of(cls, value: ChangedValue) -> "ValueChange":
-        """Describe a change as pages do."""
+        """Build the response schema from a ``ChangedValue``, worded as on the web pages."""
         return cls(
             label=value.label, before=value.before, after=value.after, places=list(value.places)
         )
 
 
 class FindingChange(Schema):
-    """Findings of a rule that are new or resolved."""
+    """The findings of one rule that are new or resolved."""
 
     rule: str
     level: str
@@ -44,7 +44,7 @@ class FindingChange(Schema):
 
 
 class RevisionComparison(Schema):
-    """What changed from one revision to another; the rules of today check both."""
+    """The changes from one revision to another. Both are checked against the current rules."""
 
     before: int
     after: int
@@ -66,7 +66,10 @@ def compare_plan_revisions(
     before: Annotated[int | None, Query(ge=1, le=10**9)] = None,
     after: Annotated[int | None, Query(ge=1, le=10**9)] = None,
 ) -> RevisionComparison:
-    """Compare two revisions of a plan: values, findings and verdict; by default the last save."""
+    """Compare the values, findings and verdicts of two revisions of a plan.
+
+    By default, the latest revision is compared with the one before it.
+    """
     row = find_plan(request, code)
     first = first_revision(row)
     later = row.version if after is None else after

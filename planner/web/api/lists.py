@@ -1,4 +1,4 @@
-"""Lists in parts: how many there are, and the address of what comes next."""
+"""Pagination for the API's list endpoints, and the ``Location`` header for new objects."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -12,14 +12,15 @@ from pydantic import Field
 
 from planner.web.http import public_url
 
-MAX_PAGE_SIZE = 100  # rows in one answer
+MAX_PAGE_SIZE = 100  # rows per response
 UNKNOWN = "There is no such filter. Remove it, or correct its name."
 
 
 class Paging(Schema):
-    """The part of a list that is wanted; lists add their filters.
+    """Paging parameters of a list, which subclasses extend with filters.
 
-    One that does not exist is refused: without it a program would change every plan, not some.
+    Unknown filters are rejected. If they were ignored, a script meant for some plans could change
+    them all.
     """
 
     offset: int = Field(0, ge=0, le=10**9, description="Rows to leave out at the beginning.")
@@ -29,7 +30,7 @@ class Paging(Schema):
 
 
 class OptionalPaging(Schema):
-    """The same for lists that are complete unless a program asks for a part."""
+    """Paging parameters for lists that are returned in full unless a limit is given."""
 
     offset: int = Field(0, ge=0, le=10**9, description="Rows to leave out at the beginning.")
     limit: int | None = Field(
@@ -38,7 +39,7 @@ class OptionalPaging(Schema):
 
 
 class Page(Schema):
-    """A part of a list."""
+    """One page of a list."""
 
     count: int = Field(description="Length of the whole list.")
     next: str | None = Field(None, description="Address of the next part; null at the end.")
@@ -46,7 +47,7 @@ class Page(Schema):
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """The rows of an answer, with the fields of ``Page``."""
+    """The rows of one page of results, with the total count and the next page's URL."""
 
     rows: list[Any]
     count: int
@@ -54,7 +55,7 @@ class Part:
 
     @property
     def place(self) -> dict[str, Any]:
-        """The arguments of a ``Page``."""
+        """Return ``count`` and ``next`` as keyword arguments for a ``Page`` schema."""
         return {"count": self.count, "next": self.next}
 
 
@@ -64,7 +65,11 @@ def part_of(
     rows: QuerySet[Any] | Sequence[Any],
     paging: Paging | OptionalPaging,
 ) -> Part:
-    """The wanted rows; ``Link`` (RFC 8288) leads to the next ones, also for lists without page."""
+    """Return the requested page of ``rows``, and set a ``Link`` header to the next page.
+
+    The header (RFC 8288) also serves endpoints that return a plain list. With ``Paging``, unknown
+    query parameters raise ``ValidationError``.
+    """
     if isinstance(paging, Paging) and (
         unknown := sorted(request.GET.keys() - type(paging).model_fields.keys())
     ):
@@ -81,5 +86,5 @@ def part_of(
 
 
 def tell_location(request: HttpRequest, response: HttpResponse, *path: object) -> None:
-    """Say where a new thing is: ``path`` is below ``/api/``."""
+    """Set the ``Location`` header to a new object's URL, given its path below ``/api/``."""
     response["Location"] = public_url(request, f"/api/{'/'.join(map(str, path))}/")

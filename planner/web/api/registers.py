@@ -1,4 +1,4 @@
-"""Registers over the API: the workbook, and what somebody filled in on site."""
+"""API endpoints to download the build workbook and import the values filled in on site."""
 
 from typing import Annotated, Any
 from uuid import UUID
@@ -25,7 +25,7 @@ NOT_NOW: dict[str, Any] = {"responses": {409: {"description": "Somebody saved me
 
 
 class CellNote(Schema):
-    """A cell that was not read, and why."""
+    """A workbook cell that was not imported, and the reason."""
 
     sheet: str
     cell: str
@@ -33,7 +33,7 @@ class CellNote(Schema):
 
 
 class ImportedRegisters(Schema):
-    """What a workbook changes; ``saved`` is false for a preview."""
+    """The changes that importing a workbook makes. ``saved`` is false for a preview."""
 
     saved: bool
     version: int = Field(description="Number of the newest revision.")
@@ -46,7 +46,7 @@ class ImportedRegisters(Schema):
 
 @router.get("plans/{uuid:code}/registers.xlsx", openapi_extra=GIVES_EXCEL)
 def download_registers(request: HttpRequest, code: UUID) -> HttpResponse:
-    """Download the registers, to fill in serial numbers, ports and addresses on site."""
+    """Download the build workbook, to fill in serial numbers, ports and addresses on site."""
     opened = open_plan(request, code)
     tell_download(request, "registers.xlsx", opened.row.team, opened.row)
     return register_response(opened.row, opened.plan)
@@ -64,7 +64,7 @@ def import_registers(
         bool, Query(description="Import it even if it was made for another plan or client.")
     ] = False,
 ) -> ImportedRegisters:
-    """Import a workbook that was filled in on site, or see first what it changes."""
+    """Import a workbook that was filled in on site, or preview the changes it would make."""
     opened = open_plan(request, code, Action.EDIT)
     check_limit(request, "import")
     if (file.size or 0) > MAX_BYTES:

@@ -1,4 +1,4 @@
-"""Approval over the API: requested and followed. People approve on the page that shows the plan."""
+"""API endpoints to request and track approvals. Reviewers give their approval in the web app."""
 
 import datetime
 from typing import Literal
@@ -32,7 +32,7 @@ class Review(Schema):
 
     @classmethod
     def of(cls, row: models.Review) -> "Review":
-        """Describe a row."""
+        """Build the response schema from a ``Review`` row."""
         same = cls.model_fields.keys() - {"reviewer", "revision"}
         return cls(
             **{name: getattr(row, name) for name in same},
@@ -42,7 +42,7 @@ class Review(Schema):
 
 
 class ReviewRequest(Schema):
-    """Whom to ask for an approval of the newest revision."""
+    """The reviewers to ask for approval of the latest revision."""
 
     model_config = ConfigDict(extra="forbid")
 
@@ -55,7 +55,7 @@ class ReviewRequest(Schema):
 
 @router.get("plans/{uuid:code}/reviews/", response=list[Review])
 def list_reviews(request: HttpRequest, code: UUID) -> list[Review]:
-    """List pending requests for an approval, then the answers, the newest first."""
+    """List the pending approval requests, followed by the answered ones, newest first."""
     opened = open_plan(request, code)
     pending = opened.seen(opened.row.reviews.filter(answer=""))
     guest = user_of(request) if opened.is_guest else None
@@ -68,7 +68,7 @@ def list_reviews(request: HttpRequest, code: UUID) -> list[Review]:
 def request_reviews(
     request: HttpRequest, code: UUID, wanted: ReviewRequest
 ) -> Status[list[Review]]:
-    """Request approval of the newest revision from colleagues or guests, by e-mail."""
+    """Ask colleagues or guests by email to approve the latest revision."""
     row, user = open_plan(request, code, Action.EDIT).row, user_of(request)
     able = approval.approvers(row).exclude(pk=user.pk)
     known = {each.email.casefold(): each.pk for each in able}

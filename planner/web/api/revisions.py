@@ -1,4 +1,7 @@
-"""The revision of a document as ``ETag``: what is unchanged is not sent, and no change is lost."""
+"""Conditional API requests that use a document's revision number as its ``ETag``.
+
+Unchanged documents are not sent again, and concurrent changes are not overwritten.
+"""
 
 import json
 import re
@@ -29,27 +32,30 @@ IfNoneMatch = Annotated[
 
 
 def gives(what: str, content: dict[str, Any]) -> dict[str, Any]:
-    """Describe the answers of ``document_response``."""
+    """Return the OpenAPI description of the 200 and 304 responses of ``document_response``."""
     unchanged = {"description": "You have it: If-None-Match names it.", "headers": TAG}
     sent = {"description": what, "content": content, "headers": TAG}
     return {"responses": {200: sent, 304: unchanged}}
 
 
 def takes(content: dict[str, Any], stored: int) -> dict[str, Any]:
-    """Describe a body that is stored, and the status of the answer with its ETag."""
+    """Return the OpenAPI description of a request body that is stored.
+
+    \\n``stored`` is the status code of the success response, which carries the new ETag.
+    """
     body = {"required": True, "content": content}
     return {"requestBody": body, "responses": {stored: {"headers": TAG}}}
 
 
 def takes_patch(stored: int, **examples: dict[str, Any]) -> dict[str, Any]:
-    """Describe a JSON Merge Patch in the same way, with examples by name."""
+    """Return the OpenAPI description of a JSON Merge Patch body, with named examples."""
     shown = {name: {"value": value} for name, value in examples.items()}
     schema = {"$ref": "#/components/schemas/MergePatch"}
     return takes({PATCH_TYPE: {"schema": schema, "examples": shown}}, stored)
 
 
 def sent_version(tag: str | None) -> int:
-    """The revision that a change was made from."""
+    """Return the revision number in an ``If-Match`` header, or respond with 428 if it has none."""
     sent = ETAG.fullmatch((tag or "").strip())
     if sent is None:
         raise HttpError(428, 'Send the ETag that you read as If-Match, such as "14".')
@@ -57,14 +63,14 @@ def sent_version(tag: str | None) -> int:
 
 
 def complete_document(kind: type, part: object) -> dict[str, Any]:
-    """A plan or offer as plain objects, with all that its own JSON leaves out while it is empty."""
+    """Return a plan or offer as plain data, including empty fields that its JSON omits."""
     values = plan_json.adapter(kind).dump_python(part, by_alias=True)
     document: dict[str, Any] = plan_json.document(values)
     return document
 
 
 def patched(document: Any, body: bytes) -> str:
-    """The text of a document with the changes of a JSON Merge Patch."""
+    """Apply the JSON Merge Patch in ``body`` to a document and return the result as JSON text."""
     try:
         patch = json.loads(body)
     except (ValueError, RecursionError) as error:
@@ -78,9 +84,9 @@ def patched(document: Any, body: bytes) -> str:
 
 
 def document_response(known: str | None, version: int, read: Callable[[], str]) -> HttpResponse:
-    """The document of this version; 304 without it for a client that has it.
+    """Return the document with its ETag, or 304 if ``known`` already lists that ETag.
 
-    Tags are compared weakly, as RFC 9110, 13.1.2 has it: compression makes them weak.
+    ETags are compared weakly (RFC 9110, 13.1.2), because compression turns them into weak tags.
     """
     tag = f'"{version}"'
     if tag in (each.removeprefix("W/") for each in parse_etags(known or "")):

@@ -1,4 +1,4 @@
-"""What the description of the API has besides its operations: documents, and every refusal."""
+"""Extend the API's OpenAPI schema with document schemas and common error responses."""
 
 import json
 from typing import Any
@@ -33,7 +33,7 @@ PROBLEM = {kind: {"schema": {"$ref": f"{REF}Problem"}} for kind in PROBLEM_TYPES
 
 
 def describe_refusals(method: str, operation: dict[str, Any]) -> None:
-    """Add the refusals that an operation can answer to those that it names itself."""
+    """Add the standard error responses that an operation can return to its OpenAPI entry."""
     answers = operation["responses"]
     for status in _refusals(method, operation):
         answers[status] = {"description": REFUSALS[status]}
@@ -60,10 +60,10 @@ def _refusals(method: str, operation: dict[str, Any]) -> set[int]:
 
 
 def describe_defaults(operation: dict[str, Any], components: dict[str, Any]) -> None:
-    """Say in words what a field of a request is by default.
+    """Move the default values of request fields from the schema into their descriptions.
 
-    Generated clients require every field with a default, as answers always have them. Plans and
-    offers are both.
+    Generated clients treat every field with a default as required, because responses always include
+    it. Plans and offers are skipped, since they are both requests and responses.
     """
     for body in operation.get("requestBody", {}).get("content", {}).values():
         name = body["schema"].get("$ref", "").removeprefix(REF)
@@ -77,14 +77,14 @@ def describe_defaults(operation: dict[str, Any], components: dict[str, Any]) -> 
 
 
 def require_if_match(method: str, operation: dict[str, Any]) -> None:
-    """Let generated clients ask for the header where a change needs it: a PUT may create."""
+    """Mark ``If-Match`` as required for generated clients, except on PUT, which may create."""
     for each in operation["parameters"]:
         if each["name"] == "If-Match" and method != "put":
             each.update(required=True, schema={"type": "string"})
 
 
 def document_components() -> dict[str, Any]:
-    """The schemas of what requests of the API take and give, but for its own types."""
+    """Return the OpenAPI components that Ninja does not generate, such as plans and offers."""
     plan, offer = plan_json.schema(), plan_json.adapter(Offer).json_schema()
     for key in ("$schema", "$id"):
         del plan[key]
@@ -111,9 +111,9 @@ def _pointing(part: Any) -> Any:
 
 
 def name_choices(part: Any) -> None:
-    """Give the values of an optional choice the title of their field.
+    """Copy each optional field's title to its enum, throughout the OpenAPI schema.
 
-    Generated clients name the type by it, else by its position.
+    Generated clients name the enum type after the title, and otherwise after its position.
     """
     if isinstance(part, dict):
         for each in part.get("anyOf", ()):

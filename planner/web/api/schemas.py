@@ -1,4 +1,4 @@
-"""What the API takes and gives, besides plans, whose schema is that of ``cluster-plan/1``."""
+"""Shared request and response schemas of the API. Plans use the ``cluster-plan/1`` schema."""
 
 from __future__ import annotations
 
@@ -23,14 +23,17 @@ Note = Annotated[str, Field(max_length=500), AfterValidator(normalize_text)]
 
 
 def gives_file(*types: str) -> dict[str, Any]:
-    """Describe a download; generators of clients know files by the last type."""
+    """Return the OpenAPI description of a file download with the given content types.
+
+    \\n``application/octet-stream`` is added because client generators recognize files by it.
+    """
     schema = {"schema": {"type": "string", "format": "binary"}}
     content = dict.fromkeys((*types, "application/octet-stream"), schema)
     return {"responses": {200: {"description": "The file", "content": content}}}
 
 
 class Fault(Schema):
-    """One fault: where in the document, and what."""
+    """One validation error, with its location in the document and a message."""
 
     place: str
     message: str
@@ -46,7 +49,7 @@ WRONG_VALUE: JsonDict = {
 
 
 class Problem(Schema):
-    """Why a request was refused (RFC 9457). Nothing was changed."""
+    """The reason why a request was rejected (RFC 9457). Nothing was changed."""
 
     model_config = ConfigDict(json_schema_extra={"examples": [WRONG_VALUE]})
 
@@ -66,7 +69,7 @@ class TeamSummary(Schema):
 
 
 class PlanSummary(Schema):
-    """A plan in a list. ``verdict`` and ``questions`` are those of the last check."""
+    """A summary of a plan. ``verdict`` is the result of its most recent check."""
 
     code: uuid.UUID
     title: str
@@ -86,7 +89,10 @@ class PlanSummary(Schema):
 
     @classmethod
     def of_rows(cls, rows: Iterable[PlanRow], user: User) -> list[PlanSummary]:
-        """Describe rows; other plans of their deals are named where the person may read them."""
+        """Build a summary for each plan row.
+
+        Related plans of the same deal are referenced only if the user may read them.
+        """
         rows = list(rows)
         named = {pk for row in rows for pk in (row.option_of_id, row.accepted_id) if pk}
         visible = PlanRow.objects.visible_to(user).filter(pk__in=named)
@@ -105,18 +111,18 @@ class PlanSummary(Schema):
 
     @classmethod
     def of(cls, row: PlanRow, user: User) -> PlanSummary:
-        """Describe a row."""
+        """Build the summary of a single plan row."""
         return cls.of_rows([row], user)[0]
 
 
 class PlanPage(Page):
-    """A part of the list of plans."""
+    """One page of a list of plans."""
 
     items: list[PlanSummary]
 
 
 class RevisionSummary(Schema):
-    """One save of a plan."""
+    """A revision of a plan. Every save creates one."""
 
     number: int
     author: str | None
@@ -125,13 +131,16 @@ class RevisionSummary(Schema):
 
     @classmethod
     def of(cls, row: Revision, first: int) -> RevisionSummary:
-        """Describe a row; ``first`` is the oldest one that the person may see."""
+        """Build the summary of a revision. ``first`` is the oldest one the user may see."""
         author, summary = str(row.author) if row.author else None, change_text(row, first)
         return cls(number=row.number, author=author, made_at=row.made_at, summary=summary)
 
 
 class Finding(Schema):
-    """A finding of ``cluster-plan-findings/1``; ``missing`` is the field of an open question."""
+    """A finding in the ``cluster-plan-findings/1`` format.
+
+    For an open question, ``missing`` names the field that is not set.
+    """
 
     rule: str
     level: str
@@ -147,7 +156,7 @@ class Finding(Schema):
 
 
 class Findings(Schema):
-    """The findings about a plan, as ``clusterwright check --format json`` gives them."""
+    """The findings for a plan, in the same form as ``clusterwright check --format json``."""
 
     format: str
     stage: str | None = None
@@ -162,7 +171,7 @@ class Findings(Schema):
 
 
 class Found(Schema):
-    """What the search found in a plan."""
+    """A search match inside a plan."""
 
     plan: uuid.UUID
     kind: str
@@ -171,19 +180,22 @@ class Found(Schema):
 
     @classmethod
     def of(cls, row: SearchTerm) -> Found:
-        """Describe a row."""
+        """Build the response schema from a ``SearchTerm`` row."""
         return cls(plan=row.plan.code, kind=row.kind, term=row.term, label=row.label)
 
 
 class SearchResults(Schema):
-    """Plans by title and client, and what is in plans."""
+    """Search results: plans that match by title or client, and matches inside plans."""
 
     plans: list[PlanSummary]
     found: list[Found]
 
 
 class HardwareItem(Schema):
-    """A piece of hardware in a plan; ``support_ends`` is that of its Windows Server version."""
+    """A piece of hardware in a plan.
+
+    \\n``support_ends`` is the date on which support for its Windows Server version ends.
+    """
 
     plan: uuid.UUID
     kind: str
@@ -198,13 +210,13 @@ class HardwareItem(Schema):
 
     @classmethod
     def of(cls, hardware: Hardware) -> HardwareItem:
-        """Describe a result."""
+        """Build the response schema from a hardware search result."""
         same = {name: getattr(hardware, name) for name in cls.model_fields if name != "plan"}
         return cls(plan=hardware.plan.code, **same)
 
 
 class ListedPriceItem(Schema):
-    """A price without VAT."""
+    """An entry in a team's price list, excluding VAT."""
 
     kind: str
     name: str
@@ -217,7 +229,7 @@ class ListedPriceItem(Schema):
 
     @classmethod
     def of(cls, price: ListedPrice) -> ListedPriceItem:
-        """Describe a price."""
+        """Build the response schema from a price list entry."""
         return cls(**{name: getattr(price, name) for name in cls.model_fields})
 
 
@@ -225,9 +237,10 @@ Answer = int | float | str
 
 
 class QuickStartAnswers(Schema):
-    """The answers of the quick start, each as a person would write it: as text or a number.
+    """The quick start answers, each as text or a number, written as a person would type it.
 
-    Only a description: ``read_answers`` reads them, for the command line too.
+    This schema is documentation only. ``read_answers`` parses the answers, as it does for the
+    command line.
     """
 
     model_config = ConfigDict(extra="forbid")

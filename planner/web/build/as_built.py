@@ -1,4 +1,4 @@
-"""The running cluster beside its plan: what left the plan, and how to put either right."""
+"""The as-built page: shows configuration drift and how to correct the cluster or the plan."""
 
 import datetime
 from collections.abc import Iterator, Sequence
@@ -31,12 +31,12 @@ from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
-MAX_SHOWN = 200  # deviations on the page; the rest is counted
-OLD = datetime.timedelta(days=45)  # from here on, the page tells the age of a report
+MAX_SHOWN = 200  # deviations listed on the page; the rest are only counted
+OLD = datetime.timedelta(days=45)  # beyond this age, the page points out that a report is old
 
 
 class ClusterReportForm(UploadForm):
-    """The file of Get-ClusterReport.ps1."""
+    """Form for uploading the JSON file that Get-ClusterReport.ps1 writes."""
 
     file = forms.FileField(
         label="Cluster report",
@@ -47,7 +47,7 @@ class ClusterReportForm(UploadForm):
     )
 
     def clean_file(self) -> Any:
-        """Refuse a file that is too large before it is read."""
+        """Reject an oversized file before it is read."""
         file: Any = self.cleaned_data["file"]
         if (file.size or 0) > MAX_BYTES:
             raise forms.ValidationError(TOO_LARGE)
@@ -56,10 +56,10 @@ class ClusterReportForm(UploadForm):
 
 @dataclass(frozen=True, slots=True)
 class ShownDeviation:
-    """A deviation with its place in the result.
+    """A deviation from the plan as the page shows it. ``number`` is its index in the result.
 
-    ``script`` is the file of the build kit that puts the cluster right; ``is_taken`` means that the
-    plan has changed at this place since it was released.
+    \\n``script`` is the build kit file that corrects the cluster. ``is_taken`` means that the
+    affected values have changed in the plan since it was released.
     """
 
     number: int
@@ -80,7 +80,7 @@ class DeviationGroup:
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID, cluster_report: UUID | None = None) -> HttpResponse:
-    """Show the newest comparison, or that of a report; take a new report."""
+    """Show how the latest or the given cluster report differs from the plan; POST uploads one."""
     opened = open_plan(request, code)
     form = ClusterReportForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
     if form.is_valid():
@@ -110,7 +110,7 @@ def page(request: PageRequest, code: UUID, cluster_report: UUID | None = None) -
 def _stored(
     request: PageRequest, opened: OpenedPlan, form: ClusterReportForm
 ) -> ClusterReport | None:
-    """Store the upload; None where it is refused, with an error in the form."""
+    """Store the uploaded report, or add an error to the form and return None if it is rejected."""
     file = form.cleaned_data["file"]
     try:
         stored, is_new = cluster_reports.keep_report(
@@ -147,7 +147,7 @@ def _comparison(opened: OpenedPlan, shown: ClusterReport) -> dict[str, Any]:
 
 
 def _groups(opened: OpenedPlan, result: AsBuilt, built: Plan) -> Iterator[DeviationGroup]:
-    """The deviations: those that need action, then the others."""
+    """Yield the deviations in groups: first those that need action, then the others."""
     scripts = _scripts(opened, result.deviations)
     shown = [
         ShownDeviation(
@@ -170,7 +170,7 @@ def _groups(opened: OpenedPlan, result: AsBuilt, built: Plan) -> Iterator[Deviat
 
 
 def _scripts(opened: OpenedPlan, deviations: Sequence[Deviation]) -> dict[str, str]:
-    """The numbered files of the build kit, by their names."""
+    """Map each build kit script's name to its numbered file name."""
     if not any(each.script for each in deviations):
         return {}
     phases = steps(opened.plan)
@@ -181,7 +181,7 @@ def _scripts(opened: OpenedPlan, deviations: Sequence[Deviation]) -> dict[str, s
 @plan_page
 @require_POST
 def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpResponse:
-    """Put the values of one deviation into the plan, or all that Windows knows."""
+    """Update the plan from the cluster report, for one deviation or for all reported values."""
     opened = open_plan(request, code)
     if not opened.editable:
         raise Http404

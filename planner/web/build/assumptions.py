@@ -1,4 +1,4 @@
-"""Assumed values of a plan by who can confirm them."""
+"""List a plan's assumed values by who can confirm them, and handle their confirmation."""
 
 from typing import Any
 from uuid import UUID
@@ -25,7 +25,7 @@ ALL = "all"
 
 
 def topic_groups(plan: Plan, links: PlanLinks) -> list[dict[str, Any]]:
-    """The assumed values with links to change them; groups without any are left out."""
+    """Group the assumed topics by who confirms them, with edit links. Empty groups are omitted."""
     titles: dict[Sort, str] = {
         "client": f"{plan.client.name or 'The client'} confirms",
         "order": "The hardware quote confirms",
@@ -45,7 +45,7 @@ def topic_groups(plan: Plan, links: PlanLinks) -> list[dict[str, Any]]:
 @plan_page
 @require_POST
 def confirm_assumptions(request: PageRequest, code: UUID) -> HttpResponse:
-    """Confirm one topic, a group or all of them, depending on the pressed button."""
+    """Confirm one topic, one group or all assumptions, depending on the button clicked."""
     opened = open_plan(request, code)
     version = read_version(request, opened.row)
     pressed = request.POST.get("confirm", "")

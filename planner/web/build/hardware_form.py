@@ -1,4 +1,4 @@
-"""The question which hardware is ordered: a known model, or the values of another one."""
+"""The form that asks which hardware is being ordered: a known model or values entered by hand."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -16,17 +16,17 @@ from planner.services.known_models import KnownModel
 from planner.web.build.question_forms import QuestionForm, ValueInput, wizard_field
 from planner.web.build.question_list import OpenQuestion
 
-OTHER = "other"  # model
+OTHER = "other"  # choice for a model that is not listed
 CATALOG = ("status", "checked_on", "catalog_url")
 
 
 class HardwareForm(QuestionForm):
-    """Values of all devices of a model, with its certification.
+    """Form for the values and certification shared by all devices of one hardware model.
 
-    A known model sets what it has; values that are entered count more.
+    Choosing a known model fills in its values, and values entered by hand take precedence.
     """
 
-    library_size = 0  # where the library has to be searched
+    library_size = 0  # set if the library is too large to list and must be searched
 
     known = forms.ChoiceField(label="Model", required=False)
 
@@ -51,24 +51,24 @@ class HardwareForm(QuestionForm):
 
     @property
     def asked(self) -> list[tuple[FieldInfo, list[ValueInput]]]:
-        """The values, then the look-up in the catalog."""
+        """Return the question's inputs, followed by those for the catalog certification."""
         inputs = [ValueInput(str(self.fields[name].label), self[name]) for name in CATALOG]
         version = version_name(self.hardware.version)
         return [*super().asked, (FieldInfo(f"Certification for {version}"), inputs)]
 
     @property
     def is_looked_up(self) -> bool:
-        """Whether a result of the catalog was entered."""
+        """Return whether the user changed any of the catalog certification fields."""
         return not {*CATALOG}.isdisjoint(self.changed_data)
 
     def _certification(self, part: Any) -> Certification:
-        """The certification for the relevant version; one for another version does not count."""
+        """Return the device's certification, or an empty one if it is for another version."""
         known: Certification | None = part.certification
         is_relevant = known and known.windows_server in (None, self.hardware.version)
         return known if known and is_relevant else Certification()
 
     def clean(self) -> dict[str, Any]:
-        """Refuse future dates, and a catalog result without a model."""
+        """Reject a future check date, and a catalog lookup without a result or a model."""
         values = self.cleaned_data
         if values.get("known") in self.models or not self.is_looked_up:
             return values
@@ -82,7 +82,7 @@ class HardwareForm(QuestionForm):
         return values
 
     def applied(self, plan: Plan) -> Plan:
-        """The plan with the chosen model, and over it the values that were entered."""
+        """Return the plan with the chosen model applied, overridden by the entered values."""
         known = self.models.get(self.cleaned_data["known"])
         model, nics = known.read() if known else (None, [])
         parts, version = self.hardware.parts, self.hardware.version

@@ -1,4 +1,4 @@
-"""Forms of the page Move: dates and limits, applications, and a list of them."""
+"""Forms of the migration page: wave settings, a single application and an application list."""
 
 from dataclasses import replace
 from functools import partial
@@ -22,7 +22,7 @@ MAX_APPLICATIONS = 5000
 
 
 class WaveForm(forms.Form):
-    """Dates and limits of the waves."""
+    """Form for the dates, limits and method of the migration waves."""
 
     first_day = DayField(
         label="First evening",
@@ -35,7 +35,7 @@ class WaveForm(forms.Form):
     method = forms.ChoiceField(choices=[(key, each.title) for key, each in METHODS.items()])
 
     def __init__(self, sent: QueryDict | None, *, settings: WaveSettings, rules: MoveRules) -> None:
-        """``rules`` are those of the settings, with what follows from the VMs."""
+        """Initialize the form. ``rules`` includes the defaults derived from the VM count."""
         initial = {name: getattr(settings, name) for name in self.base_fields}
         super().__init__(sent, initial=initial)
         self.usual = None if settings.rules.most_vms else rules.most_vms
@@ -59,7 +59,7 @@ class WaveForm(forms.Form):
         }
 
     def settings(self, now: WaveSettings) -> WaveSettings:
-        """The settings with what was entered; only after ``is_valid()``."""
+        """Return ``now`` updated with the entered values. Call ``is_valid()`` first."""
         values = dict(self.cleaned_data)
         rules = {key: values.pop(key) for key in ("window_hours", "most_vms", "mib_per_second")}
         if rules["most_vms"] == self.usual:
@@ -68,7 +68,7 @@ class WaveForm(forms.Form):
 
 
 class ApplicationForm(forms.Form):
-    """An application whose VMs move together."""
+    """Form for defining an application whose VMs migrate together."""
 
     name = forms.CharField(label="Application", max_length=100)
     vms = forms.CharField(
@@ -81,7 +81,7 @@ class ApplicationForm(forms.Form):
     is_pilot = forms.BooleanField(label="Part of the pilot", required=False)
 
     def settings(self, now: WaveSettings) -> WaveSettings:
-        """The settings with this application, instead of one of the same name."""
+        """Return ``now`` with this application added, replacing any of the same name."""
         values = self.cleaned_data
         vms = tuple(filter(None, (each.strip() for each in values["vms"].split(","))))
         applications = (
@@ -92,7 +92,10 @@ class ApplicationForm(forms.Form):
 
 
 class ListForm(UploadForm):
-    """A list of VMs with their applications; after ``is_valid()`` it was read."""
+    """Form for uploading or pasting a list of VMs with their applications.
+
+    After ``is_valid()``, the parsed rows are in ``listed``.
+    """
 
     file = forms.FileField(
         label="List",
@@ -111,7 +114,7 @@ class ListForm(UploadForm):
     listed: tuple[ListedVm, ...] = ()
 
     def clean(self) -> dict[str, Any]:
-        """Read the list; each fault stands at the field that it is in."""
+        """Parse the list, and attach any errors to the field that it came from."""
         file: UploadedFile[Any] | None = self.cleaned_data.get("file")
         rows = self.cleaned_data.get("rows", "").strip()
         if file and (file.size or 0) > MAX_MIB * 2**20:

@@ -1,4 +1,4 @@
-"""Forms of questions: answering one, and sending several by link."""
+"""Forms for answering an open question and for sending questions to someone by link."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -34,7 +34,10 @@ INPUT_CLASSES: dict[type, str] = {
 
 @dataclass(frozen=True, slots=True)
 class ValueInput:
-    """The input of a value at its places, with the ``answer`` that somebody gave by link."""
+    """The form field for one missing value, with any ``answer`` received through a link.
+
+    \\n``place`` names the plan objects that the value applies to.
+    """
 
     place: str
     field: forms.BoundField
@@ -42,9 +45,10 @@ class ValueInput:
 
 
 class QuestionForm(forms.Form):
-    """The values of one question.
+    """Form for entering the values that answer one open question.
 
-    With a ``plan``, its names can be chosen; people without an account enter them.
+    If ``plan`` is given, references to its objects are choices. People without an account do not
+    see the plan, so they type the names.
     """
 
     def __init__(self, data: Any, *, question: OpenQuestion, plan: Plan | None = None) -> None:
@@ -57,7 +61,7 @@ class QuestionForm(forms.Form):
             self.fields[key].widget.attrs["placeholder"] = address
 
     def _free_addresses(self, plan: Plan) -> Iterator[tuple[str, str]]:
-        """Proposals for the addresses that are asked for, by the key of their field."""
+        """Yield the field key and a suggested free IP address for each address field."""
         for key, value in self.values.items():
             if value.field in ADDRESSES and value.places:
                 address = free_address_by_part(plan).get(id(part_at(plan, value.places[0])))
@@ -66,7 +70,7 @@ class QuestionForm(forms.Form):
 
     @property
     def asked(self) -> list[tuple[FieldInfo, list[ValueInput]]]:
-        """Each kind of value with an input for each of its places."""
+        """Return the inputs grouped by plan field, with one input for each affected object."""
         inputs: dict[FieldInfo, list[ValueInput]] = {}
         for key, value in self.values.items():
             info = FieldInfo("Answer")
@@ -78,7 +82,7 @@ class QuestionForm(forms.Form):
         return list(inputs.items())
 
     def applied(self, plan: Plan) -> Plan:
-        """The plan with the values that were entered or answered; only after ``is_valid()``."""
+        """Return the plan with the entered values applied. Call ``is_valid()`` first."""
         for key, value in self.values.items():
             given = self.cleaned_data[key]
             free = self.free_addresses.get(key) if FILL in self.data and given is None else None
@@ -92,7 +96,7 @@ class QuestionForm(forms.Form):
 
 
 class AnswerForm(QuestionForm):
-    """A question for people without an account; who does not know a value can say so."""
+    """The question form for people without an account, who can also say that they don't know."""
 
     note = forms.CharField(
         label="Note",
@@ -111,19 +115,19 @@ class AnswerForm(QuestionForm):
     def __init__(self, data: Any, *, question: OpenQuestion, who: str) -> None:
         super().__init__(data, question=question)
         noted = [each for each in question.values if each.note]
-        self.noted = (noted or question.values)[0]  # the value that the note is stored with
+        self.noted = (noted or question.values)[0]  # the value that holds the note
         self.initial = {"note": self.noted.note, "who": who}
-        for key in self.values:  # only changes of this person count: others may answer as well
+        for key in self.values:  # track only this person's edits, as others may also answer
             self.fields[key].show_hidden_initial = True
 
     def clean_who(self) -> str:
-        """Put the name on one line, as in the history."""
+        """Collapse the name to a single line, as the plan history shows it."""
         return " ".join(self.cleaned_data["who"].split())
 
     def answers(self, *, unsure: bool) -> dict[int, Answer]:
-        """The answers by the ids of the values, without invalid ones; only after ``is_valid()``.
+        """Return the answers by value ID, ignoring invalid input. Call ``is_valid()`` first.
 
-        Values without an answer count as ``unsure`` if this person does not know them.
+        If ``unsure`` is set, unanswered values are marked as not known to this person.
         """
         found = {}
         for key, value in self.values.items():
@@ -138,7 +142,7 @@ class AnswerForm(QuestionForm):
 
 
 def _field(value: Question, plan: Plan | None) -> forms.Field:
-    """The field of the wizard; names are free text for people who do not see the plan."""
+    """Build the form field for one value. Without ``plan``, object names are free text."""
     if not value.places:
         widget = forms.Textarea(attrs={"rows": 3, "class": "form-control"})
         return ParsedField(
@@ -154,7 +158,7 @@ def _field(value: Question, plan: Plan | None) -> forms.Field:
     if value.value is not None:
         annotation = field_annotations(part)[value.field]
         original = plan_json.part_from_document(annotation, value.value)
-    if plan:  # what all places have counts more than the answer
+    if plan:  # a value already in the plan takes precedence over the answer
         parts = [part_at(plan, place) for place in value.places]
         known = {getattr(each, value.field) for each in parts if each} - {None, ()}
         if known:
@@ -163,7 +167,7 @@ def _field(value: Question, plan: Plan | None) -> forms.Field:
 
 
 def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> forms.Field:
-    """The input for a field of a class, to show without its label."""
+    """Build an optional form field for a plan class's field, styled for the question pages."""
     leaf = next(each for each in leaves(part) if each.path == (name,))
     several = get_origin(leaf.bare) is tuple
     if leaf.ref and (plan is None or several):
@@ -176,7 +180,7 @@ def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> for
         )
     else:
         field = FieldFactory(plan or NO_PLAN).make(leaf, original)
-    field.required, field.help_text = False, ""  # the help is shown once for all places
+    field.required, field.help_text = False, ""  # the help text is shown once per group
     attrs = field.widget.attrs
     attrs.pop("placeholder", None)
     kind = INPUT_CLASSES.get(type(field.widget), "form-control")
@@ -185,7 +189,10 @@ def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> for
 
 
 class QuestionLinkForm(PublicLinkForm):
-    """The recipient, the expiry date, and the questions: open ones of the plan, and free ones."""
+    """Form for creating a question link: its recipient, validity and questions.
+
+    The user can select the plan's open questions and add free-text ones.
+    """
 
     field_order = ("label", "picked", "own", "days", "password")
 
@@ -220,7 +227,7 @@ class QuestionLinkForm(PublicLinkForm):
         picked: Sequence[str],
         sent_to: Mapping[str, str],
     ) -> None:
-        """``sent_to`` are the recipients of active links, by the questions in them."""
+        """Initialize the form. ``sent_to`` maps question slugs to active links' recipients."""
         super().__init__(data, initial={"label": recipient, "picked": picked})
         self.questions = {each.slug: each for each in questions if each.values}
         choices: forms.MultipleChoiceField = self.fields["picked"]  # type: ignore[assignment]
@@ -243,7 +250,7 @@ class QuestionLinkForm(PublicLinkForm):
         return questions
 
     def clean(self) -> dict[str, Any]:
-        """Require at least one question, and not more values than the maximum."""
+        """Require at least one question and at most ``MAX_VALUES`` values."""
         values = self.cleaned_data
         if {"own", "picked"} <= set(values):
             count = len(self.chosen)
@@ -257,7 +264,7 @@ class QuestionLinkForm(PublicLinkForm):
 
     @property
     def chosen(self) -> list[Question]:
-        """The missing values, then the free questions."""
+        """Return the missing values of the selected questions, then the free-text questions."""
         picked = [self.questions[slug] for slug in self.cleaned_data["picked"]]
         own = [Question(words=each) for each in self.cleaned_data["own"]]
         values = (value for each in picked for value in each.values if value.value is None)

@@ -1,4 +1,4 @@
-"""The open questions of a plan: one for the values that one look answers."""
+"""Build a plan's open questions, each grouping missing values that are looked up together."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
@@ -20,14 +20,14 @@ from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import QuestionPlace, questions_of
 from planner.web.findings.suggested_owner import TEXTS, QuestionText, question_text
 
-# Values that differ per object: one answer cannot apply to several nodes.
+# Fields that differ per object, so one answer cannot apply to several nodes.
 OWN = frozenset(
     {
         *("address", "iscsi_initiator", "management_address", "rack", "rack_unit", "serial"),
         *("site", "switch", "switch_port", "wwnn", "wwpn"),
     }
 )
-HARDWARE: dict[type, str] = {  # the question about the model of each kind
+HARDWARE: dict[type, str] = {  # slug of the model question for each hardware class
     schema.Node: "server",
     schema.Nic: "nic",
     schema.Hba: "hba",
@@ -37,9 +37,11 @@ HARDWARE: dict[type, str] = {  # the question about the model of each kind
 
 @dataclass(frozen=True, slots=True)
 class OpenQuestion:
-    """A question with its ``values``, which are stored if they are those of a link.
+    """An open question and the missing ``values`` that it asks for.
 
-    ``lists`` have a page of their own, and a label. ``hardware`` is what a model is chosen for.
+    The values are saved rows if they belong to a question link. ``lists`` holds a label and link
+    for each missing list, which is edited on its own page. ``hardware`` is set if the question is
+    about a hardware model.
     """
 
     slug: str
@@ -50,18 +52,18 @@ class OpenQuestion:
 
     @property
     def about(self) -> str:
-        """The place of all values; "" where they have several."""
+        """Return the names of the objects that all values refer to, or "" if they differ."""
         places = {place_text(each.places) for each in self.values}
         return places.pop() if len(places) == 1 else ""
 
     @property
     def title(self) -> str:
-        """The question in a list, where there may be several about NICs."""
+        """Return the question text for lists, naming the devices for a hardware question."""
         return f"{self.text.words} ({self.about})" if self.hardware else self.text.words
 
     @property
     def answered_by(self) -> str:
-        """Whose answers wait for a review; "" where nobody was asked."""
+        """Return who gave the answers that await review, or "" if there are none."""
         return answered_by(self.values[0]) if self.values and self.values[0].answered_at else ""
 
     @property
@@ -70,7 +72,7 @@ class OpenQuestion:
 
     @property
     def editions(self) -> str:
-        """The answers as they are now, so that no newer one is applied unseen."""
+        """Return a version token for the answers, so that newer ones are not applied unseen."""
         return " ".join(f"{each.pk}-{each.edition}" for each in self.values if each.pk)
 
     @property
@@ -87,7 +89,7 @@ class OpenQuestion:
 
 
 def questions_to_review(answers: Iterable[Question]) -> Iterator[OpenQuestion]:
-    """Answered questions, those of each link apart: two people may have answered the same."""
+    """Yield the answered questions per link, because two people may answer the same question."""
     for link, values in groupby(answers, lambda answer: answer.link_id):
         for question in grouped(values):
             yield replace(question, slug=f"{question.slug}-of-{link}")
@@ -96,9 +98,10 @@ def questions_to_review(answers: Iterable[Question]) -> Iterator[OpenQuestion]:
 def open_questions(
     plan: Plan, findings: Iterable[Finding], links: PlanLinks, answers: Iterable[Question] = ()
 ) -> list[OpenQuestion]:
-    """What the rules need and the labels on the servers, by stage: first what others know.
+    """Return questions for the values that the rules need, plus serial numbers and rack units.
 
-    Values with ``answers`` that wait for a review are left out.
+    They are sorted by stage, and within a stage those for other people come first. Values with
+    ``answers`` that await review are omitted.
     """
     answered = {(place, each.field) for each in answers for place in each.places}
     values: dict[tuple[str, str], list[str]] = {}
@@ -116,7 +119,7 @@ def open_questions(
         else:
             is_own = field in OWN or names_in(subject)[0] != "nodes"
             key = subject if is_own else path(*names_in(subject)[2:])
-            # The rules ask only for the first node where none has an update level.
+            # If no node has an update level, the rules report only the first node.
             same = like_subjects(plan, subject, field) if field == "update_level" else (subject,)
             values.setdefault((key, field), []).extend(same)
     for node in plan.nodes:
@@ -139,9 +142,9 @@ def open_questions(
 
 
 def grouped(values: Iterable[Question]) -> list[OpenQuestion]:
-    """Values that one look answers together; a question in free words stands alone.
+    """Group values that are looked up together into questions; free-text ones stand alone.
 
-    Of very many, the others are asked once the first are answered.
+    Each question holds at most ``MAX_VALUES`` values. The rest are asked once those are answered.
     """
     groups: dict[QuestionText, list[Question]] = {}
     for value in values:
@@ -153,11 +156,11 @@ def grouped(values: Iterable[Question]) -> list[OpenQuestion]:
 
 
 def hardware_questions(plan: Plan) -> Iterator[OpenQuestion]:
-    """A question for each model in the plan, with the values that all devices of it share."""
+    """Yield a question for each hardware model, prefilled with the values its devices share."""
     counts: Counter[str] = Counter()
     for like in like_parts(plan):
         if like.kind not in HARDWARE:
-            continue  # a processor belongs to its server
+            continue  # processors are covered by the server question
         text = TEXTS[HARDWARE[like.kind]]
         counts[text.slug] += 1
         values = []
@@ -171,7 +174,7 @@ def hardware_questions(plan: Plan) -> Iterator[OpenQuestion]:
 
 
 def place_text(places: list[str]) -> str:
-    """The names of objects, such as ``HV01 to HV03``; "" for one that every plan has."""
+    """Return the names of plan objects, such as ``HV01 to HV03``, or "" for an unnamed section."""
     first = names_in(places[0]) if places else [""]
     is_named = first[0] in LISTS or len(first) > 2
     return subjects_label(places) if is_named else ""

@@ -1,4 +1,4 @@
-"""Downloads and removes an uploaded report: of the validation, or of the running cluster."""
+"""Views to download or remove an uploaded validation report or cluster report."""
 
 from uuid import UUID
 
@@ -24,7 +24,7 @@ def _find(
 @plan_page
 @require_safe
 def download(request: PageRequest, /, code: UUID, **report: UUID) -> HttpResponse:
-    """Download a report as it was uploaded; browsers must not display it as a page of ours."""
+    """Download a report as it was uploaded, as an attachment that browsers will not render."""
     file = _find(open_plan(request, code), **report)
     return HttpResponse(
         validation.uploaded_file(file),
@@ -36,7 +36,7 @@ def download(request: PageRequest, /, code: UUID, **report: UUID) -> HttpRespons
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def remove(request: PageRequest, /, code: UUID, **report: UUID) -> HttpResponse:
-    """Remove a report, after confirmation."""
+    """Ask for confirmation, and remove the report on POST."""
     opened = open_plan(request, code)
     if not opened.editable:
         raise Http404

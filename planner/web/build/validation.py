@@ -1,4 +1,4 @@
-"""What Test-Cluster will report and, once it ran, how its report differs from that."""
+"""The Validation page: the Test-Cluster forecast, and how uploaded reports differ from it."""
 
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
@@ -36,8 +36,8 @@ from planner.web.forms.upload_form import UploadForm
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
-# Title and explanation of each group of tests, the most urgent first: by how their results match
-# the forecast or, before there are any, by the forecast.
+# The title and explanation of each group of tests, most urgent first. Tests are grouped by how
+# their results match the forecast, or by the forecast alone if there is no report yet.
 GROUPS: dict[str, tuple[str, str]] = {
     ForecastMatch.WORSE: (
         "Worse than expected",
@@ -67,7 +67,7 @@ FOLDED = (
     *(ForecastMatch.KNOWN, ForecastMatch.FORESEEN),
     *(ExpectedOutcome.LIVE, ExpectedOutcome.PASS, ExpectedOutcome.LISTS, ExpectedOutcome.NOT_RUN),
 )
-# Results have the icons of the forecast, to be comparable at a glance.
+# Results use the same icons as the forecast, so that the two are easy to compare.
 SIGNS = {
     ReportedOutcome.FAILED: ExpectedOutcome.FAIL,
     ReportedOutcome.WARNING: ExpectedOutcome.WARN,
@@ -80,14 +80,14 @@ NO_RESULTS = ValidationReport(machines=(), started="", completed="", results=())
 
 @dataclass(frozen=True, slots=True)
 class ShownTest:
-    """A test with its forecast and its result, and links to what the forecast follows from."""
+    """A validation test as the page shows it, with links to the values behind its forecast."""
 
     test: ComparedTest
     links: PlanLinks = field(repr=False)
 
     @property
     def forecast(self) -> ExpectedOutcome | None:
-        """The expected result: on the finished cluster for a test that runs only there."""
+        """Return the expected result, including for tests that need an existing cluster."""
         line = self.test.line
         return (line.later or line.outcome) if line else None
 
@@ -98,19 +98,22 @@ class ShownTest:
 
     @property
     def notes(self) -> list[str]:
-        """What the test wrote besides warnings and errors."""
+        """Return the test's informational messages, without warnings and errors."""
         messages = self.test.result.messages if self.test.result else ()
         return [each.text for each in messages if each.weight is MessageLevel.INFO]
 
     @property
     def findings(self) -> list[LinkedFinding]:
-        """The findings that the test will report."""
+        """Return the plan's findings that the test is expected to report."""
         line = self.test.line
         return [LinkedFinding(each, self.links) for each in line.findings] if line else []
 
     @property
     def not_set(self) -> list[tuple[str, str]]:
-        """Each field that the forecast lacks: the address of the first place, and all in words."""
+        """Return a URL and a label for each unset field that the forecast needs.
+
+        The URL leads to the first affected object, and the label names all of them.
+        """
         places: defaultdict[str, list[Unknown]] = defaultdict(list)
         for each in self.test.line.missing if self.test.line else ():
             places[label(*field_at(each.subject, each.field))].append(each)
@@ -142,7 +145,7 @@ WRONG_ENDING = "A report ends in .htm, .mht or .xml. Upload the file as the clus
 
 
 class ValidationForm(UploadForm):
-    """The report of Test-Cluster; its name and bytes are set once it is read."""
+    """Form for uploading a Test-Cluster report. Validation sets ``name`` and ``data_read``."""
 
     file = forms.FileField(
         label="Test-Cluster report",
@@ -158,7 +161,7 @@ class ValidationForm(UploadForm):
     data_read = b""
 
     def clean_file(self) -> ValidationReport:
-        """Read the report; its size is checked first."""
+        """Check the file size, then parse and return the report."""
         file: Any = self.cleaned_data["file"]
         try:
             if (file.size or 0) > reader.MAX_BYTES:
@@ -172,7 +175,7 @@ class ValidationForm(UploadForm):
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpResponse:
-    """Show the forecast or, once there are reports, how one differs: by default the newest."""
+    """Show the forecast and compare it with a report, by default the latest. POST uploads one."""
     opened = open_plan(request, code)
     sent = (request.POST, request.FILES) if request.method == "POST" else ()
     form = ValidationForm(*sent)
@@ -206,7 +209,7 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
 def _groups(
     opened: OpenedPlan, expected: Forecast, results: ValidationReport | None
 ) -> list[TestGroup]:
-    """Every test of the forecast and of the report."""
+    """Group all tests of the forecast and the report for display, most urgent first."""
     links = PlanLinks(opened.plan, opened.row.code)
     tests: defaultdict[str | None, list[ShownTest]] = defaultdict(list)
     for each in compare_with_forecast(expected, results or NO_RESULTS):
@@ -220,7 +223,7 @@ def _groups(
 
 
 def _doubts(opened: OpenedPlan, file: ValidationFile, results: ValidationReport) -> tuple[str, ...]:
-    """Why the report may not be about the plan."""
+    """Return the reasons why the report may not apply to the current plan."""
     row = opened.row
     is_older = file.plan_version < row.version or ran_surely_before(results, row.changed_at)
     return (*report_mismatches(opened.plan, results), *((CHANGED,) if is_older else ()))
@@ -229,7 +232,7 @@ def _doubts(opened: OpenedPlan, file: ValidationFile, results: ValidationReport)
 def _stored(
     request: PageRequest, opened: OpenedPlan, form: ValidationForm
 ) -> ValidationFile | None:
-    """Store the upload; None where it is refused, with an error in the form."""
+    """Store the uploaded report, or add an error to the form and return None if it is rejected."""
     try:
         stored, is_new = validation.keep_report(
             row=opened.row,

@@ -1,4 +1,4 @@
-"""Windows Server, the cluster, its quorum, and how it is operated."""
+"""The Cluster page: Windows Server version, cluster settings, quorum and operations."""
 
 from planner.web.grid.section import tab_view
 

@@ -1,4 +1,4 @@
-"""One cluster or several: the VMs of an export apart, and what that takes."""
+"""Compare one cluster with splitting the exported VMs into several, and create their plans."""
 
 from dataclasses import replace
 from uuid import UUID
@@ -25,12 +25,12 @@ SPLITS: dict[SplitBy, str] = {
     "site": "Datacenter",
     "purpose": "Databases apart",
 }
-MAX_GROUPS = 30  # with a field each; more of them are hardly clusters
-MAX_CLUSTERS = 20  # for which plans are created at once
+MAX_GROUPS = 30  # groups that get a field; more than this are unlikely to be clusters
+MAX_CLUSTERS = 20  # limit on the plans created at once
 
 
 class SplitForm(forms.Form):
-    """How the VMs are split: each group of the export in the cluster that its field names."""
+    """Form for splitting the VMs, with a field that names the target cluster of each group."""
 
     def __init__(self, sent: QueryDict | None, *, overview: MoveOverview) -> None:
         self.split = overview.split
@@ -50,7 +50,10 @@ class SplitForm(forms.Form):
             )
 
     def chosen(self) -> ClusterSplit:
-        """What was entered; only after ``is_valid()``. An empty name is that of the group."""
+        """Return the entered split. Call ``is_valid()`` first.
+
+        A group whose field is empty keeps its own name as the cluster name.
+        """
         values = self.cleaned_data
         entered = {group: values[field] for field, group in self.groups.items()}
         names = {group: name for group, name in entered.items() if name and name != group}
@@ -61,7 +64,7 @@ class SplitForm(forms.Form):
 @recoverable_form_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Compare several clusters with one; a POST stores how the VMs are split."""
+    """Compare several clusters with a single one. POST saves how the VMs are split."""
     opened = open_plan(request, code)
     overview, _ = overview_of(opened)
     is_posted = request.method == "POST"
@@ -83,7 +86,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 @plan_page
 @require_POST
 def create(request: PageRequest, code: UUID) -> HttpResponse:
-    """Create a plan for each cluster."""
+    """Create a separate plan for each cluster of the split."""
     opened = open_plan(request, code, for_team=True)
     overview, _ = overview_of(opened)
     if not 1 < len(overview.parts) <= MAX_CLUSTERS:

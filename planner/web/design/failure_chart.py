@@ -1,4 +1,4 @@
-"""Draws the load of every node after the failure of the first."""
+"""Draw an SVG bar chart of each node's memory load after the first node fails."""
 
 import math
 from collections.abc import Sequence
@@ -13,7 +13,7 @@ from planner.sizing.restarts import Restarts
 
 
 class Drawing:
-    """A chart under construction; classes name the role of each shape."""
+    """Builder for an SVG chart in which CSS classes give each shape its role."""
 
     def __init__(self, width: float, height: float, label: str) -> None:
         self.size = width, height
@@ -39,7 +39,7 @@ class Drawing:
         )
 
     def svg(self, css: str) -> SafeString:
-        """The chart; ``css`` is the width of the page that it is for: wide or narrow."""
+        """Render the chart as SVG. ``css`` is the page layout it is for: wide or narrow."""
         return format_html(
             '<svg class="{}" viewBox="0 0 {} {}" role="img" aria-label="{}">{}</svg>',
             css,
@@ -49,7 +49,7 @@ class Drawing:
         )
 
 
-MAX_NAMED = 16  # nodes whose names and percentages fit below and in their bars
+MAX_NAMED = 16  # nodes up to which the bars have room for names and percentages
 MAX_NARROW = 8
 NOTE = Face("note", 12)
 TOP, HEIGHT, LEFT, RIGHT = 40.0, 160.0, 84.0, 128.0
@@ -58,7 +58,7 @@ TOP, HEIGHT, LEFT, RIGHT = 40.0, 160.0, 84.0, 128.0
 def failure_chart(
     outcome: Restarts, names: Sequence[str], room_gib: float, growth_percent: float
 ) -> SafeString:
-    """One bar for each node: its memory in use today, and with growth."""
+    """Render one bar per node, showing its memory use after the failure, today and with growth."""
     label = (
         f"{' and '.join(outcome.down)} fail: {pluralize(len(outcome.restarted), 'VM')} restart on "
         f"the other nodes. The fullest has {rounded(outcome.least_free_gib)} GiB left."
@@ -115,7 +115,10 @@ def _drawn(
 
 
 def fitting_names(names: Sequence[str], room: float) -> Sequence[str]:
-    """The names, without the beginning that they share where they would touch each other."""
+    """Return node labels that fit in ``room``, dropping their common prefix if necessary.
+
+    If the shortened names still do not fit, the labels are empty.
+    """
     shared = commonprefix(names).rstrip("0123456789")  # noqa: RUF071 - names, not paths
     short = [name.removeprefix(shared) for name in names]
     for labels in (names, short):

@@ -1,4 +1,4 @@
-"""Adds hardware and templates from the team's library to a plan, and saves them there."""
+"""Copy hardware models and templates between a plan and its team's hardware library."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -32,21 +32,22 @@ from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_versi
 from planner.web.teams.library_forms import AddTemplateForm, TemplateForm
 
 OWNERS_NAMED = 3
-STEPS = {"networks": "networks", "node": "nodes", "vm": "vms"}  # page of each kind
+# plan section for each template type
+STEPS = {"networks": "networks", "node": "nodes", "vm": "vms"}
 
 
 @dataclass(frozen=True, slots=True)
 class HardwareLine:
-    """Identical hardware of a plan, with its entry in the library."""
+    """A group of identical devices in a plan, with the library entries that could apply to it."""
 
     number: int
     like: ModelGroup
-    offers: list[tuple[LibraryItem, str]]  # with the certification for the version of the plan
+    offers: list[tuple[LibraryItem, str]]  # with certification status for the plan's version
     is_kept: bool
 
     @property
     def name(self) -> str:
-        """The model; "" where it is not set."""
+        """Return the model name, or "" if it is not set."""
         return model_name(self.like.first)
 
     @property
@@ -65,7 +66,7 @@ class HardwareLine:
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show the hardware of a plan beside that of the library; copy in either direction."""
+    """Show the plan's hardware next to the library's. POST copies models in either direction."""
     opened = _opened_or_404(request, code)
     only = (request.POST if request.method == "POST" else request.GET).get("of", "")
     if request.method == "POST":
@@ -114,7 +115,10 @@ def _pieces(opened: OpenedPlan) -> QuerySet[LibraryEntry]:
 
 
 def _opened_or_404(request: PageRequest, code: UUID) -> OpenedPlan:
-    """The plan, for users who may edit it and see the library; guests do not."""
+    """Open the plan for a team member who may edit it, or raise 404.
+
+    Guests are excluded because they must not see the library.
+    """
     opened = open_plan(request, code, for_team=True)
     if not opened.editable:
         raise Http404
@@ -145,7 +149,7 @@ def save_template(request: PageRequest, code: UUID) -> HttpResponse:
 @plan_page
 @require_POST
 def add_template(request: PageRequest, code: UUID) -> HttpResponse:
-    """Add a network template, or nodes or VMs of a template, to the plan."""
+    """Apply a network template to the plan, or add nodes or VMs from a template."""
     opened = _opened_or_404(request, code)
     version = read_version(request, opened.row)
     plan = plan_as_of(opened.row, version, opened.plan)
@@ -169,7 +173,7 @@ def add_template(request: PageRequest, code: UUID) -> HttpResponse:
 def _lines(
     opened: OpenedPlan, only: str, search: str = "", sent: Mapping[str, Any] | None = None
 ) -> tuple[list[HardwareLine], int]:
-    """The hardware of the plan, and the size of the library where it has to be searched."""
+    """Return the plan's hardware rows, and the library's size if it is too large to list."""
     groups = group_by_model(opened.plan, only)
     wanted = [
         Wanted(SLUGS[like.group[0]], like.group[2], (sent or {}).get(f"take-{number}", ""))
@@ -188,7 +192,7 @@ def _lines(
 
 
 def _known(kept: LibraryItem, version: str | None) -> str:
-    """The certification of a model for a version of Windows Server, in words."""
+    """Describe a library model's certification status for a Windows Server version."""
     certification = kept.model.certified_for(version)
     if certification is None or certification.status is None:
         return "certification not checked"

@@ -1,4 +1,4 @@
-"""A suggested layout for its page: networks, the NICs for them, and findings compared."""
+"""Build the tables that present a suggested network layout: its networks and their NICs."""
 
 import re
 from collections.abc import Iterable
@@ -13,12 +13,12 @@ from planner.core.labels import choices
 from planner.core.plan import Plan, path
 from planner.schema import Network, Nic, Node
 
-NODES_APART = 8  # above this, identical nodes share a row
+NODES_APART = 8  # with more nodes than this, identical ones share a row
 
 
 @dataclass(frozen=True, slots=True)
 class NetworkRow:
-    """A network of the layout: ``state`` is new, completed or unchanged."""
+    """A network in the suggested layout. ``state`` is "new", "filled in" or "kept"."""
 
     network: Network
     carries: str
@@ -30,7 +30,10 @@ class NetworkRow:
 
 @dataclass(frozen=True, slots=True)
 class Carrier:
-    """NICs with the same networks: one, or the members of a team; ``above`` is team and switch."""
+    """A single NIC or a team's NICs, which carry the same networks and form one table column.
+
+    \\n``above`` names the team and virtual switch on top of them.
+    """
 
     nics: tuple[str, ...]
     above: str
@@ -38,7 +41,7 @@ class Carrier:
 
     @property
     def name(self) -> str:
-        """The NICs in words, short enough for a column."""
+        """Return the NIC names, shortened to fit a column header."""
         first, last = self.nics[0], self.nics[-1]
         if len(self.nics) < 3:
             return join_names(list(self.nics))
@@ -49,7 +52,7 @@ class Carrier:
 
 @dataclass(frozen=True, slots=True)
 class CarriedNetwork:
-    """A network on these NICs, and the address of the node there, or the first and last."""
+    """A network on a NIC or team, with the node's IP address or a range for several nodes."""
 
     network: str
     address: str
@@ -57,7 +60,7 @@ class CarriedNetwork:
 
 @dataclass(frozen=True, slots=True)
 class CarrierCell:
-    """The networks of a node on one NIC or team."""
+    """A table cell that lists a node's networks on one NIC or team."""
 
     carrier: str
     carried: list[CarriedNetwork]
@@ -65,7 +68,7 @@ class CarrierCell:
 
 @dataclass(frozen=True, slots=True)
 class NodeRow:
-    """A node, or identical nodes, with the networks on each NIC or team."""
+    """A table row for one node or several identical nodes, with a cell per NIC or team."""
 
     name: str
     number: int
@@ -94,7 +97,7 @@ def network_rows(before: Plan, proposal: LayoutProposal) -> list[NetworkRow]:
 
 
 def other_choices(proposal: LayoutProposal) -> list[LayoutChoice]:
-    """Other settings of the layout, new or unchanged."""
+    """Return the layout's settings that are not about networks, whether new or unchanged."""
     return [
         choice
         for choice in proposal.choices
@@ -103,7 +106,7 @@ def other_choices(proposal: LayoutProposal) -> list[LayoutChoice]:
 
 
 def carriers(plan: Plan) -> list[Carrier]:
-    """The NICs and teams of the nodes, in the order of their NICs."""
+    """Return the distinct NICs and teams of all nodes, in NIC order."""
     by_names: dict[tuple[str, ...], Carrier] = {}
     for node in plan.nodes:
         for nics in _together(node):
@@ -130,7 +133,7 @@ def _above(plan: Plan, nics: list[Nic]) -> str:
 
 
 def _cables(plan: Plan, names: tuple[str, ...]) -> str:
-    """Switches of the NICs, where they are the same on every node."""
+    """Return the switches that the NICs connect to, or "" if they differ between nodes."""
     wanted = {name.casefold() for name in names}
     ends = {
         tuple(nic.switch for nic in node.nics if nic.name.casefold() in wanted)
@@ -141,7 +144,7 @@ def _cables(plan: Plan, names: tuple[str, ...]) -> str:
 
 
 def node_rows(plan: Plan, columns: list[Carrier]) -> list[NodeRow]:
-    """Nodes with their NICs and teams; many identical nodes share a row."""
+    """Return a table row for each node, merging identical nodes if there are many."""
     cells = {
         node.name: [CarrierCell(column.name, _on(plan, node, column)) for column in columns]
         for node in plan.nodes
@@ -169,7 +172,7 @@ def _on(plan: Plan, node: Node, column: Carrier) -> list[CarriedNetwork]:
 
 
 def _for_vms(plan: Plan, node: Node, column: Carrier) -> Iterable[str]:
-    """Networks that only VMs use there, and VMs with a dedicated NIC."""
+    """Return the VMs that have these NICs to themselves, or else the VM-only networks on them."""
     own = {name.casefold() for name in column.nics}
     alone = [vm for vm in plan.vms if vm.dedicated_nic and vm.dedicated_nic.casefold() in own]
     if alone:
@@ -186,7 +189,7 @@ def _span(names: list[str]) -> str:
 
 
 def _spanned(rows: list[list[CarrierCell]]) -> list[CarrierCell]:
-    """The cells of identical nodes as one, with the first and last address."""
+    """Merge the cells of identical nodes, showing addresses as a range from first to last."""
     spanned = []
     for column in zip(*rows, strict=True):
         carried = []
@@ -204,7 +207,7 @@ def ip_address_key(address: str) -> tuple[int, int]:
 
 
 def _in_turn(names: tuple[str, ...]) -> bool:
-    """Whether the names are consecutive: NIC1, NIC2, NIC3."""
+    """Return whether the names are numbered consecutively, such as NIC1, NIC2, NIC3."""
     matches = [re.fullmatch(r"(.*?)([0-9]{1,4})", name) for name in names]
     parts = [(match[1], int(match[2])) for match in matches if match]
     stem, start = parts[0] if parts else ("", 0)

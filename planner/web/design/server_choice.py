@@ -1,4 +1,4 @@
-"""Which servers: the cheapest for the VMs of a plan, and a whole plan made of them."""
+"""The server selection page: find the cheapest servers for the VMs and build a plan on them."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
@@ -48,7 +48,7 @@ from planner.web.recovered_input import take_input
 
 RANKS = ("Best", "Second", "Third")
 EDITIONS: tuple[Edition, ...] = ("standard", "datacenter")
-MAX_NAMED = 2000  # VMs whose new nodes are listed by name
+MAX_NAMED = 2000  # up to this many VMs, restart nodes are listed per VM
 LIMITS = {
     "memory": "Memory",
     "vcpus": "vCPUs per core",
@@ -59,7 +59,7 @@ LIMITS = {
 
 @dataclass(frozen=True, slots=True)
 class ShownFailure:
-    """What happens when ``down`` fails: by node, the names of the VMs that restart there."""
+    """The outcome of a failure of the nodes in ``down``, with the restarted VMs by node."""
 
     down: str
     found: Restarts
@@ -68,9 +68,9 @@ class ShownFailure:
 
 @dataclass(frozen=True, slots=True)
 class ShownChoice:
-    """One of the best servers, with the proof that each VM restarts.
+    """One of the best server choices, with the failure simulations that show its VMs restart.
 
-    ``drives`` are those of each server for Storage Spaces Direct.
+    \\n``drives`` are each server's drives for Storage Spaces Direct.
     """
 
     rank: str
@@ -81,12 +81,12 @@ class ShownChoice:
 
     @property
     def limited_by(self) -> str:
-        """What decides the number of nodes."""
+        """Return the label of the resource that determines the number of nodes."""
         return LIMITS[self.choice.limited_by]
 
     @property
     def outcome(self) -> tuple[str, str]:
-        """What the worst failure does, as the sign of a level and in words."""
+        """Return the status icon and summary text for the worst simulated failure."""
         outcomes = [each.found for each in self.failures]
         if not outcomes:
             return "undecided", "Not tolerated"
@@ -100,7 +100,7 @@ class ShownChoice:
 @recoverable_form_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show the three cheapest servers; a POST stores other candidates or assumptions."""
+    """Show the three cheapest server choices. POST saves candidate servers or sizing inputs."""
     opened = open_plan(request, code)
     overview, stored = overview_of(opened)
     posted = request.method == "POST"
@@ -108,7 +108,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     sizes = sent if sent is not None and "growth" in sent else None
     listed = sent if sent is not None and "growth" not in sent else None
     if Action.EDIT not in opened.team_may:
-        listed = None  # prices are those of the team
+        listed = None  # only team members may change prices
     sizing = SizingForm(
         sizes,
         plan=opened.plan,
@@ -147,7 +147,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _answer(overview: MoveOverview) -> dict[str, Any]:
-    """The servers of the plan, or the best candidates, and what would change the answer."""
+    """Return context for the current nodes, the best candidates and what would change them."""
     if not overview.work.vms:
         return {"current": None, "choices": (), "found": None}
     return {
@@ -173,7 +173,7 @@ def _shown(overview: MoveOverview) -> Iterator[ShownChoice]:
 
 
 def _current(overview: MoveOverview) -> ShownChoice | None:
-    """The nodes that the plan has."""
+    """Return the plan's existing nodes as a choice with failure simulations, or None."""
     if overview.choice is None:
         return None
     plan = replace(overview.plan, vms=tuple(filter(is_sized, overview.plan.vms)))
@@ -208,7 +208,7 @@ def _failure(outcome: Restarts, *, with_names: bool) -> ShownFailure:
 
 
 def _resized(request: PageRequest, opened: OpenedPlan, form: SizingForm) -> HttpResponse:
-    """Save what has to fit in the plan."""
+    """Save the growth, tolerated failures and vCPU ratio to the plan, and store the VM pools."""
     plan = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
     after = form.plan(plan)
     if after != plan:
@@ -224,7 +224,7 @@ def _resized(request: PageRequest, opened: OpenedPlan, form: SizingForm) -> Http
 @plan_page
 @require_POST
 def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
-    """Create the nodes of a choice and, where there is nothing yet, the rest of the plan."""
+    """Create nodes from the chosen server and, in a bare plan, the rest of the design too."""
     opened = open_plan(request, code)
     if opened.plan.nodes:
         messages.error(request, "No nodes created: the plan already has nodes.")

@@ -1,4 +1,4 @@
-"""The nodes: hardware, certification, and what is read off on site."""
+"""The Servers page: node hardware, certification, and values recorded on site."""
 
 from planner.web.grid.section import tab_view
 

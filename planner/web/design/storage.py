@@ -1,4 +1,4 @@
-"""Arrays, volumes, and the drives of the nodes."""
+"""The Storage page: arrays, volumes and the drives of the nodes."""
 
 from planner.web.grid.section import tab_view
 

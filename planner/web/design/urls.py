@@ -1,4 +1,4 @@
-"""Servers, networks, storage and cluster."""
+"""URL routes for a plan's Servers, Networks, Storage and Cluster pages."""
 
 from django.urls import path
 

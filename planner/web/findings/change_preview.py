@@ -1,4 +1,4 @@
-"""Previews the effect of a change on the findings, before it is stored."""
+"""Preview how a change to a plan affects its findings, before the change is saved."""
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
@@ -14,7 +14,7 @@ from planner.web.findings.open_questions import Question, questions_of
 
 @dataclass(frozen=True, slots=True)
 class LevelChange:
-    """A rule whose findings change their level, with the number of places."""
+    """A rule whose findings change level, with the number of objects affected."""
 
     rule: Rule
     before: Level
@@ -24,7 +24,10 @@ class LevelChange:
 
 @dataclass(frozen=True, slots=True)
 class ChangePreview:
-    """Both reports, and the differences: findings by rule, open questions by field."""
+    """The check reports before and after a change, with their differences.
+
+    Findings are grouped by rule, and open questions by field.
+    """
 
     before: Report
     after: Report
@@ -36,18 +39,18 @@ class ChangePreview:
 
     @property
     def levels(self) -> list[tuple[str, int, int]]:
-        """Findings by level, before and after; of unknown ones the number of questions."""
+        """Return each level with its finding or open question count before and after."""
         was, would = self.before.points, self.after.points
         return [(str(each), was[each], would[each]) for each in Level if was[each] or would[each]]
 
     @property
     def silent(self) -> bool:
-        """Whether no finding and no question changes."""
+        """Return whether the change affects no finding and no open question."""
         return not (self.gone or self.come or self.changed or self.answered or self.asked)
 
 
 def preview_changes(before: Report, after: Report, code: UUID) -> ChangePreview:
-    """Compare the reports on the current plan and the changed one."""
+    """Compare the check reports of the current plan and the changed plan."""
     changed = finding_changes(before, after)
     old, new = PlanLinks(before.plan, code), PlanLinks(after.plan, code)
     open_before, open_after = questions_of(before.findings, old), questions_of(after.findings, new)

@@ -1,4 +1,4 @@
-"""Fixes offered beside findings, and their keys in addresses."""
+"""The fix buttons shown next to findings, and the keys that identify findings in URLs."""
 
 import hashlib
 from collections.abc import Iterable
@@ -9,7 +9,7 @@ from planner.core.plan import Plan
 from planner.rules import Finding
 from planner.rules.fixes import Fix, fixes_for
 
-LOOKED_AT = 20  # findings of one line that are checked for fixes
+LOOKED_AT = 20  # findings per line that are checked for available fixes
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,7 +23,7 @@ class FixButton:
 
 
 def fix_buttons_for(findings: Iterable[Finding], plan: Plan) -> list[FixButton]:
-    """The fixes that apply to some of the findings, each once."""
+    """Return one button for each fix that applies to any of the findings."""
     buttons: dict[str, FixButton] = {}
     for finding in islice(findings, LOOKED_AT):
         for fix in fixes_for(plan, finding.rule.id, finding.subject, finding.missing):
@@ -32,6 +32,6 @@ def fix_buttons_for(findings: Iterable[Finding], plan: Plan) -> list[FixButton]:
 
 
 def finding_key(finding: Finding) -> str:
-    """Key of a finding in ids and addresses of a page."""
+    """Return a short hash that identifies a finding in HTML IDs and URLs."""
     text = f"{finding.rule.id}\n{finding.level}\n{finding.subject.casefold()}"
     return hashlib.sha256(text.encode()).hexdigest()[:12]

@@ -1,4 +1,4 @@
-"""Where a finding is fixed: its section, and the page and field of its subject."""
+"""Resolve a finding to the plan section, page and form field where it can be fixed."""
 
 from collections.abc import Callable
 from functools import cached_property
@@ -31,7 +31,10 @@ _OF_THE_PLATFORM = ("platform.", "lifecycle.")
 
 
 class PlanLinks:
-    """Links into the wizard for one plan; ``here`` returns the id of a field on this page."""
+    """Builds links to the pages and form fields where a plan's values are edited.
+
+    \\n``here`` is an optional callback that returns a field's HTML ID if it is on the current page.
+    """
 
     def __init__(
         self,
@@ -58,14 +61,17 @@ class PlanLinks:
         return self.url_of(finding.subject, finding.missing)
 
     def _is_of_the_platform(self, finding: Finding) -> bool:
-        """Whether it is about the version of all nodes, where none has an override."""
+        """Return whether the finding concerns the plan-wide Windows Server version.
+
+        This applies only if no node overrides the platform settings.
+        """
         if finding.subject != "nodes" or not finding.rule.id.startswith(_OF_THE_PLATFORM):
             return False
         own = ("windows_server", "edition", "installation", "update_level")
         return not any(getattr(node, name) for node in self.plan.nodes for name in own)
 
     def url_of(self, subject: str, missing: str | None) -> str:
-        """The page and field of a subject (a path by names) and, if given, its field."""
+        """Return the URL for editing the object at ``subject``, or its field ``missing``."""
         local = self._here(subject, missing) if self._here else None
         if local:
             return f"#{local}"
@@ -86,12 +92,13 @@ class PlanLinks:
         return _place_on_page(self.code, section, names, field)
 
     def _url_of_kind(self, pattern: str) -> str:
-        """The page to change the first assumed value of a kind, such as ``nodes/*/nics/*/model``.
+        """Return the URL for editing the first assumed value that matches a path pattern.
 
-        That is its cell in a grid or, if no grid has a column for it, its field on an item's page.
+        A pattern looks like ``nodes/*/nics/*/model``. The URL leads to the value's grid cell or, if
+        no grid has a column for it, to its field on the item's page.
         """
         keys, place = pattern.split("/"), self._first_assumed[pattern].split("/")
-        end = len(keys) - keys[::-1].index("*")  # where the member's own fields begin
+        end = len(keys) - keys[::-1].index("*")  # start of the item's own field path
         subject, field = "/".join(place[:end]), "/".join(place[end:])
         lists = [key for key in keys[:end] if key != "*"]
         section = section_of(subject, field)
@@ -111,14 +118,14 @@ class PlanLinks:
 
     @cached_property
     def _first_assumed(self) -> dict[str, str]:
-        """The first place of every kind of assumed value."""
+        """Map each assumed field pattern to the path of its first value in the plan."""
         places: dict[str, str] = {}
         for place, assumption in assumed_places(self.plan).items():
             places.setdefault(assumption.field, place)
         return places
 
     def url_of_section(self, slug: str) -> str:
-        """The page of a section; the plan's overview page where it is none."""
+        """Return the URL of a section's page, or of the plan overview for an unknown slug."""
         if slug in BY_SLUG:
             return BY_SLUG[slug].url(self.code)
         return reverse("plan", args=[self.code])
@@ -139,7 +146,7 @@ class PlanLinks:
 
 
 def section_of(subject: str, missing: str | None) -> PlanSection:
-    """The section with a subject (a path by names) and, if given, its field."""
+    """Return the plan section that edits the object at ``subject`` or its field ``missing``."""
     names = [*subject.split("/"), *(missing or "").split("/")]
     names = [name for name in names if name]
     if names and names[0] == "nodes":
@@ -151,7 +158,7 @@ def section_of(subject: str, missing: str | None) -> PlanSection:
 
 
 def _place_on_page(code: UUID, section: PlanSection, names: list[str], field: list[str]) -> str:
-    """The tab of a list, or the field of an object, in a section."""
+    """Return the URL of a list's tab, or of an object's field, within a section."""
     wanted = [name for name in (*names, *field) if name]
     for tab in section.tabs:
         if tab.grid is not None:
@@ -184,7 +191,10 @@ def _stands_in(block: Block, wanted: list[str]) -> bool:
 
 
 def _key(kind: type, field: list[str]) -> str:
-    """Key of a form field: ``processor_dep``; a certification uses its status."""
+    """Return the form field key for a field path, such as ``processor_dep``.
+
+    A certification maps to its status field.
+    """
     part: type = kind
     kept: list[str] = []
     for name in field:

@@ -1,4 +1,4 @@
-"""Open questions of a plan: values that are not set and that a rule needs, one per field."""
+"""Open questions: values that a rule needs but the plan does not set, grouped by field."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -29,7 +29,7 @@ Key = tuple[str, str, str]
 
 @dataclass(frozen=True, slots=True)
 class QuestionPlace:
-    """A place without the value: in words, and its field in the wizard, looked up when shown."""
+    """A plan object that lacks a value, with a label and a lazily resolved link to the field."""
 
     words: str
     subject: str
@@ -43,10 +43,10 @@ class QuestionPlace:
 
 @dataclass(slots=True)
 class Question:
-    """One field that is not set, with all its places.
+    """An open question: one unset field, with all the objects that lack it.
 
-    ``grave`` tells whether the value may change the verdict: a rule that needs it could block the
-    plan or find it unsupported.
+    \\n``grave`` means that the value may change the verdict, because a rule that needs it could
+    block the plan or find it unsupported.
     """
 
     label: str
@@ -71,7 +71,7 @@ class Question:
 
     @property
     def where(self) -> str:
-        """All subjects, in short: ``16 NICs of HV01 to HV04``."""
+        """Summarize the objects that lack the value, such as ``16 NICs of HV01 to HV04``."""
         plan = self.first.links.plan
         subjects = [
             each
@@ -86,9 +86,9 @@ class Question:
 
 
 def questions_of(findings: Iterable[Finding], links: PlanLinks) -> list[Question]:
-    """The open questions among the findings: those that may change the verdict first.
+    """Return the open questions in the findings, starting with those that affect the verdict.
 
-    A question about a node and one about a VM are two, even with the same label.
+    A question about a node and one about a VM are separate, even if they have the same label.
     """
     questions: dict[Key, Question] = {}
     known: set[tuple[Key, str]] = set()
@@ -124,7 +124,7 @@ class StageQuestions:
 
 
 def questions_by_stage(questions: Iterable[Question]) -> list[StageQuestions]:
-    """Questions by the stage that needs them, in the order of the stages, without empty ones."""
+    """Group questions by the stage that needs them, in stage order, omitting empty stages."""
     by_stage: dict[Stage, list[Question]] = {stage: [] for stage in STAGES}
     for each in questions:
         by_stage[each.stage].append(each)
@@ -134,7 +134,7 @@ def questions_by_stage(questions: Iterable[Question]) -> list[StageQuestions]:
 
 
 def _rank(section: PlanSection, subject: str, part: str, name: str) -> tuple[int, ...]:
-    """The position of a question in the wizard: its section, class and field."""
+    """Return a sort key that follows the order of the edit pages: section, class and field."""
     kind = Plan if part == "Plan" else getattr(schema, part)
     top = _position(Plan, subject.partition("/")[0])
     return (PLAN_SECTIONS.index(section), top, _position(kind, name))
@@ -151,7 +151,7 @@ def finding_place(finding: Finding) -> str:
 
 @dataclass(frozen=True, slots=True)
 class OpenField:
-    """A field that is not set: its label, the first place, and the number of others."""
+    """An unset field, with its label, the first object that lacks it and the count of others."""
 
     label: str
     first: QuestionPlace
@@ -159,7 +159,7 @@ class OpenField:
 
 
 def open_fields(places: Iterable[tuple[str, str]], links: PlanLinks) -> list[OpenField]:
-    """Group (subject, field) pairs of the same field."""
+    """Group (subject, field) pairs into one ``OpenField`` for each distinct field."""
     objects: dict[tuple[str, str], list[tuple[str, str]]] = {}
     for subject, name in dict.fromkeys(places):
         objects.setdefault(field_at(subject, name), []).append((subject, name))
@@ -170,5 +170,5 @@ def open_fields(places: Iterable[tuple[str, str]], links: PlanLinks) -> list[Ope
 
 
 def _place(subject: str, field: str, links: PlanLinks) -> QuestionPlace:
-    """A field of a list item gets its name; others are known by their label."""
+    """Return the location of an unset field, labeled with a name only if it is in a list item."""
     return QuestionPlace(subject_label(subject) if "/" in subject else "", subject, field, links)

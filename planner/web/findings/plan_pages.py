@@ -1,4 +1,4 @@
-"""Common data of the pages of a plan."""
+"""The template context that all pages of a plan share."""
 
 from planner.rules import Report
 from planner.web.findings.findings import verdict_sentence

@@ -1,4 +1,4 @@
-"""Who usually knows a value of the plan, how to ask for it, and why: from ``questions.toml``."""
+"""The wording, reason and usual owner of each open question, loaded from ``questions.toml``."""
 
 import tomllib
 from dataclasses import dataclass
@@ -7,7 +7,7 @@ from pathlib import Path
 
 
 class Owner(StrEnum):
-    """An owner of questions; ``OTHER`` has none by default."""
+    """The party who usually knows the answer to a question. No question defaults to ``OTHER``."""
 
     NETWORK = "network"
     STORAGE = "storage"
@@ -29,7 +29,10 @@ TITLES = {
 
 @dataclass(frozen=True, eq=False)
 class QuestionText:
-    """A question for ``fields`` that one look answers; the author of the plan is no ``owner``."""
+    """The wording of a question that covers several ``fields`` that are looked up together.
+
+    \\n``owner`` is None if the plan's author is expected to answer.
+    """
 
     slug: str
     owner: Owner | None
@@ -49,5 +52,5 @@ _BY_FIELD = {field: text for text in TEXTS.values() for field in text.fields.spl
 
 
 def question_text(part: str, name: str) -> QuestionText:
-    """How to ask for the field ``name`` of a class."""
+    """Return the question that asks for the field ``name`` of the plan class ``part``."""
     return _BY_FIELD.get(f"{part}.{name}") or _BY_FIELD.get(f"{part}.*") or _BY_FIELD["*"]

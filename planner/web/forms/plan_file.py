@@ -1,4 +1,4 @@
-"""The upload form for a plan."""
+"""The form for uploading a plan file."""
 
 from typing import Any
 
@@ -13,7 +13,7 @@ TOO_LARGE = f"The file is larger than {MAX_BYTES // 1024 // 1024} MiB; no plan i
 
 
 class PlanFileForm(UploadForm):
-    """An uploaded plan; its size is checked first."""
+    """Form for uploading a plan as JSON or as a build plan PDF."""
 
     file = forms.FileField(
         label="Plan file",
@@ -22,7 +22,10 @@ class PlanFileForm(UploadForm):
     )
 
     def clean_file(self) -> UploadedFile[Any]:
-        """Refuse a file that is too large, and say where to upload other lists and reports."""
+        """Reject an oversized file, or one that belongs on another upload page.
+
+        For other lists and reports, the error says where to upload them.
+        """
         file: UploadedFile[Any] = self.cleaned_data["file"]
         if (file.size or 0) > MAX_BYTES:
             raise forms.ValidationError(TOO_LARGE)

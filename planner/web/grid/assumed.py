@@ -1,4 +1,4 @@
-"""Assumed values on the pages of the wizard: marked and confirmed there."""
+"""Mark assumed values on a plan's edit pages, and let users confirm them there."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -27,14 +27,17 @@ Places = Mapping[str, Assumption]
 
 @dataclass(frozen=True, slots=True)
 class AssumedSettings:
-    """The number of assumed settings of a page, and what its button confirms: all below a path."""
+    """The number of assumed settings on a page.
+
+    The page's confirm button covers all values under the path ``below``.
+    """
 
     count: int
     below: str
 
 
 def places_on_page(plan: Plan, section: PlanSection, below: str) -> dict[str, Assumption]:
-    """The assumed places of a section at or below a path by names; all for an empty path."""
+    """Return a section's assumed values at or under the path ``below``, or all if it is empty."""
     if not plan.assumed:
         return {}
     kinds = {each.field for each in plan.assumed if section_of(each.field, None) is section}
@@ -46,7 +49,7 @@ def places_on_page(plan: Plan, section: PlanSection, below: str) -> dict[str, As
 
 
 def _lies_below(place: str, wanted: str) -> bool:
-    """Whether a place is at or below the given one, in which ``*`` matches any name."""
+    """Return whether ``place`` is at or under the path ``wanted``, where ``*`` is any name."""
     if "*" not in wanted:
         return not wanted or f"{place}/".startswith(f"{wanted}/")
     pairs = list(zip_longest(place.split("/"), wanted.split("/")))
@@ -54,13 +57,13 @@ def _lies_below(place: str, wanted: str) -> bool:
 
 
 def confirm_pressed(plan: Plan, data: QueryDict, section: PlanSection) -> Plan:
-    """The plan with the assumed values confirmed by a form's button."""
+    """Return the plan with the assumptions confirmed that the clicked button covers."""
     below = data.get("confirm", "").replace("\r\n", "\n")
     return confirm(plan, places_on_page(plan, section, below))
 
 
 def confirmed_summary(before: Plan, after: Plan) -> str:
-    """The summary of a save that only confirmed assumptions."""
+    """Return the revision summary for a save that only confirmed assumptions."""
     left = assumed_places(after)
     fields = (each.field for place, each in assumed_places(before).items() if place not in left)
     names = (label(None, field.rpartition("/")[2]) for field in fields)
@@ -70,9 +73,9 @@ def confirmed_summary(before: Plan, after: Plan) -> str:
 def mark_assumed(
     plan: Plan, section: PlanSection, form: PageForm, spec: ListSpec | None, shown: ShownGrid | None
 ) -> AssumedSettings | None:
-    """Mark every field and cell of a page with an assumed value; None where there is none.
+    """Mark each field and cell that holds an assumed value, and return a summary or None.
 
-    Edited values that are not saved yet are not marked.
+    Values that have been edited but not yet saved are not marked.
     """
     below = form.subject(plan) or (spec.pattern if spec else "")
     places = places_on_page(plan, section, below)
@@ -119,7 +122,7 @@ def _mark_field(form: PartForm, key: str, place: str, assumption: Assumption) ->
 
 
 def _mark_common(form: PartForm, spec: ListSpec, places: Places) -> None:
-    """Mark fields that apply to all rows, where a row has an assumed value."""
+    """Mark each field that applies to all rows if any row has an assumed value for it."""
     for key, leaf in form.leaves.items():
         pattern = "/".join((spec.pattern, *leaf.path))
         assumption = next((a for place, a in places.items() if _lies_below(place, pattern)), None)
@@ -136,7 +139,7 @@ def _mark_cells(shown: ShownGrid, line: ShownRow, places: Places) -> None:
 
 
 def _assumed(row: GridRow, column: Column, start: str, places: Places) -> tuple[str, str]:
-    """The note of an assumed cell, and its confirmation; "" where it is not assumed."""
+    """Return a cell's assumption note and the path that confirms it, or two empty strings."""
     name, dot, key = column.key.partition(".")
     form, key = (row.children[name], key) if dot else (row.form, column.key)
     starts = [start]

@@ -1,4 +1,4 @@
-"""Single objects on a page: their fields, and a card for each member of the lists inside them."""
+"""Form blocks that edit a single plan object, with a card for each item of its nested lists."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ from planner.web.grid.list_spec import ListSpec, When
 
 @dataclass(frozen=True, slots=True)
 class Block:
-    """Fields of one object: its place in the plan, its fields, its rows.
+    """The definition of a form block for one plan object: its path, fields and nested lists.
 
-    Plans without need for the fields ``rare`` do not show them, unless they have a value.
+    Empty ``rare`` fields are hidden unless ``needs_rare`` says that the plan needs them.
     """
 
     place: Place
@@ -42,7 +42,7 @@ class Block:
 
     @classmethod
     def of_item(cls, spec: ListSpec, index: int, plan: Plan) -> Block:
-        """The fields of the item at ``index`` of a list; one beyond the end is a new one."""
+        """Return the block for the list item at ``index``; one past the end is a new item."""
         common = spec.usual_keys(plan)
         place: Place = (*spec.place, index)
         return cls(place, spec.kind, only=spec.fields, common=common, rows=spec.rows)
@@ -53,11 +53,11 @@ class Block:
 
     @property
     def asks(self) -> bool:
-        """Whether it has fields of its own, beside its rows."""
+        """Return whether the block has fields of its own, apart from its nested lists."""
         return not self.only or any(leaf.path[0] in self.only for leaf in leaves(self.kind))
 
     def shown(self, plan: Plan) -> tuple[str, ...]:
-        """The fields to show; () for all."""
+        """Return the names of the fields to show, or an empty tuple for all of them."""
         if self.needs_rare is None or self.needs_rare(plan):
             return self.only
         part = part_at(plan, self.place)
@@ -67,7 +67,7 @@ class Block:
 
 
 class BoundBlock:
-    """A block with its form, and with the rows of its lists: every field of each member."""
+    """A ``Block`` bound to its form, and to a full form for each item of its nested lists."""
 
     def __init__(
         self,
@@ -110,7 +110,7 @@ class BoundBlock:
             yield from rows.forms()
 
     def put(self, plan: Plan, ref_kind: str) -> Plan:
-        """The plan with the posted values, and with references to what was renamed updated."""
+        """Return the plan with the posted values, updating references to renamed objects."""
         place, old, new = self.spec.place, self.original, self.form.part()
         lists = {
             rows.spec.name: rows.merged(
@@ -129,7 +129,7 @@ class BoundBlock:
         return plan
 
     def complain(self, place: Place, message: str) -> bool:
-        """Show an error at ``place`` of the plan beside its field, if it is here."""
+        """Attach an error to the field at ``place``, and return whether this block has it."""
         own = self.spec.place
         if place[: len(own)] != own:
             return False
@@ -140,7 +140,7 @@ class BoundBlock:
 
 
 def _own_nics(original: Any, data: QueryDict | None) -> list[str]:
-    """The NICs of a node, with those on its page."""
+    """Return the names of a node's NICs, including unsaved ones in the posted data."""
     names = [nic.name for nic in original.nics] if isinstance(original, Node) else []
     for key, value in (data or {}).items():
         if key.startswith("nics-") and key.endswith("-name"):
@@ -149,7 +149,7 @@ def _own_nics(original: Any, data: QueryDict | None) -> list[str]:
 
 
 def with_new_row(data: QueryDict, specs: Sequence[ListSpec]) -> QueryDict | None:
-    """The posted data with the row that a button adds or copies; None without such a button."""
+    """Return the POST data with a row added or copied, or None if no such button was clicked."""
     for spec in specs:
         for key in data:
             pressed = re.fullmatch(rf"add-{spec.name}|copy-{spec.name}-([0-9]{{1,4}})", key)
@@ -159,7 +159,7 @@ def with_new_row(data: QueryDict, specs: Sequence[ListSpec]) -> QueryDict | None
 
 
 def _with_row(data: QueryDict, spec: ListSpec, model: str | None) -> QueryDict:
-    """The data with another row: a copy of the one with the number ``model``, or an empty one."""
+    """Return the data with one more row: a copy of row number ``model``, or an empty row."""
     new, name = data.copy(), spec.name
     total = row_count(data, name, MAX_ROWS)
     if total == MAX_ROWS:

@@ -1,4 +1,4 @@
-"""The subject of a comment: the plan, a section, an object, one of its fields, or a finding."""
+"""What a comment can refer to: the whole plan, a section, an object, a field or a finding."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ WHOLE_PLAN = "The whole plan"
 
 @dataclass(frozen=True, slots=True)
 class CommentTarget:
-    """A place of the plan as stored with a comment; see ``models.Comment``."""
+    """The location in a plan that a comment refers to, as stored in ``models.Comment``."""
 
     section: str = ""
     subject: str = ""
@@ -39,7 +39,7 @@ class CommentTarget:
 
     @property
     def token(self) -> str:
-        """Its key in a form and in an address."""
+        """Return the target encoded as a query string, for use in forms and URLs."""
         named = {
             "on": self.section,
             "subject": self.subject,
@@ -50,7 +50,7 @@ class CommentTarget:
 
     @property
     def words(self) -> str:
-        """The place in words: ``LAN: VLAN``."""
+        """Return a readable description of the target, such as ``LAN: VLAN``."""
         if self.rule:
             title = RULES[self.rule].title if self.rule in RULES else self.rule
             return f"{subject_label(self.subject)}: {title}" if self.subject else title
@@ -63,12 +63,12 @@ class CommentTarget:
 
     @property
     def step(self) -> str:
-        """The title of its section where the words do not include it, else ""."""
+        """Return the section title, or "" if the target's label is already that title."""
         inner = self.subject or self.field or self.rule
         return BY_SLUG[self.section].title if inner and self.section in BY_SLUG else ""
 
     def gone(self, plan: Plan, report: Report) -> str:
-        """Why the place no longer exists, in words; "" while it does."""
+        """Return a message if the target no longer exists, or else ""."""
         if self.subject and item_at(plan, self.subject) is None:
             return "This is no longer in the plan."
         if self.rule and not any(
@@ -88,7 +88,7 @@ class CommentTarget:
 
 
 def requested_target(sent: QueryDict, plan: Plan, report: Report) -> CommentTarget | None:
-    """The place in an address or a form; None where the plan has no such place."""
+    """Return the comment target named in a query or form, or None if the plan lacks it."""
     topic = _named(sent, plan)
     if (topic.section and topic.section not in BY_SLUG) or topic.gone(plan, report):
         return None
@@ -113,7 +113,7 @@ def _named(sent: QueryDict, plan: Plan) -> CommentTarget:
 
 
 def _asks(plan: Plan, subject: str, field: str) -> bool:
-    """Whether the object at a path has the field."""
+    """Return whether the plan object at ``subject`` has this field."""
     kind: type = type(item_at(plan, subject)) if subject else Plan
     for name in field.split("/"):
         if not hasattr(kind, "__dataclass_fields__") or name not in field_annotations(kind):
@@ -124,7 +124,7 @@ def _asks(plan: Plan, subject: str, field: str) -> bool:
 
 
 def _typed_into(step: PlanSection, plan: Plan, subject: str, sent: QueryDict) -> tuple[str, str]:
-    """Subject and field of the input that had the focus, as far as its name shows."""
+    """Return the subject and field of the input that had focus, as far as its name reveals."""
     at, was, of = (sent.get(key, "").replace("\r\n", "\n") for key in ("at", "was", "of"))
     if subject:
         return subject, _field(type(item_at(plan, subject)), at.partition("-")[2])
@@ -147,7 +147,7 @@ def _field(kind: type, key: str) -> str:
 
 
 def offered_targets(topic: CommentTarget, plan: Plan) -> list[CommentTarget]:
-    """The requested place, then its parents, then its children: the choices of a form."""
+    """Return the targets to offer in the form: the requested one, its parents, its children."""
     wider = [topic]
     if topic.subject and (topic.field or topic.rule):
         wider.append(CommentTarget(topic.section, topic.subject))

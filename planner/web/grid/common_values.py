@@ -1,4 +1,4 @@
-"""Values that all rows of a list share: shown and changed once, above its grid."""
+"""Values that are identical in all rows of a list, edited in a single form above the grid."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
@@ -13,7 +13,10 @@ from planner.web.grid.list_spec import Column, ListSpec
 
 
 def common_columns(spec: ListSpec, plan: Plan) -> tuple[Column, ...]:
-    """The columns that should be equal, and are: none in a list with fewer than two rows."""
+    """Return the ``alike`` columns that have the same value in every row of the list.
+
+    A list with fewer than two rows has no common columns.
+    """
     items = [item for _, item in spec.entries(plan)]
     if len(items) < 2:
         return ()
@@ -24,7 +27,10 @@ def common_columns(spec: ListSpec, plan: Plan) -> tuple[Column, ...]:
 
 
 def with_common_values_in_rows(data: QueryDict, spec: ListSpec) -> QueryDict:
-    """The posted data with the common values as cells: columns or rows are about to change."""
+    """Return the POST data with the common values copied into the cells of every row.
+
+    Use this before the page changes its columns or rows.
+    """
     prefix = f"all-{spec.name}"
     if prefix not in data:
         return data
@@ -38,7 +44,11 @@ def with_common_values_in_rows(data: QueryDict, spec: ListSpec) -> QueryDict:
 
 
 class CommonValues:
-    """One form for all rows; ``values`` are the usual ones that are set, in words."""
+    """The form above a grid that edits the values shared by all rows.
+
+    \\n``values`` holds the display text of the shared values that are set, except for optional
+    (``more``) columns.
+    """
 
     def __init__(
         self,
@@ -76,9 +86,10 @@ class CommonValues:
             yield self.form
 
     def put(self, plan: Plan, new: Collection[tuple[str, str]]) -> Plan:
-        """The plan with changed values in all rows, and with all values in new ones.
+        """Return the plan with the common values written to the rows of the list.
 
-        ``new`` has the names of their owners and their own.
+        Existing rows get only the values that changed, and new rows get all of them. ``new`` holds
+        the casefolded (owner name, row name) pair of each new row.
         """
         if self.form is None:
             return plan

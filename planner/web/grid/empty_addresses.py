@@ -1,4 +1,4 @@
-"""Empty address fields: each shows the free address that a button would fill in."""
+"""Suggests free IP addresses for a page's empty address fields, and fills them in on request."""
 
 from collections.abc import Mapping
 
@@ -16,13 +16,16 @@ from planner.web.grid.network_matrix import NetworkMatrix
 from planner.web.grid.page_form import PageForm
 from planner.web.grid.shown_grid import ShownGrid
 
-FILL = "addresses"  # the button
+FILL = "addresses"  # name of the submit button
 FIELDS = frozenset({"address", "management_address"})
-SHOWN = 4  # addresses in the message
+SHOWN = 4  # maximum number of addresses listed in the message
 
 
 def show_free_addresses(form: PageForm, shown: ShownGrid | None) -> int:
-    """Put free addresses into the empty fields as placeholders; their number, on all rows."""
+    """Show a free IP address as the placeholder of each empty address field on the page.
+
+    Return how many addresses can be filled in, including rows on other pages of the list.
+    """
     if not _has_addresses(form, shown):
         return 0
     addresses = free_address_by_part(form.plan)
@@ -51,7 +54,10 @@ def _show_in_grid(shown: ShownGrid, addresses: Mapping[int, str]) -> None:
 
 
 def fill_empty_addresses(form: PageForm) -> FillAction:
-    """Fill the empty addresses of a page, by the plan as it was posted."""
+    """Return an action that fills the page's empty address fields with free IP addresses.
+
+    The addresses are chosen after the posted values have been applied to the plan.
+    """
 
     def act(plan: Plan) -> Plan:
         found = _of_page(form, plan)
@@ -67,7 +73,10 @@ def fill_empty_addresses(form: PageForm) -> FillAction:
 
 
 def _has_addresses(form: PageForm, shown: ShownGrid | None) -> bool:
-    """Whether the page has a field for an address, so that others are not slower."""
+    """Return whether the page has an IP address field.
+
+    Pages without one skip the search for free addresses, which would slow them down.
+    """
     if isinstance(form.table, NetworkMatrix):
         return True
     columns = {column.key for column in shown.columns} if shown else set()
@@ -76,7 +85,7 @@ def _has_addresses(form: PageForm, shown: ShownGrid | None) -> bool:
 
 
 def _of_page(form: PageForm, plan: Plan) -> dict[Place, str]:
-    """The proposals for fields of the page, in any row of its list."""
+    """Return the suggested IP addresses for the page's fields and for every row of its list."""
     table = INTERFACES if isinstance(form.table, NetworkMatrix) else form.table and form.table.spec
     return {
         place: address
@@ -87,7 +96,7 @@ def _of_page(form: PageForm, plan: Plan) -> dict[Place, str]:
 
 
 def _list_of(place: Place) -> str:
-    """The list with the object of a field, as ``ListSpec.at`` names it."""
+    """Return the path of the list that a field belongs to, in ``ListSpec.list_path`` format."""
     return "/".join(step for step in place[:-1] if isinstance(step, str))
 
 

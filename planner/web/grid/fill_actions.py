@@ -1,4 +1,4 @@
-"""Buttons of a section that save and do something else: add copies, fill down, copy a layout."""
+"""Section buttons that save and also add copies, fill down a column or copy a network layout."""
 
 import re
 from collections.abc import Callable
@@ -11,24 +11,27 @@ from planner.web.grid.list_actions import copy_network_layout, fill_down, with_c
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.page_form import ExtraActionError
 
-BUTTONS = frozenset({"like", "fill", "alike"})  # their names in a form
+BUTTONS = frozenset({"like", "fill", "alike"})  # the ``name`` attributes of the buttons
 MAX_AT_ONCE = 63
 
 
 @dataclass(slots=True)
 class FillAction:
-    """An action on the posted plan; ``words`` is the message afterwards."""
+    """A change that a button applies to the posted plan, with the message to show afterward."""
 
     act: Callable[[Plan], Plan]
     words: str = ""
 
     def __call__(self, plan: Plan) -> Plan:
-        """The plan after it; OrderError says why it is not possible."""
+        """Return the plan after the action, or raise ``ExtraActionError`` if it cannot run."""
         return self.act(plan)
 
 
 def pressed_action(data: QueryDict, spec: ListSpec | None) -> FillAction | None:
-    """What the pressed button of ``BUTTONS`` does on a page with the list, None for others."""
+    """Return the action of the clicked button, or None if it is not one of ``BUTTONS``.
+
+    \\n``spec`` describes the list on the page. A page without a list has no actions.
+    """
     if spec is None:
         return None
     if data.get("like") == spec.name and spec.like:

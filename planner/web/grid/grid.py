@@ -1,8 +1,8 @@
-"""Lists of the plan as a grid: one row each, every cell an ordinary input.
+"""Editable grids for the lists of a plan, with one row per item and an HTML input per cell.
 
-A row is a ``PartForm`` over the columns; a hidden ``was`` (and ``of``, for a nested list)
-identifies its original. Members that are not on the page are unchanged, so that a page of a long
-list saves only itself.
+Each row is a ``PartForm`` over the grid's columns. The hidden input ``was`` (plus ``of`` for a
+nested list) identifies the item that the row edits. Items that are not on the page are left
+unchanged, so saving one page of a long list affects only that page.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -27,7 +27,7 @@ MAX_ROWS = 400
 
 @dataclass(slots=True)
 class GridRow:
-    """One row: its position on the page, its original, its forms."""
+    """A grid row, with its position on the page, the plan item that it edits and its forms."""
 
     at: int | str
     was: str
@@ -39,28 +39,28 @@ class GridRow:
     gone: bool = False
     owner_error: str = ""
     owner_offers: list[CreateOffer] = field(default_factory=list)
-    unnamed: str = ""  # label of a new row before it has a name
+    unnamed: str = ""  # label for a new row that has no name yet
 
     @property
     def name(self) -> str:
-        """The member's name: the one in the plan, else the one that was entered."""
+        """Return the item's name in the plan, or the entered name if the row is new."""
         typed = self.form["name"].value() if "name" in self.form.fields else ""
         return self.was or str(typed or "").strip()
 
     @property
     def key(self) -> tuple[str, str]:
-        """The folded names of its owner and its own."""
+        """Return the casefolded owner name and item name that identify this row."""
         return self.owner.casefold(), self.name.casefold()
 
     @property
     def title(self) -> str:
-        """The name of the row in labels: its own and that of its node or array."""
-        name = self.name.partition("\n")[0]  # of the network, where it has no own name
+        """Return the row's name for use in labels, including its node or array if it has one."""
+        name = self.name.partition("\n")[0]  # unnamed items go by their network
         return f"{name} of {self.owner}" if name and self.owner else name or self.unnamed
 
     @property
     def blank(self) -> bool:
-        """Whether it is a new row without a value."""
+        """Return whether this is a new row in which nothing was entered."""
         forms = (self.form, *self.children.values())
         return self.original is None and not any(form.has_changed() for form in forms)
 
@@ -69,13 +69,14 @@ class GridRow:
         yield from self.children.values()
 
     def asks(self, name: str, key: str) -> bool:
-        """Whether the row has a field for ``key`` of the members of its list ``name``."""
+        """Return whether the row has an input for field ``key`` of its nested list ``name``."""
         return name in self.children and key in self.children[name].fields
 
     def part(self, now: Any = None) -> Any:
-        """The member with the posted values; only after its forms are valid.
+        """Return the row's plan item with the posted values applied.
 
-        ``now`` is the member with the values of other grids, None where it is new.
+        Call this only after the row's forms have validated. ``now`` is the item with the changes
+        from other grids already applied, or None if the item is new.
         """
         part = self.form.part(now)
         for name, form in self.children.items():
@@ -89,7 +90,7 @@ class GridRow:
 
 
 def _each(member: Any) -> tuple[Any, ...]:
-    """The member, or one for each of several amounts in its cell."""
+    """Return one copy of the item per amount if a cell lists several, or else just the item."""
     for each in fields(member):
         values = getattr(member, each.name)
         if isinstance(values, SeveralAmounts):
@@ -104,7 +105,7 @@ def _each(member: Any) -> tuple[Any, ...]:
 
 
 class Grid:
-    """The rows of one page of a list; ``put()`` is the plan with them in it."""
+    """One page of a plan list as editable rows, which ``apply_to()`` writes back to the plan."""
 
     def __init__(
         self,
@@ -117,9 +118,11 @@ class Grid:
         form: Callable[..., PartForm] | None = None,
         members: Sequence[Any] | None = None,
     ) -> None:
-        """``page`` are positions in the list to show, unless ``data`` has the rows.
+        """Build the rows from the POST data, or from the plan if ``data`` is None.
 
-        On the page of one owner, ``members`` are its own, each with a ``form``.
+        \\n``page`` holds the list indexes to show when there is no POST data. On the page of a
+        single owner, such as a node, pass the owner's nested items as ``members`` and the form
+        factory for them as ``form``.
         """
         self.spec = spec
         self.plan = plan
@@ -153,7 +156,7 @@ class Grid:
                 yield row
 
     def member(self, of: str, was: str) -> GridRow:
-        """The unchanged row of a member that is not on the page."""
+        """Return an unbound row for a list item that is not on the current page."""
         return self._row(None, 0, of, was)
 
     def _row(self, data: QueryDict | None, at: int | str, of: str, was: str) -> GridRow:
@@ -193,7 +196,7 @@ class Grid:
 
     @property
     def kept(self) -> list[GridRow]:
-        """The rows that count: neither removed nor new and empty."""
+        """Return the rows to save, which excludes removed rows and blank new rows."""
         return [row for row in self.rows if not row.gone and not row.blank]
 
     def forms(self) -> Iterator[PartForm]:
@@ -205,7 +208,7 @@ class Grid:
         return [row for row in self.rows if row.gone and row.original is not None]
 
     def strays(self, plan: Plan) -> list[GridRow]:
-        """New rows of a nested list whose owner is not in the plan."""
+        """Return the new rows of a nested list whose owner is not in the plan."""
         if not self.spec.inner:
             return []
         names = {item.name.casefold() for item in self.spec.items(plan)}
@@ -213,7 +216,10 @@ class Grid:
         return [row for row in new if row.owner.casefold() not in names]
 
     def put(self, plan: Plan) -> Plan:
-        """The plan with the rows in it; only after the forms are valid and the owners known."""
+        """Return the plan with the grid's rows written to the list.
+
+        Call this only after the forms have validated and every row's owner exists in the plan.
+        """
         items = self.spec.items(plan)
         new = self._inside(items) if self.spec.inner else self.merged(items)
         return self.spec.with_items(plan, new)
@@ -236,7 +242,10 @@ class Grid:
         above: tuple[int | str, ...] = (),
         rows: list[GridRow] | None = None,
     ) -> tuple[Any, ...]:
-        """The members of a list with the rows in it; ``above`` is the position of their owner."""
+        """Return ``items`` with the additions, edits and removals from the rows applied.
+
+        For a nested list, ``above`` is the position of the owner of the items.
+        """
         rows = self.rows if rows is None else rows
         by_name = {row.was: row for row in rows if row.original is not None}
         pairs = [(by_name.get(identity(self.spec.name, item)), item) for item in items]
@@ -246,7 +255,7 @@ class Grid:
         return tuple(item if row is None else row.part(item) for row, item in pairs)
 
     def renames(self) -> list[tuple[str, str, str]]:
-        """Owner, old name and new name of every renamed member."""
+        """Return the owner, old name and new name of every renamed item."""
         if not self.spec.grows or self.spec.name in KEYS:
             return []
         renames = []
@@ -257,7 +266,10 @@ class Grid:
         return renames
 
     def complain(self, place: Place, message: str) -> bool:
-        """Show an error at ``place`` of the plan from ``put()`` beside its cell, if it is here."""
+        """Attach an error to the cell for ``place``, and return whether the cell was found.
+
+        \\n``place`` refers to the plan that ``apply_to()`` returned.
+        """
         spec, depth = self.spec, len(self.spec.place)
         if place[:depth] != spec.place:
             return False
@@ -279,7 +291,7 @@ class Grid:
 
     @cached_property
     def anchors(self) -> dict[str, GridRow]:
-        """Row by the folded path of its subject, with its current name."""
+        """Return the rows keyed by their casefolded subject path, using the entered names."""
         rows = {}
         for row in self.kept:
             name = str(row.form["name"].value() or "").strip() if self.spec.grows else row.was
@@ -289,7 +301,10 @@ class Grid:
 
     @cached_property
     def model(self) -> GridRow:
-        """An empty row for the browser to copy; its inputs are numbered ``__n__``."""
+        """Return the blank template row that the browser copies to add a row.
+
+        Its inputs use ``__n__`` in place of the row number.
+        """
         row = self._row(None, "__n__", "", "")
         row.unnamed = f"new {self.spec.one} __k__"
         return row

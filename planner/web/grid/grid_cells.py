@@ -1,4 +1,4 @@
-"""A field as a cell of a grid, and its input as HTML."""
+"""Turns form fields into grid cells and renders their inputs as HTML."""
 
 from __future__ import annotations
 
@@ -26,7 +26,11 @@ from planner.web.grid.new_names import CreateOffer, offers_of_field
 
 @dataclass(slots=True)
 class GridCell:
-    """One input: ``kind`` is text, select, check, picks (several boxes) or fixed (no input)."""
+    """A grid cell, with everything needed to render its input.
+
+    \\n``kind`` is "text", "select", "check", "picks" (several checkboxes) or "fixed" (read-only
+    text).
+    """
 
     kind: str
     label: str
@@ -41,15 +45,15 @@ class GridCell:
     names: tuple[str, ...] = ()
     differs: str = ""
     assumed: str = ""
-    place: str = ""  # of an assumed value: its path by names
-    changed: bool = False  # and not saved yet
-    long: bool = False  # a text of several sentences
-    head: str = ""  # of its column, where the grid is shown as cards
+    place: str = ""  # name-based path of the value, if it is assumed
+    changed: bool = False  # edited but not saved yet
+    long: bool = False  # holds several sentences of text
+    head: str = ""  # column header, for when the grid is shown as cards
     offers: list[CreateOffer] = field(default_factory=list)
 
     @classmethod
     def fixed(cls, label: str, text: str, width: str) -> GridCell:
-        """A read-only cell that is changed elsewhere."""
+        """Create a read-only cell for a value that is edited elsewhere."""
         return cls("fixed", label, width, value=text)
 
     @property
@@ -58,7 +62,7 @@ class GridCell:
 
     @property
     def remarks(self) -> str:
-        """Notes about the value: that other rows differ, that it is assumed."""
+        """Return the notes that say the value differs from other rows or is assumed."""
         return ". ".join(filter(None, (self.differs, self.assumed)))
 
     @property
@@ -77,7 +81,10 @@ class GridCell:
 
     @property
     def html(self) -> SafeString:
-        """The input and its errors; made here, as a template takes three times as long."""
+        """Return the HTML for the cell's input and its errors.
+
+        It is built in Python because a template takes three times as long.
+        """
         if self.kind == "fixed":
             return format_html('<span class="fixed">{}</span>', self.value)
         notes = _attributes(("aria-description", self.remarks))
@@ -95,7 +102,7 @@ class GridCell:
 
     @property
     def _texts(self) -> dict[str, str]:
-        """What its input is made of."""
+        """Return the values to substitute into the cell's format string in ``_INPUTS``."""
         texts = {"id": self.id, "name": self.name, "label": self.label, "value": self.value}
         if self.kind == "text":
             names = f"names-{'-'.join(self.names)}" if self.names else ""
@@ -130,7 +137,7 @@ _INPUTS = {
 
 @lru_cache(maxsize=1024)
 def _attributes(*named: tuple[str, str | bool]) -> SafeString:
-    """The attributes of an element, without empty ones."""
+    """Render HTML attributes, omitting those whose value is empty or False."""
     return flatatt({name: value for name, value in named if value})
 
 
@@ -183,16 +190,16 @@ def _flat(choices: Iterable[Any]) -> Iterable[tuple[str, str]]:
 
 
 def most_common(values: Iterable[Hashable]) -> Hashable | None:
-    """Return the most common value, the earliest of equals; None where all are identical.
+    """Return the most common value, or None if the values do not differ.
 
-    None, a value that is not set, does not count as a difference.
+    The earliest value wins a tie. Values that are not set (None) are ignored.
     """
     counts = Counter(value for value in values if value is not None)
     return max(counts, key=counts.__getitem__) if len(counts) > 1 else None
 
 
 def row_cells(spec: ListSpec, row: GridRow, usual: UsualValues) -> list[GridCell]:
-    """The cells of a row in the order of the columns."""
+    """Return the cells of a row in column order."""
     title = row.title
     cells = []
     for column, head in zip(spec.columns, spec.heads, strict=True):
@@ -218,7 +225,10 @@ def _row_cell(row: GridRow, column: Column, label: str, usual: UsualValues) -> G
 
 
 class UsualValues:
-    """The most common values of a list, per column; of nested lists per name and column."""
+    """The most common value in each ``alike`` column, used to flag cells that differ.
+
+    In a nested list, only items with the same name are compared, such as NIC1 on every node.
+    """
 
     def __init__(self, spec: ListSpec, items: Sequence[Any]) -> None:
         self.inner = bool(spec.inner)
@@ -235,7 +245,10 @@ class UsualValues:
         return item.name if self.inner else ""
 
     def of(self, item: Any, key: str) -> str:
-        """The most common value, in words, where this one differs; "" where it does not."""
+        """Return a "Most have …" note if the item's value differs from the most common value.
+
+        Return an empty string if the value matches or is not set.
+        """
         most = self._usual.get((self._group(item), key))
         if most is None:
             return ""

@@ -1,4 +1,4 @@
-"""Copying and removing an item of a section."""
+"""Views that copy or remove an item in one of a plan section's lists."""
 
 from collections.abc import Callable
 from uuid import UUID
@@ -25,7 +25,7 @@ from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_versi
 @plan_page
 @require_POST
 def copy_item(request: PageRequest, code: UUID, page: str, kind: str, number: int) -> HttpResponse:
-    """Append a copy of an item to its list and open it."""
+    """Append a copy of an item to its list and redirect to the copy's page."""
     opened = open_plan(request, code)
     current, spec = growing_list_or_404(page, kind)
     items = spec.items(opened.plan)
@@ -44,7 +44,10 @@ def copy_item(request: PageRequest, code: UUID, page: str, kind: str, number: in
 def remove_item(
     request: PageRequest, code: UUID, page: str, kind: str, number: int
 ) -> HttpResponse:
-    """Remove an item; where something refers to it, list that, and offer to remove it too."""
+    """Remove a list item, asking for confirmation first if other objects refer to it.
+
+    The confirmation page lists the references and offers to remove them too.
+    """
     opened = open_plan(request, code)
     current, spec = growing_list_or_404(page, kind)
     if not opened.editable:
@@ -71,7 +74,7 @@ def remove_item(
 
 
 def growing_list_or_404(page: str, kind: str) -> tuple[PlanSection, ListSpec]:
-    """The section and its list, where items may be added and removed."""
+    """Return the section and list spec, or raise 404 unless items can be added and removed."""
     current, spec = list_or_404(page, kind)
     if not spec.grows:
         raise Http404
@@ -85,7 +88,10 @@ def save_from_button(
     summary: str = "",
     save: Callable[..., PlanRow] = save_plan,
 ) -> PlanRow | None:
-    """Save a change made by one button; None after a conflict, with a message."""
+    """Save a change made by a single button click and return the saved plan row.
+
+    If the save conflicts with another change, show an error message and return None.
+    """
     version = read_version(request, opened.row)
     try:
         return save(row=opened.row, plan=plan, version=version, by=request.user, summary=summary)

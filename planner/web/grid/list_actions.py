@@ -1,4 +1,4 @@
-"""Changes a list of the plan as a whole: copies an item, removes an item."""
+"""Operations on a plan's lists: copying and removing items, and copying values between them."""
 
 import re
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
@@ -22,10 +22,10 @@ Port = TypeVar("Port", Nic, Hba)
 
 
 def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
-    """The plan with copies of an item at the end of its list.
+    """Return the plan with ``count`` copies of an item appended to its list.
 
-    The name is continued. Unique values, such as a serial number, are left out; addresses of a host
-    continue the pattern of the plan.
+    The copies' names continue the item's numbering. Unique values, such as a serial number, are
+    left empty. A copied node gets IP addresses that continue the plan's addressing pattern.
     """
     before = len(spec.items(plan))
     model = spec.items(plan)[index]
@@ -44,10 +44,10 @@ def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
 
 
 def fill_down(plan: Plan, spec: ListSpec, at: int, key: str) -> Plan:
-    """The plan in which every member after ``at`` has the same value in a column.
+    """Return the plan with one item's value in column ``key`` copied to all later items.
 
-    Where a member has several nested objects for the column, they are set only if the value is for
-    all.
+    \\n``index`` is the position of the source item. If an item has several nested objects for the
+    column, they are changed only if the column is ``shared``.
     """
     entries = [item for _, item in spec.entries(plan)]
     shared = any(column.key == key and column.shared for column in spec.columns)
@@ -58,7 +58,11 @@ def fill_down(plan: Plan, spec: ListSpec, at: int, key: str) -> Plan:
 def with_values_of(
     plan: Plan, spec: ListSpec, model: Any, keys_of: Callable[[tuple[str, str]], Iterable[str]]
 ) -> Plan:
-    """The plan in which members have values of ``model``: by the names of owner and member."""
+    """Return the plan with selected field values copied from ``model`` to the list's items.
+
+    \\n``keys_of`` takes an item's casefolded (owner name, item name) and returns the fields to
+    copy.
+    """
     by_key = {leaf.key: leaf for leaf in leaves(spec.kind)}
     members = []
     for owner, member in spec.entries(plan):
@@ -70,7 +74,10 @@ def with_values_of(
 
 
 def _with_members(plan: Plan, spec: ListSpec, members: Iterable[Any]) -> Plan:
-    """The plan with other members in a list, in the order of its entries."""
+    """Return the plan with the list's items replaced by ``members``.
+
+    \\n``members`` must be in the same order as ``spec.entries()``.
+    """
     if not spec.inner:
         return spec.with_items(plan, tuple(members))
     rest = iter(members)
@@ -97,7 +104,10 @@ def _filled(model: Any, members: Sequence[Any], key: str, *, shared: bool) -> It
 
 
 def _with(part: Any, steps: Sequence[str], value: Any) -> Any:
-    """An object with a changed value, in a nested object that may not exist yet."""
+    """Return a copy of an object with the value at the attribute path ``steps`` replaced.
+
+    Nested objects along the path are created if they do not exist yet.
+    """
     first, *rest = steps
     if rest:
         inner = getattr(part, first)
@@ -112,10 +122,10 @@ def _with(part: Any, steps: Sequence[str], value: Any) -> Any:
 
 
 def copy_network_layout(plan: Plan, index: int) -> Plan:
-    """The plan in which every node has the adapters and host networks of the node at ``index``.
+    """Return the plan with one node's adapters and host networks copied to all other nodes.
 
-    Values of a single node are kept: switch ports, WWPNs, addresses; a new host address continues
-    in its subnet.
+    \\n``index`` selects the source node. Each node keeps its own switch ports, WWPNs and IP
+    addresses. A new host interface gets the next free address in its subnet.
     """
     model = plan.nodes[index]
     nodes = tuple(
@@ -128,7 +138,10 @@ def copy_network_layout(plan: Plan, index: int) -> Plan:
 
 
 def _with_addresses(plan: Plan, model: Node, positions: Container[int | str]) -> Plan:
-    """The plan with free addresses on these nodes, where they have none and the model has one."""
+    """Return the plan with free IP addresses assigned to the nodes at ``positions``.
+
+    An address is assigned only where the node has none and the ``model`` node has one.
+    """
     for place, address in proposed_addresses(plan).items():
         if place[0] == "nodes" and place[1] in positions and part_at(model, place[2:]):
             plan = replace_at(plan, place, address)
@@ -150,9 +163,10 @@ def _with_adapters_of(node: Node, model: Node) -> Node:
 
 
 def _addresses(node: Node, model: Node) -> dict[tuple[str, str], str]:
-    """The node's addresses by network and adapter of the source node.
+    """Return the node's IP addresses, keyed by the network and adapter that ``model`` uses.
 
-    One of another adapter goes to the first of the same network without one.
+    If the node has an address on an adapter that ``model`` does not use for that network, the
+    address goes to the first interface on the same network that has none.
     """
     addresses = {_over(each): each.address for each in node.interfaces if each.address}
     wanted = [_over(each) for each in model.interfaces]
@@ -170,14 +184,17 @@ def _over(each: Interface) -> tuple[str, str]:
 
 
 def _its_own(port: Port, before: Port | None) -> Port:
-    """A port with the unique values of the one before, or none."""
+    """Return ``port`` with the unique values, such as the switch port, taken from ``before``.
+
+    If ``before`` is None, those values are cleared.
+    """
     before = before or type(port)(name=port.name)
     unique = fields_with(type(port), "unique")
     return replace(port, **{key: getattr(before, key) for key in unique})
 
 
 def _without_unique(item: Any) -> Any:
-    """A copy of an item without the values that only one can have, inside its lists too."""
+    """Return a copy of an item with its unique fields cleared, including in its nested lists."""
     unique = fields_with(type(item), "unique")
     changes = {}
     for each in fields(item):
@@ -190,14 +207,17 @@ def _without_unique(item: Any) -> Any:
 
 
 def _initiator(iqn: str | None, old: str, new: str) -> str | None:
-    """The IQN of the copy where it contains the node's name, as in Microsoft's default."""
+    """Return the IQN with the old node name replaced by the new one.
+
+    Microsoft's default IQN contains the node name. Return None if this IQN does not.
+    """
     if iqn is None or old.casefold() not in iqn.casefold():
         return None
     return re.sub(re.escape(old), lambda _: new.lower(), iqn, flags=re.IGNORECASE)
 
 
 def references_from_elsewhere(plan: Plan, spec: ListSpec, index: int) -> tuple[Place, ...]:
-    """Places outside the item itself that refer to it."""
+    """Return the places in the plan that refer to a list item from outside the item."""
     if not spec.ref_kind:
         return ()
     own = (*spec.place, index)
@@ -207,7 +227,7 @@ def references_from_elsewhere(plan: Plan, spec: ListSpec, index: int) -> tuple[P
 
 
 def without_item(plan: Plan, spec: ListSpec, index: int) -> Plan:
-    """The plan without an item, the references to it and its accepted findings."""
+    """Return the plan without a list item, the references to it and its accepted findings."""
     item = spec.items(plan)[index]
     plan = remove_references(plan, references_from_elsewhere(plan, spec, index))
     plan = remove_accepted(plan, path(*spec.place, item.name))

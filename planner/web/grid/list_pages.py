@@ -1,4 +1,4 @@
-"""Which rows of a long list a page shows."""
+"""Pagination and search for the long lists of a plan."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -10,14 +10,15 @@ from planner.core.labels import lower_first
 from planner.core.plan import Plan
 from planner.web.grid.list_spec import ListSpec
 
-MAX_CELLS = 600  # of the matrix of nodes and networks
+MAX_CELLS = 600  # per page of the node and network matrix
 
 
 @dataclass(frozen=True, slots=True)
 class Pager:
-    """The visible part of a list; ``at`` counts pages from 1, ``rows`` are positions in the list.
+    """The current page of a paginated plan list.
 
-    With ``find``, only names that contain it count; ``finds`` says whether there is a search.
+    \\n``page_number`` starts at 1, and ``rows`` holds the list indexes on the page. ``find`` is the
+    search text that names must contain, and ``finds`` says whether the page offers a search.
     """
 
     key: str
@@ -32,7 +33,7 @@ class Pager:
 
     @property
     def last(self) -> int:
-        """The number of the last row on the page."""
+        """Return the 1-based number of the last row on the page."""
         return self.first + len(self.rows) - 1
 
     @property
@@ -45,7 +46,10 @@ class Pager:
 
 
 def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
-    """The requested page of a list; of the matrix, its nodes."""
+    """Return the page of a list that the query string requests.
+
+    The network matrix is paginated by node.
+    """
     if spec.matrix:
         size = max(1, MAX_CELLS // max(1, 2 * len(plan.networks)))
         return _pager(spec, query, range(len(plan.nodes)), size, "nodes")
@@ -57,7 +61,7 @@ def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
 
 
 def _fitting(entries: Sequence[tuple[str, Any]], find: str) -> Sequence[int]:
-    """Positions of the entries whose name, or owner's name, contains the text."""
+    """Return the indexes of the entries whose name or owner name contains the search text."""
     if not find:
         return range(len(entries))
     text = find.casefold()
@@ -79,9 +83,9 @@ def _pager(spec: ListSpec, query: QueryDict, rows: Sequence[int], size: int, wha
 
 
 def cell_address(spec: ListSpec, at: int, key: str) -> str:
-    """The query string and fragment of a member's cell: its page, and its id.
+    """Return the query string and URL fragment that link to a grid cell.
 
-    ``at`` is the member's position in the list of the grid, ``key`` that of the column.
+    \\n``index`` is the item's position in the list, and ``key`` is the column key.
     """
     page, row = divmod(at, spec.page_size)
     query = f"?page-{spec.name}={page + 1}" if page else ""

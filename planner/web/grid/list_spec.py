@@ -1,4 +1,4 @@
-"""One description of a list: for its grid, its table, its items' pages, copies, and paste."""
+"""Declarative specs of plan lists, which drive grids, tables, item pages, copying and pasting."""
 
 from __future__ import annotations
 
@@ -20,12 +20,16 @@ When = Callable[[Plan], bool]
 
 
 def never(plan: Plan) -> bool:
-    """Condition of a column for rare values: shown only where a cell has one."""
+    """Return False, so that a column with this ``when`` appears only if a cell has a value."""
     return False
 
 
 def has(at: str, *values: str) -> When:
-    """Return a test whether the plan has something at a path of keys, or one of these values."""
+    """Return a predicate that tests whether a plan has a value at ``key_path``.
+
+    The path is slash-separated, such as "nodes/rack". If ``values`` are given, the value must be
+    one of them.
+    """
 
     def test(plan: Plan) -> bool:
         parts: list[Any] = [plan]
@@ -40,20 +44,27 @@ def has(at: str, *values: str) -> When:
 
 
 def storage_is(*types: str, known: bool = False) -> When:
-    """Return a test whether the storage is of one of the types or, unless ``known``, not set."""
+    """Return a predicate that tests whether a plan's storage is one of the given types.
+
+    A storage type that is not set also matches, unless ``known`` is true.
+    """
     return lambda plan: plan.has_storage(*types) or (plan.storage.type is None and not known)
 
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """``key`` of a field, or ``list.key``: of the only member of a nested list.
+    """A column of a grid.
 
-    ``width`` is one of xs, s, m, l, xl; ``head`` replaces the field's own label. A column with
-    ``when`` is left out of plans for which it returns False, unless a cell has a value. Where the
-    values should be equal (``alike``), the page highlights differences. A ``shared`` field also
-    covers several members while they have the same value, and then sets all of them. One with
-    ``more`` is shown on demand, where there is room, or where a cell needs attention; if it is
-    ``rare``, never for the room, and an item's page has it among the less common fields.
+    \\n``key`` is a field name, or ``list.key`` for a field of the single item in a nested list.
+    ``width`` is one of xs, s, m, l and xl. ``header`` overrides the field's label. If ``when``
+    returns False for a plan, the column is omitted unless a cell has a value.
+    \\n``alike`` means that all rows should have the same value, so the page highlights differences.
+    A ``shared`` column also covers several nested items as long as they have the same value, and
+    then sets all of them.
+
+    A ``more`` column is optional: it is shown on request, when there is room, or when a cell needs
+    attention. If it is also ``rare``, it is never shown just because there is room, and the item's
+    page lists it among the less common fields.
     """
 
     key: str
@@ -68,14 +79,16 @@ class Column:
 
 @dataclass(frozen=True)
 class ListSpec:
-    """The list at ``at`` in the plan: ``networks``, or ``nodes/nics`` for the NICs of every node.
+    """Describes one of the plan's lists and how it is shown and edited.
 
-    Its items have a page with their ``fields`` (all by default), those of the columns first, and
-    with ``rows``, the lists inside them. Without ``grows``,
-    items cannot be added or removed here. ``starters`` are the names of members that a cell of a
-    column ``list.key`` creates, ``spare`` is the number of empty rows in an empty grid, ``like``
-    offers copies of an item. Instead of a grid, a ``matrix`` has a row per node and a column per
-    network.
+    \\n``list_path`` locates the list in the plan: ``networks``, or ``nodes/nics`` for the NICs of
+    every node. Each item has a page that shows its ``fields`` (all by default, column fields first)
+    and the nested lists in ``rows``. ``unique`` fields are cleared in a copy. If ``grows`` is
+    false, items cannot be added or removed here.
+    \\n``starters`` gives the name of the nested item that a cell in a ``list.key`` column creates.
+    ``spare`` is the number of blank rows in an empty grid, and ``like`` enables adding copies of an
+    item. If ``matrix`` is true, the list is shown with a row per node and a column per network
+    instead of as a grid.
     """
 
     at: str
@@ -95,7 +108,7 @@ class ListSpec:
 
     @cached_property
     def _found(self) -> tuple[tuple[str, ...], str, type]:
-        """Place, inner key and class of its members."""
+        """Return the list's place in the plan, its nested list key and the class of its items."""
         steps = tuple(self.at.split("/"))
         kind: type = Plan
         place = steps
@@ -110,12 +123,12 @@ class ListSpec:
 
     @cached_property
     def place(self) -> tuple[str, ...]:
-        """The keys that lead to the list in the plan; of a nested one, to that of its owners."""
+        """Return the keys that lead to the list, or to its owners' list if it is nested."""
         return self._found[0]
 
     @cached_property
     def inner(self) -> str:
-        """The key of a nested list in its owners, else ""."""
+        """Return the owner's attribute that holds this list, or "" if the list is not nested."""
         return self._found[1]
 
     @cached_property
@@ -124,23 +137,26 @@ class ListSpec:
 
     @cached_property
     def name(self) -> str:
-        """Its own key, the prefix of its inputs."""
+        """Return the last key of the list's path, which is also the prefix of its input names."""
         return self.inner or self.place[-1]
 
     @cached_property
     def slug(self) -> str:
-        """Its part in the address of an item's page, which is that of the owner of a nested one."""
+        """Return the list's URL segment for item pages.
+
+        A nested list uses the segment of its owners' list.
+        """
         return self.place[-1].replace("_", "-")
 
     @property
     def pattern(self) -> str:
-        """The path of every member: ``nodes/*/nics/*``."""
+        """Return the wildcard path that matches every item, such as ``nodes/*/nics/*``."""
         inner = ("*", self.inner) if self.inner else ()
         return path(*self.place, *inner, "*")
 
     @property
     def ref_kind(self) -> str:
-        """Its name in references to its items; "" where there are none."""
+        """Return the kind that references to this list's items use, or "" if there are none."""
         return self.name if not self.inner and self.name in WORDS else ""
 
     @property
@@ -148,7 +164,7 @@ class ListSpec:
         return "Node" if self.place == ("nodes",) else "Array"
 
     def items(self, plan: Plan) -> tuple[Any, ...]:
-        """The members of the list; the owners of a nested one."""
+        """Return the list's items, or their owners if the list is nested."""
         items: tuple[Any, ...] = part_at(plan, self.place)
         return items
 
@@ -157,24 +173,27 @@ class ListSpec:
         return changed
 
     def entries(self, plan: Plan) -> list[tuple[str, Any]]:
-        """Owner's name ("" unless nested) and member, in the plan's order."""
+        """Return an (owner name, item) pair for every item, in plan order.
+
+        The owner name is "" unless the list is nested.
+        """
         items = self.items(plan)
         if not self.inner:
             return [("", item) for item in items]
         return [(item.name, each) for item in items for each in getattr(item, self.inner)]
 
     def subject(self, owner: str, name: str) -> str:
-        """The path by names of a member; ``owner`` is "" unless nested."""
+        """Return an item's name-based path. ``owner`` is ignored unless the list is nested."""
         inner = (owner, self.inner) if self.inner else ()
         return path(*self.place, *inner, name)
 
     def fitted(self, plan: Plan) -> ListSpec | None:
-        """The list with the columns that a plan needs, None where it needs none of it."""
+        """Return this spec with only the columns the plan needs, or None to hide the list."""
         items = [item for _, item in self.entries(plan)]
         columns = tuple(each for each in self.columns if self._needed(each, plan, items))
         if self.when is not None and not self.when(plan) and not self._used(columns, items):
             return None
-        if not columns or (not self.grows and len(columns) == 1):  # only names
+        if not columns or (not self.grows and len(columns) == 1):  # only the name column is left
             return None
         return self if columns == self.columns else replace(self, columns=columns)
 
@@ -197,13 +216,13 @@ class ListSpec:
         return own if self.grows else tuple(key for key in own if key != "name")
 
     def usual_keys(self, plan: Plan) -> tuple[str, ...]:
-        """Fields that an item's page shows first; () for all."""
+        """Return the fields that an item's page shows first, or () to show all fields."""
         fitted = self.fitted(plan) or self
         rare = {column.key for column in self.columns if column.rare}
         return tuple(key for key in fitted.keys if key not in rare)
 
     def child_keys(self) -> dict[str, tuple[str, ...]]:
-        """Fields of the only member of each nested list, by list."""
+        """Return the field keys of the ``list.key`` columns, grouped by nested list name."""
         keys: dict[str, tuple[str, ...]] = {}
         for column in self.columns:
             name, dot, key = column.key.partition(".")
@@ -212,7 +231,11 @@ class ListSpec:
         return keys
 
     def common_keys(self, name: str, members: Sequence[Any]) -> tuple[str, ...]:
-        """Fields of members of a nested list: of several, their common value."""
+        """Return the fields of the nested list ``name`` that a row can edit.
+
+        If there are several ``members``, only ``shared`` fields with the same value in all of them
+        can be edited.
+        """
         keys = self.child_keys()[name]
         if len(members) < 2:
             return keys
@@ -229,7 +252,7 @@ class ListSpec:
 
     @cached_property
     def heads(self) -> tuple[str, ...]:
-        """The labels of all columns, with their units."""
+        """Return the headers of all columns, including units."""
         return tuple(map(self.head, self.columns))
 
     def head(self, column: Column) -> str:
@@ -238,7 +261,10 @@ class ListSpec:
         return f"{self.label(column)}, {unit}" if unit else self.label(column)
 
     def value(self, column: Column, item: Any) -> LabelledValue:
-        """The value of a column in words; of a nested list, those of all its members."""
+        """Return the label and display text of an item's value in a column.
+
+        For a nested list, the text joins the distinct values of all nested items.
+        """
         name, dot, _ = column.key.partition(".")
         leaf = self.leaf(column)
         values = [leaf_value(leaf, each) for each in (getattr(item, name) if dot else (item,))]

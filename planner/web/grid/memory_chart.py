@@ -1,4 +1,4 @@
-"""The memory of the cluster as bars: with every node up, and with the tolerated failures."""
+"""Bar chart of the cluster's memory use with all nodes up and after the tolerated failures."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -11,14 +11,15 @@ from planner.core.subject_labels import field_at, subject_label
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import QuestionPlace
 
-WIDTH = 200  # of a bar, in its own units
+WIDTH = 200  # full length of a bar, in chart units
 
 
 @dataclass(frozen=True, slots=True)
 class MemoryBar:
-    """One bar: the memory that VMs need, compared with that of the nodes.
+    """A bar that compares the memory the VMs need with the memory the nodes provide.
 
-    Lengths are units of a bar ``WIDTH`` long, the same for all bars; ``over`` is the shortfall.
+    All bars use the same scale, on which the longest is ``WIDTH`` units. ``over`` is the length of
+    the shortfall.
     """
 
     label: str
@@ -33,7 +34,7 @@ class MemoryBar:
 
 @dataclass(frozen=True, slots=True)
 class MemoryChart:
-    """Bars, or the missing values for them."""
+    """The bars of the memory chart, or the missing plan values that prevent drawing them."""
 
     bars: tuple[MemoryBar, ...]
     missing: tuple[QuestionPlace, ...]
@@ -41,7 +42,7 @@ class MemoryChart:
 
 
 def chart_memory(plan: Plan, links: PlanLinks) -> MemoryChart:
-    """Calculate the bars; no missing value is guessed."""
+    """Return the plan's memory chart, which has no bars if a required value is missing."""
     memory = memory_after_failures(plan)
     growth = f"{memory.growth_percent:g}" if memory.growth_percent else ""
     if memory.undecided:

@@ -1,4 +1,4 @@
-"""Conflicts between two people's changes in words, and their resolution."""
+"""Presents merge conflicts between two users' edits and reads the choices that resolve them."""
 
 import re
 from collections.abc import Iterator
@@ -21,7 +21,7 @@ SIDES: dict[str, Side] = {"mine": "mine", "theirs": "theirs"}
 
 @dataclass(frozen=True, slots=True)
 class ConflictQuestion:
-    """One conflict on the page: its place, both values, and the current choice."""
+    """A merge conflict as shown on the page, with its location, both values and the choice made."""
 
     name: str
     legend: str
@@ -34,7 +34,7 @@ class ConflictQuestion:
 
 @dataclass(frozen=True, slots=True)
 class ConflictForm:
-    """All conflicts of a save, and the name of the other author."""
+    """The form that lists all merge conflicts of a save and names the other author."""
 
     heading: str
     whose: str
@@ -43,12 +43,12 @@ class ConflictForm:
 
     @property
     def missing(self) -> bool:
-        """Whether the choices were sent and one of them is missing."""
+        """Return whether the form was submitted with a conflict left unresolved."""
         return any(each.missing for each in self.questions)
 
 
 def chosen_sides(data: QueryDict) -> ConflictChoices:
-    """The choices on the page, and the version of the plan that they are for."""
+    """Return the posted conflict choices and the plan version that they were made for."""
     seen = data.get("seen", "")
     sides = {
         key.removeprefix(PREFIX): SIDES[side]
@@ -59,13 +59,16 @@ def chosen_sides(data: QueryDict) -> ConflictChoices:
 
 
 def choice_fields(choices: ConflictChoices) -> list[tuple[str, str]]:
-    """The choices as hidden fields, so that they last while the page asks something else."""
+    """Return the conflict choices as hidden fields, so they survive another form submission."""
     sides = [(f"{PREFIX}{key}", str(side)) for key, side in choices.sides.items()]
     return [("seen", str(choices.seen)), *sides] if sides else []
 
 
 def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -> ConflictForm:
-    """The conflicts for the page; a missing choice is marked once the choices were sent."""
+    """Build the form that lets the user resolve the conflicts of a stale save.
+
+    Unresolved conflicts are marked as missing only after the form has been submitted once.
+    """
     at = timezone.localtime(error.at)
     when = f"{at:%H:%M}"
     if at.date() != timezone.localdate():

@@ -1,6 +1,6 @@
-"""The connections of hosts to networks: a row per node, a column per network.
+"""The editable matrix of host network connections, with a row per node and a column per network.
 
-A cell has the adapter and the address.
+Each cell holds the adapter and the IP address.
 """
 
 import re
@@ -20,14 +20,18 @@ from planner.web.grid.new_names import CreateOffer, create_offers
 from planner.web.grid.page_table import PageError, PageTable
 
 NAME = "meets"
-SHARED = ("virtual_switches", "teams")  # adapters that every host has
+SHARED = ("virtual_switches", "teams")  # adapter types that exist on every node
 _ADAPTERS = (*SHARED, "own_nics")
 MAX_COLUMNS = 200
 
 
 @dataclass(slots=True)
 class MatrixCell:
-    """One cell: a node's connection to a network. ``several`` adapters are read-only here."""
+    """A node's connection to one network in the matrix.
+
+    If the node has more than one adapter on the network, ``several`` holds their number and the
+    cell is read-only.
+    """
 
     name: str
     node: str
@@ -38,9 +42,9 @@ class MatrixCell:
     errors: dict[str, str] = field(default_factory=dict)
     read: Interface | None = None
     was: Interface | None = None
-    assumed: set[str] = field(default_factory=set)  # via, address
+    assumed: set[str] = field(default_factory=set)  # "via", "address" or both
     offers: list[CreateOffer] = field(default_factory=list)
-    free_address: str = ""  # proposed, where the host has none
+    free_address: str = ""  # suggested if the node has no address
 
     @property
     def subject(self) -> str:
@@ -48,22 +52,25 @@ class MatrixCell:
 
     @property
     def blank(self) -> bool:
-        """Whether the node is not connected to the network."""
+        """Return whether the cell is empty, meaning the node is not connected to the network."""
         return not self.via.strip() and not self.address.strip()
 
     @property
     def lines(self) -> bool:
-        """Whether the adapter's name has several lines, which a single-line input would join."""
+        """Return whether the adapter name has line breaks, which a single-line input would drop."""
         return "\n" in self.via
 
     @property
     def id(self) -> str:
-        """Id of its first input."""
+        """Return the HTML ID of the cell's adapter input."""
         return f"id_{self.name}-via"
 
 
 class NetworkMatrix(PageTable):
-    """The connections of the shown nodes with every network; ``put()`` is the plan with them."""
+    """The editable table that connects the nodes on the page to each network.
+
+    \\n``apply_to()`` writes the connections back to the plan.
+    """
 
     def __init__(
         self,
@@ -124,7 +131,7 @@ class NetworkMatrix(PageTable):
 
     @cached_property
     def adapters(self) -> list[str]:
-        """The adapters of a host for a network: for the browser's suggestions."""
+        """Return the adapter names that the browser suggests in the adapter inputs."""
         adapter_names = [nic.name for node, _ in self.rows for nic in node.nics]
         adapter_names += self._shared
         for names in self.typed.values():
@@ -137,7 +144,7 @@ class NetworkMatrix(PageTable):
         return [*(team.name for team in plan.teams), *(vs.name for vs in plan.virtual_switches)]
 
     def is_valid(self) -> bool:
-        """Read every cell; add errors beside it."""
+        """Parse every cell, attach any errors to it, and return whether all cells are valid."""
         shared = list(self._shared)
         shared += [name for names in self.typed.values() for name in names]
         good = True
@@ -150,7 +157,7 @@ class NetworkMatrix(PageTable):
         return good
 
     def put(self, plan: Plan) -> Plan:
-        """The plan with the connections; only after ``is_valid()``."""
+        """Return the plan with the entered connections. Call ``is_valid()`` first."""
         by_node = {node.name: cells for node, cells in self.rows}
         nodes = tuple(
             _met(node, by_node[node.name]) if node.name in by_node else node for node in plan.nodes
@@ -158,7 +165,7 @@ class NetworkMatrix(PageTable):
         return replace(plan, nodes=nodes)
 
     def complain(self, plan: Plan, place: Place, message: str) -> bool:
-        """Show an error about a host address beside its cell, if it is here."""
+        """Attach an error about a host interface to its cell, and return whether it was found."""
         if len(place) < 4 or place[0] != "nodes" or place[2] != "interfaces":
             return False
         node = plan.nodes[int(place[1])]
@@ -181,7 +188,7 @@ class NetworkMatrix(PageTable):
 
     @property
     def create_offers(self) -> Iterator[CreateOffer]:
-        """Adapters to create for unknown names."""
+        """Yield an offer to create each entered adapter that the plan does not have."""
         for _, cells in self.rows:
             for cell in cells:
                 yield from cell.offers
@@ -194,7 +201,7 @@ class NetworkMatrix(PageTable):
 
     @cached_property
     def anchors(self) -> dict[str, MatrixCell]:
-        """Cell by the folded path of its subject."""
+        """Return the cells keyed by their casefolded subject path."""
         return {
             path("nodes", node.name, "interfaces", cell.network).casefold(): cell
             for node, cells in self.rows
@@ -238,10 +245,11 @@ def _met(node: Node, cells: list[MatrixCell]) -> Node:
 
 
 def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
-    """The posted data with pasted rows in the cells from the input ``meets-at`` on.
+    """Return the POST data with the pasted text filled into the matrix, plus user messages.
 
-    They are adapters, or addresses, as in that input. Names of networks may be above them, and
-    names of nodes before them.
+    Pasting starts at the input named in ``meets-at``, which also decides whether the values are
+    adapters or addresses. The text may have network names in its first row and node names in its
+    first column.
     """
     new = data.copy()
     new["meets-text"] = ""
@@ -277,6 +285,6 @@ def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
 
 
 def _numbers(data: QueryDict, names: re.Pattern[str]) -> dict[str, int]:
-    """The numbers in the names of inputs, by their content."""
+    """Map the casefolded value of each input matching ``names`` to the number in its name."""
     matches = ((names.fullmatch(name), value) for name, value in data.items())
     return {str(value).casefold(): int(match[1]) for match, value in matches if match}

@@ -1,4 +1,4 @@
-"""Names of objects that the plan does not have yet: entered, offered, and confirmed."""
+"""Offers to create objects whose names were entered in a form but are not in the plan yet."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -12,12 +12,16 @@ from planner.web.forms.field_factory import LONGEST_NAME
 from planner.web.forms.fields import MissingNameError
 from planner.web.forms.part_form import OBJECTS, PartForm
 
-PRESSED, AGREED = "create", "new-name"  # a button, and what was confirmed on the page before
+# The button's name, and the hidden input for names confirmed in an earlier submission.
+PRESSED, AGREED = "create", "new-name"
 
 
 @dataclass(frozen=True, slots=True)
 class CreateOffer:
-    """A button that creates an object of a list (a key of ``WORDS``) and saves the page."""
+    """A button that creates a missing object and saves the page.
+
+    \\n``kind`` is the list to add the object to, and is a key of ``WORDS``.
+    """
 
     kind: str
     name: str
@@ -33,14 +37,20 @@ class CreateOffer:
 
 
 def create_offers(plan: Plan, name: str, kinds: Iterable[str]) -> list[CreateOffer]:
-    """The lists in which a name can be created, where the plan has no such object."""
+    """Return an offer to create ``name`` in each of the lists in ``kinds``.
+
+    There are no offers for an empty or overlong name, and none for a NIC in a plan without nodes.
+    """
     if not name or len(name) > LONGEST_NAME:
         return []
     return [CreateOffer(kind, name) for kind in kinds if kind != "nics" or plan.nodes]
 
 
 def create_all(offers: Sequence[CreateOffer]) -> str:
-    """The value of one button that creates several names; "" where a name is ambiguous."""
+    """Return the value for a single button that accepts all of the offers.
+
+    Return "" if there are fewer than two offers or a name is offered for more than one list.
+    """
     names = {offer.name.casefold() for offer in offers}
     return "\n".join(offer.token for offer in offers) if 1 < len(names) == len(offers) else ""
 
@@ -59,13 +69,13 @@ def offers_of_form(form: PartForm) -> Iterator[CreateOffer]:
 
 
 def read_new_names(data: QueryDict) -> tuple[QueryDict, dict[str, list[str]]]:
-    """The posted data with new names in their fields, and every name to create, by list.
+    """Return the POST data with new names moved into their fields, and the names to create.
 
-    Beside a choice of names is an input for a new one: ``<field>-new-<list>``, or
-    ``<field>-also-<list>`` where several can be chosen.
+    The names are grouped by list. Each choice field has a text input for a new name, called
+    ``<field>-new-<list>``, or ``<field>-also-<list>`` for a multiple choice field.
     """
     new_names: dict[str, list[str]] = {}
-    pressed = re.split(r"\r?\n", "\n".join(data.getlist(PRESSED)))  # one button for several
+    pressed = re.split(r"\r?\n", "\n".join(data.getlist(PRESSED)))  # one button may hold several
     for token in (*pressed, *data.getlist(AGREED)):
         kind, _, name = token.partition(":")
         if kind in WORDS and 0 < len(name) <= LONGEST_NAME:
@@ -85,7 +95,7 @@ def read_new_names(data: QueryDict) -> tuple[QueryDict, dict[str, list[str]]]:
 
 
 def _choose(data: QueryDict, field: str, name: str, *, several: bool) -> None:
-    """Set the new name in a field: instead of its value, or in addition to several."""
+    """Select a new name in a posted field, replacing its value or adding to a multiple choice."""
     if f"{field}_0" in data:  # one select per rank
         rank = next(at for at in range(len(data)) if not data.get(f"{field}_{at}"))
         data[f"{field}_{rank}"] = name
@@ -96,7 +106,7 @@ def _choose(data: QueryDict, field: str, name: str, *, several: bool) -> None:
 
 
 def tokens(names: Mapping[str, Sequence[str]]) -> list[str]:
-    """The names in the format of hidden inputs."""
+    """Encode the names to create as ``kind:name`` values for hidden inputs."""
     return [CreateOffer(kind, name).token for kind, each in names.items() for name in each]
 
 

@@ -1,4 +1,4 @@
-"""The whole form of one page: objects of the plan, and rows of nested ones."""
+"""Combines all forms on a plan page, including its grid and nested rows, into a single form."""
 
 from collections.abc import Iterator, Sequence
 from typing import Protocol
@@ -29,22 +29,23 @@ from planner.web.grid.page_table import PageError, errors_of_form
 
 
 class ExtraActionError(ValueError):
-    """An additional action of a button is not possible; its text says why."""
+    """Raised when a button's extra action cannot be carried out. The message gives the reason."""
 
 
 class ExtraAction(Protocol):
-    """An additional action of a button on the posted plan; ``words`` is the message afterwards."""
+    """An action that a button applies to the posted plan, with the message to show afterward."""
 
     words: str
 
     def __call__(self, plan: Plan) -> Plan:
-        """The plan after it."""
+        """Return the plan with the action applied."""
 
 
 class PageForm:
-    """All forms of one page as one. ``applied()`` is the plan with the posted values.
+    """All forms on a plan page, validated and applied together.
 
-    ``plan`` is a stored one: parts that the form does not change are not checked again.
+    \\n``apply_changes()`` returns the plan with the posted values. ``plan`` must be a stored plan,
+    because objects that the form does not change are not validated again.
     """
 
     def __init__(
@@ -59,11 +60,14 @@ class PageForm:
         rows: Sequence[int] | None = None,
         all_columns: bool = False,
     ) -> None:
-        """``grid`` is a list of the plan, of which the page shows ``rows``."""
+        """Build the forms for ``blocks`` and, if ``grid`` is given, the table for that list.
+
+        \\n``rows`` holds the indexes of the list items that the page shows.
+        """
         self.plan = plan
         self.order: ExtraAction | None = None
         self.created: list[tuple[str, str]] = []
-        self.new_names: dict[str, list[str]] = {}  # by list: confirmed to be created
+        self.new_names: dict[str, list[str]] = {}  # names confirmed for creation, by list
         if data is not None:
             data, self.new_names = read_new_names(data)
         self.table: PageGrid | NetworkMatrix | None = None
@@ -80,12 +84,12 @@ class PageForm:
             )
         self.ref_kind = ref_kind
         self.page_errors: list[PageError] = []
-        self.offers: list[CreateOffer] = []  # names without a field of their own here
+        self.offers: list[CreateOffer] = []  # for names that have no field on this page
         inner = [spec for block in blocks for spec in block.rows]
         changed = with_new_row(data, inner) if data and inner else None
         self.data = changed or data
         self.is_bound = data is not None
-        # Whether a button was pressed that only changes the page, and saves nothing.
+        # True if the clicked button only updates the page and does not save.
         self.shown_only = changed is not None or (self.table is not None and self.table.is_change)
         self.blocks = [
             BoundBlock(self.data, block, plan=plan, readonly=readonly, typed=self.new_names)
@@ -103,14 +107,18 @@ class PageForm:
             yield from self.table.forms()
 
     def is_valid(self) -> bool:
-        """Whether every value is valid and references resolve; a row button never saves."""
+        """Return whether all values are valid and all references resolve.
+
+        Return False after a click on a button that only updates the page, such as adding a row.
+        """
         if not self.is_bound or self.shown_only:
             return False
         return self._readable and not self._faults
 
     @cached_property
     def _readable(self) -> bool:
-        answers = [form.is_valid() for form in self.forms()]  # every form has to show its errors
+        # Validate every form, so that each one shows its errors.
+        answers = [form.is_valid() for form in self.forms()]
         readable = self.table is None or self.table.is_valid()
         return readable and all(answers)
 
@@ -145,11 +153,11 @@ class PageForm:
         return self.order(plan) if self.order else plan
 
     def applied(self) -> Plan:
-        """The plan with every posted value; only after ``is_valid()``."""
+        """Return the plan with all posted values applied. Call ``is_valid()`` first."""
         return canonical(self._put, self.plan)
 
     def subject(self, plan: Plan) -> str:
-        """Path by names of the page's item in ``plan``; "" on a section's page."""
+        """Return the name-based path of the item that this page edits, or "" on a section page."""
         place = self.blocks[0].spec.place if self.blocks else ()
         if not place or not isinstance(place[-1], int):
             return ""
@@ -166,7 +174,7 @@ class PageForm:
 
     @property
     def errors(self) -> list[PageError]:
-        """The error summary, in the page's order."""
+        """Return the entries of the error summary in page order."""
         if not self.is_bound or self.shown_only:
             return list(self.page_errors)
         errors = list(self.page_errors)
@@ -181,7 +189,7 @@ class PageForm:
 
     @property
     def create_offers(self) -> list[CreateOffer]:
-        """Objects to create for all names here that are not in the plan."""
+        """Return offers to create the objects that are named on the page but not in the plan."""
         if not self.is_bound or self.shown_only:
             return []
         offers = [offer for form in self.forms() for offer in offers_of_form(form)]
@@ -191,17 +199,20 @@ class PageForm:
 
     @property
     def agreed(self) -> list[str]:
-        """Objects to create with the next save, for the page that is shown again."""
+        """Return the hidden input values for the objects that the user agreed to create.
+
+        They carry the confirmation over to the next save when the page is shown again.
+        """
         return tokens(self.new_names)
 
     @cached_property
     def in_the_way(self) -> list[str]:
-        """The places that still refer to removed objects, in words."""
+        """Return a description of each place that still refers to a removed object."""
         plan = self.table.plan_in_the_way if self.table is not None else None
         if self.table is None or plan is None:
             return []
         return [position_text(plan, place).removesuffix(",") for place in self.table.in_the_way]
 
     def anchor(self, subject: str, missing: str | None) -> str | None:
-        """Id of the input for a subject and its field on this page, None where there is none."""
+        """Return the HTML ID of the input for a subject's field, or None if it is not shown."""
         return self.table.anchor(subject, missing) if self.table is not None else None

@@ -1,4 +1,4 @@
-"""The grid of a page: its posted data, the resulting plan, and errors."""
+"""Binds a page's grid to the POST data, validates it and applies it to the plan."""
 
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -23,7 +23,7 @@ TAKE = "take-references"
 
 
 class PageGrid(PageTable):
-    """The rows of a list on a page, with the values that all of them share."""
+    """The editable grid on a page, together with the form for values that all rows share."""
 
     def __init__(
         self,
@@ -35,7 +35,10 @@ class PageGrid(PageTable):
         new_names: Mapping[str, Sequence[str]],
         all_columns: bool,
     ) -> None:
-        """``rows`` are the positions to show, ``new_names`` those to create with the save."""
+        """Build the grid and the form for its common values.
+
+        \\n``rows`` holds the list indexes to show, and ``new_names`` the objects to create on save.
+        """
         super().__init__()
         self.plan = plan
         self.spec = spec
@@ -86,21 +89,24 @@ class PageGrid(PageTable):
         return not strays
 
     def put(self, plan: Plan) -> Plan:
-        """The plan with every row; references to renamed objects are updated."""
+        """Return the plan with all rows applied and references to renamed objects updated."""
         plan, self.created = self._with_new_owners(plan)
         new = {row.key for row in self.grid.kept if row.original is None}
         plan = self.common.put(self.grid.put(plan), new)
         return self._taken_away(self._accepted(self._followed(plan)))
 
     def _with_new_owners(self, plan: Plan) -> tuple[Plan, list[tuple[str, str]]]:
-        """The plan with the nodes and arrays that new rows belong to, where these are confirmed."""
+        """Create the confirmed nodes and arrays that new rows belong to.
+
+        Return the updated plan and the (list, name) pair of each created object.
+        """
         created = []
         kind = self.spec.place[-1]
         agreed = {name.casefold() for name in self.new_names.get(kind, ())}
         if agreed:
             for row in self.grid.strays(plan):
                 if row.owner.casefold() in agreed:
-                    agreed.remove(row.owner.casefold())  # its other rows find it
+                    agreed.remove(row.owner.casefold())  # create each owner only once
                     plan = with_named(plan, kind, row.owner)
                     created.append((kind, row.owner))
         return plan, created
@@ -120,7 +126,7 @@ class PageGrid(PageTable):
         return plan
 
     def _accepted(self, plan: Plan) -> Plan:
-        """Remove accepted findings of removed rows, then update those of renamed ones."""
+        """Drop the accepted findings of removed rows, then update those of renamed rows."""
         spec = self.spec
         for row in self.grid.removed:
             plan = remove_accepted(plan, spec.subject(row.of, row.was))
@@ -131,7 +137,10 @@ class PageGrid(PageTable):
         return move_accepted(plan, moves)
 
     def _taken_away(self, plan: Plan) -> Plan:
-        """Remove references to removed rows where that was confirmed, otherwise list them."""
+        """Remove references to removed rows if the user confirmed that, or else record them.
+
+        Recorded references go into ``in_the_way``, so that the page can ask for confirmation.
+        """
         if self.spec.inner or not self.spec.ref_kind or not self.grid.removed:
             return plan
         left = {item.name.casefold() for item in self.spec.items(plan)}
@@ -143,12 +152,12 @@ class PageGrid(PageTable):
         return plan
 
     def complain(self, plan: Plan, place: Place, message: str) -> bool:
-        """Show an error at ``place`` of the plan beside its cell, if that is on this page."""
+        """Attach an error to the cell for ``place``, and return whether the cell was found."""
         return self.grid.complain(place, message)
 
     @property
     def errors(self) -> Iterator[PageError]:
-        """The error summary, in the order of the rows."""
+        """Yield the entries of the error summary in row order."""
         for form in self.common.forms():
             yield from errors_of_form(form)
         for row in self.grid.kept:
@@ -162,7 +171,10 @@ class PageGrid(PageTable):
                     yield from (PageError(anchor, f"{where}: {text}") for text in messages)
 
     def anchor(self, subject: str, missing: str | None) -> str | None:
-        """Id of the cell, or row, for a subject and, if given, its field."""
+        """Return the HTML ID of a subject's row, or of the cell for its field ``missing``.
+
+        Return None if the page does not show that row or cell.
+        """
         row = self.grid.anchors.get(subject.casefold())
         if row is None:
             return None
@@ -182,7 +194,10 @@ class PageGrid(PageTable):
 def _typed(
     data: QueryDict | None, spec: ListSpec, new_names: Mapping[str, Sequence[str]]
 ) -> dict[str, list[str]]:
-    """Names that the page is about to add, by list."""
+    """Return the names that will exist once the page is saved, grouped by list.
+
+    These are ``new_names`` plus the names entered in the grid.
+    """
     typed = {kind: list(names) for kind, names in new_names.items()}
     kind = "nics" if spec.inner == "nics" else spec.ref_kind
     if data is not None and kind:

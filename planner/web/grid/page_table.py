@@ -1,4 +1,4 @@
-"""What a page needs of its table, be it the grid of a list or the matrix of nodes and networks."""
+"""The common interface of the two table types on a page: the list grid and the network matrix."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator, Sequence
@@ -12,7 +12,10 @@ from planner.web.grid.new_names import CreateOffer
 
 @dataclass(frozen=True, slots=True)
 class PageError:
-    """One line of the error summary; ``anchor`` is the id of its input, "" for the page."""
+    """An entry in a page's error summary.
+
+    \\n``anchor`` is the HTML ID of the input, or "" if the error concerns the whole page.
+    """
 
     anchor: str
     message: str
@@ -25,11 +28,12 @@ def errors_of_form(form: PartForm) -> Iterator[PageError]:
 
 @dataclass
 class PageTable(ABC):
-    """Rows of the plan on a page: their posted data, the resulting plan, and errors.
+    """Base class for an editable table that validates posted rows and applies them to the plan.
 
-    ``is_change`` says that a button was pressed that only changes the page, such as another row;
-    ``remarks`` are about pasted rows. ``created`` are objects by list and name. ``in_the_way`` are
-    the places in ``plan_in_the_way`` that still refer to removed rows.
+    \\n``is_change`` is true if the clicked button only updates the page, for example by adding a
+    row. ``remarks`` are messages about pasted rows. ``created`` holds the (list, name) pair of each
+    created object. ``in_the_way`` holds the places in ``plan_in_the_way`` that still refer to
+    removed rows.
     """
 
     is_change: bool = field(default=False, init=False)
@@ -39,35 +43,38 @@ class PageTable(ABC):
     plan_in_the_way: Plan | None = field(default=None, init=False)
 
     def forms(self) -> Iterable[PartForm]:
-        """The Django forms of the rows that count."""
+        """Return the Django forms of the rows that will be saved."""
         return ()
 
     def all_forms(self) -> Iterable[PartForm]:
-        """Those of removed and empty rows, too."""
+        """Return the Django forms of all rows, including removed and blank rows."""
         return ()
 
     @abstractmethod
     def is_valid(self) -> bool:
-        """Read what is not in ``forms``; add errors."""
+        """Validate the input that ``forms()`` does not cover, and record any errors."""
 
     @abstractmethod
     def put(self, plan: Plan) -> Plan:
-        """The plan with every row; only after ``is_valid()``."""
+        """Return the plan with all rows applied. Call ``is_valid()`` first."""
 
     @abstractmethod
     def complain(self, plan: Plan, place: Place, message: str) -> bool:
-        """Show an error at ``place`` of the plan beside its cell, if that is on this page."""
+        """Attach an error to the cell for ``place``, and return whether the cell was found."""
 
     @property
     @abstractmethod
     def errors(self) -> Iterator[PageError]:
-        """The error summary."""
+        """Yield the table's entries for the error summary."""
 
     @property
     @abstractmethod
     def create_offers(self) -> Iterator[CreateOffer]:
-        """Objects to create for names outside of ``forms``."""
+        """Yield offers to create unknown objects that are named in inputs outside ``forms()``."""
 
     @abstractmethod
     def anchor(self, subject: str, missing: str | None) -> str | None:
-        """Id of the input for a subject and, if given, its field; None where it is not shown."""
+        """Return the HTML ID of the input for a subject, or None if it is not shown.
+
+        If ``missing`` is given, it selects the field of the subject.
+        """

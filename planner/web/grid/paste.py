@@ -1,4 +1,4 @@
-"""Pastes rows of a spreadsheet into a grid: returns the posted data with them, unsaved."""
+"""Merges rows pasted from a spreadsheet into a grid's POST data, without saving them."""
 
 import re
 from collections.abc import Iterable
@@ -15,15 +15,16 @@ from planner.web.grid.grid import MAX_ROWS, Grid, GridRow
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.pasted_rows import OWNER, read_pasted
 
-MAX_SAID = 5  # remarks on single cells; the rest is counted
+MAX_SAID = 5  # maximum number of remarks on cells; the rest are only counted
 
 
 def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryDict, list[str]]:
-    """The posted data with pasted rows in the grid, and messages about them.
+    """Return the POST data with the pasted rows filled into the grid, plus user messages.
 
-    A first line of headers identifies the columns, otherwise they are in the grid's order. A row
-    with an existing name changes that row; every other one is added. ``<grid>-at`` names the input
-    that the text was pasted into: without headers, or without names, the rows start there.
+    If the first line has headers, they identify the columns. Otherwise the grid's column order
+    applies. A row with an existing name updates that row, and any other row is added. ``<grid>-at``
+    names the input that the text was pasted into. Text without headers or without names is filled
+    in from there.
     """
     new = data.copy()
     place = re.fullmatch(rf"{spec.name}-([0-9]{{1,4}})-(.+)", data.get(f"{spec.name}-at", ""))
@@ -57,7 +58,7 @@ def _in_short(remarks: list[str]) -> list[str]:
 
 
 class _Page:
-    """The posted rows of a grid, with new ones added."""
+    """A grid's POST data while pasted rows are being written into it."""
 
     def __init__(self, data: QueryDict, spec: ListSpec, plan: Plan) -> None:
         self.data = data
@@ -79,7 +80,7 @@ class _Page:
         last = (sent.rows[-1].of, sent.rows[-1].was) if sent.rows else ("", "")
         names = [(of, item.name) for of, item in entries]
         after = names[names.index(last) + 1 :] if last in names else []
-        self.goes_on = any(each not in shown for each in after)  # on the next page
+        self.goes_on = any(each not in shown for each in after)  # the list has a next page
         self.model = self.whole.model
         self.asked = {row.at: row for row in sent.rows}
         self.several: list[str] = []
@@ -89,17 +90,21 @@ class _Page:
         return str(row.form["name"].value() or "").strip() if self.spec.grows else row.was
 
     def asks(self, column: str) -> Any:
-        """The form field of a column, None where the grid has no such column."""
+        """Return the form field for a column, or None if the grid has no such column."""
         name, dot, key = column.partition(".")
         if dot:
             form = self.model.children.get(name)
             return form.fields.get(key) if form else None
         if column == "name":
-            return self.model.form.fields.get("name") or column  # it is fixed where no row is added
+            # The name is read-only in a list that cannot grow, so it has no form field.
+            return self.model.form.fields.get("name") or column
         return self.model.form.fields.get(column)
 
     def take(self, values: dict[str, str]) -> bool:
-        """Put a row at its name; False where the page is full."""
+        """Write the values to the row with the same name, adding a row if there is none.
+
+        Return False if no row can be added.
+        """
         key = (values.get(OWNER, "").casefold(), values.get("name", "").casefold())
         at = self.at.get(key) if key[1] else None
         if at is None:
@@ -116,7 +121,10 @@ class _Page:
         return True
 
     def take_at(self, at: int, values: dict[str, str]) -> bool:
-        """Put a row at its position on the page; False where there is none and the page is full."""
+        """Write the values to the row at ``index``, adding a row if that is past the end.
+
+        Return False if no row can be added.
+        """
         if at >= self.total:
             if not self.spec.grows or self.goes_on or self.total >= MAX_ROWS:
                 return False
@@ -128,7 +136,7 @@ class _Page:
         return True
 
     def told(self, count: int, rows: int) -> list[str]:
-        """Summarise the result; ``count`` rows were accepted."""
+        """Return the messages that report a paste in which ``count`` of ``rows`` rows fit."""
         messages = [f"{count} row{' was' if count == 1 else 's were'} put in. Look, then save."]
         if count < rows and self.total >= MAX_ROWS:
             messages = [
@@ -203,13 +211,13 @@ class _Page:
 
 
 def _moved(form: PartForm, prefix: str) -> str:
-    """The prefix of a form on another row."""
+    """Return the prefix that ``form`` would have in the row with the given ``prefix``."""
     start = str(form.prefix).split("-")
     return "-".join([prefix, *start[2:]])
 
 
 def _as_posted(form_field: forms.Field, text: str) -> list[str]:
-    """The posted value for the text of a cell."""
+    """Convert the text of a pasted cell to the values a browser would post for the field."""
     if isinstance(form_field, NameList):
         return [_value(form_field, each) for each in re.split(r"[,;\n]\s*", text) if each.strip()]
     if isinstance(form_field, forms.ChoiceField):

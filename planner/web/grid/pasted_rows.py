@@ -1,4 +1,4 @@
-"""Maps pasted text to the fields of a grid: headers, units, amounts."""
+"""Parses pasted spreadsheet text into grid rows, matching headers and converting units."""
 
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -24,15 +24,18 @@ from planner.schema import Vm
 from planner.web.grid.list_spec import ListSpec
 
 OWNER = "owner"
-ENOUGH_HEADS = 3  # known ones in one row are no values
-LAST_HEAD = 5  # rows that may precede the headers
+ENOUGH_HEADS = 3  # a row with this many known headers is a header row
+LAST_HEAD = 5  # number of leading rows that are searched for the headers
 
 Texts = list[str]
 
 
 @dataclass(slots=True)
 class PastedRows:
-    """Rows by field, ready to be posted; ``said`` are remarks about changed values."""
+    """Pasted rows, each a dict of field keys to the text to post.
+
+    \\n``said`` holds remarks for the user about values that were changed or skipped.
+    """
 
     rows: list[dict[str, str]] = field(default_factory=list)
     with_heads: bool = False
@@ -46,10 +49,11 @@ class PastedRows:
 def read_pasted(
     text: str, spec: ListSpec, field_of: Callable[[str], Any], start: str = ""
 ) -> PastedRows:
-    """Read copied rows; without headers their columns are those of the grid from ``start`` on.
+    """Parse pasted text into rows for a grid.
 
-    ``field_of`` returns the form field for a key, None where the grid has none. Raises ValueError
-    where the text is too long; its words continue "The pasted text".
+    Text without headers is mapped to the grid's columns in order, beginning with ``start``.
+    ``field_of`` returns the form field for a column key, or None if the grid has none. Raise
+    ``ValueError`` if the text is too long. Its message completes the sentence "The pasted text …".
     """
     labels = _labels(spec)
     cells = _cells(text, spec, labels)
@@ -99,29 +103,32 @@ def read_pasted(
 
 
 def _cells(text: str, spec: ListSpec, labels: Mapping[str, str]) -> list[Texts]:
-    """The cells of tab-separated text, or of a CSV file with known headers; without a title."""
+    """Split tab-separated text, or CSV text with known headers, into rows of cells.
+
+    Title rows above the headers are dropped.
+    """
     for delimiter in "\t" if "\t" in text else ";,|":
         cells = parse_pasted_cells(text, delimiter)
         for at, row in enumerate(cells[:LAST_HEAD]):
             heads = read_headers(row, spec.kind.__name__, labels)
             if sum(bool(head.key) for head in heads) > 1:
                 return cells[at:]
-            if sum(map(bool, row)) > 1:  # no title
+            if sum(map(bool, row)) > 1:  # a title row has only one cell
                 break
     return parse_pasted_cells(text)
 
 
 def _labels(spec: ListSpec) -> dict[str, str]:
-    """The headers of the grid without their units, by field and in order."""
+    """Return the grid's headers without units, keyed by field and in column order."""
     labels = {OWNER: spec.owner} if spec.inner else {}
     return labels | {column.key: split_unit(spec.head(column))[0] for column in spec.columns}
 
 
 def _known(cells: Sequence[Texts], spec: ListSpec, labels: Mapping[str, str]) -> list[ColumnHeader]:
-    """The fields of the first row, if it has headers.
+    """Match the cells of the first row, read as headers, to the grid's fields.
 
-    For VMs a column "Disks" may be their number, and the sum of all disks is one disk where no
-    column has single ones.
+    For VMs, a "Disks" column that holds the number of disks is ignored. If no column lists
+    individual disk sizes, the total size is used as a single disk.
     """
     heads = read_headers(cells[0], spec.kind.__name__, labels)
     if not any(head.key == "name" for head in heads):
@@ -140,7 +147,7 @@ def _known(cells: Sequence[Texts], spec: ListSpec, labels: Mapping[str, str]) ->
 def _with_vcpus(
     heads: list[ColumnHeader], cells: list[Texts], remarks: Texts
 ) -> tuple[list[ColumnHeader], list[Texts]]:
-    """The columns with vCPUs in place of sockets and their cores."""
+    """Return the headers and cells with the socket and core columns combined into vCPUs."""
     columns = ListColumns(SourceTable(cells[0], cells[1:]))
     sockets, vcpus = (columns.places[key][:1] for key in ("sockets", "vcpus"))
     if not (sockets and vcpus) or columns.cores_per_socket is False:
@@ -165,7 +172,10 @@ def _with_vcpus(
 
 
 def _are_heads(heads: Sequence[ColumnHeader], below: Sequence[Texts]) -> bool:
-    """Whether a first row has headers: most are known, or texts are above numbers."""
+    """Return whether the first pasted row holds headers rather than values.
+
+    It does if enough of its cells are known headers, or if it has text above a numeric column.
+    """
     texts = [head.text for head in heads if head.text]
     known = sum(bool(head.key) for head in heads)
     if known >= ENOUGH_HEADS or known * 2 > len(texts):
@@ -183,7 +193,11 @@ def _is_figure(text: str) -> bool:
 def _checked(
     heads: Sequence[ColumnHeader], field_of: Callable[[str], Any], remarks: Texts
 ) -> list[ColumnHeader]:
-    """The headers that the grid supports, in a unit that it accepts; the others are reported."""
+    """Return the headers with unusable columns unmapped, and report those in ``remarks``.
+
+    A column is unusable if the grid has no such field, it repeats an earlier column, or its unit
+    cannot be converted.
+    """
     strange: Texts = []
     taken: list[ColumnHeader] = []
     for head in heads:
@@ -204,7 +218,7 @@ def _checked(
 
 
 def _texts(cells: Texts, head: ColumnHeader, question: Any, remarks: Texts) -> Iterator[str]:
-    """The cells of a column as posted: amounts in the unit of the field."""
+    """Yield the text to post for each cell of a column, with amounts in the field's unit."""
     reader: AmountReader | None = getattr(question, "amounts", None)
     empty = NOTHING if reader else NO_ANSWER
     cells = ["" if empty.fullmatch(cell) else cell for cell in cells]
@@ -240,7 +254,10 @@ def _texts(cells: Texts, head: ColumnHeader, question: Any, remarks: Texts) -> I
 
 
 def _whole(error: ValueError) -> Values:
-    """The probable value of an ambiguous cell, if whole: the sign then separates thousands."""
+    """Return the likely values of an ambiguous cell if they are all integers, or else ().
+
+    An integer result means that the comma or period was a thousands separator.
+    """
     likely = (error.likely if isinstance(error, AmbiguousError) else None) or ()
     return likely if all(value == int(value) for value in likely) else ()
 

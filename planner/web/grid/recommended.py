@@ -1,4 +1,4 @@
-"""Recommended values: sets every missing value of a section that exactly one fix can set."""
+"""Fills a section's missing values with recommended ones, where exactly one fix applies."""
 
 from collections.abc import Iterable
 from uuid import UUID
@@ -15,13 +15,16 @@ from planner.web.grid.sections import PlanSection
 
 
 def with_recommendation(questions: Iterable[Question]) -> list[tuple[Question, Fix]]:
-    """The questions that exactly one fix can answer; between several, the user has to choose."""
+    """Return a (question, fix) pair for each open question that exactly one fix can answer.
+
+    If several fixes apply, the user has to choose, so the question is left out.
+    """
     offered = ((question, question.offers) for question in questions)
     return [(question, offers[0].fix) for question, offers in offered if len(offers) == 1]
 
 
 def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> FillAction:
-    """Set the missing values of a form's section with the fixes, one after another."""
+    """Return an action that fills a section's missing values by applying the recommended fixes."""
 
     def act(plan: Plan) -> Plan:
         links = PlanLinks(plan, code)

@@ -1,4 +1,4 @@
-"""The pages that edit a plan: a tab of a page at a time, and an item of a list."""
+"""Views for editing a plan: one for the tabs of a section page, and one for a single list item."""
 
 from collections.abc import Callable
 from typing import Any
@@ -28,7 +28,7 @@ from planner.web.grid.sections import PlanSection, Tab, list_on_page, sections_o
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page
 
-ALL_COLUMNS = "all-columns"  # session key: names of the grids that show every column
+ALL_COLUMNS = "all-columns"  # session key for the grids that show all columns
 
 
 def tab_view(
@@ -37,9 +37,10 @@ def tab_view(
     facts: Callable[[Plan], dict[str, Any]] = lambda plan: {},
     follow: Callable[[Plan], ExtraAction] | None = None,
 ) -> Callable[..., HttpResponse]:
-    """The view of a page: one of its tabs, by default the first; ``facts`` are for its template.
+    """Create the view for a plan page with tabs, which shows the first tab by default.
 
-    ``follow`` returns what follows from posted fields, for the plan as it was before.
+    \\n``facts`` returns extra template context for a plan. ``follow`` takes the plan as it was
+    before the edit and returns an action that applies the consequences of the posted fields.
     """
 
     @recoverable_form_page
@@ -59,7 +60,7 @@ def tab_page(
     facts: Callable[[Plan], dict[str, Any]],
     follow: Callable[[Plan], ExtraAction] | None,
 ) -> HttpResponse:
-    """Show a tab, check it with the posted values (htmx, nothing stored), or save it."""
+    """Show a tab or save it. For an htmx request, check the posted values without saving."""
     opened = open_plan(request, code)
     section, tab = tab_or_404(page, slug)
     grid = tab.grid and (tab.grid.fitted(opened.plan) or tab.grid)
@@ -94,14 +95,17 @@ def tab_page(
 
 
 def confirmed(request: PageRequest, opened: OpenedPlan, section: PlanSection) -> Plan:
-    """The plan for the values of a form: with those confirmed by its button."""
+    """Return the plan with assumed values confirmed if a confirm button was clicked."""
     if "confirm" not in request.POST:
         return opened.plan
     return confirm_pressed(opened.plan, request.POST, section)
 
 
 def shows_all_columns(request: PageRequest, spec: ListSpec) -> bool:
-    """Whether the user chose to see every column of a grid, perhaps just now."""
+    """Return whether the user chose to see all columns of a grid.
+
+    A choice made in this request is stored in the session first.
+    """
     names: list[str] = request.session.get(ALL_COLUMNS, [])
     choice = request.POST.get(f"columns-{spec.name}")
     if choice in ("more", "fewer"):
@@ -112,7 +116,10 @@ def shows_all_columns(request: PageRequest, spec: ListSpec) -> bool:
 
 
 def after_tab(request: PageRequest, code: UUID, form: PageForm) -> HttpResponse:
-    """The redirect after a tab was saved: where rows were added to a long list, its last page."""
+    """Add the success messages and return the redirect that follows saving a tab.
+
+    If rows were added to a paginated list, the redirect goes to its last page.
+    """
     if form.order is not None and form.order.words:
         messages.success(request, form.order.words)
     if form.created:
@@ -134,7 +141,7 @@ def after_tab(request: PageRequest, code: UUID, form: PageForm) -> HttpResponse:
 def item(
     request: PageRequest, code: UUID, page: str, kind: str, number: int | None = None
 ) -> HttpResponse:
-    """Show an item of a list, check it with the posted values (htmx), or save it."""
+    """Show a list item or save it. For an htmx request, check the values without saving."""
     opened = open_plan(request, code)
     section, spec = list_or_404(page, kind)
     accepted = opened.plan.accepted
@@ -181,7 +188,7 @@ def item(
 
 
 def tab_or_404(page: str, slug: str | None) -> tuple[PlanSection, Tab]:
-    """The tab of a page, by default its first, with its section."""
+    """Return the section and tab for ``slug``, or raise 404. None selects the first tab."""
     tabs = [(section, tab) for section in sections_of_page(page) for tab in section.tabs]
     match = next((each for each in tabs if slug in (None, each[1].slug)), None)
     if match is None:
@@ -197,7 +204,11 @@ def list_or_404(page: str, slug: str) -> tuple[PlanSection, ListSpec]:
 
 
 def item_position(data: QueryDict | None, items: tuple[Any, ...], index: int) -> int:
-    """The current position of the item: others may have removed some before it since."""
+    """Return the current index of the item being edited, or raise 404 if it is gone.
+
+    The posted name takes precedence over ``index``, because another user may have removed earlier
+    items in the meantime.
+    """
     was = was_named(data)
     if was and not (index < len(items) and items[index].name == was):
         index = next((at for at, each in enumerate(items) if each.name == was), -1)
@@ -207,12 +218,12 @@ def item_position(data: QueryDict | None, items: tuple[Any, ...], index: int) ->
 
 
 def was_named(data: QueryDict | None) -> str:
-    """The name of a form's item when its page was created; "" for a new one."""
+    """Return the name the item had when its form was rendered, or "" for a new item."""
     return data.get("was", "").replace("\r\n", "\n") if data else ""
 
 
 def item_position_now(sent: Submission, spec: ListSpec, name: str) -> int | None:
-    """The position of an item after the save, None where somebody renamed or removed it."""
+    """Return an item's index in the saved plan, or None if it was renamed or removed."""
     items = spec.items(sent.saved.plan) if sent.saved else ()
     return next((at for at, each in enumerate(items) if same_name(each.name, name)), None)
 
@@ -229,7 +240,7 @@ def after_item(
     index: int | None,
     total: int,
 ) -> HttpResponse:
-    """The redirect after an item was saved, by the pressed button."""
+    """Return the redirect that follows saving an item, depending on the button clicked."""
     section, spec = at
     if "mend" in request.POST:
         return to_fixes(request, code)

@@ -1,4 +1,4 @@
-"""Renders a page that edits a plan, with its findings, checked while somebody types."""
+"""Renders the plan editing pages and their findings panel, which updates as the user types."""
 
 from dataclasses import replace
 from typing import Any
@@ -37,15 +37,19 @@ from planner.web.grid.shown_grid import ShownGrid, show_grid, show_table
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
 
-METERED = frozenset({"nodes", "vms", "operation"})  # sections that change the memory calculation
-PICTURED_NODES = 16  # more are too small to read, and slow to update
+METERED = frozenset({"nodes", "vms", "operation"})  # sections that affect the memory chart
+PICTURED_NODES = 16  # a larger diagram is hard to read and slow to update
 QUESTIONS_SHOWN = 6
 
 
 def findings_panel(
     plan: Plan, report: Report, links: PlanLinks, section: PlanSection, subject: str
 ) -> dict[str, Any]:
-    """The findings of a page; on that of an item (``subject``), only those about the item."""
+    """Return the template context for a page's findings panel.
+
+    On an item's page, ``subject`` is the item's path and only findings about that item are
+    included.
+    """
     of_page = [each for each in report.findings if links.section(each).page == section.page]
     own = [finding for finding in of_page if is_about(finding.subject, subject)]
     questions = questions_of(own, links)
@@ -68,7 +72,7 @@ def findings_panel(
 
 
 def is_about(subject: str, wanted: str) -> bool:
-    """Whether a subject is at or below the given path; always for an empty path."""
+    """Return whether ``subject`` is at or below the path ``wanted``. An empty path matches all."""
     return not wanted or f"{subject}/".casefold().startswith(f"{wanted}/".casefold())
 
 
@@ -83,7 +87,7 @@ def render_tab(
     all_columns: bool,
     extra: dict[str, Any],
 ) -> HttpResponse:
-    """A tab of a page, with its grid or fields."""
+    """Render one tab of a plan page with its grid or fields."""
     section, tab = at
     code = opened.row.code
     context = _context(request, opened, section, form, sent) | extra
@@ -124,7 +128,7 @@ def render_item(
 def _tabs(
     opened: OpenedPlan, section: PlanSection, tab: Tab
 ) -> list[tuple[str, str, int | None, bool]]:
-    """Title, address and number of rows of the tabs that the plan needs, and which is open."""
+    """Return the title, URL, row count and active flag of each tab that the plan needs."""
     tabs = []
     for each in sections_of_page(section.page):
         for other in each.tabs:
@@ -143,7 +147,7 @@ def _context(
     sent: Submission,
 ) -> dict[str, Any]:
     stored = sent.version == opened.row.version
-    both = sent.conflict.plan if sent.conflict else None  # merged changes of two people
+    both = sent.conflict.plan if sent.conflict else None  # both users' changes, merged
     plan = both or opened.plan
     report = opened.report if stored else rules.check(plan, *opened.terms)
     findings = findings_of(request, opened, section, plan, report, form)
@@ -180,9 +184,10 @@ def findings_response(
     form: PageForm,
     accepted: tuple[AcceptedFinding, ...],
 ) -> HttpResponse:
-    """Return the findings for the posted values, with those accepted by now; store nothing.
+    """Render the findings panel for the posted values without saving them.
 
-    The form may be older than a finding that was just accepted in the panel.
+    \\n``accepted`` holds the currently accepted findings. They replace those in the form's plan,
+    because the form may predate a finding that was just accepted in the panel.
     """
     readable = form.is_valid()
     plan = replace(form.applied() if readable else opened.plan, accepted=accepted)
@@ -215,7 +220,7 @@ def findings_of(
 
 
 def _propose_cables(grid: ShownGrid, team: Team) -> None:
-    """Say in the empty cells about cables what is proposed there."""
+    """Show the suggested cable values as hints in the grid's empty cable cells."""
     spec = grid.spec
     leaves = [(at, spec.leaf(column)) for at, column in enumerate(grid.columns)]
     leaves = [(at, leaf) for at, leaf in leaves if leaf.part == "Cable"]

@@ -1,4 +1,4 @@
-"""Reads a posted page of the wizard, and saves it."""
+"""Reads the form submitted from a plan editing page and saves it."""
 
 from dataclasses import dataclass, field
 
@@ -26,7 +26,10 @@ from planner.web.recovered_input import take_input
 
 @dataclass(slots=True)
 class Submission:
-    """A posted form page, or one stored before signing in, and its result."""
+    """A submitted plan form and the outcome of saving it.
+
+    The data is either posted or restored from input that was stored before the user signed in.
+    """
 
     data: QueryDict | None
     version: int
@@ -38,10 +41,10 @@ class Submission:
 
 
 def submission(request: PageRequest, opened: OpenedPlan) -> Submission:
-    """The posted data, or those stored before the sign-in.
+    """Return the posted or restored form data, and set ``opened.plan`` to the form's version.
 
-    The plan is read at the version that the form was made from, so that the values are compared
-    with what the user saw; the save merges what changed since.
+    Using the version that the form was rendered from means that the values are compared with what
+    the user saw. Later changes are merged on save.
     """
     sent = posted_or_recovered(request, opened)
     opened.plan = plan_as_of(opened.row, sent.version, opened.plan)
@@ -49,7 +52,7 @@ def submission(request: PageRequest, opened: OpenedPlan) -> Submission:
 
 
 def posted_or_recovered(request: PageRequest, opened: OpenedPlan) -> Submission:
-    """The data of the request, or those stored for it."""
+    """Return the request's POST data, or else the input stored before the user signed in."""
     version = opened.row.version
     if request.method == "POST":
         version = read_version(request, opened.row)
@@ -68,7 +71,11 @@ def posted_or_recovered(request: PageRequest, opened: OpenedPlan) -> Submission:
 def save_section(
     request: PageRequest, opened: OpenedPlan, form: PageForm, sent: Submission
 ) -> bool:
-    """Save the values; return whether it worked. Errors are added to the form."""
+    """Save the form's values and return whether that succeeded.
+
+    Errors are added to the form. Merge conflicts and questions about the client are recorded in
+    ``sent``.
+    """
     if not form.is_valid():
         return False
     plan = form.applied()
@@ -102,6 +109,10 @@ def save_section(
 
 
 def _stated_change(data: QueryDict, name: str | None) -> ClientChange:
-    """What the user chose for a new client name; it counts only for the name that was shown."""
+    """Return whether the user declared a new client name a rename or a different client.
+
+    The answer counts only for the name that the user was asked about. Otherwise, return
+    ``ClientChange.ASK``.
+    """
     chosen = CHOICES.get(data.get("client-change", ""))
     return chosen if chosen and data.get("client-asked") == name else ClientChange.ASK

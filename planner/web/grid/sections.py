@@ -1,4 +1,4 @@
-"""The sections of a plan as data: in any order, each with its own address."""
+"""Definitions of the plan's sections and tabs, which have their own URLs and no fixed order."""
 
 from dataclasses import dataclass
 from functools import cached_property
@@ -26,7 +26,7 @@ from planner.web.grid.list_spec import ListSpec, When
 
 @dataclass(frozen=True)
 class Tab:
-    """What a page shows at a time: fields, or the grid of one list."""
+    """A tab on a plan page, which shows either blocks of fields or the grid of one list."""
 
     slug: str
     title: str
@@ -35,7 +35,7 @@ class Tab:
     when: When | None = None
 
     def is_needed(self, plan: Plan) -> bool:
-        """Whether a plan needs it; its page can be opened in any case."""
+        """Return whether the tab is relevant to the plan. Its URL works either way."""
         if self.grid is not None:
             return self.grid.fitted(plan) is not None
         return self.when is None or self.when(plan)
@@ -43,10 +43,12 @@ class Tab:
 
 @dataclass(frozen=True)
 class PlanSection:
-    """A part of the plan; ``page`` is the word of the page that edits it.
+    """A section of the plan, such as Nodes or Storage, and the tabs that edit it.
 
-    Its fields have a tab of their own, and so has each list with columns. ``lists`` are those whose
-    items have a page. A field that only some plans need (``when``) comes last, under its label.
+    \\n``page`` is the slug of the page that contains the section. The section's fields get one tab,
+    and each list with columns gets another. ``lists`` are the lists whose items have their own
+    pages. If only some plans need the fields (``when``), their tab comes last and is titled with
+    the first field's label.
     """
 
     slug: str
@@ -58,7 +60,7 @@ class PlanSection:
 
     @cached_property
     def grids(self) -> tuple[ListSpec, ...]:
-        """Its lists with columns, and those inside their items."""
+        """Return the section's lists and nested lists that have columns and thus a grid."""
         lists = (each for spec in self.lists for each in (spec, *spec.rows))
         return tuple(each for each in lists if each.columns)
 
@@ -77,14 +79,14 @@ class PlanSection:
         return f"plan-{self.page}"
 
     def url(self, code: UUID, tab: Tab | None = None) -> str:
-        """The address of one of its tabs, by default the first."""
+        """Return the URL of one of the section's tabs, by default the first."""
         tab = tab or self.tabs[0]
         own = reverse(self.route, args=[code])
         first = next(each for each in PLAN_SECTIONS if each.page == self.page)
         return own if tab == first.tabs[0] else f"{own}{tab.slug}/"
 
     def list_url(self, code: UUID, spec: ListSpec) -> str:
-        """The address of the tab with a list, or with one inside its items."""
+        """Return the URL of the tab that shows a list, or a list nested in its items."""
         return self.url(code, next(t for t in self.tabs if t.grid and t.grid.place == spec.place))
 
 
@@ -240,6 +242,6 @@ def sections_of_page(page: str) -> tuple[PlanSection, ...]:
 
 
 def list_on_page(page: str, slug: str) -> tuple[PlanSection, ListSpec] | None:
-    """The section and the list whose items have their pages below ``page``, under ``slug``."""
+    """Return the section and list whose item URLs use ``page`` and ``slug``, or None."""
     lists = ((section, spec) for section in sections_of_page(page) for spec in section.lists)
     return next((each for each in lists if each[1].slug == slug), None)

@@ -1,4 +1,4 @@
-"""A list of a plan on its page: columns, rows and cells, each row with the address of its item."""
+"""Prepares a plan list for display as an editable grid or a read-only table."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -21,15 +21,16 @@ from planner.web.grid.page_grid import PageGrid
 from planner.web.grid.sections import PlanSection
 
 ITEMS_PER_PAGE = 50
-MAX_COLUMNS = 9  # with that of the owner: what a laptop shows without scrolling
-MAX_NAMES = 400  # suggested in a cell
+MAX_COLUMNS = 9  # fits a laptop without scrolling; includes the owner column
+MAX_NAMES = 400  # maximum number of suggestions in a cell
 
 
 @dataclass(slots=True)
 class ShownRow:
-    """A row with its cells and the address of its page, "" for a new one.
+    """A grid row ready for rendering, with its cells and the URL of its item's page.
 
-    ``at`` numbers its inputs; in the row that the browser copies it is ``__n__``.
+    \\n``url`` is "" for a new row. ``index`` numbers the row's inputs, and is ``__n__`` in the
+    template row that the browser copies.
     """
 
     spec: ListSpec
@@ -46,7 +47,7 @@ class ShownGrid:
     rows: list[ShownRow]
     model: ShownRow
     pager: Pager
-    has_more: bool  # columns that are not shown
+    has_more: bool  # some columns are hidden
     all_columns: bool
     names: list[tuple[str, list[str]]]
 
@@ -60,22 +61,25 @@ class ShownGrid:
 
     @property
     def differs(self) -> bool:
-        """Whether a cell differs from most of its column."""
+        """Return whether any cell differs from the most common value in its column."""
         return any(cell.differs for row in self.rows for cell in row.cells)
 
     @property
     def after(self) -> int:
-        """How many members are on later pages."""
+        """Return the number of items on later pages."""
         return self.pager.total - self.pager.last
 
     @property
     def patterns(self) -> list[str]:
-        """Names for "add more like": those on the page."""
+        """Return the names of the items on this page, which "add more like" offers to copy."""
         return [shown.row.was for shown in self.rows if shown.row.was]
 
 
 def item_url(code: UUID, section: PlanSection, spec: ListSpec, at: int) -> str:
-    """The page of a list's item, or of the owner of a member, by its position."""
+    """Return the URL of the page for the list item at ``index``.
+
+    For a nested list, ``index`` selects the owner, and the URL points to that list on its page.
+    """
     url = reverse("plan-item", args=[code, section.page, spec.slug, at + 1])
     return f"{url}#rows-{spec.inner}" if spec.inner else url
 
@@ -124,12 +128,16 @@ def _columns(
     *,
     all_columns: bool,
 ) -> list[int]:
-    """The columns to show: where a cell needs attention, then the usual ones, then the others."""
+    """Return the indexes of the columns to show.
+
+    Columns with a cell that needs attention are always shown. The remaining room goes to the
+    standard columns first and to the optional ones next.
+    """
     wanted = [at for at, column in enumerate(spec.columns) if column not in common]
     if all_columns:
         return wanted
     cells = {at: [row.cells[at] for row in rows] for at in wanted}
-    # Boxes that are not ticked are not sent, so they have to be on the page.
+    # Browsers do not post unchecked boxes, so checkbox columns must always be on the page.
     urgent = {at for at in wanted if at == 0 or model.cells[at].kind in ("check", "picks")}
     urgent |= {at for at in wanted if any(e.errors or e.differs or e.changed for e in cells[at])}
     most = max(MAX_COLUMNS - bool(spec.inner), len(urgent))
@@ -144,7 +152,7 @@ def _names(plan: Plan, kinds: tuple[str, ...]) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class ShownTable:
-    """One page of a list, to read: its headers, and the rows in words with the item's address."""
+    """One page of a plan list as a read-only table, with display values and a link per item."""
 
     spec: ListSpec
     page: Page[tuple[str, Any]]
@@ -156,11 +164,11 @@ class ShownTable:
 def show_table(
     code: UUID, section: PlanSection, spec: ListSpec, plan: Plan, query: QueryDict
 ) -> ShownTable:
-    """A list to read, with its usual columns."""
+    """Build the read-only table for one page of a list, leaving out the optional columns."""
     spec = spec.fitted(plan) or spec
     shared = common_columns(spec, plan)
     columns = [each for each in spec.columns if not each.more and each not in shared]
-    columns = columns if spec.inner else columns[1:]  # the link has the name
+    columns = columns if spec.inner else columns[1:]  # the link shows the name
     index = {item.name: at for at, item in enumerate(spec.items(plan))}
     shown = Paginator(spec.entries(plan), ITEMS_PER_PAGE).get_page(query.get(f"page-{spec.name}"))
     rows = []

@@ -1,4 +1,4 @@
-"""The lists of the storage section as data: arrays and their ports, volumes, drives."""
+"""The ``ListSpec`` definitions for the Storage section: arrays, array ports, volumes and drives."""
 
 from planner.analysis.capacity.storage_pool import MIRROR_AND_PARITY
 from planner.core.sections import NODE_KEYS

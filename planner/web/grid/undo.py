@@ -1,4 +1,4 @@
-"""Messages about saves, with the button to undo them."""
+"""Success messages with an Undo button for saved changes, and the view that performs the undo."""
 
 from collections.abc import Sequence
 from uuid import UUID
@@ -37,11 +37,11 @@ CLIENT_CHANGED = {
     "replace the former client\u2019s contact, notes and addresses.",
     ClientChange.RETURN: "This plan is for {client} again, with their proposal, guests and links.",
 }
-NAMED = 3  # reasons against an undo that are listed; the rest is counted
+NAMED = 3  # maximum number of listed reasons why an undo failed
 
 
 def message_saved(request: PageRequest, saved: Saved) -> None:
-    """Say when a form was saved, and whose changes were merged."""
+    """Add a message that gives the time of a save and says whose changes were merged into it."""
     words = f"Saved {timezone.localtime():%H:%M}{_together(saved, request.user)}"
     if saved.made_revision:
         message_done(request, saved.row, words)
@@ -54,7 +54,7 @@ def message_saved(request: PageRequest, saved: Saved) -> None:
 
 
 def message_done(request: PageRequest, row: PlanRow, words: str, undo: str = "Undo") -> None:
-    """Add a message about the newest revision of ``row``, with a button to undo it."""
+    """Add a success message with a button that undoes the newest revision of ``row``."""
     messages.success(request, words, extra_tags=f"undo {row.code} {row.version} {undo}")
 
 
@@ -68,7 +68,7 @@ def _together(saved: Saved, user: User) -> str:
 @plan_page
 @require_POST
 def undo(request: PageRequest, code: UUID) -> HttpResponse:
-    """Undo one save and keep later changes; for an undone one, redo it."""
+    """Undo one save while keeping later changes. Undoing an undo redoes the original save."""
     row = open_plan(request, code).row
     version = read_version(request, row)
     try:
@@ -98,7 +98,7 @@ def _first(words: Sequence[str]) -> str:
 
 
 def _back(address: str, code: UUID, plan: Plan) -> HttpResponse:
-    """Redirect to the page of this plan with the pressed button, or the nearest that exists."""
+    """Redirect to the plan page where Undo was clicked, or to the nearest page that exists."""
     try:
         match = resolve(address)
     except Resolver404:

@@ -1,4 +1,4 @@
-"""Forms of server sizing: how much has to fit, and the servers to choose from."""
+"""Forms for server sizing: the capacity requirements and the candidate servers."""
 
 import datetime
 from collections.abc import Iterator, Sequence
@@ -28,10 +28,10 @@ TYPED_SERVERS = (1, 2, 3)
 TYPED = {"name": "Name", "cores": "Cores", "memory": "Memory GB", "price": "Price"}
 LABELS = {"name": "Name", "cores": "Cores", "memory": "Memory (GiB)", "price": "Price"}
 MAX_FAILURES = 62
-MAX_FAULTS = 5  # that are listed of a price list
-MAX_MIB = 5  # of a price list
+MAX_FAULTS = 5  # maximum number of price list errors shown
+MAX_MIB = 5  # maximum size of a price list
 WHERE = "Select a price list, or enter a server."
-OWN_GROWTH = {  # what may grow differently, and its field in the plan
+OWN_GROWTH = {  # resources with their own growth rate, and their plan fields
     "vCPUs": "vcpu_growth_percent",
     "memory": "memory_growth_percent",
     "disks": "disk_growth_percent",
@@ -47,9 +47,9 @@ def above_zero(text: str, most: float = 1000) -> float:
 
 
 class SizingForm(forms.Form):
-    """What has to fit: growth, failures and vCPUs per core, as the plan has them.
+    """Edits a plan's sizing inputs: growth, tolerated node failures and vCPUs per core.
 
-    ``vms`` are those of the export, with their measured use.
+    \\n``vms`` are the VMs from the imported export, with their measured usage.
     """
 
     def __init__(
@@ -64,7 +64,7 @@ class SizingForm(forms.Form):
         policy = self.policy = plan.capacity
         self.vms = vms
         ratio = policy.vcpus_per_core_limit or USUAL_RATIOS["general"]
-        # Nobody has changed it in the plan since; VMs may have come and gone.
+        # True if nobody has changed the ratio in the plan since, even if VMs were added or removed.
         is_current = ratio in (pools.given, self._ratio(plan, pools))
         self.fields |= {
             "growth": _growth_field("Growth in total, %", policy.growth_percent),
@@ -119,7 +119,10 @@ class SizingForm(forms.Form):
 
     @property
     def folded(self) -> Iterator[tuple[str, list[forms.BoundField], bool]]:
-        """Fields that few plans need: each group has a title, and is open if it has a value."""
+        """Yield the title, fields and open state of each collapsible group of rare fields.
+
+        A group is open if one of its fields has a value or an error.
+        """
         growth = [self[f"growth_{what.lower()}"] for what in OWN_GROWTH]
         for title, fields in (
             ("Different growth", growth),
@@ -129,12 +132,15 @@ class SizingForm(forms.Form):
 
     @property
     def shown(self) -> Iterator[forms.BoundField]:
-        """The other fields."""
+        """Return the fields that are always visible, outside the collapsible groups."""
         folded = {field.name for _, fields, _ in self.folded for field in fields}
         return (field for field in self if field.name not in folded)
 
     def pools(self) -> Pools:
-        """The names of VMs with a ratio of their own; only after ``is_valid()``."""
+        """Return the entered vCPU ratio, sizing basis, and database and test VM name patterns.
+
+        Call ``is_valid()`` first.
+        """
         given = self.cleaned_data
         return Pools(
             general=given["ratio"],
@@ -144,13 +150,13 @@ class SizingForm(forms.Form):
         )
 
     def _ratio(self, plan: Plan, pools: Pools) -> float:
-        """The vCPUs per core of these pools, by allocated size or by the measured use."""
+        """Return the vCPUs per core for the pools, based on allocated size or measured usage."""
         allocated = pools.ratio(plan.vms)
         uses = {each.basis: each for each in measured_uses(self.vms, allocated)}
         return uses[pools.basis].vcpus_per_core if pools.basis in uses else allocated
 
     def plan(self, plan: Plan) -> Plan:
-        """The plan with what was entered; only after ``is_valid()``."""
+        """Return the plan with the entered values applied. Call ``is_valid()`` first."""
         given = self.cleaned_data
         capacity: CapacityPolicy = replace(
             plan.capacity,
@@ -176,11 +182,11 @@ def _names(text: str) -> tuple[str, ...]:
 
 
 class ServersForm(UploadForm):
-    """After ``is_valid()`` there are ``servers``, ``prices`` of licences and their ``currency``.
+    """Collects candidate servers from a price list or typed fields, plus Windows Server prices.
 
-    ``notes`` are remarks on the price list, such as on rows that were left out.
-
-    With ``is_optional`` the team has a price list of its own.
+    After ``is_valid()``, ``servers`` and ``currency`` hold the result, and ``notes`` holds remarks
+    on the price list, such as skipped rows. ``is_optional`` means that no server is required
+    because the team has its own price list.
     """
 
     file = forms.FileField(
@@ -242,11 +248,11 @@ class ServersForm(UploadForm):
 
     @property
     def licences(self) -> list[forms.BoundField]:
-        """The prices of Windows Server."""
+        """Return the price fields for Windows Server Standard and Datacenter."""
         return [self[name] for name in ("standard", "datacenter")]
 
     def clean(self) -> dict[str, Any]:
-        """Read all servers; each fault stands at the field that it is in."""
+        """Parse all servers and attach each error to the field that caused it."""
         given = self.cleaned_data
         listed, typed = self._listed(), self._typed()
         self.servers = (*listed, *typed.values())
@@ -263,7 +269,10 @@ class ServersForm(UploadForm):
         return given
 
     def settings(self, now: MoveSettings, today: datetime.date) -> MoveSettings:
-        """The settings with what was entered; only after ``is_valid()``."""
+        """Return the settings ``now`` updated with the entered servers and prices.
+
+        Call ``is_valid()`` first.
+        """
         currency = self.currency or self.usual_currency
         prices = dict(now.costs.prices)
         for name in ("standard", "datacenter"):
@@ -289,7 +298,7 @@ class ServersForm(UploadForm):
         return replace(now, servers=self.servers, servers_on=today, costs=costs)
 
     def _listed(self) -> tuple[ServerOffer, ...]:
-        """Servers of the file, or of pasted rows."""
+        """Return the servers from the uploaded file or the pasted rows."""
         file: UploadedFile[Any] | None = self.cleaned_data.get("file")
         rows = self.cleaned_data.get("rows", "")
         field = "file" if file else "rows"
@@ -309,7 +318,7 @@ class ServersForm(UploadForm):
             return ()
 
     def _typed(self) -> dict[int, ServerOffer]:
-        """The servers that were typed, by their place."""
+        """Return the servers entered in the individual fields, keyed by row number."""
         texts = {
             at: [self.cleaned_data.get(f"{name}_{at}", "") for name in TYPED]
             for at in TYPED_SERVERS
@@ -340,7 +349,7 @@ class ServersForm(UploadForm):
 
 
 def _as_rows(servers: Sequence[ServerOffer]) -> str:
-    """A price list as rows that can be edited."""
+    """Format servers as CSV text for the editable price list field."""
     if not servers:
         return ""
     return csv_text(

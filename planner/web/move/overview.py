@@ -1,4 +1,4 @@
-"""What the pages from an export to the waves share: their answers."""
+"""The migration overview and template context shared by the pages from VM import to waves."""
 
 from typing import Any
 
@@ -9,7 +9,7 @@ from planner.web.plan_access import OpenedPlan
 
 
 def overview_of(opened: OpenedPlan) -> tuple[MoveOverview, StoredMove]:
-    """The answers for a plan as it is stored now; prices are for the team alone."""
+    """Return the migration overview and stored migration data for a plan. Guests get no prices."""
     return move_overview(opened.row, opened.plan, with_prices=not opened.is_guest)
 
 

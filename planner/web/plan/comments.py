@@ -1,4 +1,4 @@
-"""Comments on a plan: read, written, answered and resolved."""
+"""Views for reading, writing, replying to and resolving the comments on a plan."""
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
@@ -30,25 +30,26 @@ from planner.web.plan.comment_forms import CommentForm
 from planner.web.plan_access import OpenedPlan, open_plan, recoverable_text_page
 
 THREADS_PER_PAGE = 30
-BESIDE_A_STEP = 10  # threads shown beside a section
+BESIDE_A_STEP = 10  # number of threads in a section's side panel
 
 
 @dataclass(frozen=True, slots=True)
 class ShownComment:
-    """One comment; ``pieces`` are its text, each with whether it is a mention."""
+    """A comment prepared for display. ``pieces`` splits its text into (text, is mention) pairs."""
 
     comment: Comment
     pieces: list[tuple[str, bool]]
     mine: bool
     editable: bool
-    hidden: bool = False  # from a guest, although guests cannot see the thread
+    hidden: bool = False  # guests see the thread but not this comment
 
 
 @dataclass(frozen=True, slots=True)
 class Thread:
-    """A comment with its replies, its place, and why that place no longer exists, if so.
+    """A comment with its replies and the part of the plan that it is about.
 
-    ``may_comment`` tells whether the user may answer: guests may have another role in each option.
+    If that part no longer exists, ``gone`` says why. ``may_comment`` says whether the user may
+    reply, which varies because a guest can have a different role in each option.
     """
 
     first: ShownComment
@@ -66,7 +67,7 @@ class Thread:
 def threads(
     found: Sequence[Comment], user: User, people: Iterable[User], *, guest: bool = False
 ) -> list[Thread]:
-    """The threads of the comments ``found``, as a member or a ``guest`` sees them."""
+    """Build a thread for each comment in ``found``, as a team member or a guest sees it."""
     rows = {each.plan_id: each.plan for each in found}
     plans = {
         pk: (kept_snapshot(row), report_of(row, kept_snapshot(row))) for pk, row in rows.items()
@@ -100,7 +101,10 @@ def threads(
 @recoverable_text_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show the comments, the open ones first; add a new one, here or beside a section."""
+    """List a plan's comments with open threads first, or post a new comment.
+
+    This view serves both the Comments page and the side panel of a section.
+    """
     opened = open_plan(request, code, Action.COMMENT if request.method == "POST" else Action.READ)
     if request.method != "POST":
         topic = requested_target(request.GET, opened.plan, opened.report) or CommentTarget()
@@ -170,7 +174,10 @@ def _shown(
 @recoverable_text_page
 @require_POST
 def change_thread(request: PageRequest, code: UUID, comment: int) -> HttpResponse:
-    """Reply, resolve or reopen a thread about any option; edit or delete one's own comment."""
+    """Reply to, resolve or reopen a thread, or edit or delete the user's own comment.
+
+    The thread may belong to any option of the deal.
+    """
     opened = open_plan(request, code, Action.COMMENT)
     able = list(PlanRow.objects.allowed(request.user, Action.COMMENT).of_deal(opened.row))
     seen = comments.comments_on(able, for_guest=opened.is_guest)
@@ -218,7 +225,7 @@ _OF_THREADS = (_answer, _resolve, _reopen)
 
 
 def _text(request: PageRequest) -> str:
-    """The posted text; CommentError says why it is invalid."""
+    """Return the posted comment text, or raise ``CommentError`` if it is invalid."""
     form = CommentForm(request.POST)
     if not form.is_valid():
         raise comments.CommentError(" ".join(map(str, form.errors["text"])))
@@ -227,5 +234,5 @@ def _text(request: PageRequest) -> str:
 
 
 def _to(code: UUID, comment: Comment) -> HttpResponse:
-    """Redirect to the thread."""
+    """Redirect to the comment's thread on the Comments page."""
     return redirect(f"{reverse('plan-comments', args=[code])}#c-{comment.thread_id or comment.pk}")

@@ -1,4 +1,4 @@
-"""Compares two revisions of a plan: as a page with marked changes, and as an annex in PDF."""
+"""Compares two revisions of a plan, on a page with highlighted changes or in a PDF appendix."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ LINES_PER_PAGE = 200
 @plan_page
 @require_safe
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show the changes from one revision to another, with marked insertions and deletions."""
+    """Show the changes between two revisions, with insertions and deletions highlighted."""
     opened = open_plan(request, code)
     before, after = _asked(request, opened.row)
     context = comparison_context(opened, request, before, after)
@@ -47,7 +47,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _asked(request: PageRequest, row: PlanRow) -> tuple[int, int]:
-    """The two revisions in the address; by default the last save."""
+    """Return the "from" and "to" revisions in the query string, by default the last save."""
     after = revision_asked(request, "to", row, row.version)
     return revision_asked(request, "from", row, max(1, after - 1), or_earlier=True), after
 
@@ -56,7 +56,7 @@ def _asked(request: PageRequest, row: PlanRow) -> tuple[int, int]:
 @require_POST
 @limits_documents
 def make_annex(request: PageRequest, code: UUID) -> HttpResponse:
-    """Download a comparison as PDF; requires only the right to read."""
+    """Download the comparison of two revisions as a PDF. Read permission is sufficient."""
     row = open_plan(request, code, Action.READ).row
     before, after = _asked(request, row)
     if before >= after:
@@ -69,7 +69,7 @@ def make_annex(request: PageRequest, code: UUID) -> HttpResponse:
 def comparison_context(
     opened: OpenedPlan, request: PageRequest, before: int, after: int
 ) -> dict[str, Any]:
-    """Data of a page with a comparison: findings, and one page of the changed values."""
+    """Return the template context for a comparison: findings and one page of changed values."""
     found = compare_revisions(opened.row, before, after)
     page = Paginator(found.lines, LINES_PER_PAGE).get_page(request.GET.get("page"))
     return {

@@ -1,4 +1,4 @@
-"""A sentence about the content of each place of a plan."""
+"""One-line summaries of a plan's requirements, design, analysis, proposal and open questions."""
 
 from collections.abc import Iterator, Sequence
 
@@ -22,7 +22,7 @@ from planner.services.deals import Deal
 from planner.web.findings.findings import rule_counts
 from planner.web.findings.open_questions import StageQuestions
 
-LEVEL_NOUNS = {  # open questions are told with the build
+LEVEL_NOUNS = {  # open questions are reported under Build
     Level.BLOCKER: "blocker",
     Level.UNSUPPORTED: "unsupported finding",
     Level.RISK: "risk",
@@ -39,7 +39,10 @@ WITNESSES = {
 
 
 def requirements_text(plan: Plan) -> str:
-    """What has to run, on which version: ``17 VMs, 33 % growth. 1 node can fail.``"""
+    """Summarize the VM count, growth, tolerated failures and Windows Server version.
+
+    The text starts like this: ``17 VMs, 33 % growth. 1 node can fail.``
+    """
     vms = total_load(plan).vms
     policy = plan.capacity
     growth = ""
@@ -56,12 +59,15 @@ def requirements_text(plan: Plan) -> str:
 
 
 def design_text(plan: Plan) -> str:
-    """The nodes and their ports; the storage and the witness."""
+    """Summarize the plan's nodes, NICs, networks, storage and witness."""
     return f"{', '.join(_servers(plan))}. {', '.join(_storage(plan))}."
 
 
 def _servers(plan: Plan) -> Iterator[str]:
-    """The nodes, by their model where all have the same; their NICs likewise."""
+    """Yield short phrases that describe the nodes, their NICs and the number of networks.
+
+    The server model and the NICs are mentioned only if they are the same on all nodes.
+    """
     models = {" ".join(filter(None, (node.vendor, node.model))) for node in plan.nodes}
     if len(models) == 1 and (model := models.pop()):
         yield f"{len(plan.nodes)} {TIMES} {model}"
@@ -85,7 +91,7 @@ def _storage(plan: Plan) -> Iterator[str]:
 
 
 def proposal_text(deal: Deal) -> str:
-    """The release that the client has, and what they decided; "" without one."""
+    """Summarize the release sent to the client and its status, or return "" if there is none."""
     if not deal.release:
         return ""
     state = f"valid until {date(deal.until)}" if deal.until else "sent"
@@ -99,7 +105,7 @@ def proposal_text(deal: Deal) -> str:
 
 
 def questions_text(stages: Sequence[StageQuestions]) -> str:
-    """How many questions the first stage that has some needs; "" without any."""
+    """Summarize the open questions of the earliest stage that has any, or return ""."""
     if not stages:
         return ""
     number = pluralize(len(stages[0].questions), "open question")
@@ -107,7 +113,7 @@ def questions_text(stages: Sequence[StageQuestions]) -> str:
 
 
 def analysis_text(report: Report) -> str:
-    """How many findings there are of each level, and whether a node may fail."""
+    """Summarize the number of findings per level and whether the VMs survive a node failure."""
     counts = [
         pluralize(number, LEVEL_NOUNS[level])
         for level, number in rule_counts(report)
@@ -118,7 +124,10 @@ def analysis_text(report: Report) -> str:
 
 @once_per_plan
 def _down(plan: Plan) -> str:
-    """Whether all VMs run with the tolerated nodes down; "" where sizes are missing."""
+    """Return a sentence on whether all VMs run with the tolerated number of nodes down.
+
+    Return "" if node or VM sizes are missing.
+    """
     down = max(1, plan.capacity.node_failures_to_tolerate)
     worst = placement_tolerance(plan, down)
     if worst.fits is None or not worst.vms:

@@ -1,4 +1,4 @@
-"""What happened lately in a plan: saves, comments, releases and replies of clients."""
+"""The recent activity feed of a plan: saves, comments, releases and client replies."""
 
 import datetime
 from collections.abc import Iterator, Sequence
@@ -20,7 +20,7 @@ SHOWN = 5
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """Something that happened, by whom, and the page that has more about it."""
+    """An entry in a plan's activity feed, with its time, author and a link to the details."""
 
     at: datetime.datetime
     by: User | str | None
@@ -30,9 +30,9 @@ class Event:
 
 
 def recent_events(opened: OpenedPlan, options: Sequence[PlanRow]) -> list[Event]:
-    """The newest events that this user may see, the newest first.
+    """Return the most recent events that the user may see, newest first.
 
-    Comments are those on all ``options``, which the user may read.
+    Comments are taken from all ``options``, which must be plans that the user may read.
     """
     events = [*_revisions(opened), *_comments(opened, options), *_releases(opened)]
     if not opened.is_guest:
@@ -78,7 +78,11 @@ def _proposals(opened: OpenedPlan) -> Iterator[Event]:
 
 
 def _replies(opened: OpenedPlan) -> Iterator[Event]:
-    """Replies of clients; whoever may answer a question has it as the next step."""
+    """Yield an event for each recent client reply.
+
+    Unread questions are omitted for users who can answer them, because they already appear as the
+    next step.
+    """
     row = opened.row.option_of or opened.row
     replies = ClientReply.objects.filter(link__plan=row).select_related("release")
     if Action.SHARE in opened.may:

@@ -1,4 +1,4 @@
-"""Restores the plan inside a document as the next revision."""
+"""Restores the plan embedded in an uploaded PDF or JSON file as a new revision."""
 
 import json
 from uuid import UUID
@@ -30,7 +30,7 @@ HELD = "plan of a document"
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Upload a document, show what its plan would change, and store it."""
+    """Accept an uploaded plan file, preview its changes, and restore it once confirmed."""
     opened = open_plan(request, code, Action.EDIT)
     if "held" in request.POST:
         return _restored(request, opened)
@@ -73,7 +73,7 @@ def _asked(
 
 
 def _held(sent: str) -> tuple[str, Plan]:
-    """The name of the file and its plan, from the form of the page before."""
+    """Return the file name and plan from the signed value that the preview form posted."""
     try:
         name, document = signing.loads(sent, salt=HELD)
     except signing.BadSignature:
@@ -82,7 +82,7 @@ def _held(sent: str) -> tuple[str, Plan]:
 
 
 def _shown(request: PageRequest, opened: OpenedPlan, held: str) -> HttpResponse:
-    """The changes by the plan of a document; the form contains that plan."""
+    """Render the changes that the uploaded plan would make, with that plan in the form."""
     name, plan = _held(held)
     taken = without_former_client(plan, opened.plan)
     context = {

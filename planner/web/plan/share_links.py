@@ -1,4 +1,4 @@
-"""A share link of a plan: send, lock, extend and revoke it; and replies that came by it."""
+"""Views to email, protect, extend and revoke a plan's share links, and to handle client replies."""
 
 from uuid import UUID
 
@@ -22,7 +22,10 @@ from planner.web.sharing.reply_forms import LONGEST
 
 
 def links_of(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
-    """The links of a plan; guests have their own, as names are for the team."""
+    """Return the plan's share links that the user may see.
+
+    Guests see only their own links, because the names on other links are private to the team.
+    """
     links = ShareLink.objects.filter(plan=opened.row).with_maker()
     return links.filter(made_by=user) if opened.is_guest else links
 
@@ -30,7 +33,7 @@ def links_of(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def link_page(request: PageRequest, code: UUID, link: int) -> HttpResponse:
-    """Show a link with its address; send it by e-mail, or set another password."""
+    """Show a share link and its URL, and handle emailing it or changing its password."""
     opened = open_plan(request, code, Action.SHARE)
     link_row = _link_or_404(opened, request.user, link)
     address = shared_address(request, link_row)
@@ -59,7 +62,7 @@ def link_page(request: PageRequest, code: UUID, link: int) -> HttpResponse:
 
 
 def shared_address(request: PageRequest, link: ShareLink) -> str:
-    """The address of a link; "" where it is not known any more."""
+    """Return a share link's absolute URL, or "" if its token is no longer available."""
     token = sharing.link_token(link)
     return public_url(request, reverse("shared", args=[token])) if token else ""
 
@@ -67,7 +70,7 @@ def shared_address(request: PageRequest, link: ShareLink) -> str:
 @plan_page
 @require_POST
 def settle_reply(request: PageRequest, code: UUID, clientreply: int) -> HttpResponse:
-    """Mark a client's reply as read, with an answer to a question."""
+    """Mark a client's reply as read, and send the posted answer if there is one."""
     opened = open_plan(request, code, Action.SHARE, for_team=True)
     reply = get_object_or_404(unread_replies(opened.row), pk=clientreply)
     answer = "" if "read" in request.POST else request.POST.get("answer", "").strip()[:LONGEST]
@@ -93,7 +96,7 @@ def revoke(request: PageRequest, code: UUID, link: int) -> HttpResponse:
 @plan_page
 @require_POST
 def extend(request: PageRequest, code: UUID, link: int) -> HttpResponse:
-    """Extend a link under the same address."""
+    """Extend a share link's expiration date without changing its URL."""
     extend_any_link(request, _shared_link(request, code, link))
     return redirect("plan-access", code)
 
@@ -101,7 +104,7 @@ def extend(request: PageRequest, code: UUID, link: int) -> HttpResponse:
 @plan_page
 @require_POST
 def take_ownership(request: PageRequest, code: UUID, link: int) -> HttpResponse:
-    """Take ownership of a link whose owner may no longer share the plan."""
+    """Take ownership of a link whose owner is no longer allowed to share the plan."""
     link_row = _shared_link(request, code, link)
     sharing.take_link_ownership(link=link_row, by=request.user)
     messages.success(request, f"Link \u201c{link_row}\u201d reactivated. You are its owner.")

@@ -1,4 +1,4 @@
-"""A new plan from a running cluster: documentation of what exists."""
+"""Creates a plan that documents a running cluster, from an uploaded cluster report."""
 
 from typing import Any
 
@@ -23,7 +23,7 @@ from planner.web.plan_access import plan_page
 
 
 class ClusterForm(UploadForm):
-    """The report of a cluster, and the team of its plan."""
+    """Uploads a cluster report and selects the team for the new plan."""
 
     file = forms.FileField(
         label="Cluster report",
@@ -41,7 +41,7 @@ class ClusterForm(UploadForm):
     name = ""
 
     def clean_file(self) -> bytes:
-        """Read the file; its size is checked first."""
+        """Return the file's contents after checking its size and format."""
         file: Any = self.cleaned_data["file"]
         try:
             if (file.size or 0) > MAX_BYTES:
@@ -56,7 +56,7 @@ class ClusterForm(UploadForm):
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def from_cluster(request: PageRequest) -> HttpResponse:
-    """Create a plan from a report, which is kept with it as the first one."""
+    """Create a plan from an uploaded cluster report, and store that as the plan's first report."""
     teams = Team.objects.filter(
         memberships__user=request.user, memberships__role__in=Membership.WRITERS
     ).order_by("name")
@@ -80,7 +80,7 @@ def from_cluster(request: PageRequest) -> HttpResponse:
 
 @require_safe
 def download_script(request: HttpRequest) -> HttpResponse:
-    """Download Get-ClusterReport.ps1: it has nothing of any plan."""
+    """Download Get-ClusterReport.ps1, which contains no plan data."""
     script = report_script()
     headers = file_headers(script.name)
     return HttpResponse(script.data, content_type="application/octet-stream", headers=headers)

@@ -1,4 +1,4 @@
-"""Staying on VMware compared with moving, by the prices of the proposal: a part of its page."""
+"""The proposal page's comparison of the cost of staying on VMware with the cost of migrating."""
 
 import math
 from collections.abc import Iterator, Sequence
@@ -41,7 +41,7 @@ from planner.web.move.overview import overview_of
 from planner.web.plan_access import OpenedPlan
 from planner.web.recovered_input import take_input
 
-ASKED = "costs"  # in the address of the page, for plans without an export of VMware
+ASKED = "costs"  # query parameter that shows the comparison without a VMware export
 ASSUMPTIONS = (
     *("renewal", "term", "vmware_cores", "months_until_moved", "old_watts", "new_watts"),
     *("least_order", "replaces_hosts"),
@@ -50,7 +50,7 @@ MAX_WATTS = 10_000_000
 
 
 class CostForm(forms.Form):
-    """The assumptions of the comparison, and the prices that no proposal has."""
+    """Edits the assumptions of the cost comparison and the prices that are not in the proposal."""
 
     renewal = forms.ChoiceField(
         label="VMware renewal",
@@ -129,7 +129,7 @@ class CostForm(forms.Form):
 
     @property
     def items(self) -> tuple[str, ...]:
-        """What has a price here; those without a final one first, and optional ones last."""
+        """Return the keys of the items to price: those not yet final first, optional ones last."""
         return (*sorted(self.costs.items, key=self.costs.is_final), *OPTIONAL)
 
     @property
@@ -138,7 +138,7 @@ class CostForm(forms.Form):
 
     @property
     def prices(self) -> Iterator["ShownPrice"]:
-        """Each price with its inputs, those that are missing first."""
+        """Yield each price with its form fields and status, missing prices first."""
         today = timezone.localdate()
         for key in self.items:
             price, is_final = self.costs.price(key), self.costs.is_final(key)
@@ -157,7 +157,10 @@ class CostForm(forms.Form):
             )
 
     def settings(self, now: MoveSettings) -> MoveSettings:
-        """The settings with what was entered; only after ``is_valid()``."""
+        """Return the settings ``now`` updated with the entered assumptions and prices.
+
+        Call ``is_valid()`` first.
+        """
         given, prices = self.cleaned_data, dict(now.costs.prices)
         currency = self.costs.settings.currency
         for key in self.items:
@@ -196,7 +199,7 @@ class ShownPrice:
 
 @dataclass(frozen=True, slots=True)
 class ShownLine:
-    """A line of the comparison; one with a ``key`` can be left out."""
+    """A line of the cost comparison. The user can exclude lines that have a ``key``."""
 
     item: str
     note: str
@@ -207,7 +210,10 @@ class ShownLine:
 
 @dataclass(frozen=True, slots=True)
 class Period:
-    """What staying and moving cost after some years, None while a line is open."""
+    """The total costs of staying and of migrating after a number of years.
+
+    A total is None while one of its lines has no price.
+    """
 
     years: int
     stay: int | None
@@ -220,7 +226,10 @@ class Period:
 
 
 class Comparison:
-    """What staying and moving cost. ``open`` are the prices that the proposal lacks."""
+    """The costs of staying on VMware and of migrating, prepared for the proposal page.
+
+    \\n``open`` lists the prices that the proposal still lacks.
+    """
 
     def __init__(self, request: PageRequest, opened: OpenedPlan, overview: MoveOverview) -> None:
         self.offer, self.open = _offer(request, opened, overview)
@@ -260,15 +269,18 @@ class Comparison:
 
     @property
     def open_keys(self) -> str:
-        """The open lines that can be left out together."""
+        """Return the space-separated keys of the unpriced lines, for excluding them all at once.
+
+        Return "" unless there are at least two.
+        """
         keys = [each.key for each in self.open_lines if each.key]
         return " ".join(keys) if len(keys) > 1 else ""
 
 
 def _work(offer: Offer, overview: MoveOverview) -> str:
-    """The days of work, where they are too few to check each VM for an hour.
+    """Return a warning if the offered days are too few to check each VM for an hour, or "".
 
-    That is what github.com/kubev2v/migration-planner reckons.
+    One hour per VM is the estimate that github.com/kubev2v/migration-planner uses.
     """
     days = sum(each.days.get(offer.best, 0) for each in offer.phases or ())
     vms = sum(vm.count for vm in overview.existing.counted)
@@ -288,13 +300,17 @@ def _periods(rows: Sequence[MoveCost], years: Sequence[int]) -> list[Period]:
 
 
 def cost_input(request: PageRequest) -> QueryDict | None:
-    """What was sent from the form of the comparison, now or before the session ended."""
+    """Return the cost form's data, posted now or before the session expired, or None."""
     sent = request.POST if request.method == "POST" else take_input(request)
     return sent if sent and "renewal" in sent else None
 
 
 def comparison(request: PageRequest, opened: OpenedPlan) -> Comparison | None:
-    """None where nobody asked for it, no export of VMware was read and no price was entered."""
+    """Return the cost comparison for a plan, or None if it should not be shown.
+
+    It is shown if servers were found for the VMs, and the user requested it, a VMware export was
+    imported or a price was entered.
+    """
     overview, move = overview_of(opened)
     entered = move.settings.costs
     has_source = move.read_at or entered.vmware_cores or entered.prices.keys() & ITEMS.keys()
@@ -304,12 +320,12 @@ def comparison(request: PageRequest, opened: OpenedPlan) -> Comparison | None:
 
 
 def can_compare(opened: OpenedPlan) -> bool:
-    """Whether the plan has VMs, and servers for them."""
+    """Return whether the plan has VMs and servers for them, as the cost comparison requires."""
     return overview_of(opened)[0].choice is not None
 
 
 def save_costs(request: PageRequest, opened: OpenedPlan) -> bool:
-    """Store assumptions and prices, unless one is wrong."""
+    """Validate and save the posted assumptions and prices, and return whether that succeeded."""
     found = comparison(request, opened)
     if found is None or not found.form.is_valid():
         return False
@@ -320,9 +336,10 @@ def save_costs(request: PageRequest, opened: OpenedPlan) -> bool:
 def _offer(
     request: PageRequest, opened: OpenedPlan, overview: MoveOverview
 ) -> tuple[Offer, tuple[str, ...]]:
-    """The proposal as its plans are now, and its open prices; before there is one, a new one.
+    """Return the offer updated to the current plans, and a description of each missing price.
 
-    That is for the servers that were found while the plan has no nodes.
+    If there is no saved offer, a new one is created in memory. While the plan has no nodes, that
+    offer uses the servers found by sizing.
     """
     row, plan, words = opened.row, opened.plan, LANGUAGES["en"]
     if stored := current_offer(row):
@@ -340,5 +357,5 @@ def _offer(
 
 
 def _whole(cents: int | None) -> int | None:
-    """Whole units of the currency."""
+    """Convert cents to whole units of the currency."""
     return None if cents is None else round(cents / 100)

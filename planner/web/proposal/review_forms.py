@@ -1,4 +1,4 @@
-"""Forms to request an approval, to answer, and to withdraw a release."""
+"""Forms for requesting an approval, answering the request and withdrawing a release."""
 
 from typing import Any
 
@@ -11,7 +11,7 @@ TEXT = forms.Textarea(attrs={"rows": 3})
 
 
 class ReviewRequestForm(forms.Form):
-    """The reviewer, the due date, and what to look at."""
+    """Requests an approval from selected reviewers, with an optional due date and message."""
 
     reviewers = forms.ModelMultipleChoiceField(
         User.objects.none(),
@@ -41,13 +41,13 @@ class ReviewRequestForm(forms.Form):
 
 
 class ReviewForm(forms.Form):
-    """The review; the pressed button is the result."""
+    """A reviewer's answer to an approval request. The clicked button supplies ``answer``."""
 
     answer = forms.ChoiceField(choices=[(each, each.label) for each in Review.Answer if each])
     comment = forms.CharField(label="Comment", max_length=20000, required=False, widget=TEXT)
 
     def clean(self) -> dict[str, Any]:
-        """Require a reason for requested changes."""
+        """Require a comment if the reviewer requests changes."""
         found = super().clean() or self.cleaned_data
         if found.get("answer") == Review.Answer.RETURNED and not found.get("comment"):
             self.add_error("comment", "Enter what has to be changed.")
@@ -55,7 +55,7 @@ class ReviewForm(forms.Form):
 
 
 class WithdrawReleaseForm(forms.Form):
-    """Why a release is withdrawn."""
+    """Asks for the reason that a release is being withdrawn."""
 
     because = forms.CharField(
         label="Reason",

@@ -1,4 +1,4 @@
-"""Changes answers of the quick start: previews the effect on the plan, and saves it."""
+"""The page for changing a plan's quick start answers, with a preview of the effect."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -38,15 +38,15 @@ from planner.web.plans.quick_start_vms import COLUMNS
 from planner.web.requirements.told_change import tell_change
 from planner.web.requirements.vms_of_options import OptionWithVms, options_with_vms
 
-FIELD_OF = {  # answers with another name on the page
+FIELD_OF = {  # answers whose form field has a different name
     "server": "cores",
     "usable_gib": "capacity",
     "growth_percent": "growth",
 }
 SIZED = "Empty: sized from your VMs"
-MAX_KINDS = 12  # of VMs with fields here; a longer list is changed as such
-SIZES = {"vcpus": "vCPUs", "memory_gib": "Memory", "disk_gib": "Disk space"}  # of each VM
-WORDS = {  # a changed answer in the sentence about it; {} is the new value, {was} the former one
+MAX_KINDS = 12  # more VM types than this must be edited in the VM list
+SIZES = {"vcpus": "vCPUs", "memory_gib": "Memory", "disk_gib": "Disk space"}  # per VM
+WORDS = {  # phrase for each changed answer; {} is the new value and {was} the old one
     "nodes": "{} nodes instead of {was}",
     "nics": "{} NIC ports per node instead of {was}",
     "cores": "{} cores per processor",
@@ -59,7 +59,10 @@ WORDS = {  # a changed answer in the sentence about it; {} is the new value, {wa
 
 
 class AnswersForm(forms.Form):
-    """The answers that change most often; those not sent have the plan's value."""
+    """Edits the quick start answers that change most often.
+
+    Answers that are not submitted keep the plan's value.
+    """
 
     nodes = AmountField("Nodes", "New nodes match the others", limits=(2, 64), example=3)
     nics = AmountField("NIC ports", "Per node", limits=(2, 16), example=4)
@@ -138,11 +141,11 @@ class AnswersForm(forms.Form):
 
     @property
     def changed(self) -> list[str]:
-        """The fields that differ from the plan."""
+        """Return the names of the fields whose values differ from the plan."""
         return [name for name, text in self.usual.items() if self.data[name].strip() != text]
 
     def answers(self) -> Answers:
-        """All answers, with the changed ones; only after ``is_valid()``."""
+        """Return the plan's answers with the changes applied. Call ``is_valid()`` first."""
         given, before = self.cleaned_data, self.before
         capacity = given["capacity"]
         kinds = before.nics + before.nics[-1:] * given["nics"]
@@ -169,7 +172,10 @@ class AnswersForm(forms.Form):
 
     @property
     def vm_rows(self) -> list[tuple[str, list[forms.BoundField], float | None]]:
-        """The VMs with their fields, and the space of several disks, which has none."""
+        """Return the name, form fields and read-only disk total of each VM type.
+
+        The total is None if the VM type has a disk size field, which requires a single disk.
+        """
         return [
             (
                 kind.name or f"Kind {at + 1}",
@@ -180,7 +186,7 @@ class AnswersForm(forms.Form):
         ]
 
     def in_words(self) -> list[str]:
-        """The changed answers, for the beginning of a sentence."""
+        """Return a phrase for each changed answer, to be used at the start of a sentence."""
         texts = []
         more = sum(
             self.cleaned_data[f"vms_{at}"] - kind.count for at, kind in enumerate(self.kinds)
@@ -217,7 +223,10 @@ def _name(kind: VmKind | Vm, at: int) -> str:
 
 
 def _sizes(kind: VmKind | Vm) -> dict[str, float | None]:
-    """The size of each VM; several disks are changed in the list of VMs."""
+    """Return the editable sizes of a VM type: vCPUs, memory and the size of a single disk.
+
+    VMs with several disks have their disks edited in the VM list instead.
+    """
     sizes = {"vcpus": kind.vcpus, "memory_gib": kind.memory_gib}
     if isinstance(kind, VmKind):
         return sizes | {"disk_gib": kind.disk_gib}
@@ -238,7 +247,7 @@ def _disks_gib(kind: VmKind | Vm) -> float:
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show what other answers would change (as a fragment for htmx), or save that."""
+    """Preview the effect of changed answers, as a fragment for htmx, or save them on POST."""
     opened = open_plan(request, code)
     plan = opened.plan
     if request.method == "POST":
@@ -274,7 +283,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _changed(plan: Plan, form: AnswersForm) -> Plan | None:
-    """The plan with the answers; None for invalid ones, with an error in the form."""
+    """Return the plan with the form's answers applied, or None if the form has errors."""
     if not form.is_valid():
         return None
     try:
@@ -291,9 +300,10 @@ def _saved(
     form: AnswersForm,
     options: Sequence[OptionWithVms],
 ) -> HttpResponse | None:
-    """Save the plan, or another option, and open it; its VMs go to the ticked options as well.
+    """Save the plan in place or as a new option, and redirect to it.
 
-    None where one of them cannot have them: then nothing is saved.
+    Its VMs are also copied to the selected options. If one of those cannot take the VMs, save
+    nothing and return None.
     """
     as_option = "as_option" in request.POST
     if as_option:

@@ -1,4 +1,4 @@
-"""What you have: which VMs count, what stands in the way of their move, and the old hosts."""
+"""The current environment page, with the VMs to migrate, migration issues and existing hosts."""
 
 import math
 from collections import Counter, defaultdict
@@ -42,23 +42,23 @@ from planner.web.requirements.totals import TotalsForm
 
 MAX_OWNER = 80
 ALL = "All"
-LEVELS = {  # the sign of a level, and its words
+LEVELS = {  # finding level for the icon, and label
     ObstacleLevel.BLOCKED: ("blocker", "Blocked"),
     ObstacleLevel.WORK_FIRST: ("risk", "Work first"),
     ObstacleLevel.SPECIAL: ("advice", "Slow or special"),
     ObstacleLevel.ASK: ("unknown", "To ask"),
 }
 READY, WORK, BLOCKED = "ready", "work", "blocked"
-STANDING = {  # how an obstacle counts for its VM
+STANDING = {  # a VM's readiness for each obstacle level
     ObstacleLevel.BLOCKED: BLOCKED,
     ObstacleLevel.WORK_FIRST: WORK,
     ObstacleLevel.SPECIAL: WORK,
     ObstacleLevel.ASK: READY,
 }
-PITCH = 14  # from one square to the next
+PITCH = 14  # distance from one square to the next
 SIDE = 11
-WIDE = 1.5  # width of the drawing in relation to its height
-MIN_COLUMNS = 24  # so that a few squares are not huge
+WIDE = 1.5  # width-to-height ratio of the chart
+MIN_COLUMNS = 24  # keeps the squares small when there are only a few
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,9 +70,9 @@ class ShownObstacle:
 
 @dataclass(frozen=True, slots=True)
 class OldCluster:
-    """The hosts of one cluster together; shares of use are weighted by size.
+    """Totals for the hosts of an existing cluster, with utilization weighted by host size.
 
-    ``billed`` are the cores that VMware bills, None where a host has no cores.
+    \\n``billed`` is the number of cores that VMware bills, or None if a host's cores are unknown.
     """
 
     name: str
@@ -88,7 +88,7 @@ class OldCluster:
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show what there is; a POST changes which VMs count, or who removes an obstacle."""
+    """Show the current environment. On POST, change which VMs count or who owns an obstacle."""
     opened = open_plan(request, code)
     if request.method == "POST":
         return _changed(request, opened)
@@ -98,7 +98,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 @plan_page
 @require_POST
 def enter_totals(request: PageRequest, code: UUID) -> HttpResponse:
-    """Add VMs with these totals to a plan without VMs."""
+    """Add VMs derived from the entered totals to a plan that has no VMs yet."""
     opened = open_plan(request, code)
     form = TotalsForm(request.POST)
     if opened.plan.vms or not form.is_valid():
@@ -114,7 +114,7 @@ def enter_totals(request: PageRequest, code: UUID) -> HttpResponse:
 @plan_page
 @require_POST
 def add_physical(request: PageRequest, code: UUID) -> HttpResponse:
-    """Add physical servers as VMs to run."""
+    """Add physical servers to the plan as VMs."""
     opened = open_plan(request, code)
     form = PhysicalServersForm(request.POST, request.FILES)
     if not (form.is_valid() and may_import(request, form)):
@@ -173,7 +173,7 @@ def _shown(
 
 
 def _standing(vm: SourceVm) -> str:
-    """How ready a VM is, by its worst obstacle."""
+    """Return a VM's migration readiness, based on its worst obstacle."""
     worst = next(iter(obstacles_of(vm)), None)
     return STANDING[OBSTACLES[worst].level] if worst else READY
 
@@ -184,7 +184,7 @@ def _obstacles(overview: MoveOverview, settings: MoveSettings) -> Iterator[Shown
 
 
 def _clusters(hosts: Iterable[SourceHost]) -> list[OldCluster]:
-    """The old clusters, the largest first."""
+    """Group the existing hosts into clusters, largest first."""
     by_name: defaultdict[str, list[SourceHost]] = defaultdict(list)
     for host in hosts:
         by_name[host.cluster].append(host)
@@ -193,7 +193,7 @@ def _clusters(hosts: Iterable[SourceHost]) -> list[OldCluster]:
 
 
 def _is_one_moment(hosts: Iterable[SourceHost]) -> bool:
-    """Whether the use of the hosts is known, but was not measured over time."""
+    """Return whether host utilization is known but was not measured over time."""
     uses = [host.use for host in hosts if host.use.cpu_percent is not None]
     return bool(uses) and not any(use.peak_cpu_percent for use in uses)
 
@@ -219,14 +219,14 @@ def _cluster(name: str, hosts: Sequence[SourceHost]) -> OldCluster:
 
 
 def _share(parts: Iterable[tuple[float, float | None]]) -> float | None:
-    """The mean of percentages, weighted by size; None where none is known."""
+    """Return the size-weighted mean of (size, percent) pairs, or None if none is known."""
     known = [(size, percent) for size, percent in parts if percent is not None and size]
     total = sum(size for size, _ in known)
     return sum(size * percent for size, percent in known) / total if total else None
 
 
 def _changed(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
-    """Store an owner, or count again."""
+    """Save the owner of an obstacle, or recount the VMs with the posted rules."""
     slug = request.POST.get("obstacle", "")
     if slug:
         owner = " ".join(request.POST.get("owner", "").split())[:MAX_OWNER]
@@ -254,7 +254,7 @@ def _with_owner(settings: MoveSettings, slug: str, owner: str) -> dict[str, str]
 
 @dataclass(frozen=True, slots=True)
 class Squares:
-    """A drawing: its size, and the lines of each kind of square."""
+    """An SVG chart of squares, with its size and the path data for each kind of square."""
 
     width: int
     height: int
@@ -262,7 +262,7 @@ class Squares:
 
 
 def squares(kinds: Iterable[tuple[str, int]]) -> Squares:
-    """Draw so many squares of each kind, column by column."""
+    """Lay out a chart with the given number of squares of each kind, column by column."""
     kinds = [(kind, number) for kind, number in kinds if number]
     total = sum(number for _, number in kinds)
     columns = max(MIN_COLUMNS, math.ceil(math.sqrt(total * WIDE)))
@@ -277,7 +277,7 @@ def squares(kinds: Iterable[tuple[str, int]]) -> Squares:
 
 
 def _columns(first: int, end: int, rows: int) -> Iterator[str]:
-    """Vertical lines over the places from ``first`` up to ``end``."""
+    """Yield the vertical SVG path segments that cover the squares in ``range(first, end)``."""
     while first < end:
         column, row = divmod(first, rows)
         number = min(rows - row, end - first)

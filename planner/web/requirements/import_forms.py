@@ -1,4 +1,4 @@
-"""Forms to import VMs: files or pasted rows, and the selection."""
+"""Forms for the VM import: uploading files or pasting rows, and choosing what to import."""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -21,15 +21,18 @@ from planner.importers.vms.selection import LEFT_OUT, POWER, ImportChoices
 from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm
 from planner.web.rate_limits import within_limit
 
-MAX_RULES = 60  # that are listed
-MAX_CLUSTERS = 60  # more of them are no clusters, so there is no choice
+MAX_RULES = 60  # maximum number of affinity rules listed
+MAX_CLUSTERS = 60  # above this, the values are not real clusters and no filter is offered
 MAX_DATASTORES = 12
 ONLY_VHD = "2008r2"
 TICKS = ("templates", "placeholders", "one_disk", "prefer_source", "again")
 
 
 class ImportForm(UploadForm):
-    """Files or pasted rows; after ``is_valid()`` it has their ``contents`` and name."""
+    """Accepts VM export files or pasted rows.
+
+    After ``is_valid()``, ``contents`` holds their bytes and ``name`` the file names.
+    """
 
     file = FilesField(
         label="Files",
@@ -50,7 +53,7 @@ class ImportForm(UploadForm):
     name = ""
 
     def clean(self) -> dict[str, Any]:
-        """Take the upload, whose size is checked first; the worker reads it."""
+        """Check the upload's size and keep its contents. The background worker parses them."""
         files: Sequence[UploadedFile[Any]] = self.cleaned_data.get("file") or ()
         rows = self.cleaned_data.get("rows", "").strip()
         if self.errors:
@@ -66,7 +69,7 @@ class ImportForm(UploadForm):
 
 
 class PhysicalServersForm(UploadForm):
-    """Physical servers, typed or as a file; after ``is_valid()`` there are ``servers``."""
+    """Accepts physical servers as typed rows or a file. ``is_valid()`` sets ``servers``."""
 
     rows = forms.CharField(
         label="One server in each line",
@@ -84,7 +87,7 @@ class PhysicalServersForm(UploadForm):
     servers: tuple[SourceVm, ...] = ()
 
     def clean(self) -> dict[str, Any]:
-        """Read the servers; a fault stands at the field that it is in."""
+        """Parse the servers, attaching any error to the field that they came from."""
         file: UploadedFile[Any] | None = self.cleaned_data.get("file")
         rows = self.cleaned_data.get("rows", "").strip()
         field = "file" if file else "rows"
@@ -101,9 +104,9 @@ class PhysicalServersForm(UploadForm):
 
 
 class ImportChoicesForm(forms.Form):
-    """The selection; an address without one has the defaults.
+    """The filters and options of a VM import. Defaults apply if the query string has none.
 
-    Options without effect on this export and this plan are hidden.
+    Options that would have no effect on this export and this plan are hidden.
     """
 
     clusters = forms.MultipleChoiceField(label="Clusters", required=False)
@@ -142,7 +145,10 @@ class ImportChoicesForm(forms.Form):
     def __init__(
         self, sent: QueryDict, *, inventory: Inventory, plan: Plan, again: bool = False
     ) -> None:
-        """``again`` says whether earlier imports added VMs to the plan."""
+        """Build the fields that apply to this export and plan.
+
+        \\n``again`` says whether earlier imports added VMs to the plan.
+        """
         self.inventory = inventory
         self.lists = lists = _lists(inventory)
         super().__init__(sent if "chosen" in sent else _usual(inventory, plan, lists))
@@ -180,7 +186,7 @@ class ImportChoicesForm(forms.Form):
         )
 
     def _ask_for_volumes(self, volumes: Sequence[str]) -> None:
-        """One volume for all disks, and one for each datastore where there are a few."""
+        """Set the volume choices, and add a volume field per datastore if there are only a few."""
         listed = [("", "Not set"), *((name, name) for name in volumes)]
         cast(forms.ChoiceField, self.fields["volume"]).choices = listed
         sizes: Counter[str] = Counter()
@@ -199,7 +205,7 @@ class ImportChoicesForm(forms.Form):
             )
 
     def choices(self) -> ImportChoices:
-        """The selection; only after ``is_valid()``."""
+        """Return the selected import options. Call ``is_valid()`` first."""
         given = self.cleaned_data
         patterns = (each.strip() for each in given["leave_out"].split(","))
         return ImportChoices(
@@ -218,14 +224,14 @@ class ImportChoicesForm(forms.Form):
         )
 
     def _ticked(self, name: str) -> frozenset[str] | None:
-        """The selected items of a list; None where it is hidden."""
+        """Return the selected values of a checkbox list, or None if the list is hidden."""
         if name not in self.cleaned_data:
             return None
         listed = list(self.lists[name])
         return frozenset(listed[int(at)] for at in self.cleaned_data[name])
 
     def sent(self) -> list[tuple[str, str]]:
-        """Names and values of the fields as posted, to be sent again with the button."""
+        """Return the submitted field names and values, for the import button to post again."""
         data = cast(QueryDict, self.data)
         values = ((name, text) for name in self.fields for text in data.getlist(name))
         return [("chosen", "1"), *values]
@@ -235,9 +241,9 @@ Lists = dict[str, dict[str, str]]
 
 
 def _lists(inventory: Inventory) -> Lists:
-    """The items to select, each with the number of its VMs.
+    """Return the selectable clusters, power states and rules, each labeled with its VM count.
 
-    Forms and addresses use its position: names of a client's clusters do not belong in logs.
+    Forms and URLs refer to them by index, to keep the client's cluster names out of logs.
     """
     clusters = Counter(vm.cluster for vm in inventory.machines)
     power = Counter(vm.power for vm in inventory.machines)
@@ -250,13 +256,13 @@ def _lists(inventory: Inventory) -> Lists:
 
 
 def _rules(inventory: Inventory) -> list[SourceRule]:
-    """Affinity rules to choose from, those that certainly separate VMs first."""
+    """Return the affinity rules to offer, with known anti-affinity rules first."""
     rules = sorted(inventory.rules, key=lambda rule: (not rule.apart, rule.name.casefold()))
     return rules[:MAX_RULES]
 
 
 def _usual(inventory: Inventory, plan: Plan, lists: Lists) -> QueryDict:
-    """The default selection."""
+    """Return the form data for the default import options."""
     usual = QueryDict(mutable=True)
     usual["leave_out"] = ", ".join(LEFT_OUT)
     usual["one_disk"] = "on"
@@ -272,9 +278,9 @@ def _usual(inventory: Inventory, plan: Plan, lists: Lists) -> QueryDict:
 
 
 def may_import(request: HttpRequest, form: forms.Form) -> bool:
-    """Whether this person may import now; an error in the form says when, if not.
+    """Return whether the user is within the import rate limit, adding a form error if not.
 
-    Files were counted already, as on every page.
+    File uploads always pass here, because every plan page has already counted them.
     """
     allowed = bool(request.FILES) or within_limit(request, "import")
     if not allowed:

@@ -1,4 +1,4 @@
-"""What has to run: the VMs, and the project."""
+"""A plan's Requirements page, which covers the VMs to run and the project details."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -24,7 +24,7 @@ page = tab_view("requirements", "requirements/requirements.html", _facts)
 
 @dataclass(frozen=True, slots=True)
 class VmKind:
-    """VMs with the same guest system, vCPUs, memory and disk space."""
+    """A group of VMs with the same guest OS, vCPUs, memory and disk space."""
 
     quantity: int
     guest_os: str
@@ -35,7 +35,10 @@ class VmKind:
 
 
 def vm_kinds(plan: Plan) -> list[VmKind]:
-    """The kinds, the most common first; none where every row of the list has one of its own."""
+    """Group the plan's VMs by guest OS and size, with the most common group first.
+
+    Return an empty list if no two rows of the VM list fall into the same group.
+    """
     kinds: dict[tuple[str | None, int | None, float | None, float | None], list[Vm]] = {}
     for vm in plan.vms:
         sizes = [disk.size_gib for disk in vm.disks]

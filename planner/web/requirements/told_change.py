@@ -1,4 +1,4 @@
-"""Tells a change of the requirements in a sentence: hardware, risks, price and dates."""
+"""Summarizes how a change of requirements affects hardware, risks, price and dates."""
 
 import datetime
 from collections import Counter
@@ -27,7 +27,7 @@ TEXTS = LANGUAGES["en"].texts
 
 @dataclass(frozen=True, slots=True)
 class PriceChange:
-    """The difference in cents; None while ``missing`` names what has no price."""
+    """A price difference in cents. ``cents`` is None if ``missing`` lists unpriced items."""
 
     cents: int | None
     currency: str
@@ -35,7 +35,7 @@ class PriceChange:
 
     @property
     def amount(self) -> str:
-        """The difference without its sign, in whole units of the currency."""
+        """Return the absolute difference, formatted in whole units of the currency."""
         return f"{self.currency} {abs(self.cents or 0) / 100:,.0f}".strip()
 
     @property
@@ -49,7 +49,7 @@ class PriceChange:
 
 @dataclass(frozen=True, slots=True)
 class DateChange:
-    """The day on which everything is finished, as released and by a new release."""
+    """The project's end date in the current release (``was``) and in a new release (``now``)."""
 
     was: datetime.date
     now: datetime.date
@@ -62,7 +62,10 @@ class DateChange:
 
 @dataclass(frozen=True, slots=True)
 class ToldChange:
-    """``added`` and ``removed`` are hardware and licences, the findings are risks or worse."""
+    """The effects of a change of requirements on hardware, risks, price and dates.
+
+    \\n``added`` and ``removed`` list hardware and licenses. The findings are risks or worse.
+    """
 
     asked: str
     added: list[str]
@@ -85,7 +88,11 @@ class ToldChange:
 def tell_change(
     answers: Sequence[str], row: PlanRow, preview: ChangePreview, *, with_price: bool
 ) -> ToldChange:
-    """``answers`` are the changed ones in words; prices and dates are for members of the team."""
+    """Return the effects of a previewed change on hardware, risks, price and dates.
+
+    \\n``answers`` describes the changed answers. Price and dates are only for team members, and are
+    included only if ``with_price`` is true.
+    """
     before, after = (Counter(pieces(each.plan)) for each in (preview.before, preview.after))
     names = TEXTS.price_names({**before, **after})
     price = dates = None
@@ -104,7 +111,7 @@ def tell_change(
 
 
 def _date_change(first: PlanRow) -> DateChange | None:
-    """What becomes of the dates that the client has, as a change needs a new release."""
+    """Return how a new release would shift the end date that the client was given, or None."""
     if deal_of(first).stage not in ("sent", "asked"):
         return None
     was, now = released_calendar(first), calendar_of_draft(first)
@@ -127,7 +134,7 @@ def _counted(counts: Counter[Piece], names: Mapping[Piece, str]) -> list[str]:
 
 
 def _prices(row: PlanRow, plan: Plan) -> Offer:
-    """The proposal of the deal, whose prices are for pieces of the plan; an empty one for none."""
+    """Return the deal's offer, or an empty one, with its prices matched to the plan's items."""
     stored = current_offer(row.option_of or row)
     return with_pieces(read_offer(stored) if stored else Offer(), {"": plan}, TEXTS)
 
@@ -139,9 +146,10 @@ def _price_change(
     after: Counter[Piece],
     names: Mapping[Piece, str],
 ) -> PriceChange:
-    """The price of what changes: from the proposal of the deal, else from the team's list.
+    """Return the price of the added and removed items.
 
-    A line with the price 0 is what the client has: more of it has to be bought.
+    Prices come from the deal's offer, or else from the team's price list. A line priced at 0 is
+    something the client already owns, so any additional units have to be bought.
     """
     listed = price_list(row.team)
     currency = offer.currency or next((each.currency for each in listed), "")

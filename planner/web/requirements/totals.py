@@ -1,4 +1,4 @@
-"""The form for the totals of VMs, for a first estimate without an export."""
+"""The form for entering VM totals, which gives a first estimate without an export."""
 
 from typing import Any
 
@@ -9,11 +9,11 @@ from planner.sizing.totals import Totals
 from planner.web.forms.fields import ParsedField, read_whole
 
 MAX_VMS, MAX_AMOUNT = 100_000, 10_000_000
-MAX_VCPUS = 2048  # of a VM
+MAX_VCPUS = 2048  # per VM
 
 
 class TotalsForm(forms.Form):
-    """Sums over all VMs; the largest VM is optional."""
+    """Asks for resource totals across all VMs, and optionally the size of the largest VM."""
 
     def __init__(self, sent: Any = None) -> None:
         super().__init__(sent)
@@ -45,7 +45,7 @@ class TotalsForm(forms.Form):
         }
 
     def clean(self) -> dict[str, Any]:
-        """Refuse totals that are less than their parts."""
+        """Reject inconsistent totals, such as a largest VM that exceeds the total memory."""
         given = self.cleaned_data
         if self.errors:
             return given
@@ -62,7 +62,7 @@ class TotalsForm(forms.Form):
         return given
 
     def totals(self) -> Totals:
-        """The totals; only after ``is_valid()``."""
+        """Return the entered totals. Call ``is_valid()`` first."""
         given = dict(self.cleaned_data)
         if self["windows_vms"].value() in (None, ""):
             given["windows_vms"] = given["vms"]

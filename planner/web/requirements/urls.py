@@ -1,4 +1,4 @@
-"""What has to run: VMs, growth, and what the client has."""
+"""URL patterns for a plan's requirements, quick start answers, existing hosts and VM import."""
 
 from django.urls import path
 

@@ -1,4 +1,4 @@
-"""New VMs for all options of a deal, so that the client can compare them."""
+"""Applies changed VM requirements to all options of a deal, so that they stay comparable."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
@@ -18,7 +18,10 @@ from planner.web.requirements.told_change import tell_change
 
 @dataclass(frozen=True, slots=True)
 class OptionWithVms:
-    """An option, and its plan with the new VMs; or the ``refusal``, why it cannot have them."""
+    """An option of a deal and its plan with the new VMs applied.
+
+    If the option cannot take the VMs, ``plan`` is None and ``refusal`` gives the reason.
+    """
 
     row: PlanRow
     plan: Plan | None
@@ -31,7 +34,7 @@ class OptionWithVms:
 
     @property
     def name(self) -> str:
-        """Its letter; a plan becomes option A when it gets another one."""
+        """Return the option's name, such as "option B". A plan without a letter is option A."""
         return f"option {self.row.letter or 'A'}"
 
     def effect(self, *, with_price: bool) -> str:
@@ -48,9 +51,10 @@ class OptionWithVms:
 def options_with_vms(
     request: PageRequest, opened: OpenedPlan, before: Answers, after: Answers
 ) -> Iterator[OptionWithVms]:
-    """The options that the user may edit and that lack the new VMs.
+    """Yield the options that the user may edit and that do not have the new VMs yet.
 
-    The opened plan is one of them if more than its VMs changes: that can become another option.
+    The open plan is included if more than its VMs changed, because that change can be saved as a
+    new option.
     """
     if after.vms == before.vms or (opened.row.option_of or opened.row).accepted_id:
         return
@@ -72,7 +76,10 @@ def options_with_vms(
 
 
 def _with_vms(plan: Plan, before: Answers, after: Answers) -> Plan:
-    """The plan of an option with the new VMs. Raises AnswersError where it had others before."""
+    """Return an option's plan with the new VMs.
+
+    Raise ``AnswersError`` if its VMs were edited or differ from those in ``before``.
+    """
     answers = answers_of(plan)
     if answers is None or has_own_vms(plan):
         raise AnswersError("vms", "Its VMs were edited. Change them in its list.")

@@ -1,4 +1,4 @@
-"""The page on which people without an account answer client questions, one after another."""
+"""The public page where people without an account answer client questions one at a time."""
 
 import re
 from functools import partial
@@ -24,9 +24,9 @@ TOO_OFTEN = "Too many saves in a short time. Try again in 15 minutes."
 @public_page(client_questions.link_by_token)
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
-    """Show a question; save every valid answer to it, even if others have errors.
+    """Show a question, and save each valid answer to it even if other answers have errors.
 
-    Without a question in the address it is the first that is open, or else the list of all.
+    If the URL names no question, show the first unanswered one, or else the list of all questions.
     """
     if not is_unlocked(request, link):
         return password_page(request, link)
@@ -70,7 +70,7 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
 
 
 def _save(request: PublicRequest, link: QuestionLink, form: AnswerForm) -> bool:
-    """Save every valid answer; return whether all are."""
+    """Save every valid answer and return whether all answers were valid and saved."""
     is_valid = form.is_valid()
     address = public_url(request, reverse("plan-questions", args=[link.plan.code]))
     answers = form.answers(unsure="unsure" in request.POST)
@@ -84,6 +84,6 @@ def _save(request: PublicRequest, link: QuestionLink, form: AnswerForm) -> bool:
 
 
 def _sent_ids(request: PublicRequest) -> set[int]:
-    """The values that the page was sent with, including those that were settled meanwhile."""
+    """Return the IDs of the posted questions, including those resolved in the meantime."""
     names = (re.fullmatch(r"q([0-9]{1,18})", key, re.ASCII) for key in request.POST)
     return {int(name[1]) for name in names if name}

@@ -1,4 +1,4 @@
-"""The price list of a team: hardware, licences, services and day rates on one page."""
+"""The page for a team's price list, which covers hardware, licenses, services and day rates."""
 
 from collections.abc import Iterable, Mapping
 from datetime import date
@@ -34,7 +34,7 @@ MEMORY = AmountReader("GiB", most=65_536, usual=(16, 65_536))
 
 
 def _memory(text: str) -> float:
-    """Memory in GiB; of a server it is never 1.024."""
+    """Parse a server's memory in GiB, reading an ambiguous "1.024" as 1,024."""
     try:
         return MEMORY.one(text)
     except AmbiguousError as error:
@@ -73,7 +73,7 @@ class PriceForm(RowForm):
     valid_until = ParsedField(read=_day, label="Valid until", required=False)
 
     def clean(self) -> dict[str, Any]:
-        """Cores and memory are those of a server; amounts are in the currency of the row."""
+        """Require amounts in the row's currency, and allow cores and memory only for servers."""
         given = self.cleaned_data
         for name in ("cents", "cost_cents"):
             named = currency_in(self[name].value() or "")
@@ -113,7 +113,7 @@ def _marks(price: ListedPrice, today: date) -> dict[str, str]:
 @plan_page
 @require_safe
 def download(request: PageRequest, pk: int, form: str) -> HttpResponse:
-    """Export the price list for spreadsheets; the same columns can be imported."""
+    """Download the price list as a spreadsheet with the same columns that the import reads."""
     team = get_object_or_404(Team.objects.of(request.user), pk=pk)
     heads = [str(field.label) for field in PriceForm().fields.values()]
     rows = ([_cell(each, name) for name in PriceForm().fields] for each in prices.price_list(team))
@@ -126,7 +126,7 @@ def download(request: PageRequest, pk: int, form: str) -> HttpResponse:
 
 
 def _cell(price: ListedPrice, name: str) -> Any:
-    """A value for a spreadsheet: amounts are numbers, in whole units of the currency."""
+    """Return a price's field as a spreadsheet value, converting cents to currency units."""
     if name == "kind":
         return KINDS[price.kind]
     value = getattr(price, name)
@@ -136,7 +136,7 @@ def _cell(price: ListedPrice, name: str) -> Any:
 @recoverable_form_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, pk: int) -> HttpResponse:
-    """Show the price list; save it as a whole."""
+    """Show the price list, and replace the entire list on POST."""
     posted = request.method == "POST"
     editable = Team.objects.edited_by(request.user)
     team = get_object_or_404(editable if posted else Team.objects.of(request.user), pk=pk)
@@ -189,7 +189,7 @@ def _grid(sent: Any, stored: Iterable[ListedPrice], *, editable: bool, file: Any
 
 
 def _name_lists(team: Team, stored: Iterable[ListedPrice]) -> Mapping[str, list[str]]:
-    """Suggestions: names of the hardware library and of licences, and units in use."""
+    """Return the autocomplete lists: hardware library and license names, and units."""
     priced = [*prices.names_to_price(team)]
     units = {"piece", "pack", "day", "year", "lump sum", *(each.unit for each in stored)}
     units |= {each.unit for each in ITEMS.values()}

@@ -1,4 +1,4 @@
-"""The standard texts of a team: what new proposals begin with."""
+"""The page for a team's standard texts, which are the defaults for new proposals."""
 
 from typing import Any
 
@@ -37,7 +37,7 @@ def _chosen() -> forms.BooleanField:
 
 
 class TextForm(RowForm):
-    """One text; a placeholder that no proposal fills is an error."""
+    """A grid row for a standard text, which may contain only known placeholders."""
 
     widths = {"title": "l", "text": "text", "chosen": "xs"}
 
@@ -45,7 +45,7 @@ class TextForm(RowForm):
     chosen = _chosen()
 
     def clean(self) -> dict[str, Any]:
-        """Name the first unknown placeholder of each field."""
+        """Add an error for the first unknown placeholder in each field."""
         for name in ("title", "text"):
             if fault := standard_texts.unknown_placeholder(self.cleaned_data.get(name) or ""):
                 self.add_error(name, fault)
@@ -53,7 +53,7 @@ class TextForm(RowForm):
 
 
 class GoalForm(TextForm):
-    """A goal of the client, and how to prove that it was reached."""
+    """A grid row for a client goal and how to prove that it was met."""
 
     title = forms.CharField(label="Goal", max_length=200, widget=forms.Textarea)
     text = _text("How we prove it", required=False)
@@ -81,7 +81,7 @@ GRIDS: tuple[tuple[str, str, str, type[TextForm]], ...] = (
 @recoverable_form_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, pk: int) -> HttpResponse:
-    """Show the standard texts; save them as a whole."""
+    """Show the standard texts, and replace all of them on POST."""
     posted = request.method == "POST"
     editable = Team.objects.edited_by(request.user)
     team = get_object_or_404(editable if posted else Team.objects.of(request.user), pk=pk)

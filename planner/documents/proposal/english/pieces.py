@@ -1,4 +1,4 @@
-"""Names hardware and licences, and says why a price is open."""
+"""English names for hardware and license line items, and reasons why a price is missing."""
 
 import re
 from collections.abc import Collection, Iterator
@@ -14,7 +14,7 @@ from planner.offers.schema import Offer, Piece
 SIZES = re.compile(r"([\d,.]+) (cores|GiB|TiB|TB)")
 OPEN_TOTAL = "The total is open"
 SWITCHES = {"ethernet": "Ethernet switch", "fibre_channel": "Fibre Channel switch"}
-LACKS = {  # what a plan has to say before a number is known
+LACKS = {  # what a plan needs before a quantity is known
     "nodes": "nodes",
     "drives": "the drives of each node",
     "number": "their number",
@@ -27,12 +27,12 @@ LACKS = {  # what a plan has to say before a number is known
 
 
 def price_name(piece: Piece) -> str:
-    """Name a piece as in a price table, after its cluster where there are several."""
+    """Return an item's name for the price table, prefixed with its cluster if there are several."""
     return f"{piece.cluster}: " * bool(piece.cluster) + ", ".join(_name(piece))
 
 
 def price_names(pieces: Collection[Piece]) -> dict[Piece, str]:
-    """Name pieces so that two in different configurations never have the same name."""
+    """Return a name for each item, adding details so that different configurations are distinct."""
     alike = by_key((price_name(piece), piece) for piece in pieces)
     names = {}
     for name, group in alike.items():
@@ -55,7 +55,7 @@ def _name(piece: Piece) -> Iterator[str]:
             yield f"{rounded(piece.memory_gib)} GiB of memory"
     elif piece.kind == "drive":
         yield " ".join(filter(None, ("Drive", piece.model or piece.type)))
-        if size:  # as drives are sold
+        if size:  # decimal TB, as drives are sold
             yield f"{number(size * BYTES_IN_A_GIB / 10**12)} TB"
     elif piece.kind == "storage":
         yield f"Storage system {piece.model}".rstrip()
@@ -72,10 +72,10 @@ def _name(piece: Piece) -> Iterator[str]:
 
 
 def is_name_of(text: str, piece: Piece) -> bool:
-    """Whether a line names this piece with all its sizes; more may follow after a comma.
+    """Return whether a price line's text names an item, including all of its sizes.
 
-    Proposals of earlier versions name no kind of switch, no version of Windows Server, and all
-    storage in TiB.
+    More text may follow after a comma. Names from older proposals also match. They omitted the
+    switch type and the Windows Server version, and gave all storage in TiB.
     """
     storage = f"Storage system {piece.model}".rstrip()
     former = {
@@ -92,7 +92,7 @@ def is_name_of(text: str, piece: Piece) -> bool:
 
 
 def _details(piece: Piece) -> Iterator[str]:
-    """Everything that tells a piece from others of its kind."""
+    """Yield every detail that distinguishes an item from others of the same type."""
     yield from _name(piece)
     if piece.processor:
         yield piece.processor
@@ -117,7 +117,10 @@ def price_unit(piece: Piece) -> str:
 
 
 def open_price(offer: Offer, price: OpenPrice) -> str:
-    """Say which price is open, and why: ``Option A: Server X: 6 in the offer, 5 in the plan``."""
+    """Describe which price is missing and why.
+
+    For example: "Option A: Server X: 6 in the offer, 5 in the plan".
+    """
     return f"Option {price.key}: {_reason(price)}" if len(offer.keys) > 1 else _reason(price)
 
 
@@ -138,7 +141,10 @@ def _reason(price: OpenPrice) -> str:
 
 
 def _change(old: Piece, new: Piece) -> str:
-    """How the piece of a price differs, without what the name of the new one says."""
+    """Describe how the item that was priced differs from the item now in the plan.
+
+    Details that already appear in the new item's name are not repeated.
+    """
     before, after = [*_details(old)], [*_details(new)]
     gone = join_names([each for each in before if each not in after])
     added = [each for each in after if each not in before]

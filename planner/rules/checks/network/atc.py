@@ -1,4 +1,4 @@
-"""Rules about Network ATC: where it cannot set up the planned network, and where it would fit."""
+"""Rules that report where Network ATC cannot set up the planned network, or suggest using it."""
 
 from collections.abc import Iterator
 from itertools import chain
@@ -86,7 +86,10 @@ def type_twice(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: _is_chosen(plan) and bool(plan.nodes),
 )
 def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Each node whose NICs differ from those of most nodes. Rules about teams ask for models."""
+    """Report each node that lacks an intent's NICs or whose NICs differ from most nodes' NICs.
+
+    The NIC team rules report an open question if a NIC model is not set.
+    """
     typical = typical_node(plan)
     for intent in intents(plan):
         usual = (nic for nic in (typical.nics if typical else ()) if nic.name in intent.nics)
@@ -106,7 +109,7 @@ def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
 
 
 def _kind(nic: Nic) -> str:
-    """Model and speed; "" where neither is set."""
+    """Return the NIC's model and speed as text, or an empty string if neither is set."""
     speed = f"{nic.speed_gbps:g} Gbit/s" if nic.speed_gbps else ""
     return f"{nic.model} ({speed})" if nic.model and speed else nic.model or speed
 
@@ -122,7 +125,10 @@ def _kind(nic: Nic) -> str:
     applies=_is_chosen,
 )
 def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Each network without an intent, and each switch with more RDMA NICs than networks."""
+    """Report host networks on a virtual switch for which Network ATC creates no adapter.
+
+    Also report each virtual switch that has more RDMA NICs than storage networks.
+    """
     reported: dict[str, str] = {}
     for each in plan.connections:
         if each.virtual_switch is not None and host_adapter(plan, each) is None:
@@ -149,7 +155,11 @@ def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: _is_chosen(plan) and bool(plan.virtual_switches),
 )
 def virtual_switch(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Each virtual switch with another name, with bandwidth weights, or on no SET team."""
+    """Report each virtual switch that Network ATC would create differently from the plan.
+
+    This is the case if the switch has a different name, uses bandwidth weights, or is bound to an
+    LBFO or vendor team.
+    """
     for intent in intents(plan):
         switch = intent.virtual_switch
         if switch is None:
@@ -233,7 +243,7 @@ def standard_edition(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: plan.network_setup is None and bool(plan.nodes),
 )
 def fits(plan: Plan) -> Iterator[Problem | Unknown]:
-    """A new cluster with RDMA for storage, and with nothing that Network ATC cannot set up."""
+    """Recommend Network ATC for a new cluster with RDMA storage NICs if ATC can set it all up."""
     storage = [intent for intent in intents(plan) if intent.storage]
     if not storage or len(plan.nodes) < 2 or not _can_be_set_up(plan):
         return
@@ -245,7 +255,7 @@ def fits(plan: Plan) -> Iterator[Problem | Unknown]:
 
 
 def _can_be_set_up(plan: Plan) -> bool:
-    """Whether the plan is without what Network ATC has no setting for, or what is uncertain."""
+    """Return whether the plan is known to need nothing that Network ATC cannot configure."""
     return (
         plan.operations.management_tool != "vmm"
         and all(plan.edition_of(node) == "datacenter" for node in plan.nodes)
@@ -256,13 +266,16 @@ def _can_be_set_up(plan: Plan) -> bool:
 
 
 def _loses_weights(plan: Plan, intent: Intent) -> bool:
-    """Whether host networks share a virtual switch by weights."""
+    """Return whether host networks share the intent's virtual switch using bandwidth weights."""
     switch = intent.virtual_switch
     return switch is not None and uses_weights(switch) and len(host_networks(plan, switch)) > 1
 
 
 def _has_known_nics(node: Node, intent: Intent) -> bool:
-    """Whether the NICs of an intent are known to be identical, and cabled to switches."""
+    """Return whether the node's NICs in the intent have a model and speed and use a switch.
+
+    The NICs of a storage intent must also support RDMA.
+    """
     nics = [nic for nic in node.nics if nic.name in intent.nics]
     rdma = all(map(has_rdma, nics)) if intent.storage else True
     return rdma and all(nic.model and nic.speed_gbps and not is_direct(nic) for nic in nics)

@@ -16,7 +16,10 @@ def is_hardened(plan: Plan) -> bool:
 
 
 def _named(plan: Plan, *settings: str) -> str:
-    """Those of the settings that the hosts have, in words; "" for none."""
+    """Return the labels of the given hardening settings that the hosts use, joined as text.
+
+    Return an empty string if the hosts use none of them.
+    """
     words = choices("Host", "hardening")
     return join_names(words[each] for each in settings if each in plan.host.hardening)
 
@@ -79,7 +82,7 @@ def tls_1_3_forced(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=is_hardened,
 )
 def slow_rdma(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Signing or encryption where a NIC has RDMA."""
+    """Report required SMB signing or encryption with RDMA NICs on Windows Server 2016 or 2019."""
     named = _named(plan, "smb_signing", "smb_encryption")
     version = plan.oldest_version
     has_rdma = any(nic.rdma not in (None, "none") for node in plan.nodes for nic in node.nics)

@@ -1,6 +1,6 @@
-"""Rules about update levels and installation media that are too old, or known to be faulty.
+"""Rules about update levels and installation media that are too old or have known bugs.
 
-Where an update level is not set, ``platform.unlike-update-levels`` asks for it.
+\\n``platform.unlike-update-levels`` reports the open question if an update level is not set.
 """
 
 import re
@@ -43,7 +43,10 @@ def _large_epyc(plan: Plan, node: Node) -> bool:
 
 
 def _largest_epyc(plan: Plan, node: Node) -> bool:
-    """Whether a processor has more than 256 threads, which 2022 once put into one NUMA node."""
+    """Return whether the node has an AMD EPYC processor with more than 256 threads.
+
+    Early builds of Windows Server 2022 put all these threads into one NUMA node.
+    """
     processor = node.processor
     threads = (processor.cores_per_socket or 0) * (processor.threads_per_core or 1)
     return has_many_core_epyc(node) and threads > 256
@@ -55,7 +58,10 @@ def _always(plan: Plan, node: Node) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class UpdateFault:
-    """A fault of Windows Server up to the update ``cured_by``; ``first`` is the one that has it."""
+    """A known Windows Server bug that the update ``cured_by`` fixes.
+
+    \\n``first`` is the update that introduced the bug, if there is one.
+    """
 
     version: Version
     cured_by: str
@@ -80,9 +86,9 @@ DAMAGED_DISKS = "compacting a virtual disk can damage it"
 UNSTABLE_POOL = "the cluster service can fail with Storage Spaces Direct"
 FEWER_PROCESSORS = "Windows uses only 256 threads of each processor"
 
-# By the pages "Event ID 5120", "Storage issues in Hyper-V", "MPIO troubleshooting", "iSCSI storage
-# connectivity", "Storage, and cluster management" and "AMD EPYC 9004 and 9005"; builds and numbers
-# by the release information of Windows Server.
+# Sources: the pages "Event ID 5120", "Storage issues in Hyper-V", "MPIO troubleshooting", "iSCSI
+# storage connectivity", "Storage, and cluster management" and "AMD EPYC 9004 and 9005". Build and
+# KB numbers come from the Windows Server release information.
 FAULTS = (
     UpdateFault("2016", "KB4462928", Update(1811, 4462928, 2580), STALLS, _has_csv),
     UpdateFault(
@@ -128,7 +134,7 @@ FAULTS = (
     facts=("HAS-11", "HAS-12", "HAS-13", "HVS-27", "HVS-29", "CPU-20"),
 )
 def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Each update level with the faults that concern this plan."""
+    """Report each update level that has known bugs affecting this plan."""
     for level, nodes in by_key((node.update_level, node) for node in plan.nodes).items():
         faults = [fault for fault in FAULTS if any(fault.is_in(plan, node) for node in nodes)]
         if level and faults:
@@ -149,7 +155,7 @@ def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
     facts=("CPU-19", "HVS-26"),
 )
 def old_media(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Each node whose update level names media, or any update, from before those it needs."""
+    """Report each node whose update level is older than the installation media it requires."""
     for node, media, reason in needed_media(plan):
         level = parse_update_level(node.update_level, media.version)
         if level.names_one_before(media.oldest):

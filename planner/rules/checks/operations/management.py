@@ -1,4 +1,4 @@
-"""Rules about the tool that manages the cluster: what it refuses, and the VMs it needs."""
+"""Rules about the cluster management tool: its prerequisites and the VMs it needs."""
 
 from collections.abc import Iterator
 
@@ -7,7 +7,7 @@ from planner.core.plan import Plan
 from planner.rules.base import Level, Problem, Unknown, rule
 from planner.rules.facts import source
 
-# VMs of a tool, with what all of them need together.
+# The VMs that each tool needs, with their combined resources.
 NEEDED = {
     "virtualization_mode": "one VM with 4 vCPUs and 8 GiB of memory",
     "vmm": "VMs for VMM and its SQL Server, advised with 32 vCPUs and 32 GiB of memory in all",

@@ -1,4 +1,4 @@
-"""Rules about recovery beyond the cluster: whether the method of a group does what is demanded."""
+"""Rules that check whether each disaster recovery group's method meets its requirements."""
 
 from collections.abc import Iterator
 
@@ -64,7 +64,10 @@ def method_too_early(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=has_groups,
 )
 def less_than_demanded(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Groups whose method loses too much or takes too long; a question where none is known."""
+    """Report each recovery group whose method misses its RPO or RTO.
+
+    Report an open question if the method or its possible data loss is unknown.
+    """
     for each in recovery_groups(plan):
         group, method = each.group, each.method
         if method is None or each.minutes is None:
@@ -173,7 +176,7 @@ def more_than_one_volume(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=has_groups,
 )
 def line_too_slow(plan: Plan) -> Iterator[Problem | Unknown]:
-    """The changes of all groups with the same target against their line."""
+    """Report each recovery target whose link is too slow for the changes of all its groups."""
     lines: dict[str, list[GroupRecovery]] = {}
     for each in recovery_groups(plan):
         if each.needed_mbps is not None and each.line_mbps:

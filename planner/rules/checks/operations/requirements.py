@@ -1,4 +1,4 @@
-"""Rules about what the client demands."""
+"""Rules that check the plan against the client's requirements."""
 
 from collections.abc import Iterator
 
@@ -7,7 +7,7 @@ from planner.core.plan import Plan, path
 from planner.rules.base import Level, Problem, Unknown, rule
 from planner.rules.facts import source
 
-FOUND_ELSEWHERE = Answer(None, "")  # what is not supported has findings of its own
+FOUND_ELSEWHERE = Answer(None, "")  # lack of support is reported by other rules
 
 
 @rule(
@@ -19,7 +19,10 @@ FOUND_ELSEWHERE = Answer(None, "")  # what is not supported has findings of its 
     applies=lambda plan: bool(plan.requirements),
 )
 def missed(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Each requirement that is certainly missed; other rules ask for missing values."""
+    """Report each client requirement that is definitely not met.
+
+    Other rules report open questions for missing values.
+    """
     for number, each in enumerate(plan.requirements, start=1):
         answer = answer_requirement(plan, each, FOUND_ELSEWHERE)
         if answer.is_met is False:

@@ -1,4 +1,4 @@
-"""Rules about applications in VMs: what Microsoft supports for each of them on Hyper-V."""
+"""Rules about the Hyper-V configurations that Microsoft supports for applications in VMs."""
 
 from collections.abc import Iterator
 
@@ -53,9 +53,9 @@ def dynamic_memory(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=has_applications,
 )
 def disk_type(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Each VM with a disk of a type that its application does not allow there.
+    """Report each VM with a virtual disk type that its application does not support.
 
-    Another rule asks for types that are not set.
+    Another rule reports open questions for missing disk types.
     """
     shares = {volume.name.casefold() for volume in plan.volumes_on("smb")}
     for application, vms in applications(plan):
@@ -69,7 +69,10 @@ def disk_type(plan: Plan) -> Iterator[Problem | Unknown]:
 
 
 def _unsupported(disk: VmDisk, shares: set[str]) -> str:
-    """A disk that is neither fixed nor, on block storage, a growing VHDX, in words; "" for none."""
+    """Return a description of the disk's type if it is unsupported, or an empty string.
+
+    Fixed disks are supported, as are dynamically expanding VHDX files on block storage.
+    """
     if disk.format == "pass_through" or disk.kind in (None, "fixed"):
         return ""
     if disk.kind == "differencing":
@@ -90,7 +93,11 @@ def _unsupported(disk: VmDisk, shares: set[str]) -> str:
     applies=has_applications,
 )
 def too_many_vcpus(plan: Plan) -> Iterator[Problem | Unknown]:
-    """The vCPUs of all VMs against the cores left; other rules ask for processors."""
+    """Report applications whose vCPU-per-core limit is exceeded after the planned node failures.
+
+    The vCPUs of all clustered VMs count. Other rules report open questions for missing processor
+    data.
+    """
     failures = plan.capacity.node_failures_to_tolerate
     cores = processors_with_nodes_down(plan, failures).cores_left
     vcpus = clustered_load(plan).vcpus
@@ -141,7 +148,10 @@ def copied_storage(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: has_applications(plan) and several_nodes(plan),
 )
 def members_together(plan: Plan) -> Iterator[Problem | Unknown]:
-    """VMs of an application that copies itself; domain controllers have a rule of their own."""
+    """Report the VMs of a self-replicating application if they can all run on the same node.
+
+    Domain controllers have their own rule.
+    """
     for key, vms in vms_by_application(plan).items():
         members = [vm for vm in vms if vm.highly_available]
         is_group = APPLICATIONS[key].copies_itself and key != "domain_controller"

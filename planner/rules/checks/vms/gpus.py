@@ -1,4 +1,4 @@
-"""Rules about GPUs for VMs: whole ones, and partitions of one that several VMs share."""
+"""Rules about GPUs for VMs, both dedicated GPUs and GPU partitions that several VMs share."""
 
 import re
 from collections.abc import Iterator
@@ -12,7 +12,7 @@ from planner.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.rules.facts import source
 from planner.schema import Node, Vm
 
-# Microsoft's list; models of NVIDIA.
+# The NVIDIA models on Microsoft's list of partitionable GPUs.
 PARTITIONABLE = re.compile(r"\b(?:A2|A10|A16|A40|L2|L4|L40|L40S)\b", re.IGNORECASE)
 
 OLDEST_GUESTS: dict[Family, Numbers] = {
@@ -42,9 +42,9 @@ def _owners(plan: Plan, vm: Vm) -> tuple[Node, ...]:
     applies=lambda plan: bool(vms_with_gpu(plan)),
 )
 def partition_not_supported(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Each VM with a partition on such a host or with such a guest.
+    """Report each VM with a GPU partition that its guest OS or a possible owner does not support.
 
-    On single hosts, Standard is enough.
+    Standard edition is sufficient for VMs that are not highly available.
     """
     for vm in vms_with_gpu(plan):
         if not uses_gpu_partition(vm):
@@ -75,7 +75,7 @@ def partition_not_supported(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: bool(_clustered(plan)),
 )
 def unlike_gpus(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Each clustered VM whose possible owners have different models or partitions."""
+    """Report each clustered GPU VM whose possible owners differ in GPU model or partition count."""
     for vm in _clustered(plan):
         owners = [node for node in _owners(plan, vm) if has_gpu(node)]
         models = {node.gpu_model.casefold(): node.gpu_model for node in owners if node.gpu_model}
@@ -99,7 +99,10 @@ def unlike_gpus(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: bool(_clustered(plan)),
 )
 def too_few_gpus_after_failures(plan: Plan) -> Iterator[Problem | Unknown]:
-    """GPUs, or partitions, of the nodes that remain; silent while a number is not set."""
+    """Report too few GPUs or GPU partitions for the VMs after the planned node failures.
+
+    Nothing is reported if a node's GPU or partition count is not set.
+    """
     failures = plan.capacity.node_failures_to_tolerate
     for shared, what in ((False, "GPU"), (True, "GPU partition")):
         vms = [vm for vm in _clustered(plan) if uses_gpu_partition(vm) is shared]
