@@ -12,8 +12,8 @@ from assets import bootstrap, font, print_fonts
 
 def main() -> None:
     """Write the trimmed style sheet and the fonts, and print their file sizes."""
-    bootstrap.MADE.write_text(bootstrap.trimmed())
-    font.MADE.write_bytes(font.cut())
+    bootstrap.MADE.write_text(bootstrap.build_stylesheet())
+    font.MADE.write_bytes(font.build_web_font())
     printed = [print_fonts.MADE / name for name in print_fonts.FONTS]
     for file in printed:
         file.write_bytes(print_fonts.print_font(file.name))

@@ -20,7 +20,7 @@ WEIGHTS = (400, 400, 700)  # minimum, default, maximum
 FEATURES = ["kern", "tnum"]
 
 
-def cut() -> bytes:
+def build_web_font() -> bytes:
     """Return the subset web font as WOFF2. The output is identical on every run."""
     font = TTFont(WHOLE, recalcTimestamp=False)
     options = Options(hinting=False, glyph_names=False, notdef_outline=True)

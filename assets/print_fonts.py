@@ -28,8 +28,8 @@ def print_font(name: str) -> bytes:
     parts, weight = FONTS[name]
     with TemporaryDirectory() as folder:
         files = [
-            _one_weight(HERE / part, weight, Path(folder) / f"{at}.ttf")
-            for at, part in enumerate(parts)
+            _one_weight(HERE / part, weight, Path(folder) / f"{index}.ttf")
+            for index, part in enumerate(parts)
         ]
         font = Merger().merge(files) if len(files) > 1 else TTFont(files[0], recalcTimestamp=False)
         font.recalcTimestamp = False

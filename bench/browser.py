@@ -23,7 +23,7 @@ ARGUMENTS = ["--disable-gpu", "--disable-background-networking", "--no-first-run
 
 
 @contextmanager
-def served(database: Path | None = None) -> Iterator[tuple[str, str]]:
+def run_temporary_server(database: Path | None = None) -> Iterator[tuple[str, str]]:
     """Run a server with an empty database, and yield its URL and setup code.
 
     If ``database`` is given, the server starts from a copy of it, which saves creating the tables.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 
 from bench.permission_lines import permission_lines
-from bench.permissions import ROOT, put_in_place
+from bench.permissions import ROOT, disable_check
 
 
 def pytest_collection_finish() -> None:
@@ -15,4 +15,4 @@ def pytest_collection_finish() -> None:
     get_resolver().reverse_dict  # noqa: B018 - imports all views
     for line in permission_lines(ROOT):
         if str(line) == os.environ["DELETED"]:
-            put_in_place(line)
+            disable_check(line)

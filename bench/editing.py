@@ -46,17 +46,21 @@ def _client(name: str) -> Callable[[dict[str, Any]], str | None]:
     return lambda content: content["client"][name]
 
 
-def _at(part: str, index: int, name: str) -> Callable[[dict[str, Any]], str | None]:
+def _item_getter(part: str, index: int, name: str) -> Callable[[dict[str, Any]], str | None]:
     return lambda content: content[part][index][name]
 
 
 PLACES = (
     Place("requirements/engagement/", "item-client_reference", "engagement", _client("reference")),
     Place("requirements/engagement/", "item-client_contact", "engagement", _client("contact")),
-    Place("networks/switches/", "switches-0-model", "networks", _at("switches", 0, "model")),
-    Place("networks/switches/", "switches-1-model", "networks", _at("switches", 1, "model")),
-    Place("servers/", "nodes-0-serial", "nodes", _at("nodes", 0, "serial")),
-    Place("servers/", "nodes-1-serial", "nodes", _at("nodes", 1, "serial")),
+    Place(
+        "networks/switches/", "switches-0-model", "networks", _item_getter("switches", 0, "model")
+    ),
+    Place(
+        "networks/switches/", "switches-1-model", "networks", _item_getter("switches", 1, "model")
+    ),
+    Place("servers/", "nodes-0-serial", "nodes", _item_getter("nodes", 0, "serial")),
+    Place("servers/", "nodes-1-serial", "nodes", _item_getter("nodes", 1, "serial")),
 )
 NEW_VM = "requirements/vms/new/"
 SHARE_OF_VMS = 0.1
@@ -166,9 +170,9 @@ def faults_of_edits(edits: Iterable[Edit]) -> Iterator[str]:
     """Yield a message for each corrupt plan, broken revision chain, or lost or repeated edit."""
     from planner.models import Plan as PlanRow
     from planner.services.audit_verification import first_broken_revision
-    from planner.services.backup.integrity_check import broken_plans
+    from planner.services.backup.integrity_check import find_integrity_problems
 
-    yield from broken_plans()
+    yield from find_integrity_problems()
     by_plan: dict[UUID, list[Edit]] = {}
     for edit in edits:
         by_plan.setdefault(edit.plan, []).append(edit)
@@ -177,17 +181,19 @@ def faults_of_edits(edits: Iterable[Edit]) -> Iterator[str]:
         broken = first_broken_revision(row)
         if broken:
             yield f"plan {code}: revision {broken.number} {broken.reason}"
-        yield from (f"plan {code}: {fault}" for fault in _lost(row, mine))
+        yield from (f"plan {code}: {fault}" for fault in _find_lost_edits(row, mine))
 
 
-def _lost(row: Any, edits: list[Edit]) -> Iterator[str]:
+def _find_lost_edits(row: Any, edits: list[Edit]) -> Iterator[str]:
     """Yield a message for each edit that was lost, duplicated or overwrote an unseen value."""
     contents = _Contents()
     history = [each.digests for each in row.revisions.order_by("number").only("digests").iterator()]
     written: Counter[str] = Counter()
     for place in PLACES:
         values = [place.value(contents.of(each[place.section])) or "" for each in history]
-        chain = [value for at, value in enumerate(values) if at == 0 or value != values[at - 1]]
+        chain = [
+            value for index, value in enumerate(values) if index == 0 or value != values[index - 1]
+        ]
         written.update(chain[1:])
         before = dict(zip(chain[1:], chain, strict=False))
         for edit in edits:

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 
 from playwright.sync_api import Page, sync_playwright
 
-from bench.browser import ARGUMENTS, WAIT_S, chromium, served, set_up
+from bench.browser import ARGUMENTS, WAIT_S, chromium, run_temporary_server, set_up
 
 CLUSTER = {
     "Windows Server": "Windows Server 2025",
@@ -51,9 +51,9 @@ class Hand:
     def __init__(self, page: Page) -> None:
         self.page = page
         self.fields = self.pages = 0
-        page.on("domcontentloaded", self._loaded)
+        page.on("domcontentloaded", self._count_page_load)
 
-    def _loaded(self, _: Page) -> None:
+    def _count_page_load(self, _: Page) -> None:
         self.pages += 1
 
     def enter(self, values: Mapping[str, str]) -> None:
@@ -167,7 +167,7 @@ TASKS = (
 def main() -> None:
     """Run the tasks in order, and print how many fields and pages each one took."""
     is_within = True
-    with sync_playwright() as playwright, served() as (address, code):
+    with sync_playwright() as playwright, run_temporary_server() as (address, code):
         browser = playwright.chromium.launch(executable_path=chromium(), args=ARGUMENTS)
         page = browser.new_page(base_url=address)
         page.set_default_timeout(WAIT_S * 1000)

@@ -113,13 +113,13 @@ class NetworksStep:
         self.data["version"] = [str(int(self.data["version"][0]) + 1)]
         return took
 
-    def look(self) -> float:
+    def load_page(self) -> float:
         """Load the Networks page and return the milliseconds taken."""
         return self.browser.ask("GET", self.address, None, 200)
 
     def check(self) -> None:
         """Exit unless the page shows the last saved VLAN and version."""
-        self.look()
+        self.load_page()
         shown = form_data(self.browser)
         for key in (CHANGED, "version"):
             if shown[key] != self.data[key]:
@@ -138,7 +138,7 @@ def main() -> None:
         os.environ["VAR_DIR"] = folder
         django.setup()
         sizes = [each for each in SIZES if options.size in (None, each[0])]
-        cookies, codes = _prepared(sizes)
+        cookies, codes = _create_test_data(sizes)
         print(
             f"Python {platform.python_version()}, Django {django.__version__}, {pairs} pairs a "
             f"line, {os.cpu_count()} processors, load {os.getloadavg()[0]:.1f} at the start.\n"
@@ -150,12 +150,12 @@ def main() -> None:
         with _server() as port:
             for (nodes, vms), code in zip(sizes, codes, strict=True):
                 browser = Browser(HTTPConnection(HOST, port, timeout=120), dict(cookies))
-                measured = _measured(browser, code, pairs)
+                measured = _measure_pages(browser, code, pairs)
                 for page, found in measured.items():
                     _print(f"{nodes}/{vms:,}", page, found, browser.sizes.get(page, 0))
 
 
-def _prepared(sizes: list[tuple[int, int]]) -> tuple[dict[str, str], list[UUID]]:
+def _create_test_data(sizes: list[tuple[int, int]]) -> tuple[dict[str, str], list[UUID]]:
     """Create the database, a user and plans; return the session cookie and the plan codes."""
     from django.conf import settings
     from django.test import Client
@@ -205,14 +205,14 @@ def _wait_for(port: int) -> None:
             return
 
 
-def _measured(browser: Browser, code: UUID, pairs: int) -> dict[str, list[Pair]]:
+def _measure_pages(browser: Browser, code: UUID, pairs: int) -> dict[str, list[Pair]]:
     """Return pairs of response times for each page and its minimal view.
 
     The order of the two requests alternates from one pair to the next.
     """
     step = NetworksStep(browser, code)
 
-    def look(path: str) -> Callable[[], float]:
+    def page_loader(path: str) -> Callable[[], float]:
         return lambda: browser.ask("GET", path, None, 200)
 
     def write() -> float:
@@ -220,34 +220,34 @@ def _measured(browser: Browser, code: UUID, pairs: int) -> dict[str, list[Pair]]
         body = urlencode({"name": f"Name {time.monotonic_ns()}", "csrfmiddlewaretoken": token})
         return browser.ask("POST", "/bare/write/", body, 302)
 
-    session = look("/bare/session/")
+    session = page_loader("/bare/session/")
     plan = (
         ("save", step.save, write),
-        ("step first", step.look, session),
-        ("step again", step.look, session),
-        ("hub first", look(f"/plans/{code}/"), session),
-        ("hub again", look(f"/plans/{code}/"), session),
-        ("list first", look("/plans/"), session),
-        ("list again", look("/plans/"), session),
+        ("step first", step.load_page, session),
+        ("step again", step.load_page, session),
+        ("hub first", page_loader(f"/plans/{code}/"), session),
+        ("hub again", page_loader(f"/plans/{code}/"), session),
+        ("list first", page_loader("/plans/"), session),
+        ("list again", page_loader("/plans/"), session),
     )
     found: dict[str, list[Pair]] = {page: [] for page, _, _ in plan}
-    for at in range(-WARM_UP, pairs):
+    for round_number in range(-WARM_UP, pairs):
         for page, ask, bare in plan:
-            if at % 2:
+            if round_number % 2:
                 mine = ask()
                 browser.sizes[page] = browser.sent
                 other = bare()
             else:
                 other = bare()
                 mine = ask()
-            if at >= 0:
+            if round_number >= 0:
                 found[page].append((mine, other))
     step.check()
     return found
 
 
 def _print(plan: str, page: str, pairs: list[Pair], size: int) -> None:
-    mine, bare = ([pair[at] for pair in pairs] for at in (0, 1))
+    mine, bare = ([pair[index] for pair in pairs] for index in (0, 1))
     ratios = [one / other for one, other in pairs]
     low, _, high = quantiles(ratios, n=4)
     p95, bare_p95 = (quantiles(each, n=20)[-1] for each in (mine, bare))

@@ -25,7 +25,15 @@ from threading import Event, Thread
 from typing import Any
 
 from bench.editing import Editor, editors, faults_of_edits
-from bench.serving import PATIENCE_S, Browser, NoAnswerError, Service, family, installation, kill
+from bench.serving import (
+    PATIENCE_S,
+    Browser,
+    NoAnswerError,
+    Service,
+    find_descendants,
+    installation,
+    kill,
+)
 
 EXAMPLE = Path(__file__).resolve().parent.parent / "planner" / "examples" / "article-2nic-lab.json"
 LIMIT_LOCKED_S = 10  # after a web worker is killed while it counts the uploads of a user
@@ -63,7 +71,7 @@ class Importer:
     made: dict[str, bool] = field(default_factory=dict)
     faults: list[str] = field(default_factory=list)
 
-    def bring_in(self) -> None:
+    def import_plan(self) -> None:
         """Upload one plan file with a unique title, without retrying if the response is lost."""
         title = f"Import {len(self.made) + 1}"
         self.browser.page("/plans/new/")
@@ -144,7 +152,7 @@ class Run:
             self.service.end()
         faults += [fault for each in self.people for fault in each.faults]
         faults += faults_of_edits([edit for each in self.editors for edit in each.edits])
-        faults += self.lost_imports()
+        faults += self.find_lost_imports()
         slow = [each for each in self.kills if each.ready_s > self.ready_s]
         late = [f"ready {e.ready_s:.1f} s after {e.victim} during {e.moment}" for e in slow]
         self.report(seed, time.monotonic() - begun, faults, late)
@@ -157,7 +165,7 @@ class Run:
 
     def work(self, person: Editor | Importer) -> None:
         """Keep a simulated user saving or importing until the run ends."""
-        act = person.edit if isinstance(person, Editor) else person.bring_in
+        act = person.edit if isinstance(person, Editor) else person.import_plan
         try:
             while not self.over.wait(PAUSE_S):
                 act()
@@ -166,25 +174,25 @@ class Run:
 
     def during_a_save(self, number: int) -> None:
         """Kill a web worker or the whole service while a user is saving."""
-        self.hit_the_web("a save", number, [each.browser for each in self.editors])
+        self.kill_during_request("a save", number, [each.browser for each in self.editors])
 
     def during_an_import(self, number: int) -> None:
         """Kill a web worker or the whole service while a plan file is being imported."""
-        self.hit_the_web("an import", number, [self.importer.browser])
+        self.kill_during_request("an import", number, [self.importer.browser])
 
-    def hit_the_web(self, moment: str, number: int, browsers: list[Browser]) -> None:
+    def kill_during_request(self, moment: str, number: int, browsers: list[Browser]) -> None:
         """Kill a web worker during a request, or the whole service if ``number`` is odd."""
         wait_until(lambda: any(each.sending for each in browsers))
         time.sleep(self.chance.uniform(0.0, 0.1))
         if number % 2:
-            self.hit_all(moment)
+            self.kill_and_restart(moment)
             return
         begun = time.monotonic()
         kill(self.chance.choice(self.service.web_workers()))
         self.service.wait(self.visitor, "/plans/")
         self.kills.append(Kill(moment, "a web worker", time.monotonic() - begun))
 
-    def hit_all(self, moment: str) -> None:
+    def kill_and_restart(self, moment: str) -> None:
         """Kill all processes, restart the service and record the recovery time."""
         self.service.kill()
         begun = time.monotonic()
@@ -200,7 +208,7 @@ class Run:
         time.sleep(self.chance.uniform(0.0, 3.0))
         wait_until(lambda: bool(self.service.document_workers()))
         worker = self.service.document_workers()[0]
-        below = family(worker) if number % 2 else []
+        below = find_descendants(worker) if number % 2 else []
         begun = time.monotonic()
         for pid in (worker, *below):
             kill(pid)
@@ -220,7 +228,7 @@ class Run:
         call_command("migrate", "planner", names[-3], verbosity=0)
         self.service.start()
         time.sleep(self.chance.uniform(0.4, 1.2))
-        self.hit_all("a migration")
+        self.kill_and_restart("a migration")
 
     def ask_for_a_document(self) -> None:
         """Request a new document unless one is already pending."""
@@ -255,7 +263,7 @@ class Run:
                 found.append(f"{row}: {[(e.state, e.reason) for e in exports]}, {len(files)} files")
         return found
 
-    def lost_imports(self) -> list[str]:
+    def find_lost_imports(self) -> list[str]:
         """Return a message for each import that is duplicated, or was confirmed but lost.
 
         Incomplete imports are detected separately by ``broken_plans``.
@@ -291,7 +299,7 @@ class Run:
         print(f"nothing lost, nothing torn     {'no' if faults else 'yes'}")
         print(f"ready in time                  {len(self.kills) - len(late)}")
         if faults:
-            print(self.service.last_words())
+            print(self.service.read_log_tail())
         for fault in faults + late:
             print(f"FAULT: {fault}")
 

@@ -25,7 +25,7 @@ from threading import Event, Thread
 
 from bench.editing import Editor, editors
 from bench.serving import Answer, Browser, NoAnswerError, Service, installation
-from bench.vm_import import exported
+from bench.vm_import import build_rvtools_workbook
 from tests.support.pages import form_data
 
 BOUNDARY = "bench-large-import"
@@ -48,7 +48,7 @@ class Phases:
         begun = time.monotonic()
         yield
         lasted = time.monotonic() - begun
-        found = [s for e, at in zip(self.people, before, strict=True) for s in e.took_s[at:]]
+        found = [s for e, start in zip(self.people, before, strict=True) for s in e.took_s[start:]]
         self.took_s[name] = found
         if len(found) < 2:
             print(f"{name:9} {lasted:6.1f} s  {len(found)} saves", flush=True)
@@ -62,13 +62,13 @@ class Phases:
 
 def upload(browser: Browser, path: str, data: bytes) -> str:
     """Upload a workbook as a multipart form, and return the URL of the progress page."""
-    head = (
+    preamble = (
         f'--{BOUNDARY}\r\nContent-Disposition: form-data; name="csrfmiddlewaretoken"\r\n\r\n'
         f"{browser.cookies['csrftoken']}\r\n--{BOUNDARY}\r\n"
         'Content-Disposition: form-data; name="file"; filename="export.xlsx"\r\n'
         "Content-Type: application/octet-stream\r\n\r\n"
     )
-    body = head.encode() + data + f"\r\n--{BOUNDARY}--\r\n".encode()
+    body = preamble.encode() + data + f"\r\n--{BOUNDARY}--\r\n".encode()
     return location(browser.send("POST", path, body, f"multipart/form-data; boundary={BOUNDARY}"))
 
 
@@ -121,7 +121,7 @@ def main() -> int:
     parser.add_argument("--people", type=int, default=20)
     parser.add_argument("--pause", type=float, default=10.0, help="seconds between two saves")
     asked = parser.parse_args()
-    data = exported(asked.vms, small=True)
+    data = build_rvtools_workbook(asked.vms, small=True)
     with installation():
         from django.db import connection
 

@@ -47,7 +47,7 @@ def main() -> int:
         faults += faults_of_edits([edit for each in people for edit in each.edits])
         report(people, kills, took_s)
         if faults:
-            print(service.last_words())
+            print(service.read_log_tail())
     print(f"seed                           {asked.seed}")
     print(f"nothing lost, nothing twice    {'no' if faults else 'yes'}")
     for fault in faults:

@@ -23,7 +23,7 @@ TEAMS, PLANS = 200, 10_000
 ROUNDS = 15
 
 
-def copied(row: Any, **changes: Any) -> Any:
+def copy_row(row: Any, **changes: Any) -> Any:
     """Return an unsaved copy of a model instance, with ``changes`` applied."""
     new = copy(row)
     new.pk = None
@@ -38,21 +38,23 @@ def fill(template: Any) -> None:
     """Copy a plan, with its revision, hardware and search terms, into 200 other teams."""
     from planner.models import Node, Plan as PlanRow, Revision, SearchTerm, Team
 
-    teams = Team.objects.bulk_create([Team(name=f"Team {at}") for at in range(TEAMS)])
+    teams = Team.objects.bulk_create([Team(name=f"Team {index}") for index in range(TEAMS)])
     plans = PlanRow.objects.bulk_create(
         [
-            copied(template, team=teams[at % TEAMS], code=uuid.uuid4(), title=f"Cluster {at}")
-            for at in range(PLANS)
+            copy_row(
+                template, team=teams[index % TEAMS], code=uuid.uuid4(), title=f"Cluster {index}"
+            )
+            for index in range(PLANS)
         ]
     )
     for model in (Revision, Node, SearchTerm):
         rows = list(model.objects.filter(plan=template))
         model.objects.bulk_create(
-            [copied(row, plan=plan) for plan in plans for row in rows], batch_size=5000
+            [copy_row(row, plan=plan) for plan in plans for row in rows], batch_size=5000
         )
 
 
-def measured(work: Callable[[], object]) -> float:
+def measure_median_ms(work: Callable[[], object]) -> float:
     """Return the median CPU time of ``work`` in milliseconds."""
     took = []
     for _ in range(ROUNDS):
@@ -95,10 +97,10 @@ def main() -> None:
         "search": lambda: web.get("/search/", {"q": plan.nodes[0].name}).content,
         "save": save,
     }
-    few = {name: measured(task) for name, task in tasks.items()}
+    few = {name: measure_median_ms(task) for name, task in tasks.items()}
     fill(rows[1])
     for name, task in tasks.items():
-        many = measured(task)
+        many = measure_median_ms(task)
         print(f"{name:7} {few[name]:6.1f} ms, {many:6.1f} ms: {many / few[name]:.2f} times")
 
 

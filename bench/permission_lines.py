@@ -46,7 +46,7 @@ def permission_lines(root: Path) -> Iterator[Line]:
             starts.append(starts[-1] + len(line))
         found = {}
         for node in ast.walk(ast.parse(source)):
-            parts = [*_deleted(node, source), *(_in_dict(node) if path in MODELS else ())]
+            parts = [*_find_checks(node, source), *(_in_dict(node) if path in MODELS else ())]
             for part, now in parts:
                 start = starts[part.lineno - 1] + part.col_offset
                 end = starts[part.end_lineno - 1] + part.end_col_offset
@@ -57,7 +57,7 @@ def permission_lines(root: Path) -> Iterator[Line]:
             yield Line(path, line, raw[start:end].decode(), now, text)
 
 
-def _deleted(node: ast.AST, source: str) -> Iterator[tuple[ast.expr, str]]:
+def _find_checks(node: ast.AST, source: str) -> Iterator[tuple[ast.expr, str]]:
     """Yield each permission check in an AST node, with replacement code that disables it."""
     if isinstance(node, ast.FunctionDef):
         for each in node.decorator_list:

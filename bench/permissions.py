@@ -45,11 +45,13 @@ def main() -> int:
         there = build(Path(name))
         processes = multiprocessing.get_context("fork")
         with processes.Pool(asked.processes, maxtasksperchild=1) as pool:
-            whole = pool.apply(judge, [there, None])
-            if whole != SURVIVED:
-                print(f"The matrix fails although nothing is deleted: {whole}")
+            baseline = pool.apply(detect_removal, [there, None])
+            if baseline != SURVIVED:
+                print(f"The matrix fails although nothing is deleted: {baseline}")
                 return 1
-            for line, found in zip(lines, pool.imap(partial(judge, there), lines), strict=True):
+            for line, found in zip(
+                lines, pool.imap(partial(detect_removal, there), lines), strict=True
+            ):
                 left += found == SURVIVED
                 print(f"{line}: {found}", flush=True)
     took = f"in {time.monotonic() - began:.0f} s"
@@ -89,7 +91,7 @@ def build(folder: Path) -> Any:
     return there
 
 
-def judge(there: Any, line: Line | None) -> str:
+def detect_removal(there: Any, line: Line | None) -> str:
     """Remove a check and return the first matrix cell or test that fails, or ``SURVIVED``."""
     from django.db import connection
 
@@ -98,7 +100,7 @@ def judge(there: Any, line: Line | None) -> str:
     connection.settings_dict["NAME"] = copy
     try:
         if line is not None:
-            put_in_place(line)
+            disable_check(line)
         found = _first_wrong(there, _routes_of(line.module if line else ""), thorough=bool(line))
     finally:
         connection.close()
@@ -175,7 +177,7 @@ def _run(tests: Iterable[str], deleted: str) -> str:
     return ran.stdout
 
 
-def put_in_place(line: Line) -> None:
+def disable_check(line: Line) -> None:
     """Patch the code loaded in this process so that it runs without the permission check."""
     code = compile(line.source, str(ROOT / line.path), "exec", dont_inherit=True)
     module = sys.modules[line.module]

@@ -40,7 +40,7 @@ MEMORY_GIB = (2, 4, 6, 8, 12, 16, 24, 32, 48, 64)
 VCPUS = (1, 2, 4, 8, 12, 16)
 
 
-def mixed(vms: int, menu: int) -> Plan:
+def build_mixed_plan(vms: int, menu: int) -> Plan:
     """Return a plan with 64 identical nodes, 90% full, and VMs in ``menu`` random sizes."""
     random = Random(menu)  # noqa: S311 - sizes, no secrets
     sizes = [(random.choice(MEMORY_GIB), random.choice(VCPUS)) for _ in range(menu)]
@@ -60,7 +60,7 @@ def mixed(vms: int, menu: int) -> Plan:
     )
 
 
-def timed(work: Callable[[], Any]) -> float:
+def measure_cpu_ms(work: Callable[[], Any]) -> float:
     """Return the CPU time of one call to ``work`` in milliseconds."""
     start = time.process_time()
     work()
@@ -90,17 +90,19 @@ def first_fit(plan: Plan) -> Callable[[], None]:
 
 def speed(rounds: int, menu: int) -> None:
     """Print the times for placement and failure scenarios, relative to a first-fit pass."""
-    plan = mixed(8000, menu)
+    plan = build_mixed_plan(8000, menu)
     assert not placement_faults(plan, place_all(plan))
     took: dict[str, list[float]] = {"placement": [], "single failures": [], "pairs": []}
     passes = []
     for _ in range(rounds):
         fresh = replace(plan)
-        took["placement"].append(timed(lambda plan=fresh: place_all(plan)))
+        took["placement"].append(measure_cpu_ms(lambda plan=fresh: place_all(plan)))
         running_placement(fresh)
-        passes.append(timed(first_fit(fresh)))
-        took["single failures"].append(timed(lambda plan=fresh: list(failure_scenarios(plan, 1))))
-        took["pairs"].append(timed(lambda plan=fresh: list(failure_scenarios(plan, 2))))
+        passes.append(measure_cpu_ms(first_fit(fresh)))
+        took["single failures"].append(
+            measure_cpu_ms(lambda plan=fresh: list(failure_scenarios(plan, 1)))
+        )
+        took["pairs"].append(measure_cpu_ms(lambda plan=fresh: list(failure_scenarios(plan, 2))))
     print(f"{NODES} nodes, 8,000 machines of {menu} kinds; first-fit pass {median(passes):.1f} ms")
     for name, times in took.items():
         ratio = median(each / one for each, one in zip(times, passes, strict=True))
@@ -112,8 +114,8 @@ def against_solver(rounds: int) -> None:
     if find_spec("ortools") is None:
         print("CP-SAT is not installed")
         return
-    plan = mixed(2000, 12)
-    ours = median(timed(lambda: place_all(replace(plan))) for _ in range(rounds))
+    plan = build_mixed_plan(2000, 12)
+    ours = median(measure_cpu_ms(lambda: place_all(replace(plan))) for _ in range(rounds))
     print(f"{NODES} nodes, 2,000 machines of 12 kinds: {ours:.1f} ms")
     identical = Counter(vm.kind for vm in vm_instances(plan).values())
     each_alone = [(vm.kind, 1) for vm in vm_instances(plan).values()]
@@ -133,7 +135,7 @@ def _solve(demand: list[tuple[VmKind, int]], room: int) -> tuple[float, float]:
 
     start = time.perf_counter()
     model = cp_model.CpModel()
-    counts = [[model.new_int_var(0, most, "") for _ in range(NODES)] for _, most in demand]
+    counts = [[model.new_int_var(0, maximum, "") for _ in range(NODES)] for _, maximum in demand]
     for row, (_, number) in zip(counts, demand, strict=True):
         model.add(sum(row) == number)
     needs = [kind.memory // 1_000_000 for kind, _ in demand]
@@ -147,7 +149,7 @@ def _solve(demand: list[tuple[VmKind, int]], room: int) -> tuple[float, float]:
     return (built - start) * 1000, (time.perf_counter() - built) * 1000
 
 
-def fewest_hosts(mixes: int) -> None:
+def measure_packing_quality(mixes: int) -> None:
     """Print the share of random VM mixes that pack onto the lower bound of nodes."""
     random = Random(1)  # noqa: S311 - sizes, no secrets
     more: Counter[int] = Counter()
@@ -161,11 +163,11 @@ def fewest_hosts(mixes: int) -> None:
         for _ in range(random.randint(50, 400)):
             gib, cores = random.choice(menu)
             demand[VmKind(gib * 1_000_000, cores, -1, 0)] += 1
-        least = next(n for n in range(1, 1000) if not reason_against(_empty(room, n), demand))
-        used = least
+        lower_bound = next(n for n in range(1, 1000) if not reason_against(_empty(room, n), demand))
+        used = lower_bound
         while pack_vms(_empty(room, used), demand, 5_000).contents is None:
             used += 1
-        more[used - least] += 1
+        more[used - lower_bound] += 1
     each_ms = (time.process_time() - start) * 1000 / mixes
     share = more[0] / mixes
     print(f"{mixes} mixes: {share:.1%} on as few nodes as the bound, {each_ms:.0f} ms each")
@@ -180,7 +182,7 @@ def main(rounds: int) -> None:
     for menu in (12, 114):
         speed(rounds, menu)
     against_solver(rounds)
-    fewest_hosts(MIXES)
+    measure_packing_quality(MIXES)
 
 
 if __name__ == "__main__":

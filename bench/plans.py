@@ -18,8 +18,8 @@ def plan_of(nodes: int, vms: int) -> Plan:
     return replace(
         base,
         title=f"{nodes} nodes, {vms} virtual machines",
-        nodes=tuple(_node(base.nodes[at % len(base.nodes)], at) for at in range(nodes)),
-        vms=tuple(_vm(base.vms[at % len(base.vms)], at) for at in range(vms)),
+        nodes=tuple(_node(base.nodes[index % len(base.nodes)], index) for index in range(nodes)),
+        vms=tuple(_vm(base.vms[index % len(base.vms)], index) for index in range(vms)),
         storage=replace(
             base.storage,
             volumes=tuple(replace(each, presented_to=None) for each in base.storage.volumes),
@@ -28,23 +28,23 @@ def plan_of(nodes: int, vms: int) -> Plan:
     )
 
 
-def _node(node: Node, at: int) -> Node:
+def _node(node: Node, index: int) -> Node:
     return replace(
         node,
-        name=f"HV{at + 1:03}",
-        interfaces=tuple(_moved(each, at) for each in node.interfaces),
-        iscsi_initiator=f"iqn.1991-05.com.microsoft:hv{at + 1:03}.example.com",
+        name=f"HV{index + 1:03}",
+        interfaces=tuple(_renumber_address(each, index) for each in node.interfaces),
+        iscsi_initiator=f"iqn.1991-05.com.microsoft:hv{index + 1:03}.example.com",
         management_address=None,
         hbas=(),
     )
 
 
-def _moved(interface: Interface, at: int) -> Interface:
+def _renumber_address(interface: Interface, index: int) -> Interface:
     if interface.address is None or ":" in interface.address:
         return interface
-    return replace(interface, address=f"{interface.address.rpartition('.')[0]}.{at + 101}")
+    return replace(interface, address=f"{interface.address.rpartition('.')[0]}.{index + 101}")
 
 
-def _vm(vm: Vm, at: int) -> Vm:
+def _vm(vm: Vm, index: int) -> Vm:
     nics = tuple(replace(nic, address=None) for nic in vm.nics)
-    return replace(vm, name=f"VM{at + 1:05}", count=1, owners=(), depends_on=(), nics=nics)
+    return replace(vm, name=f"VM{index + 1:05}", count=1, owners=(), depends_on=(), nics=nics)

@@ -44,12 +44,14 @@ def main() -> None:
 def _one_by_one(counting: VoteCounting) -> list[int | None]:
     votes = count_votes(counting, Partition(counting.may_vote, witness=True))
     return [
-        surviving_partition(votes, [Partition(_left(lost), witness=not lost >> len(NODES))])
+        surviving_partition(
+            votes, [Partition(_surviving_nodes(lost), witness=not lost >> len(NODES))]
+        )
         for lost in range(2 ** (len(NODES) + 1))
     ]
 
 
-def _left(lost: int) -> frozenset[str]:
+def _surviving_nodes(lost: int) -> frozenset[str]:
     return frozenset(name for bit, name in enumerate(NODES) if not lost >> bit & 1)
 
 

@@ -47,21 +47,21 @@ SWAPPED: dict[type[ast.AST], type[ast.AST]] = {
 Call = Callable[[], object]
 
 
-def changed_modules(source: str) -> Iterator[tuple[int, ast.Module]]:
+def generate_mutants(source: str) -> Iterator[tuple[int, ast.Module]]:
     """Yield a line number and a mutated AST for each possible mutation of the source."""
     tree = ast.parse(source)
-    for at, node in enumerate(ast.walk(tree)):
+    for index, node in enumerate(ast.walk(tree)):
         for change in _changes(node):
             changed = copy.deepcopy(tree)
-            change(next(itertools.islice(ast.walk(changed), at, None)))
+            change(next(itertools.islice(ast.walk(changed), index, None)))
             yield getattr(node, "lineno", 0), ast.fix_missing_locations(changed)
 
 
 def _changes(node: ast.AST) -> Iterator[Callable[[Any], None]]:
     if isinstance(node, ast.Compare):
-        for at, operator in enumerate(node.ops):
+        for index, operator in enumerate(node.ops):
             if type(operator) in SWAPPED:
-                yield lambda e, at=at: e.ops.__setitem__(at, SWAPPED[type(e.ops[at])]())
+                yield lambda e, index=index: e.ops.__setitem__(index, SWAPPED[type(e.ops[index])]())
     elif isinstance(node, ast.BoolOp | ast.BinOp) and type(node.op) in SWAPPED:
         yield lambda e: setattr(e, "op", SWAPPED[type(e.op)]())
     elif isinstance(node, ast.If | ast.IfExp):
@@ -72,8 +72,8 @@ def _changes(node: ast.AST) -> Iterator[Callable[[Any], None]]:
         yield lambda e: setattr(e, "value", e.value + 1)
     elif isinstance(node, ast.Expr) and isinstance(node.value, ast.Yield | ast.YieldFrom):
         yield lambda e: setattr(e, "value", ast.Constant(value=None))
-    for at, _ in enumerate(_texts(node)):
-        yield lambda e, at=at: setattr(_texts(e)[at], "value", "x")
+    for index, _ in enumerate(_texts(node)):
+        yield lambda e, index=index: setattr(_texts(e)[index], "value", "x")
 
 
 def _texts(node: ast.AST) -> list[ast.Constant]:
@@ -92,7 +92,7 @@ def _codes(code: CodeType) -> Iterator[CodeType]:
 
 
 @contextmanager
-def replaced(functions: list[FunctionType], module: CodeType) -> Iterator[bool]:
+def patch_functions(functions: list[FunctionType], module: CodeType) -> Iterator[bool]:
     """Temporarily give functions the code of a mutated module; yield whether any changed."""
     codes = {(each.co_qualname, each.co_firstlineno): each for each in _codes(module)}
     before = [each.__code__ for each in functions]
@@ -147,16 +147,16 @@ def findings_of_examples(checked: ModuleType) -> Callable[[], Iterator[object]]:
         if isinstance(edits, dict)
     ]
 
-    def found() -> Iterator[object]:
+    def evaluate_examples() -> Iterator[object]:
         for rule, plan in plans:
             yield sorted(test_examples.checked(rule, plan))
             applies = rule.applies(plan) is True
             yield applies and [e for e in rule.findings(plan) if isinstance(e, Problem)]
 
-    return found
+    return evaluate_examples
 
 
-def fewest(needed: dict[str, set[int]]) -> list[str]:
+def select_minimal_tests(needed: dict[str, set[int]]) -> list[str]:
     """Greedily select a small set of tests that detects every mutation that any test detects."""
     left, kept = set().union(*needed.values()), []
     while left:
@@ -193,8 +193,8 @@ def main() -> None:
     tests = [each for each in tests if outcome(each[1]) is None]
     needed: dict[str, set[int]] = {}
     unnoticed, count = [], 0
-    for line, tree in changed_modules(inspect.getsource(checked)):
-        with replaced(functions, compile(tree, str(checked.__file__), "exec")) as differs:
+    for line, tree in generate_mutants(inspect.getsource(checked)):
+        with patch_functions(functions, compile(tree, str(checked.__file__), "exec")) as differs:
             count += differs
             if (
                 not differs
@@ -205,7 +205,7 @@ def main() -> None:
         for name in noticed:
             needed.setdefault(name, set()).add(count)
         unnoticed += [] if noticed else [line]
-    kept = fewest(needed)
+    kept = select_minimal_tests(needed)
     print(f"{checked.__name__}: {count} changes, unnoticed in lines {sorted(unnoticed)}")
     print("needed:", *kept)
     print("not needed:", *sorted({name for name, _ in tests} - set(kept)))

@@ -36,45 +36,45 @@ FIRST_GUEST = int(ip_address("10.64.0.2"))
 SHOWN = 12
 
 
-def varied(nodes: int, vms: int) -> Plan:
+def build_varied_plan(nodes: int, vms: int) -> Plan:
     """Return the plan from ``plan_of``, changed so that no two VMs are identical."""
     plan = plan_of(nodes, vms)
     there = next(network for network in plan.networks if "vm" in network.purposes)
     return replace(
         plan,
         networks=tuple(replace(n, subnet=GUESTS) if n is there else n for n in plan.networks),
-        vms=tuple(_varied(vm, at, there) for at, vm in enumerate(plan.vms)),
+        vms=tuple(_vary_vm(vm, index, there) for index, vm in enumerate(plan.vms)),
     )
 
 
-def _varied(vm: Vm, at: int, there: Network) -> Vm:
-    def addressed(nic: VmNic) -> VmNic:
-        address = str(ip_address(FIRST_GUEST + at)) if nic.vlan == there.vlan else None
+def _vary_vm(vm: Vm, index: int, there: Network) -> Vm:
+    def assign_address(nic: VmNic) -> VmNic:
+        address = str(ip_address(FIRST_GUEST + index)) if nic.vlan == there.vlan else None
         return replace(nic, address=address)
 
     return replace(
         vm,
-        vcpus=1 + at % 16,
-        memory_gib=1.0 + at % 61,
-        disks=tuple(replace(disk, size_gib=40.0 + at % 977) for disk in vm.disks),
-        nics=tuple(map(addressed, vm.nics)),
-        guest_os=f"Windows Server 2022, image {at % 499}",
+        vcpus=1 + index % 16,
+        memory_gib=1.0 + index % 61,
+        disks=tuple(replace(disk, size_gib=40.0 + index % 977) for disk in vm.disks),
+        nics=tuple(map(assign_address, vm.nics)),
+        guest_os=f"Windows Server 2022, image {index % 499}",
     )
 
 
-def repeated(example: str) -> Callable[[int, int], Plan]:
+def make_plan_factory(example: str) -> Callable[[int, int], Plan]:
     """Return a function that builds plans of any size from an example's nodes and VMs."""
     base = plan_json.loads(EXAMPLE.with_name(f"{example}.json").read_bytes())
 
-    def built(nodes: int, vms: int) -> Plan:
-        hosts = (base.nodes[at % len(base.nodes)] for at in range(nodes))
-        guests = (base.vms[at % len(base.vms)] for at in range(vms))
+    def build_plan(nodes: int, vms: int) -> Plan:
+        hosts = (base.nodes[index % len(base.nodes)] for index in range(nodes))
+        guests = (base.vms[index % len(base.vms)] for index in range(vms))
         return replace(
             base,
-            nodes=tuple(replace(each, name=f"N{at:03}") for at, each in enumerate(hosts)),
+            nodes=tuple(replace(each, name=f"N{index:03}") for index, each in enumerate(hosts)),
             vms=tuple(
-                replace(each, name=f"V{at:05}", owners=(), depends_on=())
-                for at, each in enumerate(guests)
+                replace(each, name=f"V{index:05}", owners=(), depends_on=())
+                for index, each in enumerate(guests)
             ),
             storage=replace(
                 base.storage,
@@ -83,14 +83,14 @@ def repeated(example: str) -> Callable[[int, int], Plan]:
             quorum=replace(base.quorum, no_vote=()),
         )
 
-    return built
+    return build_plan
 
 
 KINDS = {
     "alike": plan_of,
-    "varied": varied,
-    "broken": repeated("broken-everything"),
-    "undecided": repeated("half-done-2019"),
+    "varied": build_varied_plan,
+    "broken": make_plan_factory("broken-everything"),
+    "undecided": make_plan_factory("half-done-2019"),
 }
 
 
@@ -102,7 +102,7 @@ class Timed:
     plan: Plan
     took_ms: list[float] = field(default_factory=list)
 
-    def judge(self) -> None:
+    def time_check(self) -> None:
         """Check a fresh copy of the plan, without cached indexes, and record the CPU time."""
         fresh = replace(self.plan)
         start = time.process_time()
@@ -116,7 +116,7 @@ def main(rounds: int) -> None:
     gc.freeze()  # like the server, so that the garbage collector does not rescan the plans
     for _ in range(rounds):
         for each in plans:
-            each.judge()
+            each.time_check()
     print(f"{rounds} rounds; milliseconds of processor time; {len(RULES)} rules")
     print(f"{'kind':10}{'nodes':>6}{'VMs':>6}{'findings':>9}{'median':>9}{'quartiles':>17}  growth")
     for each, half in zip(plans, [None, *plans], strict=False):

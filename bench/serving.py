@@ -144,11 +144,11 @@ class Service:
                 if browser.ask(path).status == 200:
                     return
             if time.monotonic() > until:
-                log = self.last_words()
+                log = self.read_log_tail()
                 raise SystemExit(f"{path} was not answered for {PATIENCE_S:g} s. The log:\n{log}")
             time.sleep(0.01)
 
-    def last_words(self) -> str:
+    def read_log_tail(self) -> str:
         """Return the last 60 lines of the service log, omitting SIGKILL messages."""
         lines = self.log.read_text("utf-8", "replace").splitlines()
         return "\n".join([line for line in lines if "SIGKILL" not in line][-60:])
@@ -165,7 +165,7 @@ class Service:
         """Return the PIDs of all processes of the service."""
         if self.process is None or self.process.poll() is not None:
             return []
-        return [self.process.pid, *family(self.process.pid)]
+        return [self.process.pid, *find_descendants(self.process.pid)]
 
     def kill(self) -> None:
         """Kill all service processes at once, as in a power failure, and wait until they end.
@@ -223,7 +223,7 @@ def parent_of(pid: int) -> int:
         return 0
 
 
-def family(pid: int) -> list[int]:
+def find_descendants(pid: int) -> list[int]:
     """Return the PIDs of all descendants of a process."""
     children: dict[int, list[int]] = {}
     for folder in Path("/proc").glob("[0-9]*"):

@@ -18,7 +18,7 @@ from pathlib import Path
 from random import Random
 from statistics import median
 
-from bench.vm_import import exported, own_server, seconds as cpu_seconds
+from bench.vm_import import build_rvtools_workbook, own_server, seconds as cpu_seconds
 from planner.core.plan import Plan
 from planner.importers.server_list import ServerOffer
 from planner.schema import CapacityPolicy, Storage
@@ -50,10 +50,10 @@ def seconds(seed: int) -> float:
     sizes = Counter(random.choices(menu, weights, k=VMS))
     work = Workload(sizes, sizes)
     servers = []
-    for at in range(SERVERS):
+    for index in range(SERVERS):
         cores, memory = random.choice(range(16, 257, 8)), random.choice(range(128, 4097, 64))
         price = 5000 + 120 * cores + 11 * memory + random.randint(0, 3000)
-        servers.append(ServerOffer(name=str(at), cores=cores, memory_gib=memory, price=price))
+        servers.append(ServerOffer(name=str(index), cores=cores, memory_gib=memory, price=price))
     before = time.process_time()
     compare_servers(PLAN, work, servers, LICENCE_PRICES)
     return time.process_time() - before
@@ -107,7 +107,7 @@ def measure_exports() -> None:
         exports = {}
         for vms in EXPORTS:
             export = exports[vms] = Path(folder) / f"{vms}.xlsx"
-            export.write_bytes(exported(vms, off=vms // 4))
+            export.write_bytes(build_rvtools_workbook(vms, off=vms // 4))
             took, memory = command(export, prices)
             print(f"{vms:,} VMs: size {took:.1f} s, {memory:.0f} MiB", flush=True)
         for vms, page, took in pages(exports):

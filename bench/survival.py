@@ -22,7 +22,7 @@ from planner.core.plan import Plan
 EXAMPLES = Path(__file__).resolve().parent.parent / "planner" / "examples"
 
 
-def wide(nodes: int, vms: int) -> Plan:
+def build_resilient_plan(nodes: int, vms: int) -> Plan:
     """Return a plan that has capacity for all VMs even with one node down."""
     plan = plan_of(nodes, vms)
     needed_gib = sum((vm.memory_gib or 0) * vm.count for vm in plan.vms)
@@ -52,15 +52,19 @@ def main() -> None:
     options.add_argument("--rounds", type=int, default=7)
     rounds = options.parse_args().rounds
     example = plan_json.loads((EXAMPLES / "fc-8node-2025.json").read_bytes())
-    plans = {"example with 8 nodes": example, "16/200": wide(16, 200), "64/8,000": wide(64, 8000)}
+    plans = {
+        "example with 8 nodes": example,
+        "16/200": build_resilient_plan(16, 200),
+        "64/8,000": build_resilient_plan(64, 8000),
+    }
     for name, plan in plans.items():
         found = failure_matrix(plan)
-        whole = milliseconds(plan, failure_matrix, rounds)
+        matrix_ms = milliseconds(plan, failure_matrix, rounds)
         single = milliseconds(
             plan, lambda fresh: simulate_failure(fresh, components_of(fresh)[:1]), rounds
         )
         rows = f"{len(found.singles)} + {len(found.pairs)} rows"
-        print(f"{name}: matrix {whole:.0f} ms ({rows}), one node lost {single:.1f} ms")
+        print(f"{name}: matrix {matrix_ms:.0f} ms ({rows}), one node lost {single:.1f} ms")
 
 
 if __name__ == "__main__":

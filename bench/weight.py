@@ -20,7 +20,7 @@ from pathlib import Path
 
 from playwright.sync_api import Browser, BrowserContext, Page, sync_playwright
 
-from bench.browser import ARGUMENTS, WAIT_S, chromium, served, set_up
+from bench.browser import ARGUMENTS, WAIT_S, chromium, run_temporary_server, set_up
 from bench.plans import plan_of
 from planner import plan_json
 
@@ -57,17 +57,17 @@ class Scale:
         self.kept: set[str] = set()
         self.session = session = page.context.new_cdp_session(page)
         session.send("Network.enable")
-        session.on("Network.responseReceived", self._answered)
+        session.on("Network.responseReceived", self._on_response)
         session.on("Network.requestServedFromCache", lambda each: self.kept.add(each["requestId"]))
-        session.on("Network.loadingFinished", self._finished)
+        session.on("Network.loadingFinished", self._on_loading_finished)
 
-    def _answered(self, event: dict) -> None:
+    def _on_response(self, event: dict) -> None:
         answer = event["response"]
         kept = answer.get("fromDiskCache") or event["requestId"] in self.kept
         if not kept and not answer["url"].startswith("data:"):
             self.addresses[event["requestId"]] = answer["url"]
 
-    def _finished(self, event: dict) -> None:
+    def _on_loading_finished(self, event: dict) -> None:
         self.sizes[event["requestId"]] = int(event["encodedDataLength"])
 
     def slow_down(self) -> None:
@@ -94,7 +94,9 @@ class Scale:
 
 
 @contextmanager
-def opened(browser: Browser, address: str, state: str | None) -> Iterator[BrowserContext]:
+def open_browser_context(
+    browser: Browser, address: str, state: str | None
+) -> Iterator[BrowserContext]:
     """Yield a browser context with an empty cache, signed in if ``state`` is given."""
     context = browser.new_context(
         base_url=address,
@@ -106,7 +108,7 @@ def opened(browser: Browser, address: str, state: str | None) -> Iterator[Browse
     context.close()
 
 
-def planned(page: Page, nodes: int, vms: int) -> str:
+def import_plan(page: Page, nodes: int, vms: int) -> str:
     """Upload a generated plan of the given size and return its URL path."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "plan.json"
@@ -119,9 +121,11 @@ def planned(page: Page, nodes: int, vms: int) -> str:
     return f"/plans/{code}/"
 
 
-def both(browser: Browser, base: str, state: str | None, address: str) -> tuple[Weight, Weight]:
+def weigh_cold_and_warm(
+    browser: Browser, base: str, state: str | None, address: str
+) -> tuple[Weight, Weight]:
     """Return a page's transferred size with an empty cache and with a warm cache."""
-    with opened(browser, base, state) as context:
+    with open_browser_context(browser, base, state) as context:
         scale = Scale(context.new_page())
         return scale.weigh(address), scale.weigh(address)
 
@@ -136,22 +140,22 @@ def main() -> None:
     parser = argparse.ArgumentParser(description="Weigh pages on the wire.")
     parser.add_argument("--parts", action="store_true", help="list what first visits are made of")
     options = parser.parse_args()
-    with sync_playwright() as playwright, served() as (base, code):
+    with sync_playwright() as playwright, run_temporary_server() as (base, code):
         browser = playwright.chromium.launch(executable_path=chromium(), args=ARGUMENTS)
-        with opened(browser, base, None) as context:
+        with open_browser_context(browser, base, None) as context:
             page = context.new_page()
             set_up(page, code)
-            plans = [(nodes, vms, planned(page, nodes, vms)) for nodes, vms in SIZES]
+            plans = [(nodes, vms, import_plan(page, nodes, vms)) for nodes, vms in SIZES]
             state = json.dumps(context.storage_state())
         print(f"{'':24}{'empty cache':>19}{'warm cache':>22}")
         print(f"{'page':24}{'requests':>9}{'KB':>10}{'requests':>12}{'KB':>10}")
-        print(line("sign in", *both(browser, base, None, "/account/login/")))
-        print(line("rules", *both(browser, base, None, "/rules/")))
-        print(line("plans", *both(browser, base, state, "/plans/")), flush=True)
+        print(line("sign in", *weigh_cold_and_warm(browser, base, None, "/account/login/")))
+        print(line("rules", *weigh_cold_and_warm(browser, base, None, "/rules/")))
+        print(line("plans", *weigh_cold_and_warm(browser, base, state, "/plans/")), flush=True)
         for nodes, vms, address in plans:
             print(f"{nodes} nodes, {vms} virtual machines")
             for each in PAGES:
-                cold, warm = both(browser, base, state, address + each)
+                cold, warm = weigh_cold_and_warm(browser, base, state, address + each)
                 print(line(f"  {each.rstrip('/') or 'hub'}", cold, warm), flush=True)
         visit(browser, base, state, plans[0][2], parts=options.parts)
         browser.close()
@@ -159,7 +163,7 @@ def main() -> None:
 
 def visit(browser: Browser, base: str, state: str, plan: str, *, parts: bool) -> None:
     """Print the transferred size of a first visit: the sign-in page, then the first section."""
-    with opened(browser, base, None) as context:
+    with open_browser_context(browser, base, None) as context:
         scale = Scale(context.new_page())
         first = scale.weigh("/account/login/")
         made_of = scale.parts()

@@ -110,7 +110,7 @@ def recovery_groups(plan: Plan) -> tuple[GroupRecovery, ...]:
 
 
 def _group(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecovery:
-    key = group.method or _suggested(plan, group, vms)
+    key = group.method or _suggest_method(plan, group, vms)
     method = METHODS[key] if key else None
     copies = method is not None and method.copies_disks
     gib = _size(vms) if copies else None
@@ -124,12 +124,12 @@ def _group(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecove
         minutes=None if key is None else _minutes(plan, group, key),
         gib=gib,
         line_mbps=line,
-        needed_mbps=None if changed is None else needed_mbps(changed),
+        needed_mbps=None if changed is None else replication_mbps(changed),
         copy_hours=None if gib is None or not line else hours_to_copy(gib, line),
     )
 
 
-def _suggested(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> str | None:
+def _suggest_method(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> str | None:
     """Return the simplest recovery method that stays within the group's allowed data loss."""
     if vms and all(any(a.copies_itself for a in applications_of(plan, vm)) for vm in vms):
         return "application"
@@ -137,8 +137,8 @@ def _suggested(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> str | N
         return None
     if group.lost_minutes >= _minutes(plan, group, "backup"):
         return "backup"
-    least = METHODS["hyper_v_replica"].minutes[0]
-    return "hyper_v_replica" if group.lost_minutes >= least else "stretched_cluster"
+    min_minutes = METHODS["hyper_v_replica"].minutes[0]
+    return "hyper_v_replica" if group.lost_minutes >= min_minutes else "stretched_cluster"
 
 
 def _minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:
@@ -174,7 +174,7 @@ def _line_to(plan: Plan, target: str | None) -> float | None:
     return min(filter(None, speeds), default=None)
 
 
-def needed_mbps(changed_gib_per_day: float) -> float:
+def replication_mbps(changed_gib_per_day: float) -> float:
     """Return the Mbit/s needed to replicate busy-hour changes, with headroom for other traffic."""
     megabits = changed_gib_per_day * GB_PER_GIB * 8000
     return megabits * BUSY_SHARE / (BUSY_HOURS * 3600) / USABLE

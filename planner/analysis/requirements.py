@@ -79,13 +79,13 @@ def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) ->
         return Answer(False, evidence or "Stated as not met.")
     answer = Answer(None, evidence or "Only a test or a person can tell.")
     if measure:
-        answer = support if measure == "supported" else _measured(plan, measure)
+        answer = support if measure == "supported" else _evaluate_measure(plan, measure)
     if requirement.met and answer.is_met is None:
         return Answer(True, evidence) if evidence else Answer(None, "Evidence is not set.")
     return answer
 
 
-def _measured(plan: Plan, measure: str) -> Answer:
+def _evaluate_measure(plan: Plan, measure: str) -> Answer:
     """Run the analysis named by ``measure`` and return whether the plan passes it."""
     if measure in FAILURES:
         if gaps := _gaps(plan):
@@ -105,7 +105,7 @@ def _of_failures(
     """
     results = tuple(tried)
     worst = max(results, key=lambda each: _badness(plan, each))
-    stopped, count = len(_stopped(worst)), total_load(plan).vms
+    stopped, count = len(_unavailable_vms(worst)), total_load(plan).vms
     down = f"With {components_text(worst.parts)} down"
     if stopped or worst.effect == OUTAGE:
         if places := _worst_case_values(plan, worst):
@@ -126,14 +126,14 @@ def _of_failures(
     )
 
 
-def _stopped(after: FailureResult) -> tuple[str, ...]:
+def _unavailable_vms(after: FailureResult) -> tuple[str, ...]:
     """Return the VMs that are down or have lost their network after a failure."""
     return (*after.vms_not_placed, *after.gone, *after.cut_off)
 
 
 def _badness(plan: Plan, after: FailureResult) -> tuple[bool, int, int, int]:
     """Return a sort key that is largest for the worst failure, ranking proven outages highest."""
-    stopped, moved = len(_stopped(after)), len(after.restarted) + len(after.moved)
+    stopped, moved = len(_unavailable_vms(after)), len(after.restarted) + len(after.moved)
     is_certain = after.proven and not _worst_case_values(plan, after)
     stops = bool(stopped) or after.effect == OUTAGE
     return (stops and is_certain, stopped, RANKS[after.effect], moved)
@@ -305,10 +305,10 @@ def _volume_shortfall(plan: Plan) -> str:
     The space that the plan keeps free on a volume counts as usable here.
     """
     spaces = (*volume_spaces(plan), *unplaced_spaces(plan)[1:])
-    least, name = min(
+    min_spare_gib, name = min(
         ((each.spare_gib or 0) + (each.free_gib or 0), each.volume.name) for each in spaces
     )
-    return f"{name} is {whole_gib(-least)} too small" if round(least) < 0 else ""
+    return f"{name} is {whole_gib(-min_spare_gib)} too small" if round(min_spare_gib) < 0 else ""
 
 
 def _space_gaps(plan: Plan) -> tuple[Place, ...]:
@@ -345,8 +345,12 @@ def _of_group(plan: Plan, each: GroupRecovery) -> Answer:
     if method is None or each.minutes is None:
         return Answer(None, f"No method is known for {group.name}.")
     loss, down = group.lost_minutes or 0, group.down_hours or 0
-    least, most = method.hours
-    after = f"after {least} to {most} hours" if least else f"within {pluralize(most, 'hour')}"
+    min_hours, max_hours = method.hours
+    after = (
+        f"after {min_hours} to {max_hours} hours"
+        if min_hours
+        else f"within {pluralize(max_hours, 'hour')}"
+    )
     usual = f"{group.name} usually runs again {after}"
     allowed = f"allowed: {duration(down * 60)}"
     if each.key == "stretched_cluster" and len({node.site for node in plan.nodes if node.site}) < 2:
@@ -356,14 +360,14 @@ def _of_group(plan: Plan, each: GroupRecovery) -> Answer:
         return Answer(
             False, f"{group.name} may lose {may}; its method loses up to {duration(each.minutes)}."
         )
-    if least > down:
+    if min_hours > down:
         return Answer(False, f"{usual}; {allowed}.")
     if method.copies_disks and (each.needed_mbps is None or not each.line_mbps):
         field = "changed_gib_per_day" if each.needed_mbps is None else "line_mbps"
         return Answer(None, _not_set(((path("recovery", group.name), field),)))
     if (each.needed_mbps or 0) > (each.line_mbps or 0) and method.copies_disks:
         return Answer(False, f"The line of {group.name} is too slow for its changes.")
-    if most > down:
+    if max_hours > down:
         return Answer(None, f"{usual}; {allowed}. Only a test can tell.")
     return Answer(True, f"{usual}; {allowed}. It loses up to {duration(each.minutes)}.")
 

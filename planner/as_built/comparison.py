@@ -72,7 +72,7 @@ def compare_with_cluster(plan: Plan, report: ClusterReport, *, today: str = "") 
     came = [f for line in lines.came for f in line.findings if line.level is not Level.UNKNOWN]
     went = [line for line in lines.went if line.level is not Level.UNKNOWN]
     causes = _causes(drafts, came, plan, read.plan, today)
-    deviations = [_deviation(draft, causes.get(at, [])) for at, draft in enumerate(drafts)]
+    deviations = [_deviation(draft, causes.get(index, [])) for index, draft in enumerate(drafts)]
     caused = {id(finding) for findings in causes.values() for finding in findings}
     changed = Counter(section_of_change(change) for change in differing)
     return AsBuilt(
@@ -120,8 +120,8 @@ def _effective(change: Change, plan: Plan, as_read: Plan) -> Change:
     if change.part is not schema.Node or change.field not in OF_PLAN:
         return change
     before, after = (
-        getattr(whole, change.field) if value is None else value
-        for whole, value in ((plan, change.before), (as_read, change.after))
+        getattr(source_plan, change.field) if value is None else value
+        for source_plan, value in ((plan, change.before), (as_read, change.after))
     )
     return replace(change, before=before, after=after)
 
@@ -151,7 +151,7 @@ def _equal_updates(differing: Sequence[Change]) -> dict[int, Change]:
     found: dict[tuple[str, ...], list[Change]] = {}
     for change in differing:
         if name_of(change) in UPDATES:
-            model = getattr(change.at.items[-1], "model", None) or ""
+            model = getattr(change.location.items[-1], "model", None) or ""
             found.setdefault((name_of(change), model), []).append(change)
     return {
         id(change): change
@@ -162,11 +162,11 @@ def _equal_updates(differing: Sequence[Change]) -> dict[int, Change]:
 
 
 def _update_notes(updated: Iterable[Change]) -> list[Note]:
-    words = {"Node.update_level": "updates", "Node.firmware": "firmware"}
+    labels = {"Node.update_level": "updates", "Node.firmware": "firmware"}
     texts: dict[str, None] = {}
     for change in updated:
-        what = words.get(
-            name_of(change), f"drivers of {getattr(change.at.items[-1], 'model', 'NICs')}"
+        what = labels.get(
+            name_of(change), f"drivers of {getattr(change.location.items[-1], 'model', 'NICs')}"
         )
         texts[f"All nodes have the same {what}: {change.after}, planned {change.before}."] = None
     return [Note("updates", text) for text in texts]
@@ -183,19 +183,19 @@ def _causes(
     left = {_key(finding): finding for finding in came}
     causes: dict[int, list[Finding]] = {}
     candidates = [
-        at
-        for at, draft in enumerate(drafts)
+        index
+        for index, draft in enumerate(drafts)
         if draft.values and not any(value.new_name for value in draft.values)
     ]
-    candidates.sort(key=lambda at: not _is_near(drafts[at], came))
-    most = MAX_CHECKS_OF_MANY if len(plan.vms) > MANY_VMS else MAX_CHECKS
-    for at in candidates[:most]:
+    candidates.sort(key=lambda index: not _is_near(drafts[index], came))
+    max_checks = MAX_CHECKS_OF_MANY if len(plan.vms) > MANY_VMS else MAX_CHECKS
+    for index in candidates[:max_checks]:
         if not left:
             break
-        restored = copy_values(as_read, plan, drafts[at].values)
+        restored = copy_values(as_read, plan, drafts[index].values)
         remaining = _keys(check(restored, today=today))
-        causes[at] = [finding for key, finding in left.items() if key not in remaining]
-        for finding in causes[at]:
+        causes[index] = [finding for key, finding in left.items() if key not in remaining]
+        for finding in causes[index]:
             del left[_key(finding)]
     return causes
 
@@ -238,7 +238,7 @@ def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
 
 def summary(result: AsBuilt) -> str:
     """Summarize a comparison: ``8 deviations: 2 unsupported, 5 risks, 1 recommendation``."""
-    words = {
+    labels = {
         "blocker": "blocker",
         "unsupported": "unsupported",
         "risk": "risk",
@@ -248,7 +248,7 @@ def summary(result: AsBuilt) -> str:
     if not count:
         return "No deviation"
     parts = [
-        f"{n} unsupported" if level == "unsupported" else pluralize(n, words[level])
+        f"{n} unsupported" if level == "unsupported" else pluralize(n, labels[level])
         for level, n in result.counts.items()
     ]
     return f"{pluralize(count, 'deviation')}: {', '.join(parts)}"

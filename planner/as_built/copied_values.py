@@ -18,9 +18,9 @@ def copy_values(target: Plan, source: Plan, values: Iterable[ChangedValue]) -> P
     for value in values:
         steps = names_in(value.subject) if value.subject else []
         if value.new_name:
-            target = _renamed(target, steps, value.new_name)
+            target = _rename_object(target, steps, value.new_name)
         else:
-            target = _copied(target, source, steps, value.field)
+            target = _copy_value(target, source, steps, value.field)
     return target
 
 
@@ -37,18 +37,18 @@ def _value(part: Any, steps: list[str], field: str) -> Any:
         inner = part_of(type(part), key := steps.pop(0))
         part = getattr(part, key)
         if inner is not None and inner[1]:
-            part = _named(part, steps.pop(0))
+            part = _find_by_name(part, steps.pop(0))
     return getattr(part, field) if field and part is not None else part
 
 
-def _renamed(plan: Plan, steps: list[str], name: str) -> Plan:
+def _rename_object(plan: Plan, steps: list[str], name: str) -> Plan:
     """Return the plan with an object renamed and all references to it updated."""
     *place, old = steps
     kind = next((kind for where, kind in LISTS if where == tuple(place)), None)
     return plan if kind is None else apply_renames(plan, tuple(place), kind, {old: name})
 
 
-def _copied(part: Any, source: Any, steps: list[str], field: str) -> Any:
+def _copy_value(part: Any, source: Any, steps: list[str], field: str) -> Any:
     if not steps:
         return replace(part, **{field: getattr(source, field)}) if field else source
     key, *rest = steps
@@ -56,7 +56,7 @@ def _copied(part: Any, source: Any, steps: list[str], field: str) -> Any:
     here, there = getattr(part, key), getattr(source, key)
     if inner is None or not inner[1]:
         is_whole = here is None or there is None
-        return replace(part, **{key: there if is_whole else _copied(here, there, rest, field)})
+        return replace(part, **{key: there if is_whole else _copy_value(here, there, rest, field)})
     name, *rest = rest
     return replace(part, **{key: _in_list(here, there, name, rest, field)})
 
@@ -64,11 +64,11 @@ def _copied(part: Any, source: Any, steps: list[str], field: str) -> Any:
 def _in_list(
     here: tuple[Any, ...], there: tuple[Any, ...], name: str, rest: list[str], field: str
 ) -> tuple[Any, ...]:
-    old, new = _named(here, name), _named(there, name)
+    old, new = _find_by_name(here, name), _find_by_name(there, name)
     if rest or field:
         if old is None or new is None:
             return here
-        changed = _copied(old, new, rest, field)
+        changed = _copy_value(old, new, rest, field)
         return tuple(changed if each is old else each for each in here)
     if new is None:
         return tuple(each for each in here if each is not old)
@@ -77,6 +77,6 @@ def _in_list(
     return tuple(new if each is old else each for each in here)
 
 
-def _named(items: tuple[Any, ...], name: str) -> Any:
+def _find_by_name(items: tuple[Any, ...], name: str) -> Any:
     wanted = name.casefold()
     return next((each for each in items if member_name(each).casefold() == wanted), None)

@@ -107,8 +107,8 @@ def name_of(change: Change) -> str:
 
 def subject_of(change: Change) -> str:
     """Return the path of the object that a change belongs to."""
-    items, kind, steps = iter(change.at.items), Plan, list[str]()
-    for key in change.at.keys:
+    items, kind, steps = iter(change.location.items), Plan, list[str]()
+    for key in change.location.keys:
         inner = part_of(kind, key)
         if inner is None:
             break
@@ -136,18 +136,18 @@ def drafts_of_changes(changes: Iterable[Change]) -> Iterator[Draft]:
     groups: dict[Hashable, list[Change]] = {}
     changes = list(changes)
     moved = {
-        change.at.items[0].name
+        change.location.items[0].name
         for change in changes
         if name_of(change) == "Vm.local_device" and change.after
     }
     lost = {
-        (change.at.items[0].name, change.at.items[1].name)
+        (change.location.items[0].name, change.location.items[1].name)
         for change in changes
         if change.part is Nic and not change.field and not change.came
     }
-    whole = Counter((change.part, change.came) for change in changes if not change.field)
+    object_counts = Counter((change.part, change.came) for change in changes if not change.field)
     for change in changes:
-        is_one_of_many = not change.field and whole[change.part, change.came] > MANY
+        is_one_of_many = not change.field and object_counts[change.part, change.came] > MANY
         key = (change.part, change.came) if is_one_of_many else _group(change, moved, lost)
         groups.setdefault(key, []).append(change)
     for group in groups.values():
@@ -155,7 +155,7 @@ def drafts_of_changes(changes: Iterable[Change]) -> Iterator[Draft]:
 
 
 def _group(change: Change, moved: set[str], lost: set[tuple[str, str]]) -> Hashable:
-    name, items = name_of(change), change.at.items
+    name, items = name_of(change), change.location.items
     if change.part in (Nic, Interface) and not change.field and not change.came:
         # A missing NIC and its missing addresses are one deviation.
         nic = (items[0].name, getattr(items[1], "via", None) or items[1].name)
@@ -173,15 +173,15 @@ def _group(change: Change, moved: set[str], lost: set[tuple[str, str]]) -> Hasha
     if not change.field:
         return name, subject_of(change), change.came
     inner = tuple(item_name(item) for item in items[1:])
-    return change.at.keys, name, inner, repr(change.before), repr(change.after)
+    return change.location.keys, name, inner, repr(change.before), repr(change.after)
 
 
 def _draft(group: Sequence[Change]) -> Draft:
     first = group[0]
     name, subject = name_of(first), subject_of(first)
-    tops = [item_name(change.at.items[0]) for change in group if change.at.items]
+    tops = [item_name(change.location.items[0]) for change in group if change.location.items]
     tops = list(dict.fromkeys(tops))
-    inner = [item_name(item) for item in first.at.items[1:]]
+    inner = [item_name(item) for item in first.location.items[1:]]
     values = [
         ChangedValue(subject_of(each), each.field, str(each.after) if each.field == "name" else "")
         for each in group
@@ -201,7 +201,7 @@ def _draft(group: Sequence[Change]) -> Draft:
             subject,
         )
     if draft is None:
-        level, consequence = _judged(first)
+        level, consequence = _classify_change(first)
         text = value_sentence(first.part, first.field, first.after, tops, inner)
         planned = planned_text(first.part, first.field, first.before)
         draft = Draft("", level, text, planned, consequence, subject)
@@ -222,7 +222,7 @@ def _hardware(group: Sequence[Change], tops: list[str], inner: list[str]) -> str
     return f"{place_text(tops, inner)} {be} another model, or was replaced: {join_names(found)}."
 
 
-def _judged(change: Change) -> tuple[Level, str]:
+def _classify_change(change: Change) -> tuple[Level, str]:
     """Return the default level and consequence of a changed value, before rules are applied."""
     name, before, after = name_of(change), change.before, change.after
     if name in CAPACITY and not _is_more(before, after):
@@ -257,7 +257,7 @@ def _local_disks(group: Sequence[Change]) -> Draft | None:
     own = next((each for each in group if name_of(each) == "Vm.local_device"), None)
     if own is None or not own.after:
         return None
-    vm = own.at.items[0]
+    vm = own.location.items[0]
     volumes = dict.fromkeys(
         each.before for each in group if name_of(each) == "VmDisk.volume" and each.before
     )
@@ -269,7 +269,8 @@ def _local_disks(group: Sequence[Change]) -> Draft | None:
         folder = f"C:\\ClusterStorage\\{next(iter(volumes))}\\{vm.name}"
         # The first parameter is positional, because its name changed in Windows Server 2016.
         draft.command = (
-            f"Move-VMStorage {_quoted(vm.name)} -DestinationStoragePath {_quoted(folder)}"
+            f"Move-VMStorage {_quote_powershell(vm.name)} -DestinationStoragePath "
+            f"{_quote_powershell(folder)}"
         )
     return draft
 
@@ -293,10 +294,12 @@ def _item(change: Change) -> Draft | None:
         return None
     item = change.after if change.came else change.before
     kind, name, subject = item_kind(change.part), item_name(item), subject_of(change)
-    owner = f" of {item_name(change.at.items[0])}" if len(change.at.items) > 1 else ""
+    owner = f" of {item_name(change.location.items[0])}" if len(change.location.items) > 1 else ""
     if change.came:
         text = f"{name}{owner} is not in the plan: {_values(item)}."
-        is_part_of_node = isinstance(change.at.items[0], Node) and len(change.at.items) > 1
+        is_part_of_node = (
+            isinstance(change.location.items[0], Node) and len(change.location.items) > 1
+        )
         return Draft("", Level.ADVICE, text, "", CHANGED if is_part_of_node else NEW, subject)
     if change.part is Vm:
         text = f"The cluster has no VM {name}."
@@ -332,15 +335,19 @@ def _values(item: Any) -> str:
     return ", ".join(f"{cell.label} {cell.text}" for cell in cells[:4]) or "no values"
 
 
-def _quoted(text: str) -> str:
+def _quote_powershell(text: str) -> str:
     return "'" + text.replace("'", "''") + "'"
 
 
 def _command(change: Change) -> str:
     """Return the PowerShell command that restores a VM's planned value, or an empty string."""
-    if not change.at.items or not isinstance(change.at.items[0], Vm) or not change.field:
+    if (
+        not change.location.items
+        or not isinstance(change.location.items[0], Vm)
+        or not change.field
+    ):
         return ""
-    vm, value = _quoted(change.at.items[0].name), change.before
+    vm, value = _quote_powershell(change.location.items[0].name), change.before
     match name_of(change):
         case "Vm.vcpus":
             return f"Set-VMProcessor -VMName {vm} -Count {value}"
@@ -354,12 +361,15 @@ def _command(change: Change) -> str:
             resource = f"Get-ClusterGroup -Name {vm} | Get-ClusterResource"
             return f"{resource} | Set-ClusterOwnerNode -Owners (Get-ClusterNode)"
         case "VmNic.vlan":
-            nic = _quoted(item_name(change.at.items[1]))
+            nic = _quote_powershell(item_name(change.location.items[1]))
             vlan = f"-Access -VlanId {value}" if value else "-Untagged"
             return f"Set-VMNetworkAdapterVlan -VMName {vm} -VMNetworkAdapterName {nic} {vlan}"
         case "VmNic.virtual_switch" if value:
-            nic = _quoted(item_name(change.at.items[1]))
-            return f"Connect-VMNetworkAdapter -VMName {vm} -Name {nic} -SwitchName {_quoted(value)}"
+            nic = _quote_powershell(item_name(change.location.items[1]))
+            return (
+                f"Connect-VMNetworkAdapter -VMName {vm} -Name {nic} -SwitchName "
+                f"{_quote_powershell(value)}"
+            )
     return ""
 
 

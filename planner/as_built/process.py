@@ -29,7 +29,7 @@ def compare(plan: Plan, data: bytes, *, before: AsBuilt | None = None, today: st
     deviations. Raise ``RefusedReportError`` if the report cannot be used.
     """
     request = {"today": today, "before": before and plan_json.document(before)}
-    return plan_json.part_from_text(AsBuilt, _ask("compare", data, plan, request))
+    return plan_json.part_from_text(AsBuilt, _run_in_sandbox("compare", data, plan, request))
 
 
 def plan_as_read(data: bytes, plan: Plan | None = None) -> Plan:
@@ -38,7 +38,7 @@ def plan_as_read(data: bytes, plan: Plan | None = None) -> Plan:
     If ``plan`` is given, update it with every value that Windows reports. Otherwise, create a new
     plan. Raise ``RefusedReportError`` if the report cannot be used.
     """
-    return plan_json.loads(_ask("read", data, plan, {}))
+    return plan_json.loads(_run_in_sandbox("read", data, plan, {}))
 
 
 def plan_with_values(plan: Plan, data: bytes, values: Iterable[ChangedValue]) -> Plan:
@@ -47,22 +47,22 @@ def plan_with_values(plan: Plan, data: bytes, values: Iterable[ChangedValue]) ->
     Raise ``RefusedReportError`` if the report cannot be used.
     """
     request = {"values": plan_json.document(tuple(values))}
-    return plan_json.loads(_ask("take", data, plan, request))
+    return plan_json.loads(_run_in_sandbox("take", data, plan, request))
 
 
-def _ask(work: str, data: bytes, plan: Plan | None, request: Mapping[str, Any]) -> bytes:
+def _run_in_sandbox(work: str, data: bytes, plan: Plan | None, request: Mapping[str, Any]) -> bytes:
     text = b"" if plan is None else plan_json.compact(Plan, plan)
-    head = json.dumps({"work": work, "plan": len(text), **request}).encode()
+    header = json.dumps({"work": work, "plan": len(text), **request}).encode()
     try:
-        return sandbox.run(__name__, b"\n".join((head, text + data)), LIMITS)
+        return sandbox.run(__name__, b"\n".join((header, text + data)), LIMITS)
     except sandbox.ChildError as error:
         raise RefusedReportError(str(error)) from None
 
 
 def answer(request: bytes) -> bytes:
     """Handle one request inside the subprocess and return the result as JSON."""
-    head, _, rest = request.partition(b"\n")
-    asked = json.loads(head)
+    header, _, rest = request.partition(b"\n")
+    asked = json.loads(header)
     text, data = rest[: asked["plan"]], rest[asked["plan"] :]
     plan = plan_json.part_from_text(Plan, text) if text else None
     try:

@@ -16,7 +16,7 @@ from planner.cli.sarif import CheckedFile, sarif_log
 from planner.core.faults import ClusterwrightError
 from planner.core.formatting import VERDICT_WORDS, pluralize
 from planner.core.grouping import by_key
-from planner.core.name_ranges import shortened_names
+from planner.core.name_ranges import abbreviate_names
 from planner.core.subject_labels import subject_label
 from planner.rules import RULES, Level, TeamPolicy
 from planner.rules.policy_file import read_policy
@@ -52,7 +52,7 @@ def run_check(options: argparse.Namespace) -> int:
         data = b""
         try:
             if is_stored(file):
-                environment, report = _stored(file, options)
+                environment, report = _fetch_stored_report(file, options)
             else:
                 data = read_bytes(file)
                 plan = clusterwright.read(data)
@@ -79,7 +79,7 @@ def run_check(options: argparse.Namespace) -> int:
     return worst
 
 
-def _stored(code: str, options: argparse.Namespace) -> tuple[str, dict[str, Any]]:
+def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[str, dict[str, Any]]:
     """Fetch the environment and the findings report of a stored plan from the server."""
     if options.policy:
         raise UnusableError(SERVER_POLICY)
@@ -160,11 +160,11 @@ def report_lines(file: str, environment: str, report: dict[str, Any]) -> list[st
     if report.get("later"):
         count = pluralize(report["later"], "question")
         lines.append(f"  {count} for the stages after {report['stage']}")
-    identical = by_key((_kind(finding), finding) for finding in report["findings"])
+    identical = by_key((_grouping_key(finding), finding) for finding in report["findings"])
     return lines + [line for findings in identical.values() for line in finding_lines(findings)]
 
 
-def _kind(finding: dict[str, Any]) -> tuple[str, ...]:
+def _grouping_key(finding: dict[str, Any]) -> tuple[str, ...]:
     """Return the key that groups similar findings onto one line of output."""
     what = finding["rule"] if finding["missing"] is None else finding["message"]
     return (finding["level"], what, finding.get("policy", ""), str(finding["accepted"] is not None))
@@ -174,7 +174,7 @@ def finding_lines(findings: Sequence[dict[str, Any]]) -> list[str]:
     """Format a group of similar findings as two lines: the problem and its remediation."""
     first = findings[0]
     named = [subject_label(finding["subject"]) for finding in findings]
-    places = shortened_names(named, PLACES_SHOWN)
+    places = abbreviate_names(named, PLACES_SHOWN)
     messages = list(dict.fromkeys(finding["message"] for finding in findings))
     rule = RULES.get(first["rule"])  # None if only the server knows the rule
     if rule and len(messages) > 1 and len(set(named)) == len(findings):
@@ -187,5 +187,8 @@ def finding_lines(findings: Sequence[dict[str, Any]]) -> list[str]:
     accepted = " (accepted)" if first["accepted"] else ""
     policy = POLICY.get(first.get("policy", ""), "")
     rules = ", ".join(dict.fromkeys(finding["rule"] for finding in findings))
-    cure = "" if first["missing"] is not None else f"{first['remedy']} "
-    return [f"  {COUNTED[first['level']][0]}{accepted}{policy}: {text}", f"    {cure}[{rules}]"]
+    remediation = "" if first["missing"] is not None else f"{first['remedy']} "
+    return [
+        f"  {COUNTED[first['level']][0]}{accepted}{policy}: {text}",
+        f"    {remediation}[{rules}]",
+    ]

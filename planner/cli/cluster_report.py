@@ -116,8 +116,8 @@ def _lines(result: AsBuilt) -> Iterator[str]:
 
 
 def _notes(title: str, notes: Iterable[Note]) -> Iterator[str]:
-    for at, note in enumerate(notes):
-        if not at:
+    for index, note in enumerate(notes):
+        if not index:
             yield f"{title}:"
         yield f"  {note.text}{f' {note.advice}' if note.advice else ''}"
 

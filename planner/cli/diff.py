@@ -52,8 +52,8 @@ def _lines(found: PlanComparison) -> Iterator[str]:
 
 
 def _findings(title: str, lines: Iterable[FindingLine]) -> Iterator[str]:
-    for at, line in enumerate(lines):
-        if not at:
+    for index, line in enumerate(lines):
+        if not index:
             yield title
         where = f" ({line.where})" if line.where else ""
         yield f"  {COUNTED[line.level][0]}: {line.title}{where} [{line.rule.id}]"

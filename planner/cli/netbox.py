@@ -71,7 +71,7 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
     former = replace(plan, title=options.former_title) if options.former_title else plan
     try:
         netbox = NetBox(options.url, token)
-        _tell(f"NetBox {netbox.version()}, tag {netbox_objects(plan).tag}")
+        _print_status(f"NetBox {netbox.version()}, tag {netbox_objects(plan).tag}")
         result = Comparison(netbox, netbox_objects(former)).run()
         _print(_lines(result, deletes=options.delete))
         deletes = options.delete and any(result.gone.values())
@@ -86,7 +86,7 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
             rename(netbox, netbox_objects(former), netbox_objects(plan))
 
         def write() -> Comparison:
-            return Comparison(netbox, netbox_objects(plan), writes=True, tell=_tell)
+            return Comparison(netbox, netbox_objects(plan), writes=True, tell=_print_status)
 
         writing = write()
         result = writing.run()
@@ -106,7 +106,7 @@ def _is_confirmed() -> bool:
     return input("Write this to NetBox? [y/N] ").strip().casefold() in ("y", "yes")
 
 
-def _tell(text: str) -> None:
+def _print_status(text: str) -> None:
     sys.stderr.write(f"{text}\n")
 
 
@@ -117,9 +117,11 @@ def _print(lines: Iterable[str]) -> None:
 
 def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
     """Yield a preview of what would be created, changed, left alone or rejected in NetBox."""
-    from planner.documents.netbox.comparison import counted
+    from planner.documents.netbox.comparison import format_object_count
 
-    new = [f"{counted(kind, len(e))}: {_names(e)}" for kind, e in result.created.items()]
+    new = [
+        f"{format_object_count(kind, len(e))}: {_names(e)}" for kind, e in result.created.items()
+    ]
     yield from _section("Create", new)
     yield from _section("Change", map(_change, result.changed))
     others = "Different in NetBox; stays, as it is not of this plan alone"
@@ -127,7 +129,9 @@ def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
     yield from _section("Cannot be written", result.refused)
     gone = {kind: [row["display"] for row in rows] for kind, rows in result.gone.items() if rows}
     what = "deleted if no other plan has it" if deletes else "stays; --delete deletes it"
-    old = [f"{counted(kind, len(names))}: {_names(names)}" for kind, names in gone.items()]
+    old = [
+        f"{format_object_count(kind, len(names))}: {_names(names)}" for kind, names in gone.items()
+    ]
     yield from _section(f"No longer in the plan, {what}", old)
     yield f"Unchanged: {result.same}"
     if result.shared:
@@ -144,9 +148,9 @@ def _section(title: str, lines: Iterable[str]) -> Iterator[str]:
 
 
 def _names(names: Iterable[str]) -> str:
-    from planner.core.name_ranges import shortened_names
+    from planner.core.name_ranges import abbreviate_names
 
-    return shortened_names(names, MAX_NAMES)
+    return abbreviate_names(names, MAX_NAMES)
 
 
 def _change(change: "Change") -> str:

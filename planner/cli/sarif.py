@@ -76,7 +76,7 @@ def _rule(rule_id: str) -> dict[str, Any]:
 def _results(checked: CheckedFile) -> Iterator[dict[str, Any]]:
     text = checked.data.decode("utf-8-sig", "replace")
     for fault in checked.faults:
-        steps = [int(at) if at else key for key, at in STEP.findall(fault.place)]
+        steps = [int(index) if index else key for key, index in STEP.findall(fault.place)]
         yield {
             "ruleId": INVALID,
             "level": "error",

@@ -33,12 +33,12 @@ def changed_value(line: ChangeLine) -> ChangedValue:
     """Convert a ``ChangeLine`` into a ``ChangedValue`` row for display."""
     before, after = line.before, line.after
     if before is None:
-        before, after = NOTHING, f"{ADDED}: {_named(line)}{after}"
+        before, after = NOTHING, f"{ADDED}: {_name_prefix(line)}{after}"
     elif after is None:
-        before, after = f"{_named(line)}{before}", REMOVED
+        before, after = f"{_name_prefix(line)}{before}", REMOVED
     return ChangedValue(line.what, before, after, tuple(each or WHOLE_PLAN for each in line.places))
 
 
-def _named(line: ChangeLine) -> str:
+def _name_prefix(line: ChangeLine) -> str:
     """Return the item's type and name to put before its values, or "" for several items."""
-    return f"{line.what} {item_name(line.change.at.items[-1])}; " if line.count == 1 else ""
+    return f"{line.what} {item_name(line.change.location.items[-1])}; " if line.count == 1 else ""

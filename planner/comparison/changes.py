@@ -38,7 +38,7 @@ class Change:
     value is None. The items in ``location`` are those after the change.
     """
 
-    at: ChangeLocation
+    location: ChangeLocation
     part: type
     field: str
     before: Any
@@ -68,7 +68,7 @@ def changes(before: Plan, after: Plan) -> Iterator[Change]:
     for place, pairs in renames.items():
         for was, now in pairs:
             yield Change(ChangeLocation(place, (was,)), type(now), "name", was.name, now.name)
-    yield from _in_part(before, after, ChangeLocation())
+    yield from _compare_objects(before, after, ChangeLocation())
 
 
 def new_names(all_changes: Iterable[Change]) -> Mapping[str, str]:
@@ -77,18 +77,18 @@ def new_names(all_changes: Iterable[Change]) -> Mapping[str, str]:
     Parents that were also renamed appear in the path under their new name.
     """
     return {
-        _subject(change.at, change.before).casefold(): path(change.after)
+        _subject(change.location, change.before).casefold(): path(change.after)
         for change in all_changes
-        if change.field == "name" and change.at.items
+        if change.field == "name" and change.location.items
     }
 
 
-def _subject(at: ChangeLocation, name: str) -> str:
+def _subject(location: ChangeLocation, name: str) -> str:
     """Return the path of the last item in ``location``, using ``name`` as that item's name."""
-    items = iter(at.items[:-1])
+    items = iter(location.items[:-1])
     steps: list[str] = []
     kind: type = Plan
-    for key in at.keys:
+    for key in location.keys:
         inner = part_of(kind, key)
         if inner is None:
             raise LookupError(f"{kind.__name__} has no parts called {key}")
@@ -112,14 +112,14 @@ def renamed_items(
     old, new = without_common_ends(old, new)
     if not old or not new:
         return []
-    gone = _by_neighbour(old, keys, {_key(each, keys) for each in new})
-    come = _by_neighbour(new, keys, {_key(each, keys) for each in old})
+    gone = _group_by_predecessor(old, keys, {_key(each, keys) for each in new})
+    come = _group_by_predecessor(new, keys, {_key(each, keys) for each in old})
     return [
         pair for before, items in gone.items() for pair in _pairs(items, come.get(before, []), keys)
     ]
 
 
-def _by_neighbour(
+def _group_by_predecessor(
     items: Iterable[Any], keys: tuple[str, ...], others: Set[Key]
 ) -> dict[Key | None, list[Any]]:
     """Group the items missing from the other list by the last shared item before them."""
@@ -139,13 +139,13 @@ def _pairs(gone: list[Any], come: list[Any], keys: tuple[str, ...]) -> Iterator[
         pairs = zip(gone, come, strict=True)
         yield from ((was, now) for was, now in pairs if _is_similar(was, now, keys))
         return
-    same = by_key((_but_for(now, keys), now) for now in reversed(come))
+    same = by_key((_values_except(now, keys), now) for now in reversed(come))
     for was in gone:
-        if twins := same.get(_but_for(was, keys)):
+        if twins := same.get(_values_except(was, keys)):
             yield was, twins.pop()
 
 
-def _but_for(item: Any, keys: tuple[str, ...]) -> tuple[Any, ...]:
+def _values_except(item: Any, keys: tuple[str, ...]) -> tuple[Any, ...]:
     """Return the values of all of an item's fields except those in ``keys``."""
     return tuple(getattr(item, name) for name in field_annotations(type(item)) if name not in keys)
 
@@ -154,13 +154,13 @@ def without_common_ends(
     old: tuple[Any, ...], new: tuple[Any, ...]
 ) -> tuple[tuple[Any, ...], tuple[Any, ...]]:
     """Return both sequences with their common prefix and common suffix removed."""
-    start = _equal(old, new)
+    start = _common_prefix_length(old, new)
     old, new = old[start:], new[start:]
-    end = _equal(reversed(old), reversed(new))
+    end = _common_prefix_length(reversed(old), reversed(new))
     return old[: len(old) - end], new[: len(new) - end]
 
 
-def _equal(old: Iterable[Any], new: Iterable[Any]) -> int:
+def _common_prefix_length(old: Iterable[Any], new: Iterable[Any]) -> int:
     """Return the number of leading items that are equal in both sequences."""
     count = 0
     for was, now in zip(old, new, strict=False):
@@ -191,7 +191,7 @@ def _key(item: Any, keys: tuple[str, ...]) -> Key:
     return tuple(getattr(item, each).casefold() for each in keys)
 
 
-def _in_part(before: Any, after: Any, at: ChangeLocation) -> Iterator[Change]:
+def _compare_objects(before: Any, after: Any, location: ChangeLocation) -> Iterator[Change]:
     kind = type(after)
     for name in field_annotations(kind):
         old, new = getattr(before, name), getattr(after, name)
@@ -199,15 +199,15 @@ def _in_part(before: Any, after: Any, at: ChangeLocation) -> Iterator[Change]:
             continue
         inner = part_of(kind, name)
         if inner is not None and inner[1]:
-            yield from _in_list(name, inner[0], old, new, at.under(name))
+            yield from _compare_lists(name, inner[0], old, new, location.under(name))
         elif inner is not None and old is not None and new is not None:
-            yield from _in_part(old, new, at.under(name))
+            yield from _compare_objects(old, new, location.under(name))
         else:
-            yield Change(at, kind, name, old, new)
+            yield Change(location, kind, name, old, new)
 
 
-def _in_list(
-    name: str, kind: type, old: tuple[Any, ...], new: tuple[Any, ...], at: ChangeLocation
+def _compare_lists(
+    name: str, kind: type, old: tuple[Any, ...], new: tuple[Any, ...], location: ChangeLocation
 ) -> Iterator[Change]:
     keys = KEYS.get(name, ("name",))
     old, new = without_common_ends(old, new)
@@ -218,12 +218,12 @@ def _in_list(
     for key, item in after.items():
         was = before.get(key) or twins.get(id(item))
         if was is None:
-            yield Change(at.item(item), kind, "", None, item)
+            yield Change(location.item(item), kind, "", None, item)
         elif was is not item:
-            yield from _in_part(was, item, at.item(item))
+            yield from _compare_objects(was, item, location.item(item))
     gone = {id(was) for was, _ in renamed}
     for key, item in before.items():
         if key not in after and id(item) not in gone:
-            yield Change(at.item(item), kind, "", item, None)
+            yield Change(location.item(item), kind, "", item, None)
     if [key for key in before if key in after] != [key for key in after if key in before]:
-        yield Change(at, kind, ORDER, old, new)
+        yield Change(location, kind, ORDER, old, new)

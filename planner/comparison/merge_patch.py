@@ -27,7 +27,7 @@ def apply_patch(document: Any, patch: Any, place: str = "") -> Any:
     if not isinstance(patch, dict):
         return patch
     if isinstance(document, list):
-        return _patched_list(document, patch, place)
+        return _patch_list(document, patch, place)
     changed = dict(document) if isinstance(document, dict) else {}
     for key, value in patch.items():
         if value is None:
@@ -37,13 +37,13 @@ def apply_patch(document: Any, patch: Any, place: str = "") -> Any:
     return changed
 
 
-def _patched_list(members: list[Any], patch: dict[str, Any], place: str) -> list[Any]:
+def _patch_list(members: list[Any], patch: dict[str, Any], place: str) -> list[Any]:
     key = _key(place)
     if key is None or not all(isinstance(each, dict) for each in members):
         raise PatchError(place, "has members without a name: send the whole list")
     changed = list(members)
     for name, value in patch.items():
-        there = [at for at, each in enumerate(changed) if _is(each, key, name)]
+        there = [index for index, each in enumerate(changed) if _has_name(each, key, name)]
         inside = f"{place}.{name}"
         if len(there) > 1:
             raise PatchError(inside, "is there more than once: send the whole list")
@@ -51,7 +51,7 @@ def _patched_list(members: list[Any], patch: dict[str, Any], place: str) -> list
             del changed[there[0]]
         elif there:
             changed[there[0]] = apply_patch(changed[there[0]], value, inside)
-        elif isinstance(value, dict) and _is(value, key, name):
+        elif isinstance(value, dict) and _has_name(value, key, name):
             changed.append(apply_patch({}, value, inside))
         else:
             raise PatchError(inside, f'is not there: to add it, send its "{key}" too')
@@ -64,7 +64,7 @@ def _key(place: str) -> str | None:
     return keys[0] if len(keys) == 1 else None
 
 
-def _is(member: dict[str, Any], key: str, name: str) -> bool:
+def _has_name(member: dict[str, Any], key: str, name: str) -> bool:
     return str(member.get(key, "")).casefold() == name.casefold()
 
 

@@ -92,11 +92,11 @@ class AmountReader:
     unit: str = ""
     said: str = ""
     decimal: str = ""
-    whole: bool = False
-    most: float = LARGEST
+    integer: bool = False
+    maximum: float = LARGEST
     usual: tuple[float, float] = (0, LARGEST)
 
-    def fitted(
+    def fit_to_column(
         self, texts: Iterable[str], said: str = "", *, several: bool = False
     ) -> AmountReader:
         """Return a reader adapted to a column, given its cells and the unit in its header.
@@ -117,8 +117,11 @@ class AmountReader:
         if sizes:
             for unit in (self.unit, *SMALLER[self.unit]):
                 times = conversion_factor(unit, self.unit) or 1
-                least, most = min(sizes) * times, max(sizes) * times
-                if min(1, self.usual[0]) <= least <= self.usual[1] / 4 and most <= self.usual[1]:
+                smallest, largest = min(sizes) * times, max(sizes) * times
+                if (
+                    min(1, self.usual[0]) <= smallest <= self.usual[1] / 4
+                    and largest <= self.usual[1]
+                ):
                     return replace(reader, said=unit)
         return reader
 
@@ -129,7 +132,7 @@ class AmountReader:
 
     def one(self, text: str) -> float:
         """Parse a single amount, such as ``8``, ``8 GB`` or ``8,192 MiB``."""
-        return self._settled([self._readings(text, several=False)])[0]
+        return self._resolve_readings([self._readings(text, several=False)])[0]
 
     def several(self, text: str) -> Values:
         """Parse all amounts in a cell, whatever separates them. ``2 x 100`` counts as two.
@@ -144,18 +147,21 @@ class AmountReader:
             factors.add(conversion_factor(named[1], self.unit) if named else None)
         if None in factors and not self.said and factors - {None, 1}:
             raise ValueError("has a unit beside some of its values only: write one beside each")
-        return self._settled(readings)
+        return self._resolve_readings(readings)
 
-    def _settled(self, parts: Sequence[Readings]) -> Values:
+    def _resolve_readings(self, parts: Sequence[Readings]) -> Values:
         """Return the values of all parts, or raise ``AmbiguousError`` if a part is ambiguous."""
-        most = max(map(len, parts), default=1)
-        if most == 1:
-            return _joined(next(iter(each)) for each in parts)
+        max_readings = max(map(len, parts), default=1)
+        if max_readings == 1:
+            return _flatten(next(iter(each)) for each in parts)
         texts = [list(each.values()) for each in parts]
-        whole = ["; ".join(each[min(at, len(each) - 1)] for each in texts) for at in range(most)]
+        alternatives = [
+            "; ".join(each[min(index, len(each) - 1)] for each in texts)
+            for index in range(max_readings)
+        ]
         usual = [[values for values in each if self._is_usual(values)] for each in parts]
         sure = all(len(each) == 1 for each in usual)
-        raise AmbiguousError(whole, _joined(each[0] for each in usual) if sure else None)
+        raise AmbiguousError(alternatives, _flatten(each[0] for each in usual) if sure else None)
 
     def _readings(self, text: str, *, several: bool) -> Readings:
         """Return every way to interpret one part of a cell, as one value or as several."""
@@ -178,9 +184,9 @@ class AmountReader:
             single = []  # 60,80 where the decimal separator is a point
         if not (single or lists):
             raise ValueError(NO_AMOUNT)
-        if not lists and single[0][0] * times > self.most:
-            raise ValueError(f"is more than {self.most:,.0f} {self.unit}".rstrip())
-        if not lists and self.whole and not self._is_possible(single[0][0] * times):
+        if not lists and single[0][0] * times > self.maximum:
+            raise ValueError(f"is more than {self.maximum:,.0f} {self.unit}".rstrip())
+        if not lists and self.integer and not self._is_possible(single[0][0] * times):
             raise ValueError("has to be a whole number such as 12")
         unit = f" {match[2]}" if match[2] else ""
         return {
@@ -196,14 +202,14 @@ class AmountReader:
             groups = [possible_values(group, self.decimal) for group in figures.split(sign)]
             thousands = re.search(r"[ ,]0[0-9]", figures)  # 2 000 is one value
             if len(groups) > 1 and not thousands and {1} == set(map(len, groups)):
-                lists.append(_joined(groups))
+                lists.append(_flatten(groups))
         return lists
 
     def _is_usual(self, values: Values) -> bool:
         return self.usual[0] <= min(values) and max(values) <= self.usual[1]
 
     def _is_possible(self, value: float) -> bool:
-        return value <= self.most and (not self.whole or value == int(value))
+        return value <= self.maximum and (not self.integer or value == int(value))
 
 
 def _parts(text: str) -> Iterator[str]:
@@ -220,7 +226,7 @@ def _times(values: Values, factor: float) -> Values:
     return tuple(value * factor for value in values)
 
 
-def _joined(parts: Iterable[Values]) -> Values:
+def _flatten(parts: Iterable[Values]) -> Values:
     return tuple(value for values in parts for value in values)
 
 
@@ -230,8 +236,8 @@ def possible_values(figures: str, decimal: str = "") -> Values:
     match = _GROUPS.fullmatch(figures) or _LAKHS.fullmatch(figures)
     match = match or _THOUSANDS.fullmatch(figures)
     if match:
-        whole, rest = re.sub(r"[^0-9]", "", match[1]), match.groups()[-1] or ".0"
-        values = [float(f"{whole}.{rest[1:]}")]
+        integer_part, rest = re.sub(r"[^0-9]", "", match[1]), match.groups()[-1] or ".0"
+        values = [float(f"{integer_part}.{rest[1:]}")]
         if _MISTAKABLE.fullmatch(figures):
             values.append(float(figures.replace(",", ".")))
             sign = match["sign"]
@@ -282,4 +288,4 @@ USUAL: dict[str, tuple[float, float]] = {
     "speed_gbps": (1, 800),
 }
 MEMORY = AmountReader("GiB", usual=(1 / 32, 1023))  # of VMs
-DISKS = AmountReader("GiB", usual=(10, 10_000), most=65_536)  # a VHDX has at most 64 TiB
+DISKS = AmountReader("GiB", usual=(10, 10_000), maximum=65_536)  # a VHDX has at most 64 TiB

@@ -119,13 +119,13 @@ _IN_NAME = {
 _HINTS = ("exchange", "sql", "sharepoint", "controller", "session")
 
 
-def _plain(words: str) -> str:
-    return re.sub(r"[-_\s]+", " ", words.casefold())
+def _normalize(text: str) -> str:
+    return re.sub(r"[-_\s]+", " ", text.casefold())
 
 
-def _spelled_out(words: str, patterns: Mapping[str, str]) -> tuple[str, ...]:
+def _detect_applications(raw_text: str, patterns: Mapping[str, str]) -> tuple[str, ...]:
     """Return the keys of the applications that a guest OS or a VM name spells out."""
-    text = _plain(words)
+    text = _normalize(raw_text)
     if not any(hint in text for hint in _HINTS):
         return ()
     found = [key for key, pattern in patterns.items() if re.search(pattern, text)]
@@ -139,9 +139,9 @@ def vms_by_application(plan: Plan) -> dict[str, list[Vm]]:
     Applications without VMs are left out.
     """
     guests = {
-        words: _spelled_out(words, _IN_GUEST_OS)
-        for words in {vm.guest_os for vm in plan.vms}
-        if words
+        guest_os: _detect_applications(guest_os, _IN_GUEST_OS)
+        for guest_os in {vm.guest_os for vm in plan.vms}
+        if guest_os
     }
     names = "\n".join([vm.name for vm in plan.vms]).casefold()
     by_name = any(hint in names for hint in _HINTS)
@@ -150,7 +150,7 @@ def vms_by_application(plan: Plan) -> dict[str, list[Vm]]:
         keys = (
             *vm.roles,
             *guests.get(vm.guest_os or "", ()),
-            *(_spelled_out(vm.name, _IN_NAME) if by_name else ()),
+            *(_detect_applications(vm.name, _IN_NAME) if by_name else ()),
         )
         for key in dict.fromkeys(keys):
             if key in APPLICATIONS:

@@ -13,7 +13,7 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 
-def cached_for_process(function: Callable[P, R]) -> Callable[P, R]:
+def cache_for_process(function: Callable[P, R]) -> Callable[P, R]:
     """Cache a function's results for the lifetime of the process.
 
     This is ``functools.cache``, but it keeps the function's type signature, so that type checkers

@@ -8,7 +8,7 @@ from itertools import filterfalse
 from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
 
-from planner.core.caching import cached_for_process
+from planner.core.caching import cache_for_process
 from planner.core.plan import Plan
 from planner.schema.fields import Ref
 
@@ -35,14 +35,14 @@ class ReferenceFault:
     kinds: tuple[str, ...] = ()
 
 
-@cached_for_process
+@cache_for_process
 def field_annotations(part: type) -> dict[str, Any]:
     """Return the type annotations of a plan class's fields, including ``Annotated`` metadata."""
     hints = get_type_hints(part, include_extras=True)
     return {each.name: hints[each.name] for each in fields(part)}
 
 
-@cached_for_process
+@cache_for_process
 def ref_of(annotation: Any) -> Ref | None:
     """Return the ``Ref`` metadata of a field annotation, or None if it is not a reference.
 
@@ -55,7 +55,7 @@ def ref_of(annotation: Any) -> Ref | None:
     return None
 
 
-@cached_for_process
+@cache_for_process
 def part_of(part: type, name: str) -> tuple[type, bool] | None:
     """Return the dataclass that a field holds and whether the field is a list of them.
 
@@ -68,7 +68,7 @@ def part_of(part: type, name: str) -> tuple[type, bool] | None:
     return None
 
 
-@cached_for_process
+@cache_for_process
 def references_in(part: type) -> tuple[tuple[tuple[str, Ref], ...], tuple[str, ...]]:
     """Return a plan class's reference fields and the names of its fields with nested objects."""
     refs = []
@@ -101,7 +101,7 @@ class Targets:
 
     def beside(self, node: Any) -> Targets:
         """Return the targets for references inside ``node``, which include its own NICs."""
-        inner = Targets(self._plan, {"own_nics": _named(node.nics)})
+        inner = Targets(self._plan, {"own_nics": _index_names(node.nics)})
         inner._above = self
         return inner
 
@@ -119,18 +119,18 @@ def list_of(plan: Plan, kind: str) -> tuple[Any, ...]:
 
 def _names(plan: Plan, kind: str) -> dict[str, str]:
     if kind != "nics":
-        return _named(list_of(plan, kind))
+        return _index_names(list_of(plan, kind))
     nics: dict[str, str] = {}
     for node in reversed(plan.nodes):
-        nics.update(_named(node.nics))
+        nics.update(_index_names(node.nics))
     return nics
 
 
-def _named(things: tuple[Any, ...]) -> dict[str, str]:
+def _index_names(things: tuple[Any, ...]) -> dict[str, str]:
     return {thing.name.casefold(): thing.name for thing in things}
 
 
-@cached_for_process
+@cache_for_process
 def referenced_lists(part: type) -> frozenset[str]:
     """Return the names of the lists that a plan class or its nested classes can refer to."""
     refs, rest = references_in(part)
@@ -204,9 +204,9 @@ def _faults(
         if is_dataclass(value):
             yield from _faults(value, (*place, name), targets)
         elif isinstance(value, tuple) and value and is_dataclass(value[0]):
-            yield from _doubles(name, value, (*place, name))
-            for at, each in enumerate(value):
-                yield from _faults(each, (*place, name, at), targets)
+            yield from _duplicate_name_faults(name, value, (*place, name))
+            for index, each in enumerate(value):
+                yield from _faults(each, (*place, name, index), targets)
 
 
 def _dangling(
@@ -225,22 +225,22 @@ def _each(
     if isinstance(value, str):
         yield place, value
     else:
-        yield from (((*place, at), each) for at, each in enumerate(value))
+        yield from (((*place, index), each) for index, each in enumerate(value))
 
 
-def _doubles(
+def _duplicate_name_faults(
     list_name: str, things: tuple[Any, ...], place: tuple[str | int, ...]
 ) -> Iterator[ReferenceFault]:
     keys = KEYS.get(list_name, ("name",))
     seen: dict[tuple[str, ...], int] = {}
-    for at, thing in enumerate(things):
+    for index, thing in enumerate(things):
         key = tuple(getattr(thing, each).casefold() for each in keys)
         if key in seen:
             named = " and ".join(f'{each} "{getattr(thing, each)}"' for each in keys)
             yield ReferenceFault(
-                (*place, at), f"has the same {named} as item {seen[key] + 1} of this list"
+                (*place, index), f"has the same {named} as item {seen[key] + 1} of this list"
             )
-        seen.setdefault(key, at)
+        seen.setdefault(key, index)
 
 
 def references_to(plan: Plan, kind: str, *names: str) -> tuple[tuple[str | int, ...], ...]:

@@ -58,12 +58,12 @@ def traffic_classes(plan: Plan, node: Node) -> TrafficClasses:
     usual = HEARTBEAT_PERCENTS[min(speeds, default=HEARTBEAT_GBPS) > HEARTBEAT_GBPS]
     return TrafficClasses(
         TrafficClass(
-            _planned(host.smb_priority, SMB_PRIORITY),
-            _planned(host.smb_bandwidth_percent, SMB_PERCENT),
+            _value_or_default(host.smb_priority, SMB_PRIORITY),
+            _value_or_default(host.smb_bandwidth_percent, SMB_PERCENT),
         ),
         TrafficClass(
-            _planned(host.heartbeat_priority, HEARTBEAT_PRIORITY),
-            _planned(host.heartbeat_bandwidth_percent, usual),
+            _value_or_default(host.heartbeat_priority, HEARTBEAT_PRIORITY),
+            _value_or_default(host.heartbeat_bandwidth_percent, usual),
         ),
     )
 
@@ -86,5 +86,5 @@ def traffic_classes_text(plan: Plan) -> str:
     )
 
 
-def _planned(value: int | None, usual: int) -> int:
+def _value_or_default(value: int | None, usual: int) -> int:
     return usual if value is None else value

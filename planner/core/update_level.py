@@ -62,12 +62,12 @@ class UpdateLevel:
 
 
 @lru_cache(maxsize=4096)
-def parse_update_level(words: str | None, version: Version) -> UpdateLevel:
+def parse_update_level(text: str | None, version: Version) -> UpdateLevel:
     """Parse an update level for a Windows Server version, ignoring other versions' builds."""
-    return UpdateLevel(tuple(_named((words or "").casefold(), version)))
+    return UpdateLevel(tuple(_find_updates((text or "").casefold(), version)))
 
 
-def _named(text: str, version: Version) -> Iterator[tuple[Form, int]]:
+def _find_updates(text: str, version: Version) -> Iterator[tuple[Form, int]]:
     for year, month in _YEAR_AND_MONTH.findall(text):
         yield "month", int(year) * 100 + int(month)
     for month, year in _MONTH_AND_YEAR.findall(text):

@@ -99,7 +99,7 @@ def _draw(page: _Page, diagram: Diagram) -> None:
         _draw_shapes(page, group, [line for line in group.lines if line in trunks])
     dots = {(dot.x, dot.y): dot for group in diagram.groups for dot in group.dots}
     for group in diagram.groups:
-        for path in _joined([line for line in group.lines if line not in trunks]):
+        for path in _join_into_paths([line for line in group.lines if line not in trunks]):
             _draw_line(page, path, dots)
     at_ends = {end for line in lines if line not in trunks for end in _ends(line)}
     for dot in (dot for place, dot in dots.items() if place not in at_ends):  # legend dots
@@ -193,7 +193,7 @@ def _html(labels: Sequence[Label]) -> str:
     return "".join(lines)
 
 
-def _joined(lines: Sequence[Line]) -> Iterator[tuple[Line, list[Point]]]:
+def _join_into_paths(lines: Sequence[Line]) -> Iterator[tuple[Line, list[Point]]]:
     """Join lines that meet at corners, yielding each path's first line and its points."""
     left = list(lines)
     while left:

@@ -184,9 +184,11 @@ class TaskIndex:
     def task_of(self, *, step: str, title: str, script: str) -> Task | None:
         keys = (plain_title(title), _script(script))
         lists = (self._tasks.get((_is_test(step), key), []) for key in keys)
-        at = _position(script) or _position(step)
+        position = _position(script) or _position(step)
         found = next(filter(None, lists), [])
-        return min(found, key=lambda task: _distance(_position(task.number), at), default=None)
+        return min(
+            found, key=lambda task: _distance(_position(task.number), position), default=None
+        )
 
 
 def _is_test(number: str) -> bool:

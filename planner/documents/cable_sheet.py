@@ -46,7 +46,7 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Register:
     rows = [(port.subject in second, _row(plan, port, found[port.subject])) for port in listed]
     return Register(
         name="Cables",
-        heads=(
+        headers=(
             *(
                 "Device",
                 "Port",
@@ -75,7 +75,7 @@ def _row(plan: Plan, port: CabledPort, cable: Cable) -> Row:
     return (
         Cell(port.device.name),
         Cell(port.name) if port.name else Cell(noted=True),
-        Cell(_way(plan, port)),
+        Cell(_rack_route(plan, port)),
         Cell(facts.card),
         *_other_end(plan, port),
         Cell(facts.networks),
@@ -84,7 +84,7 @@ def _row(plan: Plan, port: CabledPort, cable: Cable) -> Row:
     )
 
 
-def _way(plan: Plan, port: CabledPort) -> str:
+def _rack_route(plan: Plan, port: CabledPort) -> str:
     """Return the rack and unit of both ends of a cable as "from > to", omitting unknown ends."""
     ends = map(_location, (port.device, device_at_other_end(plan, port)))
     return " > ".join(filter(None, ends))

@@ -8,7 +8,7 @@ from planner.core.traffic_classes import roce_nics, traffic_classes
 from planner.documents.prerequisites.network import ROCE_SHEET
 from planner.documents.prerequisites.openings import openings
 from planner.importers.registers import Cell, Register
-from planner.rules.queries.network import served_by_roce
+from planner.rules.queries.network import roce_file_server_ports
 
 MAX_RANGES = 6  # free ranges per subnet; the rest are counted
 
@@ -37,8 +37,8 @@ def subnets(plan: Plan) -> Register:
                 Cell("\n".join(shown)),
             )
         )
-    heads = ("Network", "VLAN", "Subnet", "Gateway", "DHCP", "Used", "Free", "Free addresses")
-    return Register(name="Subnets", heads=heads, rows=tuple(rows))
+    headers = ("Network", "VLAN", "Subnet", "Gateway", "DHCP", "Used", "Free", "Free addresses")
+    return Register(name="Subnets", headers=headers, rows=tuple(rows))
 
 
 def roce_ports(plan: Plan) -> Register:
@@ -51,7 +51,7 @@ def roce_ports(plan: Plan) -> Register:
     ]
     ports += [
         (port.switch, port.switch_port, f"{array.name} {port.name}", ports[0][-1])
-        for array, port in served_by_roce(plan)
+        for array, port in roce_file_server_ports(plan)
         if port.switch and ports
     ]
     rows = tuple(
@@ -71,8 +71,8 @@ def roce_ports(plan: Plan) -> Register:
     )
     smb = ("SMB priority, with PFC", "SMB bandwidth %")
     others = ("Heartbeat priority", "Heartbeat bandwidth %", "Other bandwidth %")
-    heads = ("Switch", "Port", "Connected to", *smb, *others)
-    return Register(name=ROCE_SHEET, heads=heads, keys=2, rows=rows)
+    headers = ("Switch", "Port", "Connected to", *smb, *others)
+    return Register(name=ROCE_SHEET, headers=headers, keys=2, rows=rows)
 
 
 def iscsi_sessions(plan: Plan) -> Register:
@@ -91,8 +91,8 @@ def iscsi_sessions(plan: Plan) -> Register:
         for array in plan.arrays_of("iscsi")
         for each in paths(plan, node, array)
     )
-    heads = ("Node", "Adapter", "Initiator address", "Array", "Port", "Portal address", "Target")
-    return Register(name="iSCSI sessions", heads=heads, keys=2, rows=rows)
+    headers = ("Node", "Adapter", "Initiator address", "Array", "Port", "Portal address", "Target")
+    return Register(name="iSCSI sessions", headers=headers, keys=2, rows=rows)
 
 
 def firewall(plan: Plan) -> Register:
@@ -100,19 +100,19 @@ def firewall(plan: Plan) -> Register:
     rows = tuple(
         (
             Cell(each.source),
-            Cell(_listed(each.source_addresses)),
+            Cell(_format_addresses(each.source_addresses)),
             Cell(each.target),
-            Cell(_listed(each.target_addresses)),
+            Cell(_format_addresses(each.target_addresses)),
             Cell(each.protocol),
             Cell(each.ports),
             Cell(each.reason),
         )
         for each in openings(plan)
     )
-    heads = ("Source", "Source addresses", "Target", "Target addresses", "Protocol", "Port")
-    return Register(name="Firewall", heads=(*heads, "Reason"), keys=1, rows=rows)
+    headers = ("Source", "Source addresses", "Target", "Target addresses", "Protocol", "Port")
+    return Register(name="Firewall", headers=(*headers, "Reason"), keys=1, rows=rows)
 
 
-def _listed(addresses: tuple[str, ...]) -> str:
+def _format_addresses(addresses: tuple[str, ...]) -> str:
     """List IP addresses one per line, merging consecutive ones into ranges."""
     return "\n".join(name_ranges(addresses))

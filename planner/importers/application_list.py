@@ -34,27 +34,29 @@ def read_applications(data: bytes) -> tuple[ListedVm, ...]:
         tables = read_tables(data)
     except sandbox.ChildError as error:
         raise FaultyListError([ListFault(0, "", str(error))]) from None
-    lists = [ListRows(each, _known) for each in tables if each.rows]
-    lists = lists or [ListRows(Sheet("", [[]], 1, ()), _known)]
-    table = max(lists, key=lambda each: (_known(each.heads), len(each.rows)))
-    places = {head.key: at for at, head in enumerate(_heads(table.heads))}
-    if missing := [head for key, head in COLUMNS.items() if key not in places]:
+    lists = [ListRows(each, _count_known_headers) for each in tables if each.rows]
+    lists = lists or [ListRows(Sheet("", [[]], 1, ()), _count_known_headers)]
+    table = max(lists, key=lambda each: (_count_known_headers(each.headers), len(each.rows)))
+    places = {header.key: index for index, header in enumerate(_parse_vm_headers(table.headers))}
+    if missing := [header for key, header in COLUMNS.items() if key not in places]:
         are = "is" if len(missing) == 1 else "are"
         fault = f"{and_list(missing)} {are} missing. Name the columns VM and Application."
         raise FaultyListError([ListFault(table.first - 1, "", fault)])
     if len(table.rows) > MAX_ROWS:
         raise FaultyListError([ListFault(MAX_ROWS, "", f"a list has at most {MAX_ROWS:,} rows.")])
-    heads = [plain_header(each) for each in table.heads]
-    level_at = (
-        heads.index(plain_header(CRITICALITY)) if plain_header(CRITICALITY) in heads else None
+    headers = [plain_header(each) for each in table.headers]
+    level_index = (
+        headers.index(plain_header(CRITICALITY)) if plain_header(CRITICALITY) in headers else None
     )
     listed, faults = [], []
     for number, row in table.entries(places["name"]):
-        cells = [_cell(row, at) for at in (places["name"], places["application"], level_at)]
+        cells = [
+            _cell(row, index) for index in (places["name"], places["application"], level_index)
+        ]
         vm, application, level = cells
         if level.casefold() not in ("", *LEVELS):
-            cure = f"is no criticality: write {', '.join(LEVELS[:-1])} or {LEVELS[-1]}."
-            faults.append(ListFault(number, CRITICALITY, f'"{level}" {cure}'))
+            hint = f"is no criticality: write {', '.join(LEVELS[:-1])} or {LEVELS[-1]}."
+            faults.append(ListFault(number, CRITICALITY, f'"{level}" {hint}'))
         elif vm and application:
             listed.append(ListedVm(vm, application[:100], level.casefold()))
     if not (listed or faults):
@@ -64,13 +66,13 @@ def read_applications(data: bytes) -> tuple[ListedVm, ...]:
     return tuple(listed)
 
 
-def _heads(texts: Sequence[str]) -> list[ColumnHeader]:
+def _parse_vm_headers(texts: Sequence[str]) -> list[ColumnHeader]:
     return read_headers(texts, "Vm")
 
 
-def _known(texts: Sequence[str]) -> int:
-    return len(COLUMNS.keys() & {head.key for head in _heads(texts)})
+def _count_known_headers(texts: Sequence[str]) -> int:
+    return len(COLUMNS.keys() & {header.key for header in _parse_vm_headers(texts)})
 
 
-def _cell(row: Sequence[str], at: int | None) -> str:
-    return row[at].strip() if at is not None and at < len(row) else ""
+def _cell(row: Sequence[str], index: int | None) -> str:
+    return row[index].strip() if index is not None and index < len(row) else ""

@@ -97,9 +97,11 @@ def read_record(data: bytes) -> BuildRecord:
     except sandbox.ChildError:
         raise OtherFileError(OTHER_FILE) from None
     rows = tables[0].rows if tables else ()
-    places = {plain_header(str(cell or "")): at for at, cell in enumerate(rows[0] if rows else ())}
-    places_by_head = {name: places.get(plain_header(name)) for name in COLUMNS}
-    missing = [name for name in COLUMNS if places_by_head[name] is None and name not in OPTIONAL]
+    places = {
+        plain_header(str(cell or "")): index for index, cell in enumerate(rows[0] if rows else ())
+    }
+    indexes_by_header = {name: places.get(plain_header(name)) for name in COLUMNS}
+    missing = [name for name in COLUMNS if indexes_by_header[name] is None and name not in OPTIONAL]
     if len(missing) > len(COLUMNS) // 2:
         raise OtherFileError(OTHER_FILE)
     if missing:
@@ -107,10 +109,12 @@ def read_record(data: bytes) -> BuildRecord:
         raise NoRecordError(f"line 1: {columns.format(and_list(missing))} missing. {UNCHANGED}")
     if len(rows) > MAX_LINES + 1:
         raise NoRecordError(TOO_LONG)
-    return _read_lines([_Line(number, row, places_by_head) for number, row in _numbered(rows)][1:])
+    return _read_lines(
+        [_Line(number, row, indexes_by_header) for number, row in _enumerate_rows(rows)][1:]
+    )
 
 
-def _numbered(rows: Sequence[Row]) -> Iterator[tuple[int, Row]]:
+def _enumerate_rows(rows: Sequence[Row]) -> Iterator[tuple[int, Row]]:
     """Yield each non-empty row with its line number, allowing for multiline messages."""
     line = 1
     for row in rows:
@@ -126,8 +130,8 @@ class _Line:
         self.number, self._row, self._places = number, row, places
 
     def text(self, name: str, longest: int = LONGEST_NAME) -> str:
-        at = self._places[name]
-        value = self._row[at] if at is not None and at < len(self._row) else None
+        index = self._places[name]
+        value = self._row[index] if index is not None and index < len(self._row) else None
         return printable_text("" if value is None else str(value)).strip()[:longest]
 
 

@@ -18,15 +18,19 @@ IS_ONLY_A_NAME = "Only a name and no values, like a note or heading"
 MIN_HEADS = 2  # cells that must equal their header, since a VM may be called "Name"
 
 
-def reason_left_out(row: Row, heads: Row, at: int | None) -> str:
+def reason_left_out(row: Row, headers: Row, name_index: int | None) -> str:
     """Return the reason to skip a row, or "" if it may be a data row.
 
     \\n``name_index`` is the index of the name column. If that cell is empty or a number, a label
     such as "Total" is also recognized in another column.
     """
-    name = text_at(row, at)
-    if name and name.casefold() == text_at(heads, at).casefold():
-        return IS_HEADS if _equal_heads(texts_of(row), texts_of(heads)) >= MIN_HEADS else ""
+    name = text_at(row, name_index)
+    if name and name.casefold() == text_at(headers, name_index).casefold():
+        return (
+            IS_HEADS
+            if _count_repeated_headers(texts_of(row), texts_of(headers)) >= MIN_HEADS
+            else ""
+        )
     if TOTALS.fullmatch(name):
         return IS_TOTAL
     if not name or name[0].isdigit():
@@ -40,9 +44,9 @@ def has_only_a_name(row: Row) -> bool:
     return len(row) - row.count("") - row.count(None) == 1
 
 
-def _equal_heads(texts: Sequence[str], heads: Sequence[str]) -> int:
-    pairs = zip(texts, heads, strict=False)
-    return sum(bool(text) and plain_header(text) == plain_header(head) for text, head in pairs)
+def _count_repeated_headers(texts: Sequence[str], headers: Sequence[str]) -> int:
+    pairs = zip(texts, headers, strict=False)
+    return sum(bool(text) and plain_header(text) == plain_header(header) for text, header in pairs)
 
 
 def hidden_rows_note(sheet: str, hidden: int) -> str:

@@ -30,12 +30,12 @@ class ListRows:
         texts = [[unescape_formula(str(cell).strip()) for cell in row] for row in sheet.rows]
         known = [count_known(row) for row in texts[:LAST_HEAD]] or [0]
         above = known.index(max(known))
-        self.heads: Sequence[str] = texts[above] if texts else []
+        self.headers: Sequence[str] = texts[above] if texts else []
         self.rows = texts[above + 1 :]
         self.first = sheet.first + above + 1
         self.left_out: list[LeftOut] = []
 
-    def entries(self, names: int | None) -> Iterator[tuple[int, Sequence[str]]]:
+    def entries(self, name_index: int | None) -> Iterator[tuple[int, Sequence[str]]]:
         """Yield the row number and cells of each data row, skipping totals and the like.
 
         \\n``name_index`` is the index of the name column.
@@ -43,13 +43,13 @@ class ListRows:
         for number, row in enumerate(self.rows, self.first):
             if not any(row):
                 continue
-            if reason := reason_left_out(row, self.heads, names):
+            if reason := reason_left_out(row, self.headers, name_index):
                 self.left_out.append(LeftOut(number, next(filter(None, row)), reason))
             else:
                 yield number, row
 
-    def cells(self, at: int | None) -> list[str]:
-        return [] if at is None else [row[at] for row in self.rows if at < len(row)]
+    def cells(self, index: int | None) -> list[str]:
+        return [] if index is None else [row[index] for row in self.rows if index < len(row)]
 
     @property
     def hidden_note(self) -> str:

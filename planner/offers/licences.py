@@ -33,9 +33,9 @@ def licence_pieces(plan: Plan) -> dict[Piece, int]:
     """
     counts: Counter[Piece] = Counter()
     failures = plan.capacity.node_failures_to_tolerate
-    least = licences(plan, failures).nodes
-    most = licences(_with_windows(plan), failures).nodes
-    for node, low, high in zip(plan.nodes, least, most, strict=True):
+    minimums = licences(plan, failures).nodes
+    maximums = licences(_with_windows(plan), failures).nodes
+    for node, low, high in zip(plan.nodes, minimums, maximums, strict=True):
         version, edition = plan.version_of(node), plan.edition_of(node)
         if edition == "hyper_v_server":
             if not high.guests:

@@ -56,18 +56,20 @@ def _work(offer: Offer, key: str) -> Iterator[OpenPrice]:
 
 def _hardware(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice]:
     needed = pieces(plan)
-    bought = {at: e for at, e in enumerate(lines) if e.quantity.get(key) and not e.is_extra}
-    former = {at: each for at, each in bought.items() if each.piece and each.piece not in needed}
-    others = {at: each for at, each in bought.items() if each.piece is None}
+    bought = {index: e for index, e in enumerate(lines) if e.quantity.get(key) and not e.is_extra}
+    former = {
+        index: each for index, each in bought.items() if each.piece and each.piece not in needed
+    }
+    others = {index: each for index, each in bought.items() if each.piece is None}
     replaced = {  # prices of items that the design no longer has
-        at: each
-        for at, each in enumerate(lines)
+        index: each
+        for index, each in enumerate(lines)
         if each.counts == DESIGN and not each.quantity and each.unit_price_cents is not None
     }
     priced = dict(bought)  # lines whose quantity is correct
     for piece, count in needed.items():
-        own = tuple(at for at, each in bought.items() if each.piece == piece)
-        number = sum(bought[at].quantity[key] for at in own)
+        own = tuple(index for index, each in bought.items() if each.piece == piece)
+        number = sum(bought[index].quantity[key] for index in own)
         if number == count and not piece.lacks:
             continue
         was = None if own else _former_line(piece, former, others, replaced)
@@ -79,20 +81,20 @@ def _hardware(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPric
             piece=piece,
             lines=own,
             was=None if was is None else lines[was].piece,
-            in_offer=sum(lines[at].quantity.get(key, 0) for at in own),
+            in_offer=sum(lines[index].quantity.get(key, 0) for index in own),
             in_plan=count,
         )
-        for at in own:
+        for index in own:
             for group in (former, others, priced):
-                group.pop(at, None)
-    for at, each in former.items():
-        number = priced.pop(at).quantity[key]
-        yield OpenPrice(key=key, reason="quantity", name=each.name, lines=(at,), in_offer=number)
-    for changed in _changed(lines, key, plan):
+                group.pop(index, None)
+    for index, each in former.items():
+        number = priced.pop(index).quantity[key]
+        yield OpenPrice(key=key, reason="quantity", name=each.name, lines=(index,), in_offer=number)
+    for changed in _find_quantity_mismatches(lines, key, plan):
         if changed.lines[0] in others:
             priced.pop(changed.lines[0])
             yield changed
-    for at, each in priced.items():
+    for index, each in priced.items():
         if each.unit_price_cents is None:
             was = _former_line(each.piece, {}, {}, replaced) if each.piece else None
             yield OpenPrice(
@@ -100,7 +102,7 @@ def _hardware(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPric
                 reason="price",
                 name=each.name,
                 piece=each.piece,
-                lines=(at,),
+                lines=(index,),
                 was=None if was is None else lines[was].piece,
             )
 
@@ -124,8 +126,8 @@ def _former_line(
     same, alike = _alike(piece, former)
     before, older = _alike(piece, replaced)
     unknown = [
-        at
-        for at, each in others.items()
+        index
+        for index, each in others.items()
         if each.counts and each.group == group_of(piece) and is_counted(piece, each.counts)
     ]
     return next(iter((*same, *alike, *unknown, *before, *older)), None)
@@ -135,11 +137,11 @@ def _alike(piece: Piece, lines: Mapping[int, Price]) -> tuple[list[int], list[in
     """Return the indexes of lines with the same model, and with the same kind, newest first."""
     kind = piece.kind, piece.cluster
     alike = {
-        at: e.piece
-        for at, e in lines.items()
+        index: e.piece
+        for index, e in lines.items()
         if e.piece and (e.piece.kind, e.piece.cluster) == kind
     }
-    same = [at for at, each in alike.items() if each.model == piece.model]
+    same = [index for index, each in alike.items() if each.model == piece.model]
     return same[::-1], [*alike][::-1]
 
 
@@ -149,15 +151,15 @@ def changed_quantities(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Open
     Lines tied to a specific ``piece`` are skipped unless they are optional or annual.
     """
     for key, plan in plans.items():
-        yield from _changed(offer.prices or (), key, plan)
+        yield from _find_quantity_mismatches(offer.prices or (), key, plan)
 
 
-def _changed(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice]:
+def _find_quantity_mismatches(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice]:
     """Yield the price lines whose quantity in one option differs from the count in its plan.
 
     Lines that count the same item also match if their quantities add up to the plan's count.
     """
-    for at, price in enumerate(lines):
+    for index, price in enumerate(lines):
         if price.counts in (None, DESIGN) or (price.piece and not price.is_extra):
             continue
         typed, there = price.quantity.get(key, 0), count_of(plan, price.counts)
@@ -167,7 +169,7 @@ def _changed(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice
                 key=key,
                 reason="quantity",
                 name=price.name,
-                lines=(at,),
+                lines=(index,),
                 in_offer=typed,
                 in_plan=there,
             )
@@ -187,8 +189,8 @@ def with_open_lines(
         if each.reason == "price":
             continue
         line = line_of(each.piece) if each.piece else lines[each.lines[0]]
-        for at in each.lines:
-            lines[at] = replace(lines[at], quantity=_without(lines[at].quantity, each.key))
+        for index in each.lines:
+            lines[index] = replace(lines[index], quantity=_without(lines[index].quantity, each.key))
         same = each.piece or each.lines
         quantity = added[same].quantity if same in added else {}
         quantity = {**quantity, each.key: each.in_plan or each.in_offer}

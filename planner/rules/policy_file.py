@@ -57,19 +57,21 @@ def _faults(content: dict[str, Any]) -> Iterator[FieldFault]:
         elif not isinstance(value, list):
             yield FieldFault(key, "has to be a list of rule ids")
         else:
-            for at, rule_id in enumerate(value):
+            for index, rule_id in enumerate(value):
                 if fault := rule_fault(str(rule_id), key, chosen):
-                    yield FieldFault(f"{key}[{at}]", fault)
+                    yield FieldFault(f"{key}[{index}]", fault)
                 chosen.append(str(rule_id))
 
 
 def _figure_faults(key: str, value: Any) -> Iterator[FieldFault]:
-    least, most, whole = LIMITS[key]
-    kinds = int if whole else int | float
+    minimum, maximum, is_integer = LIMITS[key]
+    kinds = int if is_integer else int | float
     if value is None:
         return
-    if isinstance(value, bool) or not isinstance(value, kinds) or not least <= value <= most:
-        yield FieldFault(key, f"has to be a {'whole ' * whole}number from {least} to {most}")
+    if isinstance(value, bool) or not isinstance(value, kinds) or not minimum <= value <= maximum:
+        yield FieldFault(
+            key, f"has to be a {'whole ' * is_integer}number from {minimum} to {maximum}"
+        )
 
 
 def rule_fault(rule_id: str, choice: str, chosen: Collection[str]) -> str:
@@ -80,8 +82,8 @@ def rule_fault(rule_id: str, choice: str, chosen: Collection[str]) -> str:
     rule = RULES.get(rule_id)
     if rule is None:
         near = get_close_matches(rule_id, RULES, n=1)
-        cure = f"Did you mean {near[0]}?" if near else "Choose one from the list of rules."
-        return f"No rule has the id “{rule_id}”. {cure}"
+        hint = f"Did you mean {near[0]}?" if near else "Choose one from the list of rules."
+        return f"No rule has the id “{rule_id}”. {hint}"
     if rule_id in chosen:
         return f"{rule_id} is listed twice. Remove one of the two."
     if choice in ("raised", "silenced") and Level.ADVICE not in rule.levels.values():

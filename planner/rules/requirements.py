@@ -11,7 +11,7 @@ from planner.schema import Requirement
 MAX_TITLES = 2
 
 
-def answered_requirements(
+def answer_requirements(
     report: Report, requirements: Iterable[Requirement] | None = None
 ) -> tuple[AnsweredRequirement, ...]:
     """Return each requirement with an answer that says whether the report's plan meets it.

@@ -39,14 +39,16 @@ class TeamPolicy:
         values |= {key: getattr(self, key) for key in _FIGURES}
         return {key: value for key, value in values.items() if value not in (None, [])}
 
-    def held(self, plan: Plan) -> Plan:
+    def apply_to(self, plan: Plan) -> Plan:
         """Return the plan with its capacity policy tightened wherever the team's is stricter."""
         policy = plan.capacity
         failures = max(policy.node_failures_to_tolerate, self.node_failures_to_tolerate or 0)
         stricter = replace(
             policy,
             node_failures_to_tolerate=failures,
-            vcpus_per_core_limit=_least(policy.vcpus_per_core_limit, self.vcpus_per_core_limit),
+            vcpus_per_core_limit=_min_or_none(
+                policy.vcpus_per_core_limit, self.vcpus_per_core_limit
+            ),
             volume_free_percent=max(policy.volume_free_percent, self.volume_free_percent or 0),
         )
         return plan if stricter == policy else replace(plan, capacity=stricter)
@@ -69,5 +71,5 @@ _FIGURES = ("node_failures_to_tolerate", "vcpus_per_core_limit", "volume_free_pe
 NO_POLICY = TeamPolicy()
 
 
-def _least(*values: float | None) -> float | None:
+def _min_or_none(*values: float | None) -> float | None:
     return min((value for value in values if value is not None), default=None)

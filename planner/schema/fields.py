@@ -20,13 +20,13 @@ Handler = Callable[[Any], Schema]
 class WholeNumber:
     """Field annotation for an integer within bounds. A JSON float such as ``4.0`` is accepted."""
 
-    least: int = 0
-    most: int | None = None
+    minimum: int = 0
+    maximum: int | None = None
 
     def __get_pydantic_core_schema__(self, source: object, handler: Handler) -> Schema:
-        inner: Schema = {"type": "int", "strict": True, "ge": self.least}
-        if self.most is not None:
-            inner["le"] = self.most
+        inner: Schema = {"type": "int", "strict": True, "ge": self.minimum}
+        if self.maximum is not None:
+            inner["le"] = self.maximum
         return convert_first(without_fraction, inner)
 
 
@@ -42,15 +42,15 @@ class Amount:
 class FreeText:
     """Field annotation for free text with optional length limits. Empty is equivalent to null."""
 
-    least: int = 0
-    most: int | None = None
+    min_length: int = 0
+    max_length: int | None = None
 
     def __get_pydantic_core_schema__(self, source: object, handler: Handler) -> Schema:
         inner: Schema = {"type": "str", "strict": True}
-        if self.least:
-            inner["min_length"] = self.least
-        if self.most is not None:
-            inner["max_length"] = self.most
+        if self.min_length:
+            inner["min_length"] = self.min_length
+        if self.max_length is not None:
+            inner["max_length"] = self.max_length
         return inner
 
 
@@ -138,7 +138,7 @@ def normalize_wwn(text: str) -> str:
     """
     digits = re.sub(r"[\s:.\-]", "", text).lower().removeprefix("0x")
     if re.fullmatch(r"[0-9a-f]{16}", digits):
-        return ":".join(digits[at : at + 2] for at in range(0, 16, 2))
+        return ":".join(digits[index : index + 2] for index in range(0, 16, 2))
     return text
 
 
@@ -206,10 +206,10 @@ def printable_text(text: str) -> str:
     return "".join(filter(_is_printable, text))
 
 
-def _is_printable(letter: str) -> bool:
-    if letter == "\n" or " " <= letter <= "~":
+def _is_printable(char: str) -> bool:
+    if char == "\n" or " " <= char <= "~":
         return True
-    return unicodedata.category(letter) not in ("Cc", "Cs") and ord(letter) & 0xFFFE != 0xFFFE
+    return unicodedata.category(char) not in ("Cc", "Cs") and ord(char) & 0xFFFE != 0xFFFE
 
 
 SPELLINGS: dict[str, Callable[[str], str]] = {
@@ -221,32 +221,34 @@ SPELLINGS: dict[str, Callable[[str], str]] = {
 
 
 Text = Annotated[str, FreeText()]
-Name = Annotated[str, FreeText(least=1)]
-Title = Annotated[str, FreeText(least=1, most=200)]
+Name = Annotated[str, FreeText(min_length=1)]
+Title = Annotated[str, FreeText(min_length=1, max_length=200)]
 Address = Annotated[str, Normalized("address")]
 Subnet = Annotated[str, Normalized("subnet")]
 Date = Annotated[str, Normalized("date")]
 Wwn = Annotated[str, Normalized("wwn")]
 Count = Annotated[int, WholeNumber()]
-CountFromOne = Annotated[int, WholeNumber(least=1)]
+CountFromOne = Annotated[int, WholeNumber(minimum=1)]
 VlanId = Annotated[int, WholeNumber(0, 4094)]
 Weight = Annotated[int, WholeNumber(0, 100)]
 PartPercent = Annotated[int, WholeNumber(1, 99)]  # a share that leaves room for another
 Number = Annotated[float, Amount()]
 
-SiteRef = Annotated[str, FreeText(least=1), Ref(("sites",))]
-SwitchRef = Annotated[str, FreeText(least=1), Ref(("switches",))]
-NetworkRef = Annotated[str, FreeText(least=1), Ref(("networks",))]
-TeamRef = Annotated[str, FreeText(least=1), Ref(("teams",))]
-VirtualSanRef = Annotated[str, FreeText(least=1), Ref(("virtual_sans",))]
-VirtualSwitchRef = Annotated[str, FreeText(least=1), Ref(("virtual_switches",))]
-UplinkRef = Annotated[str, FreeText(least=1), Ref(("teams", "nics"))]
-InterfaceRef = Annotated[str, FreeText(least=1), Ref(("virtual_switches", "teams", "own_nics"))]
-NodeRef = Annotated[str, FreeText(least=1), Ref(("nodes",))]
-NicRef = Annotated[str, FreeText(least=1), Ref(("nics",))]
-ArrayRef = Annotated[str, FreeText(least=1), Ref(("arrays",))]
-VolumeRef = Annotated[str, FreeText(least=1), Ref(("volumes",))]
-VmRef = Annotated[str, FreeText(least=1), Ref(("vms",))]
+SiteRef = Annotated[str, FreeText(min_length=1), Ref(("sites",))]
+SwitchRef = Annotated[str, FreeText(min_length=1), Ref(("switches",))]
+NetworkRef = Annotated[str, FreeText(min_length=1), Ref(("networks",))]
+TeamRef = Annotated[str, FreeText(min_length=1), Ref(("teams",))]
+VirtualSanRef = Annotated[str, FreeText(min_length=1), Ref(("virtual_sans",))]
+VirtualSwitchRef = Annotated[str, FreeText(min_length=1), Ref(("virtual_switches",))]
+UplinkRef = Annotated[str, FreeText(min_length=1), Ref(("teams", "nics"))]
+InterfaceRef = Annotated[
+    str, FreeText(min_length=1), Ref(("virtual_switches", "teams", "own_nics"))
+]
+NodeRef = Annotated[str, FreeText(min_length=1), Ref(("nodes",))]
+NicRef = Annotated[str, FreeText(min_length=1), Ref(("nics",))]
+ArrayRef = Annotated[str, FreeText(min_length=1), Ref(("arrays",))]
+VolumeRef = Annotated[str, FreeText(min_length=1), Ref(("volumes",))]
+VmRef = Annotated[str, FreeText(min_length=1), Ref(("vms",))]
 
 Version = Literal["2008r2", "2012", "2012r2", "2016", "2019", "2022", "2025"]
 CertifiedVersion = Literal["2008", "2008r2", "2012", "2012r2", "2016", "2019", "2022", "2025"]

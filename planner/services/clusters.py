@@ -10,7 +10,7 @@ from planner.services.import_vms import finish_import, imported_vms
 from planner.services.move_overview import move_overview
 from planner.services.moves import copy_move
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.clusters import plan_of_cluster, split_export
 from planner.sizing.move_settings import ClusterSplit
 
@@ -20,7 +20,7 @@ def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
     if not row.cluster:
         return ()
     rows = PlanRow.objects.visible_to(user).of_deal(row).exclude(pk=row.pk)
-    return tuple(map(kept_snapshot, rows.exclude(cluster=None).order_by("pk")))
+    return tuple(map(load_stored_plan, rows.exclude(cluster=None).order_by("pk")))
 
 
 @transaction.atomic

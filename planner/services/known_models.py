@@ -13,7 +13,7 @@ from planner.models import Node as NodeRow, Plan as PlanRow
 from planner.schema import Certification, Node
 from planner.schema.fields import Version, same_name
 from planner.services.library import LibraryItem, Wanted, offer_hardware
-from planner.services.plans.stored_plan import kept_snapshot, stored_servers
+from planner.services.plans.stored_plan import load_stored_plan, stored_servers
 
 MAX_SERVERS = 5  # most common server models from other plans that a page lists
 
@@ -41,9 +41,9 @@ class KnownModel:
         if model and isinstance(model.part, Node) and (cores := model.part.processor.cores):
             facts.append(f"{pluralize(cores, 'core')}.")
         if model:
-            found = model.certified_for(self.version)
-            words = value_text(Certification, "status", found.status) if found else "Not checked"
-            facts.append(f"{words} for {version_name(self.version)}.")
+            found = model.get_certification(self.version)
+            status = value_text(Certification, "status", found.status) if found else "Not checked"
+            facts.append(f"{status} for {version_name(self.version)}.")
         if self.item and self.version in self.item.stale:
             facts.append("Look it up again.")
         if self.plans:
@@ -52,7 +52,7 @@ class KnownModel:
 
     def read(self) -> tuple[HardwareModel | None, list[HardwareModel]]:
         """Return the hardware model, and the NIC models that such a server has in another plan."""
-        nodes = kept_snapshot(self.latest).nodes if self.latest else ()
+        nodes = load_stored_plan(self.latest).nodes if self.latest else ()
         node = next((each for each in nodes if same_name(model_name(each), self.name)), None)
         nics = [model_of(nic).without_notes() for nic in node.nics if nic.model] if node else []
         if self.item:

@@ -4,7 +4,7 @@ from collections.abc import Collection
 from uuid import UUID
 
 from planner.models import Action, Plan as PlanRow, User
-from planner.models.access import allowed_to
+from planner.models.access import actions_for_roles
 
 
 class NotAllowedError(Exception):
@@ -44,7 +44,7 @@ def authorize(
 def allowed_actions(row: PlanRow, *, for_team: bool = False) -> frozenset[Action]:
     """Return the actions that the user may perform on a plan returned by ``authorize``."""
     roles = vars(row)
-    return allowed_to(roles["member_role"], None if for_team else roles["guest_role"])
+    return actions_for_roles(roles["member_role"], None if for_team else roles["guest_role"])
 
 
 def is_member(row: PlanRow) -> bool:

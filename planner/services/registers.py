@@ -2,7 +2,7 @@
 
 from planner.core.client_names import same_client
 from planner.core.plan import Plan
-from planner.documents.register_sheets import filled_on_site
+from planner.documents.register_sheets import editable_registers
 from planner.importers.registers import (
     Filled,
     Origin,
@@ -32,8 +32,8 @@ def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[Filled, str]:
             warning = _warning(origin)
         elif origin.revision is not None:
             before = revision_plan(source)
-    registers = filled_on_site(plan, cable_pattern(row.team))
-    return fill_in(plan, registers, sheets, filled_on_site(before, labels_of(sheets))), warning
+    registers = editable_registers(plan, cable_pattern(row.team))
+    return fill_in(plan, registers, sheets, editable_registers(before, labels_of(sheets))), warning
 
 
 def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:

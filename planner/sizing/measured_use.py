@@ -75,9 +75,11 @@ def _use(vms: Sequence[SourceVm], basis: Basis, usual_ratio: float) -> MeasuredU
             cores += own * min(100, percent) / 100 / TARGET_LOAD
         else:  # tools report 0 for a VM that was off
             cores += own / usual_ratio
-    most = max(MAX_PER_CORE, usual_ratio)
+    max_ratio = max(MAX_PER_CORE, usual_ratio)
     fitting = math.floor(round(100 * vcpus / cores, 6)) / 100 if cores else usual_ratio
-    return MeasuredUse(basis, sum(vm.count for vm in vms), measured, min(most, fitting), memory_gib)
+    return MeasuredUse(
+        basis, sum(vm.count for vm in vms), measured, min(max_ratio, fitting), memory_gib
+    )
 
 
 SPARE_PERCENT = 20  # memory headroom above the measured peak: a rule of thumb

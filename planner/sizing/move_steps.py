@@ -32,14 +32,14 @@ def wave_steps(wave: ScheduledWave, method: MoveMethod) -> Iterator[MoveStep]:
     The times depend on the copy speed, which the pilot wave measures.
     """
     rules, groups = wave.wave.rules, wave.wave.groups
-    copied = wave.starts + _quarters(sum(map(rules.last_copy_hours, groups)))
+    copied = wave.starts + _round_up_to_quarter_hour(sum(map(rules.last_copy_hours, groups)))
     back = wave.ends - datetime.timedelta(minutes=rules.fixed_minutes)
     before = wave.starts - datetime.timedelta(days=DAYS_OF_NOTICE)
     yield MoveStep(before, "Agree on the downtime, and on a tester for each application", False)
     yield from (MoveStep(before, f"Before the wave: {each}", False) for each in wave.wave.remarks)
     if method.changes_only:
         duration = rules.copy_hours(wave.wave.data_gib)
-        start = wave.starts - datetime.timedelta(days=1) - _quarters(duration)
+        start = wave.starts - datetime.timedelta(days=1) - _round_up_to_quarter_hour(duration)
         yield MoveStep(start, f"Copy the data while the VMs run: {hours(duration)}")
     yield MoveStep(wave.starts, "Go or no-go: the last backup is good, and the testers are there")
     yield MoveStep(wave.starts, method.last_step)
@@ -54,7 +54,7 @@ def wave_steps(wave: ScheduledWave, method: MoveMethod) -> Iterator[MoveStep]:
     yield MoveStep(end, "Delete the old VMs: until then they stay off and untouched", False)
 
 
-def _quarters(duration: float) -> datetime.timedelta:
+def _round_up_to_quarter_hour(duration: float) -> datetime.timedelta:
     """Convert a duration in hours to a timedelta, rounded up to a quarter of an hour."""
     steps = math.ceil(round(duration * 60 / MINUTES_APART, 6))
     return datetime.timedelta(minutes=steps * MINUTES_APART)

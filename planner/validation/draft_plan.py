@@ -17,7 +17,7 @@ from planner.core.labels import VERSION_WORDS
 from planner.core.plan import VERSIONS, Plan
 from planner.importers.cluster_report.nodes import DISK_BUSES, MEDIA, PROCESSORS
 from planner.importers.cluster_report.platform import version_of_build
-from planner.importers.cluster_report.reading import Part, free_name, named, plain_model
+from planner.importers.cluster_report.reading import Part, find_by_name, free_name, plain_model
 from planner.schema.fields import Version, one_line
 from planner.validation.report import ReportedNode, ValidationReport
 from planner.validation.report_files.reader import TOO_MUCH, read_in_child, report_and_sections
@@ -139,7 +139,7 @@ class _Draft:
         """Return the value called ``name`` from a test's output, by node key, where present."""
         return {key: text for key, each in self.records(test) if (text := each.text(name))}
 
-    def put_common(self, top: Part, field: str, values: Mapping[str, str]) -> None:
+    def set_with_node_overrides(self, top: Part, field: str, values: Mapping[str, str]) -> None:
         """Set the most common value on ``top``, and override it on the nodes that differ."""
         if values:
             top[field] = Counter(values.values()).most_common(1)[0][0]
@@ -157,10 +157,10 @@ class _Draft:
         }
         if not versions:
             raise sandbox.Refusal(NO_VERSION)
-        self.put_common(self.plan, "windows_server", versions)
-        self.put_common(self.plan, "edition", _meanings(systems, EDITIONS))
+        self.set_with_node_overrides(self.plan, "windows_server", versions)
+        self.set_with_node_overrides(self.plan, "edition", _meanings(systems, EDITIONS))
         installed = self.texts("Validate Operating System Installation Option", "Installation Type")
-        self.put_common(self.plan, "installation", _meanings(installed, INSTALLATIONS))
+        self.set_with_node_overrides(self.plan, "installation", _meanings(installed, INSTALLATIONS))
 
     def read_servers(self) -> None:
         """Read each node's vendor, model, firmware, memory and processors."""
@@ -183,7 +183,7 @@ class _Draft:
         for key, text in self.texts("List BIOS Information", "SMBios Version").items():
             self.nodes[key]["firmware"] = text
         for key, text in self.texts("List Memory Information", "Total Physical Memory").items():
-            self.nodes[key]["memory_gib"] = _giga(text, 1024)
+            self.nodes[key]["memory_gib"] = _parse_in_giga_units(text, 1024)
 
     def read_host(self) -> None:
         """Read the Windows settings that are the same on every node."""
@@ -193,10 +193,10 @@ class _Draft:
         locales = self.texts("List Operating System Information", "Locale")
         messages = self.tables.messages("Validate Memory Dump Settings")
         dumps = [match[1].lower() for each in messages if (match := DUMP.search(each))]
-        host["system_drive"] = _shared(drives.values())
-        host["time_zone"] = _shared(zones.values())
-        host["locale"] = _shared(locales.values())
-        host["memory_dump"] = _shared(dumps)
+        host["system_drive"] = _common_value(drives.values())
+        host["time_zone"] = _common_value(zones.values())
+        host["locale"] = _common_value(locales.values())
+        host["memory_dump"] = _common_value(dumps)
 
     def read_directory(self) -> None:
         """Read the domain, the AD sites and the OU of the nodes, which also holds the CNO."""
@@ -207,19 +207,19 @@ class _Draft:
             self.plan["directory"]["mode"] = "workgroup"
             return
         domains = {key: text for key, text in domains.items() if "." in text}
-        self.put_common(self.plan["directory"], "domain", domains)
-        self.plan["host"]["domain_controller_role"] = _shared(
+        self.set_with_node_overrides(self.plan["directory"], "domain", domains)
+        self.plan["host"]["domain_controller_role"] = _common_value(
             "domain controller" in role for role in roles
         )
-        unit = _shared(self.texts(test, "Organizational Unit").values())
-        domain = _shared(domains.values())
+        unit = _common_value(self.texts(test, "Organizational Unit").values())
+        domain = _common_value(domains.values())
         if unit and domain:
             parts = [unit, *(f"DC={each}" for each in domain.split("."))]
             self.plan["cluster"]["organizational_unit"] = ",".join(parts)
         sites = self.texts(test, "Site Name")
         if len(set(sites.values())) > 1:  # a single site needs no name
             for key, site in sites.items():
-                self.nodes[key]["site"] = _named_or_new(self.plan["sites"], site)["name"]
+                self.nodes[key]["site"] = _get_or_create(self.plan["sites"], site)["name"]
 
     def read_adapters(self) -> None:
         """Read the NICs, teams and virtual switches that have their own IP configuration."""
@@ -228,12 +228,12 @@ class _Draft:
         for key, text in self.texts(SWITCHES, "Virtual Ethernet Switches").items():
             own[key] = [name.strip() for name in re.findall("'([^']+)'", text) if name.strip()]
             for name in own[key]:
-                _named_or_new(switches, name)
+                _get_or_create(switches, name)
         order = {
             (key, (each.text("Network Connection") or "").casefold()): each
             for key, each in self.records("List Network Metric Order", "List Network Binding Order")
         }
-        for key, each in _few(list(self.records("Validate IP Configuration"))):
+        for key, each in _check_size(list(self.records("Validate IP Configuration"))):
             name, model = each.text("Adapter Name") or "", each.text("Adapter Description") or ""
             if not name or NO_NIC.search(model) or not each.text("Physical Address"):
                 continue
@@ -254,7 +254,7 @@ class _Draft:
         """
         same = [each for each in own if each.casefold() == adapter.casefold()]
         name = (same or own)[0] if same or len(own) == 1 else UNNAMED_SWITCH
-        switch = _named_or_new(self.plan["virtual_switches"], name)
+        switch = _get_or_create(self.plan["virtual_switches"], name)
         switch["allow_management_os"] = True
         return str(switch["name"])
 
@@ -263,7 +263,7 @@ class _Draft:
         name = match[1] if match else adapter
         if match and int(match[2]) < 4095:
             self.vlans[place] = int(match[2])
-        team = _named_or_new(self.plan["teams"], name)
+        team = _get_or_create(self.plan["teams"], name)
         team["kind"] = "lbfo"
         return str(team["name"])
 
@@ -271,7 +271,7 @@ class _Draft:
         nics = self.nodes[key]["nics"]
         nic: Part = {"name": free_name(name, nics), "model": plain_model(model)}
         if order is not None:
-            nic["speed_gbps"] = _giga(order.text("Speed"), 1000)
+            nic["speed_gbps"] = _parse_in_giga_units(order.text("Speed"), 1000)
             nic["rdma"] = "none" if order.flag("RDMA Capable") is False else None
         nics.append(nic)
         return str(nic["name"])
@@ -279,7 +279,7 @@ class _Draft:
     def read_networks(self) -> None:
         """Read the cluster networks as Windows would create them, and the node addresses."""
         networks: dict[str, list[Record]] = {}
-        for each in _few(self.tables.records(NETWORKS)):
+        for each in _check_size(self.tables.records(NETWORKS)):
             label, _, name = each.above.partition(": ")
             if label == "Network" and name.strip():
                 networks.setdefault(one_line(name), []).append(each)
@@ -309,15 +309,15 @@ class _Draft:
                 found = () if each.flag("DHCP Enabled") else _addresses(each.texts("IP Address"))
                 own = (text for text in found if ipaddress.ip_address(text) in subnet)
                 self.add_interface(place, name, next(own, None))
-        dns_servers = _shared(self.dns_servers.get(place, ()) for place in places) or ()
+        dns_servers = _common_value(self.dns_servers.get(place, ()) for place in places) or ()
         purposes = ["iscsi"] if is_iscsi else PURPOSES.get(use or "", [])
         networks.append(
             {
                 "name": name,
                 "purposes": purposes,
                 "subnet": str(subnet),
-                "vlan": _shared(self.vlans.get(place) for place in places),
-                "dhcp": _shared(each.flag("DHCP Enabled") for each in interfaces),
+                "vlan": _common_value(self.vlans.get(place) for place in places),
+                "dhcp": _common_value(each.flag("DHCP Enabled") for each in interfaces),
                 "dns_servers": dns_servers,
                 "cluster_use": use,
             }
@@ -342,7 +342,7 @@ class _Draft:
             disk = each.text("VPD Page 83h Identifier")
             if disk and not _is_local(each):
                 seen.setdefault(disk, {})[key] = each
-        shared = _few([nodes for nodes in seen.values() if len(nodes) > 1])
+        shared = _check_size([nodes for nodes in seen.values() if len(nodes) > 1])
         buses = {
             (each.text("Bus Type") or "").casefold() for nodes in shared for each in nodes.values()
         }
@@ -367,7 +367,7 @@ class _Draft:
                 kinds.setdefault(key, Counter())[kind] += 1
         for key, counts in kinds.items():
             drives = self.nodes[key]["drives"]
-            for (model, media, bus), count in _few(list(counts.items())):
+            for (model, media, bus), count in _check_size(list(counts.items())):
                 name = free_name(model or "Drive", drives)
                 drives.append(
                     {"name": name, "model": model, "media": media, "bus": bus, "count": count}
@@ -377,7 +377,7 @@ class _Draft:
 def _title(report: ValidationReport, names: list[str]) -> str:
     days = {time.date() for time in possible_times(report.completed or report.started)}
     day = f" of {days.pop()}" if len(days) == 1 else ""  # 4/5/2025 may be April or May
-    return f"{join_names(names, most=3)[:150]}: draft from the validation report{day}"
+    return f"{join_names(names, max_names=3)[:150]}: draft from the validation report{day}"
 
 
 def _version(machine: ReportedNode, system: str) -> Version | None:
@@ -390,7 +390,7 @@ def _version(machine: ReportedNode, system: str) -> Version | None:
     )
 
 
-def _few(found: list[V]) -> list[V]:
+def _check_size(found: list[V]) -> list[V]:
     """Return the list, or raise ``Refusal`` if it is too long to belong to one cluster.
 
     The limit exists because comparing all the names would be slow.
@@ -400,9 +400,9 @@ def _few(found: list[V]) -> list[V]:
     return found
 
 
-def _named_or_new(parts: list[Part], name: str) -> Part:
+def _get_or_create(parts: list[Part], name: str) -> Part:
     """Return the object with this name from the list, appending a new one if there is none."""
-    part = named(parts, name)
+    part = find_by_name(parts, name)
     if part is None:
         part = {"name": name}
         parts.append(part)
@@ -418,13 +418,13 @@ def _meanings(texts: Mapping[str, str], meanings: Mapping[str, str]) -> dict[str
     return {key: value for key, value in found.items() if value}
 
 
-def _shared(values: Iterable[T | None]) -> T | None:
+def _common_value(values: Iterable[T | None]) -> T | None:
     """Return the value that all items share, or None if they differ."""
     found = set(values)
     return found.pop() if len(found) == 1 else None
 
 
-def _giga(text: str | None, step: int) -> float | None:
+def _parse_in_giga_units(text: str | None, step: int) -> float | None:
     """Parse an amount such as ``1,023 MB`` or ``20 Gbit/s`` into GiB or Gbit/s.
 
     \\n``step`` is the factor between unit prefixes, 1024 or 1000. Return None if the text is

@@ -53,7 +53,7 @@ def file_headers(name: str, *, inline: bool = False) -> dict[str, str]:
     return {"Content-Disposition": header or ""}
 
 
-def is_of_api(request: HttpRequest) -> bool:
+def is_api_request(request: HttpRequest) -> bool:
     """Return whether the request is for the REST API and so expects JSON rather than HTML."""
     return request.path.startswith("/api/")
 

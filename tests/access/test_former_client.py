@@ -11,7 +11,7 @@ from planner.models import Guest, Role
 from planner.schema import Client
 from planner.services import approval, build_records, cluster_reports, validation
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.validation.report_files.reader import report_from_file
 from tests.services.test_validation_files import DATA, REPORT
 from tests.support.cluster_reports import report_bytes
@@ -30,7 +30,7 @@ def change_client(row, alice, mallory):
     """Return a function that gives the plan to another client and adds Mallory as a guest."""
 
     def change(role=Role.EDITOR):
-        plan = replace(kept_snapshot(row), client=Client(name="Globex"))
+        plan = replace(load_stored_plan(row), client=Client(name="Globex"))
         save_plan(row=row, plan=plan, version=row.version, by=alice)
         row.refresh_from_db()
         Guest.objects.create(plan=row, user=mallory, role=role)
@@ -87,7 +87,7 @@ def test_new_cluster_reports_do_not_evict_former_clients_reports(
 
     def send(month, by):
         data = report_bytes(PLAN, at=f"2026-{month}-01T12:00:00Z")
-        cluster_reports.keep_report(row=row, data=data, file_name=month, by=by)
+        cluster_reports.store_cluster_report(row=row, data=data, file_name=month, by=by)
 
     send("01", alice)
     change_client()
@@ -105,7 +105,9 @@ def test_former_clients_cluster_report_is_not_returned_to_guest(
     ask,
 ):
     data = report_bytes(PLAN)
-    former, _ = cluster_reports.keep_report(row=row, data=data, file_name="a.json", by=alice)
+    former, _ = cluster_reports.store_cluster_report(
+        row=row, data=data, file_name="a.json", by=alice
+    )
     change_client()
     address = f"plans/{row.code}/cluster-reports/"
 
@@ -120,7 +122,9 @@ def test_former_clients_validation_report_is_not_returned_to_guest(
     row, change_client, sign_in, alice, mallory
 ):
     report = report_from_file(DATA)
-    validation.keep_report(row=row, data=DATA, file_name="a.htm", report=report, by=alice)
+    validation.store_validation_report(
+        row=row, data=DATA, file_name="a.htm", report=report, by=alice
+    )
     change_client()
 
     sent = {"file": SimpleUploadedFile("b.htm", DATA)}
@@ -133,10 +137,14 @@ def test_former_clients_validation_reports_do_not_count_toward_limit(
     row, change_client, alice, mallory, monkeypatch
 ):
     monkeypatch.setattr(validation, "MAX_FILES", 1)
-    validation.keep_report(row=row, data=b"1", file_name="a.htm", report=REPORT, by=alice)
+    validation.store_validation_report(
+        row=row, data=b"1", file_name="a.htm", report=REPORT, by=alice
+    )
     change_client()
 
-    validation.keep_report(row=row, data=b"2", file_name="b.htm", report=REPORT, by=mallory)
+    validation.store_validation_report(
+        row=row, data=b"2", file_name="b.htm", report=REPORT, by=mallory
+    )
 
     assert row.validation_files.count() == 2
 
@@ -145,8 +153,12 @@ def test_former_clients_validation_reports_do_not_count_toward_limit(
 def test_overview_hides_former_clients_report_results_from_guest(
     row, change_client, sign_in, alice, mallory
 ):
-    validation.keep_report(row=row, data=b"1", file_name="a.htm", report=REPORT, by=alice)
-    cluster_reports.keep_report(row=row, data=report_bytes(PLAN), file_name="a.json", by=alice)
+    validation.store_validation_report(
+        row=row, data=b"1", file_name="a.htm", report=REPORT, by=alice
+    )
+    cluster_reports.store_cluster_report(
+        row=row, data=report_bytes(PLAN), file_name="a.json", by=alice
+    )
     results = ("Validation: 1 failed", "Running cluster:")
     before = sign_in(alice).get(plan_url("plan", row)).text
     change_client()

@@ -12,13 +12,13 @@ from planner.services.offers.options import first_option
 from planner.services.offers.storing import create_offer, current_offer
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from tests.access.test_client_isolation import (
     GLOBEX,
     all_that_a_guest_reads,
     as_document,
-    at,
     by_link,
+    plan_url,
 )
 from tests.support.builders import a_node, a_plan
 
@@ -29,7 +29,7 @@ SECRETS = ("schneeglocke", "7,654,321", "7654321", "765432100")
 
 def test_prices_do_not_leak_to_guests_links_exports_or_copies(team, alice, sign_in):
     row = create_plan(team=team, plan=a_plan(a_node("HV01"), client=GLOBEX), by=alice)
-    offer = new_offer(team=team, plans={"A": kept_snapshot(row)}, by=alice)
+    offer = new_offer(team=team, plans={"A": load_stored_plan(row)}, by=alice)
     line = Price(
         group="hardware",
         name="Schneeglocke",
@@ -39,15 +39,15 @@ def test_prices_do_not_leak_to_guests_links_exports_or_copies(team, alice, sign_
     offer = replace(offer, options=(first_option(row),), prices=(line,), title="Schneeglocke")
     create_offer(row=row, offer=offer, by=alice)
     web = sign_in(alice)
-    assert "Schneeglocke" in web.get(at("plan-proposal", row)).text
+    assert "Schneeglocke" in web.get(plan_url("plan-proposal", row)).text
 
     copy = duplicate_plan(row=row, by=alice, same_client=True)
-    web.post(at("plan-servers-library-save", row), {"what": "plan", "name": "Small office"})
+    web.post(plan_url("plan-servers-library-save", row), {"what": "plan", "name": "Small office"})
     ways_out = {
         **dict(all_that_a_guest_reads(row)),
         "share link": by_link(row, alice),
         "build plan": as_document(row),
-        "plan as JSON": plan_json.dumps(kept_snapshot(row)),
+        "plan as JSON": plan_json.dumps(load_stored_plan(row)),
         "template": str(list(LibraryEntry.objects.values())),
         "copy": str(list(PlanRow.objects.filter(pk=copy.pk).values())),
     }

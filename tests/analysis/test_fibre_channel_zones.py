@@ -8,8 +8,8 @@ from hypothesis import given, strategies as st
 from planner.analysis.connections.fibre_channel_zones import (
     LONGEST,
     SwitchNames,
+    build_fabric_zones,
     switch_safe_name,
-    zoned_fabrics,
 )
 from planner.analysis.connections.storage_paths import paths_to
 from planner.schema import ArrayPort
@@ -46,7 +46,7 @@ def zones(plan):
             fabric.name,
             [(z.name, z.initiator.name, [t.name for t in z.targets]) for z in fabric.zones],
         )
-        for fabric in zoned_fabrics(plan)
+        for fabric in build_fabric_zones(plan)
     ]
 
 
@@ -58,7 +58,7 @@ def test_each_hba_is_zoned_with_array_ports_of_its_fabric():
         ("Blue", [("Z_HV01_FC2_SAN01", "HV01_FC2", ["SAN01_P2"])]),
     ]
     assert [
-        (alias.name, alias.wwpn, alias.initiator) for alias in zoned_fabrics(plan)[0].aliases
+        (alias.name, alias.wwpn, alias.initiator) for alias in build_fabric_zones(plan)[0].aliases
     ] == [
         ("HV01_FC1", "i1", True),
         ("SAN01_P1", "w1", False),
@@ -73,7 +73,7 @@ def test_zoned_paths_match_storage_path_count(name):
         for array in plan.storage.arrays:
             zoned = [
                 (zone.initiator.port, target.port)
-                for fabric in zoned_fabrics(plan)
+                for fabric in build_fabric_zones(plan)
                 for zone in fabric.zones
                 for target in zone.targets
                 if zone.initiator.owner == node.name and target.owner == array.name
@@ -82,7 +82,7 @@ def test_zoned_paths_match_storage_path_count(name):
 
 
 def test_array_port_uses_same_alias_in_all_zones():
-    (red, _) = zoned_fabrics(on_fc(two_hbas("HV01"), two_hbas("HV02")))
+    (red, _) = build_fabric_zones(on_fc(two_hbas("HV01"), two_hbas("HV02")))
 
     assert [alias.name for alias in red.aliases] == ["HV01_FC1", "HV02_FC1", "SAN01_P1"]
     assert red.zones[0].targets == red.zones[1].targets
@@ -101,17 +101,17 @@ def test_hba_without_switch_is_zoned_in_unnamed_fabric():
 
 
 def test_direct_attached_hba_gets_no_zone():
-    assert zoned_fabrics(on_fc(a_node(hbas=(an_hba("FC1", switch_port="SAN01 P1"),)))) == ()
+    assert build_fabric_zones(on_fc(a_node(hbas=(an_hba("FC1", switch_port="SAN01 P1"),)))) == ()
 
 
 @pytest.mark.parametrize("kind", ["sas", "iscsi", None])
 def test_non_fibre_channel_hbas_are_not_zoned(kind):
-    assert zoned_fabrics(on_fc(a_node(hbas=(an_hba("H", kind=kind, switch="A"),)))) == ()
+    assert build_fabric_zones(on_fc(a_node(hbas=(an_hba("H", kind=kind, switch="A"),)))) == ()
 
 
 @pytest.mark.parametrize("kind", ["iscsi", "sas", "smb", "storage_spaces_direct", None])
 def test_non_fibre_channel_storage_is_not_zoned(kind):
-    assert zoned_fabrics(storage(on_fc(two_hbas()), type=kind)) == ()
+    assert build_fabric_zones(storage(on_fc(two_hbas()), type=kind)) == ()
 
 
 def test_vm_with_virtual_fibre_channel_gets_zone_in_each_fabric():
@@ -119,7 +119,7 @@ def test_vm_with_virtual_fibre_channel_gets_zone_in_each_fabric():
 
     found = [
         (zone.name, zone.vm.name, [t.name for t in zone.targets])
-        for fabric in zoned_fabrics(on_fc(two_hbas(), vms=vms))
+        for fabric in build_fabric_zones(on_fc(two_hbas(), vms=vms))
         for zone in fabric.guests
     ]
 

@@ -5,8 +5,8 @@ import pytest
 from planner.analysis.recovery import (
     duration,
     hours_to_copy,
-    needed_mbps,
     recovery_groups,
+    replication_mbps,
     vms_without_group,
 )
 from planner.schema import Operations, RecoveryGroup, SiteLink
@@ -26,7 +26,7 @@ def test_copying_8_tb_at_500_mbps_takes_51_hours():
 
 
 def test_replication_bandwidth_includes_peak_and_traffic_headroom():
-    assert round(needed_mbps(160 * GB)) == 38
+    assert round(replication_mbps(160 * GB)) == 38
 
 
 @pytest.mark.parametrize(

@@ -53,9 +53,9 @@ def test_comment_attaches_to_focused_field_and_notifies_mentioned_user(scripted,
 def test_comment_and_library_pages_have_no_accessibility_violations(scripted, row, alice, bob):
     thread = comments.start_thread(row=row, text="Look, @Bob", by=alice, section="nodes")
     comments.reply(thread=thread, text="I do.", by=bob)
-    library.keep_hardware(team=row.team, models=[model_of(PLAN.nodes[0])], by=alice)
+    library.save_hardware_models(team=row.team, models=[model_of(PLAN.nodes[0])], by=alice)
     template = remove_client(PLAN)
-    library.keep_template(team=row.team, kind="plan", name="Three NICs", part=template, by=alice)
+    library.store_template(team=row.team, kind="plan", name="Three NICs", part=template, by=alice)
     sign_in(scripted, "alice@example.org")
     team = f"/teams/{row.team_id}/library/"
     entry = LibraryEntry.objects.get(kind="server")

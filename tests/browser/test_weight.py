@@ -5,7 +5,7 @@ import json
 import pytest
 
 from bench import weight
-from bench.browser import served, set_up
+from bench.browser import run_temporary_server, set_up
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db]
 
@@ -24,11 +24,11 @@ def server(browser, empty_database):
 
     The plan has 16 nodes and 200 VMs.
     """
-    with served(empty_database) as (address, code):
-        with weight.opened(browser, address, None) as context:
+    with run_temporary_server(empty_database) as (address, code):
+        with weight.open_browser_context(browser, address, None) as context:
             page = context.new_page()
             set_up(page, code)
-            plan = weight.planned(page, 16, 200)
+            plan = weight.import_plan(page, 16, 200)
             state = json.dumps(context.storage_state())
         yield address, state, plan
 
@@ -39,7 +39,7 @@ def scale(browser, server):
 
     Any console message or page error fails the test.
     """
-    with weight.opened(browser, server[0], None) as context:
+    with weight.open_browser_context(browser, server[0], None) as context:
         page = context.new_page()
         complaints = []
         page.on("console", lambda each: complaints.append(each.text))

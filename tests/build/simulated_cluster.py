@@ -11,7 +11,7 @@ from planner.documents.build_steps.model import EVERY_NODE
 from planner.documents.build_steps.plan_terms import BLOCK, interface_alias, is_2008r2
 from planner.documents.build_steps.script_files import BUILD_NODE
 from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.build_steps.storage_data import fewest_paths
+from planner.documents.build_steps.storage_data import min_path_count
 from planner.documents.build_steps.vm_data import vm_names
 from planner.documents.cluster_report_script import NAME as SCRIPT
 from planner.importers.cluster_report import read_cluster_report
@@ -89,7 +89,7 @@ class Cluster:
                 {
                     "SizeGB": volume.size_gib,
                     "Bus": BUSES[plan.storage_of(volume)],
-                    "Paths": max(1, fewest_paths(plan)),
+                    "Paths": max(1, min_path_count(plan)),
                 }
                 for volume in plan.volumes_on(*BLOCK)
             ],

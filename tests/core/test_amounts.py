@@ -100,9 +100,9 @@ def test_conflicting_column_values_give_no_decimal_separator():
 @pytest.mark.parametrize(
     ("reader", "text", "value"),
     [
-        (AmountReader("W", whole=True), "1,400", 1400),
-        (AmountReader("W", whole=True), "1.4 kW", 1400),
-        (AmountReader(whole=True, most=2048), "4.000", 4),
+        (AmountReader("W", integer=True), "1,400", 1400),
+        (AmountReader("W", integer=True), "1.4 kW", 1400),
+        (AmountReader(integer=True, maximum=2048), "4.000", 4),
         (AmountReader(), "4 vCPU", 4),
         (AmountReader("GiB", said="MB"), "8,192", 8),
         (AmountReader("Gbit/s", said="Mbit/s"), "10.000", 10),
@@ -176,7 +176,7 @@ def test_disk_text_with_numbers_that_may_not_be_sizes_is_rejected(text):
 
 def test_trailing_zeros_after_decimal_comma_make_disk_list_ambiguous():
     with pytest.raises(AmbiguousError, match=r"may be 100\.2 or 100; 200"):
-        DISKS.fitted(["80,5"], several=True).several("100,200")
+        DISKS.fit_to_column(["80,5"], several=True).several("100,200")
 
 
 @pytest.mark.parametrize(
@@ -188,7 +188,7 @@ def test_trailing_zeros_after_decimal_comma_make_disk_list_ambiguous():
     ],
 )
 def test_multi_disk_cells_do_not_distort_inferred_column_unit(cells, sizes):
-    reader = DISKS.fitted(cells, several=True)
+    reader = DISKS.fit_to_column(cells, several=True)
 
     for cell, expected in zip(cells, sizes, strict=True):
         if expected:
@@ -201,9 +201,9 @@ def test_multi_disk_cells_do_not_distort_inferred_column_unit(cells, sizes):
 def test_large_unitless_speeds_are_read_as_mbit_or_bit():
     reader = AmountReader("Gbit/s", usual=USUAL["speed_gbps"])
 
-    assert reader.fitted(["1000", "10000"]).one("10000") == 10
-    assert reader.fitted(["10000000000"]).one("10000000000") == 10
-    assert reader.fitted(["10", "100"]).one("100") == 100
+    assert reader.fit_to_column(["1000", "10000"]).one("10000") == 10
+    assert reader.fit_to_column(["10000000000"]).one("10000000000") == 10
+    assert reader.fit_to_column(["10", "100"]).one("100") == 100
 
 
 def test_mixing_sizes_with_and_without_unit_is_rejected():
@@ -223,6 +223,6 @@ def test_mixing_sizes_with_and_without_unit_is_rejected():
     ],
 )
 def test_memory_column_unit_is_inferred_from_values(cells, sizes):
-    reader = MEMORY.fitted(cells)
+    reader = MEMORY.fit_to_column(cells)
 
     assert [reader.one(cell) for cell in cells] == sizes

@@ -78,7 +78,7 @@ def assert_every_place_is_there(plan, report):
 def assert_the_forecast_follows(expected):
     for line in expected.lines:
         said = line.later or line.outcome
-        assert line.words or said is ExpectedOutcome.PASS, line.test.id
+        assert line.sentences or said is ExpectedOutcome.PASS, line.test.id
         assert not (line.findings and said in (ExpectedOutcome.PASS, ExpectedOutcome.LIVE)), (
             line.test.id
         )
@@ -90,7 +90,7 @@ def checked_with_a_policy(plan, policy):
 
     The policy's minimum requirements may add findings.
     """
-    plain, strict = check(policy.held(plan)), check(plan, policy)
+    plain, strict = check(policy.apply_to(plan)), check(plan, policy)
     found, kept = (
         {(each.rule.id, each.subject, each.level) for each in report.findings}
         for report in (plain, strict)

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from planner.core.client_names import normalized_name, same_client, spelling_pattern
+from planner.core.client_names import normalize_client_name, same_client, spelling_pattern
 from planner.core.plan_templates import client_name_pattern, for_other_clients
 from planner.schema import Vm
 from planner.services.clients.redaction import client_pattern
@@ -50,7 +50,7 @@ def test_different_client_names_do_not_match(one, other):
 
 @pytest.mark.parametrize("name", ["Müller", "Mueller", "Großmann", "Grossmann", "Société"])
 def test_name_pattern_matches_case_accent_and_umlaut_variants(name):
-    word = re.compile(spelling_pattern(normalized_name(name)), re.IGNORECASE)
+    word = re.compile(spelling_pattern(normalize_client_name(name)), re.IGNORECASE)
     written = {
         "M": ("MÜLLER", "Mueller", "Mu\u0308ller"),
         "G": ("Großmann", "GROSSMANN"),

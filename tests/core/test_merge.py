@@ -51,7 +51,7 @@ def with_lan(plan=BASE, **values):
 
 
 def describe_conflicts(found):
-    return [each.words for each in found.clashes]
+    return [each.description for each in found.clashes]
 
 
 def test_changes_to_different_fields_merge_without_conflict():
@@ -74,7 +74,7 @@ def test_conflict_on_same_field_holds_base_and_both_values():
     place = ("networks", "lan", "vlan")
     assert found.clashes == (Conflict(place, "Network LAN", Network, "vlan", 10, 11, 12),)
     assert found.open == found.clashes
-    assert (found.clashes[0].key, found.clashes[0].words) == (
+    assert (found.clashes[0].key, found.clashes[0].description) == (
         "networks/lan/vlan",
         "Network LAN: VLAN",
     )
@@ -166,7 +166,7 @@ def test_removing_item_conflicts_with_editing_same_item():
 
     found = merge(BASE, without, changed)
 
-    assert [(each.words, each.mine) for each in found.clashes] == [("Network SAN", None)]
+    assert [(each.description, each.mine) for each in found.clashes] == [("Network SAN", None)]
     assert found.plan == changed
     assert merge(BASE, without, changed, {"networks/san": "mine"}).plan == without
     assert merge(BASE, changed, without, {"networks/san": "mine"}).plan == changed

@@ -50,7 +50,7 @@ def test_vm_load_multiplies_by_count_and_skips_unset_values():
     assert workload.clustered_load(PLAN) == workload.VmLoad(
         vms=4, vcpus=14, memory_gib=24.0, nics=3
     )
-    assert named(workload.clustered(PLAN)) == ["WEB", "DC"]
+    assert named(workload.clustered_vms(PLAN)) == ["WEB", "DC"]
 
 
 def test_vms_are_indexed_by_possible_owners_and_name():

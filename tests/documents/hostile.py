@@ -133,7 +133,7 @@ def _room(annotation):
     if get_origin(annotation) is Annotated:
         for mark in annotation.__metadata__:
             if isinstance(mark, FreeText):
-                return mark.most or 2000
+                return mark.max_length or 2000
             if isinstance(mark, Normalized) and mark.kind == "wwn":
                 return 2000
         return None

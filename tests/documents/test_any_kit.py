@@ -1,7 +1,7 @@
 """Property tests that a build kit can be generated for any plan that the format accepts."""
 
 from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.register_sheets import filled_on_site, registers
+from planner.documents.register_sheets import editable_registers, registers
 from planner.importers.registers import FilledSheet, NoRegisterError, fill_in
 from tests.support.any_plan import BENT, INVENTED, for_any
 
@@ -17,16 +17,16 @@ def assert_whole(plan):
     """Assert that the plan yields scripts and a build workbook that imports without changes."""
     assert "cluster.psd1" in script_folder(plan)
     if sum(vm.count for vm in plan.vms) <= SMALL:  # the failure tests place every VM
-        assert all(len(row) == len(each.heads) for each in registers(plan) for row in each.rows)
+        assert all(len(row) == len(each.headers) for each in registers(plan) for row in each.rows)
     sheets = [
         FilledSheet(
-            each.name, [each.heads, *([shown(cell.value) for cell in row] for row in each.rows)]
+            each.name, [each.headers, *([shown(cell.value) for cell in row] for row in each.rows)]
         )
-        for each in filled_on_site(plan)
+        for each in editable_registers(plan)
         if each.rows
     ]
     try:
-        found = fill_in(plan, filled_on_site(plan), sheets)
+        found = fill_in(plan, editable_registers(plan), sheets)
     except NoRegisterError:
         assert not sheets
     else:

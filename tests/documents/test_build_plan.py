@@ -14,7 +14,7 @@ from planner.documents.build_plan import annex, build_plan
 from planner.documents.build_steps import steps
 from planner.documents.chapters.acceptance import acceptance_tests
 from planner.documents.content.blocks import DASH, Heading, Section, Table, TableCell
-from planner.documents.content.boxes import boxes, shortened
+from planner.documents.content.boxes import boxes, strip_common_prefix
 from planner.documents.content.lean import lean
 from planner.documents.html import document_html
 from planner.documents.optional_chapters import CHAPTERS
@@ -161,7 +161,7 @@ def test_only_unverified_requirements_get_sign_off_checkbox():
 
     first, *_ = acceptance_tests(report.plan, report, INFO)
 
-    assert [(row[0].head, row[1].text, row[-1].kind) for row in first.rows] == [
+    assert [(row[0].lead, row[1].text, row[-1].kind) for row in first.rows] == [
         ("R1 All VMs run", "Met", "text"),
         ("R2 Restore in 4 hours", "Open", "check"),
     ]
@@ -262,7 +262,7 @@ def test_annex_lists_every_finding_with_source_and_rule_id():
 
     findings = annex(plan, report, INFO).sections[0].body[0]
 
-    said = "\n".join(f"{cell.head}\n{cell.text}" for row in findings.rows for cell in row)
+    said = "\n".join(f"{cell.lead}\n{cell.text}" for row in findings.rows for cell in row)
     rules = {each.rule for each in report.findings if each.level != "unknown"}
     assert rules
     for rule in rules:
@@ -300,14 +300,14 @@ def test_lean_table_drops_empty_and_constant_columns():
     ],
 )
 def test_checkbox_headers_drop_common_node_name_prefix(names, headers):
-    assert shortened(names) == headers
+    assert strip_common_prefix(names) == headers
 
 
 def test_long_node_names_become_numbered_checkbox_headers():
     found = boxes(a_plan(a_node("BERLIN01"), a_node("HAMBURG01")))
 
-    assert (found.heads, found.legend) == (("1", "2"), "The boxes: 1 BERLIN01, 2 HAMBURG01.")
-    assert boxes(a_plan(*(a_node(f"HV{index}") for index in range(9)))).heads == ("Done",)
+    assert (found.headers, found.legend) == (("1", "2"), "The boxes: 1 BERLIN01, 2 HAMBURG01.")
+    assert boxes(a_plan(*(a_node(f"HV{index}") for index in range(9)))).headers == ("Done",)
 
 
 def plain_text(name):

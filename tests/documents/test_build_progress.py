@@ -49,7 +49,7 @@ def section(title, *attempts):
 def ticked(title, text, *attempts):
     """Return the type and text of the per-node checkboxes in the row that contains ``text``."""
     table = next(each for each in section(title, *attempts) if hasattr(each, "rows"))
-    row = next(row for row in table.rows if text in f"{row[0].head}{row[0].text}")
+    row = next(row for row in table.rows if text in f"{row[0].lead}{row[0].text}")
     return [(cell.kind, cell.text) for cell in row[-len(PLAN.nodes) :]]
 
 

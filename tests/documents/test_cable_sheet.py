@@ -10,7 +10,7 @@ from tests.support.builders import example
 def rows(plan):
     register = cables(plan)
     return [
-        dict(zip(register.heads, (cell.value for cell in row), strict=True))
+        dict(zip(register.headers, (cell.value for cell in row), strict=True))
         for row in register.rows
     ]
 

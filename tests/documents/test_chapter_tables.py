@@ -57,7 +57,7 @@ def test_accepted_findings_are_listed_separately_with_author_and_reason():
     )
     report = check(dataclasses.replace(plan, accepted=(accepted,)))
 
-    entries = findings.accepted(report)
+    entries = findings.accepted_entries(report)
 
     assert [(entry.rule.id, entry.level) for entry in entries] == [(finding.rule.id, "blocker")]
     (acceptance,) = entries[0].acceptances

@@ -103,7 +103,7 @@ def test_tint_ranges_from_white_to_full_color():
 
 def test_trimmed_table_drops_empty_columns_and_dashes_empty_cells():
     headings = (Heading("A", 50, "text"), Heading("B", 25, "text"), Heading("C", 25, "text"))
-    table = blocks.trimmed(
+    table = blocks.make_trimmed_table(
         headings, [tuple(map(TableCell, row)) for row in (("a", "", "c"), "b  ")]
     )
 

@@ -7,7 +7,7 @@ import openpyxl
 import pytest
 
 from planner.comparison import changes
-from planner.documents.register_sheets import filled_on_site
+from planner.documents.register_sheets import editable_registers
 from planner.documents.registers import register_workbook
 from planner.importers.registers import (
     NO_REGISTER,
@@ -58,8 +58,8 @@ def cell_row(sheet, text):
 
 
 def filled(plan, sheets, before=None):
-    old = filled_on_site(before) if before else None
-    found = fill_in(plan, filled_on_site(plan), sheets, old)
+    old = editable_registers(before) if before else None
+    found = fill_in(plan, editable_registers(plan), sheets, old)
     return put_values(plan, found.values), found.notes
 
 
@@ -250,7 +250,7 @@ def test_suggested_labels_from_custom_pattern_are_not_imported():
     plan = example("iscsi-2node-2025")
     data = register_workbook(plan, "2026-12-23", labels="{device}-{port}")
     sheets = read_workbook(data)
-    now, before = filled_on_site(plan), filled_on_site(plan, labels_of(sheets))
+    now, before = editable_registers(plan), editable_registers(plan, labels_of(sheets))
 
     assert fill_in(plan, now, sheets, before).values == ()
     assert fill_in(plan, now, sheets).values

@@ -4,7 +4,7 @@ import pytest
 
 from planner.documents.proposal.english.pieces import price_name
 from planner.offers.open_prices import changed_quantities
-from planner.offers.pieces import count_of, counted_as, pieces
+from planner.offers.pieces import count_of, piece_count_name, pieces
 from planner.offers.schema import Offer, Price
 from planner.schema import ArrayPort, Drive, Storage, StorageArray, Switch, Vm
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
@@ -23,7 +23,9 @@ def counted(plan, kind):
 
 
 def test_hardware_is_counted_by_model_and_licenses_by_16_core_packs():
-    found = {counted_as(each): count for each, count in pieces(example("iscsi-6node-2022")).items()}
+    found = {
+        piece_count_name(each): count for each, count in pieces(example("iscsi-6node-2022")).items()
+    }
 
     assert found == {
         "Dell PowerEdge R660": 6,

@@ -16,7 +16,7 @@ from planner.offers import offer_json
 from planner.offers.schema import Offer as Document, Option
 from planner.schema import Client
 from planner.services.audit_verification import first_broken_revision
-from planner.services.backup.integrity_check import broken_plans
+from planner.services.backup.integrity_check import find_integrity_problems
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin
@@ -96,7 +96,7 @@ def test_plan_used_by_several_proposals_is_copied(plan, alice):
     stored = current_offer(one)
     assert stored.revisions.get().document == stored.document
     assert offer_json.dumps(read_offer(stored)) == stored.document
-    assert not list(broken_plans())
+    assert not list(find_integrity_problems())
     assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 

@@ -29,12 +29,12 @@ def classes_of(text):
 
 @pytest.mark.slow
 def test_committed_bootstrap_css_matches_generator_output():
-    assert bootstrap.MADE.read_text() == bootstrap.trimmed()
+    assert bootstrap.MADE.read_text() == bootstrap.build_stylesheet()
 
 
 @pytest.mark.slow
 def test_committed_web_font_matches_generator_output():
-    assert font.MADE.read_bytes() == font.cut()
+    assert font.MADE.read_bytes() == font.build_web_font()
 
 
 @pytest.mark.slow
@@ -65,7 +65,7 @@ def test_vendored_files_match_checksums_in_readme(file, named_in):
 def test_trimmed_bootstrap_has_rules_for_exactly_used_classes():
     all_classes = classes_of(bootstrap.WHOLE.read_text())
 
-    assert classes_of(bootstrap.MADE.read_text()) == bootstrap.used() & all_classes
+    assert classes_of(bootstrap.MADE.read_text()) == bootstrap.find_used_classes() & all_classes
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_trimmed_bootstrap_has_rules_for_exactly_used_classes():
     ],
 )
 def test_css_classes_are_found_in_templates_python_and_javascript(text, found):
-    assert bootstrap.words(text) == found
+    assert bootstrap.find_css_classes(text) == found
 
 
 @pytest.mark.sampled(3)
@@ -110,7 +110,7 @@ def test_trimming_keeps_only_css_rules_for_used_classes(monkeypatch, tmp_path, r
     (tmp_path / "bootstrap.css").write_text(rule)
     monkeypatch.setattr(bootstrap, "WHOLE", tmp_path / "bootstrap.css")
 
-    assert bootstrap.trimmed() == f"{bootstrap.HEAD}{kept}\n"
+    assert bootstrap.build_stylesheet() == f"{bootstrap.HEAD}{kept}\n"
 
 
 def test_app_css_references_only_existing_files():

@@ -29,7 +29,7 @@ from planner.diagrams.svg import render_diagram
 from planner.diagrams.text import clean_text
 from planner.documents.build_steps.psd1 import Shown, is_unprintable, write
 from planner.documents.content.blocks import Bullets, Section
-from planner.documents.content.document import made_ready
+from planner.documents.content.document import clean_texts
 from planner.documents.html import document_html
 from planner.documents.netbox.files import netbox_zip
 from planner.documents.pdf.typesetter import Typesetter
@@ -138,7 +138,7 @@ def test_powershell_data_keeps_text_in_one_string_literal(text):
 
 def a_document_with(*items):
     section = Section("1", "Texts", (Bullets("", items, "dash"),))
-    return made_ready(
+    return clean_texts(
         replace(a_document(), title=items[0], sections=(section,)), re.compile("(?!)")
     )
 

@@ -53,10 +53,10 @@ def test_stricter_of_team_and_plan_capacity_limits_applies():
     policy = replace(plan.capacity, node_failures_to_tolerate=2, volume_free_percent=10)
     plan = replace(plan, capacity=replace(policy, vcpus_per_core_limit=None))
 
-    looser = TeamPolicy(node_failures_to_tolerate=1, volume_free_percent=5).held(plan)
+    looser = TeamPolicy(node_failures_to_tolerate=1, volume_free_percent=5).apply_to(plan)
     stricter = TeamPolicy(
         node_failures_to_tolerate=3, volume_free_percent=20, vcpus_per_core_limit=4
-    ).held(plan)
+    ).apply_to(plan)
 
     assert looser is plan
     assert stricter.capacity == replace(

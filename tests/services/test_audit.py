@@ -15,7 +15,7 @@ from planner.services.audit_verification import (
 )
 from planner.services.plans.revisions import chain_digest
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import example
 
 pytestmark = pytest.mark.django_db
@@ -30,11 +30,11 @@ def row(team, alice):
 @pytest.fixture
 def events(row, team, alice, bob):
     """Record five events for the team, of which numbers 2 and 4 are about the plan."""
-    record(team=team, kind="member.joined", words="joined", by=bob)
-    record(team=team, kind="link.made", words="made a link", by=alice, plan=row, days=30)
-    record(team=team, kind="team.renamed", words="renamed the team", by=alice)
-    record(team=team, kind="link.opened", words="opened a link", who="Client Ltd", plan=row)
-    record(team=team, kind="member.left", words="left", by=bob)
+    record(team=team, kind="member.joined", text="joined", by=bob)
+    record(team=team, kind="link.made", text="made a link", by=alice, plan=row, days=30)
+    record(team=team, kind="team.renamed", text="renamed the team", by=alice)
+    record(team=team, kind="link.opened", text="opened a link", who="Client Ltd", plan=row)
+    record(team=team, kind="member.left", text="left", by=bob)
     return Event.objects.filter(team=team)
 
 
@@ -153,7 +153,7 @@ def test_verify_activity_command_names_first_broken_event(events, team):
 def saved(row, alice, bob):
     """Return the plan row after three more saves, so that it has four revisions."""
     for version, title in enumerate(("Second", "Third", "Fourth"), start=1):
-        plan = replace(kept_snapshot(row), title=title)
+        plan = replace(load_stored_plan(row), title=title)
         row = save_plan(row=row, plan=plan, version=version, by=bob)
     return row
 
@@ -210,7 +210,7 @@ def test_deleted_revision_is_detected_as_missing(saved, number):
 
 
 def test_rehashed_revision_history_is_detected_through_audit_events(saved, team, alice):
-    record(team=team, kind="plan.exported", words="exported", by=alice, plan=saved)
+    record(team=team, kind="plan.exported", text="exported", by=alice, plan=saved)
     saved.history_sha256 = None
     for revision in saved.revisions.order_by("number"):
         revision.summary = "Nothing to see"

@@ -8,7 +8,12 @@ import pytest
 
 from planner.rules.engine import PACK_FOLDERS
 from planner.services.documents import cache_key
-from planner.services.documents.cache_key import PRINTED_FROM, ROOT, document_format, printed_from
+from planner.services.documents.cache_key import (
+    PRINTED_FROM,
+    ROOT,
+    document_format,
+    document_source_files,
+)
 
 LOADED = """
 import sys
@@ -34,7 +39,7 @@ def test_document_cache_key_covers_every_module_of_pdf_process():
         each for each in ours if each.relative_to(ROOT / "planner").parts[0] in PACK_FOLDERS
     }
 
-    assert ours - in_the_pack - set(printed_from()) == set()
+    assert ours - in_the_pack - set(document_source_files()) == set()
     assert ROOT / "planner" / "diagrams" / "svg.py" in ours
 
 
@@ -50,7 +55,7 @@ def test_library_version_change_changes_document_cache_key(monkeypatch):
 @pytest.mark.parametrize("place", PRINTED_FROM, ids=lambda place: "/".join(place))
 def test_rendering_source_file_change_changes_document_cache_key(place, monkeypatch, tmp_path):
     folder = place[0]
-    files = [each for each in printed_from() if each.is_relative_to(ROOT / folder)]
+    files = [each for each in document_source_files() if each.is_relative_to(ROOT / folder)]
     for file in files:
         copy = tmp_path / file.relative_to(ROOT)
         copy.parent.mkdir(parents=True, exist_ok=True)
@@ -59,7 +64,7 @@ def test_rendering_source_file_change_changes_document_cache_key(place, monkeypa
     monkeypatch.setattr(cache_key, "PRINTED_FROM", (place,))
     document_format.cache_clear()
     before = document_format()
-    changed = next(printed_from())
+    changed = next(document_source_files())
     changed.write_bytes(changed.read_bytes() + b"\n")
     document_format.cache_clear()
 

@@ -17,7 +17,7 @@ from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan
 from planner.services.teams import teams
-from planner.services.validation import keep_report
+from planner.services.validation import store_validation_report
 from planner.validation.report import ValidationReport
 from tests.support.builders import a_plan
 
@@ -105,7 +105,7 @@ def test_different_revision_release_or_branding_creates_new_export(row, alice, a
 
 def test_stored_validation_report_leads_to_new_export(row, alice, asked):
     report = ValidationReport((), "", "", ())
-    keep_report(row=row, data=b"x", file_name="r.htm", report=report, by=alice)
+    store_validation_report(row=row, data=b"x", file_name="r.htm", report=report, by=alice)
 
     assert exports.request_document(row=row, by=alice) != asked
 

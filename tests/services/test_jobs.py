@@ -191,7 +191,7 @@ def test_failed_heartbeat_is_logged_and_retried(settings, caplog):
         said.release()
         raise OperationalError("database is locked")
 
-    with jobs.repeated(locked):
+    with jobs.run_heartbeat(locked):
         assert said.acquire(timeout=5)
         assert said.acquire(timeout=5)
 

@@ -81,11 +81,11 @@ def test_conflict_reports_values_author_and_time_and_saves_nothing(row, alice, b
         save_plan(row=row, plan=lan(vlan=12), version=1, by=alice)
 
     error = caught.value
-    assert [(e.words, e.base, e.mine, e.theirs) for e in error.open] == [
+    assert [(e.description, e.base, e.mine, e.theirs) for e in error.open] == [
         ("Network LAN: VLAN", 10, 12, 11)
     ]
     assert (error.by, error.version) == (bob, 3)
-    assert error.at == theirs.revisions.get(number=2).made_at
+    assert error.changed_at == theirs.revisions.get(number=2).made_at
     assert stored() == replace(lan(vlan=11, mtu=1), title="Later")
 
 

@@ -8,7 +8,7 @@ from django.db import transaction
 from planner.models import Plan as PlanRow
 from planner.services.plans import stored_plan
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
-from planner.services.plans.stored_plan import KEPT, kept_snapshot, snapshot
+from planner.services.plans.stored_plan import KEPT, load_stored_plan, snapshot
 from tests.support.builders import a_node, a_plan
 
 pytestmark = pytest.mark.django_db
@@ -25,20 +25,20 @@ def row(team, alice):
 
 
 def test_second_read_of_plan_comes_from_cache_without_query(row, django_assert_num_queries):
-    first = kept_snapshot(row)
+    first = load_stored_plan(row)
 
     with django_assert_num_queries(0):
-        again = kept_snapshot(row)
+        again = load_stored_plan(row)
 
     assert again is first
     assert first == snapshot(row)
 
 
 def test_plan_cache_returns_new_version_after_save(row, alice):
-    old = kept_snapshot(row)
+    old = load_stored_plan(row)
     save_plan(row=row, plan=replace(old, title="Another title"), version=1, by=alice)
 
-    now = kept_snapshot(PlanRow.objects.get())
+    now = load_stored_plan(PlanRow.objects.get())
 
     assert (old.title, now.title) == ("A plan", "Another title")
 
@@ -46,16 +46,16 @@ def test_plan_cache_returns_new_version_after_save(row, alice):
 def test_plan_cache_separates_plans_with_same_version_number(row, team, alice):
     other = create_plan(team=team, plan=a_plan(title="Other"), by=alice)
 
-    assert [kept_snapshot(each).title for each in (row, other)] == ["A plan", "Other"]
+    assert [load_stored_plan(each).title for each in (row, other)] == ["A plan", "Other"]
 
 
 def test_plans_with_identical_content_share_one_cache_entry(
     row, team, alice, django_assert_num_queries
 ):
-    copy = create_plan(team=team, plan=kept_snapshot(row), by=alice)
+    copy = create_plan(team=team, plan=load_stored_plan(row), by=alice)
 
     with django_assert_num_queries(0):
-        assert kept_snapshot(copy) is kept_snapshot(row)
+        assert load_stored_plan(copy) is load_stored_plan(row)
 
 
 def test_plan_cache_evicts_oldest_entry_when_full(row, team, alice, django_assert_num_queries):
@@ -65,27 +65,27 @@ def test_plan_cache_evicts_oldest_entry_when_full(row, team, alice, django_asser
     ]
 
     with django_assert_num_queries(1):
-        kept_snapshot(row)
+        load_stored_plan(row)
     with django_assert_num_queries(0):
-        kept_snapshot(others[-1])
+        load_stored_plan(others[-1])
     with django_assert_num_queries(1):
-        kept_snapshot(others[0])
+        load_stored_plan(others[0])
 
 
 def test_rolled_back_save_does_not_change_cached_plan(row, alice):
-    old = kept_snapshot(row)
+    old = load_stored_plan(row)
     with transaction.atomic():
         save_plan(row=row, plan=replace(old, title="Never"), version=1, by=alice)
         transaction.set_rollback(True)
 
-    assert kept_snapshot(PlanRow.objects.get()).title == "A plan"
+    assert load_stored_plan(PlanRow.objects.get()).title == "A plan"
 
 
 def test_unchanged_sections_are_not_parsed_again_after_save(row, alice):
-    old = kept_snapshot(row)
+    old = load_stored_plan(row)
     saved = save_plan(row=row, plan=replace(old, notes="Now"), version=1, by=alice)
 
-    now = kept_snapshot(saved)
+    now = load_stored_plan(saved)
 
     assert now == replace(old, notes="Now")
     assert now.storage is old.storage
@@ -97,4 +97,4 @@ def test_loading_concurrently_deleted_plan_raises_does_not_exist(row):
     stored_plan.plan_of.cache_clear()
 
     with pytest.raises(PlanRow.DoesNotExist):
-        kept_snapshot(stale)
+        load_stored_plan(stale)

@@ -8,7 +8,7 @@ import pytest
 from planner import models
 from planner.services import validation
 from planner.services.plans.saving import create_plan, delete_plans
-from planner.services.validation import NoRoomError, keep_report
+from planner.services.validation import NoRoomError, store_validation_report
 from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from planner.validation.report_files.reader import report_from_file
 from tests.support.builders import a_plan
@@ -32,7 +32,7 @@ def row(alice, team):
 
 
 def keep(row, by, data=b"<html>", report=REPORT):
-    return keep_report(row=row, data=data, file_name="report.htm", report=report, by=by)
+    return store_validation_report(row=row, data=data, file_name="report.htm", report=report, by=by)
 
 
 @pytest.mark.slow
@@ -43,8 +43,8 @@ def test_stored_validation_report_round_trips_with_metadata(row, alice):
 
     kept = models.ValidationFile.objects.get(pk=kept.pk)
     assert is_new
-    assert validation.uploaded_file(kept) == DATA
-    assert validation.parsed_report(kept) == report
+    assert validation.read_original_file(kept) == DATA
+    assert validation.load_validation_report(kept) == report
     assert kept.sha256 == hashlib.sha256(DATA).hexdigest()
     assert kept.counts == {"not_applicable": 10, "success": 44}
     assert (kept.plan_version, kept.uploaded_by) == (1, alice)

@@ -10,7 +10,7 @@ from planner.importers.vms.inventory import Inventory
 from planner.models import ImportedVmValues, VmImport
 from planner.services import import_vms as vm_import
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import kept_snapshot, snapshot
+from planner.services.plans.stored_plan import load_stored_plan, snapshot
 from tests.support.builders import a_plan, a_vm, a_vm_disk
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -33,7 +33,7 @@ def import_vms(row, alice):
     held = vm_import.hold_inventory(row=row, by=alice, inventory=inventory, file_name="vms.xlsx")
 
     def work(machines):
-        plan = replace(kept_snapshot(row), vms=machines)
+        plan = replace(load_stored_plan(row), vms=machines)
         return vm_import.save_import(
             row=row, plan=plan, version=1, by=alice, summary="Imported", vm_import=held, given=()
         )
@@ -88,7 +88,7 @@ def test_vm_import_keeps_changes_saved_concurrently(import_vms, row, alice, monk
 
     def pack_while_somebody_saves(plan, section):
         monkeypatch.setattr(vm_import, "packed_section", pack)
-        noted = replace(kept_snapshot(row), notes="Meanwhile")
+        noted = replace(load_stored_plan(row), notes="Meanwhile")
         save_plan(row=row, plan=noted, version=1, by=alice)
         return pack(plan, section)
 

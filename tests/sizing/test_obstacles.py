@@ -7,7 +7,7 @@ import pytest
 
 from planner.importers.vms.files import read_inventory
 from planner.importers.vms.inventory import SourceDisk, SourceNic, SourceVm, Trait
-from planner.services.moves import packed, unpacked
+from planner.services.moves import pack_inventory, unpack_inventory
 from planner.sizing.move_groups import Application, propose_groups
 from planner.sizing.obstacles import OBSTACLES, obstacles_of
 from planner.sizing.waves import MoveRules, plan_waves
@@ -74,7 +74,7 @@ def test_vms_linked_by_shared_disk_or_rule_stay_in_one_group():
             vm("APP", rules=("near the database",)),
             vm("SQL2", disks=(disk,), rules=("near the database",)),
         ],
-        most_vms=2,
+        max_vms=2,
     )
 
     assert names(found) == {"APP and 2 more": {"SQL1", "SQL2", "APP"}, "other": {"other"}}
@@ -101,7 +101,7 @@ def test_anti_affinity_vms_migrate_in_different_waves():
     assert sorted(map(sorted, waves_of(export.machines))) == [["DC1"], ["DC2"]]
     assert sorted(map(sorted, waves_of(planned))) == [["DC1"], ["DC2"]]
     stored = replace(export, machines=tuple(replace(vm, apart=()) for vm in export.machines))
-    assert unpacked(packed(stored)) == export  # even if stored without ``apart``
+    assert unpack_inventory(pack_inventory(stored)) == export  # even if stored without ``apart``
 
 
 def test_many_anti_affinity_pairs_fit_in_pilot_and_two_waves():
@@ -149,7 +149,7 @@ def test_vms_are_grouped_by_folder_or_name_within_wave_limit():
             *(vm(f"file{index}", group="All servers") for index in range(2)),
             vm("10.0.0.5"),
         ],
-        most_vms=4,
+        max_vms=4,
     )
 
     assert names(found) == {

@@ -7,7 +7,7 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.core.assumptions import assumed_places
 from planner.rules import check
 from planner.sizing.answers import AnswersError, Server, VmKind
-from planner.sizing.assumptions import decided_values
+from planner.sizing.assumptions import iter_set_values
 from planner.sizing.derivation import derive
 from planner.sizing.reasons import REASONS
 from tests.sizing.answer_sets import SETS, THREE_NODES, answers_of
@@ -43,7 +43,7 @@ def test_every_derived_value_is_answered_or_marked_as_assumed(plans):
     answered = {field for line in ANSWERED for field in line.split()}
     for plan in plans.values():
         assumed = assumed_places(plan)
-        silent = {each.field for each in decided_values(plan) if each.place not in assumed}
+        silent = {each.field for each in iter_set_values(plan) if each.place not in assumed}
         assert silent <= answered
 
 

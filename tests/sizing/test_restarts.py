@@ -40,7 +40,7 @@ def test_every_vm_restarts_whichever_nodes_fail(sizes, server, policy, usable_gi
     assert [each.down[0] for each in found] == [node.name for node in plan.nodes]
     for each in found:
         assert len(each.down) == policy.get("failures", 1)
-        assert (each.left_off, each.least_free_gib >= 0) == ((), True)
+        assert (each.left_off, each.min_free_gib >= 0) == ((), True)
         assert not {*each.restarted.values()} & {*each.down}
         assert each.by_node.total() == len(each.restarted)
         load = Counter()

@@ -12,7 +12,7 @@ import pytest
 from planner.core.plan import Plan
 from planner.importers.server_list import ServerOffer
 from planner.schema import CapacityPolicy, Storage
-from planner.sizing.licences import LicencePrices, placed_licences
+from planner.sizing.licences import LicencePrices, licences_by_placement
 from planner.sizing.node_count import (
     USUAL_RATIOS,
     Workload,
@@ -171,7 +171,7 @@ def cheapest_by_trying(plan, work, server):
         for nodes in range(2, 17)
         if nodes >= nodes_needed(plan, nodes_by_limit(plan, node, work).values())
         and every_vm_restarts(plan, node, work, nodes)
-        for licences in (placed_licences(plan, node, nodes, work),)
+        for licences in (licences_by_placement(plan, node, nodes, work),)
     )
 
 

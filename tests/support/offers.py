@@ -7,7 +7,7 @@ from dataclasses import replace
 from hypothesis import strategies as st
 
 from planner.documents.proposal.languages import LANGUAGES
-from planner.documents.proposal.proposal import completed
+from planner.documents.proposal.proposal import complete_offer
 from planner.offers import schema
 from planner.offers.placeholders import placeholders_in
 from planner.offers.schema import Offer
@@ -28,7 +28,7 @@ def offer_for(plans, **changes):
         provider=schema.Provider(name="Fabrikam IT", contacts=(schema.Contact(name="Marta Lind"),)),
         options=options if len(plans) > 1 else (),
     )
-    offer = completed(offer, plans, TODAY, LANGUAGES["en"].texts)
+    offer = complete_offer(offer, plans, TODAY, LANGUAGES["en"].texts)
     prices = tuple(
         replace(each, unit_price_cents=CENTS.get(each.piece.kind, HARDWARE))
         for each in offer.prices

@@ -14,7 +14,7 @@ from zlib import crc32
 
 from hypothesis import strategies as st
 
-from planner.core.caching import cached_for_process
+from planner.core.caching import cache_for_process
 from planner.core.plan import Plan
 from planner.core.references import KEYS, field_annotations, ref_of
 from planner.core.renaming import canonical
@@ -54,11 +54,11 @@ any_text = st.text(
 
 
 def _whole(mark: WholeNumber) -> st.SearchStrategy:
-    maximum = LARGEST if mark.most is None else mark.most
+    maximum = LARGEST if mark.maximum is None else mark.maximum
     usual = [
-        n for n in (0, 1, 2, 3, 4, 16, 64, 100, 1500, 9000, maximum) if mark.least <= n <= maximum
+        n for n in (0, 1, 2, 3, 4, 16, 64, 100, 1500, 9000, maximum) if mark.minimum <= n <= maximum
     ]
-    return st.sampled_from(usual) | st.integers(mark.least, maximum)
+    return st.sampled_from(usual) | st.integers(mark.minimum, maximum)
 
 
 def _amount() -> st.SearchStrategy:
@@ -76,11 +76,11 @@ def _marked(mark: object, refers: bool) -> st.SearchStrategy:
     assert isinstance(mark, FreeText)
     if refers:
         return st.sampled_from("0123456789")  # later set to the name of an object
-    usual = NAMES if mark.least else TEXTS
-    return st.sampled_from([text[: mark.most] for text in usual]) | any_text
+    usual = NAMES if mark.min_length else TEXTS
+    return st.sampled_from([text[: mark.max_length] for text in usual]) | any_text
 
 
-@cached_for_process
+@cache_for_process
 def values(annotation: object) -> st.SearchStrategy:
     """Return a strategy for any value of this annotation, drawing ``None`` less often."""
     kind = get_origin(annotation)
@@ -99,7 +99,7 @@ def values(annotation: object) -> st.SearchStrategy:
     return parts(annotation)
 
 
-@cached_for_process
+@cache_for_process
 def parts(part: type) -> st.SearchStrategy:
     """Return a strategy for instances of a plan dataclass, with references not yet valid."""
     return st.builds(part, **{name: values(each) for name, each in field_annotations(part).items()})

@@ -63,12 +63,12 @@ def cable_label(pattern: str, end: CableEnd, other: CableEnd) -> str:
         getattr((end, other)[side], PLACEHOLDERS[name][1])
         for side, name in zip(sides, names, strict=True)
     ]
-    for at, value in enumerate(values):
+    for index, value in enumerate(values):
         if value:
             continue
-        if at and sides[at - 1] == sides[at]:
-            texts[at] = "".join(OPENS.findall(texts[at]))
-        elif at + 1 < len(names) and sides[at + 1] == sides[at]:
-            texts[at + 1] = ""
+        if index and sides[index - 1] == sides[index]:
+            texts[index] = "".join(OPENS.findall(texts[index]))
+        elif index + 1 < len(names) and sides[index + 1] == sides[index]:
+            texts[index + 1] = ""
     label = texts[0] + "".join(value + text for value, text in zip(values, texts[1:], strict=True))
     return EMPTY_BRACKETS.sub("", label).strip()

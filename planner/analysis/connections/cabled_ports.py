@@ -53,10 +53,10 @@ def _node_ports(plan: Plan) -> Iterator[CabledPort]:
         uses = _uses(plan, node)
         lists: dict[str, tuple[Nic | Hba, ...]] = {"nics": node.nics, "hbas": node.hbas}
         for kind, members in lists.items():
-            for at, port in enumerate(members):
+            for index, port in enumerate(members):
                 yield CabledPort(
                     path("nodes", node.name, kind, port.name),
-                    ("nodes", number, kind, at),
+                    ("nodes", number, kind, index),
                     node,
                     port.name,
                     port.switch,
@@ -70,11 +70,11 @@ def _node_ports(plan: Plan) -> Iterator[CabledPort]:
 
 def _array_ports(plan: Plan) -> Iterator[CabledPort]:
     for number, array in enumerate(plan.storage.arrays):
-        for at, port in enumerate(array.ports):
+        for index, port in enumerate(array.ports):
             subject = path("storage", "arrays", array.name, "ports", port.name)
             yield CabledPort(
                 subject,
-                ("storage", "arrays", number, "ports", at),
+                ("storage", "arrays", number, "ports", index),
                 array,
                 port.name,
                 port.switch,
@@ -88,7 +88,7 @@ def _array_ports(plan: Plan) -> Iterator[CabledPort]:
 
 def _bmc_ports(plan: Plan) -> Iterator[CabledPort]:
     """Yield the BMC port of each node that has one. A BMC on a NIC's port shares its cable."""
-    for at, node in enumerate(plan.nodes):
+    for index, node in enumerate(plan.nodes):
         cable = (node.management_switch, node.management_switch_port, node.management_cable)
         if not any((node.management_address, *cable)):
             continue
@@ -99,7 +99,7 @@ def _bmc_ports(plan: Plan) -> Iterator[CabledPort]:
         subject = path("nodes", node.name)
         yield CabledPort(
             subject,
-            ("nodes", at),
+            ("nodes", index),
             node,
             BMC,
             *end,

@@ -32,7 +32,7 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Mapping[str, Cable]:
     found = {}
     for port in cabled_ports(plan):
         partner = direct_partners(plan).get(port.subject)
-        entered = _entered(port, partner)
+        entered = _merge_entered_values(port, partner)
         here = _end(port.device, names.setdefault(port.socket, port.name))
         other, there = _other_end(plan, port, partner)
         is_known = bool(there.device or there.port)
@@ -50,7 +50,7 @@ def device_at_other_end(plan: Plan, port: CabledPort) -> Device | None:
     return _other_end(plan, port, direct_partners(plan).get(port.subject))[0]
 
 
-def _entered(port: CabledPort, partner: CabledPort | None) -> Cable:
+def _merge_entered_values(port: CabledPort, partner: CabledPort | None) -> Cable:
     """Return the cable values that the user entered at this port or at its other end."""
     own, other = port.entered, partner.entered if partner else Cable()
     return Cable(

@@ -12,7 +12,7 @@ from planner.schema import Node, StorageArray
 @once_per_plan
 def second_ends(plan: Plan) -> frozenset[str]:
     """Return the path of each direct cable's second port, in the order of ``cabled_ports``."""
-    order = {port.subject: at for at, port in enumerate(cabled_ports(plan))}
+    order = {port.subject: index for index, port in enumerate(cabled_ports(plan))}
     return frozenset(
         subject
         for subject, partner in direct_partners(plan).items()
@@ -24,17 +24,21 @@ def second_ends(plan: Plan) -> frozenset[str]:
 def direct_partners(plan: Plan) -> Mapping[str, CabledPort]:
     """Map the path of each directly cabled port to the port at the other end, where known."""
     loose = [port for port in cabled_ports(plan) if port.loose]
-    by_name = by_key((_folded(f"{port.device.name} {port.name}"), port) for port in loose)
-    by_text = by_key((_folded(port.switch_port), port) for port in loose)
+    by_name = by_key((_normalize(f"{port.device.name} {port.name}"), port) for port in loose)
+    by_text = by_key((_normalize(port.switch_port), port) for port in loose)
     on_arrays = [port for port in loose if isinstance(port.device, StorageArray)]
     found: dict[str, CabledPort] = {}
     for port in loose:
-        text = _folded(port.switch_port)
+        text = _normalize(port.switch_port)
         named = by_name.get(text) or [each for each in on_arrays if _is_short_for(text, each)]
-        named = named or _alike(port, by_text[text])
+        named = named or _find_candidates(port, by_text[text])
         if len(named) != 1 or named[0].device is port.device:
             continue
-        if _folded(named[0].switch_port) in ("", text, _folded(f"{port.device.name} {port.name}")):
+        if _normalize(named[0].switch_port) in (
+            "",
+            text,
+            _normalize(f"{port.device.name} {port.name}"),
+        ):
             found.setdefault(port.subject, named[0])
             found.setdefault(named[0].subject, port)
     return {
@@ -44,20 +48,20 @@ def direct_partners(plan: Plan) -> Mapping[str, CabledPort]:
     }
 
 
-def _folded(text: str | None) -> str:
+def _normalize(text: str | None) -> str:
     return " ".join((text or "").split()).casefold()
 
 
 def _is_short_for(text: str, port: CabledPort) -> bool:
     """Return whether ``text`` abbreviates the port, as ``MSA A1`` does for port A1 of MSA01."""
-    start = text.removesuffix(f" {_folded(port.name)}")
-    return bool(start) and start != text and _folded(port.device.name).startswith(start)
+    start = text.removesuffix(f" {_normalize(port.name)}")
+    return bool(start) and start != text and _normalize(port.device.name).startswith(start)
 
 
-def _alike(port: CabledPort, others: Iterable[CabledPort]) -> list[CabledPort]:
+def _find_candidates(port: CabledPort, others: Iterable[CabledPort]) -> list[CabledPort]:
     """Return the ports that could be at the other end, preferring those with the same name."""
     found = [each for each in others if _may_share_a_cable(port, each)]
-    return [each for each in found if _folded(each.name) == _folded(port.name)] or found
+    return [each for each in found if _normalize(each.name) == _normalize(port.name)] or found
 
 
 def _may_share_a_cable(one: CabledPort, other: CabledPort) -> bool:

@@ -73,7 +73,7 @@ def _free(plan: Plan, subnet: Subnet, taken: set[Address]) -> tuple[AddressRange
         if other != subnet and other.version == subnet.version and other.subnet_of(subnet)  # type: ignore[arg-type]
     }
     pieces = [(int(each.network_address), int(each.broadcast_address)) for each in inner]
-    return _between(subnet, sorted([*pieces, *((int(at), int(at)) for at in taken)]))
+    return _between(subnet, sorted([*pieces, *((int(address), int(address)) for address in taken)]))
 
 
 @once_per_plan

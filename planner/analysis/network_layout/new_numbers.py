@@ -32,7 +32,9 @@ def with_new_numbers(plan: Plan, before: Plan, others: tuple[Plan, ...] = ()) ->
     numbered = _without_numbers(plan, networks, nodes)
     supernet = default_supernet(numbered)
     ranges = FreeRanges(numbered, supernet, FIRST_VLAN, len(networks), others=others)
-    numbered = NetworkDefaults(numbered, ranges, LayoutOptions(), networks, networks).filled()
+    numbered = NetworkDefaults(
+        numbered, ranges, LayoutOptions(), networks, networks
+    ).apply_to_plan()
     # Assign management addresses first, because a node keeps its host number on every network.
     numbered = with_addresses(numbered, ranges, {e.name for e in plan.networks_for("management")})
     numbered = with_addresses(numbered, ranges, {network.name for network in plan.networks})
@@ -47,7 +49,7 @@ def with_new_numbers(plan: Plan, before: Plan, others: tuple[Plan, ...] = ()) ->
 def _without_numbers(plan: Plan, networks: Collection[str], nodes: Collection[str]) -> Plan:
     """Clear the VLANs, subnets and addresses of these networks, and these nodes' addresses."""
 
-    def emptied(part: End) -> End:
+    def clear_address(part: End) -> End:
         return replace(part, address=None) if part.network in networks else part
 
     return replace(
@@ -60,7 +62,7 @@ def _without_numbers(plan: Plan, networks: Collection[str], nodes: Collection[st
             replace(
                 node,
                 interfaces=tuple(
-                    replace(each, address=None) if node.name in nodes else emptied(each)
+                    replace(each, address=None) if node.name in nodes else clear_address(each)
                     for each in node.interfaces
                 ),
             )
@@ -69,7 +71,7 @@ def _without_numbers(plan: Plan, networks: Collection[str], nodes: Collection[st
         storage=replace(
             plan.storage,
             arrays=tuple(
-                replace(array, ports=tuple(map(emptied, array.ports)))
+                replace(array, ports=tuple(map(clear_address, array.ports)))
                 for array in plan.storage.arrays
             ),
         ),

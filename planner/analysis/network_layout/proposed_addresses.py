@@ -33,11 +33,11 @@ class _Series:
     known: Offsets = field(default_factory=dict)
     missing: dict[int, Place] = field(default_factory=dict)
 
-    def add(self, at: int, place: Place, address: str | None) -> None:
+    def add(self, index: int, place: Place, address: str | None) -> None:
         if address is None:
-            self.missing[at] = place
+            self.missing[index] = place
         elif (known := ip_address(address)) in self.subnet:
-            self.known[at] = int(known) - int(self.subnet.network_address)
+            self.known[index] = int(known) - int(self.subnet.network_address)
 
 
 @once_per_plan
@@ -49,21 +49,21 @@ def proposed_addresses(plan: Plan) -> Mapping[Place, str]:
     for alike in _kinds(plan):
         for series in alike:
             others = [each.known for each in alike if each is not series]
-            for at, place in series.missing.items():
+            for index, place in series.missing.items():
                 if series.subnet not in free:
                     free[series.subnet] = free_ranges(plan, series.subnet)
-                wanted = _continued(at, series, others)
+                wanted = _predict_offset(index, series, others)
                 address = _next_free(series.subnet, wanted, free[series.subnet], taken)
                 if address is not None:
                     found[place] = str(address)
-                    series.known[at] = int(address) - int(series.subnet.network_address)
+                    series.known[index] = int(address) - int(series.subnet.network_address)
     return found
 
 
 @once_per_plan
 def free_address_by_part(plan: Plan) -> Mapping[int, str]:
     """Return the suggested addresses, keyed by the ``id`` of the object that lacks one."""
-    return {id(part_at(plan, at[:-1])): text for at, text in proposed_addresses(plan).items()}
+    return {id(part_at(plan, place[:-1])): text for place, text in proposed_addresses(plan).items()}
 
 
 def _kinds(plan: Plan) -> Iterator[list[_Series]]:
@@ -90,7 +90,7 @@ def _hosts(plan: Plan) -> Iterator[_Series]:
     """Yield a series of host addresses per network, plus one for each additional adapter."""
     subnets = _subnets(plan)
     found: dict[tuple[str, int], _Series] = {}
-    for at, node in enumerate(plan.nodes):
+    for index, node in enumerate(plan.nodes):
         seen = Counter[str]()
         lists: tuple[tuple[str, Iterable[Interface | Hba]], ...] = (
             ("interfaces", node.interfaces),
@@ -103,7 +103,7 @@ def _hosts(plan: Plan) -> Iterator[_Series]:
                     key = network, seen[network]
                     seen[network] += 1
                     series = found.setdefault(key, _Series(subnets[network], NODES_AT))
-                    series.add(at, ("nodes", at, name, number, "address"), member.address)
+                    series.add(index, ("nodes", index, name, number, "address"), member.address)
     yield from found.values()
 
 
@@ -116,8 +116,8 @@ def _controllers(plan: Plan) -> Iterator[_Series]:
     around = ip_network((known, BMC_PREFIX[address.version]), strict=False)
     subnet = next((each for each in _subnets(plan).values() if address in each), around)
     series = _Series(subnet, NODES_AT)
-    for at, node in enumerate(plan.nodes):
-        series.add(at, ("nodes", at, "management_address"), node.management_address)
+    for index, node in enumerate(plan.nodes):
+        series.add(index, ("nodes", index, "management_address"), node.management_address)
     yield series
 
 
@@ -127,10 +127,10 @@ def _ports(plan: Plan) -> Iterator[_Series]:
     found = {name: _Series(subnet, start) for name, subnet in _subnets(plan).items()}
     seen = Counter[str]()
     for number, array in enumerate(plan.storage.arrays):
-        for at, port in enumerate(array.ports):
+        for index, port in enumerate(array.ports):
             network = (port.network or "").casefold()
             if network in found:
-                place = ("storage", "arrays", number, "ports", at, "address")
+                place = ("storage", "arrays", number, "ports", index, "address")
                 found[network].add(seen[network], place, port.address)
                 seen[network] += 1
     yield from found.values()
@@ -141,31 +141,31 @@ def _cluster_name(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
     if plan.cluster.addressing not in (None, "static"):
         return
     subnets = _subnets(plan)
-    for at, entry in enumerate(plan.cluster.addresses):
+    for index, entry in enumerate(plan.cluster.addresses):
         subnet = subnets.get(entry.network.casefold())
         if subnet is not None:
             nodes = [
                 min(each.known.values()) for each in hosts if each.subnet == subnet and each.known
             ]
             series = _Series(subnet, min(nodes, default=CLUSTER_AT + 1) - 1)
-            series.add(0, ("cluster", "addresses", at, "address"), entry.address)
+            series.add(0, ("cluster", "addresses", index, "address"), entry.address)
             yield series
 
 
-def _continued(at: int, series: _Series, others: Iterable[Offsets]) -> int:
+def _predict_offset(index: int, series: _Series, others: Iterable[Offsets]) -> int:
     """Return the offset that continues the series' pattern at ``index``, even if it is taken."""
     known, size = series.known, series.subnet.num_addresses
     for other in others:
         shifts = {known[each] - other[each] for each in known.keys() & other.keys()}
-        if at in other and (len(shifts) == 1 or not known):
-            offset = other[at] + (shifts.pop() if shifts else 0)
+        if index in other and (len(shifts) == 1 or not known):
+            offset = other[index] + (shifts.pop() if shifts else 0)
             if 0 < offset < size:
                 return offset
-    before = [each for each in known if each < at]
+    before = [each for each in known if each < index]
     if known:
         nearest = max(before) if before else min(known)
-        return known[nearest] + _step(known) * (at - nearest)
-    return at + (series.start if size >= SMALL else ROUTER_AT + 1)
+        return known[nearest] + _step(known) * (index - nearest)
+    return index + (series.start if size >= SMALL else ROUTER_AT + 1)
 
 
 def _step(known: Offsets) -> int:
@@ -187,10 +187,10 @@ def _next_free(
 
     The subnet's first address stays free for a router.
     """
-    least = int(subnet.network_address) + ROUTER_AT + 1
-    for lowest in (int(subnet.network_address) + wanted, least):
+    first_usable = int(subnet.network_address) + ROUTER_AT + 1
+    for lowest in (int(subnet.network_address) + wanted, first_usable):
         for each in free:
-            address = max(lowest, least, int(each.first))
+            address = max(lowest, first_usable, int(each.first))
             while address in taken:
                 address += 1
             if address <= int(each.last):

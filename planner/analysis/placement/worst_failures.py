@@ -41,13 +41,15 @@ def worst_node_sets(
     comparable with other nodes.
     """
     identical: defaultdict[tuple[NodeRoom, int, tuple[VmKind, ...]], list[int]] = defaultdict(list)
-    for at, room in enumerate(rooms):
-        identical[room, owner_sets_by_node(plan)[at], tuple(sorted(tied.get(at, ())))].append(at)
+    for index, room in enumerate(rooms):
+        identical[room, owner_sets_by_node(plan)[index], tuple(sorted(tied.get(index, ())))].append(
+            index
+        )
     classes = [_Class(*key, tuple(nodes)) for key, nodes in identical.items()]
     worse = {id(each): [o for o in classes if o.is_worse_failure(each)] for each in classes}
     classes.sort(key=lambda each: len(worse[id(each)]))  # stable sort keeps the plan's order
     for counts in _choose(classes, worse, number, {}):
-        yield tuple(sorted(at for each in classes for at in each.nodes[: counts[id(each)]]))
+        yield tuple(sorted(index for each in classes for index in each.nodes[: counts[id(each)]]))
 
 
 def _choose(
@@ -62,8 +64,8 @@ def _choose(
             yield taken
         return
     each = classes[len(taken)]
-    most = min(left, len(each.nodes))
+    max_count = min(left, len(each.nodes))
     if any(taken[id(other)] < len(other.nodes) for other in worse[id(each)]):
-        most = 0
-    for count in range(most, -1, -1):
+        max_count = 0
+    for count in range(max_count, -1, -1):
         yield from _choose(classes, worse, left - count, {**taken, id(each): count})

@@ -15,7 +15,7 @@ from planner.documents.build_steps.node_data import (
     traffic_class_data,
 )
 from planner.documents.build_steps.plan_terms import behind_switch_or_team, jumbo_mtu
-from planner.documents.build_steps.psd1 import Data, given
+from planner.documents.build_steps.psd1 import Data, omit_empty
 from planner.schema import Host
 
 ETHERNET_HEADER = 14  # drivers include it in the frame size
@@ -34,7 +34,7 @@ def _intent(plan: Plan, intent: Intent) -> dict[str, Data]:
         "Name": intent.name,
         "Adapters": list(intent.nics) or None,
         **dict.fromkeys(intent.types, True),
-        **given(
+        **omit_empty(
             ManagementVlan=intent.management.vlan if intent.management else None,
             JumboPacket=frames + ETHERNET_HEADER if frames else None,
             LoadBalancing=BALANCING.get(switch.load_balancing or "") if switch else None,

@@ -8,7 +8,7 @@ from planner.core.formatting import join_names
 from planner.core.plan import Plan
 from planner.documents.build_steps.model import ARRAY, Phase, Step, once
 from planner.documents.build_steps.plan_terms import is_2008r2
-from planner.documents.build_steps.psd1 import Data, given, is_usable
+from planner.documents.build_steps.psd1 import Data, is_usable, omit_empty
 from planner.documents.build_steps.vm_data import vm_names
 
 OTHER_SITE = "the other site"
@@ -31,7 +31,7 @@ def replica_data(plan: Plan) -> dict[str, Data]:
             "Names": [name for vm in each.vms for name in vm_names(vm) if is_usable(name)],
             "Seconds": round((each.minutes or 0) * 60),
             # SQL Server needs a consistent write order across its disks.
-            **given(
+            **omit_empty(
                 KeepWriteOrder=[
                     name
                     for vm in each.vms
@@ -42,7 +42,7 @@ def replica_data(plan: Plan) -> dict[str, Data]:
         }
         for each in _by_replica(plan)
     ]
-    return given(Replicas=groups)
+    return omit_empty(Replicas=groups)
 
 
 def _by_replica(plan: Plan) -> list[GroupRecovery]:

@@ -6,7 +6,7 @@ from planner import plan_json
 from planner.core.plan import Plan
 from planner.documents.build_steps import Step, steps
 from planner.documents.build_steps.model import EVERY_NODE, MOVE, ONE_NODE
-from planner.documents.build_steps.psd1 import Data, Shown, given, write
+from planner.documents.build_steps.psd1 import Data, Shown, omit_empty, write
 from planner.documents.build_steps.script_files import BUILD_NODE
 
 NAME = "steps.psd1"
@@ -34,11 +34,11 @@ def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
     phases = steps(plan, moves=() if moves else None)
     found = [step for phase in phases if phase.id != MOVE for step in phase.steps]
     # In a rolling upgrade, each node rejoins the cluster before the next one is removed.
-    rejoin = [at for at, step in enumerate(found) if step.script.endswith(REJOIN)]
-    for at, step in enumerate(found):
+    rejoin = [index for index, step in enumerate(found) if step.script.endswith(REJOIN)]
+    for index, step in enumerate(found):
         # Only the engineer knows which VMs are new and which are migrated from the other platform.
         by_hand = moves and step.script.endswith(CREATE_VMS)
-        yield _step(step, by_hand=by_hand, alone=at <= max(rejoin, default=-1))
+        yield _step(step, by_hand=by_hand, alone=index <= max(rejoin, default=-1))
 
 
 def _step(step: Step, *, by_hand: bool, alone: bool) -> dict[str, Data]:
@@ -54,7 +54,7 @@ def _step(step: Step, *, by_hand: bool, alone: bool) -> dict[str, Data]:
     return {
         "Number": step.number,
         "Title": Shown(step.title),
-        **given(
+        **omit_empty(
             Script=step.script,
             Nodes=step.nodes,
             Where=where if beside else None,

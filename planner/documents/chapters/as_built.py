@@ -6,7 +6,7 @@ from planner.core.formatting import LEVEL_WORDS, day
 from planner.core.grouping import by_key
 from planner.documents.content.blocks import Block, Bullets, Column, Text, table
 from planner.documents.content.document_info import DocumentInfo
-from planner.documents.content.groups import grouped
+from planner.documents.content.groups import make_grouped_table
 from planner.importers.cluster_report.hardware import HardwareItem
 
 NOT_COMPARED = "This release was not compared with the running cluster."
@@ -43,5 +43,5 @@ def as_built(info: DocumentInfo) -> tuple[Block, ...]:
         blocks.append(Bullets("Not read:", tuple(each.text for each in result.not_read)))
     nodes = by_key((each.node, each) for each in result.hardware)
     if nodes:
-        blocks.append(grouped("Hardware register", nodes.items(), hardware))
+        blocks.append(make_grouped_table("Hardware register", nodes.items(), hardware))
     return (*blocks, Text(NOT_VISIBLE, "small"))

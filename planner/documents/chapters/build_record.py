@@ -7,7 +7,7 @@ from planner.core.formatting import day
 from planner.core.plan import Plan
 from planner.documents.content.blocks import Block, Column, Text
 from planner.documents.content.document_info import Attempt, DocumentInfo
-from planner.documents.content.groups import grouped
+from planner.documents.content.groups import make_grouped_table
 
 RESULTS = {
     "done": "Done",
@@ -49,7 +49,11 @@ def build_record(plan: Plan, info: DocumentInfo) -> tuple[Block, ...]:
         Column("By", 14, lambda line: line.first.account),
     )
     groups = [(day(each), tuple(lines.values())) for each, lines in days.items()]
-    return (Text(ABOUT), replace(grouped("", groups, columns), dense=True)) if groups else ()
+    return (
+        (Text(ABOUT), replace(make_grouped_table("", groups, columns), dense=True))
+        if groups
+        else ()
+    )
 
 
 def _time(line: _Line) -> str:

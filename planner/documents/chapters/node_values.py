@@ -71,8 +71,11 @@ def _slots(_plan: Plan, nodes: Sequence[Node]) -> Iterator[Table]:
         return
     is_same = all(found == places[nodes[0].name] for found in places.values())
     columns = [_text_column(name, _slot_in(places, name)) for name in names]
-    yield from _beside(
-        nodes[:1] if is_same else nodes, columns, CABLES_BESIDE, head="" if is_same else "Node"
+    yield from _split_columns(
+        nodes[:1] if is_same else nodes,
+        columns,
+        CABLES_BESIDE,
+        node_header="" if is_same else "Node",
     )
 
 
@@ -90,7 +93,7 @@ def _cables(plan: Plan, nodes: Sequence[Node]) -> Iterator[Table]:
     columns = [_of_port(nodes, name) for name in names]
     columns.append(_text_column("BMC address", lambda node: node.management_address))
     columns.append(_text_column("BMC cable", _bmc_cable))
-    yield from _beside(nodes, columns, CABLES_BESIDE)
+    yield from _split_columns(nodes, columns, CABLES_BESIDE)
 
 
 def _bmc_cable(node: Node) -> str | None:
@@ -158,7 +161,7 @@ def _addresses(
         gateway = f"gateway {network.gateway}" if network.gateway else ""
         label = "\n".join(filter(None, (named, gateway)))
         columns.append(_text_column(label, _address_in(network, found)))
-    yield from _beside(nodes, columns, ADDRESSES_BESIDE, caption=caption)
+    yield from _split_columns(nodes, columns, ADDRESSES_BESIDE, caption=caption)
 
 
 def _address_in(
@@ -174,33 +177,33 @@ def _address_in(
     return text
 
 
-def _beside(
+def _split_columns(
     nodes: Sequence[Node],
     columns: Sequence[Column[Node]],
-    most: int,
+    max_columns: int,
     *,
-    head: str = "Node",
+    node_header: str = "Node",
     caption: str = "",
 ) -> Iterator[Table]:
     """Yield the columns as one table, or as several if there are more than ``max_columns``."""
-    name: Column[Node] = Column(head, 12, lambda node: node.name, "strong")
-    first = (name,) if head else ()
-    parts = -(-len(columns) // most)
+    name: Column[Node] = Column(node_header, 12, lambda node: node.name, "strong")
+    first = (name,) if node_header else ()
+    parts = -(-len(columns) // max_columns)
     size = -(-len(columns) // parts) if parts else 1
-    for at in range(0, len(columns), size):
-        more = ", continued" if at and caption else ""
-        made = table(f"{caption}{more}", nodes, (*first, *columns[at : at + size]))
-        yield _folded(lean(made, len(first)), most + 1)
+    for start in range(0, len(columns), size):
+        more = ", continued" if start and caption else ""
+        made = table(f"{caption}{more}", nodes, (*first, *columns[start : start + size]))
+        yield _wrap_rows(lean(made, len(first)), max_columns + 1)
 
 
-def _folded(narrow: Table, most: int) -> Table:
+def _wrap_rows(narrow: Table, max_columns: int) -> Table:
     """Rearrange the rows of a narrow table into several side-by-side blocks."""
-    blocks = min(most // max(1, len(narrow.headings)), -(-len(narrow.rows) // FEW_NODES))
+    blocks = min(max_columns // max(1, len(narrow.headings)), -(-len(narrow.rows) // FEW_NODES))
     if blocks < 2 or len(narrow.headings) < 2:
         return narrow
     size = -(-len(narrow.rows) // blocks)
     empty = tuple(TableCell("") for _ in narrow.headings)
-    parts = [narrow.rows[at : at + size] for at in range(0, len(narrow.rows), size)]
+    parts = [narrow.rows[start : start + size] for start in range(0, len(narrow.rows), size)]
     rows = zip_longest(*parts, fillvalue=empty)
     headings = narrow.headings * len(parts)
     widths = column_percentages([each.width for each in headings])

@@ -20,7 +20,7 @@ def recovery_table(plan: Plan) -> Table:
     columns: tuple[Column[GroupRecovery], ...] = (
         Column("Group", 20, _group),
         Column("Method", 22, _method),
-        Column("Data lost", 13, _lost),
+        Column("Data lost", 13, _format_data_loss),
         Column("Running again", 19, _running),
         Column("Line needed", 12, _line),
         Column("First copy", 14, _first_copy),
@@ -41,7 +41,7 @@ def recovery_lines(plan: Plan, failure: FailureResult) -> Iterator[str]:
     for each in recovery_groups(plan):
         down = any(name in stopped for vm in each.vms for name in instance_names(vm))
         if down and each.key != "stretched_cluster":
-            lost = f"data lost: {lower_first(_lost(each))}"
+            lost = f"data lost: {lower_first(_format_data_loss(each))}"
             running = f"running again: {lower_first(_running(each))}"
             yield f"{_group(each)}: {_method(each)}; {lost}; {running}"
 
@@ -67,7 +67,7 @@ def _method(each: GroupRecovery) -> str:
     return f"{title}{f' to {each.group.target}' if each.group.target else ''}{suggested}"
 
 
-def _lost(each: GroupRecovery) -> str:
+def _format_data_loss(each: GroupRecovery) -> str:
     if each.minutes is None:
         return OPEN
     if each.key == "application":
@@ -78,8 +78,8 @@ def _lost(each: GroupRecovery) -> str:
 def _running(each: GroupRecovery) -> str:
     if each.method is None:
         return OPEN
-    least, most = each.method.hours
-    after = f"{least} to {most} hours" if least else "Minutes"
+    min_hours, max_hours = each.method.hours
+    after = f"{min_hours} to {max_hours} hours" if min_hours else "Minutes"
     return f"{after}, {'by itself' if each.method.by_itself else 'started by a person'}"
 
 

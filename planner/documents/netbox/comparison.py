@@ -14,8 +14,8 @@ from planner.documents.netbox.objects import (
     Item,
     Objects,
     Value,
-    fitted,
     slug,
+    truncate_with_hash,
 )
 from planner.documents.netbox.rest import BATCH, NetBox, RefusedError, Row
 from planner.documents.netbox.rows import ENDS, by_key, current, differences, keys, marks, text
@@ -103,7 +103,7 @@ class Comparison:
 
         This takes several passes, because an item may refer to another item of the same kind.
         """
-        items = [item for item in items if self._has_place(item)]
+        items = [item for item in items if self._check_dependencies(item)]
         found = self._find(kind, items)
         new = {item for item in items if item not in found and item not in self.blocked}
         while True:
@@ -117,7 +117,7 @@ class Comparison:
         for item in (*found, *new):
             self._refuse(item, "an object that it needs is missing")
 
-    def _has_place(self, item: Item) -> bool:
+    def _check_dependencies(self, item: Item) -> bool:
         """Return whether all objects of other kinds that an item refers to exist.
 
         If one is missing, the item is recorded as refused.
@@ -148,7 +148,7 @@ class Comparison:
                     found[item] = rows.pop(row["id"])
         self.ids |= {item: row["id"] for item, row in found.items()}
         self.rows[kind] |= {row["id"]: row for row in found.values()}
-        self._give_way(kind, wanted, list(rows.values()))
+        self._resolve_conflicts(kind, wanted, list(rows.values()))
         if kind not in self.unread:
             self.result.gone[kind] += [row for row in rows.values() if self.tag in marks(row)]
         return {item: row for item, row in found.items() if item not in self.blocked}
@@ -169,7 +169,9 @@ class Comparison:
             rows |= {row["id"]: row for row in self.netbox.read(path, "tag", [self.tag], fields)}
         return rows
 
-    def _give_way(self, kind: str, wanted: Mapping[Item, Row], others: Sequence[Row]) -> None:
+    def _resolve_conflicts(
+        self, kind: str, wanted: Mapping[Item, Row], others: Sequence[Row]
+    ) -> None:
         """Resolve conflicts over ports, rack units and VLAN names in favor of existing objects."""
         fields = {"cables": ENDS, "devices": ("rack", "position"), "vlans": ("group", "name")}
         taken = by_key(others, fields[kind]) if kind in fields else {}
@@ -185,7 +187,9 @@ class Comparison:
                 self.result.refused.append(f"{unit}: {row['display']} is there in NetBox")
                 del item.values["face"]
             else:  # two plans may use the same VLAN name, so append the VLAN ID
-                item.values["name"] = fitted(f"{item.values['name']} {item.values['vid']}", SHORT)
+                item.values["name"] = truncate_with_hash(
+                    f"{item.values['name']} {item.values['vid']}", SHORT
+                )
 
     def _change(self, kind: str, pairs: Sequence[tuple[Item, Row]]) -> None:
         if KINDS[kind].common:
@@ -200,13 +204,13 @@ class Comparison:
                 self.result.same += 1
             elif self._is_own(row) or came_along:
                 patch = dict(new)
-                self.result.changed.append(_described(item, row, new))
+                self.result.changed.append(_describe_change(item, row, new))
             elif "assigned_object_id" in new:
                 self.elsewhere.add(item)
                 self._refuse(item, f"in NetBox, {_owner(row)} has it")
                 continue
             else:
-                self.result.others.append(_described(item, row, new))
+                self.result.others.append(_describe_change(item, row, new))
             is_shared = bool(marks(row)) and self.tag not in marks(row)
             self.result.shared += is_shared
             if came_along or is_shared:
@@ -264,7 +268,7 @@ class Comparison:
         if kind == "devices" and self.writes:
             self.fresh |= {row["id"] for row in made.values()}
         if made and self.writes:
-            self.tell(f"Created {counted(kind, len(made))}")
+            self.tell(f"Created {format_object_count(kind, len(made))}")
 
     def _send_new(self, kind: str, items: Sequence[Item]) -> dict[Item, Row]:
         tags = {} if KINDS[kind].common else {"tags": [{"slug": self.tag}]}
@@ -284,8 +288,8 @@ class Comparison:
         while True:
             left = [(item, row) for item, row in rows if item not in done]
             refused.clear()
-            for at in range(0, len(left), BATCH):
-                done |= self._send_batch(left[at : at + BATCH], write, refused)
+            for start in range(0, len(left), BATCH):
+                done |= self._send_batch(left[start : start + BATCH], write, refused)
             if not refused or len(refused) == len(left):
                 break
         for item, reason in refused.items():
@@ -344,16 +348,16 @@ class Comparison:
             if any(each not in self.ids for each in _items(value)):
                 continue
             if name in ENDS:
-                payload[name] = [self._typed("object", each) for each in _items(value)]
+                payload[name] = [self._generic_reference("object", each) for each in _items(value)]
             elif name in ("assigned_object", "scope"):
-                payload |= self._typed(name, value if isinstance(value, Item) else None)
+                payload |= self._generic_reference(name, value if isinstance(value, Item) else None)
             elif isinstance(value, tuple):
                 payload[name] = sorted(self.ids[each] for each in value)
             else:
                 payload[name] = self.ids[value] if isinstance(value, Item) else value
         return payload
 
-    def _typed(self, name: str, item: Item | None) -> Row:
+    def _generic_reference(self, name: str, item: Item | None) -> Row:
         if item is None:
             return {f"{name}_type": None, f"{name}_id": None}
         return {f"{name}_type": TYPES[item.kind], f"{name}_id": self.ids[item]}
@@ -363,7 +367,7 @@ class Comparison:
         return marks(row) == {self.tag}
 
 
-def counted(kind: str, number: int) -> str:
+def format_object_count(kind: str, number: int) -> str:
     """Format a count of NetBox objects, such as "12 devices"."""
     return f"{number} {KINDS[kind].one if number == 1 else KINDS[kind].many}"
 
@@ -386,7 +390,7 @@ def _owner(address: Row) -> str:
     return f"{owner['display']} {port.get('display', '')}".strip()
 
 
-def _described(item: Item, row: Row, new: Row) -> Change:
+def _describe_change(item: Item, row: Row, new: Row) -> Change:
     texts = {}
     for name in new:
         field = name.removesuffix("_id").removesuffix("_type")

@@ -20,8 +20,8 @@ from planner.documents.netbox.objects import (
     Objects,
     Value,
     Values,
-    fitted,
     slug,
+    truncate_with_hash,
 )
 from planner.schema import Cable, Hba, Network, Nic, Node, Vm
 
@@ -70,8 +70,8 @@ class _Mapping:
         self.plan = plan
         client = plan.client.name or plan.title
         names = dict.fromkeys((client, plan.title))
-        self.made = Objects(fitted(f"{MARK}: {', '.join(names)}", LONG))
-        self.tenant = self._named("tenants", fitted(client, LONG))
+        self.made = Objects(truncate_with_hash(f"{MARK}: {', '.join(names)}", LONG))
+        self.tenant = self._add_named_item("tenants", truncate_with_hash(client, LONG))
         # Clients may use the same subnets, so each gets its own VRF, within which NetBox still
         # rejects duplicates.
         vrf: Values = {"name": self.tenant.name, "tenant": self.tenant}
@@ -97,7 +97,9 @@ class _Mapping:
             self._add_device(array, "Storage", array.vendor or "")
             for port in array.ports:
                 wwpn = port.wwpn if plan.type_of(array) == "fibre_channel" else None
-                made = self._port(array.name, port.name, OTHER, wwn=wwpn, **self._in(port.network))
+                made = self._port(
+                    array.name, port.name, OTHER, wwn=wwpn, **self._access_port_values(port.network)
+                )
                 self._add_address(port.address, made, port.network)
         for node in plan.nodes:
             self._add_device(node, "Server", node.vendor or "", node.serial)
@@ -112,7 +114,7 @@ class _Mapping:
                 self._add_vm(vm, name)
         return self.made
 
-    def _named(self, kind: str, name: str, **first: Value) -> Item:
+    def _add_named_item(self, kind: str, name: str, **first: Value) -> Item:
         return self.made.add(kind, (name,), {"name": name, "slug": slug(name)}, first)
 
     def _site(self, name: str) -> Item:
@@ -121,9 +123,11 @@ class _Mapping:
         A plan without sites uses its title as the site name, which keeps its racks separate.
         """
         full = f"{self.plan.client.name} - {name}" if self.plan.client.name else name
-        values: Values = {"name": fitted(full, LONG), "tenant": self.tenant}
-        values["slug"] = slug(fitted(full, LONG))
-        return self.made.add("sites", (full,), values, {"status": "planned"}, fitted(full, LONG))
+        values: Values = {"name": truncate_with_hash(full, LONG), "tenant": self.tenant}
+        values["slug"] = slug(truncate_with_hash(full, LONG))
+        return self.made.add(
+            "sites", (full,), values, {"status": "planned"}, truncate_with_hash(full, LONG)
+        )
 
     def _site_of(self, name: str | None) -> Item:
         return self.sites.get((name or "").casefold(), self.home)
@@ -133,7 +137,10 @@ class _Mapping:
         if network.subnet:
             prefix = str(ip_network(network.subnet, strict=False))
             values: Values = {"prefix": prefix, "vrf": self.vrf, "tenant": self.tenant}
-            first: Values = {"status": "active", "description": fitted(network.name, LONGEST)}
+            first: Values = {
+                "status": "active",
+                "description": truncate_with_hash(network.name, LONGEST),
+            }
             self.made.add("prefixes", (prefix,), values | ({"vlan": vlan} if vlan else {}), first)
 
     def _vlan(self, number: int | None, network: Network | None) -> Item | None:
@@ -145,20 +152,20 @@ class _Mapping:
         scope: Values = {"scope": place} if place.kind == "sites" else {}
         named: Values = {"name": place.name, "slug": slug(place.name), "tenant": self.tenant}
         group = self.made.add("vlan-groups", (place.name,), named | scope)
-        name = fitted(network.name if network else f"VLAN {number}", SHORT)
+        name = truncate_with_hash(network.name if network else f"VLAN {number}", SHORT)
         values: Values = {"vid": number, "name": name, "group": group, "tenant": self.tenant}
         about = _about(str(number), place).replace(",", ";")  # VLAN lists are comma-separated
         first: Values = {"status": "active", "description": about}
         return self.made.add("vlans", (place.name, str(number)), values, first, f"{number} {name}")
 
-    def _in(self, network: str | None) -> Values:
+    def _access_port_values(self, network: str | None) -> Values:
         """Return the VLAN settings for a port that belongs to a single network."""
         found = self.plan.network_by_name.get((network or "").casefold())
         return _vlan_mode(self._vlan(found.vlan, found) if found else None, ())
 
     def _add_cluster(self) -> Item:
-        name = fitted(self.plan.cluster.name or self.plan.title, LONG)
-        kind = self._named("cluster-types", CLUSTER_TYPE)
+        name = truncate_with_hash(self.plan.cluster.name or self.plan.title, LONG)
+        kind = self._add_named_item("cluster-types", CLUSTER_TYPE)
         values: Values = {"name": name, "type": kind, "tenant": self.tenant}
         values["scope"] = self.place
         first: Values = {"status": "planned", "description": _about(name, self.tenant)}
@@ -182,8 +189,10 @@ class _Mapping:
         if not vendor and device.model:  # switches have no vendor field: "Dell PowerSwitch S5248F"
             vendor, _, rest = device.model.partition(" ")
             model = rest or model
-        maker = self._named("manufacturers", fitted(vendor or NOT_CHOSEN, LONG))
-        model = fitted(model, LONG)
+        maker = self._add_named_item(
+            "manufacturers", truncate_with_hash(vendor or NOT_CHOSEN, LONG)
+        )
+        model = truncate_with_hash(model, LONG)
         kind = self.made.add(
             "device-types",
             (maker.name, model),
@@ -191,23 +200,23 @@ class _Mapping:
             {"u_height": device.height_units or 1},
         )
         site = self._site_of(device.site)
-        name = fitted(device.name, SHORT)
+        name = truncate_with_hash(device.name, SHORT)
         values: Values = {
             "name": name,
-            "role": self._named("device-roles", role, color=ROLES[role]),
+            "role": self._add_named_item("device-roles", role, color=ROLES[role]),
             "device_type": kind,
             "site": site,
             "tenant": self.tenant,
         }
         values |= {"cluster": self.cluster} if isinstance(device, Node) else {}
-        values |= {"serial": fitted(serial, SERIAL)} if serial else {}
+        values |= {"serial": truncate_with_hash(serial, SERIAL)} if serial else {}
         values |= self._place(device, site) if device.rack else {}
         first: Values = {"status": "planned", "description": _about(name, site)}
         made = self.made.add("devices", (site.name, name), values, first, name)
         self.devices[device.name.casefold()] = made
 
     def _place(self, device: Device, site: Item) -> Values:
-        name = fitted(device.rack or "", LONG)
+        name = truncate_with_hash(device.rack or "", LONG)
         values: Values = {"name": name, "site": site, "tenant": self.tenant}
         first: Values = {"status": "planned", "u_height": min(self.rack_height, 100), "width": 19}
         rack = self.made.add("racks", (site.name, name), values, first)
@@ -218,7 +227,10 @@ class _Mapping:
         """Add an interface. If its type is unknown, later syncs leave the type to NetBox users."""
         known: Values = {"type": medium} if medium != OTHER else {}
         given = {name: value for name, value in values.items() if name != "wwn" or value}
-        named: Values = {"device": self.devices[device.casefold()], "name": fitted(port, SHORT)}
+        named: Values = {
+            "device": self.devices[device.casefold()],
+            "name": truncate_with_hash(port, SHORT),
+        }
         return self.made.add("interfaces", (device, port), named | known | given, {"type": medium})
 
     def _add_ports(self, node: Node) -> None:
@@ -226,21 +238,23 @@ class _Mapping:
         members = {nic.team: nic for nic in node.nics if nic.team}
         teams = {each.name for each in self.plan.teams if each.kind != "set"}
         for name in sorted(teams & members.keys()):
-            self._port(node.name, name, LAG, **self._carried(node, members[name]))
+            self._port(node.name, name, LAG, **self._nic_vlan_values(node, members[name]))
         for nic in node.nics:
             lag = self.made.get("interfaces", node.name, nic.team) if nic.team in teams else None
-            vlans = _vlan_mode(None, ()) if lag else self._carried(node, nic)
+            vlans = _vlan_mode(None, ()) if lag else self._nic_vlan_values(node, nic)
             self._port(node.name, nic.name, _medium(ETHERNET, nic.speed_gbps), lag=lag, **vlans)
         for hba in node.hbas:
             medium = _medium_of_hba(hba)
-            made = self._port(node.name, hba.name, medium, wwn=hba.wwpn, **self._in(hba.network))
+            made = self._port(
+                node.name, hba.name, medium, wwn=hba.wwpn, **self._access_port_values(hba.network)
+            )
             self._add_address(hba.address, made, hba.network)
         if node.management_address or node.management_switch:
             made = self._port(node.name, BMC, ETHERNET[1], mgmt_only=True)
             address = self._add_address(node.management_address, made, None)
             self._make_primary(made.values["device"], "oob_ip", address)
 
-    def _carried(self, node: Node, nic: Nic) -> Values:
+    def _nic_vlan_values(self, node: Node, nic: Nic) -> Values:
         untagged, tagged = port_networks(self.plan, node, nic)
         own = (self._vlan(each.vlan, each) for each in untagged)
         others = (self._vlan(each.vlan, each) for each in tagged)
@@ -250,7 +264,7 @@ class _Mapping:
         """Add a node's host adapters and IP addresses, making the first management IP primary."""
         primary = None
         for each in self.plan.connections_by_node[node.name.casefold()]:
-            vlans = self._in(each.network.name)
+            vlans = self._access_port_values(each.network.name)
             made = self._port(node.name, interface_alias(self.plan, each), VIRTUAL, **vlans)
             address = self._add_address(each.interface.address, made, each.network.name)
             if "management" in each.network.purposes:
@@ -278,7 +292,7 @@ class _Mapping:
         values: Values = {"address": f"{host}/{length}", "vrf": self.vrf}
         values |= {"tenant": self.tenant, "assigned_object": port}
         values |= {} if port else {"role": "vip"}
-        about = fitted(found.name if found else self.cluster.name, LONGEST)
+        about = truncate_with_hash(found.name if found else self.cluster.name, LONGEST)
         first: Values = {"status": "active", "description": about}
         made = self.made.add("ip-addresses", (str(host),), values, first)
         if made.values["assigned_object"] is not port:
@@ -305,7 +319,7 @@ class _Mapping:
             return
         self.sockets[other] = port.socket
         values: Values = {"a_terminations": (end,), "b_terminations": (other,)}
-        values |= _entered(port.entered, partner.entered if partner else Cable())
+        values |= _cable_values(port.entered, partner.entered if partner else Cable())
         name = f"{end.name} to {other.name}"
         self.made.add("cables", (port.subject,), values, {"status": "planned"}, name)
 
@@ -320,7 +334,7 @@ class _Mapping:
         return self._port(port.switch, port.switch_port, medium, **vlans)
 
     def _add_vm(self, vm: Vm, name: str) -> None:
-        name = fitted(name, SHORT)
+        name = truncate_with_hash(name, SHORT)
         values: Values = {"name": name, "cluster": self.cluster, "tenant": self.tenant}
         values |= {"vcpus": vm.vcpus} if vm.vcpus else {}
         values |= {"memory": round(vm.memory_gib * MIB)} if vm.memory_gib else {}
@@ -331,7 +345,7 @@ class _Mapping:
             networks = (*self.plan.networks_for("vm"), *self.plan.networks)
             network = next((each for each in networks if each.vlan == nic.vlan), None)
             vlans = _vlan_mode(self._vlan(nic.vlan, network), ())
-            named: Values = {"virtual_machine": made, "name": fitted(nic.name, SHORT)}
+            named: Values = {"virtual_machine": made, "name": truncate_with_hash(nic.name, SHORT)}
             port = self.made.add("vm-interfaces", (name, nic.name), named | vlans)
             if vm.count == 1:
                 primary = self._add_address(nic.address, port, None) or primary
@@ -339,13 +353,13 @@ class _Mapping:
         for disk in vm.disks:
             if disk.size_gib:
                 size: Values = {"size": round(disk.size_gib * MIB)}
-                size |= {"virtual_machine": made, "name": fitted(disk.name, SHORT)}
+                size |= {"virtual_machine": made, "name": truncate_with_hash(disk.name, SHORT)}
                 self.made.add("virtual-disks", (name, disk.name), size)
 
 
 def _about(name: str, place: Item) -> str:
     """Return a unique description, which the import files use to refer to the object."""
-    return fitted(f"{name} of {place.first.get('description', place.name)}", LONGEST)
+    return truncate_with_hash(f"{name} of {place.first.get('description', place.name)}", LONGEST)
 
 
 def _vlan_mode(untagged: Item | None, tagged: tuple[Item, ...]) -> Values:
@@ -363,11 +377,11 @@ def _medium_of_hba(hba: Hba) -> str:
     return _medium(FIBRE_CHANNEL if hba.kind == "fibre_channel" else ETHERNET, hba.speed_gbps)
 
 
-def _entered(near: Cable, far: Cable) -> Values:
+def _cable_values(near: Cable, far: Cable) -> Values:
     """Return the label, color and length that a user entered at either end of a cable."""
     label = near.label or far.far_label
     colour = near.colour or far.colour
     length = near.length_metres or far.length_metres
-    values: Values = {"label": fitted(label, LONG)} if label else {}
+    values: Values = {"label": truncate_with_hash(label, LONG)} if label else {}
     values |= {"color": COLOURS[colour]} if colour else {}
     return values | ({"length": length, "length_unit": "m"} if length else {})

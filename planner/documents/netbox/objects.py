@@ -88,13 +88,13 @@ class Objects:
     ) -> Item:
         """Add an item unless its key already exists, and return the stored item."""
         made = Item(kind, name or " ".join(key), values, first or {})
-        return self.items[kind].setdefault(_folded(key), made)
+        return self.items[kind].setdefault(_casefold_key(key), made)
 
     def get(self, kind: str, *key: str) -> Item | None:
-        return self.items[kind].get(_folded(key))
+        return self.items[kind].get(_casefold_key(key))
 
 
-def _folded(key: tuple[str, ...]) -> tuple[str, ...]:
+def _casefold_key(key: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(part.casefold() for part in key)
 
 
@@ -107,9 +107,9 @@ def slug(text: str) -> str:
     return f"{plain[:SHORT]}-{_digest(text.casefold())}".strip("-")
 
 
-def fitted(text: str, most: int) -> str:
+def truncate_with_hash(text: str, max_length: int) -> str:
     """Truncate text to ``max_length``, ending it with a hash so that it stays unique."""
-    return text if len(text) <= most else f"{text[: most - 7]}-{_digest(text)}"
+    return text if len(text) <= max_length else f"{text[: max_length - 7]}-{_digest(text)}"
 
 
 def _digest(text: str) -> str:

@@ -42,8 +42,8 @@ def remove(netbox: NetBox, tag: str, gone: Mapping[str, Sequence[Row]]) -> list[
         kept = dict(_uses(netbox, kind, own)) if own else {}
         kept |= devices if kind == "devices" else {}
         free = [row for row in own if row["id"] not in kept]
-        for at in range(0, len(free), BATCH):
-            kept |= _delete(netbox, model.path, free[at : at + BATCH])
+        for start in range(0, len(free), BATCH):
+            kept |= _delete(netbox, model.path, free[start : start + BATCH])
         for row in own:
             if row["id"] in kept:
                 said.append(f"{model.one} {row['display']}: {kept[row['id']]}")

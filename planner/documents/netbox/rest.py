@@ -64,8 +64,8 @@ class NetBox:
         Only ``fields`` are requested, because additional fields slow the query down.
         """
         wanted = sorted({str(value) for value in values})
-        for at in range(0, len(wanted), FILTERED):
-            terms = [(name, value) for value in wanted[at : at + FILTERED]]
+        for start in range(0, len(wanted), FILTERED):
+            terms = [(name, value) for value in wanted[start : start + FILTERED]]
             yield from self._pages(path, [*terms, ("fields", ",".join(fields))])
 
     def _pages(self, path: str, terms: Sequence[tuple[str, str]]) -> Iterator[Row]:
@@ -120,24 +120,24 @@ class NetBox:
             place = error.headers.get("Location", "another address")
             return NetBoxError(f"{self.url} redirects to {place}: use the address of NetBox itself")
         try:
-            words = " ".join(_words(json.loads(error.read())))
+            message = " ".join(_extract_messages(json.loads(error.read())))
         except (ValueError, HTTPException, OSError):
-            words = str(error.reason)
+            message = str(error.reason)
         if writes and error.code in REFUSED:
-            return RefusedError(words)
-        return NetBoxError(f"{self.url} answers {error.code}: {words}")
+            return RefusedError(message)
+        return NetBoxError(f"{self.url} answers {error.code}: {message}")
 
 
-def _words(answer: object, field: str = "") -> Iterator[str]:
+def _extract_messages(answer: object, field: str = "") -> Iterator[str]:
     """Yield the error messages in a NetBox response, each prefixed with its field name."""
     if isinstance(answer, Mapping):
         if "exception" in answer:  # an error inside NetBox
             yield str(answer.get("error"))
             return
         for name, inner in answer.items():
-            yield from _words(inner, "" if name in ("detail", "__all__") else str(name))
+            yield from _extract_messages(inner, "" if name in ("detail", "__all__") else str(name))
     elif isinstance(answer, list):
         for inner in answer:
-            yield from _words(inner, field)
+            yield from _extract_messages(inner, field)
     else:
         yield f"{field}: {answer}" if field else str(answer)

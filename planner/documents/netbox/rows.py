@@ -50,12 +50,12 @@ def keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:
         for name in fields:
             yield from ((e["object_type"], e["object_id"]) for e in row.get(name) or ())
         return
-    key = tuple(_folded(name, current(row.get(name))) for name in fields)
+    key = tuple(_normalize_key_value(name, current(row.get(name))) for name in fields)
     if not any(part in (None, "") for part in key):
         yield key
 
 
-def _folded(name: str, value: Any) -> Any:
+def _normalize_key_value(name: str, value: Any) -> Any:
     if name == "address" and value:  # the prefix length may change
         return value.partition("/")[0]
     return value.casefold() if isinstance(value, str) else value

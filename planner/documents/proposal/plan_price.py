@@ -48,11 +48,11 @@ def price_plan(plan: Plan, price_list: Mapping[str, float | str]) -> PlanPrice:
     texts = LANGUAGES["en"].texts
     listed = {name.casefold(): _cents(name, amount) for name, amount in price_list.items()}
 
-    def priced(line: Price) -> Price:
+    def apply_list_price(line: Price) -> Price:
         known = line.piece is not None and not line.piece.lacks
         return replace(line, unit_price_cents=listed.get(line.name.casefold()) if known else None)
 
-    offer = Offer(prices=tuple(map(priced, plan_prices({ONLY: plan}, texts))))
+    offer = Offer(prices=tuple(map(apply_list_price, plan_prices({ONLY: plan}, texts))))
     lines = tuple(
         PricedLine(
             name=line.name,

@@ -41,9 +41,9 @@ class Lines:
 
     def add(self, place: Place, style: str, text: Line, *, strong: bool = False) -> Paragraph:
         line = self.line(place, style)
-        for words, stands_out in runs(text):
-            if words:
-                line.add_run(words).bold = True if strong or stands_out else None
+        for fragment, stands_out in runs(text):
+            if fragment:
+                line.add_run(fragment).bold = True if strong or stands_out else None
         return line
 
     def mark(self, line: Paragraph, style: str) -> None:
@@ -63,16 +63,22 @@ class Lines:
         return table
 
     def columns(
-        self, place: Place, items: Sequence[T], width: float, *, gap: float = GAP_MM, most: int = 0
+        self,
+        place: Place,
+        items: Sequence[T],
+        width: float,
+        *,
+        gap: float = GAP_MM,
+        per_row: int = 0,
     ) -> Iterator[tuple[_Cell, T]]:
         """Add an equal-width cell for each item, and return (cell, item) pairs.
 
         \\n``per_row`` limits the number of cells in a row. By default, all items share one row.
         """
-        number = most or len(items)
-        return self._shared(place, items, [width / number] * number, gap)
+        number = per_row or len(items)
+        return self._add_columns(place, items, [width / number] * number, gap)
 
-    def fitted(
+    def fit_columns(
         self, place: Place, items: Sequence[tuple[str, str]], width: float, *, scale: float = 1
     ) -> Iterator[tuple[_Cell, tuple[str, str]]]:
         """Add a column for each pair of short texts, sized in proportion to their length.
@@ -80,9 +86,11 @@ class Lines:
         \\n``scale`` is the font size of the first text relative to the second.
         """
         needs = [max(MIN_LETTERS, scale * len(one), len(other)) for one, other in items]
-        return self._shared(place, items, [width * need / sum(needs) for need in needs], GAP_MM)
+        return self._add_columns(
+            place, items, [width * need / sum(needs) for need in needs], GAP_MM
+        )
 
-    def _shared(
+    def _add_columns(
         self, place: Place, items: Sequence[T], widths: list[float], gap: float
     ) -> Iterator[tuple[_Cell, T]]:
         """Add a layout table with the given column widths, and return (cell, item) pairs."""

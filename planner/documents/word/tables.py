@@ -39,25 +39,25 @@ class _Rows:
 
     def write(self, place: Place) -> None:
         block = self.block
-        has_head = any(heading.label for heading in block.headings)
+        has_header = any(heading.label for heading in block.headings)
         below = sum(len(row[0].below) for row in block.rows)
-        table = self.lines.grid(place, has_head + len(block.rows) + below, len(block.headings))
+        table = self.lines.grid(place, has_header + len(block.rows) + below, len(block.headings))
         if self.is_inner:
             table.alignment = WD_TABLE_ALIGNMENT.RIGHT
-        whole = sum(heading.width for heading in block.headings)
-        widths = [self.width * heading.width / whole for heading in block.headings]
+        total_width = sum(heading.width for heading in block.headings)
+        widths = [self.width * heading.width / total_width for heading in block.headings]
         set_widths(table, widths, CELL_GAP_MM)
         rows = iter(table.rows)
-        if has_head:
-            self.head(next(rows))
-        for at, cells in enumerate(block.rows):
-            self.row(next(rows), at)
+        if has_header:
+            self.write_header(next(rows))
+        for index, cells in enumerate(block.rows):
+            self.row(next(rows), index)
             for inner in cells[0].below:
                 self.below(next(rows), inner, is_last=inner is cells[0].below[-1])
 
-    def head(self, row: _Row) -> None:
+    def write_header(self, row: _Row) -> None:
         """Write the column headers, which are repeated on every page."""
-        keep_whole(row, is_head=True)
+        keep_whole(row, is_header=True)
         style = "Inner Head" if self.is_inner else "Table Head"
         for column, (cell, heading) in enumerate(zip(row.cells, self.block.headings, strict=True)):
             is_chosen = heading.kind == "chosen"
@@ -75,17 +75,17 @@ class _Rows:
             if is_chosen:
                 self.lines.mark(line, "Accent")
 
-    def row(self, row: _Row, at: int) -> None:
+    def row(self, row: _Row, index: int) -> None:
         """Write one table row, merging its cells if it is a group heading."""
         keep_whole(row)
-        block, cells = self.block, self.block.rows[at]
-        if at in block.groups:
+        block, cells = self.block, self.block.rows[index]
+        if index in block.groups:
             merged = row.cells[0].merge(row.cells[-1])
             paint(merged, bottom=(HAIR, 4))
             self.lines.add(merged, "Table Group", cells[0].text)
             return
         last = len(block.rows) - 1
-        is_total, is_result = at in block.totals, at in block.totals and at == last
+        is_total, is_result = index in block.totals, index in block.totals and index == last
         edge = (self.lines.accent, 10) if is_result else (INK, 6) if is_total else (HAIR, 4)
         if self.is_inner or cells[0].below:
             edge = (HAIR, 0)
@@ -99,25 +99,25 @@ class _Rows:
                 bottom=edge,
             )
             line = self.cell(cell, source, heading, is_strong=is_total)
-            line.paragraph_format.keep_with_next = self.is_kept(at) or None
+            line.paragraph_format.keep_with_next = self.is_kept(index) or None
             if is_result:
                 self.lines.mark(line, "Accent")
 
-    def is_kept(self, at: int) -> bool:
+    def is_kept(self, index: int) -> bool:
         """Return whether a row must stay on the same page as the content that follows it.
 
         This prevents a single table row from being stranded at the top or bottom of a page.
         """
         block, last = self.block, len(self.block.rows) - 1
-        if block.rows[at][0].below or (at == last and block.note):
+        if block.rows[index][0].below or (index == last and block.note):
             return True
-        return at < last and (block.is_short or at == last - 1 or self.starts(at))
+        return index < last and (block.is_short or index == last - 1 or self.starts(index))
 
-    def starts(self, at: int) -> bool:
+    def starts(self, index: int) -> bool:
         """Return whether a row starts a group or table and is followed by an ordinary row."""
         block = self.block
-        is_alone = at + 1 in block.groups or bool(block.rows[at + 1][0].below)
-        return (at == 0 or at - 1 in block.groups) and not is_alone
+        is_alone = index + 1 in block.groups or bool(block.rows[index + 1][0].below)
+        return (index == 0 or index - 1 in block.groups) and not is_alone
 
     def below(self, row: _Row, block: Table, *, is_last: bool) -> None:
         """Write a nested table into a row whose cells are merged to full width."""
@@ -140,8 +140,8 @@ class _Rows:
                 line.add_run(("\n" if is_column else " ") + source.text)
             return line
         text: Line = source.text
-        if source.head:
-            text = (Strong(source.head), f"\n{source.text}".rstrip())
+        if source.lead:
+            text = (Strong(source.lead), f"\n{source.text}".rstrip())
         line = self.lines.add(cell, self.style, text, strong=strong)
         self.align(line, source.kind)
         if source.kind == "code":

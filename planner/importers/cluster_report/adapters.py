@@ -9,9 +9,9 @@ from planner.importers.cluster_report.reading import (
     Part,
     Reading,
     RemarkKind,
+    find_by_name,
     free_name,
     identifier,
-    named,
     plain_model,
     same_model,
 )
@@ -100,16 +100,16 @@ def _pair_nics(node: Part, answers: Answers, ports: Iterable[Values]) -> dict[in
         if id(port) in pairs:
             continue
         name = (port.text("Name") or "").casefold()
-        nic = left.pop(own.get(name, ""), None) or _at_slot(left, hardware.get(name))
+        nic = left.pop(own.get(name, ""), None) or _find_nic_by_slot(left, hardware.get(name))
         if nic is not None:
             left.pop(nic["name"].casefold(), None)
             pairs[id(port)] = nic
     return pairs
 
 
-def _at_slot(left: dict[str, Part], seen: Values | None) -> Part | None:
+def _find_nic_by_slot(left: dict[str, Part], seen: Values | None) -> Part | None:
     """Return the planned NIC in the reported slot and port, or None unless exactly one matches."""
-    slot, port = (seen.whole("Slot"), seen.whole("Function")) if seen else (None, None)
+    slot, port = (seen.integer("Slot"), seen.integer("Function")) if seen else (None, None)
     if slot is None or port is None:
         return None
     wanted = [str(slot), str(port + 1)]
@@ -143,7 +143,7 @@ def _read_nic(reading: Reading, node: Part, nic: Part, port: Values, answers: An
         reading.put(nic, "model", plain_model(port.text("InterfaceDescription")))
     hardware = _row_of(answers, "Get-NetAdapterHardwareInfo", name)
     if hardware is not None and not nic.get("card"):
-        slot, bus = hardware.whole("Slot"), hardware.whole("Bus")
+        slot, bus = hardware.integer("Slot"), hardware.integer("Bus")
         place = f"Slot {slot}" if slot else f"PCI bus {bus}" if bus is not None else None
         reading.put(nic, "card", place)
     virtual = _row_of(answers, "Get-NetAdapterSriov", name)
@@ -214,7 +214,7 @@ def _via(reading: Reading, node: Part, answers: Answers, alias: str) -> str | No
         return reading.switches.get((virtual.text("SwitchName") or "").casefold())
     team_nic = _row_of(answers, "Get-NetLbfoTeamNic", alias)
     if team_nic is not None:
-        team = named(reading.plan["teams"], team_nic.text("Team"))
+        team = find_by_name(reading.plan["teams"], team_nic.text("Team"))
         return team["name"] if team else None
     nic = reading.nics.get((node["name"].casefold(), alias.casefold()))
     if nic is None:  # for example, a vendor team, whose members Windows does not report
@@ -247,7 +247,7 @@ def _interfaces(
     found: dict[tuple[str, str], list[tuple[str, str]]],
 ) -> list[Part]:
     """Return a node's interfaces as reported, with the planned ones first and in plan order."""
-    order = {each["network"]: at for at, each in enumerate(node["interfaces"])}
+    order = {each["network"]: index for index, each in enumerate(node["interfaces"])}
     planned = {(each["network"], each["via"].casefold()): each for each in node["interfaces"]}
     interfaces = []
     for (network, via), addresses in found.items():
@@ -289,9 +289,9 @@ def _adapter_values(answers: Answers, alias: str) -> dict[str, Any]:
     values: dict[str, Any] = {}
     settings = _row_by_alias(answers, "Get-NetIPInterface", alias)
     if settings is not None:
-        values |= {"mtu": settings.whole("NlMtu"), "dhcp": settings.flag("Dhcp")}
+        values |= {"mtu": settings.integer("NlMtu"), "dhcp": settings.flag("Dhcp")}
         if settings.flag("AutomaticMetric") is False:
-            values["metric"] = settings.whole("InterfaceMetric")
+            values["metric"] = settings.integer("InterfaceMetric")
     dns = _row_by_alias(answers, "Get-DnsClientServerAddress", alias)
     if answers.rows("Get-DnsClientServerAddress") is not None:
         values["dns_servers"] = [*(dns.texts("ServerAddresses") if dns else ())]
@@ -303,14 +303,14 @@ def _adapter_values(answers: Answers, alias: str) -> dict[str, Any]:
     if virtual is not None:
         values["vlan"] = vlan_of(virtual)
         values["bandwidth_weight"] = (
-            virtual.whole("BandwidthSetting.MinimumBandwidthWeight") or None
+            virtual.integer("BandwidthSetting.MinimumBandwidthWeight") or None
         )
         return values
     team_nic = _row_of(answers, "Get-NetLbfoTeamNic", alias)
     tag = _property(answers, alias, "VlanID")
     # VLAN 0 counts as unknown here, because the physical switch port may set the VLAN.
     values["vlan"] = (
-        team_nic.whole("VlanID") if team_nic else int(tag) if tag and tag.isdigit() else None
+        team_nic.integer("VlanID") if team_nic else int(tag) if tag and tag.isdigit() else None
     ) or None
     return values
 
@@ -320,13 +320,13 @@ def vlan_of(adapter: Values) -> int | None:
 
     The isolation ID takes precedence, because Network ATC sets the VLAN there.
     """
-    isolation = adapter.whole("IsolationSetting.DefaultIsolationID")
+    isolation = adapter.integer("IsolationSetting.DefaultIsolationID")
     if isolation:
         return isolation
     mode = (adapter.text("VlanSetting.OperationMode") or "").casefold()
     if mode in ("trunk", "2", "private", "3"):
         return None
-    vlan = adapter.whole("VlanSetting.AccessVlanId")
+    vlan = adapter.integer("VlanSetting.AccessVlanId")
     return 0 if mode in ("untagged", "0") else vlan
 
 
@@ -374,7 +374,7 @@ def _read_ports(reading: Reading, node: Part, answers: Answers, ports: list[Valu
         reading.put(hba, "wwnn", normalize_wwn(port.text("NodeAddress") or "") or None)
         san = sans.get(wwpn)
         if san is not None:
-            if named(reading.plan["virtual_sans"], san) is None:
+            if find_by_name(reading.plan["virtual_sans"], san) is None:
                 reading.plan["virtual_sans"].append({"name": san})
             reading.put(hba, "virtual_san", san)
     for hba in replaced:

@@ -96,21 +96,23 @@ def _read(reading: Reading, before: Plan) -> ClusterAsRead:
     if reading.is_new:
         guess_purposes(reading)
         add_vm_networks(reading)
-        _put_dns_servers(reading)
+        _copy_dns_servers(reading)
     _note_unread(reading)
     plan = _without_dangling(reading.plan)
     remarks, uneven = tuple(reading.remarks), tuple(reading.uneven)
-    return ClusterAsRead(_split(before, reading.planned_vms), plan, remarks, uneven, reading.counts)
+    return ClusterAsRead(
+        _apply_split_vms(before, reading.planned_vms), plan, remarks, uneven, reading.counts
+    )
 
 
-def _split(plan: Plan, vms: list[Part]) -> Plan:
+def _apply_split_vms(plan: Plan, vms: list[Part]) -> Plan:
     """Return the plan with ``vms`` as its VM entries, or unchanged if no entry was split."""
     if len(vms) == len(plan.vms):
         return plan
     return replace(plan, vms=plan_json.part_from_document(tuple[Vm, ...], vms))
 
 
-def _put_dns_servers(reading: Reading) -> None:
+def _copy_dns_servers(reading: Reading) -> None:
     """Copy the management network's DNS servers to the plan's directory settings."""
     for network in reading.plan["networks"]:
         if "management" in network["purposes"] and network.get("dns_servers"):

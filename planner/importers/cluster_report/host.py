@@ -53,7 +53,7 @@ def read_host(reading: Reading) -> None:
     host = reading.plan["host"]
 
     def put(field: str, read: Callable[[Answers], Any]) -> None:
-        reading.put_alike(host, field, read, subject="host", kind="Host")
+        reading.put_from_nodes(host, field, read, subject="host", kind="Host")
 
     put("system_drive", _value("Win32_OperatingSystem", lambda each: each.text("SystemDrive")))
     put("vm_path", _value("Get-VMHost", lambda each: each.text("VirtualMachinePath")))
@@ -99,15 +99,15 @@ def _traffic_classes(answers: Answers) -> dict[str, int | None]:
     The SMB policy is identified by its port, because scripts and Network ATC name it differently.
     """
     shares = {
-        priority: each.whole("BandwidthPercentage")
+        priority: each.integer("BandwidthPercentage")
         for each in answers.rows("Get-NetQosTrafficClass") or ()
         for priority in each.texts("Priority")
     }
     found: dict[str, int | None] = {}
     for each in answers.rows("Get-NetQosPolicy") or ():
-        priority = each.whole("PriorityValue8021Action")
+        priority = each.integer("PriorityValue8021Action")
         is_cluster = "cluster" in (each.text("Name") or "").casefold()
-        if is_cluster or each.whole("NetDirectPortMatchCondition") == SMB_PORT:
+        if is_cluster or each.integer("NetDirectPortMatchCondition") == SMB_PORT:
             kind = "heartbeat" if is_cluster else "smb"
             found[f"{kind}_priority"] = priority
             found[f"{kind}_bandwidth_percent"] = shares.get(str(priority))
@@ -125,7 +125,7 @@ def _value(command: str, read: Callable[[Values], Any]) -> Callable[[Answers], A
 def _memory_dump(own: Values) -> str | None:
     if own.flag("FilterPages"):
         return "active"
-    return DUMPS.get(own.whole("CrashDumpEnabled") or 0)
+    return DUMPS.get(own.integer("CrashDumpEnabled") or 0)
 
 
 def _power_plan(answers: Answers) -> str | None:
@@ -135,7 +135,7 @@ def _power_plan(answers: Answers) -> str | None:
 
 
 def _blocks_ntlm(own: Values) -> bool:
-    return own.whole("RestrictSendingNTLMTraffic") == BLOCKED
+    return own.integer("RestrictSendingNTLMTraffic") == BLOCKED
 
 
 def _has_credential_guard(own: Values) -> bool:
@@ -143,7 +143,7 @@ def _has_credential_guard(own: Values) -> bool:
 
 
 def _is_domain_controller(own: Values) -> bool | None:
-    role = own.whole("DomainRole")
+    role = own.integer("DomainRole")
     return None if role is None else role > 3
 
 

@@ -8,9 +8,9 @@ from planner.importers.cluster_report.reading import (
     Part,
     Reading,
     RemarkKind,
+    find_by_name,
     free_name,
     identifier,
-    named,
 )
 from planner.importers.cluster_report.report import Answers, Values
 
@@ -62,7 +62,7 @@ def read_networks(reading: Reading) -> None:
             continue
         network = next((each for each in networks if each.get("subnet") == str(subnet)), None)
         if network is None:
-            network = named(networks, name)
+            network = find_by_name(networks, name)
             if network is not None and network.get("subnet") is None:
                 network["subnet"] = str(subnet)
             else:
@@ -102,7 +102,7 @@ def read_switches(reading: Reading) -> None:
             name = seen.text("Name") or "Virtual switch"
             if name.casefold() in reading.switches:
                 continue
-            switch = named(known, name) or _renamed(reading, answers, seen, name)
+            switch = find_by_name(known, name) or _find_renamed_switch(reading, answers, seen, name)
             if switch is None:
                 switch = {"name": free_name(name, known)}
                 known.append(switch)
@@ -111,14 +111,16 @@ def read_switches(reading: Reading) -> None:
         _read_switch(reading, switch, answered)
 
 
-def _renamed(reading: Reading, answers: Answers, seen: Values, name: str) -> Part | None:
+def _find_renamed_switch(
+    reading: Reading, answers: Answers, seen: Values, name: str
+) -> Part | None:
     """Return the planned virtual switch that was renamed to ``name``, and record a remark.
 
     A switch counts as renamed if it has the same NICs and its planned name no longer exists on the
     node. Return None if there is no such switch.
     """
     there = {(each.text("Name") or "").casefold() for each in answers.rows("Get-VMSwitch") or ()}
-    node = named(reading.plan["nodes"], answers.name)
+    node = find_by_name(reading.plan["nodes"], answers.name)
     members = {each.casefold() for each in uplinks(answers, seen) or ()}
     for switch in reading.plan["virtual_switches"]:
         if switch["name"].casefold() in there or node is None or not members:
@@ -137,7 +139,7 @@ def _renamed(reading: Reading, answers: Answers, seen: Values, name: str) -> Par
     return None
 
 
-def _own(reading: Reading, switch: Part, command: str) -> dict[str, Values]:
+def _switch_values_by_node(reading: Reading, switch: Part, command: str) -> dict[str, Values]:
     """Return each node's ``command`` output for a planned virtual switch, keyed by node name."""
     return {
         answers.name: seen
@@ -148,7 +150,10 @@ def _own(reading: Reading, switch: Part, command: str) -> dict[str, Values]:
 
 
 def _read_switch(reading: Reading, switch: Part, answered: Iterable[Answers]) -> None:
-    subject, own = f"virtual_switches/{switch['name']}", _own(reading, switch, "Get-VMSwitch")
+    subject, own = (
+        f"virtual_switches/{switch['name']}",
+        _switch_values_by_node(reading, switch, "Get-VMSwitch"),
+    )
     advice = "VMs that use it cannot run there, or move there."
     for name in [answers.name for answers in answered if answers.name not in own]:
         text = f"{name} has no virtual switch {switch['name']}."
@@ -167,7 +172,7 @@ def _read_switch(reading: Reading, switch: Part, answered: Iterable[Answers]) ->
     # Windows reports the mode that "default" resolved to
     if switch.get("bandwidth_mode") != "default":
         put("bandwidth_mode", modes)
-    teams = _own(reading, switch, "Get-VMSwitchTeam").items()
+    teams = _switch_values_by_node(reading, switch, "Get-VMSwitchTeam").items()
     put("load_balancing", {n: e.choice("LoadBalancingAlgorithm", BALANCING) for n, e in teams})
 
 
@@ -208,7 +213,7 @@ def read_teams(reading: Reading) -> None:
         lbfo = answers.rows("Get-NetLbfoTeam") or ()
         member_of: dict[str, str | None] = {}
         for seen in lbfo:
-            team = named(teams, seen.text("Name"))
+            team = find_by_name(teams, seen.text("Name"))
             if team is None:
                 team = {"name": free_name(seen.text("Name") or "Team", teams), "kind": "lbfo"}
                 teams.append(team)
@@ -216,7 +221,9 @@ def read_teams(reading: Reading) -> None:
             member_of |= {each.casefold(): team["name"] for each in seen.texts("Members")}
         is_certain = answers.has_read("Get-NetLbfoTeam") and answers.has_read("Get-VMSwitch")
         for seen in answers.rows("Get-VMSwitch") or ():
-            switch = named(switches, reading.switches.get((seen.text("Name") or "").casefold()))
+            switch = find_by_name(
+                switches, reading.switches.get((seen.text("Name") or "").casefold())
+            )
             below = uplinks(answers, seen)
             if switch is None or below is None:
                 is_certain = is_certain and below is not None
@@ -224,14 +231,14 @@ def read_teams(reading: Reading) -> None:
             if seen.flag("EmbeddedTeamingEnabled"):
                 member_of |= dict.fromkeys(map(str.casefold, below), _set_team(reading, switch))
             elif len(below) == 1:
-                _put_uplink(reading, node, answers, switch, below[0])
+                _set_uplink(reading, node, answers, switch, below[0])
         if is_certain:
-            _put_members(reading, node, member_of)
+            _set_team_members(reading, node, member_of)
 
 
 def _set_team(reading: Reading, switch: Part) -> str:
     teams = reading.plan["teams"]
-    team = named(teams, switch.get("via"))
+    team = find_by_name(teams, switch.get("via"))
     if team is None:
         team = {"name": free_name(f"{switch['name']} team", teams), "mode": "switch_independent"}
         teams.append(team)
@@ -240,24 +247,24 @@ def _set_team(reading: Reading, switch: Part) -> str:
     return str(team["name"])
 
 
-def _put_uplink(reading: Reading, node: Part, answers: Answers, switch: Part, adapter: str) -> None:
+def _set_uplink(reading: Reading, node: Part, answers: Answers, switch: Part, adapter: str) -> None:
     """Set the uplink of a virtual switch that does not use SET to an LBFO team or a single NIC."""
     nics = {
         (each.text("Name") or "").casefold(): each
         for each in answers.rows("Get-NetLbfoTeamNic") or ()
     }
     seen = nics.get(adapter.casefold())
-    team = named(reading.plan["teams"], seen.text("Team")) if seen else None
+    team = find_by_name(reading.plan["teams"], seen.text("Team")) if seen else None
     if seen is not None and team is not None:
         reading.put(switch, "via", team["name"])
-        reading.put(switch, "uplink_vlan", seen.whole("VlanID") or None)
+        reading.put(switch, "uplink_vlan", seen.integer("VlanID") or None)
         return
     nic = reading.nics.get((node["name"].casefold(), adapter.casefold()))
     if nic is not None:
         reading.put(switch, "via", nic)
 
 
-def _put_members(reading: Reading, node: Part, member_of: dict[str, str | None]) -> None:
+def _set_team_members(reading: Reading, node: Part, member_of: dict[str, str | None]) -> None:
     names = {
         planned: adapter
         for (owner, adapter), planned in reading.nics.items()

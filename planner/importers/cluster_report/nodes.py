@@ -6,9 +6,9 @@ from planner.importers.cluster_report.reading import (
     Part,
     Reading,
     RemarkKind,
+    find_by_name,
     free_name,
     gib,
-    named,
     plain_model,
     same_model,
 )
@@ -47,7 +47,7 @@ def read_nodes(reading: Reading) -> None:
     if reading.cluster.rows("Get-ClusterNode") is not None:
         nodes[:] = [node for node in nodes if node["name"].casefold() in members]
     for name in members.values():
-        if named(nodes, name) is None:
+        if find_by_name(nodes, name) is None:
             nodes.append(
                 {
                     "name": name,
@@ -95,7 +95,7 @@ def _read_server(reading: Reading, node: Part, answers: Answers) -> None:
     sizes = [each.number("Capacity") for each in modules]
     if sizes and None not in sizes:
         reading.put(node, "memory_gib", gib(sum(size or 0 for size in sizes)))
-        widths = [(each.whole("TotalWidth"), each.whole("DataWidth")) for each in modules]
+        widths = [(each.integer("TotalWidth"), each.integer("DataWidth")) for each in modules]
         if all(total and data for total, data in widths):
             reading.put(node, "ecc_memory", all((t or 0) > (d or 0) for t, d in widths))
     _read_processor(reading, node, answers, computer)
@@ -115,7 +115,7 @@ def _read_processor(reading: Reading, node: Part, answers: Answers, computer: Va
     chips, processor = answers.rows("Win32_Processor") or (), node["processor"]
     if chips:
         first = chips[0]
-        cores, threads = first.whole("NumberOfCores"), first.whole("NumberOfLogicalProcessors")
+        cores, threads = first.integer("NumberOfCores"), first.integer("NumberOfLogicalProcessors")
         reading.put(processor, "vendor", first.choice("Manufacturer", PROCESSORS))
         if not same_model(processor.get("model"), first.text("Name")):
             reading.put(processor, "model", plain_model(first.text("Name")))
@@ -158,10 +158,10 @@ def read_drives(reading: Reading) -> None:
                 text = f"Drive {name} of {node['name']} is not healthy: {state}."
                 subject = f"nodes/{node['name']}"
                 reading.remark(RemarkKind.FAULT, subject, f"drive {name}", text, "", "Replace it.")
-        _put_drives(reading, node, kinds)
+        _update_drives(reading, node, kinds)
 
 
-def _put_drives(reading: Reading, node: Part, kinds: Counter[tuple[str, float, str]]) -> None:
+def _update_drives(reading: Reading, node: Part, kinds: Counter[tuple[str, float, str]]) -> None:
     for drive in node["drives"]:
         if not drive.get("media") or not drive.get("size_gib"):
             continue

@@ -49,7 +49,7 @@ def vm_names(vms: Iterable[Part]) -> dict[str, list[str]]:
     names = {}
     for vm in vms:
         count, name = vm.get("count") or 1, vm["name"]
-        numbered = (f"{name}-{at}" for at in range(1, count + len(single) + 1))
+        numbered = (f"{name}-{number}" for number in range(1, count + len(single) + 1))
         free = (each for each in numbered if each.casefold() not in single)
         names[name] = [name] if count == 1 else list(islice(free, count))
     return names
@@ -96,7 +96,7 @@ def _start_order(sets: Iterable[Values]) -> dict[str, list[str]]:
     return after
 
 
-def put_dependencies(
+def update_dependencies(
     reading: Reading, placement: Placement, members: Mapping[str, list[str]]
 ) -> None:
     """Update ``depends_on`` of each VM entry from the cluster's start order.

@@ -6,7 +6,13 @@ from collections.abc import Mapping
 from typing import Any
 
 from planner.core.plan import VERSIONS
-from planner.importers.cluster_report.reading import Part, Reading, RemarkKind, identifier, named
+from planner.importers.cluster_report.reading import (
+    Part,
+    Reading,
+    RemarkKind,
+    find_by_name,
+    identifier,
+)
 from planner.importers.cluster_report.report import Answers, Values
 from planner.schema.fields import Version
 
@@ -66,23 +72,25 @@ def read_windows(reading: Reading) -> None:
     """
     reading.section = "platform"
     builds = {
-        (each.text("Name") or "").casefold(): version_of_build(each.whole("BuildNumber"))
+        (each.text("Name") or "").casefold(): version_of_build(each.integer("BuildNumber"))
         for each in reading.cluster.rows("Get-ClusterNode") or ()
     }
     versions = {name: version for name, version in builds.items() if version}
     ranks: dict[str, int] = {version: rank for rank, version in enumerate(VERSIONS)}
     found = sorted(versions.values(), key=lambda each: ranks[each])
     # During a rolling upgrade, the plan's version is the newer of the two.
-    _put_overrides(reading, reading.plan, "windows_server", versions, found[-1] if found else None)
-    for field, name, words in (
+    _set_with_overrides(
+        reading, reading.plan, "windows_server", versions, found[-1] if found else None
+    )
+    for field, name, meanings in (
         ("edition", "EditionID", EDITIONS),
         ("installation", "InstallationType", INSTALLATIONS),
     ):
-        _put_overrides(
-            reading, reading.plan, field, _by_node(reading, "CurrentVersion", name, words)
+        _set_with_overrides(
+            reading, reading.plan, field, _by_node(reading, "CurrentVersion", name, meanings)
         )
     own = reading.cluster.one("Get-Cluster")
-    level = LEVELS.get((own and own.whole("ClusterFunctionalLevel")) or 0)
+    level = LEVELS.get((own and own.integer("ClusterFunctionalLevel")) or 0)
     # For an existing plan, compare with the oldest node. Nodes that are older than planned are
     # reported as separate deviations.
     reached = found[-1 if reading.is_new else 0] if found else None
@@ -92,18 +100,18 @@ def read_windows(reading: Reading) -> None:
 
 
 def _by_node(
-    reading: Reading, command: str, name: str, words: Mapping[str | int, str]
+    reading: Reading, command: str, name: str, meanings: Mapping[str | int, str]
 ) -> dict[str, str]:
     found = {}
     for answers in reading.report.nodes:
         own = answers.one(command)
-        value = own and own.choice(name, words)
+        value = own and own.choice(name, meanings)
         if value:
             found[answers.name.casefold()] = value
     return found
 
 
-def _put_overrides(
+def _set_with_overrides(
     reading: Reading, top: Part, field: str, values: Mapping[str, str], common: str | None = None
 ) -> None:
     """Set a plan-wide value on ``top``, with an override on each node whose value differs."""
@@ -132,7 +140,7 @@ def read_cluster(reading: Reading) -> None:
     cluster, own = reading.plan["cluster"], reading.cluster.one("Get-Cluster") or Values({})
     reading.put(cluster, "name", own.text("Name"))
     for field, (name, defaults) in PROPERTIES.items():
-        value = own.whole(name)
+        value = own.integer(name)
         if cluster["properties"].get(field) is not None or value not in (None, *defaults):
             reading.put(cluster["properties"], field, value)
     enforced = own.flag("ClusterEnforcedAntiAffinity")
@@ -168,7 +176,7 @@ def _read_directory(reading: Reading, own: Values) -> None:
         for answers, each in zip(reading.report.nodes, systems, strict=True)
         if each and (domain := each.text("Domain"))
     }
-    _put_overrides(reading, directory, "domain", domains)
+    _set_with_overrides(reading, directory, "domain", domains)
 
 
 def resources(reading: Reading, kind: str) -> list[Values]:
@@ -260,7 +268,7 @@ def read_quorum(reading: Reading) -> None:
     reading.put(quorum, "dynamic_quorum", dynamic)
     nodes = reading.cluster.rows("Get-ClusterNode")
     if nodes is not None:
-        without = {each.text("Name") or "" for each in nodes if each.whole("NodeWeight") == 0}
+        without = {each.text("Name") or "" for each in nodes if each.integer("NodeWeight") == 0}
         known = [node["name"] for node in reading.plan["nodes"]]
         folded = {name.casefold() for name in without}
         reading.put(quorum, "no_vote", [name for name in known if name.casefold() in folded])
@@ -305,29 +313,35 @@ def read_live_migration(reading: Reading) -> None:
             reading.put(live, "networks", used + unlisted)
         else:
             reading.counts[reading.section] += 1
-    most = (reading.cluster.one("Get-Cluster") or Values({})).whole("MaximumParallelMigrations")
-    if most:
-        reading.put(live, "simultaneous", most)
+    max_parallel = (reading.cluster.one("Get-Cluster") or Values({})).integer(
+        "MaximumParallelMigrations"
+    )
+    if max_parallel:
+        reading.put(live, "simultaneous", max_parallel)
     else:
-        _put_host(
+        _read_migration_setting(
             reading,
             live,
             "simultaneous",
-            lambda each: each.whole("MaximumVirtualMachineMigrations"),
+            lambda each: each.integer("MaximumVirtualMachineMigrations"),
         )
     if live.get("authentication") != "certificate":  # Windows does not report this value
         name = "VirtualMachineMigrationAuthenticationType"
-        _put_host(reading, live, "authentication", lambda each: each.choice(name, AUTHENTICATIONS))
+        _read_migration_setting(
+            reading, live, "authentication", lambda each: each.choice(name, AUTHENTICATIONS)
+        )
     name_ = "VirtualMachineMigrationPerformanceOption"
-    _put_host(reading, live, "performance", lambda each: each.choice(name_, PERFORMANCES))
+    _read_migration_setting(
+        reading, live, "performance", lambda each: each.choice(name_, PERFORMANCES)
+    )
 
 
-def _put_host(reading: Reading, part: Part, field: str, value: Any) -> None:
+def _read_migration_setting(reading: Reading, part: Part, field: str, value: Any) -> None:
     def read(answers: Answers) -> Any:
         own = answers.one("Get-VMHost")
         return own and value(own)
 
-    reading.put_alike(part, field, read, subject="live_migration", kind="LiveMigration")
+    reading.put_from_nodes(part, field, read, subject="live_migration", kind="LiveMigration")
 
 
 def read_sites(reading: Reading) -> None:
@@ -345,7 +359,7 @@ def read_sites(reading: Reading) -> None:
                 ((here.text("Type") or "").casefold(), here.text("Name")) if here else ("", None)
             )
             if kind == "site" and name:
-                if named(reading.plan["sites"], name) is None:
+                if find_by_name(reading.plan["sites"], name) is None:
                     reading.plan["sites"].append({"name": name})
                 reading.put(node, "site", name)
             elif kind == "rack" and name:

@@ -104,7 +104,7 @@ class Reading:
         if not _same_text(part.get(field), value):
             part[field] = value
 
-    def put_alike(
+    def put_from_nodes(
         self,
         part: Part,
         field: str,
@@ -160,7 +160,7 @@ def _most_common(found: dict[Any, list[str]]) -> Any:
     return list(value) if isinstance(value, tuple) else value
 
 
-def named(parts: Iterable[Part], name: str | None) -> Part | None:
+def find_by_name(parts: Iterable[Part], name: str | None) -> Part | None:
     """Return the object with the given name, ignoring case as Windows does, or None."""
     wanted = (name or "").casefold()
     return next((part for part in parts if part["name"].casefold() == wanted), None)

@@ -55,7 +55,7 @@ class Values:
     def number(self, name: str) -> int | float | None:
         return _number(self._values.get(name))
 
-    def whole(self, name: str) -> int | None:
+    def integer(self, name: str) -> int | None:
         value = self.number(name)
         return None if value is None else int(value)
 
@@ -174,7 +174,7 @@ def read_cluster_report(data: bytes) -> ClusterReport:
         raise NotAClusterReportError(
             f"The report has {len(report.node_names)} nodes; a cluster has up to {MAX_NODES}."
         )
-    builds = [each.whole("BuildNumber") for each in cluster.rows("Get-ClusterNode") or ()]
+    builds = [each.integer("BuildNumber") for each in cluster.rows("Get-ClusterNode") or ()]
     if any(build and build < OLDEST_BUILD for build in builds):
         raise NotAClusterReportError(
             f"{report.name} runs a version of Windows Server before 2012 R2, whose clusters cannot "
@@ -191,16 +191,18 @@ def check_size_and_format(data: bytes) -> None:
     if len(data) > MAX_BYTES:
         raise NotAClusterReportError(TOO_LARGE)
     if not looks_like_report(data):
-        other = next((text for form, text in OTHER_FORMATS.items() if _names(data, form)), "")
+        other = next(
+            (text for form, text in OTHER_FORMATS.items() if _mentions_format(data, form)), ""
+        )
         raise NotAClusterReportError(other or OTHER_FILE)
 
 
 def looks_like_report(data: bytes) -> bool:
     """Return whether a file starts like a cluster report, even if it is incomplete."""
-    return _names(data, FORMAT)
+    return _mentions_format(data, FORMAT)
 
 
-def _names(data: bytes, form: str) -> bool:
+def _mentions_format(data: bytes, form: str) -> bool:
     return form.encode() in data[:4096].replace(b"\0", b"")
 
 

@@ -11,10 +11,10 @@ from planner.importers.cluster_report.reading import (
     Part,
     Reading,
     RemarkKind,
+    find_by_name,
     free_name,
     gib,
     identifier,
-    named,
 )
 from planner.importers.cluster_report.report import Answers, Values
 from planner.schema.fields import normalize_address
@@ -91,13 +91,13 @@ def _shares(reading: Reading) -> set[tuple[str, str]]:
 def _read_mpio(reading: Reading) -> None:
     mpio = reading.plan["storage"]["mpio"]
 
-    def installed(answers: Answers) -> bool | None:
+    def is_installed(answers: Answers) -> bool | None:
         features = answers.all_texts("Get-WindowsFeature")
         return None if features is None else "Multipath-IO" in features
 
     def policy(answers: Answers) -> str | None:
         found = Counter(
-            POLICIES.get(each.whole("LoadBalancePolicy") or 0)
+            POLICIES.get(each.integer("LoadBalancePolicy") or 0)
             for each in answers.rows("DSM_QueryLBPolicy_V2") or ()
         )
         return found.most_common(1)[0][0] if found else None
@@ -108,9 +108,9 @@ def _read_mpio(reading: Reading) -> None:
             return None
         return "microsoft" if names == {"Microsoft DSM"} else "vendor"
 
-    for field, read in (("enabled", installed), ("policy", policy), ("dsm", dsm)):
+    for field, read in (("enabled", is_installed), ("policy", policy), ("dsm", dsm)):
         if field == "enabled" or mpio.get("enabled"):
-            reading.put_alike(mpio, field, read, subject="storage/mpio", kind="Mpio")
+            reading.put_from_nodes(mpio, field, read, subject="storage/mpio", kind="Mpio")
 
 
 def _sessions(answers: Answers) -> list[tuple[str, str, Values]] | None:
@@ -167,7 +167,7 @@ def _read_sessions(reading: Reading) -> None:
 
 
 def _check_ports(reading: Reading, array: Part, name: str, connected: set[str]) -> None:
-    node = named(reading.plan["nodes"], name)
+    node = find_by_name(reading.plan["nodes"], name)
     networks = {each["network"] for each in node["interfaces"]} if node else set()
     # With direct cables, a node reaches only some of the ports.
     ports = [
@@ -216,17 +216,17 @@ def _read_paths(reading: Reading) -> None:
     paths: dict[str, dict[str, int]] = {}
     for answers in reading.report.nodes:
         for disk in answers.rows("MPIO_DISK_INFO") or ():
-            count, serial = disk.whole("NumberPaths"), disk.text("SerialNumber")
+            count, serial = disk.integer("NumberPaths"), disk.text("SerialNumber")
             if count and serial:
                 paths.setdefault(serial, {})[answers.name] = count
     fewer: dict[str, tuple[int, int]] = {}
     for counts in paths.values():
-        most = max(counts.values())
+        max_paths = max(counts.values())
         for name, count in counts.items():
-            if count < most:
-                fewer[name] = min((count, most), fewer.get(name, (count, most)))
-    for name, (count, most) in fewer.items():
-        text = f"{name} reaches its disks over {count} of {most} paths."
+            if count < max_paths:
+                fewer[name] = min((count, max_paths), fewer.get(name, (count, max_paths)))
+    for name, (count, max_paths) in fewer.items():
+        text = f"{name} reaches its disks over {count} of {max_paths} paths."
         advice = "Look for a failed cable, port or zone."
         reading.remark(RemarkKind.FAULT, f"nodes/{name}", "paths", text, "", advice)
 
@@ -260,13 +260,13 @@ def read_volumes(reading: Reading) -> None:
         ):
             kept.append(volume)
     storage["volumes"] = kept
-    for at, seen in enumerate(found):
-        volume = named(kept, pairs.get(at))
+    for index, seen in enumerate(found):
+        volume = find_by_name(kept, pairs.get(index))
         if volume is None:
             volume = {"name": free_name(seen["name"], kept)}
             kept.append(volume)
         reading.volumes |= {name.casefold(): volume["name"] for name in seen["names"]}
-        _put_volume(reading, volume, seen)
+        _update_volume(reading, volume, seen)
 
 
 def _shared_volumes(reading: Reading, disks: dict[str, Values]) -> list[Part]:
@@ -367,25 +367,25 @@ def _pair_volumes(reading: Reading, found: list[Part]) -> dict[int, str]:
     """Match reported volumes to the plan, and return their planned names by index in ``found``."""
     planned = {volume["name"].casefold(): volume for volume in reading.plan["storage"]["volumes"]}
     pairs: dict[int, str] = {}
-    for at, seen in enumerate(found):
+    for index, seen in enumerate(found):
         keys = {name.casefold() for name in seen["names"]}
         # Windows limits volume labels to 32 characters.
         name = next((key for key in planned if key in keys or key[:32] in keys), None)
         if name is not None:
-            pairs[at] = planned.pop(name)["name"]
-    for at, seen in enumerate(found):
-        if at in pairs or not seen["size"]:
+            pairs[index] = planned.pop(name)["name"]
+    for index, seen in enumerate(found):
+        if index in pairs or not seen["size"]:
             continue
         same = [each for each in planned.values() if _is_size(each.get("size_gib"), seen["size"])]
         rivals = [
             other
-            for at_, other in enumerate(found)
-            if at_ not in pairs and other["size"] == seen["size"]
+            for other_index, other in enumerate(found)
+            if other_index not in pairs and other["size"] == seen["size"]
         ]
         if len(same) == len(rivals) == 1 and same[0].get("purpose") in (None, seen["purpose"]):
-            pairs[at] = planned.pop(same[0]["name"].casefold())["name"]
-            text = f'The cluster calls the volume {pairs[at]} "{seen["name"]}".'
-            reading.remark(RemarkKind.NORMAL, f"storage/volumes/{pairs[at]}", "name", text)
+            pairs[index] = planned.pop(same[0]["name"].casefold())["name"]
+            text = f'The cluster calls the volume {pairs[index]} "{seen["name"]}".'
+            reading.remark(RemarkKind.NORMAL, f"storage/volumes/{pairs[index]}", "name", text)
     return pairs
 
 
@@ -397,7 +397,7 @@ def _is_size(planned: float | None, size: float) -> bool:
     return planned is not None and abs(planned - size / GIB) <= PARTITION_GIB
 
 
-def _put_volume(reading: Reading, volume: Part, seen: Part) -> None:
+def _update_volume(reading: Reading, volume: Part, seen: Part) -> None:
     size = seen["size"]
     if size and not _is_size(volume.get("size_gib"), size):
         reading.put(
@@ -411,7 +411,7 @@ def _put_volume(reading: Reading, volume: Part, seen: Part) -> None:
     reading.put(volume, "partition_style", style)
     if inner is not None:
         reading.put(volume, "file_system", inner.choice("FileSystemType", FILE_SYSTEMS))
-        unit = inner.whole("AllocationUnitSize")
+        unit = inner.integer("AllocationUnitSize")
         reading.put(volume, "allocation_unit_kib", unit // 1024 if unit else None)
         reading.put(volume, "bitlocker", _is_encrypted(reading, inner.text("Path")))
     if pooled is not None:
@@ -438,7 +438,7 @@ def _is_encrypted(reading: Reading, path: str | None) -> bool | None:
     for answers in reading.report.nodes:
         for each in answers.rows("Win32_EncryptableVolume") or ():
             if path and each.text("DeviceID") == path:
-                return each.whole("ProtectionStatus") == 1
+                return each.integer("ProtectionStatus") == 1
     return None
 
 
@@ -459,7 +459,7 @@ def _resiliency(reading: Reading, disk: Values) -> str | None:
 def _layout(each: Values, four: str) -> str | None:
     name, copies = (
         (each.text("ResiliencySettingName") or "").casefold(),
-        each.whole("NumberOfDataCopies"),
+        each.integer("NumberOfDataCopies"),
     )
     if name == "mirror":
         mirrors = {2: "two_way_mirror", 3: "three_way_mirror", 4: four}
@@ -479,13 +479,13 @@ def volume_of_path(reading: Reading, path: str) -> str | None:
     """
     match = SHARED_FOLDER.match(path)
     if match:
-        volume = named(reading.plan["storage"]["volumes"], match[1])
+        volume = find_by_name(reading.plan["storage"]["volumes"], match[1])
         return reading.volumes.get(match[1].casefold()) or (volume["name"] if volume else None)
     share = SHARE.match(path)
     if not share:
         return None
     volumes = reading.plan["storage"]["volumes"]
-    volume = named(volumes, share[2]) or named(volumes, f"{share[1]}\\{share[2]}")
+    volume = find_by_name(volumes, share[2]) or find_by_name(volumes, f"{share[1]}\\{share[2]}")
     if volume is None and reading.is_new:
         volume = {
             "name": free_name(share[2], volumes),
@@ -498,7 +498,7 @@ def volume_of_path(reading: Reading, path: str) -> str | None:
 
 def _file_server(reading: Reading, name: str) -> str:
     arrays = reading.plan["storage"]["arrays"]
-    server: Any = named(arrays, name)
+    server: Any = find_by_name(arrays, name)
     if server is None:
         server = {"name": name, "type": "smb", "ports": []}
         arrays.append(server)
@@ -508,7 +508,7 @@ def _file_server(reading: Reading, name: str) -> str:
 def raw_disk(reading: Reading, answers: Answers, number: int) -> tuple[str | None, float | None]:
     """Return the volume name and the size in GiB of a pass-through disk, given its disk number."""
     for disk in answers.rows("Get-Disk") or ():
-        if disk.whole("Number") != number:
+        if disk.integer("Number") != number:
             continue
         wanted = identifier(disk.text("Guid"))
         for resource in resources(reading, "Physical Disk"):

@@ -12,17 +12,17 @@ from planner.core.guest_os import parse_guest_os
 from planner.importers.cluster_report.adapters import vlan_of
 from planner.importers.cluster_report.placement import (
     Placement,
-    put_dependencies,
     read_placement,
+    update_dependencies,
     vm_names,
 )
 from planner.importers.cluster_report.reading import (
     Part,
     Reading,
     RemarkKind,
+    find_by_name,
     free_name,
     gib,
-    named,
 )
 from planner.importers.cluster_report.report import Answers, Values
 from planner.importers.cluster_report.storage import is_local, raw_disk, volume_of_path
@@ -75,22 +75,22 @@ def read_vms(reading: Reading) -> None:
     entries = [
         entry
         for vm in reading.plan["vms"]
-        for entry in _planned(reading, vm, names[vm["name"]], seen, placement)
+        for entry in _reconcile_entry(reading, vm, names[vm["name"]], seen, placement)
     ]
     reading.planned_vms = [vm for vm, _, _ in entries]
     taken = {name.casefold() for own in names.values() for name in own}
     new = [(each, _new(reading, each, placement)) for n, each in seen.items() if n not in taken]
     members = {vm["name"]: names for vm, _, names in entries}
-    kept = _with_new(reading, [(vm, now) for vm, now, _ in entries], new, placement)
+    kept = _merge_new_vms(reading, [(vm, now) for vm, now, _ in entries], new, placement)
     reading.plan["vms"] = list(kept)
-    put_dependencies(reading, placement, members)
+    update_dependencies(reading, placement, members)
     _read_compatibility(reading, seen.values())
 
 
 Entry = tuple[Part, Part | None, list[str]]
 
 
-def _planned(
+def _reconcile_entry(
     reading: Reading,
     vm: Part,
     names: list[str],
@@ -103,11 +103,13 @@ def _planned(
     and a VM that differs is split into its own. A VM does not count as removed if it is still a
     cluster role or if some node's VMs could not be read.
     """
-    is_whole = not reading.report.unreachable and all(
+    is_complete = not reading.report.unreachable and all(
         answers.rows("Get-VM") is not None for answers in reading.report.nodes
     )
     there = [name for name in names if name.casefold() in seen]
-    lost = [n for n in names if n not in there and is_whole and n.casefold() not in placement.roles]
+    lost = [
+        n for n in names if n not in there and is_complete and n.casefold() not in placement.roles
+    ]
     if len(lost) == len(names):
         yield vm, None, names
         return
@@ -136,7 +138,7 @@ def _new(reading: Reading, seen: SeenVm, placement: Placement) -> Part:
     return _vm(reading, vm, seen, placement)
 
 
-def _with_new(
+def _merge_new_vms(
     reading: Reading,
     entries: list[tuple[Part, Part | None]],
     new: list[tuple[SeenVm, Part]],
@@ -171,7 +173,7 @@ def _vm(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) -> Part:
     """Return a copy of a plan's VM entry, updated with the values of the running VM."""
     vm, values = dict(vm), seen.values
     group = placement.roles.get(seen.name.casefold())
-    reading.put(vm, "vcpus", values.whole("ProcessorCount"))
+    reading.put(vm, "vcpus", values.integer("ProcessorCount"))
     reading.put(vm, "memory_gib", gib(values.number("MemoryStartup")))
     is_dynamic = values.flag("DynamicMemoryEnabled")
     if is_dynamic:
@@ -187,7 +189,7 @@ def _vm(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) -> Part:
         } or limits
     elif is_dynamic is False:
         vm["dynamic_memory"] = None
-    reading.put(vm, "generation", values.whole("Generation"))
+    reading.put(vm, "generation", values.integer("Generation"))
     if reading.cluster.rows("Get-ClusterGroup") is not None:
         reading.put(vm, "highly_available", group is not None)
     security = values.one("Get-VMSecurity")
@@ -208,7 +210,7 @@ def _vm(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) -> Part:
 def _read_group(
     reading: Reading, vm: Part, seen: SeenVm, group: Values, placement: Placement
 ) -> None:
-    level = group.whole("Priority")
+    level = group.integer("Priority")
     priority = None if level is None else PRIORITIES.get(level)
     reading.put(vm, "priority", priority)
     if "PossibleOwners" in group:
@@ -239,35 +241,35 @@ def _read_disks(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) 
         return
     disks: list[tuple[int, Part]] = []
     left, local = list(vm["disks"]), set[str]()
-    if any(drive.whole("Checkpoints") for drive in drives):
+    if any(drive.integer("Checkpoints") for drive in drives):
         text = f"{seen.name} has a checkpoint."
         reading.remark(RemarkKind.NORMAL, f"vms/{vm['name']}", f"checkpoint of {seen.name}", text)
     read = [_disk(reading, seen, drive, placement, local) for drive in drives]
     # Assign the best matches first, so that a disk that moved does not take another disk's entry.
     pairs = sorted(
         (
-            (_likeness(disk, here), -at, -index)
-            for at, here in enumerate(read)
+            (_likeness(disk, here), -reported_index, -index)
+            for reported_index, here in enumerate(read)
             for index, disk in enumerate(left)
         ),
         reverse=True,
     )
     chosen: dict[int, int] = {}
-    for _, at, index in pairs:
-        if -at not in chosen and -index not in chosen.values():
-            chosen[-at] = -index
-    for at, here in enumerate(read):
-        if at in chosen:
-            planned = left[chosen[at]]
+    for _, reported_index, index in pairs:
+        if -reported_index not in chosen and -index not in chosen.values():
+            chosen[-reported_index] = -index
+    for reported_index, here in enumerate(read):
+        if reported_index in chosen:
+            planned = left[chosen[reported_index]]
             known = {
                 key: value for key, value in here.items() if value is not None or key == "volume"
             }
             if planned.get("size_gib") and not here.get("size_gib"):
                 known.pop("size_gib", None)
-            disks.append((chosen[at], planned | known | {"name": planned["name"]}))
+            disks.append((chosen[reported_index], planned | known | {"name": planned["name"]}))
         else:
             name = free_name(here["name"], [disk for _, disk in disks])
-            disks.append((len(left) + at, here | {"name": name}))
+            disks.append((len(left) + reported_index, here | {"name": name}))
     reading.counts[reading.section] += len(disks)
     vm["disks"] = [disk for _, disk in sorted(disks, key=lambda each: each[0])]
     if local and not (
@@ -290,7 +292,7 @@ def _likeness(planned: Part, here: Part) -> int:
 def _disk(
     reading: Reading, seen: SeenVm, drive: Values, placement: Placement, local: set[str]
 ) -> Part:
-    number, path = drive.whole("DiskNumber"), drive.text("Path") or ""
+    number, path = drive.integer("DiskNumber"), drive.text("Path") or ""
     if number is not None:
         volume, size = raw_disk(reading, seen.answers, number)
         return {
@@ -326,12 +328,16 @@ def _read_nics(reading: Reading, vm: Part, seen: SeenVm) -> None:
     if adapters is None:
         return
     left, nics = list(vm["nics"]), list[Part]()
-    for at, adapter in enumerate(adapters, 1):
+    for number, adapter in enumerate(adapters, 1):
         name = adapter.text("Name")
-        nic = named(left, name) or (left[0] if left and not _has_names(left, adapters) else None)
+        nic = find_by_name(left, name) or (
+            left[0] if left and not _has_names(left, adapters) else None
+        )
         if nic is None:
             nic = {
-                "name": free_name(f"NIC {at}" if name in (None, "Network Adapter") else name, nics)
+                "name": free_name(
+                    f"NIC {number}" if name in (None, "Network Adapter") else name, nics
+                )
             }
         else:
             left.remove(nic)
@@ -342,7 +348,7 @@ def _read_nics(reading: Reading, vm: Part, seen: SeenVm) -> None:
             reading.counts[reading.section] += 1
             nic["virtual_switch"] = known
         reading.put(nic, "vlan", vlan_of(adapter))
-        weight = adapter.whole("IovWeight")
+        weight = adapter.integer("IovWeight")
         reading.put(nic, "sr_iov", None if weight is None else weight > 0)
         addresses = adapter.texts("IPAddresses")
         if nic.get("address") and addresses and nic["address"] not in addresses:
@@ -367,8 +373,8 @@ def _read_hbas(reading: Reading, vm: Part, seen: SeenVm) -> None:
     if ports is None or (not ports and not vm["hbas"]):
         return
     hbas = []
-    for at, port in enumerate(ports):
-        hba = dict(vm["hbas"][at]) if at < len(vm["hbas"]) else {"name": f"HBA {at + 1}"}
+    for index, port in enumerate(ports):
+        hba = dict(vm["hbas"][index]) if index < len(vm["hbas"]) else {"name": f"HBA {index + 1}"}
         reading.put(hba, "virtual_san", _virtual_san(reading, port.text("SanName")))
         for field_, name in (
             ("wwpn_a", "WorldWidePortNameSetA"),
@@ -381,7 +387,7 @@ def _read_hbas(reading: Reading, vm: Part, seen: SeenVm) -> None:
 
 
 def _virtual_san(reading: Reading, name: str | None) -> str | None:
-    san: Any = named(reading.plan["virtual_sans"], name)
+    san: Any = find_by_name(reading.plan["virtual_sans"], name)
     return san and str(san["name"])
 
 

@@ -58,7 +58,7 @@ def as_vm(vm: SourceVm, name: str, around: PlanContext) -> Vm:
         disks=_disks(vm, around),
         nics=tuple(
             VmNic(
-                name=nic.name or f"NIC {at}",
+                name=nic.name or f"NIC {position}",
                 virtual_switch=(
                     around.switches.get(nic.virtual_switch.casefold())
                     if nic.virtual_switch
@@ -67,7 +67,7 @@ def as_vm(vm: SourceVm, name: str, around: PlanContext) -> Vm:
                 vlan=nic.vlan,
                 address=nic.address or None,
             )
-            for at, nic in enumerate(vm.nics, 1)
+            for position, nic in enumerate(vm.nics, 1)
         ),
     )
 
@@ -77,16 +77,16 @@ def _disks(vm: SourceVm, around: PlanContext) -> tuple[VmDisk, ...]:
     if vm.together_gib and around.choices.one_disk:
         return tuple(
             VmDisk(
-                name=f"Disk {at}",
+                name=f"Disk {position}",
                 size_gib=size_gib,
                 volume=chosen,
                 format=around.choices.format,
             )
-            for at, size_gib in enumerate(_likely_sizes(vm.together_gib), 1)
+            for position, size_gib in enumerate(_likely_sizes(vm.together_gib), 1)
         )
     return tuple(
         VmDisk(
-            name=disk.name or f"Disk {at}",
+            name=disk.name or f"Disk {position}",
             size_gib=disk.size_gib,
             kind=disk.kind,
             format=disk.format or (None if disk.raw else around.choices.format),
@@ -96,7 +96,7 @@ def _disks(vm: SourceVm, around: PlanContext) -> tuple[VmDisk, ...]:
                 else around.choices.volumes.get(disk.datastore, chosen)
             ),
         )
-        for at, disk in enumerate(vm.disks, 1)
+        for position, disk in enumerate(vm.disks, 1)
     )
 
 

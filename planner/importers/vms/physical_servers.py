@@ -37,5 +37,5 @@ def with_physical_servers(inventory: Inventory, servers: Sequence[SourceVm]) -> 
         if "physical" not in each.traits or each.name.casefold() not in names
     ]
     last = max((each.row for each in machines), default=1)
-    added = (replace(each, row=last + at) for at, each in enumerate(servers, 1))
+    added = (replace(each, row=last + offset) for offset, each in enumerate(servers, 1))
     return replace(inventory, machines=(*machines, *added))

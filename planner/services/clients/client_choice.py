@@ -4,7 +4,7 @@ import enum
 
 from django.db.models import Model
 
-from planner.core.client_names import normalized_name, same_client, without_legal_form
+from planner.core.client_names import normalize_client_name, same_client, without_legal_form
 from planner.core.plan import Plan
 from planner.models import Export, Plan as PlanRow, Revision
 from planner.services.clients import client_change
@@ -61,13 +61,13 @@ def names_other_client(row: PlanRow, old: Plan, new: Plan, stated: ClientChange 
     predictable. If nobody can be asked, a name that only corrects or completes the old name counts
     as the same client.
     """
-    name = normalized_name(new.client.name)
-    if name == normalized_name(old.client.name):
+    name = normalize_client_name(new.client.name)
+    if name == normalize_client_name(old.client.name):
         return False
     if stated is ClientChange.RETURN:
         return True
     before = client_change.present_name(row, old)
-    if not (name and before) or name == normalized_name(before):
+    if not (name and before) or name == normalize_client_name(before):
         return False
     if stated is ClientChange.ASK and without_legal_form(before) != without_legal_form(name):
         return True
@@ -90,7 +90,7 @@ def decide_client_change(
             raise CannotReturnError
         return stated
     former, name = client_change.former_name(row), new.client.name or ""
-    returns = normalized_name(former) == normalized_name(name) and _can_return(row)
+    returns = normalize_client_name(former) == normalize_client_name(name) and _can_return(row)
     if stated is ClientChange.ASK:
         before = client_change.present_name(row, old) or ""
         raise ClientQuestionError(before, name, returns=returns)

@@ -48,7 +48,9 @@ def _prepare(documents: Manager[Any], by: User, values: dict[str, Any]) -> None:
         return
     documents.filter(is_requested=False).exclude(key=key).delete()
     for model in MODELS:
-        _unrequested(model).filter(requested_by=by, state=State.WAITING).exclude(key=key).delete()
+        _unrequested_documents(model).filter(requested_by=by, state=State.WAITING).exclude(
+            key=key
+        ).delete()
     request = {"is_requested": False, "requested_by": by, "asked_at": timezone.now()}
     documents.get_or_create(key=key, defaults={**values, **request})
 
@@ -59,7 +61,9 @@ def print_next(
 ) -> bool:
     """Pre-render one document that nobody has requested yet, and return False if there is none."""
     for model in MODELS:
-        document = _unrequested(model).filter(state=State.WAITING).order_by("asked_at").first()
+        document = (
+            _unrequested_documents(model).filter(state=State.WAITING).order_by("asked_at").first()
+        )
         if document and (claim := jobs.claim_job(document)):
             with production.printer.interruptible(partial(_give_way, claim, is_worker_needed)):
                 jobs.run_job(claim, work_by_model[model])
@@ -81,8 +85,8 @@ def delete_unused(*, now: datetime.datetime | None = None) -> None:
     """Delete pre-rendered documents that nobody requested within a day."""
     cutoff = (now or timezone.now()) - KEPT_FOR
     for model in MODELS:
-        _unrequested(model).filter(asked_at__lt=cutoff).delete()
+        _unrequested_documents(model).filter(asked_at__lt=cutoff).delete()
 
 
-def _unrequested(model: type[Document]) -> QuerySet[Document]:
+def _unrequested_documents(model: type[Document]) -> QuerySet[Document]:
     return model._default_manager.filter(is_requested=False)

@@ -13,8 +13,8 @@ RECOVERED = "Restored after the client was renamed"
 
 def has_hidden_proposal(row: PlanRow) -> bool:
     """Return whether the plan has a proposal from before it was assigned to its current client."""
-    at = row.client_since_at
-    return at is not None and row.offers.filter(made_at__lt=at).exists()
+    client_since = row.client_since_at
+    return client_since is not None and row.offers.filter(made_at__lt=client_since).exists()
 
 
 @transaction.atomic

@@ -7,7 +7,7 @@ from planner.core.shared_requirements import follow_requirements
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.permissions import NotAllowedError, authorize
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 
 
 class SharedChangeError(Exception):
@@ -42,7 +42,7 @@ def shared_changes(change: PlanChange, *, is_undo: bool) -> list[PlanChange]:
     changes = []
     others = PlanRow.objects.of_deal(change.row).exclude(pk=change.row.pk).order_by("pk")
     for other in others.select_related("team").select_for_update(of=("self",)):
-        plan = kept_snapshot(other)
+        plan = load_stored_plan(other)
         changed = replace(plan, client=new.client) if new_client else plan
         if new_list:
             last = max(other.history_from, other.version - 1)

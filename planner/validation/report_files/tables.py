@@ -65,17 +65,17 @@ class Tables:
     def records(self, test: str) -> list[Record]:
         """Return the records in a test's tables, or an empty list if the test did not run."""
         found: list[Record] = []
-        heads: list[str] = []
+        headers: list[str] = []
         for row in self._section(test).rows:
-            if row.is_head:
-                heads = row.cells
-            has_items = heads[:1] == ["Item"]  # such a table describes a single object
-            if row.is_head == has_items:
+            if row.is_header:
+                headers = row.cells
+            has_items = headers[:1] == ["Item"]  # such a table describes a single object
+            if row.is_header == has_items:
                 found.append(Record(row.node, row.above))
-            if has_items and len(row.cells) == 2 and not row.is_head:
+            if has_items and len(row.cells) == 2 and not row.is_header:
                 found[-1].add(*row.cells)
-            elif not has_items and not row.is_head:
-                for name, value in zip(heads, row.cells, strict=False):
+            elif not has_items and not row.is_header:
+                for name, value in zip(headers, row.cells, strict=False):
                     found[-1].add(name, value)
         return found
 

@@ -16,7 +16,7 @@ from planner.services.permissions import (
     authorize,
     is_member as is_member,
 )
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.web.http import PageRequest, public_url
 from planner.web.plan_access import OpenedPlan
 from planner.web.rate_limits import longest_wait, within_limit
@@ -55,7 +55,7 @@ def open_plan(
     """Authorize like ``find_plan``, and return the plan with its content as an ``OpenedPlan``."""
     row = find_plan(request, code, action, for_team=for_team)
     may = allowed_actions(row, for_team=for_team)
-    return OpenedPlan(row, kept_snapshot(row), may, is_closed=row.is_closed)
+    return OpenedPlan(row, load_stored_plan(row), may, is_closed=row.is_closed)
 
 
 def deal_of_team(request: HttpRequest, code: UUID, action: Action = Action.READ) -> PlanRow:
@@ -66,7 +66,9 @@ def deal_of_team(request: HttpRequest, code: UUID, action: Action = Action.READ)
     return find_plan(request, code, action, for_team=True).first_of_deal
 
 
-def tell_download(request: HttpRequest, name: str, team: Team, plan: PlanRow | None = None) -> None:
+def log_api_download(
+    request: HttpRequest, name: str, team: Team, plan: PlanRow | None = None
+) -> None:
     """Record in the team's activity log that a file was downloaded with an API token."""
     token: ApiToken = vars(request)["auth"]
     record_token_download(token=token, team=team, name=name, plan=plan)

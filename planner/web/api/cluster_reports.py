@@ -16,8 +16,8 @@ from planner.models import Action, ClusterReport
 from planner.services import cluster_reports
 from planner.services.clients.client_change import since_client_change
 from planner.services.validation import HiddenReportError
-from planner.web.api.access import check_limit, find_plan, is_member, tell_download, user_of
-from planner.web.api.lists import OptionalPaging, part_of, tell_location
+from planner.web.api.access import check_limit, find_plan, is_member, log_api_download, user_of
+from planner.web.api.lists import OptionalPaging, paginate_rows, set_location_header
 from planner.web.api.plans import GIVES_PLAN
 from planner.web.api.schemas import REF
 
@@ -57,7 +57,9 @@ def list_cluster_reports(
     row = find_plan(request, code)
     rows = cluster_reports.reports_of(row)
     seen = rows if is_member(row) else since_client_change(rows, row)
-    return [ClusterReportState.of(each) for each in part_of(request, response, seen, paging).rows]
+    return [
+        ClusterReportState.of(each) for each in paginate_rows(request, response, seen, paging).rows
+    ]
 
 
 @router.post(
@@ -75,12 +77,12 @@ def send_cluster_report(
     check_limit(request, "import")
     row = find_plan(request, code, Action.EDIT)
     try:
-        report, _ = cluster_reports.keep_report(
+        report, _ = cluster_reports.store_cluster_report(
             row=row, data=request.body, file_name=file_name, by=user_of(request)
         )
     except (NotAClusterReportError, HiddenReportError) as error:
         raise HttpError(422, str(error)) from None
-    tell_location(request, response, "plans", code, "cluster-reports", report.code)
+    set_location_header(request, response, "plans", code, "cluster-reports", report.code)
     return Status(201, ClusterReportState.of(report))
 
 
@@ -99,7 +101,7 @@ def get_cluster_comparison(
     )
     if found.state != found.State.DONE:
         raise Http404("The report is not compared yet.")
-    tell_download(request, found.file_name, row.team, row)
+    log_api_download(request, found.file_name, row.team, row)
     return cluster_reports.result_of(found).as_json()
 
 

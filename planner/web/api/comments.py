@@ -15,8 +15,8 @@ from planner.models import Action, Plan as PlanRow
 from planner.schema.fields import normalize_text
 from planner.services import comments
 from planner.web.api.access import find_plan, is_member, open_plan, refuse, user_of
-from planner.web.api.lists import Page, Paging, part_of, tell_location
-from planner.web.grid.comment_targets import requested_target
+from planner.web.api.lists import Page, Paging, paginate_rows, set_location_header
+from planner.web.grid.comment_targets import parse_comment_target
 from planner.web.plan.comment_forms import MAX_CHARACTERS
 
 router = Router(tags=["Comments"])
@@ -106,8 +106,8 @@ def list_comments(
     rows = comments.threads_on([row], for_guest=not is_member(row)).order_by("-made_at", "-pk")
     if wanted.state:
         rows = rows.filter(resolved_at__isnull=wanted.state == "open")
-    part = part_of(request, response, rows.select_related("by", "resolved_by"), wanted)
-    return CommentPage(items=_described(row, part.rows), **part.place)
+    part = paginate_rows(request, response, rows.select_related("by", "resolved_by"), wanted)
+    return CommentPage(items=_serialize_threads(row, part.rows), **part.place)
 
 
 @router.post("plans/{uuid:code}/comments/", response={201: Comment})
@@ -118,7 +118,7 @@ def create_comment(
     opened = open_plan(request, code, Action.COMMENT)
     about = QueryDict(mutable=True)
     about.update({"on": new.section, "subject": new.subject, "field": new.field, "rule": new.rule})
-    target = requested_target(about, opened.plan, opened.report)
+    target = parse_comment_target(about, opened.plan, opened.report)
     if target is None:
         raise refuse("subject", "The plan has no such place.")
     made = comments.start_thread(
@@ -131,15 +131,15 @@ def create_comment(
         rule=target.rule,
         for_guests=new.for_guests,
     )
-    tell_location(request, response, "plans", code, "comments", made.pk)
-    return Status(201, _described(opened.row, [made])[0])
+    set_location_header(request, response, "plans", code, "comments", made.pk)
+    return Status(201, _serialize_threads(opened.row, [made])[0])
 
 
 @router.get("plans/{uuid:code}/comments/{int:comment}/", response=Comment)
 def get_comment(request: HttpRequest, code: UUID, comment: int) -> Comment:
     """Read a comment with its replies."""
     row = find_plan(request, code)
-    return _described(row, [_thread(row, comment)])[0]
+    return _serialize_threads(row, [_thread(row, comment)])[0]
 
 
 @router.post(
@@ -157,8 +157,8 @@ def reply_to_comment(
         comments.reply(thread=thread, text=new.text, by=user_of(request), for_guests=new.for_guests)
     except comments.CommentError as error:
         raise HttpError(409, str(error)) from None
-    tell_location(request, response, "plans", code, "comments", comment)
-    return Status(201, _described(row, [thread])[0])
+    set_location_header(request, response, "plans", code, "comments", comment)
+    return Status(201, _serialize_threads(row, [thread])[0])
 
 
 @router.patch("plans/{uuid:code}/comments/{int:comment}/", response=Comment, openapi_extra=NOT_NOW)
@@ -178,7 +178,7 @@ def update_comment(
     if change.resolved is not None:
         settle = comments.resolve_thread if change.resolved else comments.reopen_thread
         settle(thread=found, by=user)
-    return _described(row, [_thread(row, found.thread_id or found.pk)])[0]
+    return _serialize_threads(row, [_thread(row, found.thread_id or found.pk)])[0]
 
 
 @router.delete(
@@ -209,10 +209,10 @@ def _comment(row: PlanRow, pk: int) -> models.Comment:
     return found or _thread(row, pk)
 
 
-def _described(row: PlanRow, threads: list[models.Comment]) -> list[Comment]:
+def _serialize_threads(row: PlanRow, threads: list[models.Comment]) -> list[Comment]:
     is_guest = not is_member(row)
 
-    def said(comment: models.Comment) -> dict[str, Any]:
+    def common_fields(comment: models.Comment) -> dict[str, Any]:
         is_shown = comment.for_guests or not is_guest
         return {
             "id": comment.pk,
@@ -226,11 +226,11 @@ def _described(row: PlanRow, threads: list[models.Comment]) -> list[Comment]:
     replies: dict[int | None, list[Reply]] = {}
     answers = comments.comments_on([row], for_guest=is_guest).filter(thread__in=threads)
     for each in answers.select_related("by"):
-        replies.setdefault(each.thread_id, []).append(Reply(**said(each)))
+        replies.setdefault(each.thread_id, []).append(Reply(**common_fields(each)))
     places = ("section", "subject", "field", "rule", "resolved_at")
     return [
         Comment(
-            **said(each),
+            **common_fields(each),
             **{name: getattr(each, name) for name in places},
             resolved_by=str(each.resolved_by) if each.resolved_by else None,
             replies=replies.get(each.pk, []),

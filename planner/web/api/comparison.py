@@ -11,7 +11,7 @@ from planner.comparison.changed_values import ChangedValue
 from planner.comparison.merge_patch import patch_between
 from planner.core.plan import Plan
 from planner.services.plans.comparison import compare_revisions
-from planner.web.api.access import find_plan, refuse, tell_download
+from planner.web.api.access import find_plan, log_api_download, refuse
 from planner.web.api.revisions import complete_document
 from planner.web.plan_access import first_revision, may_see_revision, nearest_revision
 
@@ -81,7 +81,7 @@ def compare_plan_revisions(
             raise refuse(name, "The plan was for another client then.")
     found = compare_revisions(row, earlier, later)
     was, now = found.finding_changes.before, found.finding_changes.after
-    tell_download(request, f"revision-{earlier}-to-{later}.json", row.team, row)
+    log_api_download(request, f"revision-{earlier}-to-{later}.json", row.team, row)
     return RevisionComparison(
         before=earlier,
         after=later,

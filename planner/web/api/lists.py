@@ -59,7 +59,7 @@ class Part:
         return {"count": self.count, "next": self.next}
 
 
-def part_of(
+def paginate_rows(
     request: HttpRequest,
     response: HttpResponse,
     rows: QuerySet[Any] | Sequence[Any],
@@ -85,6 +85,6 @@ def part_of(
     return Part(list(rows[paging.offset : end]), count, address)
 
 
-def tell_location(request: HttpRequest, response: HttpResponse, *path: object) -> None:
+def set_location_header(request: HttpRequest, response: HttpResponse, *path: object) -> None:
     """Set the ``Location`` header to a new object's URL, given its path below ``/api/``."""
     response["Location"] = public_url(request, f"/api/{'/'.join(map(str, path))}/")

@@ -14,7 +14,7 @@ from planner.importers.table_export import CONTENT_TYPES
 from planner.models import Action
 from planner.services.plans.saving import StaleSaveError, save_plan
 from planner.services.registers import read_registers
-from planner.web.api.access import check_limit, open_plan, refuse, tell_download, user_of
+from planner.web.api.access import check_limit, log_api_download, open_plan, refuse, user_of
 from planner.web.api.comparison import ValueChange
 from planner.web.api.schemas import gives_file
 from planner.web.build.registers import MAX_BYTES, TOO_LARGE, register_response
@@ -48,7 +48,7 @@ class ImportedRegisters(Schema):
 def download_registers(request: HttpRequest, code: UUID) -> HttpResponse:
     """Download the build workbook, to fill in serial numbers, ports and addresses on site."""
     opened = open_plan(request, code)
-    tell_download(request, "registers.xlsx", opened.row.team, opened.row)
+    log_api_download(request, "registers.xlsx", opened.row.team, opened.row)
     return register_response(opened.row, opened.plan)
 
 

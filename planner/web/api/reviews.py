@@ -57,7 +57,7 @@ class ReviewRequest(Schema):
 def list_reviews(request: HttpRequest, code: UUID) -> list[Review]:
     """List the pending approval requests, followed by the answered ones, newest first."""
     opened = open_plan(request, code)
-    pending = opened.seen(opened.row.reviews.filter(answer=""))
+    pending = opened.filter_visible(opened.row.reviews.filter(answer=""))
     guest = user_of(request) if opened.is_guest else None
     answered = approval.all_reviews(opened.row, guest=guest)
     rows = [*pending.select_related("reviewer", "revision"), *answered]

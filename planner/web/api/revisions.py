@@ -54,7 +54,7 @@ def takes_patch(stored: int, **examples: dict[str, Any]) -> dict[str, Any]:
     return takes({PATCH_TYPE: {"schema": schema, "examples": shown}}, stored)
 
 
-def sent_version(tag: str | None) -> int:
+def parse_if_match(tag: str | None) -> int:
     """Return the revision number in an ``If-Match`` header, or respond with 428 if it has none."""
     sent = ETAG.fullmatch((tag or "").strip())
     if sent is None:
@@ -69,7 +69,7 @@ def complete_document(kind: type, part: object) -> dict[str, Any]:
     return document
 
 
-def patched(document: Any, body: bytes) -> str:
+def apply_merge_patch_body(document: Any, body: bytes) -> str:
     """Apply the JSON Merge Patch in ``body`` to a document and return the result as JSON text."""
     try:
         patch = json.loads(body)

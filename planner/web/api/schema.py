@@ -72,8 +72,10 @@ def describe_defaults(operation: dict[str, Any], components: dict[str, Any]) -> 
         for field in components[name].get("properties", {}).values():
             default = field.pop("default", None)
             if default:
-                words = field.get("description", "").removesuffix(".")
-                field["description"] = f"{words}. By default {json.dumps(default)}.".lstrip(". ")
+                description = field.get("description", "").removesuffix(".")
+                field["description"] = f"{description}. By default {json.dumps(default)}.".lstrip(
+                    ". "
+                )
 
 
 def require_if_match(method: str, operation: dict[str, Any]) -> None:
@@ -97,17 +99,17 @@ def document_components() -> dict[str, Any]:
         "ClusterReport": CLUSTER_REPORT,
     }
     parts = {name: part for each in named.values() for name, part in each.pop("$defs", {}).items()}
-    components: dict[str, Any] = _pointing({**named, **parts})
+    components: dict[str, Any] = _rewrite_refs({**named, **parts})
     return components
 
 
-def _pointing(part: Any) -> Any:
+def _rewrite_refs(part: Any) -> Any:
     if isinstance(part, dict):
         return {
-            key: value.replace("#/$defs/", REF) if key == "$ref" else _pointing(value)
+            key: value.replace("#/$defs/", REF) if key == "$ref" else _rewrite_refs(value)
             for key, value in part.items()
         }
-    return [_pointing(each) for each in part] if isinstance(part, list) else part
+    return [_rewrite_refs(each) for each in part] if isinstance(part, list) else part
 
 
 def name_choices(part: Any) -> None:

@@ -84,10 +84,10 @@ def page(request: PageRequest, code: UUID, cluster_report: UUID | None = None) -
     opened = open_plan(request, code)
     form = ClusterReportForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
     if form.is_valid():
-        stored = _stored(request, opened, form)
+        stored = _store_upload(request, opened, form)
         if stored is not None:
             return redirect("plan-validation-as-built-report", code, stored.code)
-    files = list(opened.seen(cluster_reports.reports_of(opened.row)))
+    files = list(opened.filter_visible(cluster_reports.reports_of(opened.row)))
     shown = next((each for each in files if cluster_report in (None, each.code)), None)
     if cluster_report and shown is None:
         raise Http404("There is no such report.")
@@ -107,13 +107,13 @@ def page(request: PageRequest, code: UUID, cluster_report: UUID | None = None) -
     return render(request, name, context)
 
 
-def _stored(
+def _store_upload(
     request: PageRequest, opened: OpenedPlan, form: ClusterReportForm
 ) -> ClusterReport | None:
     """Store the uploaded report, or add an error to the form and return None if it is rejected."""
     file = form.cleaned_data["file"]
     try:
-        stored, is_new = cluster_reports.keep_report(
+        stored, is_new = cluster_reports.store_cluster_report(
             row=opened.row, data=file.read(), file_name=file.name, by=request.user
         )
     except (NotAClusterReportError, HiddenReportError) as error:
@@ -126,7 +126,7 @@ def _stored(
 
 def _comparison(opened: OpenedPlan, shown: ClusterReport) -> dict[str, Any]:
     result, row = cluster_reports.result_of(shown), opened.row
-    release = cluster_reports.built_from(row)
+    release = cluster_reports.latest_build_release(row)
     number = shown.compared_with or row.version
     built = plan_as_of(row, number, opened.plan)
     read_at = datetime.datetime.fromisoformat(result.read_at)
@@ -185,7 +185,9 @@ def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpRes
     opened = open_plan(request, code)
     if not opened.editable:
         raise Http404
-    shown = get_object_or_404(opened.seen(opened.row.cluster_reports.all()), code=cluster_report)
+    shown = get_object_or_404(
+        opened.filter_visible(opened.row.cluster_reports.all()), code=cluster_report
+    )
     result = cluster_reports.result_of(shown)
     chosen = request.POST.get("deviation", "")
     number = int(chosen) if chosen.isascii() and chosen.isdigit() and len(chosen) < 6 else -1
@@ -199,10 +201,10 @@ def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpRes
         messages.error(request, f"Not taken over: {error}")
         return redirect("plan-validation-as-built-report", code, cluster_report)
     what = "All values" if values is None else "1 deviation"
-    words = f"{what} taken over from the cluster {result.cluster}"
-    row = save_from_button(request, opened, plan, summary=words)
+    description = f"{what} taken over from the cluster {result.cluster}"
+    row = save_from_button(request, opened, plan, summary=description)
     if row is not None:
-        message_done(request, row, f"{words}.")
+        message_done(request, row, f"{description}.")
         if cluster_reports.is_outdated(shown, row):
             cluster_reports.compare_again(shown, at_once=True)
     return redirect("plan-validation-as-built-report", code, cluster_report)

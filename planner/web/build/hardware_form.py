@@ -81,13 +81,13 @@ class HardwareForm(QuestionForm):
             self.add_error(model, "Enter the model that you looked up.")
         return values
 
-    def applied(self, plan: Plan) -> Plan:
+    def apply_to_plan(self, plan: Plan) -> Plan:
         """Return the plan with the chosen model applied, overridden by the entered values."""
         known = self.models.get(self.cleaned_data["known"])
         model, nics = known.read() if known else (None, [])
         parts, version = self.hardware.parts, self.hardware.version
 
-        def changed(place: Place, part: Any) -> Any:
+        def update_part(place: Place, part: Any) -> Any:
             if isinstance(part, Nic) and not part.model and (Node, place[1], "") in parts:
                 same = (each for each in nics if each.part.speed_gbps == part.speed_gbps)
                 nic = next(same, None)
@@ -95,11 +95,15 @@ class HardwareForm(QuestionForm):
             if place not in parts:
                 return part
             new = with_model(part, model, version) if model else part
-            return replace(new, certification=self._looked_up(new)) if self.is_looked_up else new
+            return (
+                replace(new, certification=self._build_certification(new))
+                if self.is_looked_up
+                else new
+            )
 
-        return super().applied(change_parts(plan, changed))
+        return super().apply_to_plan(change_parts(plan, update_part))
 
-    def _looked_up(self, part: Any) -> Certification | None:
+    def _build_certification(self, part: Any) -> Certification | None:
         old = self._certification(part)
         new = {name: self.cleaned_data[name] for name in CATALOG}
         if not new["status"]:

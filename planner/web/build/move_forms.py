@@ -14,9 +14,9 @@ from planner.sizing.move_groups import Application
 from planner.sizing.move_methods import METHODS
 from planner.sizing.move_settings import WaveSettings
 from planner.sizing.waves import MoveRules
-from planner.web.forms.fields import DayField, ParsedField, show_number, whole_field
+from planner.web.forms.fields import DayField, ParsedField, integer_field, show_number
 from planner.web.forms.upload_form import UploadForm
-from planner.web.move.forms import MAX_FAULTS, MAX_MIB, above_zero
+from planner.web.move.forms import MAX_FAULTS, MAX_MIB, parse_positive_number
 
 MAX_APPLICATIONS = 5000
 
@@ -40,18 +40,18 @@ class WaveForm(forms.Form):
         super().__init__(sent, initial=initial)
         self.usual = None if settings.rules.most_vms else rules.most_vms
         self.fields |= {
-            "start_hour": whole_field("Start, hour of the day", settings.start_hour, most=23),
+            "start_hour": integer_field("Start, hour of the day", settings.start_hour, maximum=23),
             "window_hours": ParsedField(
                 label="Window, hours",
-                read=above_zero,
+                read=parse_positive_number,
                 show=show_number,
                 original=rules.window_hours,
             ),
-            "days_between": whole_field("Days between waves", settings.days_between, 1, 10_000),
-            "most_vms": whole_field("Most VMs in a wave", rules.most_vms, 1, 10_000),
+            "days_between": integer_field("Days between waves", settings.days_between, 1, 10_000),
+            "most_vms": integer_field("Most VMs in a wave", rules.most_vms, 1, 10_000),
             "mib_per_second": ParsedField(
                 label="Copying, MiB/s",
-                read=partial(above_zero, most=100_000),
+                read=partial(parse_positive_number, maximum=100_000),
                 show="{:.4g}".format,
                 original=rules.mib_per_second,
                 help_text="Assumed until the pilot has measured it.",

@@ -81,7 +81,7 @@ class QuestionForm(forms.Form):
             inputs.setdefault(info, []).append(ValueInput(place, self[key], answer))
         return list(inputs.items())
 
-    def applied(self, plan: Plan) -> Plan:
+    def apply_to_plan(self, plan: Plan) -> Plan:
         """Return the plan with the entered values applied. Call ``is_valid()`` first."""
         for key, value in self.values.items():
             given = self.cleaned_data[key]

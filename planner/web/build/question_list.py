@@ -14,7 +14,7 @@ from planner.models import Question
 from planner.rules import Finding
 from planner.rules.fixes.edits import part_at
 from planner.rules.stages import STAGE_TITLES, STAGES, Stage, stage_of
-from planner.services.client_question_answers import answered_by, class_at
+from planner.services.client_question_answers import class_at, format_answer_author
 from planner.services.client_questions import MAX_VALUES
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import QuestionPlace, questions_of
@@ -64,7 +64,11 @@ class OpenQuestion:
     @property
     def answered_by(self) -> str:
         """Return who gave the answers that await review, or "" if there are none."""
-        return answered_by(self.values[0]) if self.values and self.values[0].answered_at else ""
+        return (
+            format_answer_author(self.values[0])
+            if self.values and self.values[0].answered_at
+            else ""
+        )
 
     @property
     def is_answered(self) -> bool:
@@ -91,7 +95,7 @@ class OpenQuestion:
 def questions_to_review(answers: Iterable[Question]) -> Iterator[OpenQuestion]:
     """Yield the answered questions per link, because two people may answer the same question."""
     for link, values in groupby(answers, lambda answer: answer.link_id):
-        for question in grouped(values):
+        for question in group_into_questions(values):
             yield replace(question, slug=f"{question.slug}-of-{link}")
 
 
@@ -132,16 +136,18 @@ def open_questions(
         for (_, field), found in values.items()
         if (places := [e for e in dict.fromkeys(found) if (e, field) not in answered])
     )
-    questions += [replace(e, lists=tuple(lists.pop(e.slug, ()))) for e in grouped(missing)]
+    questions += [
+        replace(e, lists=tuple(lists.pop(e.slug, ()))) for e in group_into_questions(missing)
+    ]
     questions += [OpenQuestion(each, TEXTS[each], lists=tuple(lists[each])) for each in lists]
-    order = {slug: at for at, slug in enumerate(TEXTS)}
+    order = {slug: index for index, slug in enumerate(TEXTS)}
     return sorted(
         questions,
         key=lambda e: (STAGES.index(e.stage), e.text.owner is None, order[e.text.slug]),
     )
 
 
-def grouped(values: Iterable[Question]) -> list[OpenQuestion]:
+def group_into_questions(values: Iterable[Question]) -> list[OpenQuestion]:
     """Group values that are looked up together into questions; free-text ones stand alone.
 
     Each question holds at most ``MAX_VALUES`` values. The rest are asked once those are answered.

@@ -17,8 +17,12 @@ def _find(
     opened: OpenedPlan, report: UUID | None = None, cluster_report: UUID | None = None
 ) -> ValidationFile | ClusterReport:
     if report:
-        return get_object_or_404(opened.seen(opened.row.validation_files.all()), code=report)
-    return get_object_or_404(opened.seen(opened.row.cluster_reports.all()), code=cluster_report)
+        return get_object_or_404(
+            opened.filter_visible(opened.row.validation_files.all()), code=report
+        )
+    return get_object_or_404(
+        opened.filter_visible(opened.row.cluster_reports.all()), code=cluster_report
+    )
 
 
 @plan_page
@@ -27,7 +31,7 @@ def download(request: PageRequest, /, code: UUID, **report: UUID) -> HttpRespons
     """Download a report as it was uploaded, as an attachment that browsers will not render."""
     file = _find(open_plan(request, code), **report)
     return HttpResponse(
-        validation.uploaded_file(file),
+        validation.read_original_file(file),
         content_type="application/octet-stream",
         headers=file_headers(file.file_name),
     )

@@ -180,14 +180,14 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
     sent = (request.POST, request.FILES) if request.method == "POST" else ()
     form = ValidationForm(*sent)
     if form.is_valid():
-        stored = _stored(request, opened, form)
+        stored = _store_upload(request, opened, form)
         if stored is not None:
             return redirect("plan-validation-report", code, stored.code)
-    files = list(opened.seen(validation.files_of(opened.row)))
+    files = list(opened.filter_visible(validation.files_of(opened.row)))
     shown = next((each for each in files if report in (None, each.code)), None)
     if report and shown is None:
         raise Http404("There is no such report.")
-    results = validation.parsed_report(shown) if shown else None
+    results = validation.load_validation_report(shown) if shown else None
     expected = forecast(opened.plan, opened.report)
     groups = _groups(opened, expected, results)
     context = {
@@ -199,7 +199,9 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
         "results": results,
         "doubts": _doubts(opened, shown, results) if shown and results else (),
         "forecast": expected,
-        "cluster_report": opened.seen(reports_of(opened.row)).filter(state="done").first(),
+        "cluster_report": opened.filter_visible(reports_of(opened.row))
+        .filter(state="done")
+        .first(),
         "groups": groups,
         "sizes": Counter({group.key: len(group.tests) for group in groups}),
     }
@@ -229,12 +231,12 @@ def _doubts(opened: OpenedPlan, file: ValidationFile, results: ValidationReport)
     return (*report_mismatches(opened.plan, results), *((CHANGED,) if is_older else ()))
 
 
-def _stored(
+def _store_upload(
     request: PageRequest, opened: OpenedPlan, form: ValidationForm
 ) -> ValidationFile | None:
     """Store the uploaded report, or add an error to the form and return None if it is rejected."""
     try:
-        stored, is_new = validation.keep_report(
+        stored, is_new = validation.store_validation_report(
             row=opened.row,
             data=form.data_read,
             file_name=form.name,

@@ -39,7 +39,7 @@ class SplitForm(forms.Form):
             label="Split by", choices=[(each, SPLITS[each]) for each in overview.splits]
         )
         groups = [(group, vms, part.name) for part in overview.parts for group, vms in part.groups]
-        self.groups = {f"name_{at}": each[0] for at, each in enumerate(groups[:MAX_GROUPS])}
+        self.groups = {f"name_{index}": each[0] for index, each in enumerate(groups[:MAX_GROUPS])}
         for (group, vms, name), field in zip(groups, self.groups, strict=False):
             self.fields[field] = forms.CharField(
                 label=f"{group} ({pluralize(vms, 'VM')})",
@@ -49,7 +49,7 @@ class SplitForm(forms.Form):
                 widget=forms.TextInput(attrs={"autocomplete": "off"}),
             )
 
-    def chosen(self) -> ClusterSplit:
+    def get_split(self) -> ClusterSplit:
         """Return the entered split. Call ``is_valid()`` first.
 
         A group whose field is empty keeps its own name as the cluster name.
@@ -70,7 +70,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     is_posted = request.method == "POST"
     form = SplitForm(request.POST if is_posted else take_input(request), overview=overview)
     if is_posted and form.is_valid():
-        split = form.chosen()
+        split = form.get_split()
         change_settings(opened.row, lambda now: replace(now, clusters=split))
         return redirect(request.path)
     context = {
@@ -94,6 +94,6 @@ def create(request: PageRequest, code: UUID) -> HttpResponse:
         return redirect("plan-servers-clusters", code)
     rows = create_clusters(row=opened.row, plan=opened.plan, by=request.user)
     names = and_list(part.name for part in overview.parts)
-    words = f"{pluralize(len(rows), 'plan')} created, with one proposal: {names}."
-    messages.success(request, f"{words} The plan with all VMs is unchanged.")
+    message = f"{pluralize(len(rows), 'plan')} created, with one proposal: {names}."
+    messages.success(request, f"{message} The plan with all VMs is unchanged.")
     return redirect("plan", rows[0].code)

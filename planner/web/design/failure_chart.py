@@ -7,7 +7,7 @@ from os.path import commonprefix
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from planner.core.formatting import pluralize, rounded
+from planner.core.formatting import format_rounded, pluralize
 from planner.diagrams.text import Face, width_of
 from planner.sizing.restarts import Restarts
 
@@ -31,10 +31,10 @@ class Drawing:
             )
         )
 
-    def text(self, x: float, y: float, words: str, css: str = "") -> None:
+    def text(self, x: float, y: float, content: str, css: str = "") -> None:
         self.parts.append(
             format_html(
-                '<text x="{}" y="{}" class="{}">{}</text>', f"{x:.1f}", f"{y:.1f}", css, words
+                '<text x="{}" y="{}" class="{}">{}</text>', f"{x:.1f}", f"{y:.1f}", css, content
             )
         )
 
@@ -61,14 +61,14 @@ def failure_chart(
     """Render one bar per node, showing its memory use after the failure, today and with growth."""
     label = (
         f"{' and '.join(outcome.down)} fail: {pluralize(len(outcome.restarted), 'VM')} restart on "
-        f"the other nodes. The fullest has {rounded(outcome.least_free_gib)} GiB left."
+        f"the other nodes. The fullest has {format_rounded(outcome.min_free_gib)} GiB left."
     )
-    wide = _drawn(outcome, names, room_gib, growth_percent, Drawing(1006, 240, label))
-    narrow = _drawn(outcome, names, room_gib, growth_percent, Drawing(326, 240, label))
+    wide = _draw_bars(outcome, names, room_gib, growth_percent, Drawing(1006, 240, label))
+    narrow = _draw_bars(outcome, names, room_gib, growth_percent, Drawing(326, 240, label))
     return SafeString(wide.svg("wide") + narrow.svg("narrow"))
 
 
-def _drawn(
+def _draw_bars(
     outcome: Restarts, names: Sequence[str], room_gib: float, growth_percent: float, chart: Drawing
 ) -> Drawing:
     is_wide = chart.size[0] > 500
@@ -78,8 +78,8 @@ def _drawn(
     labels = fitting_names(names, pitch)
     bottom = TOP + HEIGHT
     fullest = 0.0
-    for at, name in enumerate(names):
-        x, width = left + at * pitch + pitch * 0.1, pitch * 0.8
+    for index, name in enumerate(names):
+        x, width = left + index * pitch + pitch * 0.1, pitch * 0.8
         if name in outcome.down:
             chart.box((x, TOP, width, HEIGHT), "gone")
             if has_names:
@@ -93,7 +93,7 @@ def _drawn(
             if has_names:
                 chart.text(x + width / 2, bottom - 8, f"{today:.0%}", "mid on")
         if has_names:
-            chart.text(x + width / 2, bottom + 20, labels[at], "mid note")
+            chart.text(x + width / 2, bottom + 20, labels[index], "mid note")
     chart.line(f"M{left} {TOP}H{chart.size[0] - right_margin}", "limit")
     if is_wide:
         chart.text(left - 8, TOP + 4, f"{room_gib:,.0f} GiB", "end name")
@@ -105,7 +105,7 @@ def _drawn(
             "name",
         )
         if growth_percent:
-            growth = f"with {rounded(growth_percent)} % growth"
+            growth = f"with {format_rounded(growth_percent)} % growth"
             chart.text(chart.size[0] - right_margin + 10, TOP + 30, growth, "note")
     down = "One node fails" if len(outcome.down) == 1 else f"{len(outcome.down)} nodes fail"
     vms = pluralize(len(outcome.restarted), "VM")

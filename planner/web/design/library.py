@@ -67,7 +67,7 @@ class HardwareLine:
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
     """Show the plan's hardware next to the library's. POST copies models in either direction."""
-    opened = _opened_or_404(request, code)
+    opened = _open_editable_plan_or_404(request, code)
     only = (request.POST if request.method == "POST" else request.GET).get("of", "")
     if request.method == "POST":
         version = read_version(request, opened.row)
@@ -75,15 +75,15 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if request.method == "POST":
         lines, _ = _lines(opened, only, sent=request.POST)
         if "keep" in request.POST:
-            _keep(request, opened, lines)
+            _save_to_library(request, opened, lines)
         else:
-            _take(request, opened, lines, only)
+            _apply_from_library(request, opened, lines, only)
         query = f"?{urlencode({'of': only})}" if only else ""
         return redirect(f"{reverse('plan-servers-library', args=[code])}{query}")
-    return _shown(request, opened, only)
+    return _render_page(request, opened, only)
 
 
-def _shown(
+def _render_page(
     request: PageRequest,
     opened: OpenedPlan,
     only: str = "",
@@ -114,7 +114,7 @@ def _pieces(opened: OpenedPlan) -> QuerySet[LibraryEntry]:
     return opened.row.team.library.filter(kind__in=("networks", "node", "vm"))
 
 
-def _opened_or_404(request: PageRequest, code: UUID) -> OpenedPlan:
+def _open_editable_plan_or_404(request: PageRequest, code: UUID) -> OpenedPlan:
     """Open the plan for a team member who may edit it, or raise 404.
 
     Guests are excluded because they must not see the library.
@@ -128,14 +128,14 @@ def _opened_or_404(request: PageRequest, code: UUID) -> OpenedPlan:
 @plan_page
 @require_POST
 def save_template(request: PageRequest, code: UUID) -> HttpResponse:
-    opened = _opened_or_404(request, code)
+    opened = _open_editable_plan_or_404(request, code)
     names = client_names(present_revisions(opened.row))
     form = TemplateForm(request.POST, plan=opened.plan, client_names=names)
     if form.is_valid():
         kind, part = form.piece()
         name = form.cleaned_data["name"]
         try:
-            library.keep_template(
+            library.store_template(
                 team=opened.row.team, kind=kind, name=name, part=part, by=request.user
             )
         except library.LibraryError as error:
@@ -143,19 +143,19 @@ def save_template(request: PageRequest, code: UUID) -> HttpResponse:
         else:
             messages.success(request, f"“{name}” saved to the library of {opened.row.team}.")
             return redirect("plan-servers-library", code)
-    return _shown(request, opened, keep_form=form)
+    return _render_page(request, opened, keep_form=form)
 
 
 @plan_page
 @require_POST
 def add_template(request: PageRequest, code: UUID) -> HttpResponse:
     """Apply a network template to the plan, or add nodes or VMs from a template."""
-    opened = _opened_or_404(request, code)
+    opened = _open_editable_plan_or_404(request, code)
     version = read_version(request, opened.row)
     plan = plan_as_of(opened.row, version, opened.plan)
     form = AddTemplateForm(request.POST, entries=_pieces(opened))
     if not form.is_valid():
-        return _shown(request, opened, add_form=form)
+        return _render_page(request, opened, add_form=form)
     entry: LibraryEntry = form.cleaned_data["entry"]
     part = library.template_of(entry)
     if isinstance(part, Plan):
@@ -186,31 +186,33 @@ def _lines(
         is_kept = there is not None and not library.adds_to_library(
             there.model, model_of(like.first)
         )
-        known = [(each, _known(each, opened.plan.windows_server)) for each in items]
+        known = [(each, _certification_text(each, opened.plan.windows_server)) for each in items]
         lines.append(HardwareLine(number, like, known, is_kept))
     return lines, size
 
 
-def _known(kept: LibraryItem, version: str | None) -> str:
+def _certification_text(kept: LibraryItem, version: str | None) -> str:
     """Describe a library model's certification status for a Windows Server version."""
-    certification = kept.model.certified_for(version)
+    certification = kept.model.get_certification(version)
     if certification is None or certification.status is None:
         return "certification not checked"
-    words = choices("Certification", "status")[certification.status].lower()
-    return f"{words}, check again" if version in kept.stale else words
+    status = choices("Certification", "status")[certification.status].lower()
+    return f"{status}, check again" if version in kept.stale else status
 
 
-def _keep(request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine]) -> None:
+def _save_to_library(request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine]) -> None:
     chosen = [line for line in lines if str(line.number) == request.POST["keep"] and line.name]
     models = [model_of(line.like.first).without_notes() for line in chosen]
     if not models:
         raise Http404
-    library.keep_hardware(team=opened.row.team, models=models, by=request.user)
+    library.save_hardware_models(team=opened.row.team, models=models, by=request.user)
     messages.success(request, f"{chosen[0].name} saved to the library of {opened.row.team}.")
 
 
-def _take(request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine], only: str) -> None:
-    chosen = _chosen(request.POST, lines)
+def _apply_from_library(
+    request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine], only: str
+) -> None:
+    chosen = _selected_entries(request.POST, lines)
     if not chosen:
         messages.error(request, "Select hardware from the library first.")
         return
@@ -229,7 +231,7 @@ def _take(request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine], o
     message_done(request, row, f"Hardware applied to {len(chosen)} of {len(lines)} rows.")
 
 
-def _chosen(
+def _selected_entries(
     sent: Mapping[str, Any], lines: list[HardwareLine]
 ) -> list[tuple[HardwareLine, LibraryItem, str]]:
     return [

@@ -45,7 +45,7 @@ class Carrier:
         first, last = self.nics[0], self.nics[-1]
         if len(self.nics) < 3:
             return join_names(list(self.nics))
-        if _in_turn(self.nics):
+        if _are_consecutive(self.nics):
             return f"{first} to {last}"
         return f"{first} and {len(self.nics) - 1} more"
 
@@ -156,7 +156,7 @@ def node_rows(plan: Plan, columns: list[Carrier]) -> list[NodeRow]:
         for name, own in cells.items()
     )
     return [
-        NodeRow(_span(names), len(names), _spanned([cells[name] for name in names]))
+        NodeRow(_span(names), len(names), _merge_cells([cells[name] for name in names]))
         for names in identical.values()
     ]
 
@@ -188,7 +188,7 @@ def _span(names: list[str]) -> str:
     return names[0] if len(names) == 1 else f"{names[0]} to {names[-1]}"
 
 
-def _spanned(rows: list[list[CarrierCell]]) -> list[CarrierCell]:
+def _merge_cells(rows: list[list[CarrierCell]]) -> list[CarrierCell]:
     """Merge the cells of identical nodes, showing addresses as a range from first to last."""
     spanned = []
     for column in zip(*rows, strict=True):
@@ -206,9 +206,9 @@ def ip_address_key(address: str) -> tuple[int, int]:
     return parsed.version, int(parsed)
 
 
-def _in_turn(names: tuple[str, ...]) -> bool:
+def _are_consecutive(names: tuple[str, ...]) -> bool:
     """Return whether the names are numbered consecutively, such as NIC1, NIC2, NIC3."""
     matches = [re.fullmatch(r"(.*?)([0-9]{1,4})", name) for name in names]
     parts = [(match[1], int(match[2])) for match in matches if match]
     stem, start = parts[0] if parts else ("", 0)
-    return parts == [(stem, start + at) for at in range(len(names))]
+    return parts == [(stem, start + index) for index in range(len(names))]

@@ -123,7 +123,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         is_optional=len(overview.servers) > len(stored.settings.servers),
     )
     if posted and sizes is not None and sizing.is_valid():
-        return _resized(request, opened, sizing)
+        return _save_sizing(request, opened, sizing)
     if posted and listed is not None and servers.is_valid():
         today = timezone.localdate()
         change_settings(opened.row, lambda now: servers.settings(now, today))
@@ -153,7 +153,7 @@ def _answer(overview: MoveOverview) -> dict[str, Any]:
     return {
         "found": overview.found,
         "current": _current(overview) if overview.plan.nodes else None,
-        "choices": [*_shown(overview)],
+        "choices": [*_build_shown_choices(overview)],
         "changes": overview.changes,
         "by_use": overview.by_use,
         "failures": overview.plan.capacity.node_failures_to_tolerate,
@@ -162,11 +162,11 @@ def _answer(overview: MoveOverview) -> dict[str, Any]:
     }
 
 
-def _shown(overview: MoveOverview) -> Iterator[ShownChoice]:
+def _build_shown_choices(overview: MoveOverview) -> Iterator[ShownChoice]:
     choices = overview.found.choices if overview.found else ()
     for rank, choice, failures in zip(RANKS, choices, overview.proofs, strict=False):
         plan = with_servers(overview.to_size, choice, overview.to_size.vms)
-        shown = _proven(rank, choice, plan, failures, with_names=rank == RANKS[0])
+        shown = _with_failure_results(rank, choice, plan, failures, with_names=rank == RANKS[0])
         has_pool = overview.to_size.storage.type == "storage_spaces_direct"
         has_drives = has_pool and is_bare(overview.plan)
         yield replace(shown, drives=drives_of_nodes(plan, choice)) if has_drives else shown
@@ -177,10 +177,12 @@ def _current(overview: MoveOverview) -> ShownChoice | None:
     if overview.choice is None:
         return None
     plan = replace(overview.plan, vms=tuple(filter(is_sized, overview.plan.vms)))
-    return _proven("In the plan", overview.choice, plan, tuple(restarts(plan)), with_names=True)
+    return _with_failure_results(
+        "In the plan", overview.choice, plan, tuple(restarts(plan)), with_names=True
+    )
 
 
-def _proven(
+def _with_failure_results(
     rank: str,
     choice: ServerChoice,
     plan: Plan,
@@ -207,13 +209,13 @@ def _failure(outcome: Restarts, *, with_names: bool) -> ShownFailure:
     return ShownFailure(join_names(outcome.down), outcome, by_node)
 
 
-def _resized(request: PageRequest, opened: OpenedPlan, form: SizingForm) -> HttpResponse:
+def _save_sizing(request: PageRequest, opened: OpenedPlan, form: SizingForm) -> HttpResponse:
     """Save the growth, tolerated failures and vCPU ratio to the plan, and store the VM pools."""
     plan = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
     after = form.plan(plan)
     if after != plan:
-        words = "Server sizing: growth, failures and vCPUs per core"
-        row = save_from_button(request, opened, after, summary=words)
+        summary = "Server sizing: growth, failures and vCPUs per core"
+        row = save_from_button(request, opened, after, summary=summary)
         if row is not None:
             message_done(request, row, "Saved in the plan.")
     pools = replace(form.pools(), given=after.capacity.vcpus_per_core_limit)
@@ -246,13 +248,13 @@ def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
     except AnswersError as error:
         messages.error(request, f"No nodes created. {error.message}")
         return redirect("plan-servers-choice", code)
-    words = f"{pluralize(choice.nodes, 'node')} created: {name}"
+    summary = f"{pluralize(choice.nodes, 'node')} created: {name}"
     save = save_derived_plan if is_whole else save_plan
-    row = save_from_button(request, opened, after, summary=words, save=save)
+    row = save_from_button(request, opened, after, summary=summary, save=save)
     if row is None:
         return redirect("plan-servers-choice", code)
     if not is_whole:
-        message_done(request, row, f"{words}. Next, plan their networks.")
+        message_done(request, row, f"{summary}. Next, plan their networks.")
         return redirect("plan-networks-layout", code)
-    message_done(request, row, f"{words}, with networks, storage and cluster settings.")
+    message_done(request, row, f"{summary}, with networks, storage and cluster settings.")
     return redirect(f"{reverse('plan-proposal', args=[code])}#costs")

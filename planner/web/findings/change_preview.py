@@ -57,19 +57,19 @@ def preview_changes(before: Report, after: Report, code: UUID) -> ChangePreview:
     return ChangePreview(
         before,
         after,
-        gone=fold_findings(_known(changed.gone), old),
-        come=fold_findings(_known(changed.come), new),
-        changed=_changed(changed.changed),
+        gone=fold_findings(_without_open_questions(changed.gone), old),
+        come=fold_findings(_without_open_questions(changed.come), new),
+        changed=_count_level_changes(changed.changed),
         answered=_only_in(open_before, open_after),
         asked=_only_in(open_after, open_before),
     )
 
 
-def _known(findings: Iterable[Finding]) -> list[Finding]:
+def _without_open_questions(findings: Iterable[Finding]) -> list[Finding]:
     return [each for each in findings if each.level is not Level.UNKNOWN]
 
 
-def _changed(pairs: Sequence[tuple[Finding, Finding]]) -> list[LevelChange]:
+def _count_level_changes(pairs: Sequence[tuple[Finding, Finding]]) -> list[LevelChange]:
     rules = {new.rule.id: new.rule for _, new in pairs}
     counts = Counter((new.rule.id, old.level, new.level) for old, new in pairs)
     return [LevelChange(rules[key], was, now, n) for (key, was, now), n in counts.items()]

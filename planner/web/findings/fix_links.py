@@ -44,10 +44,10 @@ class PlanLinks:
     ) -> None:
         self.code = code
         self._here = here
-        self._at: dict[tuple[str, ...], dict[str, int]] = {}
+        self._index_by_name: dict[tuple[str, ...], dict[str, int]] = {}
         for spec in (spec for section in PLAN_SECTIONS for spec in section.lists):
-            names = {item.name.casefold(): at for at, item in enumerate(spec.items(plan))}
-            self._at[spec.place] = names
+            names = {item.name.casefold(): index for index, item in enumerate(spec.items(plan))}
+            self._index_by_name[spec.place] = names
         self.plan = plan
 
     def section(self, finding: Finding) -> PlanSection:
@@ -84,7 +84,7 @@ class PlanLinks:
             depth = len(spec.place)
             if tuple(names[:depth]) != spec.place or len(names) <= depth:
                 continue
-            index = self._at[spec.place].get(names[depth].casefold())
+            index = self._index_by_name[spec.place].get(names[depth].casefold())
             if index is not None:
                 url = reverse("plan-item", args=[self.code, section.page, spec.slug, index + 1])
                 anchor = self._item_anchor(spec, index, names[depth + 1 :], field)
@@ -104,7 +104,7 @@ class PlanLinks:
         section = section_of(subject, field)
         for spec in section.grids:
             inner = [spec.inner] if spec.inner else []
-            fitted = spec.fitted(self.plan) if [*spec.place, *inner] == lists else None
+            fitted = spec.fit_to_plan(self.plan) if [*spec.place, *inner] == lists else None
             key = _key(spec.kind, field.split("/"))
             if fitted is not None and any(column.key == key for column in fitted.columns):
                 subjects = [spec.subject(of, item.name) for of, item in spec.entries(self.plan)]
@@ -134,12 +134,13 @@ class PlanLinks:
         rows = [inner.name for inner in spec.rows]
         if names and names[0] in rows and len(names) > 1:
             members = getattr(spec.items(self.plan)[index], names[0])
-            for at, member in enumerate(members):
+            for member_index, member in enumerate(members):
                 named = member_name(member)
                 if named.casefold() == names[1].casefold():
                     if field:
-                        return f"#div_id_{names[0]}-{at}-{_key(spec.kind, [names[0], *field])}"
-                    return f"#row-{names[0]}-{at}"
+                        key = _key(spec.kind, [names[0], *field])
+                        return f"#div_id_{names[0]}-{member_index}-{key}"
+                    return f"#row-{names[0]}-{member_index}"
         if field and field[0] in rows:
             return f"#rows-{field[0]}"
         return f"#div_id_item-{_key(spec.kind, field)}" if field else ""
@@ -175,7 +176,7 @@ def _place_on_page(code: UUID, section: PlanSection, names: list[str], field: li
 def _anchor(block: Block, wanted: list[str]) -> str:
     if block.place and list(block.place) == wanted:
         return f"#block-{block.prefix}"
-    if not _stands_in(block, wanted):
+    if not _contains_path(block, wanted):
         return ""
     inner = wanted[len(block.place) :]
     if any(spec.name == inner[0] for spec in block.rows):
@@ -183,7 +184,7 @@ def _anchor(block: Block, wanted: list[str]) -> str:
     return f"#div_id_{block.prefix}-{_key(block.kind, inner)}"
 
 
-def _stands_in(block: Block, wanted: list[str]) -> bool:
+def _contains_path(block: Block, wanted: list[str]) -> bool:
     depth = len(block.place)
     if list(block.place) != wanted[:depth]:
         return False

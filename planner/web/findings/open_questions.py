@@ -31,7 +31,7 @@ Key = tuple[str, str, str]
 class QuestionPlace:
     """A plan object that lacks a value, with a label and a lazily resolved link to the field."""
 
-    words: str
+    label: str
     subject: str
     missing: str | None
     links: PlanLinks = field(repr=False)

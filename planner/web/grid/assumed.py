@@ -62,7 +62,7 @@ def confirm_pressed(plan: Plan, data: QueryDict, section: PlanSection) -> Plan:
     return confirm(plan, places_on_page(plan, section, below))
 
 
-def confirmed_summary(before: Plan, after: Plan) -> str:
+def summarize_confirmation(before: Plan, after: Plan) -> str:
     """Return the revision summary for a save that only confirmed assumptions."""
     left = assumed_places(after)
     fields = (each.field for place, each in assumed_places(before).items() if place not in left)
@@ -108,7 +108,7 @@ def _mark_form(form: PartForm, start: str, places: Places) -> None:
     for key, leaf in form.leaves.items():
         place = "/".join(filter(None, (start, *leaf.path)))
         assumption = places.get(place)
-        if assumption is None or _edited(form, key):
+        if assumption is None or _is_edited(form, key):
             continue
         _mark_field(form, key, place, assumption)
 
@@ -126,7 +126,7 @@ def _mark_common(form: PartForm, spec: ListSpec, places: Places) -> None:
     for key, leaf in form.leaves.items():
         pattern = "/".join((spec.pattern, *leaf.path))
         assumption = next((a for place, a in places.items() if _lies_below(place, pattern)), None)
-        if assumption is not None and not _edited(form, key):
+        if assumption is not None and not _is_edited(form, key):
             _mark_field(form, key, pattern, assumption)
 
 
@@ -135,10 +135,12 @@ def _mark_cells(shown: ShownGrid, line: ShownRow, places: Places) -> None:
     start = spec.subject(row.of, row.was)
     for column, cell in zip(shown.columns, line.cells, strict=True):
         if cell.kind != "fixed":
-            cell.assumed, cell.place = _assumed(row, column, start, places)
+            cell.assumed, cell.place = _assumption_for_cell(row, column, start, places)
 
 
-def _assumed(row: GridRow, column: Column, start: str, places: Places) -> tuple[str, str]:
+def _assumption_for_cell(
+    row: GridRow, column: Column, start: str, places: Places
+) -> tuple[str, str]:
     """Return a cell's assumption note and the path that confirms it, or two empty strings."""
     name, dot, key = column.key.partition(".")
     form, key = (row.children[name], key) if dot else (row.form, column.key)
@@ -149,7 +151,7 @@ def _assumed(row: GridRow, column: Column, start: str, places: Places) -> tuple[
     inner = "/".join(form.leaves[key].path)
     for each in starts:
         assumption = places.get(f"{each}/{inner}")
-        if assumption is not None and not _edited(form, key):
+        if assumption is not None and not _is_edited(form, key):
             note = f"Assumed: {assumption.reason}" if assumption.reason else "Assumed"
             all_members = f"{start}/{name}/*" if dot else start
             return note, f"{all_members}/{inner}"
@@ -169,5 +171,5 @@ def _mark_matrix(matrix: NetworkMatrix, places: Places) -> None:
             cell.assumed = {key for key in edited if f"{start}/{key}" in places and not edited[key]}
 
 
-def _edited(form: PartForm, key: str) -> bool:
+def _is_edited(form: PartForm, key: str) -> bool:
     return form.is_bound and key in form.changed_data

@@ -56,7 +56,7 @@ class Block:
         """Return whether the block has fields of its own, apart from its nested lists."""
         return not self.only or any(leaf.path[0] in self.only for leaf in leaves(self.kind))
 
-    def shown(self, plan: Plan) -> tuple[str, ...]:
+    def visible_fields(self, plan: Plan) -> tuple[str, ...]:
         """Return the names of the fields to show, or an empty tuple for all of them."""
         if self.needs_rare is None or self.needs_rare(plan):
             return self.only
@@ -86,7 +86,7 @@ class BoundBlock:
             kind=spec.kind,
             original=self.original,
             prefix=spec.prefix,
-            only=spec.shown(plan),
+            only=spec.visible_fields(plan),
             common=spec.common,
         )
         self.form.block_title = spec.title
@@ -109,11 +109,11 @@ class BoundBlock:
         for rows in self.rows:
             yield from rows.forms()
 
-    def put(self, plan: Plan, ref_kind: str) -> Plan:
+    def apply_to_plan(self, plan: Plan, ref_kind: str) -> Plan:
         """Return the plan with the posted values, updating references to renamed objects."""
         place, old, new = self.spec.place, self.original, self.form.part()
         lists = {
-            rows.spec.name: rows.merged(
+            rows.spec.name: rows.merge_rows(
                 getattr(old, rows.spec.name, ()), place[len(rows.spec.place) :]
             )
             for rows in self.rows
@@ -173,6 +173,6 @@ def _with_row(data: QueryDict, spec: ListSpec, model: str | None) -> QueryDict:
         if field not in ("was", "gone", *unique):
             new.setlist(f"{name}-{total}-{field}", data.getlist(key))
     if named := data.get(f"{start}name"):
-        taken = [data.get(f"{name}-{at}-name", "") for at in range(total)]
+        taken = [data.get(f"{name}-{index}-name", "") for index in range(total)]
         new[f"{name}-{total}-name"] = next_name(named, taken)
     return new

@@ -49,7 +49,7 @@ class CommentTarget:
         return urlencode({key: value for key, value in named.items() if value})
 
     @property
-    def words(self) -> str:
+    def label(self) -> str:
         """Return a readable description of the target, such as ``LAN: VLAN``."""
         if self.rule:
             title = RULES[self.rule].title if self.rule in RULES else self.rule
@@ -67,7 +67,7 @@ class CommentTarget:
         inner = self.subject or self.field or self.rule
         return BY_SLUG[self.section].title if inner and self.section in BY_SLUG else ""
 
-    def gone(self, plan: Plan, report: Report) -> str:
+    def explain_if_missing(self, plan: Plan, report: Report) -> str:
         """Return a message if the target no longer exists, or else ""."""
         if self.subject and item_at(plan, self.subject) is None:
             return "This is no longer in the plan."
@@ -87,32 +87,32 @@ class CommentTarget:
         return links.url_of_section(self.section)
 
 
-def requested_target(sent: QueryDict, plan: Plan, report: Report) -> CommentTarget | None:
+def parse_comment_target(sent: QueryDict, plan: Plan, report: Report) -> CommentTarget | None:
     """Return the comment target named in a query or form, or None if the plan lacks it."""
-    topic = _named(sent, plan)
-    if (topic.section and topic.section not in BY_SLUG) or topic.gone(plan, report):
+    topic = _read_target(sent, plan)
+    if (topic.section and topic.section not in BY_SLUG) or topic.explain_if_missing(plan, report):
         return None
     if topic.rule and not topic.subject:
         finding = next(each for each in report.all_findings if each.rule.id == topic.rule)
         return replace(topic, section=section_of(finding.subject, finding.missing).slug)
-    if topic.field and not topic.rule and not _asks(plan, topic.subject, topic.field):
+    if topic.field and not topic.rule and not _has_field(plan, topic.subject, topic.field):
         return None
     return topic
 
 
-def _named(sent: QueryDict, plan: Plan) -> CommentTarget:
+def _read_target(sent: QueryDict, plan: Plan) -> CommentTarget:
     section, subject, field, rule = (
         sent.get(key, "").replace("\r\n", "\n") for key in ("on", "subject", "field", "rule")
     )
     step = BY_SLUG.get(section)
     if step is not None and "at" in sent:
-        subject, field = _typed_into(step, plan, subject, sent)
+        subject, field = _locate_focused_input(step, plan, subject, sent)
     if subject or field:
         section = section_of(subject, field or None).slug
     return CommentTarget(section, subject, field, rule)
 
 
-def _asks(plan: Plan, subject: str, field: str) -> bool:
+def _has_field(plan: Plan, subject: str, field: str) -> bool:
     """Return whether the plan object at ``subject`` has this field."""
     kind: type = type(item_at(plan, subject)) if subject else Plan
     for name in field.split("/"):
@@ -123,19 +123,21 @@ def _asks(plan: Plan, subject: str, field: str) -> bool:
     return True
 
 
-def _typed_into(step: PlanSection, plan: Plan, subject: str, sent: QueryDict) -> tuple[str, str]:
+def _locate_focused_input(
+    step: PlanSection, plan: Plan, subject: str, sent: QueryDict
+) -> tuple[str, str]:
     """Return the subject and field of the input that had focus, as far as its name reveals."""
-    at, was, of = (sent.get(key, "").replace("\r\n", "\n") for key in ("at", "was", "of"))
+    input_name, was, of = (sent.get(key, "").replace("\r\n", "\n") for key in ("at", "was", "of"))
     if subject:
-        return subject, _field(type(item_at(plan, subject)), at.partition("-")[2])
+        return subject, _field(type(item_at(plan, subject)), input_name.partition("-")[2])
     for spec in step.grids:
-        key = re.fullmatch(rf"{spec.name}-\d+-(.+)", at)
+        key = re.fullmatch(rf"{spec.name}-\d+-(.+)", input_name)
         if key and was:
             owner = (of, spec.inner) if spec.inner else ()
             return path(*spec.place, *owner, was), _field(spec.kind, key[1])
     for block in step.blocks:
-        field = _field(block.kind, at.removeprefix(f"{block.prefix}-"))
-        if field and at.startswith(f"{block.prefix}-"):
+        field = _field(block.kind, input_name.removeprefix(f"{block.prefix}-"))
+        if field and input_name.startswith(f"{block.prefix}-"):
             return path(*map(str, block.place)) if block.place else "", field
     return "", ""
 
@@ -146,7 +148,7 @@ def _field(kind: type, key: str) -> str:
     return next(("/".join(each.path) for each in leaves(kind) if each.key == key), "")
 
 
-def offered_targets(topic: CommentTarget, plan: Plan) -> list[CommentTarget]:
+def comment_target_choices(topic: CommentTarget, plan: Plan) -> list[CommentTarget]:
     """Return the targets to offer in the form: the requested one, its parents, its children."""
     wider = [topic]
     if topic.subject and (topic.field or topic.rule):

@@ -37,8 +37,8 @@ def with_common_values_in_rows(data: QueryDict, spec: ListSpec) -> QueryDict:
     new = data.copy()
     del new[prefix]
     for name in [name for name in data if name.startswith(f"{prefix}-")]:
-        for at in range(row_count(data, spec.name, MAX_ROWS)):
-            cell = name.replace(prefix, f"{spec.name}-{at}", 1)
+        for index in range(row_count(data, spec.name, MAX_ROWS)):
+            cell = name.replace(prefix, f"{spec.name}-{index}", 1)
             new.setlist(cell, data.getlist(name))
     return new
 
@@ -85,7 +85,7 @@ class CommonValues:
         if self.form is not None:
             yield self.form
 
-    def put(self, plan: Plan, new: Collection[tuple[str, str]]) -> Plan:
+    def apply_to(self, plan: Plan, new: Collection[tuple[str, str]]) -> Plan:
         """Return the plan with the common values written to the rows of the list.
 
         Existing rows get only the values that changed, and new rows get all of them. ``new`` holds

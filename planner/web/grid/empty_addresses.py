@@ -37,7 +37,7 @@ def show_free_addresses(form: PageForm, shown: ShownGrid | None) -> int:
         for key in FIELDS & each.fields.keys():
             if id(each.original) in addresses:
                 each.fields[key].widget.attrs["placeholder"] = addresses[id(each.original)]
-    return len(_of_page(form, form.plan))
+    return len(_suggest_page_addresses(form, form.plan))
 
 
 def _show_in_matrix(matrix: NetworkMatrix, addresses: Mapping[int, str]) -> None:
@@ -60,12 +60,12 @@ def fill_empty_addresses(form: PageForm) -> FillAction:
     """
 
     def act(plan: Plan) -> Plan:
-        found = _of_page(form, plan)
+        found = _suggest_page_addresses(form, plan)
         for place, address in found.items():
             plan = replace_at(plan, place, address)
         names = join_names(found.values(), SHOWN)
         count = pluralize(len(found), "address", "addresses")
-        action.words = f"{count} filled in: {names}." if found else "No address is empty here."
+        action.message = f"{count} filled in: {names}." if found else "No address is empty here."
         return plan
 
     action = FillAction(act)
@@ -84,23 +84,23 @@ def _has_addresses(form: PageForm, shown: ShownGrid | None) -> bool:
     return not FIELDS.isdisjoint(columns) or any(FIELDS & each.fields.keys() for each in forms)
 
 
-def _of_page(form: PageForm, plan: Plan) -> dict[Place, str]:
+def _suggest_page_addresses(form: PageForm, plan: Plan) -> dict[Place, str]:
     """Return the suggested IP addresses for the page's fields and for every row of its list."""
     table = INTERFACES if isinstance(form.table, NetworkMatrix) else form.table and form.table.spec
     return {
         place: address
         for place, address in proposed_addresses(plan).items()
-        if (table and _list_of(place) == table.at)
-        or any(_is_in(block, place) for block in form.blocks)
+        if (table and _list_path(place) == table.list_path)
+        or any(_is_in_block(block, place) for block in form.blocks)
     }
 
 
-def _list_of(place: Place) -> str:
+def _list_path(place: Place) -> str:
     """Return the path of the list that a field belongs to, in ``ListSpec.list_path`` format."""
     return "/".join(step for step in place[:-1] if isinstance(step, str))
 
 
-def _is_in(block: BoundBlock, place: Place) -> bool:
+def _is_in_block(block: BoundBlock, place: Place) -> bool:
     own = block.spec.place
     lists = {rows.spec.name for rows in block.rows}
     return place[: len(own)] == own and place[len(own)] in {*block.form.fields, *lists}

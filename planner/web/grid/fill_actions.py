@@ -20,14 +20,14 @@ class FillAction:
     """A change that a button applies to the posted plan, with the message to show afterward."""
 
     act: Callable[[Plan], Plan]
-    words: str = ""
+    message: str = ""
 
     def __call__(self, plan: Plan) -> Plan:
         """Return the plan after the action, or raise ``ExtraActionError`` if it cannot run."""
         return self.act(plan)
 
 
-def pressed_action(data: QueryDict, spec: ListSpec | None) -> FillAction | None:
+def find_fill_action(data: QueryDict, spec: ListSpec | None) -> FillAction | None:
     """Return the action of the clicked button, or None if it is not one of ``BUTTONS``.
 
     \\n``spec`` describes the list on the page. A page without a list has no actions.
@@ -36,18 +36,18 @@ def pressed_action(data: QueryDict, spec: ListSpec | None) -> FillAction | None:
         return None
     if data.get("like") == spec.name and spec.like:
         of = data.get(f"like-{spec.name}-of", "").replace("\r\n", "\n")
-        return _like(spec, of, data.get(f"like-{spec.name}-count", "").strip())
+        return _add_copies_action(spec, of, data.get(f"like-{spec.name}-count", "").strip())
     cell = re.fullmatch(r"(([a-z_]+)-[0-9]+)-(.+)", data.get("fill", ""), re.ASCII)
     if cell is not None and cell[2] == spec.name:
         owner = data.get(f"{cell[1]}-of") or data.get(f"{cell[1]}-owner", "")
         name = data.get(f"{cell[1]}-name") or data.get(f"{cell[1]}-was", "")
-        return _fill(spec, owner, name.strip(), cell[3].replace("-", "."))
+        return _fill_down_action(spec, owner, name.strip(), cell[3].replace("-", "."))
     if "alike" in data and spec.matrix:
-        return _add_copies(data.get("alike-of", "").replace("\r\n", "\n"))
+        return _copy_layout_action(data.get("alike-of", "").replace("\r\n", "\n"))
     return None
 
 
-def _like(spec: ListSpec, of: str, text: str) -> FillAction:
+def _add_copies_action(spec: ListSpec, of: str, text: str) -> FillAction:
     def act(plan: Plan) -> Plan:
         number = int(text) if text.isascii() and text.isdigit() and len(text) < 4 else 0
         if not 1 <= number <= MAX_AT_ONCE:
@@ -58,34 +58,36 @@ def _like(spec: ListSpec, of: str, text: str) -> FillAction:
         new = with_copies(plan, spec, names.index(of), number)
         added = [item.name for item in spec.items(new)[len(names) :]]
         span = added[0] if number == 1 else f"{added[0]} to {added[-1]}"
-        order.words = f"{span} {'was' if number == 1 else 'were'} added like {of}."
+        order.message = f"{span} {'was' if number == 1 else 'were'} added like {of}."
         return new
 
     order = FillAction(act)
     return order
 
 
-def _fill(spec: ListSpec, owner: str, name: str, key: str) -> FillAction:
+def _fill_down_action(spec: ListSpec, owner: str, name: str, key: str) -> FillAction:
     def act(plan: Plan) -> Plan:
         column = next((each for each in spec.columns if each.key == key != "name"), None)
         names = [(of.casefold(), item.name.casefold()) for of, item in spec.entries(plan)]
         here = (owner.casefold(), name.casefold())
         if column is None or here not in names:
             raise ExtraActionError(f'There is no {spec.one} "{name}" any more to fill down from.')
-        at = names.index(here)
-        order.words = f"{spec.head(column)}: all {spec.title.lower()} after {name} have its value."
-        return fill_down(plan, spec, at, key)
+        index = names.index(here)
+        order.message = (
+            f"{spec.column_header(column)}: all {spec.title.lower()} after {name} have its value."
+        )
+        return fill_down(plan, spec, index, key)
 
     order = FillAction(act)
     return order
 
 
-def _add_copies(of: str) -> FillAction:
+def _copy_layout_action(of: str) -> FillAction:
     def act(plan: Plan) -> Plan:
         names = [node.name for node in plan.nodes]
         if of not in names:
             raise ExtraActionError(f'There is no node "{of}" any more to take as a pattern.')
-        order.words = f"Every node is laid out like {of} now. What differs is marked."
+        order.message = f"Every node is laid out like {of} now. What differs is marked."
         return copy_network_layout(plan, names.index(of))
 
     order = FillAction(act)

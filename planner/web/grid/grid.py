@@ -29,7 +29,7 @@ MAX_ROWS = 400
 class GridRow:
     """A grid row, with its position on the page, the plan item that it edits and its forms."""
 
-    at: int | str
+    index: int | str
     was: str
     of: str
     owner: str
@@ -68,7 +68,7 @@ class GridRow:
         yield self.form
         yield from self.children.values()
 
-    def asks(self, name: str, key: str) -> bool:
+    def has_child_field(self, name: str, key: str) -> bool:
         """Return whether the row has an input for field ``key`` of its nested list ``name``."""
         return name in self.children and key in self.children[name].fields
 
@@ -85,11 +85,11 @@ class GridRow:
                 answers = {key: form.cleaned_data[key] for key in form.fields}
                 part = replace(part, **{name: tuple(replace(each, **answers) for each in before)})
             elif before or form.has_changed():
-                part = replace(part, **{name: _each(form.part(*before))})
+                part = replace(part, **{name: _expand_amounts(form.part(*before))})
         return part
 
 
-def _each(member: Any) -> tuple[Any, ...]:
+def _expand_amounts(member: Any) -> tuple[Any, ...]:
     """Return one copy of the item per amount if a cell lists several, or else just the item."""
     for each in fields(member):
         values = getattr(member, each.name)
@@ -134,24 +134,26 @@ class Grid:
         self.page = range(shown) if page is None else page
         self._known = {(of, identity(spec.name, item)): item for of, item in entries}
         self._taken: set[tuple[str, str]] = set()
-        self._at: dict[tuple[int | str, ...], GridRow] = {}
-        self.rows = list(self._shown(entries) if data is None else self._sent(data))
+        self._rows_by_position: dict[tuple[int | str, ...], GridRow] = {}
+        self.rows = list(
+            self._build_initial_rows(entries) if data is None else self._build_posted_rows(data)
+        )
         new = (row for row in self.rows if row.original is None)
         for number, row in enumerate(new, start=1):
             row.unnamed = f"new {spec.one} {number}"
 
-    def _shown(self, entries: list[tuple[str, Any]]) -> Iterator[GridRow]:
-        shown = [entries[at] for at in self.page if at < len(entries)]
-        for at, (of, item) in enumerate(shown):
-            yield self._row(None, at, of, identity(self.spec.name, item))
+    def _build_initial_rows(self, entries: list[tuple[str, Any]]) -> Iterator[GridRow]:
+        shown = [entries[index] for index in self.page if index < len(entries)]
+        for index, (of, item) in enumerate(shown):
+            yield self._row(None, index, of, identity(self.spec.name, item))
         if not entries and self.spec.grows:
-            yield from (self._row(None, at, "", "") for at in range(self.spec.spare))
+            yield from (self._row(None, index, "", "") for index in range(self.spec.spare))
 
-    def _sent(self, data: QueryDict) -> Iterator[GridRow]:
+    def _build_posted_rows(self, data: QueryDict) -> Iterator[GridRow]:
         name = self.spec.name
-        for at in range(row_count(data, name, MAX_ROWS)):
-            of, was = (data.get(f"{name}-{at}-{key}", "") for key in ("of", "was"))
-            row = self._row(data, at, of.replace("\r\n", "\n"), was.replace("\r\n", "\n"))
+        for index in range(row_count(data, name, MAX_ROWS)):
+            of, was = (data.get(f"{name}-{index}-{key}", "") for key in ("of", "was"))
+            row = self._row(data, index, of.replace("\r\n", "\n"), was.replace("\r\n", "\n"))
             if self.spec.grows or row.original is not None:
                 yield row
 
@@ -159,12 +161,12 @@ class Grid:
         """Return an unbound row for a list item that is not on the current page."""
         return self._row(None, 0, of, was)
 
-    def _row(self, data: QueryDict | None, at: int | str, of: str, was: str) -> GridRow:
+    def _row(self, data: QueryDict | None, index: int | str, of: str, was: str) -> GridRow:
         key = (of, was)
         original = self._known.get(key) if was and key not in self._taken else None
         if original is not None:
             self._taken.add(key)
-        prefix = f"{self.spec.name}-{at}"
+        prefix = f"{self.spec.name}-{index}"
         kind = self.spec.kind
         form = self._form(data, kind=kind, original=original, prefix=prefix)
         children = {}
@@ -181,7 +183,7 @@ class Grid:
             children[name].starter = dict(self.spec.starters).get(name, name)
         known = original is not None
         return GridRow(
-            at,
+            index,
             was if known else "",
             of if known else "",
             of if known or data is None else data.get(f"{prefix}-owner", "").strip(),
@@ -207,7 +209,7 @@ class Grid:
     def removed(self) -> list[GridRow]:
         return [row for row in self.rows if row.gone and row.original is not None]
 
-    def strays(self, plan: Plan) -> list[GridRow]:
+    def find_orphan_rows(self, plan: Plan) -> list[GridRow]:
         """Return the new rows of a nested list whose owner is not in the plan."""
         if not self.spec.inner:
             return []
@@ -215,28 +217,28 @@ class Grid:
         new = (row for row in self.kept if row.original is None)
         return [row for row in new if row.owner.casefold() not in names]
 
-    def put(self, plan: Plan) -> Plan:
+    def apply_to(self, plan: Plan) -> Plan:
         """Return the plan with the grid's rows written to the list.
 
         Call this only after the forms have validated and every row's owner exists in the plan.
         """
         items = self.spec.items(plan)
-        new = self._inside(items) if self.spec.inner else self.merged(items)
+        new = self._merge_into_owners(items) if self.spec.inner else self.merge_rows(items)
         return self.spec.with_items(plan, new)
 
-    def _inside(self, holders: tuple[Any, ...]) -> tuple[Any, ...]:
+    def _merge_into_owners(self, holders: tuple[Any, ...]) -> tuple[Any, ...]:
         inner = self.spec.inner
         by_owner = by_key((row.owner.casefold(), row) for row in self.rows)
         new = []
         for index, holder in enumerate(holders):
             rows = by_owner.get(holder.name.casefold())
             if rows:
-                members = self.merged(getattr(holder, inner), (index,), rows)
+                members = self.merge_rows(getattr(holder, inner), (index,), rows)
                 holder = replace(holder, **{inner: members})
             new.append(holder)
         return tuple(new)
 
-    def merged(
+    def merge_rows(
         self,
         items: tuple[Any, ...],
         above: tuple[int | str, ...] = (),
@@ -251,7 +253,9 @@ class Grid:
         pairs = [(by_name.get(identity(self.spec.name, item)), item) for item in items]
         pairs += [(row, None) for row in rows if row.original is None and not row.blank]
         pairs = [(row, item) for row, item in pairs if row is None or not row.gone]
-        self._at |= {(*above, at): row for at, (row, _) in enumerate(pairs) if row is not None}
+        self._rows_by_position |= {
+            (*above, index): row for index, (row, _) in enumerate(pairs) if row is not None
+        }
         return tuple(item if row is None else row.part(item) for row, item in pairs)
 
     def renames(self) -> list[tuple[str, str, str]]:
@@ -281,7 +285,7 @@ class Grid:
             rest = rest[3:]
         else:
             index, rest = tuple(rest[:1]), rest[1:]
-        row = self._at.get(index)
+        row = self._rows_by_position.get(index)
         if row is None:
             return False
         if len(rest) > 1 and rest[0] in row.children and isinstance(rest[1], int):

@@ -48,11 +48,11 @@ class GridCell:
     place: str = ""  # name-based path of the value, if it is assumed
     changed: bool = False  # edited but not saved yet
     long: bool = False  # holds several sentences of text
-    head: str = ""  # column header, for when the grid is shown as cards
+    header: str = ""  # column header, for when the grid is shown as cards
     offers: list[CreateOffer] = field(default_factory=list)
 
     @classmethod
-    def fixed(cls, label: str, text: str, width: str) -> GridCell:
+    def read_only(cls, label: str, text: str, width: str) -> GridCell:
         """Create a read-only cell for a value that is edited elsewhere."""
         return cls("fixed", label, width, value=text)
 
@@ -68,7 +68,7 @@ class GridCell:
     @property
     def marks(self) -> SafeString:
         return _attributes(
-            ("data-label", self.head),
+            ("data-label", self.header),
             ("class", "assumed" if self.assumed else ""),
             ("data-assumed", self.place if self.assumed else ""),
             ("data-differs", bool(self.differs)),
@@ -189,7 +189,7 @@ def _flat(choices: Iterable[Any]) -> Iterable[tuple[str, str]]:
             yield str(value), str(text)
 
 
-def most_common(values: Iterable[Hashable]) -> Hashable | None:
+def find_usual_value(values: Iterable[Hashable]) -> Hashable | None:
     """Return the most common value, or None if the values do not differ.
 
     The earliest value wins a tie. Values that are not set (None) are ignored.
@@ -202,22 +202,22 @@ def row_cells(spec: ListSpec, row: GridRow, usual: UsualValues) -> list[GridCell
     """Return the cells of a row in column order."""
     title = row.title
     cells = []
-    for column, head in zip(spec.columns, spec.heads, strict=True):
-        cell = _row_cell(row, column, f"{head} of {title}", usual)
-        cell.head = head
+    for column, header in zip(spec.columns, spec.headers, strict=True):
+        cell = _row_cell(row, column, f"{header} of {title}", usual)
+        cell.header = header
         cells.append(cell)
     return cells
 
 
 def _row_cell(row: GridRow, column: Column, label: str, usual: UsualValues) -> GridCell:
     name, dot, key = column.key.partition(".")
-    if dot and not row.asks(name, key):
+    if dot and not row.has_child_field(name, key):
         members = getattr(row.original, name)
-        words = "NICs" if name == "nics" else name
-        return GridCell.fixed(label, f"{len(members)} {words}", column.width)
+        noun = "NICs" if name == "nics" else name
+        return GridCell.read_only(label, f"{len(members)} {noun}", column.width)
     form, key = (row.children[name], key) if dot else (row.form, column.key)
     if key not in form.fields:
-        return GridCell.fixed(label, row.was, column.width)
+        return GridCell.read_only(label, row.was, column.width)
     made = grid_cell(form, key, label, column.width)
     if row.original is not None:
         made.differs = usual.of(row.original, column.key)
@@ -236,7 +236,7 @@ class UsualValues:
         self._leaves = {column.key: spec.leaf(column) for column in wanted}
         groups = by_key((self._group(item), item) for item in (items if wanted else ()))
         self._usual = {
-            (group, key): most_common(leaf.of(member) for member in members)
+            (group, key): find_usual_value(leaf.of(member) for member in members)
             for group, members in groups.items()
             for key, leaf in self._leaves.items()
         }
@@ -249,16 +249,20 @@ class UsualValues:
 
         Return an empty string if the value matches or is not set.
         """
-        most = self._usual.get((self._group(item), key))
-        if most is None:
+        usual_value = self._usual.get((self._group(item), key))
+        if usual_value is None:
             return ""
         leaf = self._leaves[key]
         mine = leaf.of(item)
-        return "" if mine is None or mine == most else f"Most have {_words(leaf, most)}"
+        return (
+            ""
+            if mine is None or mine == usual_value
+            else f"Most have {_format_value(leaf, usual_value)}"
+        )
 
 
-def _words(leaf: Leaf, value: Any) -> str:
+def _format_value(leaf: Leaf, value: Any) -> str:
     if isinstance(value, bool):
         return "yes" if value else "no"
-    words = choices(leaf.part, leaf.name).get(value)
-    return words or (show_number(value) if isinstance(value, int | float) else str(value))
+    choice_label = choices(leaf.part, leaf.name).get(value)
+    return choice_label or (show_number(value) if isinstance(value, int | float) else str(value))

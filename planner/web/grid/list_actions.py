@@ -35,7 +35,7 @@ def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
         name = next_name(item.name, [each.name for each in items])
         new = replace(_without_unique(item), name=name)
         if isinstance(item, Node):
-            new = replace(new, iscsi_initiator=_initiator(item.iscsi_initiator, item.name, name))
+            new = replace(new, iscsi_initiator=_derive_iqn(item.iscsi_initiator, item.name, name))
         item = new
         plan = spec.with_items(plan, (*items, item))
     if isinstance(model, Node):
@@ -43,7 +43,7 @@ def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
     return plan
 
 
-def fill_down(plan: Plan, spec: ListSpec, at: int, key: str) -> Plan:
+def fill_down(plan: Plan, spec: ListSpec, index: int, key: str) -> Plan:
     """Return the plan with one item's value in column ``key`` copied to all later items.
 
     \\n``index`` is the position of the source item. If an item has several nested objects for the
@@ -51,8 +51,8 @@ def fill_down(plan: Plan, spec: ListSpec, at: int, key: str) -> Plan:
     """
     entries = [item for _, item in spec.entries(plan)]
     shared = any(column.key == key and column.shared for column in spec.columns)
-    filled = _filled(entries[at], entries[at + 1 :], key, shared=shared)
-    return _with_members(plan, spec, [*entries[: at + 1], *filled])
+    filled = _copy_column_value(entries[index], entries[index + 1 :], key, shared=shared)
+    return _with_members(plan, spec, [*entries[: index + 1], *filled])
 
 
 def with_values_of(
@@ -68,7 +68,7 @@ def with_values_of(
     for owner, member in spec.entries(plan):
         for leaf in map(by_key.__getitem__, keys_of((owner.casefold(), member.name.casefold()))):
             if leaf.of(member) != leaf.of(model):
-                member = _with(member, leaf.path, leaf.of(model))
+                member = _replace_nested(member, leaf.path, leaf.of(model))
         members.append(member)
     return _with_members(plan, spec, members)
 
@@ -88,12 +88,14 @@ def _with_members(plan: Plan, spec: ListSpec, members: Iterable[Any]) -> Plan:
     return spec.with_items(plan, tuple(holders))
 
 
-def _filled(model: Any, members: Sequence[Any], key: str, *, shared: bool) -> Iterator[Any]:
+def _copy_column_value(
+    model: Any, members: Sequence[Any], key: str, *, shared: bool
+) -> Iterator[Any]:
     name, dot, inner = key.partition(".")
     if not dot:
         kind: type = type(model)
         leaf = next(each for each in leaves(kind) if each.key == key)
-        yield from (_with(each, leaf.path, leaf.of(model)) for each in members)
+        yield from (_replace_nested(each, leaf.path, leaf.of(model)) for each in members)
         return
     first = next(iter(getattr(model, name)), None)
     for member in members:
@@ -103,7 +105,7 @@ def _filled(model: Any, members: Sequence[Any], key: str, *, shared: bool) -> It
         yield replace(member, **{name: parts})
 
 
-def _with(part: Any, steps: Sequence[str], value: Any) -> Any:
+def _replace_nested(part: Any, steps: Sequence[str], value: Any) -> Any:
     """Return a copy of an object with the value at the attribute path ``steps`` replaced.
 
     Nested objects along the path are created if they do not exist yet.
@@ -114,7 +116,7 @@ def _with(part: Any, steps: Sequence[str], value: Any) -> Any:
         kind_there = part_of(type(part), first)
         if inner is None and kind_there is not None:
             inner = kind_there[0]()
-        value = _with(inner, rest, value)
+        value = _replace_nested(inner, rest, value)
         may_be_missing = type(None) in get_args(field_annotations(type(part))[first])
         if may_be_missing and value == type(value)() and not isinstance(value, DynamicMemory):
             value = None
@@ -129,10 +131,10 @@ def copy_network_layout(plan: Plan, index: int) -> Plan:
     """
     model = plan.nodes[index]
     nodes = tuple(
-        node if at == index else _with_adapters_of(node, model)
-        for at, node in enumerate(plan.nodes)
+        node if node_index == index else _with_adapters_of(node, model)
+        for node_index, node in enumerate(plan.nodes)
     )
-    others = [at for at in range(len(nodes)) if at != index]
+    others = [node_index for node_index in range(len(nodes)) if node_index != index]
     model = replace(model, management_address=None)
     return _with_addresses(replace(plan, nodes=nodes), model, others)
 
@@ -151,25 +153,25 @@ def _with_addresses(plan: Plan, model: Node, positions: Container[int | str]) ->
 def _with_adapters_of(node: Node, model: Node) -> Node:
     nics = {nic.name.casefold(): nic for nic in node.nics}
     hbas = {hba.name.casefold(): hba for hba in node.hbas}
-    addresses = _addresses(node, model)
+    addresses = _match_addresses(node, model)
     return replace(
         node,
-        nics=tuple(_its_own(nic, nics.get(nic.name.casefold())) for nic in model.nics),
-        hbas=tuple(_its_own(hba, hbas.get(hba.name.casefold())) for hba in model.hbas),
+        nics=tuple(_keep_unique_values(nic, nics.get(nic.name.casefold())) for nic in model.nics),
+        hbas=tuple(_keep_unique_values(hba, hbas.get(hba.name.casefold())) for hba in model.hbas),
         interfaces=tuple(
-            replace(each, address=addresses.get(_over(each))) for each in model.interfaces
+            replace(each, address=addresses.get(_interface_key(each))) for each in model.interfaces
         ),
     )
 
 
-def _addresses(node: Node, model: Node) -> dict[tuple[str, str], str]:
+def _match_addresses(node: Node, model: Node) -> dict[tuple[str, str], str]:
     """Return the node's IP addresses, keyed by the network and adapter that ``model`` uses.
 
     If the node has an address on an adapter that ``model`` does not use for that network, the
     address goes to the first interface on the same network that has none.
     """
-    addresses = {_over(each): each.address for each in node.interfaces if each.address}
-    wanted = [_over(each) for each in model.interfaces]
+    addresses = {_interface_key(each): each.address for each in node.interfaces if each.address}
+    wanted = [_interface_key(each) for each in model.interfaces]
     left = [key for key in addresses if key not in wanted]
     for key in wanted:
         other = next((each for each in left if each[0] == key[0]), None)
@@ -179,11 +181,11 @@ def _addresses(node: Node, model: Node) -> dict[tuple[str, str], str]:
     return addresses
 
 
-def _over(each: Interface) -> tuple[str, str]:
+def _interface_key(each: Interface) -> tuple[str, str]:
     return each.network.casefold(), each.via.casefold()
 
 
-def _its_own(port: Port, before: Port | None) -> Port:
+def _keep_unique_values(port: Port, before: Port | None) -> Port:
     """Return ``port`` with the unique values, such as the switch port, taken from ``before``.
 
     If ``before`` is None, those values are cleared.
@@ -206,7 +208,7 @@ def _without_unique(item: Any) -> Any:
     return replace(item, **changes)
 
 
-def _initiator(iqn: str | None, old: str, new: str) -> str | None:
+def _derive_iqn(iqn: str | None, old: str, new: str) -> str | None:
     """Return the IQN with the old node name replaced by the new one.
 
     Microsoft's default IQN contains the node name. Return None if this IQN does not.

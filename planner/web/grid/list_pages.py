@@ -22,7 +22,7 @@ class Pager:
     """
 
     key: str
-    at: int
+    page_number: int
     pages: int
     first: int
     rows: Sequence[int]
@@ -38,11 +38,11 @@ class Pager:
 
     @property
     def earlier(self) -> int | None:
-        return self.at - 1 if self.at > 1 else None
+        return self.page_number - 1 if self.page_number > 1 else None
 
     @property
     def later(self) -> int | None:
-        return self.at + 1 if self.at < self.pages else None
+        return self.page_number + 1 if self.page_number < self.pages else None
 
 
 def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
@@ -55,19 +55,19 @@ def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
         return _pager(spec, query, range(len(plan.nodes)), size, "nodes")
     entries = spec.entries(plan)
     find = query.get(f"find-{spec.name}", "").strip()[:200]
-    fitting = _fitting(entries, find)
+    fitting = _find_matching_indexes(entries, find)
     pager = _pager(spec, query, fitting, spec.page_size, lower_first(spec.title))
     return replace(pager, find=find, finds=len(entries) > spec.page_size)
 
 
-def _fitting(entries: Sequence[tuple[str, Any]], find: str) -> Sequence[int]:
+def _find_matching_indexes(entries: Sequence[tuple[str, Any]], find: str) -> Sequence[int]:
     """Return the indexes of the entries whose name or owner name contains the search text."""
     if not find:
         return range(len(entries))
     text = find.casefold()
     return [
-        at
-        for at, (owner, item) in enumerate(entries)
+        index
+        for index, (owner, item) in enumerate(entries)
         if text in item.name.casefold() or text in owner.casefold()
     ]
 
@@ -75,18 +75,18 @@ def _fitting(entries: Sequence[tuple[str, Any]], find: str) -> Sequence[int]:
 def _pager(spec: ListSpec, query: QueryDict, rows: Sequence[int], size: int, what: str) -> Pager:
     pages = max(1, -(-len(rows) // size))
     text = query.get(f"page-{spec.name}", "")
-    at = int(text) if text.isascii() and text.isdigit() and len(text) < 6 else 1
-    at = min(max(at, 1), pages)
-    start = (at - 1) * size
+    page_number = int(text) if text.isascii() and text.isdigit() and len(text) < 6 else 1
+    page_number = min(max(page_number, 1), pages)
+    start = (page_number - 1) * size
     shown = rows[start : start + size]
-    return Pager(spec.name, at, pages, start + 1, shown, len(rows), what)
+    return Pager(spec.name, page_number, pages, start + 1, shown, len(rows), what)
 
 
-def cell_address(spec: ListSpec, at: int, key: str) -> str:
+def cell_address(spec: ListSpec, index: int, key: str) -> str:
     """Return the query string and URL fragment that link to a grid cell.
 
     \\n``index`` is the item's position in the list, and ``key`` is the column key.
     """
-    page, row = divmod(at, spec.page_size)
+    page, row = divmod(index, spec.page_size)
     query = f"?page-{spec.name}={page + 1}" if page else ""
     return f"{query}#id_{spec.name}-{row}-{key.replace('.', '-')}"

@@ -24,7 +24,7 @@ def never(plan: Plan) -> bool:
     return False
 
 
-def has(at: str, *values: str) -> When:
+def has(key_path: str, *values: str) -> When:
     """Return a predicate that tests whether a plan has a value at ``key_path``.
 
     The path is slash-separated, such as "nodes/rack". If ``values`` are given, the value must be
@@ -33,7 +33,7 @@ def has(at: str, *values: str) -> When:
 
     def test(plan: Plan) -> bool:
         parts: list[Any] = [plan]
-        for key in at.split("/"):
+        for key in key_path.split("/"):
             values_there = (getattr(part, key) for part in parts)
             parts = [
                 each for one in values_there for each in (one if isinstance(one, tuple) else (one,))
@@ -69,7 +69,7 @@ class Column:
 
     key: str
     width: str = "s"
-    head: str = ""
+    header: str = ""
     when: When | None = None
     alike: bool = False
     shared: bool = False
@@ -91,7 +91,7 @@ class ListSpec:
     instead of as a grid.
     """
 
-    at: str
+    list_path: str
     title: str
     one: str
     columns: tuple[Column, ...] = ()
@@ -107,15 +107,15 @@ class ListSpec:
     matrix: bool = False
 
     @cached_property
-    def _found(self) -> tuple[tuple[str, ...], str, type]:
+    def _resolved_path(self) -> tuple[tuple[str, ...], str, type]:
         """Return the list's place in the plan, its nested list key and the class of its items."""
-        steps = tuple(self.at.split("/"))
+        steps = tuple(self.list_path.split("/"))
         kind: type = Plan
         place = steps
         for depth, step in enumerate(steps, start=1):
             part = part_of(kind, step)
             if part is None:
-                raise ValueError(f"the plan has no list {self.at}")
+                raise ValueError(f"the plan has no list {self.list_path}")
             kind = part[0]
             if part[1] and depth < len(steps):
                 place = steps[:depth]
@@ -124,16 +124,16 @@ class ListSpec:
     @cached_property
     def place(self) -> tuple[str, ...]:
         """Return the keys that lead to the list, or to its owners' list if it is nested."""
-        return self._found[0]
+        return self._resolved_path[0]
 
     @cached_property
     def inner(self) -> str:
         """Return the owner's attribute that holds this list, or "" if the list is not nested."""
-        return self._found[1]
+        return self._resolved_path[1]
 
     @cached_property
     def kind(self) -> type:
-        return self._found[2]
+        return self._resolved_path[2]
 
     @cached_property
     def name(self) -> str:
@@ -187,20 +187,20 @@ class ListSpec:
         inner = (owner, self.inner) if self.inner else ()
         return path(*self.place, *inner, name)
 
-    def fitted(self, plan: Plan) -> ListSpec | None:
+    def fit_to_plan(self, plan: Plan) -> ListSpec | None:
         """Return this spec with only the columns the plan needs, or None to hide the list."""
         items = [item for _, item in self.entries(plan)]
-        columns = tuple(each for each in self.columns if self._needed(each, plan, items))
-        if self.when is not None and not self.when(plan) and not self._used(columns, items):
+        columns = tuple(each for each in self.columns if self._is_column_needed(each, plan, items))
+        if self.when is not None and not self.when(plan) and not self._has_values(columns, items):
             return None
         if not columns or (not self.grows and len(columns) == 1):  # only the name column is left
             return None
         return self if columns == self.columns else replace(self, columns=columns)
 
-    def _needed(self, column: Column, plan: Plan, items: Sequence[Any]) -> bool:
-        return column.when is None or column.when(plan) or self._used((column,), items)
+    def _is_column_needed(self, column: Column, plan: Plan, items: Sequence[Any]) -> bool:
+        return column.when is None or column.when(plan) or self._has_values((column,), items)
 
-    def _used(self, columns: Sequence[Column], items: Sequence[Any]) -> bool:
+    def _has_values(self, columns: Sequence[Column], items: Sequence[Any]) -> bool:
         fields = [self.leaf(column) for column in columns if "." not in column.key]
         return any(leaf.of(item) not in (None, ()) for leaf in fields for item in items)
 
@@ -217,7 +217,7 @@ class ListSpec:
 
     def usual_keys(self, plan: Plan) -> tuple[str, ...]:
         """Return the fields that an item's page shows first, or () to show all fields."""
-        fitted = self.fitted(plan) or self
+        fitted = self.fit_to_plan(plan) or self
         rare = {column.key for column in self.columns if column.rare}
         return tuple(key for key in fitted.keys if key not in rare)
 
@@ -248,14 +248,14 @@ class ListSpec:
 
     def label(self, column: Column) -> str:
         leaf = self.leaf(column)
-        return column.head or LABELS.get(leaf.key) or field_info(leaf.part, leaf.name).label
+        return column.header or LABELS.get(leaf.key) or field_info(leaf.part, leaf.name).label
 
     @cached_property
-    def heads(self) -> tuple[str, ...]:
+    def headers(self) -> tuple[str, ...]:
         """Return the headers of all columns, including units."""
-        return tuple(map(self.head, self.columns))
+        return tuple(map(self.column_header, self.columns))
 
-    def head(self, column: Column) -> str:
+    def column_header(self, column: Column) -> str:
         leaf = self.leaf(column)
         unit = field_info(leaf.part, leaf.name).unit
         return f"{self.label(column)}, {unit}" if unit else self.label(column)

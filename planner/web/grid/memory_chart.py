@@ -52,32 +52,32 @@ def chart_memory(plan: Plan, links: PlanLinks) -> MemoryChart:
 
 def _missing(memory: MemorySum, links: PlanLinks) -> Iterator[QuestionPlace]:
     for subject, field in memory.undecided:
-        words = label(*field_at(subject, field))
-        words = words[:1].lower() + words[1:]
-        where = f"{words} of {subject_label(subject)}" if subject else words
+        field_label = label(*field_at(subject, field))
+        field_label = field_label[:1].lower() + field_label[1:]
+        where = f"{field_label} of {subject_label(subject)}" if subject else field_label
         yield QuestionPlace(where, subject, field, links)
 
 
 def _bars(memory: MemorySum) -> Iterator[MemoryBar]:
     demand, vms = memory.demand_gib or 0.0, memory.vms_gib or 0.0
     everything, left = memory.supply_all_gib or 0.0, memory.supply_left_gib or 0.0
-    most = max(everything, demand) or 1.0
-    yield _bar("All nodes up", everything, vms, demand, most)
+    maximum = max(everything, demand) or 1.0
+    yield _bar("All nodes up", everything, vms, demand, maximum)
     if memory.failures_to_tolerate:
         down = pluralize(memory.failures_to_tolerate, "node")
-        yield _bar(f"{down} down", left, vms, demand, most)
+        yield _bar(f"{down} down", left, vms, demand, maximum)
 
 
-def _bar(words: str, supply: float, vms: float, demand: float, most: float) -> MemoryBar:
+def _bar(bar_label: str, supply: float, vms: float, demand: float, maximum: float) -> MemoryBar:
     def length(value: float) -> float:
-        return round(value / most * WIDTH, 2)
+        return round(value / maximum * WIDTH, 2)
 
     fits = demand <= supply
     rest = supply - demand
     text = f"{gib(rest)} free" if fits else f"{gib(-rest)} short"
     within = min(vms, supply)
     return MemoryBar(
-        label=words,
+        label=bar_label,
         text=f"{gib(demand)} needed of {gib(supply)}: {text}",
         fits=fits,
         supply=str(length(supply)),

@@ -47,7 +47,7 @@ class ConflictForm:
         return any(each.missing for each in self.questions)
 
 
-def chosen_sides(data: QueryDict) -> ConflictChoices:
+def read_conflict_choices(data: QueryDict) -> ConflictChoices:
     """Return the posted conflict choices and the plan version that they were made for."""
     seen = data.get("seen", "")
     sides = {
@@ -69,10 +69,10 @@ def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -
 
     Unresolved conflicts are marked as missing only after the form has been submitted once.
     """
-    at = timezone.localtime(error.at)
-    when = f"{at:%H:%M}"
-    if at.date() != timezone.localdate():
-        when = f"{formats.date_format(at, 'j F Y')}, {when}"
+    saved_at = timezone.localtime(error.changed_at)
+    when = f"{saved_at:%H:%M}"
+    if saved_at.date() != timezone.localdate():
+        when = f"{formats.date_format(saved_at, 'j F Y')}, {when}"
     own = error.by is not None and error.by.pk == user.pk
     who = "You" if own else str(error.by or "Somebody")
     whose = "Your other window" if own else f"{who}\u2019s"
@@ -81,7 +81,7 @@ def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -
     questions = tuple(
         ConflictQuestion(
             name=f"{PREFIX}{clash.key}",
-            legend=clash.words,
+            legend=clash.description,
             mine=conflict_value_text(clash, clash.mine),
             theirs=conflict_value_text(clash, clash.theirs),
             before=conflict_value_text(clash, clash.base) if clash.field else "",
@@ -100,16 +100,16 @@ def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -
 
 def conflict_value_text(clash: Conflict, value: Any) -> str:
     if not clash.field:
-        return "Removed" if value is None else _changes(clash.base, value)
+        return "Removed" if value is None else _summarize_changes(clash.base, value)
     return value_text(clash.part, clash.field, value)
 
 
-def _changes(base: Any, item: Any) -> str:
-    changes = "; ".join(_changed(base, item))
+def _summarize_changes(base: Any, item: Any) -> str:
+    changes = "; ".join(_describe_changed_fields(base, item))
     return f"Kept, with changes: {changes}" if changes else "Kept"
 
 
-def _changed(base: Any, item: Any) -> Iterator[str]:
+def _describe_changed_fields(base: Any, item: Any) -> Iterator[str]:
     before = {leaf.key: cell for leaf, cell in labelled_values(base)}
     for leaf, cell in labelled_values(item):
         was = before.get(leaf.key)

@@ -89,15 +89,15 @@ class NetworkMatrix(PageTable):
         self.networks = self._columns(data)
         nodes = {node.name: node for node in plan.nodes}
         shown = (
-            self._named(data)
+            self._read_node_names(data)
             if data is not None
-            else [name for at, name in enumerate(nodes) if rows is None or at in rows]
+            else [name for index, name in enumerate(nodes) if rows is None or index in rows]
         )
         self.rows: list[tuple[Node, list[MatrixCell]]] = []
         for name in dict.fromkeys(each for each in shown if each in nodes):
-            at = shown.index(name)
+            index = shown.index(name)
             cells = [
-                self._cell(data, nodes[name], network, f"{NAME}-{at}-{column}")
+                self._cell(data, nodes[name], network, f"{NAME}-{index}-{column}")
                 for column, network in enumerate(self.networks)
             ]
             self.rows.append((nodes[name], cells))
@@ -107,12 +107,14 @@ class NetworkMatrix(PageTable):
         if data is None:
             return known
         count = row_count(data, f"{NAME}-networks", MAX_COLUMNS)
-        sent = [data.get(f"{NAME}-network-{at}", "").replace("\r\n", "\n") for at in range(count)]
+        sent = [
+            data.get(f"{NAME}-network-{index}", "").replace("\r\n", "\n") for index in range(count)
+        ]
         return [name for name in sent if name in known] if set(sent) <= set(known) else known
 
-    def _named(self, data: QueryDict) -> list[str]:
+    def _read_node_names(self, data: QueryDict) -> list[str]:
         count = row_count(data, NAME, len(self.plan.nodes) + 64)
-        return [data.get(f"{NAME}-{at}-was", "").replace("\r\n", "\n") for at in range(count)]
+        return [data.get(f"{NAME}-{index}-was", "").replace("\r\n", "\n") for index in range(count)]
 
     def _cell(self, data: QueryDict | None, node: Node, network: str, name: str) -> MatrixCell:
         mine = [e for e in node.interfaces if e.network.casefold() == network.casefold()]
@@ -152,15 +154,16 @@ class NetworkMatrix(PageTable):
             via = read_name([*(nic.name for nic in node.nics), *shared])
             for cell in cells:
                 if not cell.several and not cell.blank:
-                    _read(self.plan, cell, via)
+                    _parse_cell(self.plan, cell, via)
                     good = good and not cell.errors
         return good
 
-    def put(self, plan: Plan) -> Plan:
+    def apply_to(self, plan: Plan) -> Plan:
         """Return the plan with the entered connections. Call ``is_valid()`` first."""
         by_node = {node.name: cells for node, cells in self.rows}
         nodes = tuple(
-            _met(node, by_node[node.name]) if node.name in by_node else node for node in plan.nodes
+            _apply_cells_to_node(node, by_node[node.name]) if node.name in by_node else node
+            for node in plan.nodes
         )
         return replace(plan, nodes=nodes)
 
@@ -209,7 +212,7 @@ class NetworkMatrix(PageTable):
         }
 
 
-def _read(plan: Plan, cell: MatrixCell, via: Callable[[str], str]) -> None:
+def _parse_cell(plan: Plan, cell: MatrixCell, via: Callable[[str], str]) -> None:
     cell.errors.clear()
     cell.offers = []
     adapter, address = "", None
@@ -231,7 +234,7 @@ def _read(plan: Plan, cell: MatrixCell, via: Callable[[str], str]) -> None:
         cell.read = Interface(network=cell.network, via=adapter, address=address)
 
 
-def _met(node: Node, cells: list[MatrixCell]) -> Node:
+def _apply_cells_to_node(node: Node, cells: list[MatrixCell]) -> Node:
     by_network = {cell.network.casefold(): cell for cell in cells if not cell.several}
     kept = []
     for each in node.interfaces:
@@ -260,19 +263,19 @@ def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
         return new, [f"The pasted text {error}."]
     if not rows or place is None:
         return new, ["There was nothing to paste."]
-    networks = _numbers(data, re.compile(r"meets-network-([0-9]+)"))
-    nodes = _numbers(data, re.compile(r"meets-([0-9]+)-was"))
+    networks = _index_inputs_by_value(data, re.compile(r"meets-network-([0-9]+)"))
+    nodes = _index_inputs_by_value(data, re.compile(r"meets-([0-9]+)-was"))
     first, column, part = int(place[1]), int(place[2]), place[3]
     columns: list[int | None] = [*range(column, column + max(map(len, rows)))]
-    heads = [networks.get(cell.casefold()) for cell in rows[0]]
-    if any(head is not None for head in heads):
-        columns, rows = heads, rows[1:]
+    header_columns = [networks.get(cell.casefold()) for cell in rows[0]]
+    if any(header_column is not None for header_column in header_columns):
+        columns, rows = header_columns, rows[1:]
     with_names = all(row[0].casefold() in nodes for row in rows)
-    if with_names and heads != columns:
+    if with_names and header_columns != columns:
         columns = [None, *columns]
     taken = left = 0
-    for at, row in enumerate(rows, first):
-        node = nodes[row[0].casefold()] if with_names else at
+    for row_index, row in enumerate(rows, first):
+        node = nodes[row[0].casefold()] if with_names else row_index
         for number, cell in zip(columns, row, strict=False):
             name = f"meets-{node}-{number}-{part}"
             if name in data:
@@ -284,7 +287,7 @@ def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
     return new, messages + ([f"{left} more had no place here."] if left else [])
 
 
-def _numbers(data: QueryDict, names: re.Pattern[str]) -> dict[str, int]:
+def _index_inputs_by_value(data: QueryDict, names: re.Pattern[str]) -> dict[str, int]:
     """Map the casefolded value of each input matching ``names`` to the number in its name."""
     matches = ((names.fullmatch(name), value) for name, value in data.items())
     return {str(value).casefold(): int(match[1]) for match, value in matches if match}

@@ -31,7 +31,7 @@ class CreateOffer:
         return f"{self.kind}:{self.name}"
 
     @property
-    def words(self) -> str:
+    def label(self) -> str:
         everywhere = " on every node" if self.kind == "nics" else ""
         return f"Create {OBJECTS[self.kind]} {self.name}{everywhere}"
 
@@ -97,7 +97,7 @@ def read_new_names(data: QueryDict) -> tuple[QueryDict, dict[str, list[str]]]:
 def _choose(data: QueryDict, field: str, name: str, *, several: bool) -> None:
     """Select a new name in a posted field, replacing its value or adding to a multiple choice."""
     if f"{field}_0" in data:  # one select per rank
-        rank = next(at for at in range(len(data)) if not data.get(f"{field}_{at}"))
+        rank = next(index for index in range(len(data)) if not data.get(f"{field}_{index}"))
         data[f"{field}_{rank}"] = name
     elif several:
         data.appendlist(field, name)
@@ -110,6 +110,6 @@ def tokens(names: Mapping[str, Sequence[str]]) -> list[str]:
     return [CreateOffer(kind, name).token for kind, each in names.items() for name in each]
 
 
-def created_text(created: Sequence[tuple[str, str]]) -> str:
+def format_created_message(created: Sequence[tuple[str, str]]) -> str:
     named = ", ".join(f"{OBJECTS[kind]} {name}" for kind, name in created)
     return f"Created: {named}."

@@ -35,7 +35,7 @@ class ExtraActionError(ValueError):
 class ExtraAction(Protocol):
     """An action that a button applies to the posted plan, with the message to show afterward."""
 
-    words: str
+    message: str
 
     def __call__(self, plan: Plan) -> Plan:
         """Return the plan with the action applied."""
@@ -125,7 +125,7 @@ class PageForm:
     @cached_property
     def _faults(self) -> tuple[ReferenceFault, ...]:
         try:
-            put = self._put
+            put = self._updated_plan
         except ExtraActionError as error:
             self.add_error(str(error))
             return (ReferenceFault((), str(error)),)
@@ -136,25 +136,25 @@ class PageForm:
         faults = reference_faults(put, self.plan)
         for fault in faults:
             self.offers += create_offers(put, fault.names or "", fault.kinds)
-            if not self._beside(fault):
+            if not self._attach_to_field(fault):
                 self.add_error(f"{position_text(put, fault.place)} {fault.message}")
         return faults
 
     @cached_property
-    def _put(self) -> Plan:
+    def _updated_plan(self) -> Plan:
         plan = self.plan
         for block in self.blocks:
-            plan = block.put(plan, self.ref_kind)
+            plan = block.apply_to_plan(plan, self.ref_kind)
         if self.table is not None:
-            plan = self.table.put(plan)
+            plan = self.table.apply_to(plan)
             self.created = self.table.created
         plan, created = create_referenced(plan, self.new_names, self.plan)
         self.created = [*self.created, *created]
         return self.order(plan) if self.order else plan
 
-    def applied(self) -> Plan:
+    def apply_changes(self) -> Plan:
         """Return the plan with all posted values applied. Call ``is_valid()`` first."""
-        return canonical(self._put, self.plan)
+        return canonical(self._updated_plan, self.plan)
 
     def subject(self, plan: Plan) -> str:
         """Return the name-based path of the item that this page edits, or "" on a section page."""
@@ -167,10 +167,12 @@ class PageForm:
     def add_error(self, message: str) -> None:
         self.page_errors.append(PageError("", sentence(message)))
 
-    def _beside(self, fault: ReferenceFault) -> bool:
+    def _attach_to_field(self, fault: ReferenceFault) -> bool:
         if any(block.complain(fault.place, fault.message) for block in self.blocks):
             return True
-        return self.table is not None and self.table.complain(self._put, fault.place, fault.message)
+        return self.table is not None and self.table.complain(
+            self._updated_plan, fault.place, fault.message
+        )
 
     @property
     def errors(self) -> list[PageError]:

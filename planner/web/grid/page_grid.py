@@ -44,16 +44,16 @@ class PageGrid(PageTable):
         self.spec = spec
         self.new_names = new_names
         if data is not None:
-            data = self._changed(data)
+            data = self._handle_grid_buttons(data)
         self.hidden: set[str] = set()  # columns that the page does not show
         self.takes_references = data is not None and TAKE in data
-        typed = _typed(data, spec, new_names)
+        typed = _collect_pending_names(data, spec, new_names)
         self.grid = Grid(data, spec=spec, plan=plan, page=rows, typed=typed)
         self.common = CommonValues(
             data, spec=spec, plan=plan, typed=typed, is_shown=not all_columns
         )
 
-    def _changed(self, data: QueryDict) -> QueryDict:
+    def _handle_grid_buttons(self, data: QueryDict) -> QueryDict:
         spec = self.spec
         if f"columns-{spec.name}" in data:
             self.is_change = True
@@ -80,7 +80,7 @@ class PageGrid(PageTable):
 
     def is_valid(self) -> bool:
         plan, _ = self._with_new_owners(self.plan)
-        strays = self.grid.strays(plan)
+        strays = self.grid.find_orphan_rows(plan)
         what = self.spec.owner.lower()
         for row in strays:
             missing = f'There is no {what} "{row.owner}" in this plan.'
@@ -88,12 +88,14 @@ class PageGrid(PageTable):
             row.owner_offers = create_offers(plan, row.owner, self.spec.place[-1:])
         return not strays
 
-    def put(self, plan: Plan) -> Plan:
+    def apply_to(self, plan: Plan) -> Plan:
         """Return the plan with all rows applied and references to renamed objects updated."""
         plan, self.created = self._with_new_owners(plan)
         new = {row.key for row in self.grid.kept if row.original is None}
-        plan = self.common.put(self.grid.put(plan), new)
-        return self._taken_away(self._accepted(self._followed(plan)))
+        plan = self.common.apply_to(self.grid.apply_to(plan), new)
+        return self._handle_removed_references(
+            self._update_accepted_findings(self._update_renamed_references(plan))
+        )
 
     def _with_new_owners(self, plan: Plan) -> tuple[Plan, list[tuple[str, str]]]:
         """Create the confirmed nodes and arrays that new rows belong to.
@@ -104,7 +106,7 @@ class PageGrid(PageTable):
         kind = self.spec.place[-1]
         agreed = {name.casefold() for name in self.new_names.get(kind, ())}
         if agreed:
-            for row in self.grid.strays(plan):
+            for row in self.grid.find_orphan_rows(plan):
                 if row.owner.casefold() in agreed:
                     agreed.remove(row.owner.casefold())  # create each owner only once
                     plan = with_named(plan, kind, row.owner)
@@ -116,7 +118,7 @@ class PageGrid(PageTable):
         for row in self.grid.kept:
             yield from row.owner_offers
 
-    def _followed(self, plan: Plan) -> Plan:
+    def _update_renamed_references(self, plan: Plan) -> Plan:
         spec, renames = self.spec, self.grid.renames()
         if spec.inner == "nics" and spec.place == ("nodes",):
             return rename_nics(plan, renames)
@@ -125,7 +127,7 @@ class PageGrid(PageTable):
             return rename_all_references(plan, spec.ref_kind, names)
         return plan
 
-    def _accepted(self, plan: Plan) -> Plan:
+    def _update_accepted_findings(self, plan: Plan) -> Plan:
         """Drop the accepted findings of removed rows, then update those of renamed rows."""
         spec = self.spec
         for row in self.grid.removed:
@@ -136,7 +138,7 @@ class PageGrid(PageTable):
         ]
         return move_accepted(plan, moves)
 
-    def _taken_away(self, plan: Plan) -> Plan:
+    def _handle_removed_references(self, plan: Plan) -> Plan:
         """Remove references to removed rows if the user confirmed that, or else record them.
 
         Recorded references go into ``in_the_way``, so that the page can ask for confirmation.
@@ -161,7 +163,7 @@ class PageGrid(PageTable):
         for form in self.common.forms():
             yield from errors_of_form(form)
         for row in self.grid.kept:
-            prefix = f"{self.spec.name}-{row.at}"
+            prefix = f"{self.spec.name}-{row.index}"
             where = row.title if row.name else capfirst(row.title)
             if row.owner_error:
                 yield PageError(f"id_{prefix}-owner", f"{where}: {row.owner_error}")
@@ -182,7 +184,7 @@ class PageGrid(PageTable):
         if missing and missing.split("/")[-1] == "certification":
             key += "_status"
         if not key:
-            return f"row-{self.spec.name}-{row.at}"
+            return f"row-{self.spec.name}-{row.index}"
         for form in self.common.forms():
             if key in form.fields:
                 return f"div_id_{form.add_prefix(key)}"
@@ -191,7 +193,7 @@ class PageGrid(PageTable):
         return f"id_{row.form.add_prefix(key)}" if is_here else None
 
 
-def _typed(
+def _collect_pending_names(
     data: QueryDict | None, spec: ListSpec, new_names: Mapping[str, Sequence[str]]
 ) -> dict[str, list[str]]:
     """Return the names that will exist once the page is saved, grouped by list.
@@ -202,6 +204,6 @@ def _typed(
     kind = "nics" if spec.inner == "nics" else spec.ref_kind
     if data is not None and kind:
         count = row_count(data, spec.name, MAX_ROWS)
-        names = [data.get(f"{spec.name}-{at}-name", "").strip() for at in range(count)]
+        names = [data.get(f"{spec.name}-{index}-name", "").strip() for index in range(count)]
         typed[kind] = [*typed.get(kind, ()), *filter(None, names)]
     return typed

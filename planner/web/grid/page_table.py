@@ -55,7 +55,7 @@ class PageTable(ABC):
         """Validate the input that ``forms()`` does not cover, and record any errors."""
 
     @abstractmethod
-    def put(self, plan: Plan) -> Plan:
+    def apply_to(self, plan: Plan) -> Plan:
         """Return the plan with all rows applied. Call ``is_valid()`` first."""
 
     @abstractmethod

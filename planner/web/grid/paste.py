@@ -31,28 +31,30 @@ def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryD
     start = place[2].replace("-", ".") if place else ""
     page = _Page(new, spec, plan)
     try:
-        pasted = read_pasted(data.get(f"{spec.name}-text", ""), spec, page.asks, start)
+        pasted = read_pasted(data.get(f"{spec.name}-text", ""), spec, page.field_for_column, start)
     except ValueError as error:
         return new, [f"The pasted text {error}."]
     new[f"{spec.name}-text"] = ""
     if not pasted.rows:
         return new, ["There was nothing to paste.", *pasted.said]
-    by_name = pasted.named and (pasted.with_heads or place is None)
+    by_name = pasted.named and (pasted.has_headers or place is None)
     if not by_name and place is None:
         new[f"{spec.name}-text"] = data.get(f"{spec.name}-text", "")
-        name = next(spec.head(each) for each in spec.columns if each.key == "name")
+        name = next(spec.column_header(each) for each in spec.columns if each.key == "name")
         return new, [f"Not pasted: the first row has no column “{name}”.", *pasted.said]
-    at = int(place[1]) if place else 0
+    start_index = int(place[1]) if place else 0
     count = 0
     for row in pasted.rows:
-        if not (page.take(row) if by_name else page.take_at(at + count, row)):
+        if not (
+            page.paste_by_name(row) if by_name else page.paste_at_index(start_index + count, row)
+        ):
             break
         count += 1
-    remarks = _in_short(pasted.said + page.strange)
-    return new, [*page.told(count, len(pasted.rows)), *remarks]
+    remarks = _truncate_remarks(pasted.said + page.strange)
+    return new, [*page.summarize(count, len(pasted.rows)), *remarks]
 
 
-def _in_short(remarks: list[str]) -> list[str]:
+def _truncate_remarks(remarks: list[str]) -> list[str]:
     rest = len(remarks) - MAX_SAID
     return [*remarks[:MAX_SAID], f"And {rest} more like these."] if rest > 0 else remarks
 
@@ -63,12 +65,12 @@ class _Page:
     def __init__(self, data: QueryDict, spec: ListSpec, plan: Plan) -> None:
         self.data = data
         self.spec = spec
-        self.whole = Grid(None, spec=spec, plan=plan, page=())
+        self.unbound_grid = Grid(None, spec=spec, plan=plan, page=())
         sent = Grid(data, spec=spec, plan=plan)
         self.total = len(sent.rows)
-        self.free = [int(row.at) for row in sent.rows if row.blank]
-        self.at = {
-            (row.owner.casefold(), self._name(row).casefold()): int(row.at)
+        self.free = [int(row.index) for row in sent.rows if row.blank]
+        self.index_by_key = {
+            (row.owner.casefold(), self._name(row).casefold()): int(row.index)
             for row in sent.rows
             if not row.blank
         }
@@ -81,15 +83,15 @@ class _Page:
         names = [(of, item.name) for of, item in entries]
         after = names[names.index(last) + 1 :] if last in names else []
         self.goes_on = any(each not in shown for each in after)  # the list has a next page
-        self.model = self.whole.model
-        self.asked = {row.at: row for row in sent.rows}
+        self.model = self.unbound_grid.model
+        self.asked = {row.index: row for row in sent.rows}
         self.several: list[str] = []
         self.strange: list[str] = []
 
     def _name(self, row: GridRow) -> str:
         return str(row.form["name"].value() or "").strip() if self.spec.grows else row.was
 
-    def asks(self, column: str) -> Any:
+    def field_for_column(self, column: str) -> Any:
         """Return the form field for a column, or None if the grid has no such column."""
         name, dot, key = column.partition(".")
         if dot:
@@ -100,42 +102,42 @@ class _Page:
             return self.model.form.fields.get("name") or column
         return self.model.form.fields.get(column)
 
-    def take(self, values: dict[str, str]) -> bool:
+    def paste_by_name(self, values: dict[str, str]) -> bool:
         """Write the values to the row with the same name, adding a row if there is none.
 
         Return False if no row can be added.
         """
         key = (values.get(OWNER, "").casefold(), values.get("name", "").casefold())
-        at = self.at.get(key) if key[1] else None
-        if at is None:
+        index = self.index_by_key.get(key) if key[1] else None
+        if index is None:
             known = self.known.get(key)
             if self.free and self.spec.grows:
-                at = self.free.pop(0)
+                index = self.free.pop(0)
             elif self.total < MAX_ROWS and (self.spec.grows or known):
-                at = self._added()
+                index = self._append_row()
             else:
                 return False
-            self._begin(at, self.whole.member(*known) if known else self.model)
-            self.at[key] = at
-        self._put(at, values)
+            self._initialize_row(index, self.unbound_grid.member(*known) if known else self.model)
+            self.index_by_key[key] = index
+        self._set_cells(index, values)
         return True
 
-    def take_at(self, at: int, values: dict[str, str]) -> bool:
+    def paste_at_index(self, index: int, values: dict[str, str]) -> bool:
         """Write the values to the row at ``index``, adding a row if that is past the end.
 
         Return False if no row can be added.
         """
-        if at >= self.total:
+        if index >= self.total:
             if not self.spec.grows or self.goes_on or self.total >= MAX_ROWS:
                 return False
             owner = self.asked[self.total - 1].owner if self.total else ""
-            at = self._added()
-            self._begin(at, self.model)
+            index = self._append_row()
+            self._initialize_row(index, self.model)
             values = {OWNER: owner, **values} if self.spec.inner else values
-        self._put(at, values)
+        self._set_cells(index, values)
         return True
 
-    def told(self, count: int, rows: int) -> list[str]:
+    def summarize(self, count: int, rows: int) -> list[str]:
         """Return the messages that report a paste in which ``count`` of ``rows`` rows fit."""
         messages = [f"{count} row{' was' if count == 1 else 's were'} put in. Look, then save."]
         if count < rows and self.total >= MAX_ROWS:
@@ -150,49 +152,51 @@ class _Page:
                 "them with the heads of their columns and their names to reach other pages."
             )
         if self.several:
-            more_words = " and others" if len(self.several) > MAX_SAID else ""
-            names = ", ".join(self.several[:MAX_SAID]) + more_words
+            suffix = " and others" if len(self.several) > MAX_SAID else ""
+            names = ", ".join(self.several[:MAX_SAID]) + suffix
             messages.append(
                 f"Not taken where there are several of a kind, on pages of their own: {names}."
             )
         return messages
 
-    def _added(self) -> int:
+    def _append_row(self) -> int:
         self.total += 1
         self.data[f"{self.spec.name}-total"] = str(self.total)
         return self.total - 1
 
-    def _begin(self, at: int, row: GridRow) -> None:
-        self.asked[at] = row
-        prefix = f"{self.spec.name}-{at}"
+    def _initialize_row(self, index: int, row: GridRow) -> None:
+        self.asked[index] = row
+        prefix = f"{self.spec.name}-{index}"
         self.data[f"{prefix}-was"], self.data[f"{prefix}-of"] = row.was, row.of
         for form in row.forms():
             for key in form.fields:
                 value = form[key].value()
                 values = value if isinstance(value, list | tuple) else [value]
-                name = form.add_prefix(key).replace(str(form.prefix), _moved(form, prefix), 1)
+                name = form.add_prefix(key).replace(
+                    str(form.prefix), _rebase_prefix(form, prefix), 1
+                )
                 if isinstance(form.fields[key], forms.BooleanField):
                     if value:
                         self.data[name] = "on"
                     continue
                 self.data.setlist(name, ["" if v is None else str(v) for v in values])
 
-    def _put(self, at: int, values: dict[str, str]) -> None:
+    def _set_cells(self, index: int, values: dict[str, str]) -> None:
         for column, text in values.items():
-            if text or self.asked[at].original is not None:  # a new row keeps its default
-                self._set(at, column, text)
+            if text or self.asked[index].original is not None:  # a new row keeps its default
+                self._set(index, column, text)
 
-    def _set(self, at: int, column: str, text: str) -> None:
-        prefix = f"{self.spec.name}-{at}"
+    def _set(self, index: int, column: str, text: str) -> None:
+        prefix = f"{self.spec.name}-{index}"
         if column == OWNER:
             self.data[f"{prefix}-{OWNER}"] = text
             return
         name, dot, key = column.partition(".")
-        if dot and not self.asked[at].asks(name, key):
-            if text and self.asked[at].was not in self.several:
-                self.several.append(self.asked[at].was)
+        if dot and not self.asked[index].has_child_field(name, key):
+            if text and self.asked[index].was not in self.several:
+                self.several.append(self.asked[index].was)
             return
-        form_field = self.asks(column)
+        form_field = self.field_for_column(column)
         if not isinstance(form_field, forms.Field):
             return
         field = f"{prefix}-{name}-{key}" if dot else f"{prefix}-{column}"
@@ -210,7 +214,7 @@ class _Page:
             ]
 
 
-def _moved(form: PartForm, prefix: str) -> str:
+def _rebase_prefix(form: PartForm, prefix: str) -> str:
     """Return the prefix that ``form`` would have in the row with the given ``prefix``."""
     start = str(form.prefix).split("-")
     return "-".join([prefix, *start[2:]])
@@ -229,6 +233,6 @@ def _as_posted(form_field: forms.Field, text: str) -> list[str]:
 
 
 def _value(form_field: forms.ChoiceField, text: str) -> str:
-    options = {str(value): str(words) for value, words in cast(Iterable[Any], form_field.choices)}
+    options = {str(value): str(label) for value, label in cast(Iterable[Any], form_field.choices)}
     option = matching_option(text, options)
     return text if option is None else option

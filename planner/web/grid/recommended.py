@@ -42,7 +42,7 @@ def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> FillActio
             ],
         )
         titles = join_names(each.fix.title for each in fixed.done)
-        action.words = f"Done: {titles}." if titles else "No recommended value is missing here."
+        action.message = f"Done: {titles}." if titles else "No recommended value is missing here."
         return fixed.plan
 
     action = FillAction(act)

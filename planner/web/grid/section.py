@@ -15,10 +15,10 @@ from planner.schema.fields import same_name
 from planner.web.grid.assumed import confirm_pressed
 from planner.web.grid.blocks import Block
 from planner.web.grid.empty_addresses import FILL, fill_empty_addresses
-from planner.web.grid.fill_actions import BUTTONS, pressed_action
+from planner.web.grid.fill_actions import BUTTONS, find_fill_action
 from planner.web.grid.list_pages import page_of_list
 from planner.web.grid.list_spec import ListSpec
-from planner.web.grid.new_names import PRESSED, created_text
+from planner.web.grid.new_names import PRESSED, format_created_message
 from planner.web.grid.page_form import ExtraAction, PageForm
 from planner.web.grid.page_grid import PageGrid
 from planner.web.grid.recommended import use_recommended
@@ -63,14 +63,14 @@ def tab_page(
     """Show a tab or save it. For an htmx request, check the posted values without saving."""
     opened = open_plan(request, code)
     section, tab = tab_or_404(page, slug)
-    grid = tab.grid and (tab.grid.fitted(opened.plan) or tab.grid)
+    grid = tab.grid and (tab.grid.fit_to_plan(opened.plan) or tab.grid)
     all_columns = grid is not None and shows_all_columns(request, grid)
     accepted = opened.plan.accepted
     sent = submission(request, opened)
     pager = page_of_list(opened.plan, grid, request.GET) if grid else None
     form = PageForm(
         sent.data,
-        plan=confirmed(request, opened, section),
+        plan=apply_confirmations(request, opened, section),
         blocks=tab.blocks,
         readonly=not opened.editable,
         grid=grid if opened.editable else None,
@@ -86,15 +86,15 @@ def tab_page(
     elif FILL in request.POST:
         form.order = fill_empty_addresses(form)
     elif not BUTTONS.isdisjoint(request.POST):
-        form.order = pressed_action(request.POST, grid)
+        form.order = find_fill_action(request.POST, grid)
     if request.method == "POST" and save_section(request, opened, form, sent):
-        return after_tab(request, code, form)
+        return redirect_after_tab_save(request, code, form)
     extra = facts(opened.plan)
-    at = (section, tab)
-    return render_tab(request, opened, at, form, sent, template, pager, all_columns, extra)
+    location = (section, tab)
+    return render_tab(request, opened, location, form, sent, template, pager, all_columns, extra)
 
 
-def confirmed(request: PageRequest, opened: OpenedPlan, section: PlanSection) -> Plan:
+def apply_confirmations(request: PageRequest, opened: OpenedPlan, section: PlanSection) -> Plan:
     """Return the plan with assumed values confirmed if a confirm button was clicked."""
     if "confirm" not in request.POST:
         return opened.plan
@@ -115,22 +115,22 @@ def shows_all_columns(request: PageRequest, spec: ListSpec) -> bool:
     return spec.name in names
 
 
-def after_tab(request: PageRequest, code: UUID, form: PageForm) -> HttpResponse:
+def redirect_after_tab_save(request: PageRequest, code: UUID, form: PageForm) -> HttpResponse:
     """Add the success messages and return the redirect that follows saving a tab.
 
     If rows were added to a paginated list, the redirect goes to its last page.
     """
-    if form.order is not None and form.order.words:
-        messages.success(request, form.order.words)
+    if form.order is not None and form.order.message:
+        messages.success(request, form.order.message)
     if form.created:
-        messages.success(request, created_text(form.created))
+        messages.success(request, format_created_message(form.created))
     if "mend" in request.POST:
         return to_fixes(request, code)
     query = request.GET.copy()
     if isinstance(form.table, PageGrid):
         spec = form.table.spec
         added = any(row.original is None for row in form.table.grid.kept) or "like" in request.POST
-        if added and not spec.inner and len(spec.entries(form.applied())) > spec.page_size:
+        if added and not spec.inner and len(spec.entries(form.apply_changes())) > spec.page_size:
             query[f"page-{spec.name}"] = "99999"
             query.pop(f"find-{spec.name}", None)
     return redirect(f"{request.path}?{query.urlencode()}" if query else request.path)
@@ -153,7 +153,7 @@ def item(
         raise Http404
     form = PageForm(
         sent.data,
-        plan=confirmed(request, opened, section),
+        plan=apply_confirmations(request, opened, section),
         blocks=[Block.of_item(spec, index, opened.plan)],
         ref_kind=spec.ref_kind,
         readonly=not opened.editable,
@@ -164,13 +164,13 @@ def item(
         form.order = fill_empty_addresses(form)
     if request.method == "POST" and save_section(request, opened, form, sent):
         if form.order is not None:
-            messages.success(request, form.order.words)
+            messages.success(request, form.order.message)
         if form.created:
-            messages.success(request, created_text(form.created))
-        name = spec.items(form.applied())[index].name
+            messages.success(request, format_created_message(form.created))
+        name = spec.items(form.apply_changes())[index].name
         total = len(spec.items(sent.saved.plan)) if sent.saved else 0
-        at = item_position_now(sent, spec, name)
-        return after_item(request, code, (section, spec), at, total)
+        saved_index = item_position_now(sent, spec, name)
+        return redirect_after_item_save(request, code, (section, spec), saved_index, total)
     original = items[index] if index < len(items) else None
     extra = {
         "spec": spec,
@@ -209,15 +209,15 @@ def item_position(data: QueryDict | None, items: tuple[Any, ...], index: int) ->
     The posted name takes precedence over ``index``, because another user may have removed earlier
     items in the meantime.
     """
-    was = was_named(data)
+    was = read_original_name(data)
     if was and not (index < len(items) and items[index].name == was):
-        index = next((at for at, each in enumerate(items) if each.name == was), -1)
+        index = next((position for position, each in enumerate(items) if each.name == was), -1)
     if not 0 <= index < len(items):
         raise Http404
     return index
 
 
-def was_named(data: QueryDict | None) -> str:
+def read_original_name(data: QueryDict | None) -> str:
     """Return the name the item had when its form was rendered, or "" for a new item."""
     return data.get("was", "").replace("\r\n", "\n") if data else ""
 
@@ -225,7 +225,7 @@ def was_named(data: QueryDict | None) -> str:
 def item_position_now(sent: Submission, spec: ListSpec, name: str) -> int | None:
     """Return an item's index in the saved plan, or None if it was renamed or removed."""
     items = spec.items(sent.saved.plan) if sent.saved else ()
-    return next((at for at, each in enumerate(items) if same_name(each.name, name)), None)
+    return next((index for index, each in enumerate(items) if same_name(each.name, name)), None)
 
 
 def to_fixes(request: PageRequest, code: UUID) -> HttpResponse:
@@ -233,15 +233,15 @@ def to_fixes(request: PageRequest, code: UUID) -> HttpResponse:
     return redirect(f"{reverse('plan-findings', args=[code], query=query)}#preview")
 
 
-def after_item(
+def redirect_after_item_save(
     request: PageRequest,
     code: UUID,
-    at: tuple[PlanSection, ListSpec],
+    location: tuple[PlanSection, ListSpec],
     index: int | None,
     total: int,
 ) -> HttpResponse:
     """Return the redirect that follows saving an item, depending on the button clicked."""
-    section, spec = at
+    section, spec = location
     if "mend" in request.POST:
         return to_fixes(request, code)
     if not {"stay", "confirm", FILL, PRESSED}.isdisjoint(request.POST) and index is not None:

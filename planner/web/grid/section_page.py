@@ -79,7 +79,7 @@ def is_about(subject: str, wanted: str) -> bool:
 def render_tab(
     request: PageRequest,
     opened: OpenedPlan,
-    at: tuple[PlanSection, Tab],
+    location: tuple[PlanSection, Tab],
     form: PageForm,
     sent: Submission,
     template: str,
@@ -88,7 +88,7 @@ def render_tab(
     extra: dict[str, Any],
 ) -> HttpResponse:
     """Render one tab of a plan page with its grid or fields."""
-    section, tab = at
+    section, tab = location
     code = opened.row.code
     context = _context(request, opened, section, form, sent) | extra
     grid: ShownGrid | None = None
@@ -190,7 +190,7 @@ def findings_response(
     because the form may predate a finding that was just accepted in the panel.
     """
     readable = form.is_valid()
-    plan = replace(form.applied() if readable else opened.plan, accepted=accepted)
+    plan = replace(form.apply_changes() if readable else opened.plan, accepted=accepted)
     context = findings_of(request, opened, section, plan, rules.check(plan, *opened.terms), form)
     still_named = len(form.in_the_way)
     context |= {"unreadable": not readable, "still_named": still_named, "answered": True}
@@ -222,15 +222,15 @@ def findings_of(
 def _propose_cables(grid: ShownGrid, team: Team) -> None:
     """Show the suggested cable values as hints in the grid's empty cable cells."""
     spec = grid.spec
-    leaves = [(at, spec.leaf(column)) for at, column in enumerate(grid.columns)]
-    leaves = [(at, leaf) for at, leaf in leaves if leaf.part == "Cable"]
+    leaves = [(index, spec.leaf(column)) for index, column in enumerate(grid.columns)]
+    leaves = [(index, leaf) for index, leaf in leaves if leaf.part == "Cable"]
     if not leaves:
         return
     found = cables(grid.page.plan, cable_pattern(team))
     for shown in grid.rows:
         cable = found.get(spec.subject(shown.row.of, shown.row.was))
-        for at, leaf in leaves:
-            cell, value = shown.cells[at], getattr(cable, leaf.name, None)
+        for index, leaf in leaves:
+            cell, value = shown.cells[index], getattr(cable, leaf.name, None)
             if value is None:
                 continue
             if cell.kind == "select":

@@ -15,8 +15,8 @@ from planner.services.plans.saving import (
     save_with_others,
 )
 from planner.services.plans.shared_changes import SharedChangeError
-from planner.web.grid.assumed import confirmed_summary
-from planner.web.grid.merge_conflicts import chosen_sides
+from planner.web.grid.assumed import summarize_confirmation
+from planner.web.grid.merge_conflicts import read_conflict_choices
 from planner.web.grid.page_form import PageForm
 from planner.web.grid.undo import message_saved
 from planner.web.http import PageRequest
@@ -46,17 +46,19 @@ def submission(request: PageRequest, opened: OpenedPlan) -> Submission:
     Using the version that the form was rendered from means that the values are compared with what
     the user saw. Later changes are merged on save.
     """
-    sent = posted_or_recovered(request, opened)
+    sent = read_posted_or_recovered_input(request, opened)
     opened.plan = plan_as_of(opened.row, sent.version, opened.plan)
     return sent
 
 
-def posted_or_recovered(request: PageRequest, opened: OpenedPlan) -> Submission:
+def read_posted_or_recovered_input(request: PageRequest, opened: OpenedPlan) -> Submission:
     """Return the request's POST data, or else the input stored before the user signed in."""
     version = opened.row.version
     if request.method == "POST":
         version = read_version(request, opened.row)
-        choices = chosen_sides(request.POST) if "seen" in request.POST else ConflictChoices()
+        choices = (
+            read_conflict_choices(request.POST) if "seen" in request.POST else ConflictChoices()
+        )
         return Submission(request.POST, version, choices=choices)
     kept = take_input(request) if opened.editable else None
     if kept is None:
@@ -78,7 +80,7 @@ def save_section(
     """
     if not form.is_valid():
         return False
-    plan = form.applied()
+    plan = form.apply_changes()
     only_confirmed = form.plan != opened.plan and plan == form.plan
     try:
         sent.saved = save_with_others(
@@ -86,10 +88,10 @@ def save_section(
             plan=plan,
             version=sent.version,
             by=request.user,
-            summary=confirmed_summary(opened.plan, plan) if only_confirmed else "",
+            summary=summarize_confirmation(opened.plan, plan) if only_confirmed else "",
             choices=sent.choices,
             is_checked=True,
-            client_change=_stated_change(request.POST, plan.client.name),
+            client_change=_read_client_change(request.POST, plan.client.name),
         )
     except ClientQuestionError as error:
         sent.client_question = error
@@ -108,7 +110,7 @@ def save_section(
     return True
 
 
-def _stated_change(data: QueryDict, name: str | None) -> ClientChange:
+def _read_client_change(data: QueryDict, name: str | None) -> ClientChange:
     """Return whether the user declared a new client name a rename or a different client.
 
     The answer counts only for the name that the user was asked about. Otherwise, return

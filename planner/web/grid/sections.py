@@ -37,7 +37,7 @@ class Tab:
     def is_needed(self, plan: Plan) -> bool:
         """Return whether the tab is relevant to the plan. Its URL works either way."""
         if self.grid is not None:
-            return self.grid.fitted(plan) is not None
+            return self.grid.fit_to_plan(plan) is not None
         return self.when is None or self.when(plan)
 
 

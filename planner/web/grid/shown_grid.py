@@ -11,7 +11,7 @@ from django.urls import reverse
 
 from planner.core.formatting import LabelledValue
 from planner.core.plan import Plan
-from planner.web.forms.field_factory import referenced_names
+from planner.web.forms.field_factory import get_referable_names
 from planner.web.grid.common_values import common_columns
 from planner.web.grid.grid import GridRow
 from planner.web.grid.grid_cells import GridCell, UsualValues, row_cells
@@ -37,7 +37,7 @@ class ShownRow:
     row: GridRow
     cells: list[GridCell]
     url: str
-    at: int | str
+    index: int | str
 
 
 @dataclass(slots=True)
@@ -56,8 +56,8 @@ class ShownGrid:
         return self.page.spec
 
     @property
-    def heads(self) -> list[tuple[str, str]]:
-        return [(self.spec.head(column), column.width) for column in self.columns]
+    def headers(self) -> list[tuple[str, str]]:
+        return [(self.spec.column_header(column), column.width) for column in self.columns]
 
     @property
     def differs(self) -> bool:
@@ -75,12 +75,12 @@ class ShownGrid:
         return [shown.row.was for shown in self.rows if shown.row.was]
 
 
-def item_url(code: UUID, section: PlanSection, spec: ListSpec, at: int) -> str:
+def item_url(code: UUID, section: PlanSection, spec: ListSpec, index: int) -> str:
     """Return the URL of the page for the list item at ``index``.
 
     For a nested list, ``index`` selects the owner, and the URL points to that list on its page.
     """
-    url = reverse("plan-item", args=[code, section.page, spec.slug, at + 1])
+    url = reverse("plan-item", args=[code, section.page, spec.slug, index + 1])
     return f"{url}#rows-{spec.inner}" if spec.inner else url
 
 
@@ -93,24 +93,26 @@ def show_grid(
     all_columns: bool,
 ) -> ShownGrid:
     spec, grid, plan = page.spec, page.grid, page.plan
-    index = {item.name: at for at, item in enumerate(spec.items(plan))}
+    index = {item.name: position for position, item in enumerate(spec.items(plan))}
     usual = UsualValues(spec, [item for _, item in spec.entries(plan)])
     rows = []
     for row in grid.rows:
-        at = index.get(row.of if spec.inner else row.was)
-        url = "" if at is None else item_url(code, section, spec, at)
-        rows.append(ShownRow(spec, row, row_cells(spec, row, usual), url, row.at))
+        position = index.get(row.of if spec.inner else row.was)
+        url = "" if position is None else item_url(code, section, spec, position)
+        rows.append(ShownRow(spec, row, row_cells(spec, row, usual), url, row.index))
     model = ShownRow(spec, grid.model, row_cells(spec, grid.model, usual), "", "__n__")
     columns = _columns(spec, page.common.columns, rows, model, all_columns=all_columns)
-    page.hidden = {column.key for at, column in enumerate(spec.columns) if at not in columns}
+    page.hidden = {
+        column.key for position, column in enumerate(spec.columns) if position not in columns
+    }
     for shown in (*rows, model):
-        shown.cells = [shown.cells[at] for at in columns]
+        shown.cells = [shown.cells[position] for position in columns]
     used = {cell.names for shown in (*rows, model) for cell in shown.cells if cell.names}
     if spec.inner:
         used.add(spec.place[-1:])  # the owners of the rows
     return ShownGrid(
         page,
-        [spec.columns[at] for at in columns],
+        [spec.columns[position] for position in columns],
         rows,
         model,
         pager,
@@ -133,20 +135,28 @@ def _columns(
     Columns with a cell that needs attention are always shown. The remaining room goes to the
     standard columns first and to the optional ones next.
     """
-    wanted = [at for at, column in enumerate(spec.columns) if column not in common]
+    wanted = [index for index, column in enumerate(spec.columns) if column not in common]
     if all_columns:
         return wanted
-    cells = {at: [row.cells[at] for row in rows] for at in wanted}
+    cells = {index: [row.cells[index] for row in rows] for index in wanted}
     # Browsers do not post unchecked boxes, so checkbox columns must always be on the page.
-    urgent = {at for at in wanted if at == 0 or model.cells[at].kind in ("check", "picks")}
-    urgent |= {at for at in wanted if any(e.errors or e.differs or e.changed for e in cells[at])}
-    most = max(MAX_COLUMNS - bool(spec.inner), len(urgent))
-    usual = [at for at in wanted if at in urgent or not spec.columns[at].rare]
-    return sorted(sorted(usual, key=lambda at: (at not in urgent, spec.columns[at].more))[:most])
+    urgent = {
+        index for index in wanted if index == 0 or model.cells[index].kind in ("check", "picks")
+    }
+    urgent |= {
+        index for index in wanted if any(e.errors or e.differs or e.changed for e in cells[index])
+    }
+    max_columns = max(MAX_COLUMNS - bool(spec.inner), len(urgent))
+    usual = [index for index in wanted if index in urgent or not spec.columns[index].rare]
+    return sorted(
+        sorted(usual, key=lambda index: (index not in urgent, spec.columns[index].more))[
+            :max_columns
+        ]
+    )
 
 
 def _names(plan: Plan, kinds: tuple[str, ...]) -> list[str]:
-    names = [name for kind in kinds for name in referenced_names(plan, kind, ())]
+    names = [name for kind in kinds for name in get_referable_names(plan, kind, ())]
     return list(dict.fromkeys(names))[:MAX_NAMES]
 
 
@@ -156,7 +166,7 @@ class ShownTable:
 
     spec: ListSpec
     page: Page[tuple[str, Any]]
-    heads: list[str]
+    headers: list[str]
     rows: list[tuple[str, str, list[LabelledValue]]]
     common: list[LabelledValue]
 
@@ -165,17 +175,17 @@ def show_table(
     code: UUID, section: PlanSection, spec: ListSpec, plan: Plan, query: QueryDict
 ) -> ShownTable:
     """Build the read-only table for one page of a list, leaving out the optional columns."""
-    spec = spec.fitted(plan) or spec
+    spec = spec.fit_to_plan(plan) or spec
     shared = common_columns(spec, plan)
     columns = [each for each in spec.columns if not each.more and each not in shared]
     columns = columns if spec.inner else columns[1:]  # the link shows the name
-    index = {item.name: at for at, item in enumerate(spec.items(plan))}
+    index = {item.name: position for position, item in enumerate(spec.items(plan))}
     shown = Paginator(spec.entries(plan), ITEMS_PER_PAGE).get_page(query.get(f"page-{spec.name}"))
     rows = []
     for owner, item in shown:
         name = owner or item.name
         url = item_url(code, section, spec, index[name])
         rows.append((name, url, [spec.value(column, item) for column in columns]))
-    heads = [spec.owner if spec.inner else "Name", *map(spec.label, columns)]
+    headers = [spec.owner if spec.inner else "Name", *map(spec.label, columns)]
     common = [spec.value(column, shown[0][1]) for column in shared if not column.more]
-    return ShownTable(spec, shown, heads, rows, [each for each in common if each.decided])
+    return ShownTable(spec, shown, headers, rows, [each for each in common if each.decided])

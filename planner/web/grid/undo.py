@@ -16,7 +16,7 @@ from planner.models import Plan as PlanRow, User
 from planner.services.clients.client_choice import ClientChange
 from planner.services.plans.saving import FaultyPlanError, Saved, StaleSaveError
 from planner.services.plans.shared_changes import SharedChangeError
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.undo import CannotUndoError, undo_save
 from planner.web.grid.sections import list_on_page
 from planner.web.http import PageRequest
@@ -42,23 +42,23 @@ NAMED = 3  # maximum number of listed reasons why an undo failed
 
 def message_saved(request: PageRequest, saved: Saved) -> None:
     """Add a message that gives the time of a save and says whose changes were merged into it."""
-    words = f"Saved {timezone.localtime():%H:%M}{_together(saved, request.user)}"
+    message = f"Saved {timezone.localtime():%H:%M}{_describe_merged_changes(saved, request.user)}"
     if saved.made_revision:
-        message_done(request, saved.row, words)
+        message_done(request, saved.row, message)
     else:
-        messages.success(request, words)
+        messages.success(request, message)
     if saved.client_change:
         text = CLIENT_CHANGED[saved.client_change].format(client=saved.plan.client.name)
         is_different = saved.client_change is ClientChange.DIFFERENT
         messages.add_message(request, messages.WARNING if is_different else messages.SUCCESS, text)
 
 
-def message_done(request: PageRequest, row: PlanRow, words: str, undo: str = "Undo") -> None:
+def message_done(request: PageRequest, row: PlanRow, message: str, undo: str = "Undo") -> None:
     """Add a success message with a button that undoes the newest revision of ``row``."""
-    messages.success(request, words, extra_tags=f"undo {row.code} {row.version} {undo}")
+    messages.success(request, message, extra_tags=f"undo {row.code} {row.version} {undo}")
 
 
-def _together(saved: Saved, user: User) -> str:
+def _describe_merged_changes(saved: Saved, user: User) -> str:
     if saved.others is None or not saved.others.titles:
         return ""
     who = ["your own" if by == user else f"{by or 'Somebody'}\u2019s" for by in saved.others.by]
@@ -79,22 +79,22 @@ def undo(request: PageRequest, code: UUID) -> HttpResponse:
         messages.error(request, f"Not undone. {error}")
     except StaleSaveError as error:
         who = "You" if error.by == request.user else error.by or "Somebody"
-        same = _first([clash.words for clash in error.open])
+        same = _join_reasons([clash.description for clash in error.open])
         messages.error(request, f"Not undone. {who} changed the same since: {same}.")
     except FaultyPlanError as error:
-        wrong = _first(
+        wrong = _join_reasons(
             [f"{position_text(error.plan, e.place)} {e.message}" for e in error.references]
         )
         messages.error(request, f"Not undone. What was saved since needs it: {wrong}.")
     else:
         row = undone.row
         message_done(request, row, undone.summary, "Undo" if undone.again else "Redo")
-    return _back(request.POST.get("back", ""), code, kept_snapshot(row))
+    return _back(request.POST.get("back", ""), code, load_stored_plan(row))
 
 
-def _first(words: Sequence[str]) -> str:
-    rest = len(words) - NAMED
-    return "; ".join(words[:NAMED]) + (f" and {rest:,} more" if rest > 0 else "")
+def _join_reasons(reasons: Sequence[str]) -> str:
+    rest = len(reasons) - NAMED
+    return "; ".join(reasons[:NAMED]) + (f" and {rest:,} more" if rest > 0 else "")
 
 
 def _back(address: str, code: UUID, plan: Plan) -> HttpResponse:

@@ -21,7 +21,7 @@ from planner.sizing.measured_use import BASES, measured_uses
 from planner.sizing.move_settings import CostSettings, MoveSettings, Pools
 from planner.sizing.node_count import USUAL_RATIOS
 from planner.sizing.prices import DATACENTER, STANDARD, Price
-from planner.web.forms.fields import ParsedField, amount_field, show_number, whole_field
+from planner.web.forms.fields import ParsedField, amount_field, integer_field, show_number
 from planner.web.forms.upload_form import UploadForm
 
 TYPED_SERVERS = (1, 2, 3)
@@ -39,8 +39,8 @@ OWN_GROWTH = {  # resources with their own growth rate, and their plan fields
 STORAGE = ("fibre_channel", "iscsi", "sas", "smb", "storage_spaces_direct")
 
 
-def above_zero(text: str, most: float = 1000) -> float:
-    value = AmountReader(most=most).one(text)
+def parse_positive_number(text: str, maximum: float = 1000) -> float:
+    value = AmountReader(maximum=maximum).one(text)
     if not value:
         raise ValueError("has to be more than 0")
     return value
@@ -74,11 +74,11 @@ class SizingForm(forms.Form):
                 )
                 for what, field in OWN_GROWTH.items()
             },
-            "failures": whole_field(
-                "Node failures to tolerate", policy.node_failures_to_tolerate, most=MAX_FAILURES
+            "failures": integer_field(
+                "Node failures to tolerate", policy.node_failures_to_tolerate, maximum=MAX_FAILURES
             ),
             "ratio": ParsedField(
-                read=above_zero,
+                read=parse_positive_number,
                 show=show_number,
                 original=pools.general if pools.general and is_current else ratio,
                 label="vCPUs per core",
@@ -171,7 +171,7 @@ class SizingForm(forms.Form):
 
 
 def _growth_field(label: str, original: float | None, *, required: bool = True) -> ParsedField:
-    reader = AmountReader("%", most=1000)
+    reader = AmountReader("%", maximum=1000)
     return ParsedField(
         read=reader.one, show=show_number, original=original, label=label, required=required
     )
@@ -218,10 +218,10 @@ class ServersForm(UploadForm):
         self.servers: tuple[ServerOffer, ...] = ()
         self.notes: tuple[str, ...] = ()
         self.currency = ""
-        for at in TYPED_SERVERS:
+        for number in TYPED_SERVERS:
             for name, label in LABELS.items():
                 mode = "text" if name == "name" else "decimal"
-                self.fields[f"{name}_{at}"] = forms.CharField(
+                self.fields[f"{name}_{number}"] = forms.CharField(
                     label=label,
                     required=False,
                     max_length=200,
@@ -232,7 +232,7 @@ class ServersForm(UploadForm):
             self.fields[name] = amount_field(
                 f"Windows Server {name.capitalize()}, 16 cores",
                 entered.amount if entered else None,
-                most=1_000_000,
+                maximum=1_000_000,
                 required=False,
                 help_text=f"Empty: {price.currency} {price.amount:,.0f}, list price."
                 if price.currency == currency
@@ -243,8 +243,8 @@ class ServersForm(UploadForm):
 
     @property
     def typed(self) -> Iterator[tuple[int, list[forms.BoundField]]]:
-        for at in TYPED_SERVERS:
-            yield at, [self[f"{name}_{at}"] for name in TYPED]
+        for number in TYPED_SERVERS:
+            yield number, [self[f"{name}_{number}"] for name in TYPED]
 
     @property
     def licences(self) -> list[forms.BoundField]:
@@ -254,17 +254,17 @@ class ServersForm(UploadForm):
     def clean(self) -> dict[str, Any]:
         """Parse all servers and attach each error to the field that caused it."""
         given = self.cleaned_data
-        listed, typed = self._listed(), self._typed()
+        listed, typed = self._read_price_list(), self._read_typed_servers()
         self.servers = (*listed, *typed.values())
         if not (self.servers or self.errors or self.is_optional):
             self.add_error("file", WHERE)
         names = {each.name.casefold() for each in listed}
         self.currency = next((each.currency for each in self.servers if each.currency), "")
-        for at, server in typed.items():
+        for number, server in typed.items():
             if server.name.casefold() in names:
-                self.add_error(f"name_{at}", "The price list has a server of this name too.")
+                self.add_error(f"name_{number}", "The price list has a server of this name too.")
             if server.currency not in ("", self.currency):
-                self.add_error(f"price_{at}", f"Other prices are in {self.currency}.")
+                self.add_error(f"price_{number}", f"Other prices are in {self.currency}.")
         self._check_licence_prices(given.get("standard"), given.get("datacenter"))
         return given
 
@@ -297,7 +297,7 @@ class ServersForm(UploadForm):
         costs: CostSettings = replace(now.costs, prices=prices, currency=currency)
         return replace(now, servers=self.servers, servers_on=today, costs=costs)
 
-    def _listed(self) -> tuple[ServerOffer, ...]:
+    def _read_price_list(self) -> tuple[ServerOffer, ...]:
         """Return the servers from the uploaded file or the pasted rows."""
         file: UploadedFile[Any] | None = self.cleaned_data.get("file")
         rows = self.cleaned_data.get("rows", "")
@@ -317,27 +317,27 @@ class ServersForm(UploadForm):
                 self.add_error(field, f"{more:,} more cells need correction.")
             return ()
 
-    def _typed(self) -> dict[int, ServerOffer]:
+    def _read_typed_servers(self) -> dict[int, ServerOffer]:
         """Return the servers entered in the individual fields, keyed by row number."""
         texts = {
-            at: [self.cleaned_data.get(f"{name}_{at}", "") for name in TYPED]
-            for at in TYPED_SERVERS
+            number: [self.cleaned_data.get(f"{name}_{number}", "") for name in TYPED]
+            for number in TYPED_SERVERS
         }
-        filled = [at for at in TYPED_SERVERS if any(texts[at])]
+        filled = [number for number in TYPED_SERVERS if any(texts[number])]
         if not filled:
             return {}
-        table = csv_text([COLUMNS, *(texts[at] for at in filled)])
+        table = csv_text([COLUMNS, *(texts[number] for number in filled)])
         try:
             servers = read_servers(table.encode(), every=True).servers
             return dict(zip(filled, servers, strict=True))
         except FaultyListError as error:
-            fields = {head: name for name, head in TYPED.items()}
+            fields = {header: name for name, header in TYPED.items()}
             for fault in error.faults:
-                at = filled[min(max(fault.row - 2, 0), len(filled) - 1)]
+                number = filled[min(max(fault.row - 2, 0), len(filled) - 1)]
                 name = fields.get(fault.column, "name")
                 colon = ":" if fault.message.startswith('"') else ""
                 message = f"{LABELS[name]}{colon} {fault.message}"
-                self.add_error(f"{name}_{at}", message)
+                self.add_error(f"{name}_{number}", message)
             return {}
 
     def _check_licence_prices(self, standard: float | None, datacenter: float | None) -> None:

@@ -16,14 +16,14 @@ from django.views.decorators.http import require_http_methods, require_POST
 from planner.models import Action, Comment, Guest, Plan as PlanRow, User
 from planner.services import comments
 from planner.services.comments import may_edit, mention_handles, plan_readers, text_with_mentions
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import report_of
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.plan_pages import plan_page_context
 from planner.web.grid.comment_targets import (
     CommentTarget,
-    offered_targets,
-    requested_target,
+    comment_target_choices,
+    parse_comment_target,
 )
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan.comment_forms import CommentForm
@@ -70,13 +70,14 @@ def threads(
     """Build a thread for each comment in ``found``, as a team member or a guest sees it."""
     rows = {each.plan_id: each.plan for each in found}
     plans = {
-        pk: (kept_snapshot(row), report_of(row, kept_snapshot(row))) for pk, row in rows.items()
+        pk: (load_stored_plan(row), report_of(row, load_stored_plan(row)))
+        for pk, row in rows.items()
     }
     able = PlanRow.objects.allowed(user, Action.COMMENT).filter(pk__in=rows)
     commentable = set(able.values_list("pk", flat=True))
     everyone = list(people)
 
-    def said(comment: Comment) -> ShownComment:
+    def present_comment(comment: Comment) -> ShownComment:
         if guest and not comment.for_guests:
             return ShownComment(comment, [], mine=False, editable=False, hidden=True)
         mine = comment.by_id == user.pk and not comment.deleted_at
@@ -88,13 +89,22 @@ def threads(
     for each in Comment.objects.filter(thread__in=found).select_related("by"):
         if guest and not each.for_guests:
             continue
-        answers.setdefault(each.thread_id, []).append(said(each))
+        answers.setdefault(each.thread_id, []).append(present_comment(each))
     shown = []
     for each in found:
         topic, (plan, report) = CommentTarget.of(each), plans[each.plan_id]
         url = topic.url(PlanLinks(plan, each.plan.code))
         mine, may_comment = tuple(answers.get(each.pk, ())), each.plan_id in commentable
-        shown.append(Thread(said(each), mine, topic, url, topic.gone(plan, report), may_comment))
+        shown.append(
+            Thread(
+                present_comment(each),
+                mine,
+                topic,
+                url,
+                topic.explain_if_missing(plan, report),
+                may_comment,
+            )
+        )
     return shown
 
 
@@ -107,15 +117,15 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     """
     opened = open_plan(request, code, Action.COMMENT if request.method == "POST" else Action.READ)
     if request.method != "POST":
-        topic = requested_target(request.GET, opened.plan, opened.report) or CommentTarget()
-        return _shown(request, opened, topic, CommentForm())
+        topic = parse_comment_target(request.GET, opened.plan, opened.report) or CommentTarget()
+        return _render_comments(request, opened, topic, CommentForm())
     form = CommentForm(request.POST)
     about = QueryDict(request.POST.get("about", "")[:2000])
-    topic_now = requested_target(about, opened.plan, opened.report)
+    topic_now = parse_comment_target(about, opened.plan, opened.report)
     if topic_now is None:
         form.add_error(None, "The selected item has changed. Select it again.")
     if topic_now is None or not form.is_valid():
-        return _shown(request, opened, topic_now or CommentTarget(), form)
+        return _render_comments(request, opened, topic_now or CommentTarget(), form)
     made = comments.start_thread(
         row=opened.row,
         text=form.cleaned_data["text"],
@@ -127,11 +137,11 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         for_guests=form.cleaned_data["for_guests"],
     )
     if wants_fragment(request):
-        return _shown(request, opened, topic_now, CommentForm(), made.pk)
-    return _to(code, made)
+        return _render_comments(request, opened, topic_now, CommentForm(), made.pk)
+    return _redirect_to_thread(code, made)
 
 
-def _shown(
+def _render_comments(
     request: PageRequest, opened: OpenedPlan, topic: CommentTarget, form: CommentForm, made: int = 0
 ) -> HttpResponse:
     beside = wants_fragment(request)
@@ -154,7 +164,7 @@ def _shown(
         "row": opened.row,
         "form": form,
         "topic": topic,
-        "offered": offered_targets(topic, opened.plan),
+        "offered": comment_target_choices(topic, opened.plan),
         "shown": shown,
         "threads": threads(list(shown), request.user, people, guest=opened.is_guest),
         "has_options": len(options) > 1,
@@ -190,7 +200,7 @@ def change_thread(request: PageRequest, code: UUID, comment: int) -> HttpRespons
         found = action(request, found) or found
     except comments.CommentError as error:
         messages.error(request, str(error))
-    return _to(code, found)
+    return _redirect_to_thread(code, found)
 
 
 def _answer(request: PageRequest, comment: Comment) -> Comment:
@@ -233,6 +243,6 @@ def _text(request: PageRequest) -> str:
     return text
 
 
-def _to(code: UUID, comment: Comment) -> HttpResponse:
+def _redirect_to_thread(code: UUID, comment: Comment) -> HttpResponse:
     """Redirect to the comment's thread on the Comments page."""
     return redirect(f"{reverse('plan-comments', args=[code])}#c-{comment.thread_id or comment.pk}")

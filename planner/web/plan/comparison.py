@@ -21,7 +21,13 @@ from planner.services.plans.comparison import compare_revisions
 from planner.web.downloads import start_download
 from planner.web.findings.plan_pages import plan_page_context
 from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, first_revision, open_plan, plan_page, revision_asked
+from planner.web.plan_access import (
+    OpenedPlan,
+    first_revision,
+    open_plan,
+    plan_page,
+    read_requested_revision,
+)
 from planner.web.rate_limits import limits_documents
 
 LINES_PER_PAGE = 200
@@ -32,7 +38,7 @@ LINES_PER_PAGE = 200
 def page(request: PageRequest, code: UUID) -> HttpResponse:
     """Show the changes between two revisions, with insertions and deletions highlighted."""
     opened = open_plan(request, code)
-    before, after = _asked(request, opened.row)
+    before, after = _read_revision_range(request, opened.row)
     context = comparison_context(opened, request, before, after)
     if before < after:
         query = {"from": before, "to": after}
@@ -46,10 +52,10 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     return render(request, "plan/comparison.html", context)
 
 
-def _asked(request: PageRequest, row: PlanRow) -> tuple[int, int]:
+def _read_revision_range(request: PageRequest, row: PlanRow) -> tuple[int, int]:
     """Return the "from" and "to" revisions in the query string, by default the last save."""
-    after = revision_asked(request, "to", row, row.version)
-    return revision_asked(request, "from", row, max(1, after - 1), or_earlier=True), after
+    after = read_requested_revision(request, "to", row, row.version)
+    return read_requested_revision(request, "from", row, max(1, after - 1), or_earlier=True), after
 
 
 @plan_page
@@ -58,7 +64,7 @@ def _asked(request: PageRequest, row: PlanRow) -> tuple[int, int]:
 def make_annex(request: PageRequest, code: UUID) -> HttpResponse:
     """Download the comparison of two revisions as a PDF. Read permission is sufficient."""
     row = open_plan(request, code, Action.READ).row
-    before, after = _asked(request, row)
+    before, after = _read_revision_range(request, row)
     if before >= after:
         raise SuspiciousOperation("changes are told from an earlier revision to a later one")
     options = ExportOptions(kind=exports.CHANGES, revision=after, since=before)

@@ -119,11 +119,16 @@ def analysis_text(report: Report) -> str:
         for level, number in rule_counts(report)
         if level in LEVEL_NOUNS
     ]
-    return " ".join(filter(None, (f"{', '.join(counts) or 'No findings'}.", _down(report.plan))))
+    return " ".join(
+        filter(
+            None,
+            (f"{', '.join(counts) or 'No findings'}.", _describe_failure_tolerance(report.plan)),
+        )
+    )
 
 
 @once_per_plan
-def _down(plan: Plan) -> str:
+def _describe_failure_tolerance(plan: Plan) -> str:
     """Return a sentence on whether all VMs run with the tolerated number of nodes down.
 
     Return "" if node or VM sizes are missing.

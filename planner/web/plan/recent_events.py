@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from planner.models import Action, ClientReply, Plan as PlanRow, User
 from planner.models.releases import LARGE_OF_RELEASE
-from planner.services.client_replies import words
+from planner.services.client_replies import describe_reply
 from planner.services.clients.client_change import change_text, since_client_change
 from planner.services.comments import comments_on
 from planner.services.sharing import proposals_of
@@ -22,7 +22,7 @@ SHOWN = 5
 class Event:
     """An entry in a plan's activity feed, with its time, author and a link to the details."""
 
-    at: datetime.datetime
+    timestamp: datetime.datetime
     by: User | str | None
     title: str
     url: str
@@ -37,7 +37,7 @@ def recent_events(opened: OpenedPlan, options: Sequence[PlanRow]) -> list[Event]
     events = [*_revisions(opened), *_comments(opened, options), *_releases(opened)]
     if not opened.is_guest:
         events += [*_proposals(opened), *_replies(opened)]
-    return sorted(events, key=lambda each: each.at, reverse=True)[:SHOWN]
+    return sorted(events, key=lambda each: each.timestamp, reverse=True)[:SHOWN]
 
 
 def _revisions(opened: OpenedPlan) -> Iterator[Event]:
@@ -56,14 +56,16 @@ def _comments(opened: OpenedPlan, options: Sequence[PlanRow]) -> Iterator[Event]
     url = reverse("plan-comments", args=[opened.row.code])
     written = comments.select_related("by", "thread", "plan").order_by("-made_at")
     for each in written[:SHOWN]:
-        about = CommentTarget.of(each.thread or each).words
+        about = CommentTarget.of(each.thread or each).label
         about += f", {each.plan.part}" if len(options) > 1 else ""
         yield Event(each.made_at, each.by, f"Comment on {about}", f"{url}#c-{each.pk}", each.text)
 
 
 def _releases(opened: OpenedPlan) -> Iterator[Event]:
     url = reverse("plan-proposal-send", args=[opened.row.code])
-    releases = opened.seen(opened.row.releases.without_prices().select_related("issued_by"))
+    releases = opened.filter_visible(
+        opened.row.releases.without_prices().select_related("issued_by")
+    )
     for each in releases[:SHOWN]:
         yield Event(each.issued_at, each.issued_by, str(each), url, each.get_status_display())
 
@@ -89,6 +91,6 @@ def _replies(opened: OpenedPlan) -> Iterator[Event]:
         replies = replies.exclude(read_at=None, kind=ClientReply.Kind.QUESTION)
     for each in since_client_change(replies.defer("page", *LARGE_OF_RELEASE), row)[:SHOWN]:
         page = "plan-proposal" if each.release.has_prices else "plan-proposal-send"
-        title = words(each)
+        title = describe_reply(each)
         title = title[:1].upper() + title[1:]
         yield Event(each.at, str(each), title, reverse(page, args=[row.code]), each.text)

@@ -33,10 +33,10 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     """Accept an uploaded plan file, preview its changes, and restore it once confirmed."""
     opened = open_plan(request, code, Action.EDIT)
     if "held" in request.POST:
-        return _restored(request, opened)
+        return _restore_uploaded_plan(request, opened)
     form = PlanFileForm(request.POST, request.FILES) if request.method == "POST" else PlanFileForm()
     if not form.is_valid():
-        return _asked(request, opened, form)
+        return _render_upload_form(request, opened, form)
     file = form.cleaned_data["file"]
     data = file.read()
     try:
@@ -44,10 +44,10 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         plan_json.loads(text)
     except NotAPlanFile as error:
         form.add_error("file", str(error))
-        return _asked(request, opened, form)
+        return _render_upload_form(request, opened, form)
     except plan_json.InvalidPlanError as error:
         form.log_refused()
-        return _asked(request, opened, form, error.errors)
+        return _render_upload_form(request, opened, form, error.errors)
     document = json.loads(text)
     number = revision_like(opened.row, plan_json.fingerprint(document))
     if number == opened.row.version:
@@ -55,10 +55,12 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         return redirect("plan-history", code)
     if number is not None:
         return redirect("plan-history-restore", code, number)
-    return _shown(request, opened, signing.dumps([file.name, document], salt=HELD, compress=True))
+    return _render_preview(
+        request, opened, signing.dumps([file.name, document], salt=HELD, compress=True)
+    )
 
 
-def _asked(
+def _render_upload_form(
     request: PageRequest,
     opened: OpenedPlan,
     form: PlanFileForm,
@@ -72,7 +74,7 @@ def _asked(
     return render(request, "plan/restore_document.html", context)
 
 
-def _held(sent: str) -> tuple[str, Plan]:
+def _load_signed_plan(sent: str) -> tuple[str, Plan]:
     """Return the file name and plan from the signed value that the preview form posted."""
     try:
         name, document = signing.loads(sent, salt=HELD)
@@ -81,9 +83,9 @@ def _held(sent: str) -> tuple[str, Plan]:
     return name, plan_json.loads(json.dumps(document))
 
 
-def _shown(request: PageRequest, opened: OpenedPlan, held: str) -> HttpResponse:
+def _render_preview(request: PageRequest, opened: OpenedPlan, held: str) -> HttpResponse:
     """Render the changes that the uploaded plan would make, with that plan in the form."""
-    name, plan = _held(held)
+    name, plan = _load_signed_plan(held)
     taken = without_former_client(plan, opened.plan)
     context = {
         **plan_page_context(opened, opened.report),
@@ -97,9 +99,9 @@ def _shown(request: PageRequest, opened: OpenedPlan, held: str) -> HttpResponse:
     return render(request, "plan/restore_document.html", context)
 
 
-def _restored(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
+def _restore_uploaded_plan(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     held = request.POST["held"]
-    name, plan = _held(held)
+    name, plan = _load_signed_plan(held)
     version = read_version(request, opened.row)
     try:
         row = restore_plan(
@@ -112,6 +114,6 @@ def _restored(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
         )
     except MovedOnError as error:
         messages.error(request, f"Not restored. {error} Check the changes again.")
-        return _shown(request, reopen_plan(request, opened), held)
+        return _render_preview(request, reopen_plan(request, opened), held)
     message_done(request, row, f"Restored from {name} as revision {row.version}.")
     return redirect("plan-history", row.code)

@@ -36,7 +36,7 @@ def link_page(request: PageRequest, code: UUID, link: int) -> HttpResponse:
     """Show a share link and its URL, and handle emailing it or changing its password."""
     opened = open_plan(request, code, Action.SHARE)
     link_row = _link_or_404(opened, request.user, link)
-    address = shared_address(request, link_row)
+    address = get_share_link_url(request, link_row)
     do = request.POST.get("do", "")
     mail_form = MailLinkForm(request.POST if do == "mail" else None)
     password_form = NewPasswordForm(request.POST if do == "password" else None)
@@ -61,7 +61,7 @@ def link_page(request: PageRequest, code: UUID, link: int) -> HttpResponse:
     return render(request, "plan/share_link.html", context)
 
 
-def shared_address(request: PageRequest, link: ShareLink) -> str:
+def get_share_link_url(request: PageRequest, link: ShareLink) -> str:
     """Return a share link's absolute URL, or "" if its token is no longer available."""
     token = sharing.link_token(link)
     return public_url(request, reverse("shared", args=[token])) if token else ""
@@ -78,7 +78,7 @@ def settle_reply(request: PageRequest, code: UUID, clientreply: int) -> HttpResp
         messages.error(request, "Enter an answer, or mark the question as read.")
         return redirect("plan", code)
     client_replies.settle_reply(
-        reply=reply, answer=answer, by=request.user, address=shared_address(request, reply.link)
+        reply=reply, answer=answer, by=request.user, address=get_share_link_url(request, reply.link)
     )
     messages.success(request, "Answer sent." if answer else "Marked as read.")
     return redirect("plan", code)
@@ -87,7 +87,7 @@ def settle_reply(request: PageRequest, code: UUID, clientreply: int) -> HttpResp
 @plan_page
 @require_POST
 def revoke(request: PageRequest, code: UUID, link: int) -> HttpResponse:
-    link_row = _shared_link(request, code, link)
+    link_row = _get_link_to_manage(request, code, link)
     sharing.revoke_link(link=link_row, by=request.user)
     messages.success(request, f"Link \u201c{link_row}\u201d revoked.")
     return redirect("plan-access", code)
@@ -97,7 +97,7 @@ def revoke(request: PageRequest, code: UUID, link: int) -> HttpResponse:
 @require_POST
 def extend(request: PageRequest, code: UUID, link: int) -> HttpResponse:
     """Extend a share link's expiration date without changing its URL."""
-    extend_any_link(request, _shared_link(request, code, link))
+    extend_any_link(request, _get_link_to_manage(request, code, link))
     return redirect("plan-access", code)
 
 
@@ -105,13 +105,13 @@ def extend(request: PageRequest, code: UUID, link: int) -> HttpResponse:
 @require_POST
 def take_ownership(request: PageRequest, code: UUID, link: int) -> HttpResponse:
     """Take ownership of a link whose owner is no longer allowed to share the plan."""
-    link_row = _shared_link(request, code, link)
+    link_row = _get_link_to_manage(request, code, link)
     sharing.take_link_ownership(link=link_row, by=request.user)
     messages.success(request, f"Link \u201c{link_row}\u201d reactivated. You are its owner.")
     return redirect("plan-access", code)
 
 
-def _shared_link(request: PageRequest, code: UUID, pk: int) -> ShareLink:
+def _get_link_to_manage(request: PageRequest, code: UUID, pk: int) -> ShareLink:
     return _link_or_404(open_plan(request, code, Action.SHARE), request.user, pk)
 
 

@@ -14,7 +14,7 @@ from planner.documents.cluster_report_script import report_script
 from planner.importers.cluster_report import NotAClusterReportError, check_size_and_format
 from planner.importers.cluster_report.report import MAX_BYTES, TOO_LARGE
 from planner.models import Membership, Team
-from planner.services.cluster_reports import keep_report
+from planner.services.cluster_reports import store_cluster_report
 from planner.services.plans.saving import create_plan
 from planner.web.forms.team_choice import TeamChoice
 from planner.web.forms.upload_form import UploadForm
@@ -71,7 +71,7 @@ def from_cluster(request: PageRequest) -> HttpResponse:
         else:
             summary = "Read from the running cluster"
             row = create_plan(team=team, plan=plan, by=request.user, summary=summary)
-            keep_report(row=row, data=data, file_name=form.name, by=request.user)
+            store_cluster_report(row=row, data=data, file_name=form.name, by=request.user)
             messages.success(request, f'Plan "{row.title}" created from the running cluster.')
             return redirect("plan", row.code)
     context = {"form": form, "can_create": teams.exists(), "script": report_script()}

@@ -17,7 +17,7 @@ from planner.offers.schema import MoveCost, Offer
 from planner.services.move_overview import costs_in, running_costs
 from planner.services.moves import change_settings
 from planner.services.offer_defaults import new_offer
-from planner.services.offers.options import offered_plan, plans_of_options
+from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
 from planner.sizing.costs import (
     ITEMS,
@@ -34,8 +34,8 @@ from planner.sizing.move_overview import MoveOverview
 from planner.sizing.move_settings import MoveSettings
 from planner.sizing.prices import MIN_ORDER_PAGE, Price
 from planner.sizing.restarts import with_servers
-from planner.sizing.team_prices import listed_prices
-from planner.web.forms.fields import amount_field, whole_field
+from planner.sizing.team_prices import prices_from_settings
+from planner.web.forms.fields import amount_field, integer_field
 from planner.web.http import PageRequest
 from planner.web.move.overview import overview_of
 from planner.web.plan_access import OpenedPlan
@@ -80,10 +80,10 @@ class CostForm(forms.Form):
         super().__init__(sent, initial=chosen)
         self.costs = costs
         self.fields |= {
-            "vmware_cores": whole_field(
+            "vmware_cores": integer_field(
                 "Cores that VMware bills",
                 settings.vmware_cores,
-                least=1,
+                minimum=1,
                 required=False,
                 help_text=f"Empty: {cores:,}, from the old hosts."
                 if cores
@@ -93,19 +93,19 @@ class CostForm(forms.Form):
             "months_until_moved": amount_field(
                 "Months to renew VMware for if you move",
                 settings.months_until_moved,
-                most=120,
+                maximum=120,
                 required=False,
                 help_text="VMware sells whole years. "
                 f"Empty: {costs.facts.months_until_moved:g}, from the end of its term to the last "
                 "wave.",
             ),
             "old_watts": amount_field(
-                "Old hosts, watts in all", settings.old_watts, most=MAX_WATTS, required=False
+                "Old hosts, watts in all", settings.old_watts, maximum=MAX_WATTS, required=False
             ),
             "new_watts": amount_field(
                 "New hosts, watts in all",
                 settings.new_watts,
-                most=MAX_WATTS,
+                maximum=MAX_WATTS,
                 required=False,
                 help_text=f"Empty: {costs.facts.watts:,g}, from the nodes."
                 if costs.facts.watts
@@ -117,7 +117,7 @@ class CostForm(forms.Form):
             self.fields[key] = amount_field(
                 f"Price of {ITEMS[key].title}",
                 price.amount if price and price.currency == settings.currency else None,
-                most=1_000_000_000,
+                maximum=1_000_000_000,
                 required=False,
             )
             self.fields[f"{key}_source"] = forms.CharField(
@@ -244,8 +244,12 @@ class Comparison:
             ShownLine(
                 each.item,
                 each.note
-                or (_work(self.offer, overview) if each.item == OFFERED["services"] else ""),
-                [_whole(cents) for cents in each.amounts_cents],
+                or (
+                    _warn_about_work_days(self.offer, overview)
+                    if each.item == OFFERED["services"]
+                    else ""
+                ),
+                [_round_to_currency_units(cents) for cents in each.amounts_cents],
                 each.open or "",
                 keys.get(each.item, ""),
             )
@@ -277,7 +281,7 @@ class Comparison:
         return " ".join(keys) if len(keys) > 1 else ""
 
 
-def _work(offer: Offer, overview: MoveOverview) -> str:
+def _warn_about_work_days(offer: Offer, overview: MoveOverview) -> str:
     """Return a warning if the offered days are too few to check each VM for an hour, or "".
 
     One hour per VM is the estimate that github.com/kubev2v/migration-planner uses.
@@ -292,10 +296,12 @@ def _work(offer: Offer, overview: MoveOverview) -> str:
 
 def _periods(rows: Sequence[MoveCost], years: Sequence[int]) -> list[Period]:
     periods = []
-    for at, each in enumerate(years):
-        stay, move = totals(rows, at)
-        month = pays_off_in_month(rows, years, at)
-        periods.append(Period(each, _whole(stay), _whole(move), month))
+    for index, each in enumerate(years):
+        stay, move = totals(rows, index)
+        month = pays_off_in_month(rows, years, index)
+        periods.append(
+            Period(each, _round_to_currency_units(stay), _round_to_currency_units(move), month)
+        )
     return periods
 
 
@@ -341,21 +347,21 @@ def _offer(
     If there is no saved offer, a new one is created in memory. While the plan has no nodes, that
     offer uses the servers found by sizing.
     """
-    row, plan, words = opened.row, opened.plan, LANGUAGES["en"]
+    row, plan, language = opened.row, opened.plan, LANGUAGES["en"]
     if stored := current_offer(row):
         offer = read_offer(stored)
         rows = plans_of_options(row, offer, request.user)
-        plans = {key: offered_plan(each) for key, each in rows.items()}
+        plans = {key: plan_for_offer(each) for key, each in rows.items()}
     else:
         if overview.choice and not plan.nodes:
             plan = with_servers(plan, overview.choice, plan.vms)
-        plans, entered = {"A": plan}, listed_prices(overview.settings)
+        plans, entered = {"A": plan}, prices_from_settings(overview.settings)
         offer = new_offer(team=row.team, plans=plans, by=request.user, entered=entered)
-    offer, found = as_planned(with_pieces(offer, plans, words.texts), plans, words.texts)
+    offer, found = as_planned(with_pieces(offer, plans, language.texts), plans, language.texts)
     own: list[OpenPrice] = [each for each in found if each.key == offer.best]
-    return offer, tuple(words.open_price(replace(offer, options=()), each) for each in own)
+    return offer, tuple(language.open_price(replace(offer, options=()), each) for each in own)
 
 
-def _whole(cents: int | None) -> int | None:
+def _round_to_currency_units(cents: int | None) -> int | None:
     """Convert cents to whole units of the currency."""
     return None if cents is None else round(cents / 100)

@@ -35,7 +35,7 @@ from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_versi
 from planner.web.plans.quick_start_fields import AmountField, select
 from planner.web.plans.quick_start_form import GIB_PER_TB, STORAGE
 from planner.web.plans.quick_start_vms import COLUMNS
-from planner.web.requirements.told_change import tell_change
+from planner.web.requirements.told_change import summarize_change
 from planner.web.requirements.vms_of_options import OptionWithVms, options_with_vms
 
 FIELD_OF = {  # answers whose form field has a different name
@@ -73,7 +73,7 @@ class AnswersForm(forms.Form):
         limits=(4, 48 * 1024),
         example=512,
         unit="GiB",
-        whole=False,
+        integer=False,
         required=False,
     )
     storage = select("Storage", "", [(each, choices("Storage", "type")[each]) for each in STORAGE])
@@ -83,7 +83,7 @@ class AnswersForm(forms.Form):
         limits=(0.1, 10_000),
         example=40,
         typed_unit="TB",
-        whole=False,
+        integer=False,
         required=False,
     )
     failures = AmountField(
@@ -95,7 +95,7 @@ class AnswersForm(forms.Form):
         limits=(0, 100),
         example=10,
         typed_unit="%",
-        whole=False,
+        integer=False,
     )
 
     def __init__(self, sent: Mapping[str, Any], *, answers: Answers, plan: Plan) -> None:
@@ -112,23 +112,23 @@ class AnswersForm(forms.Form):
             "growth": answers.growth_percent,
         }
         self.kinds = answers.vms if len(answers.vms) <= MAX_KINDS and not has_own_vms(plan) else ()
-        for at, kind in enumerate(self.kinds):
-            usual[f"vms_{at}"] = kind.count
+        for index, kind in enumerate(self.kinds):
+            usual[f"vms_{index}"] = kind.count
             for size, value in _sizes(kind).items():
-                usual[f"vms_{at}_{size}"] = value and round(value, 2)
+                usual[f"vms_{index}_{size}"] = value and round(value, 2)
         self.usual = {name: plain_text(value) for name, value in usual.items()}
         super().__init__({name: sent.get(name, text) for name, text in self.usual.items()})
-        for at, kind in enumerate(self.kinds):
-            label = f"Quantity of {_name(kind, at)}"
-            self.fields[f"vms_{at}"] = AmountField(label, limits=(1, 5000), example=12)
+        for index, kind in enumerate(self.kinds):
+            label = f"Quantity of {_name(kind, index)}"
+            self.fields[f"vms_{index}"] = AmountField(label, limits=(1, 5000), example=12)
             for size, value in _sizes(kind).items():
-                _, most, unit = COLUMNS[size]
-                self.fields[f"vms_{at}_{size}"] = AmountField(
-                    f"{SIZES[size]} of {_name(kind, at)}",
-                    limits=(min(value or 1, 1), most),
+                _, maximum, unit = COLUMNS[size]
+                self.fields[f"vms_{index}_{size}"] = AmountField(
+                    f"{SIZES[size]} of {_name(kind, index)}",
+                    limits=(min(value or 1, 1), maximum),
                     example=16,
                     unit=unit,
-                    whole=not unit,
+                    integer=not unit,
                     required=value is not None,
                 )
         node = plan.nodes[0]
@@ -161,13 +161,13 @@ class AnswersForm(forms.Form):
         changes = {k: v for name in self.changed for k, v in values.get(name, {}).items()}
         if self.kinds:
             changes["vms"] = tuple(
-                _resized(replace(kind, count=given[f"vms_{at}"]), self._changed_sizes(at))
-                for at, kind in enumerate(self.kinds)
+                _resize(replace(kind, count=given[f"vms_{index}"]), self._changed_sizes(index))
+                for index, kind in enumerate(self.kinds)
             )
         return replace(before, server=server, **changes)
 
-    def _changed_sizes(self, at: int) -> dict[str, Any]:
-        names = {size: f"vms_{at}_{size}" for size in SIZES}
+    def _changed_sizes(self, index: int) -> dict[str, Any]:
+        names = {size: f"vms_{index}_{size}" for size in SIZES}
         return {size: self.cleaned_data[e] for size, e in names.items() if e in self.changed}
 
     @property
@@ -178,31 +178,33 @@ class AnswersForm(forms.Form):
         """
         return [
             (
-                kind.name or f"Kind {at + 1}",
-                [self[f"vms_{at}"], *(self[f"vms_{at}_{size}"] for size in _sizes(kind))],
+                kind.name or f"Kind {index + 1}",
+                [self[f"vms_{index}"], *(self[f"vms_{index}_{size}"] for size in _sizes(kind))],
                 None if "disk_gib" in _sizes(kind) else _disks_gib(kind),
             )
-            for at, kind in enumerate(self.kinds)
+            for index, kind in enumerate(self.kinds)
         ]
 
-    def in_words(self) -> list[str]:
+    def describe_changes(self) -> list[str]:
         """Return a phrase for each changed answer, to be used at the start of a sentence."""
         texts = []
         more = sum(
-            self.cleaned_data[f"vms_{at}"] - kind.count for at, kind in enumerate(self.kinds)
+            self.cleaned_data[f"vms_{index}"] - kind.count for index, kind in enumerate(self.kinds)
         )
         if more:
             texts.append(
                 f"{abs(more):,} {'more' if more > 0 else 'fewer'} VM{'s' * (abs(more) > 1)}"
             )
-        for at, kind in enumerate(self.kinds):
+        for index, kind in enumerate(self.kinds):
             sizes = [
-                pluralize(value, "vCPU") if size == "vcpus" else f"{gib(value)} of {words.lower()}"
-                for size, words in SIZES.items()
-                if (value := self._changed_sizes(at).get(size))
+                pluralize(value, "vCPU")
+                if size == "vcpus"
+                else f"{gib(value)} of {size_label.lower()}"
+                for size, size_label in SIZES.items()
+                if (value := self._changed_sizes(index).get(size))
             ]
             if sizes:
-                texts.append(f"{_name(kind, at)} with {and_list(sizes)}")
+                texts.append(f"{_name(kind, index)} with {and_list(sizes)}")
         for name in self.changed:
             if name in WORDS:
                 now, was = self.data[name].strip(), self.usual[name]
@@ -213,13 +215,13 @@ class AnswersForm(forms.Form):
                 )
         return texts or ["Other VMs"]
 
-    def refuse(self, error: AnswersError) -> None:
+    def add_answer_error(self, error: AnswersError) -> None:
         field = FIELD_OF.get(error.field, error.field)
         self.add_error(field if field in self.fields else None, error.message)
 
 
-def _name(kind: VmKind | Vm, at: int) -> str:
-    return kind.name or f"VMs of kind {at + 1}"
+def _name(kind: VmKind | Vm, index: int) -> str:
+    return kind.name or f"VMs of kind {index + 1}"
 
 
 def _sizes(kind: VmKind | Vm) -> dict[str, float | None]:
@@ -233,7 +235,7 @@ def _sizes(kind: VmKind | Vm) -> dict[str, float | None]:
     return sizes | ({"disk_gib": kind.disks[0].size_gib} if len(kind.disks) == 1 else {})
 
 
-def _resized(kind: VmKind | Vm, sizes: dict[str, Any]) -> VmKind | Vm:
+def _resize(kind: VmKind | Vm, sizes: dict[str, Any]) -> VmKind | Vm:
     if isinstance(kind, Vm) and "disk_gib" in sizes:
         disk = replace(kind.disks[0], size_gib=sizes.pop("disk_gib"))
         return replace(kind, disks=(disk,), **sizes)
@@ -262,19 +264,23 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     answers = replace(answers, others=other_clusters(opened.row, request.user))
     sent = request.POST if request.method == "POST" else request.GET
     form = AnswersForm(sent, answers=answers, plan=plan)
-    changed = _changed(plan, form)
+    changed = _apply_answers(plan, form)
     context["form"] = form
     if changed is None or changed == plan:
         return render(request, name, context)
     options = tuple(options_with_vms(request, opened, answers, form.answers()))
-    if request.method == "POST" and (saved := _saved(request, opened, changed, form, options)):
+    if request.method == "POST" and (
+        saved := _save_answers(request, opened, changed, form, options)
+    ):
         return saved
     before, after = (check(each, *opened.terms) for each in (plan, changed))
     preview = preview_changes(before, after, code)
     with_price = not opened.is_guest
     context |= {
         "outlook": preview,
-        "told": tell_change(form.in_words(), opened.row, preview, with_price=with_price),
+        "told": summarize_change(
+            form.describe_changes(), opened.row, preview, with_price=with_price
+        ),
         "differences": changed_values(plan, replace(changed, assumed=plan.assumed)),
         "options": [(each, each.effect(with_price=with_price)) for each in options],
         "letter": letter_to_add(opened.row) if opened.edits_for_team else "",
@@ -282,18 +288,18 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     return render(request, name, context)
 
 
-def _changed(plan: Plan, form: AnswersForm) -> Plan | None:
+def _apply_answers(plan: Plan, form: AnswersForm) -> Plan | None:
     """Return the plan with the form's answers applied, or None if the form has errors."""
     if not form.is_valid():
         return None
     try:
         return change_answers(plan, form.answers())
     except AnswersError as error:
-        form.refuse(error)
+        form.add_answer_error(error)
         return None
 
 
-def _saved(
+def _save_answers(
     request: PageRequest,
     opened: OpenedPlan,
     plan: Plan,
@@ -314,11 +320,11 @@ def _saved(
         name, why = refused[0].name, refused[0].refusal
         messages.error(request, f"Nothing was saved: {name} cannot have these VMs. {why}")
         return None
-    words = f"Answers changed: {join_names(str(form[each].label) for each in form.changed)}"
+    summary = f"Answers changed: {join_names(str(form[each].label) for each in form.changed)}"
     others = {each.row: each.plan for each in wanted if each.plan}
     save = partial(save_in_options, others=others, as_option=as_option)
     try:
-        row = save_from_button(request, opened, plan, summary=words, save=save)
+        row = save_from_button(request, opened, plan, summary=summary, save=save)
     except TooManyOptionsError:
         messages.error(request, "Nothing was saved: this plan has had 26 options.")
         return None
@@ -327,7 +333,7 @@ def _saved(
     if as_option:
         messages.success(request, f"Saved as option {row.letter}.")
     else:
-        message_done(request, row, f"{words}.")
+        message_done(request, row, f"{summary}.")
     if wanted:
         text = f"These VMs are in {and_list(each.name for each in wanted)} as well."
         messages.success(request, text)

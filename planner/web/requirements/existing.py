@@ -18,7 +18,7 @@ from planner.importers.vms.not_checked import not_checked
 from planner.services.import_vms import add_physical_servers, count_vms
 from planner.services.moves import change_settings
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.costs import cores_billed
 from planner.sizing.existing_vms import POWERED_OFF, CountRules, is_vmware_own, used_gib
 from planner.sizing.measured_use import idle, too_large
@@ -28,8 +28,8 @@ from planner.sizing.obstacles import (
     OBSTACLES,
     FoundObstacle,
     ObstacleLevel,
-    found_obstacles,
     obstacles_of,
+    summarize_obstacles,
 )
 from planner.sizing.totals import vms_of_totals
 from planner.web.grid.items import save_from_button
@@ -91,8 +91,8 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     """Show the current environment. On POST, change which VMs count or who owns an obstacle."""
     opened = open_plan(request, code)
     if request.method == "POST":
-        return _changed(request, opened)
-    return _shown(request, opened, TotalsForm())
+        return _save_changes(request, opened)
+    return _render_page(request, opened, TotalsForm())
 
 
 @plan_page
@@ -102,12 +102,12 @@ def enter_totals(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code)
     form = TotalsForm(request.POST)
     if opened.plan.vms or not form.is_valid():
-        return _shown(request, opened, form)
+        return _render_page(request, opened, form)
     vms = vms_of_totals(form.totals(), version_name(opened.plan.windows_server))
-    words = f"{pluralize(sum(vm.count for vm in vms), 'VM')} entered as totals"
-    row = save_from_button(request, opened, replace(opened.plan, vms=vms), summary=words)
+    summary = f"{pluralize(sum(vm.count for vm in vms), 'VM')} entered as totals"
+    row = save_from_button(request, opened, replace(opened.plan, vms=vms), summary=summary)
     if row is not None:
-        message_done(request, row, f"{words}.")
+        message_done(request, row, f"{summary}.")
     return redirect("plan-requirements-existing", code)
 
 
@@ -118,18 +118,18 @@ def add_physical(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code)
     form = PhysicalServersForm(request.POST, request.FILES)
     if not (form.is_valid() and may_import(request, form)):
-        return _shown(request, opened, TotalsForm(), form)
+        return _render_page(request, opened, TotalsForm(), form)
     plan = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
     number = sum(each.count for each in form.servers)
-    words = f"{pluralize(number, 'physical server')} added as {'a VM' if number == 1 else 'VMs'}"
+    summary = f"{pluralize(number, 'physical server')} added as {'a VM' if number == 1 else 'VMs'}"
     save = partial(add_physical_servers, servers=form.servers)
-    row = save_from_button(request, opened, plan, summary=words, save=save)
+    row = save_from_button(request, opened, plan, summary=summary, save=save)
     if row is not None:
-        message_done(request, row, f"{words}.")
+        message_done(request, row, f"{summary}.")
     return redirect("plan-requirements-existing", code)
 
 
-def _shown(
+def _render_page(
     request: PageRequest,
     opened: OpenedPlan,
     totals: TotalsForm,
@@ -165,7 +165,7 @@ def _shown(
         "not_checked": not_checked(stored.inventory),
         "clusters": _clusters(stored.inventory.hosts),
         "all_hosts": _cluster(ALL, stored.inventory.hosts) if stored.inventory.hosts else None,
-        "is_one_moment": _is_one_moment(stored.inventory.hosts),
+        "is_one_moment": _is_usage_a_snapshot(stored.inventory.hosts),
         "too_large": too_large(existing.counted),
         "idle": [*idle(existing.counted)],
     }
@@ -179,7 +179,7 @@ def _standing(vm: SourceVm) -> str:
 
 
 def _obstacles(overview: MoveOverview, settings: MoveSettings) -> Iterator[ShownObstacle]:
-    for each in found_obstacles(overview.existing.counted):
+    for each in summarize_obstacles(overview.existing.counted):
         yield ShownObstacle(each, LEVELS[each.obstacle.level], settings.owners.get(each.slug, ""))
 
 
@@ -192,7 +192,7 @@ def _clusters(hosts: Iterable[SourceHost]) -> list[OldCluster]:
     return sorted(clusters, key=lambda each: -each.hosts)
 
 
-def _is_one_moment(hosts: Iterable[SourceHost]) -> bool:
+def _is_usage_a_snapshot(hosts: Iterable[SourceHost]) -> bool:
     """Return whether host utilization is known but was not measured over time."""
     uses = [host.use for host in hosts if host.use.cpu_percent is not None]
     return bool(uses) and not any(use.peak_cpu_percent for use in uses)
@@ -225,7 +225,7 @@ def _share(parts: Iterable[tuple[float, float | None]]) -> float | None:
     return sum(size * percent for size, percent in known) / total if total else None
 
 
-def _changed(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
+def _save_changes(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     """Save the owner of an obstacle, or recount the VMs with the posted rules."""
     slug = request.POST.get("obstacle", "")
     if slug:
@@ -242,7 +242,7 @@ def _changed(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     save = partial(count_vms, rules=rules)
     row = save_from_button(request, opened, plan, save=save)
     if row is not None and row.version != version:
-        vms = sum(vm.count for vm in kept_snapshot(row).vms)
+        vms = sum(vm.count for vm in load_stored_plan(row).vms)
         message_done(request, row, f"{pluralize(vms, 'VM')} counted.")
     return redirect(request.path)
 

@@ -151,10 +151,10 @@ class ImportChoicesForm(forms.Form):
         """
         self.inventory = inventory
         self.lists = lists = _lists(inventory)
-        super().__init__(sent if "chosen" in sent else _usual(inventory, plan, lists))
+        super().__init__(sent if "chosen" in sent else _default_form_data(inventory, plan, lists))
         for name, names in lists.items():
             field = cast(forms.MultipleChoiceField, self.fields[name])
-            field.choices = [(str(at), label) for at, label in enumerate(names.values())]
+            field.choices = [(str(index), label) for index, label in enumerate(names.values())]
             field.widget = forms.CheckboxSelectMultiple(choices=field.choices)
         volumes = [each.name for each in plan.storage.volumes if each.purpose == "csv"]
         self._ask_for_volumes(volumes)
@@ -197,8 +197,8 @@ class ImportChoicesForm(forms.Form):
         self.datastores = sorted(sizes)
         if not (volumes and 1 < len(sizes) <= MAX_DATASTORES):
             self.datastores = []
-        for at, name in enumerate(self.datastores):
-            self.fields[f"on_{at}"] = forms.ChoiceField(
+        for index, name in enumerate(self.datastores):
+            self.fields[f"on_{index}"] = forms.ChoiceField(
                 label=f"Volume for disks of {name} ({sizes[name]:,} GiB)",
                 choices=[("", "Same as other disks"), *listed[1:]],
                 required=False,
@@ -209,28 +209,28 @@ class ImportChoicesForm(forms.Form):
         given = self.cleaned_data
         patterns = (each.strip() for each in given["leave_out"].split(","))
         return ImportChoices(
-            clusters=self._ticked("clusters"),
-            power=self._ticked("power"),
+            clusters=self._get_selected("clusters"),
+            power=self._get_selected("power"),
             leave_out=tuple(filter(None, patterns)),
-            apart=self._ticked("apart") or frozenset(),
+            apart=self._get_selected("apart") or frozenset(),
             volume=given.get("volume") or None,
             format=given.get("format") or None,
             volumes={
-                name: given[f"on_{at}"]
-                for at, name in enumerate(self.datastores)
-                if given[f"on_{at}"]
+                name: given[f"on_{index}"]
+                for index, name in enumerate(self.datastores)
+                if given[f"on_{index}"]
             },
             **{name: given.get(name, False) for name in TICKS},
         )
 
-    def _ticked(self, name: str) -> frozenset[str] | None:
+    def _get_selected(self, name: str) -> frozenset[str] | None:
         """Return the selected values of a checkbox list, or None if the list is hidden."""
         if name not in self.cleaned_data:
             return None
         listed = list(self.lists[name])
-        return frozenset(listed[int(at)] for at in self.cleaned_data[name])
+        return frozenset(listed[int(index)] for index in self.cleaned_data[name])
 
-    def sent(self) -> list[tuple[str, str]]:
+    def get_hidden_fields(self) -> list[tuple[str, str]]:
         """Return the submitted field names and values, for the import button to post again."""
         data = cast(QueryDict, self.data)
         values = ((name, text) for name in self.fields for text in data.getlist(name))
@@ -261,15 +261,15 @@ def _rules(inventory: Inventory) -> list[SourceRule]:
     return rules[:MAX_RULES]
 
 
-def _usual(inventory: Inventory, plan: Plan, lists: Lists) -> QueryDict:
+def _default_form_data(inventory: Inventory, plan: Plan, lists: Lists) -> QueryDict:
     """Return the form data for the default import options."""
     usual = QueryDict(mutable=True)
     usual["leave_out"] = ", ".join(LEFT_OUT)
     usual["one_disk"] = "on"
     for name in ("clusters", "power"):
-        usual.setlist(name, [str(at) for at in range(len(lists[name]))])
+        usual.setlist(name, [str(index) for index in range(len(lists[name]))])
     rules = enumerate(_rules(inventory))
-    usual.setlist("apart", [str(at) for at, rule in rules if rule.apart])
+    usual.setlist("apart", [str(index) for index, rule in rules if rule.apart])
     if plan.oldest_version != ONLY_VHD:
         usual["format"] = "vhdx"
     if inventory.by_hand:

@@ -14,7 +14,7 @@ from planner.offers.pieces import pieces
 from planner.offers.schema import Offer, Piece
 from planner.services.deals import deal_of
 from planner.services.move_overview import calendar_of_draft
-from planner.services.offer_defaults import listed_price
+from planner.services.offer_defaults import find_list_price
 from planner.services.offers.released import released_calendar
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.prices import price_list
@@ -85,7 +85,7 @@ class ToldChange:
         return f"{self.asked}: {self.effect}{f', {self.dates.text}' if self.dates else ''}"
 
 
-def tell_change(
+def summarize_change(
     answers: Sequence[str], row: PlanRow, preview: ChangePreview, *, with_price: bool
 ) -> ToldChange:
     """Return the effects of a previewed change on hardware, risks, price and dates.
@@ -101,8 +101,8 @@ def tell_change(
         dates = _date_change(row.option_of or row)
     return ToldChange(
         asked=and_list(answers),
-        added=_counted(after - before, names),
-        removed=_counted(before - after, names),
+        added=_format_quantities(after - before, names),
+        removed=_format_quantities(before - after, names),
         new_risks=_grave(preview.come),
         former_risks=_grave(preview.gone),
         price=price,
@@ -129,7 +129,7 @@ def _risks(new: Sequence[FoldedFindings], former: Sequence[FoldedFindings]) -> I
         yield f"{pluralize(len(former), 'risk')} less"
 
 
-def _counted(counts: Counter[Piece], names: Mapping[Piece, str]) -> list[str]:
+def _format_quantities(counts: Counter[Piece], names: Mapping[Piece, str]) -> list[str]:
     return [f"{count} {TIMES} {names[piece]}" for piece, count in counts.items()]
 
 
@@ -162,7 +162,11 @@ def _price_change(
         if not number:
             continue
         price = known.get(piece, 0 if number < 0 and piece in owned else None)
-        if price is None and not piece.lacks and (entry := listed_price(listed, piece, currency)):
+        if (
+            price is None
+            and not piece.lacks
+            and (entry := find_list_price(listed, piece, currency))
+        ):
             price = entry.cents
         if price is None:
             missing.append(name)

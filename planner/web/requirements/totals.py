@@ -17,9 +17,11 @@ class TotalsForm(forms.Form):
 
     def __init__(self, sent: Any = None) -> None:
         super().__init__(sent)
-        vms, any_number = (AmountReader(whole=True, most=most) for most in (MAX_VMS, MAX_AMOUNT))
-        gib = AmountReader("GiB", most=MAX_AMOUNT)
-        largest = AmountReader(whole=True, most=MAX_VCPUS)
+        vms, any_number = (
+            AmountReader(integer=True, maximum=maximum) for maximum in (MAX_VMS, MAX_AMOUNT)
+        )
+        gib = AmountReader("GiB", maximum=MAX_AMOUNT)
+        largest = AmountReader(integer=True, maximum=MAX_VCPUS)
 
         def field(label: str, read: Any, *, required: bool = True, help_text: str = "") -> Any:
             return ParsedField(
@@ -49,13 +51,13 @@ class TotalsForm(forms.Form):
         given = self.cleaned_data
         if self.errors:
             return given
-        for part, whole in (
+        for part, total in (
             ("windows_vms", "vms"),
             ("largest_memory_gib", "memory_gib"),
             ("largest_vcpus", "vcpus"),
         ):
-            if given[part] > given[whole]:
-                self.add_error(part, f"Enter {given[whole]:,} or less: that is the total.")
+            if given[part] > given[total]:
+                self.add_error(part, f"Enter {given[total]:,} or less: that is the total.")
         others = given["vms"] - bool(given["largest_memory_gib"])
         if given["vcpus"] - given["largest_vcpus"] < others:
             self.add_error("vcpus", "Enter at least one vCPU for each VM.")

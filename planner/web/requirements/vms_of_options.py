@@ -6,14 +6,14 @@ from dataclasses import dataclass, replace
 from planner.core.plan import Plan
 from planner.models import Action, Plan as PlanRow
 from planner.rules import check
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import verdict_terms
 from planner.sizing.answers import Answers, AnswersError
 from planner.sizing.changed_answers import answers_of, change_answers, has_own_vms
 from planner.web.findings.change_preview import preview_changes
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
-from planner.web.requirements.told_change import tell_change
+from planner.web.requirements.told_change import summarize_change
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,10 +42,10 @@ class OptionWithVms:
             return ""
         before, after = (
             check(each, *verdict_terms(self.row, each))
-            for each in (kept_snapshot(self.row), self.plan)
+            for each in (load_stored_plan(self.row), self.plan)
         )
         preview = preview_changes(before, after, self.row.code)
-        return tell_change((), self.row, preview, with_price=with_price).effect
+        return summarize_change((), self.row, preview, with_price=with_price).effect
 
 
 def options_with_vms(
@@ -67,11 +67,11 @@ def options_with_vms(
         if is_opened and not is_more:
             continue
         try:
-            plan = _with_vms(kept_snapshot(row), before, after)
+            plan = _with_vms(load_stored_plan(row), before, after)
         except AnswersError as error:
             yield OptionWithVms(row, None, error.message, is_opened)
         else:
-            if plan != kept_snapshot(row):
+            if plan != load_stored_plan(row):
                 yield OptionWithVms(row, plan, is_opened=is_opened)
 
 

@@ -13,7 +13,7 @@ from planner.models import QuestionLink
 from planner.services import client_questions, sharing
 from planner.services.teams.teams import document_branding
 from planner.web.build.question_forms import AnswerForm
-from planner.web.build.question_list import grouped
+from planner.web.build.question_list import group_into_questions
 from planner.web.http import PublicRequest, public_url
 from planner.web.link_password import is_unlocked, password_page
 from planner.web.public_pages import PAGE, CountedResponse, not_found_page, public_page
@@ -31,12 +31,12 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
     if not is_unlocked(request, link):
         return password_page(request, link)
     values = client_questions.open_questions(link)
-    questions = grouped(values)
+    questions = group_into_questions(values)
     slug = (request.POST or request.GET).get("q", "")
     question = next((each for each in questions if each.slug == slug), None)
     if question is None and "saved" not in request.GET:
         question = next((each for each in questions if not each.is_answered), None)
-    at = questions.index(question) if question else len(questions)
+    index = questions.index(question) if question else len(questions)
     last = max(values, key=lambda each: str(each.answered_at or ""), default=None)
     form = None
     if question:
@@ -45,8 +45,8 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
     if request.method == "POST":
         try:
             if form is None or _save(request, link, form):
-                is_settled = bool(_sent_ids(request) - {each.pk for each in values})
-                following = (each.slug for each in questions[at + 1 :] if not each.is_answered)
+                is_settled = bool(_read_posted_ids(request) - {each.pk for each in values})
+                following = (each.slug for each in questions[index + 1 :] if not each.is_answered)
                 query = {"saved": "settled" if is_settled else "", "q": next(following, "")}
                 return HttpResponseRedirect(f"{PAGE}?{urlencode(query)}")
         except client_questions.GoneLinkError:
@@ -56,7 +56,7 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
         "branding": document_branding(link.plan.team),
         "questions": questions,
         "question": question,
-        "number": at + 1,
+        "number": index + 1,
         "form": form,
         "saved": request.GET.get("saved"),
         "last": last,
@@ -83,7 +83,7 @@ def _save(request: PublicRequest, link: QuestionLink, form: AnswerForm) -> bool:
     return is_valid
 
 
-def _sent_ids(request: PublicRequest) -> set[int]:
+def _read_posted_ids(request: PublicRequest) -> set[int]:
     """Return the IDs of the posted questions, including those resolved in the meantime."""
     names = (re.fullmatch(r"q([0-9]{1,18})", key, re.ASCII) for key in request.POST)
     return {int(name[1]) for name in names if name}

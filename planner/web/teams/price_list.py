@@ -29,8 +29,8 @@ from planner.web.http import PageRequest, file_headers
 from planner.web.plan_access import plan_page, recoverable_form_page
 from planner.web.recovered_input import take_input
 
-CORES = AmountReader(whole=True, most=4096)
-MEMORY = AmountReader("GiB", most=65_536, usual=(16, 65_536))
+CORES = AmountReader(integer=True, maximum=4096)
+MEMORY = AmountReader("GiB", maximum=65_536, usual=(16, 65_536))
 
 
 def _memory(text: str) -> float:
@@ -115,11 +115,11 @@ def _marks(price: ListedPrice, today: date) -> dict[str, str]:
 def download(request: PageRequest, pk: int, form: str) -> HttpResponse:
     """Download the price list as a spreadsheet with the same columns that the import reads."""
     team = get_object_or_404(Team.objects.of(request.user), pk=pk)
-    heads = [str(field.label) for field in PriceForm().fields.values()]
+    headers = [str(field.label) for field in PriceForm().fields.values()]
     rows = ([_cell(each, name) for name in PriceForm().fields] for each in prices.price_list(team))
     name = f"{slugify(team.name) or 'team'}-prices.{form}"
     return HttpResponse(
-        write_table(ExportTable("Prices", heads, rows), form),
+        write_table(ExportTable("Prices", headers, rows), form),
         content_type=CONTENT_TYPES[form],
         headers=file_headers(name),
     )
@@ -138,7 +138,7 @@ def _cell(price: ListedPrice, name: str) -> Any:
 def page(request: PageRequest, pk: int) -> HttpResponse:
     """Show the price list, and replace the entire list on POST."""
     posted = request.method == "POST"
-    editable = Team.objects.edited_by(request.user)
+    editable = Team.objects.editable_by(request.user)
     team = get_object_or_404(editable if posted else Team.objects.of(request.user), pk=pk)
     stored = prices.price_list(team)
     sent = request.POST if posted else take_input(request)

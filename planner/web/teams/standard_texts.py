@@ -32,7 +32,7 @@ def _text(label: str, *, required: bool = True) -> forms.CharField:
     )
 
 
-def _chosen() -> forms.BooleanField:
+def _make_chosen_field() -> forms.BooleanField:
     return forms.BooleanField(label="In new proposals", required=False, initial=True)
 
 
@@ -42,12 +42,12 @@ class TextForm(RowForm):
     widths = {"title": "l", "text": "text", "chosen": "xs"}
 
     text = _text("Text")
-    chosen = _chosen()
+    chosen = _make_chosen_field()
 
     def clean(self) -> dict[str, Any]:
         """Add an error for the first unknown placeholder in each field."""
         for name in ("title", "text"):
-            if fault := standard_texts.unknown_placeholder(self.cleaned_data.get(name) or ""):
+            if fault := standard_texts.placeholder_error(self.cleaned_data.get(name) or ""):
                 self.add_error(name, fault)
         return self.cleaned_data
 
@@ -57,14 +57,14 @@ class GoalForm(TextForm):
 
     title = forms.CharField(label="Goal", max_length=200, widget=forms.Textarea)
     text = _text("How we prove it", required=False)
-    chosen = _chosen()
+    chosen = _make_chosen_field()
     field_order = ("title", "text", "chosen")
 
 
 class TermForm(TextForm):
     title = forms.CharField(label="Title", max_length=200)
     text = _text("Text")
-    chosen = _chosen()
+    chosen = _make_chosen_field()
     field_order = ("title", "text", "chosen")
 
 
@@ -83,7 +83,7 @@ GRIDS: tuple[tuple[str, str, str, type[TextForm]], ...] = (
 def page(request: PageRequest, pk: int) -> HttpResponse:
     """Show the standard texts, and replace all of them on POST."""
     posted = request.method == "POST"
-    editable = Team.objects.edited_by(request.user)
+    editable = Team.objects.editable_by(request.user)
     team = get_object_or_404(editable if posted else Team.objects.of(request.user), pk=pk)
     stored, are_own = standard_texts.texts_of(team)
     sent = request.POST if posted else take_input(request)

@@ -5,7 +5,7 @@ from itertools import combinations
 import pytest
 from hypothesis import given, settings, strategies as st
 
-from planner.analysis.capacity.licences import licences, most_by_node, needs_rights
+from planner.analysis.capacity.licences import licences, max_guests_by_node, needs_rights
 from planner.analysis.placement import place_after_failure
 from planner.schema import CapacityPolicy, Host
 from tests.analysis.placement.cases import a_case
@@ -139,4 +139,4 @@ def test_growth_adds_only_whole_vms_to_license_count():
 def test_only_windows_server_guests_need_licenses(guest, needs):
     assert needs_rights(guest) is needs
     plan = cluster("2022", 40, guest=guest)
-    assert most_by_node(plan)["a"] == (20 if needs else 0)
+    assert max_guests_by_node(plan)["a"] == (20 if needs else 0)

@@ -5,7 +5,7 @@ import pytest
 from planner import plan_json
 from planner.analysis.capacity.memory import SumLine, memory_after_failures, node_memory
 from planner.analysis.capacity.storage_pool import drive_roles
-from planner.core.formatting import rounded
+from planner.core.formatting import format_rounded
 from planner.schema import CapacityPolicy, Cluster, ClusterProperties, Drive
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm, storage
 
@@ -237,4 +237,4 @@ def test_planned_drive_roles_override_choice_by_media():
     [(0, "0"), (4, "4"), (25.6, "25.6"), (1228.84, "1,228.8"), (0.02, "0.02"), (-3.0, "-3")],
 )
 def test_rounded_formats_numbers_without_needless_decimals(value, text):
-    assert rounded(value) == text
+    assert format_rounded(value) == text

@@ -160,7 +160,7 @@ def test_footprint_reports_range_for_unset_mirror_share(
 ):
     found = pool_space(a_pool(*[[("ssd", 4, 1)]] * servers, V=(1, kind))).footprints[0]
 
-    assert (round(100 / found.gib, 1), round(100 / found.most_gib, 1)) == (
+    assert (round(100 / found.gib, 1), round(100 / found.max_gib, 1)) == (
         max_efficiency,
         min_efficiency,
     )
@@ -173,4 +173,4 @@ def test_planned_mirror_share_determines_footprint():
     found = pool_space(replace(plan, storage=replace(plan.storage, volumes=(volume,))))
 
     footprint = found.footprints[0]
-    assert (round(100 / footprint.gib, 1), footprint.most_gib) == (34.1, footprint.gib)
+    assert (round(100 / footprint.gib, 1), footprint.max_gib) == (34.1, footprint.gib)

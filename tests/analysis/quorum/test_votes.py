@@ -144,11 +144,11 @@ RECOUNT = (
     ids=["even", "odd", "two alone", "static", "2008 R2", "disk only", "open"],
 )
 def test_vote_table_explains_each_quorum_configuration(plan, sentences):
-    assert vote_table(plan).words == sentences
+    assert vote_table(plan).sentences == sentences
 
 
 def test_vote_table_explains_tiebreaker_for_even_nodes_without_witness():
-    last = vote_table(a_cluster(4, "none")).words[-1]
+    last = vote_table(a_cluster(4, "none")).sentences[-1]
 
     assert last == (
         "With an even number of votes and no witness, the cluster removes one, so that one "

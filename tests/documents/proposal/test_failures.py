@@ -3,7 +3,11 @@ from datetime import date
 
 import pytest
 
-from planner.documents.proposal.english.failures import back, noticed, what_fails
+from planner.documents.proposal.english.failures import (
+    describe_recovery,
+    describe_user_impact,
+    what_fails,
+)
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failures import failure_lines
 from planner.rules import check
@@ -15,7 +19,10 @@ def told(plan):
     """Map each failure scenario in the proposal to its impact and recovery time texts."""
     facts = Facts(plan, check(plan), date(2026, 12, 22), date(2027, 4, 2))
     return {
-        what_fails(line): (noticed(line.outcome, facts, at_worst=line.is_worst), back(line))
+        what_fails(line): (
+            describe_user_impact(line.outcome, facts, at_worst=line.is_worst),
+            describe_recovery(line),
+        )
         for line in failure_lines(plan)
     }
 

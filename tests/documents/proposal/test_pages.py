@@ -43,7 +43,7 @@ def pages(pdf):
 )
 @pytest.mark.parametrize("name", BUILDABLE)
 def test_proposal_has_six_pages_or_seven_with_multiple_options(setter, name, keys, count):
-    printed = pages(setter.document(document(prepared(keys, name), INFO), most_pages=MAX_PAGES))
+    printed = pages(setter.document(document(prepared(keys, name), INFO), max_pages=MAX_PAGES))
 
     assert len(printed) == count
     assert all(len(page) > 300 for page in printed)

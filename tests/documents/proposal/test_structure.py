@@ -23,7 +23,7 @@ def tagged(setter):
     info = DocumentInfo(made_on="2026-12-22", header="Hamburg office", footer="HRB 12345")
     prepared = prepare(offer_for({"A": plan, "B": plan}), {"A": plan, "B": plan}, info)
     return Tagged(
-        pikepdf.open(io.BytesIO(setter.document(document(prepared, info), most_pages=MAX_PAGES)))
+        pikepdf.open(io.BytesIO(setter.document(document(prepared, info), max_pages=MAX_PAGES)))
     )
 
 

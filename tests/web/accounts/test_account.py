@@ -425,9 +425,9 @@ def test_sign_ins_are_logged_and_shown_only_to_team_owners(alice, team, caplog):
         "Sign-in refused after too many attempts from 203.0.113.2",
         f"Signed in: {alice.email} by password from 203.0.113.2",
     ]
-    told = [each.words for each in activities_of(team, owner=True)]
+    told = [each.text for each in activities_of(team, owner=True)]
     assert told[:2] == ["signed in", f"failed to sign in as {alice} {LIMIT} times"]
-    assert not {*told[:2]} & {each.words for each in activities_of(team, owner=False)}
+    assert not {*told[:2]} & {each.text for each in activities_of(team, owner=False)}
 
 
 def test_failed_code_passkey_and_password_checks_are_logged(secret, alice, caplog):

@@ -56,7 +56,7 @@ def test_missing_values_make_capacity_incomplete_and_are_linked(page_of):
     page = page_of("half-done-2019")
 
     assert "is incomplete" in page.context["answers"][0]
-    asked = [(each.label, each.first.words) for each in page.context["open_fields"]]
+    asked = [(each.label, each.first.label) for each in page.context["open_fields"]]
     assert ("Memory", "HV03") in asked
     assert "Not set, but needed here: <a href=" in page.text
 

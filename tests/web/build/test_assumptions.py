@@ -9,7 +9,7 @@ from planner.core.assumptions import assumed_places
 from planner.models import Membership
 from planner.schema import Assumption, Client
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.derivation import derive
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example
@@ -41,7 +41,7 @@ def confirm(sign_in, alice, row):
 
 def still_assumed(row):
     row.refresh_from_db()
-    return {each.field for each in assumed_places(kept_snapshot(row)).values()}
+    return {each.field for each in assumed_places(load_stored_plan(row)).values()}
 
 
 def test_assumptions_are_grouped_by_who_confirms(sign_in, alice, row):
@@ -60,7 +60,7 @@ def test_assumptions_are_grouped_by_who_confirms(sign_in, alice, row):
 @pytest.mark.slow
 def test_assumptions_stay_collapsed_while_questions_are_open(sign_in, alice, row, team):
     asking = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
-    decided = create_plan(team=team, plan=replace(kept_snapshot(row), assumed=()), by=alice)
+    decided = create_plan(team=team, plan=replace(load_stored_plan(row), assumed=()), by=alice)
     web = sign_in(alice)
 
     pages = [web.get(reverse("plan-questions", args=[e.code])) for e in (asking, row, decided)]
@@ -83,12 +83,12 @@ def test_assumptions_stay_collapsed_while_questions_are_open(sign_in, alice, row
 def test_assumptions_can_be_confirmed_singly_by_group_or_all_at_once(
     confirm, row, alice, button, still
 ):
-    before = kept_snapshot(row)
+    before = load_stored_plan(row)
 
     page = confirm(button)
 
     assert still_assumed(row) == still
-    assert replace(kept_snapshot(row), assumed=before.assumed) == before
+    assert replace(load_stored_plan(row), assumed=before.assumed) == before
     revision = row.revisions.get(number=2)
     assert revision.author == alice
     assert revision.summary.startswith("Assumptions confirmed: ")
@@ -107,13 +107,13 @@ def test_confirming_assumption_twice_creates_no_second_revision(confirm, row):
 
 
 def test_confirming_assumptions_keeps_concurrent_changes(confirm, row, bob):
-    plan = replace(kept_snapshot(row), title="Renamed", installation="desktop_experience")
+    plan = replace(load_stored_plan(row), title="Renamed", installation="desktop_experience")
     save_plan(row=row, plan=plan, version=1, by=bob)
 
     confirm("order", version=1)
 
     assert still_assumed(row) == {"directory/mode"}
-    assert kept_snapshot(row).title == "Renamed"
+    assert load_stored_plan(row).title == "Renamed"
 
 
 def test_viewer_sees_assumptions_but_cannot_confirm(sign_in, bob, row):

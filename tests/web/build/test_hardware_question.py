@@ -10,7 +10,7 @@ from planner.core.hardware import model_of
 from planner.schema import Certification, Processor
 from planner.services import library
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.derivation import derive
 from planner.web.build.question_list import hardware_questions
 from tests.sizing.answer_sets import THREE_NODES
@@ -45,7 +45,7 @@ def send(sign_in, alice):
 
 def stored(row):
     row.refresh_from_db()
-    return kept_snapshot(row)
+    return load_stored_plan(row)
 
 
 def test_devices_without_model_yield_one_question_per_device_type(row):
@@ -144,7 +144,7 @@ def test_edit_conflict_on_model_is_resolved_by_user_choice(
 @pytest.mark.slow
 def test_library_model_fills_vendor_model_and_certification(team, alice, row, send):
     server = a_node("N1", vendor="Dell", model="PowerEdge R760", tpm="2.0", certification=FOUND)
-    library.keep_hardware(team=team, models=[model_of(server)], by=alice)
+    library.save_hardware_models(team=team, models=[model_of(server)], by=alice)
 
     send(row, "server", known="Dell PowerEdge R760", Processor_model="Xeon Gold 6526Y")
 
@@ -176,7 +176,7 @@ def test_model_choices_show_cores_and_certification(team, alice, row, sign_in):
         plan = a_plan(replace(server, processor=cores), title=f"Plan {number}")
         create_plan(team=team, plan=plan, by=alice)
     other = a_node("N1", vendor="HPE", model="DL20", processor=Processor())
-    library.keep_hardware(team=team, models=[model_of(other)], by=alice)
+    library.save_hardware_models(team=team, models=[model_of(other)], by=alice)
 
     page = sign_in(alice).get(reverse("plan-questions", args=[row.code]), {"q": "server"})
 
@@ -203,7 +203,7 @@ def test_models_of_other_teams_and_deleted_plans_are_not_offered(
 
 def test_large_hardware_library_lists_models_only_after_search(team, alice, row, sign_in):
     servers = [a_node("N1", vendor="Dell", model=f"Server {number}") for number in range(100)]
-    library.keep_hardware(team=team, models=map(model_of, servers), by=alice)
+    library.save_hardware_models(team=team, models=map(model_of, servers), by=alice)
     web, address = sign_in(alice), reverse("plan-questions", args=[row.code])
 
     plain = web.get(address, {"q": "server"})

@@ -47,7 +47,9 @@ def test_removed_completion_mark_is_logged(web, alice, row):
 
 
 def test_removed_validation_report_is_logged_with_sha256(web, alice, bob, row):
-    file, _ = validation.keep_report(row=row, data=b"x", file_name="a.htm", report=REPORT, by=bob)
+    file, _ = validation.store_validation_report(
+        row=row, data=b"x", file_name="a.htm", report=REPORT, by=bob
+    )
 
     web.post(reverse("plan-validation-remove", args=[row.code, file.code]))
 
@@ -58,7 +60,7 @@ def test_removed_validation_report_is_logged_with_sha256(web, alice, bob, row):
 
 def test_removed_cluster_report_is_logged(web, alice, bob, row):
     data = report_bytes(PLAN)
-    file, _ = cluster_reports.keep_report(row=row, data=data, file_name="a.json", by=bob)
+    file, _ = cluster_reports.store_cluster_report(row=row, data=data, file_name="a.json", by=bob)
 
     web.post(reverse("plan-validation-as-built-remove", args=[row.code, file.code]))
 

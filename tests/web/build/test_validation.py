@@ -14,7 +14,7 @@ from planner import models, plan_json
 from planner.rules import check
 from planner.services import validation
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.validation import keep_report
+from planner.services.validation import store_validation_report
 from planner.validation.forecast import forecast
 from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from tests.services.test_validation_files import DATA
@@ -171,7 +171,7 @@ def test_report_content_and_file_name_are_html_escaped(sign_in, alice, row):
     evil = "<script>alert(1)</script>"
     result = ReportedTest(evil, evil, ReportedOutcome.OTHER, evil)
     report = ValidationReport((), "", evil, (result,))
-    keep_report(row=row, data=b"x", file_name=evil, report=report, by=alice)
+    store_validation_report(row=row, data=b"x", file_name=evil, report=report, by=alice)
 
     page = sign_in(alice).get(reverse("plan-validation", args=[row.code]))
 
@@ -238,7 +238,9 @@ def test_query_count_does_not_grow_with_number_of_reports(sign_in, alice, row):
     report = ValidationReport((), "", "", ())
     found = []
     for number in range(4):
-        keep_report(row=row, data=b"%d" % number, file_name="r", report=report, by=alice)
+        store_validation_report(
+            row=row, data=b"%d" % number, file_name="r", report=report, by=alice
+        )
         if number in (0, 3):
             web.get(address)
             with CaptureQueriesContext(connection) as queries:

@@ -332,11 +332,11 @@ def test_invalid_subnet_raises_value_error(text):
 @pytest.mark.parametrize("text", ["", "1.5", "-1", "0x10", "\u0663", "nan", "1" * 19])
 def test_integer_parser_accepts_only_plain_digits(text):
     with pytest.raises(ValueError, match="has to be a whole number"):
-        read_whole(AmountReader(whole=True), 0)(text)
+        read_whole(AmountReader(integer=True), 0)(text)
 
 
 def test_integer_parser_enforces_minimum_and_maximum():
-    read = read_whole(AmountReader(whole=True, most=4), 1)
+    read = read_whole(AmountReader(integer=True, maximum=4), 1)
 
     assert [read("1"), read("4"), read("4.0")] == [1, 4, 4]
     with pytest.raises(ValueError, match="1 or more"):

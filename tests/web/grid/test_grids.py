@@ -9,7 +9,7 @@ from planner.importers.text_tables import parse_pasted_cells
 from planner.schema import Nic, Site, Storage, Vm, VmDisk, Volume
 from planner.services.plans.saving import create_plan
 from planner.web.grid.grid import MAX_ROWS
-from planner.web.grid.grid_cells import most_common
+from planner.web.grid.grid_cells import find_usual_value
 from planner.web.grid.list_actions import copy_network_layout, with_copies
 from planner.web.grid.lists import NODES
 from planner.web.grid.sections import PLAN_SECTIONS
@@ -391,7 +391,7 @@ def test_cell_that_differs_from_majority_is_marked(web, stored):
     ],
 )
 def test_most_common_returns_most_frequent_value_only_if_values_differ(values, expected):
-    assert most_common(values) == expected
+    assert find_usual_value(values) == expected
 
 
 @pytest.mark.parametrize(

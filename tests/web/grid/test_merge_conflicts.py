@@ -345,13 +345,13 @@ def test_undo_without_csrf_token_gets_403(row, alice):
 def test_save_to_concurrently_deleted_plan_gets_404(web, row, network, monkeypatch):
     """The plan is deleted after the view loads it and before the view saves it."""
     data = {**form_data(web.get(network)), "item-vlan": "12", "stay": "1"}
-    applied = PageForm.applied
+    applied = PageForm.apply_changes
 
     def deleted_first(form):
         PlanRow.objects.all().delete()
         return applied(form)
 
-    monkeypatch.setattr(PageForm, "applied", deleted_first)
+    monkeypatch.setattr(PageForm, "apply_changes", deleted_first)
 
     assert web.post(network, data).status_code == 404
 

@@ -25,7 +25,7 @@ def put(text, spec=lists.VMS, plan=None, **posted):
     data = QueryDict(mutable=True)
     data.update({f"{spec.name}-total": "0", f"{spec.name}-text": text})
     data.update({key.replace("__", "-"): value for key, value in posted.items()})
-    new, said = paste_into_grid(data, spec.fitted(plan), plan)
+    new, said = paste_into_grid(data, spec.fit_to_plan(plan), plan)
     start = f"{spec.name}-"
     return {key.removeprefix(start): value for key, value in new.items() if value}, said
 

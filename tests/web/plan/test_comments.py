@@ -74,7 +74,7 @@ def change(user, comment, do, text=""):
 def test_comment_form_preselects_target_from_query_string(row, alice, query, label):
     page = web_of(alice).get(address(row, **query))
 
-    assert page.context["offered"][0].words == label
+    assert page.context["offered"][0].label == label
 
 
 @pytest.mark.slow

@@ -11,7 +11,7 @@ from django.utils import timezone
 from planner.documents.build_progress import ONCE, step_progress
 from planner.models import ClientReply, Plan as PlanRow
 from planner.services import releases, sharing
-from planner.services.build_records import tick
+from planner.services.build_records import mark_tasks_complete
 from planner.services.deals import deal_changed, deal_of
 from planner.services.offers.drafts import draft
 from planner.services.offers.released import released_calendar
@@ -20,7 +20,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan, withdraw_release
-from planner.services.validation import keep_report
+from planner.services.validation import store_validation_report
 from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from tests.support.builders import example
 from tests.support.pages import form_data
@@ -142,7 +142,7 @@ def test_stage_and_next_step_follow_deal_from_draft_to_operation(web, client, te
     mark(web, row, stage="ordered")
     assert state(web, row) == delivery
 
-    keep_report(
+    store_validation_report(
         row=row, data=b"x", file_name="a", report=report_of(ReportedOutcome.SUCCESS), by=alice
     )
     assert state(web, row)[:2] == ("Your turn", "Built")
@@ -170,7 +170,7 @@ def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, al
     assert state(web, complete) == build
 
     first, second = step_progress(snapshot(complete), ())[0].tasks[:2]
-    tick(row=complete, done=[(first, ONCE)], by=alice)
+    mark_tasks_complete(row=complete, done=[(first, ONCE)], by=alice)
     assert state(web, complete) == build
     step = web.get(reverse("plan", args=[complete.code])).context["next"]
     assert step.text.endswith(f" steps done. Next: {second.number} {second.title}.")
@@ -182,7 +182,7 @@ def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, al
         ReportedOutcome.SUCCESS: "Release the plan as built",
     }.items():
         data, report = outcome.encode(), report_of(outcome)
-        keep_report(row=complete, data=data, file_name="a", report=report, by=alice)
+        store_validation_report(row=complete, data=data, file_name="a", report=report, by=alice)
         assert state(web, complete) == ("Your turn", "Built", step)
     release_plan(row=complete, by=alice, status="as_built")
     assert state(web, complete) == ("Your turn", "Built", "Hand over to operations")

@@ -11,7 +11,7 @@ from planner.models import Export, Membership, Plan as PlanRow
 from planner.services import jobs
 from planner.services.documents import exports
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import report_of
 from planner.services.releases import release_plan
 from tests.support.builders import example
@@ -53,7 +53,7 @@ def test_history_lists_every_revision_with_author_and_summary(row, sign_in, alic
 
 
 def test_history_shows_verdict_only_for_evaluated_revisions(row, sign_in, alice):
-    report_of(row, kept_snapshot(row))
+    report_of(row, load_stored_plan(row))
     save_plan(row=row, plan=replace(FIRST, title="Fifth"), version=4, by=alice)
 
     page = sign_in(alice).get(address("plan-history", row))

@@ -16,7 +16,7 @@ from planner.services.deals import deal_changed, deal_of
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.services.validation import keep_report
+from planner.services.validation import store_validation_report
 from planner.validation.report import ReportedTest, ValidationReport
 from tests.support.builders import a_node
 from tests.support.deals import a_deal, accept, plans_of, release
@@ -125,7 +125,7 @@ def test_deal_advances_through_stages_with_accepted_option(sign_in, alice, deal)
     assert web.get(page_of(deal["B"])).context["deal"].stage == "accepted"
     assert web.post(mark, {"stage": "ordered"})["Location"] == page_of(deal["B"])
     report = ValidationReport((), "", "", (ReportedTest("Net", "Ping", "success", ""),))
-    keep_report(row=deal["B"], data=b"x", file_name="a", report=report, by=alice)
+    store_validation_report(row=deal["B"], data=b"x", file_name="a", report=report, by=alice)
 
     assert {deal_of(row).stage for row in plans_of(deal["A"]).values()} == {"built"}
     assert page_of(deal["B"]) in web.get("/plans/").text

@@ -273,7 +273,7 @@ def test_missing_field_yields_one_question_across_all_rules(name):
     kinds = [(each.section.slug, each.label, each.rank) for each in asked]
     assert len(kinds) == len(set(kinds))
     for each in asked:
-        assert len({(place.words, place.url) for place in each.places}) == len(each.places)
+        assert len({(place.label, place.url) for place in each.places}) == len(each.places)
 
 
 def test_field_missing_on_two_nodes_yields_one_question_naming_both():
@@ -281,7 +281,7 @@ def test_field_missing_on_two_nodes_yields_one_question_naming_both():
 
     (memory,) = [q for q in asked_of(plan) if q.label == "Memory" and q.section.slug == "nodes"]
 
-    assert [place.words for place in memory.places] == ["HV01", "HV02"]
+    assert [place.label for place in memory.places] == ["HV01", "HV02"]
     assert memory.where == "HV01, HV02"
 
 
@@ -352,7 +352,7 @@ def test_memory_chart_of_empty_plan_lists_missing_inputs():
 
     meter = chart_memory(plan, PlanLinks(plan, CODE))
 
-    assert [each.words for each in meter.missing] == ["nodes", "virtual machines"]
+    assert [each.label for each in meter.missing] == ["nodes", "virtual machines"]
 
 
 @pytest.mark.slow

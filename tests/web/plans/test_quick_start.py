@@ -11,7 +11,7 @@ from django.urls import reverse
 from planner.core.hardware import model_of
 from planner.models import Membership, Plan as PlanRow, Team
 from planner.schema import Certification, Node, StorageArray
-from planner.services.library import keep_hardware
+from planner.services.library import save_hardware_models
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing.answers import AnswersError, Server, VmKind
@@ -314,7 +314,7 @@ def test_matching_certification_is_copied_from_hardware_library(send, team, alic
     server = Node(name="R660", vendor="Dell", model="PowerEdge R660", certification=known)
     old = replace(known, windows_server="2019")
     array = StorageArray(name="A", vendor="Dell", model="PowerStore 500T", certification=old)
-    keep_hardware(team=team, models=map(model_of, (server, array)), by=alice)
+    save_hardware_models(team=team, models=map(model_of, (server, array)), by=alice)
 
     send(servers="known", server="Dell PowerEdge R660")
 

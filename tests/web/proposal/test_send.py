@@ -82,7 +82,7 @@ def test_approval_request_rejects_users_without_approval_permission(
 
 def test_approval_does_not_carry_over_to_next_revision(row, alice, carol, sign_in):
     answered(row, alice, carol)
-    assert approval.approved_numbers(row) == {1}
+    assert approval.approved_revision_numbers(row) == {1}
 
     row = changed(row, alice)
     text = sign_in(alice).get(page(row)).text
@@ -101,7 +101,7 @@ def test_requesting_changes_requires_comment(row, alice, carol, sign_in):
 
     review = Review.objects.get()
     assert (review.answer, review.comment) == ("returned", "Two fabrics")
-    assert approval.approved_numbers(row) == set()
+    assert approval.approved_revision_numbers(row) == set()
 
 
 def test_approval_of_outdated_revision_is_not_recorded(row, alice, carol, sign_in):
@@ -116,10 +116,10 @@ def test_approval_of_outdated_revision_is_not_recorded(row, alice, carol, sign_i
 def test_change_request_blocks_approval_until_same_reviewer_approves(row, alice, bob, carol):
     answered(row, bob, alice)
     answered(row, bob, carol, "returned")
-    assert approval.approved_numbers(row) == set()
+    assert approval.approved_revision_numbers(row) == set()
 
     answered(row, bob, carol)
-    assert approval.approved_numbers(row) == {1}
+    assert approval.approved_revision_numbers(row) == {1}
 
 
 def test_release_requires_approval_by_colleague(row, alice, carol):

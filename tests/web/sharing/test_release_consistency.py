@@ -136,7 +136,7 @@ def files(client, team, alice):
     address = f"/s/{sharing.create_link(row=rows['A'], by=alice, **options)[1]}/"
     made = document(found, INFO)
     return (
-        read_pdf(Typesetter().document(made, most_pages=MAX_PAGES)),
+        read_pdf(Typesetter().document(made, max_pages=MAX_PAGES)),
         read_word(write_word(made, no_pictures)),
         openpyxl.load_workbook(io.BytesIO(price_workbook(found)), data_only=True),
         read_page(client.get(address).text),

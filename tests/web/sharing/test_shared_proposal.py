@@ -11,7 +11,7 @@ from planner.offers.prices import total, vat
 from planner.services import sharing
 from planner.services.client_replies import settle_reply
 from planner.services.plans.saving import create_plan, save_plan
-from planner.web.sharing.proposal_content import ProposalContent, released_proposal
+from planner.web.sharing.proposal_content import ProposalContent, load_released_proposal
 from tests.documents.proposal.reading import Html, plain
 from tests.support.builders import example
 from tests.support.released_proposals import release_offer, store_release
@@ -57,7 +57,7 @@ def test_shared_proposal_shows_design_prices_payment_terms_and_dates(
     released = release()
     page = text_of(client.get(address))
 
-    proposal = released_proposal(released, team.pk)
+    proposal = load_released_proposal(released, team.pk)
     offer = proposal.offer
     assert "You get two servers for all 11 systems" in page
     assert "6 of 11 systems restart on the other server, usually within minutes." in page
@@ -75,7 +75,7 @@ def test_option_comparison_lists_only_differing_failure_effects(client, team, al
     plans = {"A": example("iscsi-2node-2025"), "B": example("s2d-4node-2022")}
     rows = {key: create_plan(team=team, plan=plan, by=alice) for key, plan in plans.items()}
 
-    content = ProposalContent(released_proposal(release_offer(rows, plans, alice), team.pk))
+    content = ProposalContent(load_released_proposal(release_offer(rows, plans, alice), team.pk))
 
     effects = {row.name: [cell.text for cell in row.cells] for row in content.failures}
     assert effects["If the storage fails"] == ["Everything stops", "The servers hold the data"]
@@ -173,7 +173,7 @@ def test_accepting_superseded_proposal_release_is_refused(client, address, relea
 def test_accepted_proposal_page_shows_order_and_next_steps(
     client, team, address, release, rows, alice, sign_in
 ):
-    proposal = released_proposal(release(), team.pk)
+    proposal = load_released_proposal(release(), team.pk)
     client.post(address, {**ORDER, "option": "B", "assumption0": "Yes", "assumption1": "No"})
     page = text_of(client.get(address))
 

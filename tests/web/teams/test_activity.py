@@ -24,7 +24,7 @@ def row(team, alice):
 
 def told(page):
     deeds = [each for _, those in page.context["days"] for each in those]
-    return [(each.name, each.told, each.plan_title) for each in deeds]
+    return [(each.name, each.description, each.plan_title) for each in deeds]
 
 
 def test_activity_lists_saves_downloads_and_link_views_together(sign_in, team, alice, bob, row):
@@ -54,8 +54,8 @@ def test_activity_lists_saves_downloads_and_link_views_together(sign_in, team, a
 def test_activity_search_matches_user_plan_title_and_event_text(
     sign_in, team, alice, bob, row, query, count
 ):
-    audit.record(team=team, kind="plan.binned", words="put it away", by=alice, plan=row)
-    audit.record(team=team, kind="member.joined", words="joined the team", by=bob)
+    audit.record(team=team, kind="plan.binned", text="put it away", by=alice, plan=row)
+    audit.record(team=team, kind="member.joined", text="joined the team", by=bob)
 
     page = sign_in(alice).get(f"/teams/{team.pk}/activity/", {"q": query})
 
@@ -105,13 +105,13 @@ def test_event_text_strips_credentials_path_and_query_from_urls(team, alice):
         "withdrew release 1: see https://ann:pw1@wiki.example.com/s/KEY?x=KEY, and “http://a/KEY”"
     )
 
-    event = audit.record(team=team, kind="release.withdrawn", words=text, by=alice)
+    event = audit.record(team=team, kind="release.withdrawn", text=text, by=alice)
 
     assert event.words == ("withdrew release 1: see https://wiki.example.com and “http://a”")
 
 
 def test_activity_csv_includes_hashes_and_escapes_formulas(sign_in, team, alice, row):
-    audit.record(team=team, kind="link.made", words="=1+1", by=alice, plan=row)
+    audit.record(team=team, kind="link.made", text="=1+1", by=alice, plan=row)
 
     answer = sign_in(alice).get(f"/teams/{team.pk}/activity.csv")
 
@@ -125,7 +125,7 @@ def test_activity_csv_includes_hashes_and_escapes_formulas(sign_in, team, alice,
 
 
 def test_erased_event_remains_as_placeholder_entry(sign_in, team, alice):
-    audit.record(team=team, kind="member.joined", words="joined the team", by=alice)
+    audit.record(team=team, kind="member.joined", text="joined the team", by=alice)
     audit.erase_events(events=Event.objects.all(), by=alice)
 
     page = sign_in(alice).get(f"/teams/{team.pk}/activity/")

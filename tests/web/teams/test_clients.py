@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.core.client_names import normalized_name
+from planner.core.client_names import normalize_client_name
 from planner.models import Guest, Plan as PlanRow
 from planner.schema import Client
 from planner.services.clients import clients
@@ -29,7 +29,7 @@ def acme(team, alice):
 
 @pytest.mark.parametrize("other", ["acme ltd", " ACME\u00a0 Ltd ", "\uff21cme Ltd"])
 def test_client_name_normalization_ignores_case_spacing_and_width(other):
-    assert normalized_name("Acme Ltd") == normalized_name(other)
+    assert normalize_client_name("Acme Ltd") == normalize_client_name(other)
 
 
 def test_client_list_shows_plan_count_and_worst_verdict(sign_in, team, bob, acme):

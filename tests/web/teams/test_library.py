@@ -16,7 +16,7 @@ from planner.models import Event, Guest, LibraryEntry, Membership
 from planner.schema import Certification, Processor
 from planner.services import library
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import kept_snapshot
+from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import a_nic, a_node, a_plan
 
 pytestmark = pytest.mark.django_db
@@ -52,7 +52,7 @@ def use(user, row, **sent):
 
 def nodes_of(row):
     row.refresh_from_db()
-    return kept_snapshot(row).nodes
+    return load_stored_plan(row).nodes
 
 
 @pytest.fixture
@@ -235,7 +235,7 @@ def test_library_import_rejects_bad_headers_and_binary_files(team, alice, text, 
 def test_repeated_model_is_merged_into_one_library_entry(team, alice):
     port = model_of(NIC)
 
-    kept = library.keep_hardware(
+    kept = library.save_hardware_models(
         team=team, models=[port, port, model_of(replace(NIC, sr_iov=True))], by=alice
     )
 
@@ -247,7 +247,9 @@ def test_older_certification_does_not_replace_newer_one(team, alice, entry):
     model = library.hardware_entries(team)[0].model
     older = replace(FOUND, status="not_certified", checked_on="2020-01-01")
 
-    library.keep_hardware(team=team, models=[replace(model, certifications=(older,))], by=alice)
+    library.save_hardware_models(
+        team=team, models=[replace(model, certifications=(older,))], by=alice
+    )
 
     assert library.hardware_entries(team)[0].model == model
 
@@ -265,7 +267,7 @@ def test_viewer_can_read_library_but_not_import(team, alice, bob, entry):
 @pytest.mark.slow
 def test_large_library_is_searchable_and_paginated(team, alice):
     servers = [replace(SERVER, model=f"Server {number:03}") for number in range(31)]
-    library.keep_hardware(team=team, models=map(model_of, servers), by=alice)
+    library.save_hardware_models(team=team, models=map(model_of, servers), by=alice)
     row = a_row(team, alice, a_node("HV01"))
     web, address = web_of(alice), reverse("team-library", args=[team.pk])
     for_plan = reverse("plan-servers-library", args=[row.code])
@@ -283,7 +285,9 @@ def test_library_page_query_count_is_constant(team, alice, entry):
     web, counts = web_of(alice), []
     address = reverse("team-library", args=[team.pk])
     for name in ("R1", "R2"):
-        library.keep_hardware(team=team, models=[model_of(replace(SERVER, model=name))], by=alice)
+        library.save_hardware_models(
+            team=team, models=[model_of(replace(SERVER, model=name))], by=alice
+        )
         with CaptureQueriesContext(connection) as found:
             assert name in web.get(address).text
         counts.append(len(found))

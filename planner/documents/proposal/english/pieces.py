@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterator
 
-from planner.core.formatting import join_names, number, rounded
+from planner.core.formatting import format_rounded, join_names, number
 from planner.core.grouping import by_key
 from planner.core.labels import choices
 from planner.documents.proposal.english.words import BYTES_IN_A_GIB, GIB_IN_A_TIB, storage_size
@@ -52,7 +52,7 @@ def _name(piece: Piece) -> Iterator[str]:
         if piece.cores:
             yield f"{piece.cores} cores"
         if piece.memory_gib:
-            yield f"{rounded(piece.memory_gib)} GiB of memory"
+            yield f"{format_rounded(piece.memory_gib)} GiB of memory"
     elif piece.kind == "drive":
         yield " ".join(filter(None, ("Drive", piece.model or piece.type)))
         if size:  # decimal TB, as drives are sold
@@ -81,7 +81,7 @@ def is_name_of(text: str, piece: Piece) -> bool:
     former = {
         "switch": f"Switch {piece.model}".rstrip(),
         "licences": piece.model,
-        "storage": f"{storage}, {rounded((piece.size_gib or 0) / GIB_IN_A_TIB)} TiB usable",
+        "storage": f"{storage}, {format_rounded((piece.size_gib or 0) / GIB_IN_A_TIB)} TiB usable",
     }.get(piece.kind)
     return any(
         f"{text},".casefold().startswith(f"{name},".casefold())

@@ -23,7 +23,7 @@ from planner.schema import Nic, Node
 SETUP = "network_setup"
 
 
-def _is_chosen(plan: Plan) -> bool:
+def _is_atc_selected(plan: Plan) -> bool:
     return plan.network_setup == "network_atc"
 
 
@@ -36,7 +36,7 @@ def _is_chosen(plan: Plan) -> bool:
     facts=("ATC-01",),
 )
 def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
-    if _is_chosen(plan) and not at_least(plan.oldest_version, "2025"):
+    if _is_atc_selected(plan) and not at_least(plan.oldest_version, "2025"):
         runs = version_name(plan.oldest_version)
         message = f"Network ATC needs Windows Server 2025 on every node, not {runs}."
         yield Problem(SETUP, message, plan.oldest_version)
@@ -50,7 +50,7 @@ def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
     remedy="Set “Network setup” to Build scripts, or build a new cluster beside it.",
     source=source("W-ATC"),
     facts=("ATC-23",),
-    applies=_is_chosen,
+    applies=_is_atc_selected,
 )
 def existing_cluster(plan: Plan) -> Iterator[Problem | Unknown]:
     if plan.cluster.upgrade_from is not None:
@@ -66,7 +66,7 @@ def existing_cluster(plan: Plan) -> Iterator[Problem | Unknown]:
     "without one.",
     source=source("A-ATCO"),
     facts=("ATC-08",),
-    applies=_is_chosen,
+    applies=_is_atc_selected,
 )
 def type_twice(plan: Plan) -> Iterator[Problem | Unknown]:
     for kind in ("Management", "Storage"):
@@ -83,7 +83,7 @@ def type_twice(plan: Plan) -> Iterator[Problem | Unknown]:
     "scripts.",
     source=source("W-ATC"),
     facts=("ATC-02", "ATC-10"),
-    applies=lambda plan: _is_chosen(plan) and bool(plan.nodes),
+    applies=lambda plan: _is_atc_selected(plan) and bool(plan.nodes),
 )
 def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
     """Report each node that lacks an intent's NICs or whose NICs differ from most nodes' NICs.
@@ -93,12 +93,12 @@ def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
     typical = typical_node(plan)
     for intent in intents(plan):
         usual = (nic for nic in (typical.nics if typical else ()) if nic.name in intent.nics)
-        wanted = next(filter(None, map(_kind, usual)), "")
+        wanted = next(filter(None, map(_describe_nic, usual)), "")
         for node in plan.nodes:
             nics = {nic.name.casefold(): nic for nic in node.nics}
             missing = [name for name in intent.nics if name.casefold() not in nics]
             own = (nics[name.casefold()] for name in intent.nics if name not in missing)
-            kinds = tuple(dict.fromkeys(filter(None, map(_kind, own))))
+            kinds = tuple(dict.fromkeys(filter(None, map(_describe_nic, own))))
             subject = path("nodes", node.name)
             if missing:
                 yield Problem(subject, f"{node.name} has no {and_list(missing)}.")
@@ -108,7 +108,7 @@ def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
                 yield Problem(subject, f"{message}{others}.")
 
 
-def _kind(nic: Nic) -> str:
+def _describe_nic(nic: Nic) -> str:
     """Return the NIC's model and speed as text, or an empty string if neither is set."""
     speed = f"{nic.speed_gbps:g} Gbit/s" if nic.speed_gbps else ""
     return f"{nic.model} ({speed})" if nic.model and speed else nic.model or speed
@@ -122,7 +122,7 @@ def _kind(nic: Nic) -> str:
     remedy="Plan one storage network for each RDMA NIC, or set “Network setup” to Build scripts.",
     source=source("A-ATCO"),
     facts=("ATC-04",),
-    applies=_is_chosen,
+    applies=_is_atc_selected,
 )
 def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
     """Report host networks on a virtual switch for which Network ATC creates no adapter.
@@ -152,7 +152,7 @@ def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
     remedy="Use the name and the settings of Network ATC.",
     source=source("A-ATCO"),
     facts=("ATC-13",),
-    applies=lambda plan: _is_chosen(plan) and bool(plan.virtual_switches),
+    applies=lambda plan: _is_atc_selected(plan) and bool(plan.virtual_switches),
 )
 def virtual_switch(plan: Plan) -> Iterator[Problem | Unknown]:
     """Report each virtual switch that Network ATC would create differently from the plan.
@@ -184,7 +184,7 @@ def virtual_switch(plan: Plan) -> Iterator[Problem | Unknown]:
     source=source("A-ATCO"),
     source_note="One page of Microsoft names iSCSI beside SMB; the settings are those for SMB.",
     facts=("ATC-29",),
-    applies=lambda plan: _is_chosen(plan) and "iscsi" in plan.storage_types,
+    applies=lambda plan: _is_atc_selected(plan) and "iscsi" in plan.storage_types,
 )
 def iscsi_nic(plan: Plan) -> Iterator[Problem | Unknown]:
     taken = {name.casefold() for intent in intents(plan) for name in intent.nics}
@@ -208,7 +208,7 @@ def iscsi_nic(plan: Plan) -> Iterator[Problem | Unknown]:
     source=source("SC-AZL"),
     source_note="Microsoft says so for Azure Local; no page allows it for Windows Server.",
     facts=("NET-11", "ATC-28"),
-    applies=_is_chosen,
+    applies=_is_atc_selected,
 )
 def beside_vmm(plan: Plan) -> Iterator[Problem | Unknown]:
     if plan.operations.management_tool == "vmm":
@@ -224,7 +224,7 @@ def beside_vmm(plan: Plan) -> Iterator[Problem | Unknown]:
     source_note="The table of editions lists it for Standard; the page about Network ATC asks for "
     "Datacenter.",
     facts=("ATC-06",),
-    applies=_is_chosen,
+    applies=_is_atc_selected,
 )
 def standard_edition(plan: Plan) -> Iterator[Problem | Unknown]:
     names = [node.name for node in plan.nodes if plan.edition_of(node) == "standard"]

@@ -15,13 +15,13 @@ def is_hardened(plan: Plan) -> bool:
     return bool(plan.host.hardening)
 
 
-def _named(plan: Plan, *settings: str) -> str:
+def _describe_hardening(plan: Plan, *settings: str) -> str:
     """Return the labels of the given hardening settings that the hosts use, joined as text.
 
     Return an empty string if the hosts use none of them.
     """
-    words = choices("Host", "hardening")
-    return join_names(words[each] for each in settings if each in plan.host.hardening)
+    labels = choices("Host", "hardening")
+    return join_names(labels[each] for each in settings if each in plan.host.hardening)
 
 
 @rule(
@@ -36,7 +36,7 @@ def _named(plan: Plan, *settings: str) -> str:
     applies=is_hardened,
 )
 def stops_the_cluster_service(plan: Plan) -> Iterator[Problem | Unknown]:
-    if named := _named(plan, *NO_CUSTOM_PACKAGES):
+    if named := _describe_hardening(plan, *NO_CUSTOM_PACKAGES):
         message = f"The hosts have a policy that the cluster service cannot start with: {named}."
         yield Problem("host", message, plan.oldest_version)
 
@@ -83,7 +83,7 @@ def tls_1_3_forced(plan: Plan) -> Iterator[Problem | Unknown]:
 )
 def slow_rdma(plan: Plan) -> Iterator[Problem | Unknown]:
     """Report required SMB signing or encryption with RDMA NICs on Windows Server 2016 or 2019."""
-    named = _named(plan, "smb_signing", "smb_encryption")
+    named = _describe_hardening(plan, "smb_signing", "smb_encryption")
     version = plan.oldest_version
     has_rdma = any(nic.rdma not in (None, "none") for node in plan.nodes for nic in node.nics)
     if named and has_rdma and at_least(version, "2016") and not at_least(version, "2022"):

@@ -42,7 +42,7 @@ def _large_epyc(plan: Plan, node: Node) -> bool:
     return has_many_core_epyc(node)
 
 
-def _largest_epyc(plan: Plan, node: Node) -> bool:
+def _has_over_256_epyc_threads(plan: Plan, node: Node) -> bool:
     """Return whether the node has an AMD EPYC processor with more than 256 threads.
 
     Early builds of Windows Server 2022 put all these threads into one NUMA node.
@@ -65,7 +65,7 @@ class UpdateFault:
 
     version: Version
     cured_by: str
-    cure: Update
+    fixed_in: Update
     effect: str
     concerns: Callable[[Plan, Node], bool]
     first: Update | None = None
@@ -74,7 +74,7 @@ class UpdateFault:
         level = parse_update_level(node.update_level, self.version)
         return (
             plan.version_of(node) == self.version
-            and level.is_before(self.cure)
+            and level.is_before(self.fixed_in)
             and not (self.first and level.names_one_before(self.first))
             and self.concerns(plan, node)
         )
@@ -103,7 +103,13 @@ FAULTS = (
         *("2019", "KB5063877", Update(2508, 5063877, 7678), UNSTABLE_POOL, _has_pool),
         first=Update(2507, 5062557, 7558),
     ),
-    UpdateFault("2022", "KB5044281", Update(2410, 5044281, 2762), FEWER_PROCESSORS, _largest_epyc),
+    UpdateFault(
+        "2022",
+        "KB5044281",
+        Update(2410, 5044281, 2762),
+        FEWER_PROCESSORS,
+        _has_over_256_epyc_threads,
+    ),
     UpdateFault(
         *("2022", "KB5060526", Update(2506, 5060526, 3807), DAMAGED_DISKS, _always),
         first=Update(2505, 5058385, 3692),

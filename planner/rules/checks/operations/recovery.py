@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from planner.analysis.recovery import GroupRecovery, duration, recovery_groups
 from planner.core.applications import Application, applications_of
-from planner.core.formatting import join_names, pluralize, rounded
+from planner.core.formatting import format_rounded, join_names, pluralize
 from planner.core.labels import choices, version_name
 from planner.core.plan import Plan, at_least, path
 from planner.rules.base import Level, Problem, Unknown, rule, until
@@ -161,7 +161,7 @@ def more_than_one_volume(plan: Plan) -> Iterator[Problem | Unknown]:
         volumes = [plan.volume_by_name[name.casefold()] for name in names]
         gib = sum(volume.size_gib or 0 for volume in volumes)
         if len(volumes) > 1 or gib > STANDARD_GIB:
-            has = f"{pluralize(len(volumes), 'volume')} with {rounded(gib)} GiB"
+            has = f"{pluralize(len(volumes), 'volume')} with {format_rounded(gib)} GiB"
             message = f"{each.group.name} is on {has}, and the edition is Standard."
             yield Problem(_subject(each), message)
 
@@ -187,7 +187,7 @@ def line_too_slow(plan: Plan) -> Iterator[Problem | Unknown]:
         if needed > line:
             names = join_names(each.group.name for each in groups)
             message = f"The changes of {names} need {needed:,.0f} Mbit/s; the line has"
-            yield Problem(_subject(groups[0]), f"{message} {rounded(line)}.")
+            yield Problem(_subject(groups[0]), f"{message} {format_rounded(line)}.")
 
 
 @rule(
@@ -204,7 +204,9 @@ def long_first_copy(plan: Plan) -> Iterator[Problem | Unknown]:
         if (each.copy_hours or 0) > LONG_COPY_HOURS:
             takes = duration((each.copy_hours or 0) * 60)
             message = f"The first copy of {each.group.name} takes {takes} over"
-            yield Problem(_subject(each), f"{message} {rounded(each.line_mbps or 0)} Mbit/s.")
+            yield Problem(
+                _subject(each), f"{message} {format_rounded(each.line_mbps or 0)} Mbit/s."
+            )
 
 
 @rule(

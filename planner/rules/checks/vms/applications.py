@@ -10,7 +10,7 @@ from planner.core.host_devices import has_assigned_device, uses_gpu_partition
 from planner.core.plan import Plan
 from planner.core.vms import clustered_load, vms_with_dynamic_memory
 from planner.rules.base import Level, Problem, Unknown, rule, vm_subject
-from planner.rules.checks.vms.owners import kept_apart
+from planner.rules.checks.vms.owners import are_kept_apart
 from planner.rules.facts import source
 from planner.rules.node_differences import several_nodes
 from planner.schema import VmDisk
@@ -62,13 +62,17 @@ def disk_type(plan: Plan) -> Iterator[Problem | Unknown]:
         if application.growing_disks is not False:
             continue
         for vm in vms:
-            wrong = {disk.name: kind for disk in vm.disks if (kind := _unsupported(disk, shares))}
+            wrong = {
+                disk.name: kind
+                for disk in vm.disks
+                if (kind := _describe_unsupported_disk(disk, shares))
+            }
             if wrong:
                 message = f"{vm.name} runs {application.name} with {next(iter(wrong.values()))}"
                 yield Problem(vm_subject(vm), f"{message}: {join_names(wrong)}.")
 
 
-def _unsupported(disk: VmDisk, shares: set[str]) -> str:
+def _describe_unsupported_disk(disk: VmDisk, shares: set[str]) -> str:
     """Return a description of the disk's type if it is unsupported, or an empty string.
 
     Fixed disks are supported, as are dynamically expanding VHDX files on block storage.
@@ -102,13 +106,13 @@ def too_many_vcpus(plan: Plan) -> Iterator[Problem | Unknown]:
     cores = processors_with_nodes_down(plan, failures).cores_left
     vcpus = clustered_load(plan).vcpus
     for application, vms in applications(plan):
-        most = application.vcpus_per_core
-        if most and cores and vcpus > cores * most:
+        max_per_core = application.vcpus_per_core
+        if max_per_core and cores and vcpus > cores * max_per_core:
             names = join_names(vm.name for vm in vms)
             down = pluralize(failures, "node")
             message = f"With {down} down, {vcpus:,} vCPUs share {pluralize(cores, 'core')}"
             yield Problem(
-                "vms", f"{message}; {application.name} on {names} allows {most} per core."
+                "vms", f"{message}; {application.name} on {names} allows {max_per_core} per core."
             )
 
 
@@ -155,7 +159,7 @@ def members_together(plan: Plan) -> Iterator[Problem | Unknown]:
     for key, vms in vms_by_application(plan).items():
         members = [vm for vm in vms if vm.highly_available]
         is_group = APPLICATIONS[key].copies_itself and key != "domain_controller"
-        if is_group and sum(vm.count for vm in members) > 1 and not kept_apart(members):
+        if is_group and sum(vm.count for vm in members) > 1 and not are_kept_apart(members):
             names = join_names(vm.name for vm in members)
             message = f"VMs with {APPLICATIONS[key].name} can run on the same node: {names}."
             yield Problem("vms", message)

@@ -22,7 +22,7 @@ OLDEST_GUESTS: dict[Family, Numbers] = {
 }
 
 
-def _clustered(plan: Plan) -> list[Vm]:
+def _clustered_gpu_vms(plan: Plan) -> list[Vm]:
     return [vm for vm in vms_with_gpu(plan) if vm.highly_available]
 
 
@@ -72,11 +72,11 @@ def partition_not_supported(plan: Plan) -> Iterator[Problem | Unknown]:
     "“Possible owners” of the VM.",
     source=source("G-P"),
     facts=("GPU-02", "GPU-06"),
-    applies=lambda plan: bool(_clustered(plan)),
+    applies=lambda plan: bool(_clustered_gpu_vms(plan)),
 )
 def unlike_gpus(plan: Plan) -> Iterator[Problem | Unknown]:
     """Report each clustered GPU VM whose possible owners differ in GPU model or partition count."""
-    for vm in _clustered(plan):
+    for vm in _clustered_gpu_vms(plan):
         owners = [node for node in _owners(plan, vm) if has_gpu(node)]
         models = {node.gpu_model.casefold(): node.gpu_model for node in owners if node.gpu_model}
         parts = {node.gpu_partitions for node in owners if node.gpu_partitions}
@@ -96,7 +96,7 @@ def unlike_gpus(plan: Plan) -> Iterator[Problem | Unknown]:
     remedy="Add GPUs or partitions, or set “Highly available” to No for VMs that may stay off.",
     source=source("G-DDA"),
     facts=("GPU-02",),
-    applies=lambda plan: bool(_clustered(plan)),
+    applies=lambda plan: bool(_clustered_gpu_vms(plan)),
 )
 def too_few_gpus_after_failures(plan: Plan) -> Iterator[Problem | Unknown]:
     """Report too few GPUs or GPU partitions for the VMs after the planned node failures.
@@ -105,7 +105,7 @@ def too_few_gpus_after_failures(plan: Plan) -> Iterator[Problem | Unknown]:
     """
     failures = plan.capacity.node_failures_to_tolerate
     for shared, what in ((False, "GPU"), (True, "GPU partition")):
-        vms = [vm for vm in _clustered(plan) if uses_gpu_partition(vm) is shared]
+        vms = [vm for vm in _clustered_gpu_vms(plan) if uses_gpu_partition(vm) is shared]
         each = [_number(node, shared=shared) for node in plan.nodes]
         if not vms or None in each or not any(each):
             continue
