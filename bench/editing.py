@@ -70,7 +70,7 @@ SHARE_OF_VMS = 0.1
 class Edit:
     """One simulated edit, which writes a unique word to a form field.
 
-    \\n``place`` is None if the word is the name of a new VM. ``saved`` is None if the outcome is
+    ``place`` is None if the word is the name of a new VM. ``saved`` is None if the outcome is
     unknown, because the response was lost and another value was then kept.
     """
 

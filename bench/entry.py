@@ -146,7 +146,7 @@ def change_of_design(hand: Hand) -> None:
 class Task:
     """A task to measure, with the maximum number of fields and pages that it may take.
 
-    \\n``pages`` is None if there is no page limit. ``changes`` names the client whose plan is open
+    ``pages`` is None if there is no page limit. ``changes`` names the client whose plan is open
     when the task starts.
     """
 

@@ -63,7 +63,7 @@ def main() -> int:
 class Importer:
     """A simulated user who imports plan files.
 
-    \\n``made`` maps each plan title to whether the server confirmed the import.
+    ``made`` maps each plan title to whether the server confirmed the import.
     """
 
     browser: Browser
@@ -266,7 +266,7 @@ class Run:
     def find_lost_imports(self) -> list[str]:
         """Return a message for each import that is duplicated, or was confirmed but lost.
 
-        Incomplete imports are detected separately by ``broken_plans``.
+        Incomplete imports are detected separately by ``find_integrity_problems``.
         """
         from planner.models import Plan as PlanRow
 

@@ -78,7 +78,7 @@ class Browser:
     def send(self, method: str, path: str, body: bytes | None = None, kind: str = "") -> Answer:
         """Send an HTTP request and return the response.
 
-        \\n``sending`` is true while a request with a body, which may change data, is in flight.
+        ``sending`` is true while a request with a body, which may change data, is in flight.
         """
         headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
         if kind:

@@ -47,7 +47,7 @@ def check(
 def capacity(plan: Plan, failures: int | None = None) -> Tolerance:
     """Check whether all VMs fit on the remaining nodes when ``failures`` nodes are down.
 
-    \\n``failures`` defaults to the number of node failures that the plan must tolerate. If the plan
+    ``failures`` defaults to the number of node failures that the plan must tolerate. If the plan
     lacks required values, ``fits`` is None and ``undecided`` lists them.
     """
     return placement_tolerance(plan, failures)
@@ -84,7 +84,7 @@ def diff(
 def price(plan: Plan, prices: Mapping[str, float | str]) -> PlanPrice:
     """Calculate the cost of a plan's hardware and licenses from unit prices keyed by name.
 
-    \\n``lines`` lists the items that the plan needs, and ``open`` the names that have no price.
+    ``lines`` lists the items that the plan needs, and ``open`` the names that have no price.
     ``total`` is None until every item has a price.
     """
     from planner.documents.proposal.plan_price import price_plan  # not needed for checks

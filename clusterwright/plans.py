@@ -61,8 +61,8 @@ def size(
 ) -> dict[str, Any]:
     """Choose the cheapest servers from a price list that can run the VMs in an export.
 
-    \\n``growth`` is in percent, and ``failures`` is the number of nodes that may be down at once.
-    The result matches the output of ``clusterwright size --format json``, with the cheapest option
+    ``growth`` is in percent, and ``failures`` is the number of nodes that may be down at once. The
+    result matches the output of ``clusterwright size --format json``, with the cheapest option
     first in ``choices``.
     """
     return sizing.size(

@@ -18,8 +18,8 @@ STORAGE = {"smb", "cluster", "live_migration"}  # the traffic that a storage int
 class Intent:
     """A Network ATC intent, with its NICs and the traffic that they carry.
 
-    \\n``storage`` lists the network of each NIC, in the same order. If ``virtual_switch`` is set,
-    the NICs are its uplinks and also carry VM traffic.
+    ``storage`` lists the network of each NIC, in the same order. If ``virtual_switch`` is set, the
+    NICs are its uplinks and also carry VM traffic.
     """
 
     name: str

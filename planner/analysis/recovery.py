@@ -25,10 +25,9 @@ BUSY_SHARE, BUSY_HOURS = 0.6, 8
 class Method:
     """A disaster recovery method, with its possible data loss and typical recovery time.
 
-    \\n``hours`` is the usual range of time until the VMs run again. ``minutes`` lists the maximum
-    data loss for each available setting, smallest first. ``by_itself`` means that failover is
-    automatic. ``copies_disks`` means that disks are replicated over a link, starting with a full
-    initial copy.
+    ``hours`` is the usual range of time until the VMs run again. ``minutes`` lists the maximum data
+    loss for each available setting, smallest first. ``by_itself`` means that failover is automatic.
+    ``copies_disks`` means that disks are replicated over a link, starting with a full initial copy.
     """
 
     minutes: tuple[float, ...]
@@ -53,11 +52,11 @@ METHODS: Mapping[str, Method] = {
 class GroupRecovery:
     """The recovery method, data loss and replication bandwidth of one recovery group.
 
-    \\n``key`` identifies the method and is None if it cannot be determined. ``is_suggested`` is
-    true if the plan does not set the method. ``minutes`` is the maximum data loss. ``gib`` is the
-    size of the initial copy, ``copy_hours`` is its transfer time, and ``needed_mbps`` is the
-    bandwidth for the changes during busy hours. These three are None if a value is missing or
-    nothing is copied.
+    ``key`` identifies the method and is None if it cannot be determined. ``is_suggested`` is true
+    if the plan does not set the method. ``minutes`` is the maximum data loss. ``gib`` is the size
+    of the initial copy, ``copy_hours`` is its transfer time, and ``needed_mbps`` is the bandwidth
+    for the changes during busy hours. These three are None if a value is missing or nothing is
+    copied.
     """
 
     group: RecoveryGroup

@@ -35,7 +35,7 @@ COMPONENTS = tuple(kind for kind in KINDS if kind not in ("rack", "site"))
 class Answer:
     """Whether a requirement is met, with the reason. ``is_met`` is None if that is still open.
 
-    \\n``failure`` is the worst of the simulated failures that the reason refers to.
+    ``failure`` is the worst of the simulated failures that the reason refers to.
     """
 
     is_met: bool | None
@@ -70,7 +70,7 @@ class AnsweredRequirement:
 def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) -> Answer:
     """Return whether a plan meets a requirement, and why.
 
-    \\n``support`` is the rules' result for the requirement that everything is supported. A user's
+    ``support`` is the rules' result for the requirement that everything is supported. A user's
     statement that a requirement is met counts only if no analysis can decide. A statement that it
     is not met, such as a failed test, always counts.
     """
@@ -101,7 +101,7 @@ def _of_failures(
 ) -> Answer:
     """Return whether all VMs run after each of these failures, based on the worst one.
 
-    \\n``gaps`` are missing values that prevented some failures from being simulated.
+    ``gaps`` are missing values that prevented some failures from being simulated.
     """
     results = tuple(tried)
     worst = max(results, key=lambda each: _badness(plan, each))

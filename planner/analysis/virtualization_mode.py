@@ -12,7 +12,7 @@ from planner.core.plan import Plan, at_least
 class Condition:
     """A prerequisite of Windows Admin Center's virtualization mode, checked against a plan.
 
-    \\n``refusal`` says why the plan does not meet it and is empty if it does. ``note`` is a caveat
+    ``refusal`` says why the plan does not meet it and is empty if it does. ``note`` is a caveat
     that applies even though it is met.
     """
 

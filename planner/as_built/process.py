@@ -25,7 +25,7 @@ class RefusedReportError(ValueError):
 def compare(plan: Plan, data: bytes, *, before: AsBuilt | None = None, today: str = "") -> AsBuilt:
     """Compare a plan with the cluster report in ``data`` and return the deviations.
 
-    \\n``before`` is the result of the previous comparison, used to identify new and resolved
+    ``before`` is the result of the previous comparison, used to identify new and resolved
     deviations. Raise ``RefusedReportError`` if the report cannot be used.
     """
     request = {"today": today, "before": before and plan_json.document(before)}

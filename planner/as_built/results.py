@@ -21,9 +21,9 @@ NOT_VISIBLE = (
 class ChangedValue:
     """A reference to a plan value that is different on the running cluster.
 
-    \\n``subject`` is the path of an object, and ``field`` is one of its fields. ``field`` is "" if
-    the whole object is missing from the plan or from the cluster. ``new_name`` is set if the object
-    was renamed.
+    ``subject`` is the path of an object, and ``field`` is one of its fields. ``field`` is "" if the
+    whole object is missing from the plan or from the cluster. ``new_name`` is set if the object was
+    renamed.
     """
 
     subject: str
@@ -35,7 +35,7 @@ class ChangedValue:
 class Deviation:
     """A difference between cluster and plan that must be fixed or copied into the plan.
 
-    \\n``key`` identifies the deviation across reports, regardless of the values. ``planned`` is the
+    ``key`` identifies the deviation across reports, regardless of the values. ``planned`` is the
     value in the plan, or "" if it has none. ``values`` are the values to copy into the plan, and
     are empty if plans have no field for the deviation. Either ``command`` or the build script
     ``script`` corrects the cluster. ``since`` is the time of the first of the consecutive reports
@@ -72,10 +72,10 @@ class Note:
 class AsBuilt:
     """The result of comparing a running cluster with its plan.
 
-    \\n``deviations`` are sorted by severity, worst first. ``found`` lists findings about values
-    that the plan left unset, and ``better`` lists findings of the plan that do not apply to the
-    cluster. ``equal`` counts the values that match the plan, by section, and ``new_values`` counts
-    those that only the cluster has. ``doubts`` are reasons why the report may describe a different
+    ``deviations`` are sorted by severity, worst first. ``found`` lists findings about values that
+    the plan left unset, and ``better`` lists findings of the plan that do not apply to the cluster.
+    ``equal`` counts the values that match the plan, by section, and ``new_values`` counts those
+    that only the cluster has. ``doubts`` are reasons why the report may describe a different
     cluster. ``solved`` lists the deviations resolved since the previous report, which was collected
     at ``previous``.
     """

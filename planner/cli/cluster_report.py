@@ -1,7 +1,6 @@
 """The ``read`` and ``drift`` commands, which work with the report of a running cluster.
 
-\\n``read`` creates a plan from the report, and ``drift`` lists the deviations from an existing
-plan.
+``read`` creates a plan from the report, and ``drift`` lists the deviations from an existing plan.
 """
 
 import argparse

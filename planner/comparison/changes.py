@@ -34,7 +34,7 @@ class ChangeLocation:
 class Change:
     """One difference between two plans: a changed field, or an added or removed list item.
 
-    \\n``field`` is "" if the last item in ``location`` was added or removed. A missing old or new
+    ``field`` is "" if the last item in ``location`` was added or removed. A missing old or new
     value is None. The items in ``location`` are those after the change.
     """
 

@@ -79,11 +79,11 @@ def unambiguous_text(value: float) -> str:
 class AmountReader:
     """A parser for the amounts in one form field or one spreadsheet column.
 
-    \\n``unit`` is the unit of the result, as in the plan format ("" for a count). ``said`` is the
-    unit given in the column header, which applies to numbers that have none. ``decimal`` is the
-    decimal separator, if known. ``integer`` forbids decimals and ``maximum`` is the upper limit,
-    which together resolve many ambiguous amounts such as ``1,500``. The ``usual`` range only
-    indicates which interpretation is likely.
+    ``unit`` is the unit of the result, as in the plan format ("" for a count). ``said`` is the unit
+    given in the column header, which applies to numbers that have none. ``decimal`` is the decimal
+    separator, if known. ``integer`` forbids decimals and ``maximum`` is the upper limit, which
+    together resolve many ambiguous amounts such as ``1,500``. The ``usual`` range only indicates
+    which interpretation is likely.
 
     The methods raise ``ValueError`` with a message that is meant to follow the field's name, such
     as "has to be a number …".

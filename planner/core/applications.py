@@ -20,7 +20,7 @@ Support = bool | None  # None where Microsoft makes no statement
 class Application:
     """Microsoft's support statements for VMs that run one application.
 
-    \\n``name`` is worded to follow the verb "runs". ``replica`` is support for Hyper-V Replica, and
+    ``name`` is worded to follow the verb "runs". ``replica`` is support for Hyper-V Replica, and
     ``write_order`` means that it must keep all disks consistent with each other. ``copied_storage``
     is support for replicating the underlying array or volume. ``growing_disks`` is support for
     dynamically expanding disks on an SMB share. With ``cold_boot``, the VM must never resume from a

@@ -25,8 +25,8 @@ KEYS: dict[str, tuple[str, ...]] = {
 class ReferenceFault:
     """A duplicate name or a dangling reference in a plan.
 
-    \\n``place`` is its path, as field names and list indexes. For a dangling reference, ``names``
-    is the name that was not found, and ``kinds`` are the lists that it may refer to.
+    ``place`` is its path, as field names and list indexes. For a dangling reference, ``names`` is
+    the name that was not found, and ``kinds`` are the lists that it may refer to.
     """
 
     place: tuple[str | int, ...]

@@ -29,7 +29,7 @@ class TrafficClass:
 class TrafficClasses:
     """The DCB traffic classes of a host and its switch ports.
 
-    \\n``smb`` is lossless. The unreserved bandwidth is left for all other traffic.
+    ``smb`` is lossless. The unreserved bandwidth is left for all other traffic.
     """
 
     smb: TrafficClass

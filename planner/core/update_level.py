@@ -30,9 +30,9 @@ _AS_RELEASED = re.compile(r"\b(?:rtm|ga|without updates|no updates)\b")
 class Update:
     """A cumulative update, identified by month, KB number and build revision.
 
-    \\n``month`` is written as YYMM, such as ``2512``, and ``build`` is the number after the dot.
-    For an update that was released after its month's regular update, ``month`` and ``kb`` are those
-    of the next monthly update, which is the first that is certain to contain it.
+    ``month`` is written as YYMM, such as ``2512``, and ``build`` is the number after the dot. For
+    an update that was released after its month's regular update, ``month`` and ``kb`` are those of
+    the next monthly update, which is the first that is certain to contain it.
     """
 
     month: int

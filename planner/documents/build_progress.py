@@ -20,8 +20,8 @@ ONCE = ""  # used in place of a node name for a task that is done once
 class Task:
     """A build step or acceptance test, with the latest attempt on each node.
 
-    \\n``nodes`` are the nodes on which it must be done. If there are none, the task is done once,
-    and ``last`` has at most one attempt.
+    ``nodes`` are the nodes on which it must be done. If there are none, the task is done once, and
+    ``last`` has at most one attempt.
     """
 
     number: str
@@ -84,7 +84,7 @@ def step_progress(
 ) -> tuple[TaskGroup, ...]:
     """Return the build steps by phase, each with its latest attempts.
 
-    \\n``moves`` are the migration waves, as for ``steps``.
+    ``moves`` are the migration waves, as for ``steps``.
     """
     groups = [
         (

@@ -55,7 +55,7 @@ class OtherFileError(NoRecordError):
 class StepLine(NamedTuple):
     """One attempt to run a build step, as logged in a build record.
 
-    \\n``line`` is the line number in the file, and ``plan`` is the fingerprint of the plan that the
+    ``line`` is the line number in the file, and ``plan`` is the fingerprint of the plan that the
     scripts were generated from. Times without a UTC offset are in the node's local time.
     """
 

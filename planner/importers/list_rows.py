@@ -38,7 +38,7 @@ class ListRows:
     def entries(self, name_index: int | None) -> Iterator[tuple[int, Sequence[str]]]:
         """Yield the row number and cells of each data row, skipping totals and the like.
 
-        \\n``name_index`` is the index of the name column.
+        ``name_index`` is the index of the name column.
         """
         for number, row in enumerate(self.rows, self.first):
             if not any(row):

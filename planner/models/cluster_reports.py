@@ -9,9 +9,9 @@ from planner.models.plans import Plan
 class ClusterReport(Job):
     """An uploaded Get-ClusterReport.ps1 file, which a worker compares with the plan.
 
-    \\n``original`` is the compressed file, and ``compared_with`` is the plan revision used.
-    ``result`` is an ``as_built.AsBuilt`` as JSON. ``counts`` holds the number of deviations by
-    level, for list pages.
+    ``original`` is the compressed file, and ``compared_with`` is the plan revision used. ``result``
+    is an ``as_built.AsBuilt`` as JSON. ``counts`` holds the number of deviations by level, for list
+    pages.
     """
 
     plan = models.ForeignKey(Plan, on_delete=models.CASCADE, related_name="cluster_reports")

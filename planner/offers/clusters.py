@@ -11,8 +11,8 @@ from planner.core.plan import Plan
 class PlanOfClusters(Plan):
     """A combined plan for a proposal option that consists of several clusters.
 
-    \\n``by_cluster`` lists each cluster's name and plan in order. The other fields come from the
-    first plan, except that ``vms`` holds the VMs of all clusters.
+    ``by_cluster`` lists each cluster's name and plan in order. The other fields come from the first
+    plan, except that ``vms`` holds the VMs of all clusters.
     """
 
     by_cluster: tuple[tuple[str, Plan], ...]

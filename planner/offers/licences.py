@@ -78,7 +78,7 @@ def _number(
 ) -> tuple[str, int]:
     """Return ("", license count) for a node, or (name of the missing value, 1).
 
-    \\n``low`` ignores VMs without a guest OS, whereas ``high`` counts them as Windows.
+    ``low`` ignores VMs without a guest OS, whereas ``high`` counts them as Windows.
     """
     if edition in ("datacenter", "datacenter_azure"):
         return ("", low.datacenter) if low.datacenter else ("cores", 1)

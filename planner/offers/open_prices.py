@@ -15,11 +15,12 @@ Reason = Literal["line", "price", "configuration", "quantity", "plan"]
 class OpenPrice:
     """A missing or outdated price that leaves the total of option ``key`` incomplete.
 
-    \\n``reason`` is "line" if the offer has no line for the item, "price" if the line has no price,
+    ``reason`` is "line" if the offer has no line for the item, "price" if the line has no price,
     "configuration" if the price is for another configuration, "quantity" if the quantity differs
     from the plan, or "plan" if the plan lacks a value.
-    \\n``piece`` is the item that the plan needs, or None for other lines. ``lines`` are the indexes
-    of its lines in the offer. ``was`` is the item that these lines were priced for, or None if the
+
+    ``piece`` is the item that the plan needs, or None for other lines. ``lines`` are the indexes of
+    its lines in the offer. ``was`` is the item that these lines were priced for, or None if the
     offer does not say.
     """
 

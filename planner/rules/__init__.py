@@ -1,6 +1,6 @@
 """The design rules, with one module per topic and one function per rule.
 
-\\n``engine.check`` runs them against a plan.
+``engine.check`` runs them against a plan.
 """
 
 from importlib import import_module

@@ -77,7 +77,7 @@ def _figure_faults(key: str, value: Any) -> Iterator[FieldFault]:
 def rule_fault(rule_id: str, choice: str, chosen: Collection[str]) -> str:
     """Return an error message if the rule cannot be in the policy list ``choice``, else ``""``.
 
-    \\n``chosen`` holds the IDs of the rules that the policy has already listed.
+    ``chosen`` holds the IDs of the rules that the policy has already listed.
     """
     rule = RULES.get(rule_id)
     if rule is None:

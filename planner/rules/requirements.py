@@ -16,7 +16,7 @@ def answer_requirements(
 ) -> tuple[AnsweredRequirement, ...]:
     """Return each requirement with an answer that says whether the report's plan meets it.
 
-    \\n``requirements`` defaults to the plan's own requirements.
+    ``requirements`` defaults to the plan's own requirements.
     """
     asked = report.plan.requirements if requirements is None else requirements
     support = support_answer(report)

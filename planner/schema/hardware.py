@@ -29,7 +29,7 @@ class Certification:
 class Cable:
     """The cable attached to a port. ``far_label`` is the label on its other end.
 
-    \\n``analysis.connections.cables`` suggests values for the fields that are not set.
+    ``analysis.connections.cables`` suggests values for the fields that are not set.
     """
 
     colour: CableColour | None = optional("Cable colour", "Of the cable, or of its marker.")

@@ -43,7 +43,7 @@ class SiteLink:
 class Switch:
     """A physical Ethernet or Fibre Channel switch.
 
-    \\n``connected_to`` lists the switches that it is linked to. A link only has to be listed on one
+    ``connected_to`` lists the switches that it is linked to. A link only has to be listed on one
     side.
     """
 

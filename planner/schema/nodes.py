@@ -134,7 +134,7 @@ class Hba:
 class Interface:
     """A host's IP interface on a network.
 
-    \\n``via`` names a virtual switch, a NIC team or a NIC, and is looked up in that order.
+    ``via`` names a virtual switch, a NIC team or a NIC, and is looked up in that order.
     """
 
     network: NetworkRef = required("Network", unique=True)

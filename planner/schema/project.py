@@ -21,7 +21,7 @@ class Client:
 class Requirement:
     """A single client requirement. ``measure`` selects the analysis that verifies it.
 
-    \\n``met`` and ``evidence`` record the result when no analysis can verify the requirement, for
+    ``met`` and ``evidence`` record the result when no analysis can verify the requirement, for
     example a test at handover.
     """
 
@@ -49,7 +49,7 @@ class Requirement:
 class AcceptedFinding:
     """A finding that has been accepted, either permanently or until the date in ``until``.
 
-    \\n``state`` records the state of the finding's subject at the time of acceptance (see
+    ``state`` records the state of the finding's subject at the time of acceptance (see
     ``core.accepted_findings.subject_state``). The acceptance ends when that state changes.
     """
 
@@ -66,7 +66,7 @@ class AcceptedFinding:
 class Assumption:
     """Marks a plan field whose values were derived from other values and are only assumed.
 
-    \\n``field`` is the field's path with ``*`` in place of names, such as ``nodes/*/memory_gib``.
+    ``field`` is the field's path with ``*`` in place of names, such as ``nodes/*/memory_gib``.
     ``sort`` says who can confirm the values: nobody (``design``), the person who orders the
     hardware (``order``) or the client. ``settled`` lists the paths, with actual names, that have
     since been edited or confirmed.

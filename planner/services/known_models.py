@@ -22,8 +22,8 @@ MAX_SERVERS = 5  # most common server models from other plans that a page lists
 class KnownModel:
     """A hardware model that is in the team's library, is used in its other plans, or both.
 
-    \\n``plans`` counts those other plans. ``latest`` is the newest of them, and ``server`` is its
-    node of this model.
+    ``plans`` counts those other plans. ``latest`` is the newest of them, and ``server`` is its node
+    of this model.
     """
 
     name: str

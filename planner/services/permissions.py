@@ -25,10 +25,10 @@ def authorize(
 ) -> PlanRow:
     """Return the plan with this code if the user may perform the action on it.
 
-    \\n``others`` are further plans that the change writes to, and each must allow the action too.
-    Set ``for_team`` for things that belong to the team rather than to one plan: the proposal, a
-    deal's options and stage, the library, and copying or deleting. Only the user's team role counts
-    then, never a guest invitation.
+    ``others`` are further plans that the change writes to, and each must allow the action too. Set
+    ``for_team`` for things that belong to the team rather than to one plan: the proposal, a deal's
+    options and stage, the library, and copying or deleting. Only the user's team role counts then,
+    never a guest invitation.
 
     Raise ``Plan.DoesNotExist`` if the user may not read the plan, and ``NotAllowedError`` if they
     may read it but not perform the action.

@@ -56,7 +56,7 @@ def possible_splits(vms: Iterable[SourceVm], pools: Pools) -> tuple[SplitBy, ...
 class ClusterPart:
     """The VMs that get a cluster of their own.
 
-    \\n``groups`` lists the export's groups that they come from, each with its VM count.
+    ``groups`` lists the export's groups that they come from, each with its VM count.
     """
 
     name: str

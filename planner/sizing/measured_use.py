@@ -34,9 +34,9 @@ USE_NOTE = (
 class MeasuredUse:
     """The measured usage of VMs on one basis: average, 95th percentile or peak.
 
-    \\n``measured`` of the ``vms`` have a CPU measurement. The others count with their allocated
-    size, also in ``memory_gib``. ``vcpus_per_core`` is the ratio at which the cores reach the
-    target load.
+    ``measured`` of the ``vms`` have a CPU measurement. The others count with their allocated size,
+    also in ``memory_gib``. ``vcpus_per_core`` is the ratio at which the cores reach the target
+    load.
     """
 
     basis: Basis
@@ -53,7 +53,7 @@ class MeasuredUse:
 def measured_uses(vms: Iterable[SourceVm], usual_ratio: float) -> tuple[MeasuredUse, ...]:
     """Return the VMs' usage for each basis that has measurements.
 
-    \\n``usual_ratio`` is the vCPU-to-core ratio for VMs without a measurement.
+    ``usual_ratio`` is the vCPU-to-core ratio for VMs without a measurement.
     """
     sized = [vm for vm in vms if is_sized(vm)]
     uses = (_use(sized, basis, usual_ratio) for basis in FIGURES)

@@ -29,10 +29,10 @@ POOLS: tuple[Pool, ...] = get_args(Pool)
 class Pools:
     """Pools of VMs that each have their own vCPU-to-core ratio.
 
-    \\n``database`` and ``test`` hold VM name patterns with ``*`` wildcards. ``general`` is the
-    ratio for all other VMs, and is None while the plan's ratio applies to every VM. The ratios
-    refer to allocated vCPUs; with any other ``basis``, measured usage decides instead. ``given`` is
-    the vCPUs-per-core value that these pools last wrote to the plan.
+    ``database`` and ``test`` hold VM name patterns with ``*`` wildcards. ``general`` is the ratio
+    for all other VMs, and is None while the plan's ratio applies to every VM. The ratios refer to
+    allocated vCPUs; with any other ``basis``, measured usage decides instead. ``given`` is the
+    vCPUs-per-core value that these pools last wrote to the plan.
     """
 
     general: float | None = None
@@ -86,7 +86,7 @@ class WaveSettings:
 class CostSettings:
     """Assumptions for the cost comparison with VMware. Values of None and "" are derived.
 
-    \\n``least_order`` applies VMware's minimum number of cores per order. If ``term`` is set, only
+    ``least_order`` applies VMware's minimum number of cores per order. If ``term`` is set, only
     that term is compared. The watts are totals for all old hosts and for all new hosts. ``prices``
     holds the prices that users entered, by item name, and ``left_out`` lists the cost lines that
     are excluded from the comparison.
@@ -109,8 +109,8 @@ class CostSettings:
 class MoveSettings:
     """All values entered on the migration pages that are not part of the plan itself.
 
-    \\n``servers`` are the candidate servers, entered on the date ``servers_on``. ``owners`` maps
-    the slug of each migration issue to the person who resolves it.
+    ``servers`` are the candidate servers, entered on the date ``servers_on``. ``owners`` maps the
+    slug of each migration issue to the person who resolves it.
     """
 
     count: CountRules = field(default_factory=CountRules)

@@ -17,7 +17,7 @@ MINUTES_APART = 15  # granularity of cutover times, which are only estimates
 class MoveStep:
     """One step of a migration wave, scheduled for a time of day or only for a date.
 
-    \\n``is_way_back`` marks the rollback deadline.
+    ``is_way_back`` marks the rollback deadline.
     """
 
     starts: datetime.datetime

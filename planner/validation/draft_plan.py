@@ -86,7 +86,7 @@ def draft_as_json(data: bytes) -> bytes:
 class _Draft:
     """Builder that assembles a plan from a validation report as plain dicts and lists.
 
-    \\n``nodes`` is keyed by ``server_key``.
+    ``nodes`` is keyed by ``server_key``.
     """
 
     def __init__(self, report: ValidationReport, tables: Tables) -> None:
@@ -427,7 +427,7 @@ def _common_value(values: Iterable[T | None]) -> T | None:
 def _parse_in_giga_units(text: str | None, step: int) -> float | None:
     """Parse an amount such as ``1,023 MB`` or ``20 Gbit/s`` into GiB or Gbit/s.
 
-    \\n``step`` is the factor between unit prefixes, 1024 or 1000. Return None if the text is
+    ``step`` is the factor between unit prefixes, 1024 or 1000. Return None if the text is
     unreadable.
     """
     match = AMOUNT.fullmatch(text or "")

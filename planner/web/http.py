@@ -46,7 +46,7 @@ def mail_server(request: HttpRequest) -> dict[str, bool]:
 def file_headers(name: str, *, inline: bool = False) -> dict[str, str]:
     """Return the ``Content-Disposition`` header for a download, or for ``inline`` display.
 
-    \\n``name`` may be any text, because it is sanitized here.
+    ``name`` may be any text, because it is sanitized here.
     """
     name = one_line(name).replace("/", "-") or "file"
     header = content_disposition_header(not inline, name)

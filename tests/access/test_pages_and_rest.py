@@ -40,7 +40,7 @@ READERS = set(ROLES) - {"stranger"}
 class Write:
     """A write operation, the model that it changes, and the roles allowed in each situation.
 
-    \\n``page`` and ``rest`` build the request from the scene and the sender's role.
+    ``page`` and ``rest`` build the request from the scene and the sender's role.
     """
 
     name: str

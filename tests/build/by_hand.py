@@ -8,9 +8,9 @@ REVISION = r"HKLM:\SOFTWARE\Microsoft\Windows NT\CurrentVersion\UBR"
 class Change(NamedTuple):
     """A change made on node HV02, with the drift message and level that it should produce.
 
-    \\n``does`` is PowerShell: either an administrator's commands or a simulated failure in the
-    server ``$Here``. ``back`` reverts the change. If ``back`` is empty, the drift report itself
-    supplies the fix.
+    ``does`` is PowerShell: either an administrator's commands or a simulated failure in the server
+    ``$Here``. ``back`` reverts the change. If ``back`` is empty, the drift report itself supplies
+    the fix.
     """
 
     does: str

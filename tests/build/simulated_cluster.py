@@ -54,7 +54,7 @@ class Simulation:
     def ask(self, do, *, typed="", **values):
         """Send a request to PowerShell and return the decoded response.
 
-        \\n``typed`` holds the keystrokes for prompts that can only be answered at a console.
+        ``typed`` holds the keystrokes for prompts that can only be answered at a console.
         """
         self.process.stdin.write(json.dumps({"do": do, **values}) + "\n" + typed)
         self.process.stdin.flush()

@@ -24,8 +24,7 @@ VMS = "Name,vCPUs,Memory GB,Disk GB,Guest OS\nerp,8,64,500,Windows Server 2019\n
 class Example(NamedTuple):
     """A fenced code block from a documentation page.
 
-    \\n``file`` is the first file name mentioned in the line before the block, or "" if there is
-    none.
+    ``file`` is the first file name mentioned in the line before the block, or "" if there is none.
     """
 
     kind: str

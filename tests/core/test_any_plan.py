@@ -1,10 +1,10 @@
 """Property-based tests that check every plan the file format accepts.
 
-\\n``INVENTED`` plans have random values in every field. ``BENT`` plans are realistic plans with
-some values replaced, which exercises the rules that have many preconditions. Every plan is checked
-for every Windows Server version: there is always a report, its verdict follows from its findings,
-every subject exists in the plan and has a page, and the order of lists does not matter. The same
-applies under any team policy, and cluster validation is forecast for each version.
+``INVENTED`` plans have random values in every field. ``BENT`` plans are realistic plans with some
+values replaced, which exercises the rules that have many preconditions. Every plan is checked for
+every Windows Server version: there is always a report, its verdict follows from its findings, every
+subject exists in the plan and has a page, and the order of lists does not matter. The same applies
+under any team policy, and cluster validation is forecast for each version.
 """
 
 import random

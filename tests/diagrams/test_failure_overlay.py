@@ -22,7 +22,7 @@ def lost(name, text):
 def states(name, text, kind):
     """Return the titles of the failed components and of the affected components in a diagram.
 
-    \\n``name`` selects the example plan, ``text`` lists the components to fail, and ``kind`` is the
+    ``name`` selects the example plan, ``text`` lists the components to fail, and ``kind`` is the
     diagram type.
     """
     plan, failure = lost(name, text)

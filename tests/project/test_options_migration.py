@@ -33,7 +33,7 @@ migration = import_module("planner.migrations.0050_options_of_plans")
 def _without_releases(monkeypatch):
     """Skip the migration step that needs the former release table, which no longer exists.
 
-    \\n``test_release_migration`` covers that step.
+    ``test_release_migration`` covers that step.
     """
     monkeypatch.setattr(migration, "accept", lambda *_: None)
 

@@ -55,7 +55,7 @@ class RefusalError(Exception):
 class StandIn(ThreadingHTTPServer):
     """A fake NetBox server that stores its objects in ``rows`` by API path and ID.
 
-    \\n``asked`` records the method and path of each request.
+    ``asked`` records the method and path of each request.
     """
 
     daemon_threads = True

@@ -22,8 +22,8 @@ def placement_faults(
 ) -> tuple[str, ...]:
     """Return a message for every error in a VM placement, or nothing if it is valid.
 
-    \\n``up`` holds the casefolded names of the running nodes (default: all). ``home`` is the
-    placement with every node up, and VMs that are tied to a node must stay where it puts them.
+    ``up`` holds the casefolded names of the running nodes (default: all). ``home`` is the placement
+    with every node up, and VMs that are tied to a node must stay where it puts them.
     """
     nodes = {node.name: node for node in plan.nodes if up is None or node.name.casefold() in up}
     faults = list(_names(plan, placement))

@@ -2,9 +2,12 @@
 
 A new route needs only one line in the table. ``world`` creates a row of every model related to a
 plan or team, and fills in the IDs in a URL from the names of its arguments.
-\\n``plan(READ)`` means that GET needs READ and returns 200, and POST returns 405.
-\\n``plan(None, SHARE)`` means that GET is not accepted, and POST needs SHARE and returns 302.
-\\n``plan(EDIT, EDIT, posted=200)`` also gives the status of an almost empty POST.
+
+``plan(READ)`` means that GET needs READ and returns 200, and POST returns 405.
+
+``plan(None, SHARE)`` means that GET is not accepted, and POST needs SHARE and returns 302.
+
+``plan(EDIT, EDIT, posted=200)`` also gives the status of an almost empty POST.
 """
 
 from collections.abc import Mapping
@@ -38,7 +41,7 @@ GUESTS = "guests"  # only the guests of a plan
 class Row:
     """A route's required permissions and expected status codes for GET and POST.
 
-    \\n``get`` or ``post`` is ``None`` if the route does not accept that method. ``below`` is the
+    ``get`` or ``post`` is ``None`` if the route does not accept that method. ``below`` is the
     object in the URL: "plan", "team", "link" or empty. ``sends`` is posted along with the plan's
     version. ``mine`` marks a route to an object that only its creator may see.
     """
@@ -58,7 +61,7 @@ class Row:
 def anyone(shown: int = 200, posted: int = 405, *, known: tuple[int, int] | None = None) -> Row:
     """Return the row of a public route with these GET and POST status codes.
 
-    \\n``known`` gives the two status codes for signed-in users if they differ.
+    ``known`` gives the two status codes for signed-in users if they differ.
     """
     shown_known, posted_known = known or (shown, posted)
     return replace(signed_in(shown_known, posted_known), strangers=(shown, posted))

@@ -1,7 +1,7 @@
 """Hypothesis strategies for any valid plan, built from the type annotations of the format.
 
-\\n``plans()`` generates complete plans. ``bent_plans(bases)`` puts generated values into a real
-plan, which reaches the rules that have many preconditions. Both draw arbitrary text for names and
+``plans()`` generates complete plans. ``bent_plans(bases)`` puts generated values into a real plan,
+which reaches the rules that have many preconditions. Both draw arbitrary text for names and
 references. ``repaired`` then removes duplicates and points every reference at an object in the
 plan.
 """

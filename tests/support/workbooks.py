@@ -23,7 +23,7 @@ def column(index):
 def sheet(rows, before="", after="", hidden=()):
     """Return the worksheet XML for the rows, leaving ``None`` cells empty.
 
-    \\n``before`` and ``after`` are raw XML rows. ``hidden`` holds the numbers of the rows that a
+    ``before`` and ``after`` are raw XML rows. ``hidden`` holds the numbers of the rows that a
     filter hides.
     """
     letters = [column(index) for index in range(max(map(len, rows), default=0))]
@@ -50,7 +50,7 @@ def sheet(rows, before="", after="", hidden=()):
 def workbook(sheets, extra=None):
     """Return an .xlsx file from a mapping of sheet names to rows or raw XML.
 
-    \\n``extra`` holds additional files to put in the archive.
+    ``extra`` holds additional files to put in the archive.
     """
     names = list(sheets)
     listed = "".join(

@@ -92,7 +92,7 @@ class Person:
     def attempt(self, request, before):
         """Send a request, roll it back, and return its status and the models it changed.
 
-        \\n``before`` is the result of ``stored_rows()`` to compare with.
+        ``before`` is the result of ``stored_rows()`` to compare with.
         """
         with undone():
             status, after = self.send(request).status_code, stored_rows()

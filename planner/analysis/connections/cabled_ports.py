@@ -19,11 +19,10 @@ BMC = "BMC"  # the port name used for a BMC
 class CabledPort:
     """A port that has a cable, with its device, switch connection and purpose.
 
-    \\n``subject`` is the port's path by names and ``place`` its position in the plan. A BMC uses
-    those of its node. ``uses`` says what the cable is for, such as a network. ``socket`` is the
-    same for devices that share a physical port, and therefore a cable. A ``loose`` port is not
-    connected to a switch and may have a direct cable. Switch ports are not modeled in the plan and
-    have no name.
+    ``subject`` is the port's path by names and ``place`` its position in the plan. A BMC uses those
+    of its node. ``uses`` says what the cable is for, such as a network. ``socket`` is the same for
+    devices that share a physical port, and therefore a cable. A ``loose`` port is not connected to
+    a switch and may have a direct cable. Switch ports are not modeled in the plan and have no name.
     """
 
     subject: str

@@ -17,7 +17,7 @@ End = TypeVar("End", Interface, ArrayPort)
 def with_new_numbers(plan: Plan, before: Plan, others: tuple[Plan, ...] = ()) -> Plan:
     """Give the networks and nodes that are new since ``before`` free VLANs, subnets and IPs.
 
-    \\n``others`` are the plans of neighboring clusters, whose values also count as used.
+    ``others`` are the plans of neighboring clusters, whose values also count as used.
     """
     networks = {
         network.name

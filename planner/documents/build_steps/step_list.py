@@ -21,7 +21,7 @@ CREATE_VMS = "Create-VMs.ps1"
 def step_list(plan: Plan, *, moves: bool) -> str:
     """Return the text of ``steps.psd1``.
 
-    \\n``moves`` is true if VMs are migrated from another platform.
+    ``moves`` is true if VMs are migrated from another platform.
     """
     data: dict[str, Data] = {
         "Plan": plan_json.fingerprint(plan_json.document(plan)),
@@ -44,7 +44,7 @@ def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
 def _step(step: Step, *, by_hand: bool, alone: bool) -> dict[str, Data]:
     """Return the ``steps.psd1`` entry for one build step.
 
-    \\n``Where`` is set if the engineer performs the step somewhere other than this node. A step
+    ``Where`` is set if the engineer performs the step somewhere other than this node. A step
     without ``Nodes`` is done once. ``Together`` means that the other nodes must have reached the
     same step. ``ByHand`` means that the engineer performs the step or starts its script.
     """

@@ -22,7 +22,7 @@ ABOUT = "What was done when, by whom, and with which result. Failed attempts are
 class _Line:
     """A table row that merges one day's attempts at the same step with the same result.
 
-    \\n``last`` is the end time of the last attempt.
+    ``last`` is the end time of the last attempt.
     """
 
     first: Attempt

@@ -44,9 +44,9 @@ class Change:
 class Result:
     """The outcome of a NetBox sync or dry run.
 
-    \\n``others`` lists objects that differ from the plan but do not belong to this plan
-    exclusively. ``shared`` counts objects of other plans that also get this plan's tag. ``gone``
-    holds objects that have this plan's tag but are no longer in the plan.
+    ``others`` lists objects that differ from the plan but do not belong to this plan exclusively.
+    ``shared`` counts objects of other plans that also get this plan's tag. ``gone`` holds objects
+    that have this plan's tag but are no longer in the plan.
     """
 
     created: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))

@@ -18,7 +18,7 @@ class Key(NamedTuple):
 class Identity(NamedTuple):
     """How to look up one kind of object in NetBox.
 
-    \\n``filter`` is the API filter, and ``by`` is the field that supplies its values. The first
+    ``filter`` is the API filter, and ``by`` is the field that supplies its values. The first
     matching key in ``keys`` wins. Keys marked ``own`` find objects whose name, number or address
     has changed.
     """

@@ -49,8 +49,8 @@ KINDS = {  # in dependency order
 class Item:
     """A NetBox object to be synced, whose values may refer to other items.
 
-    \\n``name`` is for display. ``values`` are kept in sync with the plan. ``first`` holds values
-    that are set only on creation, so that users can change them later.
+    ``name`` is for display. ``values`` are kept in sync with the plan. ``first`` holds values that
+    are set only on creation, so that users can change them later.
     """
 
     kind: str
@@ -67,8 +67,8 @@ Values = dict[str, Value]
 class Objects:
     """All NetBox items for a plan, by kind and key. For duplicate keys, the first item wins.
 
-    \\n``primary`` holds (device or VM, field name, IP address) tuples. ``left_out`` describes the
-    data that NetBox cannot represent.
+    ``primary`` holds (device or VM, field name, IP address) tuples. ``left_out`` describes the data
+    that NetBox cannot represent.
     """
 
     tag: str

@@ -73,7 +73,7 @@ class Lines:
     ) -> Iterator[tuple[_Cell, T]]:
         """Add an equal-width cell for each item, and return (cell, item) pairs.
 
-        \\n``per_row`` limits the number of cells in a row. By default, all items share one row.
+        ``per_row`` limits the number of cells in a row. By default, all items share one row.
         """
         number = per_row or len(items)
         return self._add_columns(place, items, [width / number] * number, gap)
@@ -83,7 +83,7 @@ class Lines:
     ) -> Iterator[tuple[_Cell, tuple[str, str]]]:
         """Add a column for each pair of short texts, sized in proportion to their length.
 
-        \\n``scale`` is the font size of the first text relative to the second.
+        ``scale`` is the font size of the first text relative to the second.
         """
         needs = [max(MIN_LETTERS, scale * len(one), len(other)) for one, other in items]
         return self._add_columns(

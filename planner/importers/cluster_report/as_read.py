@@ -62,7 +62,7 @@ READINGS = {
 class ClusterAsRead:
     """The result of applying a cluster report to a plan.
 
-    \\n``plan`` holds the reported values, and ``remarks`` the observations that a plan has no field
+    ``plan`` holds the reported values, and ``remarks`` the observations that a plan has no field
     for. ``planned`` is the original plan, except that VMs that differ from their shared entry have
     been split into separate entries. ``counts`` is the number of values read per section.
     """

@@ -16,7 +16,7 @@ from planner.schema.fields import normalize_wwn
 class HardwareItem:
     """A server or one of its components.
 
-    \\n``identifier`` is a serial number, MAC address or WWPN.
+    ``identifier`` is a serial number, MAC address or WWPN.
     """
 
     node: str

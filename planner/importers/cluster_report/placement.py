@@ -14,8 +14,8 @@ SEPARATE = ("differentnode", "differentfaultdomain", "2", "4")
 class Placement:
     """The cluster's placement settings for VMs, which are identified by casefolded name.
 
-    \\n``after`` maps each VM to the VMs that start before it. It is None if the Windows Server
-    version does not support a start order or the order could not be read.
+    ``after`` maps each VM to the VMs that start before it. It is None if the Windows Server version
+    does not support a start order or the order could not be read.
     """
 
     roles: dict[str, Values] = field(default_factory=dict)
@@ -101,7 +101,7 @@ def update_dependencies(
 ) -> None:
     """Update ``depends_on`` of each VM entry from the cluster's start order.
 
-    \\n``members`` maps each planned entry to the names of its VMs.
+    ``members`` maps each planned entry to the names of its VMs.
     """
     if placement.after is None:
         return

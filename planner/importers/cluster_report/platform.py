@@ -245,7 +245,7 @@ def network_of(reading: Reading, address: str) -> Part | None:
 def read_quorum(reading: Reading) -> None:
     """Read the quorum witness and the node votes.
 
-    \\n``DynamicWeight`` is ignored because the cluster changes it automatically.
+    ``DynamicWeight`` is ignored because the cluster changes it automatically.
     """
     reading.section = "quorum"
     quorum, own = reading.plan["quorum"], reading.cluster.one("Get-ClusterQuorum")

@@ -29,8 +29,8 @@ class RemarkKind(StrEnum):
 class Remark:
     """An observation about the plan object ``subject`` that the plan has no field for.
 
-    \\n``topic`` identifies the remark across reports of the same cluster. ``planned`` is what the
-    plan specifies instead, and ``advice`` says what to do.
+    ``topic`` identifies the remark across reports of the same cluster. ``planned`` is what the plan
+    specifies instead, and ``advice`` says what to do.
     """
 
     kind: RemarkKind
@@ -45,7 +45,7 @@ class Remark:
 class UnevenValue:
     """A setting that has a single value in the plan but differs between the nodes.
 
-    \\n``found`` pairs each reported value with the names of the nodes that have it.
+    ``found`` pairs each reported value with the names of the nodes that have it.
     """
 
     subject: str

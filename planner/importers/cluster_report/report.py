@@ -124,7 +124,7 @@ class Answers(Values):
 class ClusterReport:
     """A snapshot of a running cluster, taken at ``read_at`` (UTC).
 
-    \\n``unreachable`` maps each node that did not respond to the Windows error message. If
+    ``unreachable`` maps each node that did not respond to the Windows error message. If
     ``has_vm_names`` is false, the VM names are placeholders.
     """
 

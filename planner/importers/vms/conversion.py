@@ -20,7 +20,7 @@ LARGEST_BOOT_DISK_GIB = 2048  # the limit for generation 1 VMs
 class PlanContext:
     """The plan's volumes and virtual switches, and the user's choices, for converting VMs.
 
-    \\n``volumes`` and ``switches`` are keyed by casefolded name. ``only_switch`` is set if the plan
+    ``volumes`` and ``switches`` are keyed by casefolded name. ``only_switch`` is set if the plan
     has exactly one virtual switch.
     """
 

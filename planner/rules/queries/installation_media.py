@@ -32,7 +32,7 @@ def has_many_core_epyc(node: Node) -> bool:
 class NeededMedia:
     """The oldest installation media of a Windows Server version that work on certain nodes.
 
-    \\n``reason`` returns the hardware or feature that makes a node need these media, or ``None``.
+    ``reason`` returns the hardware or feature that makes a node need these media, or ``None``.
     """
 
     version: Version

@@ -33,7 +33,7 @@ REPORT: dict[str, Any] = {
 class ClusterReportState(Schema):
     """The status of a cluster report: waiting, running, done or failed.
 
-    \\n``counts`` gives the number of deviations from the plan at each level.
+    ``counts`` gives the number of deviations from the plan at each level.
     """
 
     code: uuid.UUID

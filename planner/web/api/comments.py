@@ -76,7 +76,7 @@ class NewReply(Schema):
 class NewComment(NewReply):
     """A new comment on the whole plan or on a location in it.
 
-    \\n``subject``, ``field`` and ``rule`` identify the location in the same way as in a finding.
+    ``subject``, ``field`` and ``rule`` identify the location in the same way as in a finding.
     """
 
     section: str = Field("", max_length=20)

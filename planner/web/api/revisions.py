@@ -41,7 +41,7 @@ def gives(what: str, content: dict[str, Any]) -> dict[str, Any]:
 def takes(content: dict[str, Any], stored: int) -> dict[str, Any]:
     """Return the OpenAPI description of a request body that is stored.
 
-    \\n``stored`` is the status code of the success response, which carries the new ETag.
+    ``stored`` is the status code of the success response, which carries the new ETag.
     """
     body = {"required": True, "content": content}
     return {"requestBody": body, "responses": {stored: {"headers": TAG}}}

@@ -25,7 +25,7 @@ Note = Annotated[str, Field(max_length=500), AfterValidator(normalize_text)]
 def gives_file(*types: str) -> dict[str, Any]:
     """Return the OpenAPI description of a file download with the given content types.
 
-    \\n``application/octet-stream`` is added because client generators recognize files by it.
+    ``application/octet-stream`` is added because client generators recognize files by it.
     """
     schema = {"schema": {"type": "string", "format": "binary"}}
     content = dict.fromkeys((*types, "application/octet-stream"), schema)
@@ -194,7 +194,7 @@ class SearchResults(Schema):
 class HardwareItem(Schema):
     """A piece of hardware in a plan.
 
-    \\n``support_ends`` is the date on which support for its Windows Server version ends.
+    ``support_ends`` is the date on which support for its Windows Server version ends.
     """
 
     plan: uuid.UUID

@@ -58,8 +58,8 @@ class ClusterReportForm(UploadForm):
 class ShownDeviation:
     """A deviation from the plan as the page shows it. ``number`` is its index in the result.
 
-    \\n``script`` is the build kit file that corrects the cluster. ``is_taken`` means that the
-    affected values have changed in the plan since it was released.
+    ``script`` is the build kit file that corrects the cluster. ``is_taken`` means that the affected
+    values have changed in the plan since it was released.
     """
 
     number: int

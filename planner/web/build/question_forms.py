@@ -36,7 +36,7 @@ INPUT_CLASSES: dict[type, str] = {
 class ValueInput:
     """The form field for one missing value, with any ``answer`` received through a link.
 
-    \\n``place`` names the plan objects that the value applies to.
+    ``place`` names the plan objects that the value applies to.
     """
 
     place: str

@@ -32,7 +32,7 @@ class NetworkRow:
 class Carrier:
     """A single NIC or a team's NICs, which carry the same networks and form one table column.
 
-    \\n``above`` names the team and virtual switch on top of them.
+    ``above`` names the team and virtual switch on top of them.
     """
 
     nics: tuple[str, ...]

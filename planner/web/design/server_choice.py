@@ -70,7 +70,7 @@ class ShownFailure:
 class ShownChoice:
     """One of the best server choices, with the failure simulations that show its VMs restart.
 
-    \\n``drives`` are each server's drives for Storage Spaces Direct.
+    ``drives`` are each server's drives for Storage Spaces Direct.
     """
 
     rank: str

@@ -33,7 +33,7 @@ _OF_THE_PLATFORM = ("platform.", "lifecycle.")
 class PlanLinks:
     """Builds links to the pages and form fields where a plan's values are edited.
 
-    \\n``here`` is an optional callback that returns a field's HTML ID if it is on the current page.
+    ``here`` is an optional callback that returns a field's HTML ID if it is on the current page.
     """
 
     def __init__(

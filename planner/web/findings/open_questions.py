@@ -45,8 +45,8 @@ class QuestionPlace:
 class Question:
     """An open question: one unset field, with all the objects that lack it.
 
-    \\n``grave`` means that the value may change the verdict, because a rule that needs it could
-    block the plan or find it unsupported.
+    ``grave`` means that the value may change the verdict, because a rule that needs it could block
+    the plan or find it unsupported.
     """
 
     label: str

@@ -31,7 +31,7 @@ TITLES = {
 class QuestionText:
     """The wording of a question that covers several ``fields`` that are looked up together.
 
-    \\n``owner`` is None if the plan's author is expected to answer.
+    ``owner`` is None if the plan's author is expected to answer.
     """
 
     slug: str

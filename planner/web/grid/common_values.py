@@ -46,7 +46,7 @@ def with_common_values_in_rows(data: QueryDict, spec: ListSpec) -> QueryDict:
 class CommonValues:
     """The form above a grid that edits the values shared by all rows.
 
-    \\n``values`` holds the display text of the shared values that are set, except for optional
+    ``values`` holds the display text of the shared values that are set, except for optional
     (``more``) columns.
     """
 

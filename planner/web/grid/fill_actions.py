@@ -30,7 +30,7 @@ class FillAction:
 def find_fill_action(data: QueryDict, spec: ListSpec | None) -> FillAction | None:
     """Return the action of the clicked button, or None if it is not one of ``BUTTONS``.
 
-    \\n``spec`` describes the list on the page. A page without a list has no actions.
+    ``spec`` describes the list on the page. A page without a list has no actions.
     """
     if spec is None:
         return None

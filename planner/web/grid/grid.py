@@ -120,9 +120,9 @@ class Grid:
     ) -> None:
         """Build the rows from the POST data, or from the plan if ``data`` is None.
 
-        \\n``page`` holds the list indexes to show when there is no POST data. On the page of a
-        single owner, such as a node, pass the owner's nested items as ``members`` and the form
-        factory for them as ``form``.
+        ``page`` holds the list indexes to show when there is no POST data. On the page of a single
+        owner, such as a node, pass the owner's nested items as ``members`` and the form factory for
+        them as ``form``.
         """
         self.spec = spec
         self.plan = plan
@@ -272,7 +272,7 @@ class Grid:
     def complain(self, place: Place, message: str) -> bool:
         """Attach an error to the cell for ``place``, and return whether the cell was found.
 
-        \\n``place`` refers to the plan that ``apply_to()`` returned.
+        ``place`` refers to the plan that ``apply_to()`` returned.
         """
         spec, depth = self.spec, len(self.spec.place)
         if place[:depth] != spec.place:

@@ -28,8 +28,7 @@ from planner.web.grid.new_names import CreateOffer, offers_of_field
 class GridCell:
     """A grid cell, with everything needed to render its input.
 
-    \\n``kind`` is "text", "select", "check", "picks" (several checkboxes) or "fixed" (read-only
-    text).
+    ``kind`` is "text", "select", "check", "picks" (several checkboxes) or "fixed" (read-only text).
     """
 
     kind: str

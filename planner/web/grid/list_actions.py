@@ -46,7 +46,7 @@ def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
 def fill_down(plan: Plan, spec: ListSpec, index: int, key: str) -> Plan:
     """Return the plan with one item's value in column ``key`` copied to all later items.
 
-    \\n``index`` is the position of the source item. If an item has several nested objects for the
+    ``index`` is the position of the source item. If an item has several nested objects for the
     column, they are changed only if the column is ``shared``.
     """
     entries = [item for _, item in spec.entries(plan)]
@@ -60,8 +60,7 @@ def with_values_of(
 ) -> Plan:
     """Return the plan with selected field values copied from ``model`` to the list's items.
 
-    \\n``keys_of`` takes an item's casefolded (owner name, item name) and returns the fields to
-    copy.
+    ``keys_of`` takes an item's casefolded (owner name, item name) and returns the fields to copy.
     """
     by_key = {leaf.key: leaf for leaf in leaves(spec.kind)}
     members = []
@@ -76,7 +75,7 @@ def with_values_of(
 def _with_members(plan: Plan, spec: ListSpec, members: Iterable[Any]) -> Plan:
     """Return the plan with the list's items replaced by ``members``.
 
-    \\n``members`` must be in the same order as ``spec.entries()``.
+    ``members`` must be in the same order as ``spec.entries()``.
     """
     if not spec.inner:
         return spec.with_items(plan, tuple(members))
@@ -126,8 +125,8 @@ def _replace_nested(part: Any, steps: Sequence[str], value: Any) -> Any:
 def copy_network_layout(plan: Plan, index: int) -> Plan:
     """Return the plan with one node's adapters and host networks copied to all other nodes.
 
-    \\n``index`` selects the source node. Each node keeps its own switch ports, WWPNs and IP
-    addresses. A new host interface gets the next free address in its subnet.
+    ``index`` selects the source node. Each node keeps its own switch ports, WWPNs and IP addresses.
+    A new host interface gets the next free address in its subnet.
     """
     model = plan.nodes[index]
     nodes = tuple(

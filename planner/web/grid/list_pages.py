@@ -17,7 +17,7 @@ MAX_CELLS = 600  # per page of the node and network matrix
 class Pager:
     """The current page of a paginated plan list.
 
-    \\n``page_number`` starts at 1, and ``rows`` holds the list indexes on the page. ``find`` is the
+    ``page_number`` starts at 1, and ``rows`` holds the list indexes on the page. ``find`` is the
     search text that names must contain, and ``finds`` says whether the page offers a search.
     """
 
@@ -85,7 +85,7 @@ def _pager(spec: ListSpec, query: QueryDict, rows: Sequence[int], size: int, wha
 def cell_address(spec: ListSpec, index: int, key: str) -> str:
     """Return the query string and URL fragment that link to a grid cell.
 
-    \\n``index`` is the item's position in the list, and ``key`` is the column key.
+    ``index`` is the item's position in the list, and ``key`` is the column key.
     """
     page, row = divmod(index, spec.page_size)
     query = f"?page-{spec.name}={page + 1}" if page else ""

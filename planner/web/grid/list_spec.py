@@ -55,12 +55,13 @@ def storage_is(*types: str, known: bool = False) -> When:
 class Column:
     """A column of a grid.
 
-    \\n``key`` is a field name, or ``list.key`` for a field of the single item in a nested list.
+    ``key`` is a field name, or ``list.key`` for a field of the single item in a nested list.
     ``width`` is one of xs, s, m, l and xl. ``header`` overrides the field's label. If ``when``
     returns False for a plan, the column is omitted unless a cell has a value.
-    \\n``alike`` means that all rows should have the same value, so the page highlights differences.
-    A ``shared`` column also covers several nested items as long as they have the same value, and
-    then sets all of them.
+
+    ``alike`` means that all rows should have the same value, so the page highlights differences. A
+    ``shared`` column also covers several nested items as long as they have the same value, and then
+    sets all of them.
 
     A ``more`` column is optional: it is shown on request, when there is room, or when a cell needs
     attention. If it is also ``rare``, it is never shown just because there is room, and the item's
@@ -81,11 +82,12 @@ class Column:
 class ListSpec:
     """Describes one of the plan's lists and how it is shown and edited.
 
-    \\n``list_path`` locates the list in the plan: ``networks``, or ``nodes/nics`` for the NICs of
+    ``list_path`` locates the list in the plan: ``networks``, or ``nodes/nics`` for the NICs of
     every node. Each item has a page that shows its ``fields`` (all by default, column fields first)
     and the nested lists in ``rows``. ``unique`` fields are cleared in a copy. If ``grows`` is
     false, items cannot be added or removed here.
-    \\n``starters`` gives the name of the nested item that a cell in a ``list.key`` column creates.
+
+    ``starters`` gives the name of the nested item that a cell in a ``list.key`` column creates.
     ``spare`` is the number of blank rows in an empty grid, and ``like`` enables adding copies of an
     item. If ``matrix`` is true, the list is shown with a row per node and a column per network
     instead of as a grid.

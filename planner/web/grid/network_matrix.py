@@ -69,7 +69,7 @@ class MatrixCell:
 class NetworkMatrix(PageTable):
     """The editable table that connects the nodes on the page to each network.
 
-    \\n``apply_to()`` writes the connections back to the plan.
+    ``apply_to()`` writes the connections back to the plan.
     """
 
     def __init__(

@@ -20,7 +20,7 @@ PRESSED, AGREED = "create", "new-name"
 class CreateOffer:
     """A button that creates a missing object and saves the page.
 
-    \\n``kind`` is the list to add the object to, and is a key of ``WORDS``.
+    ``kind`` is the list to add the object to, and is a key of ``WORDS``.
     """
 
     kind: str

@@ -44,7 +44,7 @@ class ExtraAction(Protocol):
 class PageForm:
     """All forms on a plan page, validated and applied together.
 
-    \\n``apply_changes()`` returns the plan with the posted values. ``plan`` must be a stored plan,
+    ``apply_changes()`` returns the plan with the posted values. ``plan`` must be a stored plan,
     because objects that the form does not change are not validated again.
     """
 
@@ -62,7 +62,7 @@ class PageForm:
     ) -> None:
         """Build the forms for ``blocks`` and, if ``grid`` is given, the table for that list.
 
-        \\n``rows`` holds the indexes of the list items that the page shows.
+        ``rows`` holds the indexes of the list items that the page shows.
         """
         self.plan = plan
         self.order: ExtraAction | None = None

@@ -37,7 +37,7 @@ class PageGrid(PageTable):
     ) -> None:
         """Build the grid and the form for its common values.
 
-        \\n``rows`` holds the list indexes to show, and ``new_names`` the objects to create on save.
+        ``rows`` holds the list indexes to show, and ``new_names`` the objects to create on save.
         """
         super().__init__()
         self.plan = plan

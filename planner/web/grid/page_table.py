@@ -14,7 +14,7 @@ from planner.web.grid.new_names import CreateOffer
 class PageError:
     """An entry in a page's error summary.
 
-    \\n``anchor`` is the HTML ID of the input, or "" if the error concerns the whole page.
+    ``anchor`` is the HTML ID of the input, or "" if the error concerns the whole page.
     """
 
     anchor: str
@@ -30,8 +30,8 @@ def errors_of_form(form: PartForm) -> Iterator[PageError]:
 class PageTable(ABC):
     """Base class for an editable table that validates posted rows and applies them to the plan.
 
-    \\n``is_change`` is true if the clicked button only updates the page, for example by adding a
-    row. ``remarks`` are messages about pasted rows. ``created`` holds the (list, name) pair of each
+    ``is_change`` is true if the clicked button only updates the page, for example by adding a row.
+    ``remarks`` are messages about pasted rows. ``created`` holds the (list, name) pair of each
     created object. ``in_the_way`` holds the places in ``plan_in_the_way`` that still refer to
     removed rows.
     """

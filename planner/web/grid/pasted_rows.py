@@ -34,7 +34,7 @@ Texts = list[str]
 class PastedRows:
     """Pasted rows, each a dict of field keys to the text to post.
 
-    \\n``said`` holds remarks for the user about values that were changed or skipped.
+    ``said`` holds remarks for the user about values that were changed or skipped.
     """
 
     rows: list[dict[str, str]] = field(default_factory=list)

@@ -39,8 +39,8 @@ def tab_view(
 ) -> Callable[..., HttpResponse]:
     """Create the view for a plan page with tabs, which shows the first tab by default.
 
-    \\n``facts`` returns extra template context for a plan. ``follow`` takes the plan as it was
-    before the edit and returns an action that applies the consequences of the posted fields.
+    ``facts`` returns extra template context for a plan. ``follow`` takes the plan as it was before
+    the edit and returns an action that applies the consequences of the posted fields.
     """
 
     @recoverable_form_page

@@ -186,7 +186,7 @@ def findings_response(
 ) -> HttpResponse:
     """Render the findings panel for the posted values without saving them.
 
-    \\n``accepted`` holds the currently accepted findings. They replace those in the form's plan,
+    ``accepted`` holds the currently accepted findings. They replace those in the form's plan,
     because the form may predate a finding that was just accepted in the panel.
     """
     readable = form.is_valid()

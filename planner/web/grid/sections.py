@@ -45,7 +45,7 @@ class Tab:
 class PlanSection:
     """A section of the plan, such as Nodes or Storage, and the tabs that edit it.
 
-    \\n``page`` is the slug of the page that contains the section. The section's fields get one tab,
+    ``page`` is the slug of the page that contains the section. The section's fields get one tab,
     and each list with columns gets another. ``lists`` are the lists whose items have their own
     pages. If only some plans need the fields (``when``), their tab comes last and is titled with
     the first field's label.

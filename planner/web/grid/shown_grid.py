@@ -29,7 +29,7 @@ MAX_NAMES = 400  # maximum number of suggestions in a cell
 class ShownRow:
     """A grid row ready for rendering, with its cells and the URL of its item's page.
 
-    \\n``url`` is "" for a new row. ``index`` numbers the row's inputs, and is ``__n__`` in the
+    ``url`` is "" for a new row. ``index`` numbers the row's inputs, and is ``__n__`` in the
     template row that the browser copies.
     """
 

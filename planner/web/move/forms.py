@@ -49,7 +49,7 @@ def parse_positive_number(text: str, maximum: float = 1000) -> float:
 class SizingForm(forms.Form):
     """Edits a plan's sizing inputs: growth, tolerated node failures and vCPUs per core.
 
-    \\n``vms`` are the VMs from the imported export, with their measured usage.
+    ``vms`` are the VMs from the imported export, with their measured usage.
     """
 
     def __init__(

@@ -228,7 +228,7 @@ class Period:
 class Comparison:
     """The costs of staying on VMware and of migrating, prepared for the proposal page.
 
-    \\n``open`` lists the prices that the proposal still lacks.
+    ``open`` lists the prices that the proposal still lacks.
     """
 
     def __init__(self, request: PageRequest, opened: OpenedPlan, overview: MoveOverview) -> None:

@@ -72,7 +72,7 @@ class ShownObstacle:
 class OldCluster:
     """Totals for the hosts of an existing cluster, with utilization weighted by host size.
 
-    \\n``billed`` is the number of cores that VMware bills, or None if a host's cores are unknown.
+    ``billed`` is the number of cores that VMware bills, or None if a host's cores are unknown.
     """
 
     name: str

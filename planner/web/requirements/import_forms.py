@@ -147,7 +147,7 @@ class ImportChoicesForm(forms.Form):
     ) -> None:
         """Build the fields that apply to this export and plan.
 
-        \\n``again`` says whether earlier imports added VMs to the plan.
+        ``again`` says whether earlier imports added VMs to the plan.
         """
         self.inventory = inventory
         self.lists = lists = _lists(inventory)

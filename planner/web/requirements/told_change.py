@@ -64,7 +64,7 @@ class DateChange:
 class ToldChange:
     """The effects of a change of requirements on hardware, risks, price and dates.
 
-    \\n``added`` and ``removed`` list hardware and licenses. The findings are risks or worse.
+    ``added`` and ``removed`` list hardware and licenses. The findings are risks or worse.
     """
 
     asked: str
@@ -90,7 +90,7 @@ def summarize_change(
 ) -> ToldChange:
     """Return the effects of a previewed change on hardware, risks, price and dates.
 
-    \\n``answers`` describes the changed answers. Price and dates are only for team members, and are
+    ``answers`` describes the changed answers. Price and dates are only for team members, and are
     included only if ``with_price`` is true.
     """
     before, after = (Counter(pieces(each.plan)) for each in (preview.before, preview.after))

@@ -29,7 +29,7 @@ PARSER = Parser(Language(tree_sitter_powershell.language()))
 def free_texts(cls):
     """Return the names of a dataclass's free-text fields, which have no fixed format or choices.
 
-    \\n``guest_os`` is excluded because it is parsed, so a different value may require different
+    ``guest_os`` is excluded because it is parsed, so a different value may require different
     settings.
     """
     hints = typing.get_type_hints(cls, include_extras=True)

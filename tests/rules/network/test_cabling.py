@@ -48,7 +48,7 @@ def test_switch_port_assigned_to_two_adapters_is_reported(plan, expected):
 def on_port_7(nodes=(), **ports):
     """Return a plan with ``nodes`` and an array whose ports all connect to port 7 of SW1.
 
-    \\n``ports`` maps the name of each array port to its (controller, network).
+    ``ports`` maps the name of each array port to its (controller, network).
     """
     targets = (
         ArrayPort(name=name, switch="SW1", switch_port="7", controller=side, network=network)

@@ -26,7 +26,7 @@ ORIGIN = re.compile(r"(?:(?P<row>.+-\d+)-)?(?P<key>was|of)")
 def typed(shown, empty):
     """Return POST data that copies the form values in ``shown`` into another plan's form.
 
-    \\n``empty`` is the current form data of the same page in the other plan.
+    ``empty`` is the current form data of the same page in the other plan.
     """
     sent = dict(shown)
     for name, value in shown.items():

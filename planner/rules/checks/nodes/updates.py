@@ -1,6 +1,6 @@
 """Rules about update levels and installation media that are too old or have known bugs.
 
-\\n``platform.unlike-update-levels`` reports the open question if an update level is not set.
+``platform.unlike-update-levels`` reports the open question if an update level is not set.
 """
 
 import re
@@ -60,7 +60,7 @@ def _always(plan: Plan, node: Node) -> bool:
 class UpdateFault:
     """A known Windows Server bug that the update ``cured_by`` fixes.
 
-    \\n``first`` is the update that introduced the bug, if there is one.
+    ``first`` is the update that introduced the bug, if there is one.
     """
 
     version: Version
