@@ -140,7 +140,7 @@ def failing_test(line: Line) -> str:
     name = Path(line.path).stem
     files = [
         each
-        for each in (ROOT / "tests").glob("test_*.py")
+        for each in (ROOT / "tests").rglob("test_*.py")
         if name in each.name or any(part in each.read_text() for part in parts)
     ]
     if not files:
@@ -163,7 +163,7 @@ def _as_written(pattern: Any) -> Iterator[str]:
 
 
 def _run(tests: Iterable[str], deleted: str) -> str:
-    options = ["-q", "-x", "-m", "not slow", "-p", "bench.deleted", "-p", "no:cacheprovider"]
+    options = ["-q", "-x", "-m", "not very_slow", "-p", "bench.deleted", "-p", "no:cacheprovider"]
     ran = subprocess.run(  # noqa: S603 - our own tests
         [sys.executable, "-m", "pytest", *options, *tests],
         cwd=ROOT,
