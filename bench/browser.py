@@ -24,9 +24,10 @@ ARGUMENTS = ["--disable-gpu", "--disable-background-networking", "--no-first-run
 
 @contextmanager
 def run_temporary_server(database: Path | None = None) -> Iterator[tuple[str, str]]:
-    """Run a server with an empty database, and yield its URL and setup code.
+    """Run a server with an empty database; yield its URL and the code for the setup page.
 
-    If ``database`` is given, the server starts from a copy of it, which saves creating the tables.
+    The code is needed to create the first account. If ``database`` is given, the server starts from
+    a copy of that SQLite file, which saves creating the tables.
     """
     with tempfile.TemporaryDirectory() as var:
         if database:
@@ -79,7 +80,10 @@ def wait_until_open(port: int) -> None:
 
 
 def set_up(page: Page, code: str) -> None:
-    """Create the first account, which signs the user in and opens the plan list."""
+    """Create the first account with the server's setup ``code``.
+
+    This signs the new user in and opens the plan list.
+    """
     page.goto("/setup/")
     answers = {"code": code, "name": "Alice", "email": "alice@example.org", "password": PASSWORD}
     for name, text in answers.items():

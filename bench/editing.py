@@ -34,7 +34,10 @@ GIVES_WAY = 0.3  # share of conflicts resolved with the other user's value
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """A form field to edit, with a getter that reads its value from the stored plan section."""
+    """A form field that the simulated users edit.
+
+    ``value`` is a function that reads the field's value from the stored JSON of ``section``.
+    """
 
     page: str
     field: str
@@ -70,8 +73,10 @@ SHARE_OF_VMS = 0.1
 class Edit:
     """One simulated edit, which writes a unique word to a form field.
 
-    ``place`` is None if the word is the name of a new VM. ``saved`` is None if the outcome is
-    unknown, because the response was lost and another value was then kept.
+    ``place`` is the field, or None if the edit adds a VM with the word as its name. ``before`` is
+    the value that the user saw in the field. ``saved`` is None if it is unknown whether the edit
+    was stored, as when the server's response was lost and the resulting edit conflict was resolved
+    in favor of another value.
     """
 
     word: str
@@ -108,7 +113,10 @@ class Editor:
         self._save(edit, address, {**data, name: [edit.word], "stay": ["1"]})
 
     def _save(self, edit: Edit, address: str, data: dict[str, list[str]]) -> None:
-        """Submit the form until the server responds, and resolve any edit conflicts."""
+        """Post the form ``data`` until the server responds, and resolve any edit conflicts.
+
+        The outcome is recorded in ``edit.saved``.
+        """
         unsure = False
         edit.saved = True
         until = time.monotonic() + PATIENCE_S
@@ -143,7 +151,10 @@ class Editor:
 
 
 def editors(port: int, count: int, plans: int, chance: random.Random) -> list[Editor]:
-    """Create a team with ``count`` signed-in users and ``plans`` plans; return the users."""
+    """Create a team with ``plans`` plans, and return its ``count`` signed-in simulated users.
+
+    ``chance`` seeds each user's random choices.
+    """
     from django.conf import settings
     from django.test import Client
 
@@ -167,7 +178,10 @@ def editors(port: int, count: int, plans: int, chance: random.Random) -> list[Ed
 
 
 def faults_of_edits(edits: Iterable[Edit]) -> Iterator[str]:
-    """Yield a message for each corrupt plan, broken revision chain, or lost or repeated edit."""
+    """Check the database against the simulated edits, and yield a message for each problem.
+
+    The problems are a corrupt plan, a broken chain of revisions, and a lost or duplicated edit.
+    """
     from planner.models import Plan as PlanRow
     from planner.services.audit_verification import first_broken_revision
     from planner.services.backup.integrity_check import find_integrity_problems
@@ -185,7 +199,11 @@ def faults_of_edits(edits: Iterable[Edit]) -> Iterator[str]:
 
 
 def _find_lost_edits(row: Any, edits: list[Edit]) -> Iterator[str]:
-    """Yield a message for each edit that was lost, duplicated or overwrote an unseen value."""
+    """Compare ``edits`` with the revisions of the plan ``row``, and yield error messages.
+
+    An edit is an error if it was lost, was stored twice, or replaced a value that its author had
+    not seen.
+    """
     contents = _Contents()
     history = [each.digests for each in row.revisions.order_by("number").only("digests").iterator()]
     written: Counter[str] = Counter()
@@ -210,7 +228,7 @@ def _find_lost_edits(row: Any, edits: list[Edit]) -> Iterator[str]:
 
 
 class _Contents:
-    """A cache that loads each stored plan section by its digest only once."""
+    """A cache of the parsed JSON of stored plan sections, keyed by content digest."""
 
     def __init__(self) -> None:
         self.read: dict[str, dict[str, Any]] = {}

@@ -83,7 +83,7 @@ class Hand:
 
 
 def create_plan(hand: Hand, answers: Mapping[str, str]) -> None:
-    """Fill in the open quick start form and create the plan."""
+    """Enter ``answers`` in the quick start form that the browser shows, and create the plan."""
     hand.enter(answers)
     hand.press("Create plan")
 
@@ -100,7 +100,7 @@ def enter_prices(hand: Hand) -> None:
 
 
 def release(hand: Hand) -> None:
-    """Release the open proposal. Its PDF is generated in the background."""
+    """Publish the proposal that the browser shows. Its PDF is generated in the background."""
     hand.press("Send")
     hand.press("Create release")
 
@@ -144,10 +144,10 @@ def change_of_design(hand: Hand) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """A task to measure, with the maximum number of fields and pages that it may take.
+    """A consultant's task, with limits on the fields entered and the pages loaded.
 
-    ``pages`` is None if there is no page limit. ``changes`` names the client whose plan is open
-    when the task starts.
+    ``pages`` is None if there is no page limit. If the task changes an existing plan, ``changes``
+    names that plan's client, and the task starts with the plan open in the browser.
     """
 
     name: str

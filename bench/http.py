@@ -101,7 +101,10 @@ class NetworksStep:
         self.vlan = 1000
 
     def save(self) -> float:
-        """Save a new VLAN, advance the form's version and return the milliseconds taken."""
+        """Submit the form with a new VLAN ID, and return the milliseconds taken.
+
+        The form's ``version`` field is then incremented for the next save.
+        """
         self.vlan += 1
         self.data |= {
             CHANGED: [str(self.vlan)],

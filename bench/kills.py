@@ -63,7 +63,7 @@ def main() -> int:
 class Importer:
     """A simulated user who imports plan files.
 
-    ``made`` maps each plan title to whether the server confirmed the import.
+    ``made`` maps the title of each uploaded plan to whether the server confirmed its import.
     """
 
     browser: Browser
@@ -128,7 +128,7 @@ class Run:
         self.over = Event()
 
     def go(self, kills: int, seed: int) -> int:
-        """Perform ``kills`` kills, verify the data and return the exit status."""
+        """Kill service processes ``kills`` times, verify the data and return the exit status."""
         moments = (self.during_a_save, self.during_an_import, self.during_an_export)
         begun = time.monotonic()
         faults: list[str] = []
@@ -173,7 +173,7 @@ class Run:
             person.faults.append(f"somebody gave up: {error!r}")
 
     def during_a_save(self, number: int) -> None:
-        """Kill a web worker or the whole service while a user is saving."""
+        """Kill a web worker while a user is saving, or the whole service if ``number`` is odd."""
         self.kill_during_request("a save", number, [each.browser for each in self.editors])
 
     def during_an_import(self, number: int) -> None:
@@ -181,7 +181,11 @@ class Run:
         self.kill_during_request("an import", number, [self.importer.browser])
 
     def kill_during_request(self, moment: str, number: int, browsers: list[Browser]) -> None:
-        """Kill a web worker during a request, or the whole service if ``number`` is odd."""
+        """Kill a web worker while one of the ``browsers`` is sending a request.
+
+        If ``number`` is odd, the whole service is killed instead. ``moment`` names the interrupted
+        operation for the report, such as "a save".
+        """
         wait_until(lambda: any(each.sending for each in browsers))
         time.sleep(self.chance.uniform(0.0, 0.1))
         if number % 2:
@@ -193,7 +197,10 @@ class Run:
         self.kills.append(Kill(moment, "a web worker", time.monotonic() - begun))
 
     def kill_and_restart(self, moment: str) -> None:
-        """Kill all processes, restart the service and record the recovery time."""
+        """Kill all processes, restart the service and record the recovery time.
+
+        ``moment`` names the interrupted operation for the report, such as "a save".
+        """
         self.service.kill()
         begun = time.monotonic()
         self.service.start()
@@ -201,7 +208,10 @@ class Run:
         self.kills.append(Kill(moment, "everything", time.monotonic() - begun))
 
     def during_an_export(self, number: int) -> None:
-        """Kill a worker that is generating a document, and its children if ``number`` is odd."""
+        """Kill a worker process while it is generating a document.
+
+        If ``number`` is odd, the worker's child processes are killed too.
+        """
         from planner.models import DocumentWorker, Export
 
         wait_until(Export.objects.filter(state=Export.State.RUNNING).exists)
@@ -217,7 +227,7 @@ class Run:
         self.kills.append(Kill("an export", "a document worker", time.monotonic() - begun))
 
     def during_a_migration(self, number: int) -> None:
-        """Roll back the latest migrations, then kill the service while it reapplies them."""
+        """Roll back the latest database migrations, and kill the service as it reapplies them."""
         from django.core.management import call_command
         from django.db import connection
         from django.db.migrations.loader import MigrationLoader
@@ -250,7 +260,7 @@ class Run:
         return not Export.objects.filter(state__in=["waiting", "running"]).exists()
 
     def unmade_documents(self) -> list[str]:
-        """Wait for all documents, and describe those that were not generated exactly once."""
+        """Wait for the requested documents, and report each one not generated exactly once."""
         from django.conf import settings
 
         wait_until(self.no_document_waits, SETTLE_S)
@@ -278,7 +288,11 @@ class Run:
         ]
 
     def report(self, seed: int, took_s: float, faults: list[str], late: list[str]) -> None:
-        """Print the recovery times, totals and faults of the run."""
+        """Print the recovery times, operation counts and errors of the kill test.
+
+        ``faults`` are messages about lost or damaged data, and ``late`` are messages about slow
+        recoveries.
+        """
         from django.db import connection
 
         edits = [edit for each in self.editors for edit in each.edits]
@@ -305,7 +319,7 @@ class Run:
 
 
 def wait_until(true: Callable[[], bool], seconds: float = PATIENCE_S) -> None:
-    """Wait until a condition is true, or exit the program after ``seconds``."""
+    """Wait until the function ``true`` returns true, or exit the program after ``seconds``."""
     until = time.monotonic() + seconds
     while not true():
         if time.monotonic() > until:

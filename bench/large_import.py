@@ -80,7 +80,10 @@ def location(answer: Answer) -> str:
 
 
 def save_on(person: Editor, pause_s: float, over: Event) -> None:
-    """Keep saving edits until the run ends, with random pauses to stagger the users."""
+    """Have a simulated user save edits until the event ``over`` is set.
+
+    The pauses between edits vary randomly around ``pause_s`` seconds, to stagger the users.
+    """
     while not over.wait(pause_s * person.chance.uniform(0.5, 1.5)):
         try:
             person.edit()
@@ -89,7 +92,11 @@ def save_on(person: Editor, pause_s: float, over: Event) -> None:
 
 
 def run(people: list[Editor], importer: Browser, plan: str, data: bytes) -> Phases:
-    """Import the workbook into a plan while other users save, and return their save times."""
+    """Import the RVTools workbook ``data``, and return the other users' save times by phase.
+
+    ``plan`` is the URL path of the plan to import into, and ``people`` are the users who keep
+    saving.
+    """
     path = f"{plan}import-vms/"
     phases = Phases(people)
     with phases.phase("alone"):

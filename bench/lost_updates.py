@@ -56,7 +56,10 @@ def main() -> int:
 
 
 def edit_all(service: Service, people: list[Editor], count: int, chance: random.Random) -> int:
-    """Have the users make ``count`` edits while killing web workers; return the kill count."""
+    """Have the simulated users make ``count`` edits while web workers are killed at random.
+
+    Return how many workers were killed.
+    """
 
     def edit_on(person: Editor) -> None:
         try:

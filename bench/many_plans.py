@@ -35,7 +35,10 @@ def copy_row(row: Any, **changes: Any) -> Any:
 
 
 def fill(template: Any) -> None:
-    """Copy a plan, with its revision, hardware and search terms, into 200 other teams."""
+    """Create 200 teams, and distribute many copies of the plan ``template`` among them.
+
+    The plan's revision, nodes and search terms are copied too.
+    """
     from planner.models import Node, Plan as PlanRow, Revision, SearchTerm, Team
 
     teams = Team.objects.bulk_create([Team(name=f"Team {index}") for index in range(TEAMS)])

@@ -19,7 +19,11 @@ NO_PARTS = {"counts", "open_comments"}  # columns of a plan
 
 @dataclass(frozen=True)
 class Line:
-    """One permission check, with its location and the module's source without the check."""
+    """One permission check in the source code, and the edit that disables it.
+
+    ``was`` is the check's code, and ``now`` is the code that replaces it. ``source`` is the text of
+    the whole module after that replacement.
+    """
 
     path: str
     line: int
@@ -107,7 +111,10 @@ def _is_part(node: ast.Attribute) -> bool:
 
 
 def _other_roles(table: ast.Dict) -> Iterator[tuple[ast.expr, str]]:
-    """Yield each role set of the permission table with one role added or removed."""
+    """Yield edits to the permission table that each grant or revoke one role's access.
+
+    Each edit is a pair of the AST node of a set of roles and the source code that replaces it.
+    """
     for able in table.values:
         roles = {each.attr for each in able.args[0].elts}
         for role in ROLES:

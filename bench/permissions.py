@@ -92,7 +92,12 @@ def build(folder: Path) -> Any:
 
 
 def detect_removal(there: Any, line: Line | None) -> str:
-    """Remove a check and return the first matrix cell or test that fails, or ``SURVIVED``."""
+    """Disable the permission check ``line``, and report what detects that it is missing.
+
+    Return the first wrong response in the access matrix (``tests/support/matrix.py``), or else the
+    first failing test. Return ``SURVIVED`` if nothing fails. If ``line`` is None, no check is
+    disabled.
+    """
     from django.db import connection
 
     copy = Path(f"{connection.settings_dict['NAME']}.{os.getpid()}")
@@ -134,7 +139,11 @@ def _first_wrong(there: Any, routes: list[str], *, thorough: bool) -> str:
 
 
 def failing_test(line: Line) -> str:
-    """Return the first related test that fails only without the check, or ``SURVIVED``."""
+    """Return the first related test that fails when the permission check is removed.
+
+    Return ``SURVIVED`` if no test fails. Raise ``RuntimeError`` if the test also fails with the
+    check in place.
+    """
     pages = [each for each in _patterns() if each.callback.__module__ == line.module]
     parts = {part for each in pages for part in _as_written(each)}
     name = Path(line.path).stem
@@ -155,7 +164,11 @@ def failing_test(line: Line) -> str:
 
 
 def _as_written(pattern: Any) -> Iterator[str]:
-    """Yield the strings that tests use to refer to a URL pattern: its name and path suffix."""
+    """Yield the strings to search for to find the tests that use a URL pattern.
+
+    These are the pattern's quoted name and, unless it is very short, the part of its path after the
+    last parameter.
+    """
     yield f'"{pattern.name}"'
     end = str(pattern.pattern).rpartition(">")[2]
     if len(end) > len("/x/"):
@@ -228,7 +241,7 @@ def _replace_module(module: ModuleType, code: CodeType) -> None:
 
 
 def _routes_of(module: str) -> list[str]:
-    """Return the names of the routes whose views are in ``module``, or all if it has none."""
+    """Return the URL names of the views in ``module``, or all URL names if it has no views."""
     from tests.support.policy import ROUTES
 
     found = [each.name for each in _patterns() if each.callback.__module__ == module]

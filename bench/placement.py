@@ -41,7 +41,10 @@ VCPUS = (1, 2, 4, 8, 12, 16)
 
 
 def build_mixed_plan(vms: int, menu: int) -> Plan:
-    """Return a plan with 64 identical nodes, 90% full, and VMs in ``menu`` random sizes."""
+    """Return a plan with ``vms`` VMs that fill 90% of the memory of 64 identical nodes.
+
+    ``menu`` is the number of random VM sizes (memory and vCPUs) to choose from.
+    """
     random = Random(menu)  # noqa: S311 - sizes, no secrets
     sizes = [(random.choice(MEMORY_GIB), random.choice(VCPUS)) for _ in range(menu)]
     plan = plan_of(NODES, vms)
@@ -89,7 +92,11 @@ def first_fit(plan: Plan) -> Callable[[], None]:
 
 
 def speed(rounds: int, menu: int) -> None:
-    """Print the times for placement and failure scenarios, relative to a first-fit pass."""
+    """Print the time to place 8,000 VMs and to simulate single and double node failures.
+
+    Each time is also given as a multiple of the ``first_fit`` baseline. ``menu`` is the number of
+    VM sizes.
+    """
     plan = build_mixed_plan(8000, menu)
     assert not placement_faults(plan, place_all(plan))
     took: dict[str, list[float]] = {"placement": [], "single failures": [], "pairs": []}
@@ -130,7 +137,11 @@ def against_solver(rounds: int) -> None:
 
 
 def _solve(demand: list[tuple[VmKind, int]], room: int) -> tuple[float, float]:
-    """Return the wall-clock milliseconds to build the CP-SAT model and to solve it."""
+    """Place VMs with CP-SAT; return the wall-clock milliseconds to build and solve the model.
+
+    ``demand`` holds (VM kind, count) pairs, and ``room`` is each node's memory in millionths of a
+    GiB.
+    """
     from ortools.sat.python import cp_model
 
     start = time.perf_counter()
@@ -150,7 +161,10 @@ def _solve(demand: list[tuple[VmKind, int]], room: int) -> tuple[float, float]:
 
 
 def measure_packing_quality(mixes: int) -> None:
-    """Print the share of random VM mixes that pack onto the lower bound of nodes."""
+    """Print how often VM placement needs no more nodes than the theoretical minimum.
+
+    ``mixes`` is the number of random sets of VMs to try.
+    """
     random = Random(1)  # noqa: S311 - sizes, no secrets
     more: Counter[int] = Counter()
     start = time.process_time()

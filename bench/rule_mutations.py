@@ -1,10 +1,10 @@
-"""Mutation test that finds which unit tests of a rule module catch bugs that its examples miss.
+"""Mutation test that finds the unit tests that a rule module needs besides its example plans.
 
     python -m bench.rule_mutations planner.rules.checks.storage.iscsi tests.rules.storage.test_iscsi
 
 Each comparison, condition, number, compared string and ``yield`` in the module is mutated in turn,
-within this process. If no example detects the mutation, the unit tests are run. Tests that are
-never needed can be removed.
+within this process. If none of the rules' example plans detects the mutation, the unit tests are
+run. Tests that are never needed to detect a mutation can be removed.
 """
 
 from __future__ import annotations
@@ -93,7 +93,10 @@ def _codes(code: CodeType) -> Iterator[CodeType]:
 
 @contextmanager
 def patch_functions(functions: list[FunctionType], module: CodeType) -> Iterator[bool]:
-    """Temporarily give functions the code of a mutated module; yield whether any changed."""
+    """Temporarily replace the code of ``functions`` with their code in the mutated ``module``.
+
+    Yield whether the mutation changed any of these functions.
+    """
     codes = {(each.co_qualname, each.co_firstlineno): each for each in _codes(module)}
     before = [each.__code__ for each in functions]
     after = [codes[each.co_qualname, each.co_firstlineno] for each in before]
@@ -107,7 +110,10 @@ def patch_functions(functions: list[FunctionType], module: CodeType) -> Iterator
 
 
 def calls_of_tests(module: ModuleType) -> Iterator[tuple[str, Call]]:
-    """Yield the name and a callable for each test case in a module that needs no fixture."""
+    """Yield a (test name, callable) pair for each case of each test in ``module``.
+
+    Tests that need a fixture are skipped.
+    """
     for name, function in vars(module).items():
         if name.startswith("test_"):
             sets = [_parameters(mark) for mark in getattr(function, "pytestmark", ())]
@@ -128,7 +134,10 @@ def _parameters(mark: Any) -> list[list[tuple[str, object]]]:
 
 
 def findings_of_examples(checked: ModuleType) -> Callable[[], Iterator[object]]:
-    """Return a function that yields the results of a module's rules on their example plans."""
+    """Return a generator function that checks the rules of the module ``checked``.
+
+    It runs each rule on the example plans written for that rule, and yields the results.
+    """
     from planner.rules import RULES, Problem
     from planner.web.rules.examples import examples
     from tests.rules import test_examples
@@ -157,7 +166,10 @@ def findings_of_examples(checked: ModuleType) -> Callable[[], Iterator[object]]:
 
 
 def select_minimal_tests(needed: dict[str, set[int]]) -> list[str]:
-    """Greedily select a small set of tests that detects every mutation that any test detects."""
+    """Greedily select a few tests that together detect every mutation that any test detects.
+
+    ``needed`` maps each test name to the mutations that the test detects.
+    """
     left, kept = set().union(*needed.values()), []
     while left:
         kept.append(max(sorted(needed), key=lambda name: len(needed[name] & left)))

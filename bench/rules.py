@@ -141,9 +141,10 @@ def _line(each: Timed, half: Timed | None) -> str:
 
 
 def slow_rules(plan: Plan) -> list[tuple[float, str]]:
-    """Return the milliseconds and ID of each rule for the plan's Windows Server version.
+    """Time each rule on a plan, and return a list of (CPU milliseconds, rule ID) pairs.
 
-    The plan's indexes are built before the rules are timed.
+    Rules that do not apply to the plan's Windows Server version are skipped. The plan's indexes are
+    built before the rules are timed.
     """
     check(plan)
     took = []

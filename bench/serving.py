@@ -29,9 +29,10 @@ class NoAnswerError(Exception):
 
 @contextmanager
 def installation(**settings: str) -> Iterator[None]:
-    """Set up a temporary installation on SQLite or on the empty database in DATABASE_URL.
+    """Set up Django with a temporary data folder for the duration of the ``with`` block.
 
-    Exit the program if that database already has users, because its data would be at risk.
+    ``settings`` are extra environment variables. The database is SQLite unless DATABASE_URL is set.
+    Exit the program if the database already has users, because its data would be at risk.
     """
     with tempfile.TemporaryDirectory(prefix="clusterwright-bench-") as folder:
         os.environ |= {"DJANGO_SETTINGS_MODULE": "planner.settings", "VAR_DIR": folder, **settings}
@@ -76,9 +77,9 @@ class Browser:
         return self.send("POST", path, urlencode({**data, **token}, doseq=True).encode(), FORM)
 
     def send(self, method: str, path: str, body: bytes | None = None, kind: str = "") -> Answer:
-        """Send an HTTP request and return the response.
+        """Send an HTTP request with the content type ``kind``, and return the response.
 
-        ``sending`` is true while a request with a body, which may change data, is in flight.
+        ``self.sending`` is true while a request with a body, which may change data, is in flight.
         """
         headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
         if kind:

@@ -40,7 +40,10 @@ PLAN = Plan(
 
 
 def seconds(seed: int) -> float:
-    """Return the CPU seconds to compare servers for one mix, including verifying the top 3."""
+    """Return the CPU seconds to rank server models for the random VMs that ``seed`` generates.
+
+    The time includes verifying the three best models.
+    """
     random = Random(seed)  # noqa: S311 - sizes, no secrets
     menu = [
         (random.choice(MEMORY_GIB), random.choice(VCPUS))
@@ -68,9 +71,10 @@ PRICES = "Name,Cores,Memory GB,Price\n" + "".join(
 
 
 def command(export: Path, prices: Path) -> tuple[float, float]:
-    """Run the ``size`` command, and return its CPU seconds and peak memory in MiB.
+    """Run the ``size`` command on a VM export and a server price list.
 
-    Both figures take its subprocess into account.
+    Return the CPU seconds and the peak memory in MiB. Both figures take the command's subprocess
+    into account.
     """
     size = [sys.executable, "-m", "planner.cli", "size", str(export), "--servers", str(prices)]
     process = subprocess.Popen(size, stdout=subprocess.DEVNULL)  # noqa: S603 - our own command
@@ -81,7 +85,10 @@ def command(export: Path, prices: Path) -> tuple[float, float]:
 
 
 def pages(exports: dict[int, Path]) -> Iterator[tuple[int, str, float]]:
-    """Yield the VM count, label and CPU seconds for two loads of each sizing page."""
+    """Load each server sizing page twice, and yield (VM count, label, CPU seconds) per load.
+
+    ``exports`` maps a VM count to the path of an RVTools workbook with that many VMs.
+    """
     with own_server() as (web, user, team):
         from planner.importers.vms.files import read_inventory
         from planner.services.import_vms import add_export

@@ -35,7 +35,10 @@ def build_resilient_plan(nodes: int, vms: int) -> Plan:
 
 
 def milliseconds(plan: Plan, answer: Callable[[Plan], object], rounds: int) -> float:
-    """Return the median CPU milliseconds that ``answer`` takes on fresh copies of the plan."""
+    """Return the median CPU milliseconds that the analysis function ``answer`` takes.
+
+    Each round passes it a fresh copy of the plan whose VMs are already placed.
+    """
     taken = []
     for _ in range(rounds):
         fresh = replace(plan)

@@ -97,7 +97,10 @@ class Scale:
 def open_browser_context(
     browser: Browser, address: str, state: str | None
 ) -> Iterator[BrowserContext]:
-    """Yield a browser context with an empty cache, signed in if ``state`` is given."""
+    """Yield a Playwright browser context with an empty cache for the server at ``address``.
+
+    ``state`` is the JSON storage state of a signed-in user, or None to stay signed out.
+    """
     context = browser.new_context(
         base_url=address,
         viewport={"width": 1440, "height": 900},
@@ -124,7 +127,10 @@ def import_plan(page: Page, nodes: int, vms: int) -> str:
 def weigh_cold_and_warm(
     browser: Browser, base: str, state: str | None, address: str
 ) -> tuple[Weight, Weight]:
-    """Return a page's transferred size with an empty cache and with a warm cache."""
+    """Load the page ``address`` twice, and return its ``Weight`` with a cold and a warm cache.
+
+    ``base`` is the server's URL, and ``state`` is the JSON storage state of a signed-in user.
+    """
     with open_browser_context(browser, base, state) as context:
         scale = Scale(context.new_page())
         return scale.weigh(address), scale.weigh(address)
@@ -162,7 +168,11 @@ def main() -> None:
 
 
 def visit(browser: Browser, base: str, state: str, plan: str, *, parts: bool) -> None:
-    """Print the transferred size of a first visit: the sign-in page, then the first section."""
+    """Print the transferred size of the sign-in page and then of a plan's Requirements page.
+
+    The browser starts with an empty cache. ``plan`` is the plan's URL path, and ``state`` holds the
+    cookies of a signed-in user. With ``parts``, the size of each file is printed too.
+    """
     with open_browser_context(browser, base, None) as context:
         scale = Scale(context.new_page())
         first = scale.weigh("/account/login/")

@@ -36,10 +36,11 @@ def check(
 ) -> Report:
     """Check a plan and return a report with ``verdict``, ``acceptable`` and ``findings``.
 
-    Findings are sorted with the most severe first. With a ``stage`` (``proposal``, ``order``,
-    ``build`` or ``handover``), open questions that can be answered later do not count. ``date`` is
-    the day to check against, such as ``2026-01-31``, and defaults to today. ``policy`` is a team
-    policy or the path of a policy file.
+    Findings are sorted with the most severe first. ``stage`` is the project stage to check for:
+    ``proposal``, ``order``, ``build`` or ``handover``. If it is given, missing values that are only
+    needed at a later stage do not count against the plan. ``date`` is the day to check against,
+    such as ``2026-01-31``, and defaults to today. ``policy`` is a team policy or the path of a
+    policy file.
     """
     return rules.check(plan, _policy(policy), today=day_of(date), stage=stage)
 
@@ -54,7 +55,10 @@ def capacity(plan: Plan, failures: int | None = None) -> Tolerance:
 
 
 def failures(plan: Plan) -> FailureMatrix:
-    """Return the effect of each single failure, and of each pair that is worse than either."""
+    """Return the effects of single and double component failures on the cluster.
+
+    A double failure is listed if it is worse than either of its two failures alone.
+    """
     return failure_matrix(plan)
 
 
@@ -82,10 +86,11 @@ def diff(
 
 
 def price(plan: Plan, prices: Mapping[str, float | str]) -> PlanPrice:
-    """Calculate the cost of a plan's hardware and licenses from unit prices keyed by name.
+    """Calculate the cost of a plan's hardware and licenses.
 
-    ``lines`` lists the items that the plan needs, and ``open`` the names that have no price.
-    ``total`` is None until every item has a price.
+    ``prices`` maps item names to unit prices. In the result, ``lines`` lists the items that the
+    plan needs, and ``open`` names the items that have no price. ``total`` is None until every item
+    has a price.
     """
     from planner.documents.proposal.plan_price import price_plan  # not needed for checks
 

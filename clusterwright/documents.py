@@ -43,7 +43,8 @@ def build_kit(
 ) -> bytes:
     """Generate the build kit (.zip) with the build plan, build workbook and scripts.
 
-    With ``annex``, also include the sources, the validation forecast and all pairs of failures.
+    With ``annex``, also include the cited sources, the predicted results of cluster validation
+    (Test-Cluster) and all double failures.
     """
     from planner.documents.build_zip import build_zip
 

@@ -19,10 +19,11 @@ if TYPE_CHECKING:
 
 
 def quick_start(answers: Mapping[str, Any], folder: FilePath | None = None) -> Plan:
-    """Create a complete plan from the twelve answers that ``clusterwright quick-start`` takes.
+    """Create a complete plan from the answers to the twelve quick start questions.
 
-    The answer ``"vms": "file:export.xlsx"`` reads a VM export from ``folder``. If ``folder`` is not
-    given, no file is read.
+    ``answers`` is the same input that the ``clusterwright quick-start`` command takes. The answer
+    ``"vms": "file:export.xlsx"`` reads a VM export from ``folder``. If ``folder`` is not given, no
+    file is read.
     """
     try:
         return sizing.quick_start(answers, None if folder is None else Path(folder))
@@ -59,11 +60,11 @@ def size(
     basis: Basis = "allocated",
     storage: SizedStorage = "san",
 ) -> dict[str, Any]:
-    """Choose the cheapest servers from a price list that can run the VMs in an export.
+    """Choose the cheapest servers that can run the VMs in an export, such as from RVTools.
 
-    ``growth`` is in percent, and ``failures`` is the number of nodes that may be down at once. The
-    result matches the output of ``clusterwright size --format json``, with the cheapest option
-    first in ``choices``.
+    ``export`` and the price list ``servers`` are paths or bytes. ``growth`` is in percent, and
+    ``failures`` is the number of nodes that may be down at once. The result matches the output of
+    ``clusterwright size --format json``, with the cheapest option first in ``choices``.
     """
     return sizing.size(
         content(export),

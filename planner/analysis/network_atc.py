@@ -133,7 +133,11 @@ def host_adapter(plan: Plan, connection: Connection) -> str | None:
 
 
 def with_network_atc(plan: Plan) -> Plan:
-    """Convert a plan to Network ATC, with its switch names, SET teams and no bandwidth weights."""
+    """Return the plan converted to use Network ATC.
+
+    Virtual switches get the names that Network ATC assigns, their teams become SET teams, and
+    bandwidth weights are removed.
+    """
     names = {i.virtual_switch.name: i.switch_name for i in intents(plan) if i.virtual_switch}
     switches = tuple(
         replace(each, name=names[each.name], bandwidth_mode="none") if each.name in names else each

@@ -141,10 +141,10 @@ def _suggest_method(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> st
 
 
 def _minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:
-    """Return a method's maximum data loss in minutes for a recovery group.
+    """Return the minutes of data that a group of VMs can lose with the recovery method ``key``.
 
-    This is the longest replication interval that the group allows or, if it allows none, the
-    shortest.
+    This is the method's longest replication interval that stays within the group's allowed data
+    loss. If every interval is too long, it is the shortest interval.
     """
     if key == "backup" and plan.operations.backup_interval_days:
         return plan.operations.backup_interval_days * DAY
@@ -164,7 +164,10 @@ def _size(vms: tuple[Vm, ...]) -> float | None:
 
 
 def _line_to(plan: Plan, target: str | None) -> float | None:
-    """Return the bandwidth in Mbit/s of the slowest site link to ``target``, or None."""
+    """Return the bandwidth in Mbit/s of the slowest link to the site named ``target``.
+
+    Return None if no link to that site has a bandwidth set.
+    """
     speeds = [
         link.bandwidth_mbps
         for link in plan.site_links

@@ -33,9 +33,10 @@ COMPONENTS = tuple(kind for kind in KINDS if kind not in ("rack", "site"))
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """Whether a requirement is met, with the reason. ``is_met`` is None if that is still open.
+    """The result of checking one client requirement, with the reason as text.
 
-    ``failure`` is the worst of the simulated failures that the reason refers to.
+    ``is_met`` is None if the result cannot be determined yet. If the check simulated failures,
+    ``failure`` is the worst of them, which the reason refers to.
     """
 
     is_met: bool | None
@@ -68,11 +69,11 @@ class AnsweredRequirement:
 
 
 def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) -> Answer:
-    """Return whether a plan meets a requirement, and why.
+    """Check a plan against a client requirement, and return the result with its reason.
 
-    ``support`` is the rules' result for the requirement that everything is supported. A user's
-    statement that a requirement is met counts only if no analysis can decide. A statement that it
-    is not met, such as a failed test, always counts.
+    ``support`` is the result of the rule check, which is used if the client requires a supported
+    design. If a user marked the requirement as met, that counts only if no analysis can decide. If
+    a user marked it as not met, for example after a failed test, that always counts.
     """
     measure, evidence = requirement.measure, requirement.evidence or ""
     if requirement.met is False:
@@ -86,7 +87,7 @@ def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) ->
 
 
 def _evaluate_measure(plan: Plan, measure: str) -> Answer:
-    """Run the analysis named by ``measure`` and return whether the plan passes it."""
+    """Run the analysis named ``measure`` in ``MEASURES``, and return its result and reason."""
     if measure in FAILURES:
         if gaps := _gaps(plan):
             return Answer(None, _not_set(gaps))
@@ -99,9 +100,10 @@ def _evaluate_measure(plan: Plan, measure: str) -> Answer:
 def _of_failures(
     plan: Plan, tried: Iterable[FailureResult], gaps: tuple[Place, ...] = ()
 ) -> Answer:
-    """Return whether all VMs run after each of these failures, based on the worst one.
+    """Return an ``Answer`` that says whether all VMs run after the worst failure in ``tried``.
 
-    ``gaps`` are missing values that prevented some failures from being simulated.
+    ``gaps`` are missing plan values that prevented other failures from being simulated. If there
+    are any, the requirement cannot count as met.
     """
     results = tuple(tried)
     worst = max(results, key=lambda each: _badness(plan, each))
@@ -140,7 +142,10 @@ def _badness(plan: Plan, after: FailureResult) -> tuple[bool, int, int, int]:
 
 
 def _worst_case_values(plan: Plan, after: FailureResult) -> tuple[Place, ...]:
-    """Return the missing values for which the simulation assumed the worst case."""
+    """Return the unset plan fields for which a failure simulation assumed the worst case.
+
+    Each item is an (object path, field) pair.
+    """
     places = list(after.rests_on)
     if after.votes is not None and after.votes.undecided and not after.keeps_quorum:
         places.append(("quorum", "witness/type"))
@@ -151,7 +156,10 @@ def _worst_case_values(plan: Plan, after: FailureResult) -> tuple[Place, ...]:
 
 
 def _single_failures(plan: Plan, *kinds: str) -> tuple[FailureResult, ...]:
-    """Return the single failures of components of these types, counting identical ones once."""
+    """Return the simulated result of each single failure of the component types in ``kinds``.
+
+    Identical components share one result.
+    """
     tried = _every_single_failure(plan)
     return tuple(after for part, after in tried.items() if part.kind in kinds)
 
@@ -170,7 +178,10 @@ def _node_failure(plan: Plan) -> Answer:
 
 @once_per_plan
 def _maintenance_failure(plan: Plan) -> Answer:
-    """Check whether all VMs run when two nodes leave in turn, with recovery in between."""
+    """Check whether all VMs still run if a node fails while another is down for maintenance.
+
+    The two nodes go down one after the other, and the cluster recovers in between.
+    """
     if len(plan.nodes) < 3:
         return Answer(False, "During maintenance of one node, no other is left to take over.")
     memory = SharedResults(plan)
@@ -264,7 +275,10 @@ def _subject(each: Node | Switch | StorageArray) -> str:
 
 
 def _not_set(places: tuple[Place, ...]) -> str:
-    """Return a message that names the first missing field and all objects that lack it."""
+    """Return a ``Not set: …`` message that names one missing field and the objects that lack it.
+
+    ``places`` holds (object path, field) pairs, and the first pair determines the field.
+    """
     (first, field), *_ = places
     owners = [
         subject_label(subject) for subject, other in places if other == field and "/" in subject
@@ -326,9 +340,9 @@ def _space_gaps(plan: Plan) -> tuple[Place, ...]:
 
 
 def _recovery(plan: Plan) -> Answer:
-    """Check the recovery requirement against the worst recovery group.
+    """Check disaster recovery for each recovery group of VMs, and return the worst result.
 
-    The requirement stays open if it depends on a time that is only an estimate.
+    The result is undecided if it depends on a time that is only an estimate.
     """
     groups = recovery_groups(plan)
     if not groups:

@@ -48,7 +48,11 @@ def addresses_used_twice(plans: Iterable[Plan]) -> tuple[str, ...]:
 
 
 def _are_in_conflict(one: PlacedAddress, other: PlacedAddress) -> bool:
-    """Return whether two uses of an address conflict. Clusters may share a router or an array."""
+    """Return whether it is a conflict that two plans use the same IP address in these places.
+
+    It is not a conflict if the address belongs to a shared router or storage array, or if the two
+    networks are isolated from each other.
+    """
     kinds = {one.names[0], other.names[0]}
     if "networks" in kinds and kinds <= {"networks", "vms"}:
         return False

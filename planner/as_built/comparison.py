@@ -105,9 +105,10 @@ def compare_with_cluster(plan: Plan, report: ClusterReport, *, today: str = "") 
 def take_over(
     plan: Plan, report: ClusterReport, values: Iterable[ChangedValue] | None = None
 ) -> Plan:
-    """Return the plan with the given ``values`` updated from the running cluster.
+    """Return the plan with selected values replaced by those in a running cluster's report.
 
-    If ``values`` is None, update every value that the cluster report provides.
+    ``values`` identifies the objects and fields to update. If it is None, update every value that
+    the report provides.
     """
     read = lay_over(report, plan)
     if values is None:
@@ -116,7 +117,12 @@ def take_over(
 
 
 def _effective(change: Change, plan: Plan, as_read: Plan) -> Change:
-    """Fill in the plan's version, edition or installation where a node does not set its own."""
+    """Return a change to a node setting, with unset values replaced by plan-wide defaults.
+
+    This applies to the Windows Server version, edition and installation option. The old value's
+    default comes from ``plan``, and the new value's from ``as_read``, the plan that describes the
+    running cluster.
+    """
     if change.part is not schema.Node or change.field not in OF_PLAN:
         return change
     before, after = (
@@ -127,9 +133,10 @@ def _effective(change: Change, plan: Plan, as_read: Plan) -> Change:
 
 
 def _doubts(plan: Plan, report: ClusterReport) -> tuple[str, ...]:
-    """Return warnings that the report may be about a different cluster.
+    """Return warnings that a cluster report may describe another cluster than the plan does.
 
-    Raise ``OtherClusterError`` if it certainly is, or if the plan has no nodes.
+    Raise ``OtherClusterError`` if neither the cluster name nor any node name matches, or if the
+    plan has no nodes.
     """
     planned = {node.name.casefold(): node.name for node in plan.nodes}
     seen = {name.casefold(): name for name in report.node_names}
@@ -147,7 +154,11 @@ def _doubts(plan: Plan, report: ClusterReport) -> tuple[str, ...]:
 
 
 def _equal_updates(differing: Sequence[Change]) -> dict[int, Change]:
-    """Return the update, driver and firmware changes common to all nodes, keyed by ``id``."""
+    """Find the Windows update, driver and firmware changes that were applied uniformly.
+
+    A change qualifies if all affected components of the same model went from the same old value to
+    the same new value. The result is keyed by ``id(change)``.
+    """
     found: dict[tuple[str, ...], list[Change]] = {}
     for change in differing:
         if name_of(change) in UPDATES:
@@ -179,7 +190,12 @@ def _note(remark: Remark) -> Note:
 def _causes(
     drafts: Sequence[Draft], came: Sequence[Finding], plan: Plan, as_read: Plan, today: str
 ) -> dict[int, list[Finding]]:
-    """Map each draft's index to the new findings that go away when its values are restored."""
+    """Map the index of each deviation in ``drafts`` to the findings that the deviation causes.
+
+    ``as_read`` is the plan that describes the running cluster, and ``came`` holds its findings that
+    ``plan`` does not have. A deviation causes a finding if the finding goes away when the
+    deviation's planned values are restored.
+    """
     left = {_key(finding): finding for finding in came}
     causes: dict[int, list[Finding]] = {}
     candidates = [
@@ -201,7 +217,10 @@ def _causes(
 
 
 def _is_near(draft: Draft, came: Iterable[Finding]) -> bool:
-    """Return whether a new finding is about the deviation's object, making it a likely cause."""
+    """Return whether a finding in ``came`` concerns an object that the deviation changes.
+
+    Such a deviation is a likely cause of the finding.
+    """
     places = {value.subject.casefold() for value in draft.values}
     return any(finding.subject.casefold() in places for finding in came)
 
@@ -215,7 +234,10 @@ def _keys(report: Report) -> set[tuple[str, str]]:
 
 
 def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
-    """Build a deviation from a draft, raising its level to that of the worst finding it caused."""
+    """Build the final ``Deviation`` from a draft and the rule findings that it caused.
+
+    If the worst finding is more severe than the draft, the deviation takes that finding's severity.
+    """
     worst = min(findings, key=lambda each: each.level.rank, default=None)
     level, consequence = draft.level, draft.consequence
     if worst is not None:

@@ -11,7 +11,7 @@ from planner.core.rename_detection import LISTS, apply_renames
 
 
 def copy_values(target: Plan, source: Plan, values: Iterable[ChangedValue]) -> Plan:
-    """Return ``target`` with the given values copied from ``source``.
+    """Return the plan ``target`` with the fields listed in ``values`` copied from ``source``.
 
     A field is skipped if its object is missing from either plan.
     """
@@ -25,13 +25,16 @@ def copy_values(target: Plan, source: Plan, values: Iterable[ChangedValue]) -> P
 
 
 def differs(one: Plan, other: Plan, value: ChangedValue) -> bool:
-    """Return whether two plans differ at the location of ``value``."""
+    """Return whether two plans differ in the object or field that ``value`` refers to."""
     steps = names_in(value.subject) if value.subject else []
     return bool(_value(one, steps, value.field) != _value(other, steps, value.field))
 
 
 def _value(part: Any, steps: list[str], field: str) -> Any:
-    """Return the value at a path and field, or None if the object does not exist."""
+    """Follow the path ``steps`` from the plan object ``part``, and return ``field`` there.
+
+    Return the object at that path if ``field`` is empty, or None if the object does not exist.
+    """
     steps = list(steps)
     while steps and part is not None:
         inner = part_of(type(part), key := steps.pop(0))
@@ -42,7 +45,10 @@ def _value(part: Any, steps: list[str], field: str) -> Any:
 
 
 def _rename_object(plan: Plan, steps: list[str], name: str) -> Plan:
-    """Return the plan with an object renamed and all references to it updated."""
+    """Return the plan with the object at the path ``steps`` renamed to ``name``.
+
+    All references to the object are updated too.
+    """
     *place, old = steps
     kind = next((kind for where, kind in LISTS if where == tuple(place)), None)
     return plan if kind is None else apply_renames(plan, tuple(place), kind, {old: name})

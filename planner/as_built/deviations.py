@@ -87,7 +87,10 @@ SCRIPTS = {
 
 @dataclass(slots=True)
 class Draft:
-    """A deviation from the plan, before the rule findings have been used to adjust its level."""
+    """A difference between cluster and plan, with a preliminary severity ``level``.
+
+    The severity is raised later if the difference causes a more severe rule finding.
+    """
 
     key: str
     level: Level
@@ -106,7 +109,7 @@ def name_of(change: Change) -> str:
 
 
 def subject_of(change: Change) -> str:
-    """Return the path of the object that a change belongs to."""
+    """Return the path of the changed object in the plan, such as ``nodes/HV01``."""
     items, kind, steps = iter(change.location.items), Plan, list[str]()
     for key in change.location.keys:
         inner = part_of(kind, key)
@@ -132,7 +135,10 @@ def is_deviation(change: Change) -> bool:
 
 
 def drafts_of_changes(changes: Iterable[Change]) -> Iterator[Draft]:
-    """Yield one draft deviation for each group of related changes, in plan order."""
+    """Group related differences between plan and cluster, and yield a ``Draft`` per group.
+
+    The groups come in plan order.
+    """
     groups: dict[Hashable, list[Change]] = {}
     changes = list(changes)
     moved = {
@@ -223,7 +229,10 @@ def _hardware(group: Sequence[Change], tops: list[str], inner: list[str]) -> str
 
 
 def _classify_change(change: Change) -> tuple[Level, str]:
-    """Return the default level and consequence of a changed value, before rules are applied."""
+    """Return the default severity of a changed value and a sentence about its consequence.
+
+    Rule findings may raise the severity later.
+    """
     name, before, after = name_of(change), change.before, change.after
     if name in CAPACITY and not _is_more(before, after):
         return Level.RISK, MISSING
@@ -245,7 +254,11 @@ def _is_more(before: Any, after: Any) -> bool:
 
 
 def _is_weaker(before: Any, after: Any) -> bool:
-    """Return whether a protective setting is off or weaker than planned."""
+    """Return whether a protective setting is off or weaker on the cluster than in the plan.
+
+    ``before`` is the planned value, such as ``mutual``, and ``after`` is the cluster's, such as
+    ``one_way``.
+    """
     order = {"none": 0, "off": 0, "one_way": 1, "1.2": 1, "mutual": 2, "2.0": 2}
     if after in order and before in order:
         return order[after] < order[before]
@@ -253,7 +266,10 @@ def _is_weaker(before: Any, after: Any) -> bool:
 
 
 def _local_disks(group: Sequence[Change]) -> Draft | None:
-    """Return one deviation for all of a VM's disks that are on a node's local drive, or None."""
+    """Return a deviation if the changes show that a VM has disks on a node's local drive.
+
+    One deviation covers all of the VM's disks. Return None for any other ``group`` of changes.
+    """
     own = next((each for each in group if name_of(each) == "Vm.local_device"), None)
     if own is None or not own.after:
         return None
@@ -276,7 +292,11 @@ def _local_disks(group: Sequence[Change]) -> Draft | None:
 
 
 def _many_vms(group: Sequence[Change]) -> Draft | None:
-    """Return one deviation for many objects that exist only in the plan or in the cluster."""
+    """Combine several objects that exist only in the plan or the cluster into one deviation.
+
+    Return None unless the changes in ``group`` add or remove several objects of one type, such as
+    VMs.
+    """
     first = group[0]
     if first.field or len(group) == 1 or first.part is not group[-1].part:
         return None
@@ -387,7 +407,10 @@ def draft_of_remark(remark: Remark) -> Draft:
 
 
 def draft_of_uneven(values: Sequence[UnevenValue], part: type) -> Draft:
-    """Return the deviation for a setting that differs between nodes, on one or more objects."""
+    """Return the deviation for a setting that does not have the same value on all nodes.
+
+    ``values`` has one entry per affected object, and ``part`` is the plan class of those objects.
+    """
     first = values[0]
     name = f"{part.__name__}.{first.field}"
     tops = [each.subject.rpartition("/")[2] for each in values if "/" in each.subject]

@@ -7,9 +7,10 @@ from planner.as_built.results import AsBuilt, Deviation, Note
 
 
 def with_history(result: AsBuilt, before: AsBuilt | None) -> AsBuilt:
-    """Return ``result`` with the time each deviation was first seen and the resolved ones.
+    """Return the drift comparison ``result`` with history from the previous one, ``before``.
 
-    A deviation on a node that could not be read this time does not count as resolved. It is listed
+    Each deviation gets the time when it was first seen, and deviations that have disappeared are
+    listed as resolved. If a deviation's node could not be read this time, the deviation is listed
     under ``not_read`` instead.
     """
     if before is None:

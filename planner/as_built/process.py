@@ -60,7 +60,11 @@ def _run_in_sandbox(work: str, data: bytes, plan: Plan | None, request: Mapping[
 
 
 def answer(request: bytes) -> bytes:
-    """Handle one request inside the subprocess and return the result as JSON."""
+    """Compare, create or update a plan from a cluster report, and return the result as JSON.
+
+    This runs inside the subprocess. ``request`` holds a line of JSON that selects the operation,
+    followed by the plan, if any, and the report.
+    """
     header, _, rest = request.partition(b"\n")
     asked = json.loads(header)
     text, data = rest[: asked["plan"]], rest[asked["plan"] :]

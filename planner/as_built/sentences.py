@@ -145,7 +145,11 @@ NAMES = 4
 
 
 def place_text(tops: list[str], inner: list[str]) -> str:
-    """Format object names for a sentence, such as ``HV01 and HV02`` or ``SET-1 of HV01``."""
+    """Format object names for a sentence, such as ``HV01 and HV02`` or ``SET-1 of HV01``.
+
+    ``tops`` names top-level objects, such as nodes. ``inner`` is the path to an object inside them,
+    and may be empty.
+    """
     owners = join_names(tops, NAMES)
     return f"{inner[-1]} of {owners}" if inner else owners
 
@@ -153,7 +157,11 @@ def place_text(tops: list[str], inner: list[str]) -> str:
 def value_sentence(
     part: type, field: str, value: Any, tops: list[str], inner: list[str] | None = None
 ) -> str:
-    """Return a sentence that states which value was found on the cluster and where."""
+    """Return a sentence that states which value a setting has on the running cluster.
+
+    The setting is ``field`` of the plan class ``part``. ``tops`` and ``inner`` name the affected
+    objects, as in ``place_text``.
+    """
     inner = inner or []
     where, text = place_text(tops, inner), value_text(part, field, value)
     if field == "name" and tops:
@@ -191,7 +199,10 @@ def _by_label(part: type, field: str, value: Any, text: str, where: str) -> str:
 
 
 def planned_text(part: type, field: str, value: Any) -> str:
-    """Return a short description of a planned value, such as ``file share witness``."""
+    """Return a short description of a planned value, such as ``file share witness``.
+
+    ``value`` belongs to ``field`` of the plan class ``part``.
+    """
     if isinstance(value, bool):
         on, off = PLANNED.get(f"{part.__name__}.{field}", ("on", "off"))
         return on if value else off

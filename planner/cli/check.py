@@ -80,7 +80,11 @@ def run_check(options: argparse.Namespace) -> int:
 
 
 def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[str, dict[str, Any]]:
-    """Fetch the environment and the findings report of a stored plan from the server."""
+    """Fetch the plan ``code`` from the server; return its ``environment`` and findings report.
+
+    Raise ``UnusableError`` if ``--policy`` was given, because the server applies its own team
+    policy.
+    """
     if options.policy:
         raise UnusableError(SERVER_POLICY)
     found = server.read_findings(code, stage=options.stage, today=options.date)
@@ -88,11 +92,11 @@ def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[str, d
 
 
 def _fails(report: Mapping[str, Any], fail_on: str | None) -> bool:
-    """Return whether a plan's report should make the command fail.
+    """Return whether a plan's findings report should make the ``check`` command fail.
 
-    Without ``fail_on``, the verdict decides. With it, the plan fails on any finding at that level
-    or worse that has not been accepted. Blockers and findings that the team policy refuses always
-    count.
+    Without ``fail_on``, the command fails if the plan's verdict is not acceptable. Otherwise, it
+    fails on any finding with the severity ``fail_on`` or worse that no user has accepted. Blockers
+    and findings that the team policy refuses always count.
     """
     if fail_on is None:
         return not report["acceptable"]
@@ -150,7 +154,11 @@ def _write(content: Mapping[str, Any]) -> None:
 
 
 def report_lines(file: str, environment: str, report: dict[str, Any]) -> list[str]:
-    """Format a findings report (``cluster-plan-findings/1``) as lines of terminal output."""
+    """Format the findings report (``cluster-plan-findings/1``) of a plan as terminal output.
+
+    The first line names the plan's ``file`` and says whether the verdict is acceptable for its
+    ``environment``.
+    """
     fits = "acceptable" if report["acceptable"] else "not acceptable"
     counts = ", ".join(
         pluralize(count, *COUNTED[level]) for level, count in report["counts"].items() if count

@@ -20,7 +20,10 @@ class Located:
     value: dict[str, Located] | list[Located] | str
 
     def child(self, step: str | int) -> Located | None:
-        """Return the value under a key, or the list item with this name or index, or None."""
+        """Return the child value that ``step`` selects, or None if there is no such child.
+
+        ``step`` is a key of a JSON object, or the name or index of a list item.
+        """
         if isinstance(self.value, dict):
             return self.value.get(str(step))
         if isinstance(self.value, str):

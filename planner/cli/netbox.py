@@ -116,7 +116,10 @@ def _print(lines: Iterable[str]) -> None:
 
 
 def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
-    """Yield a preview of what would be created, changed, left alone or rejected in NetBox."""
+    """Yield lines that preview what the export would create, change or skip in NetBox.
+
+    ``deletes`` says whether objects that are no longer in the plan would be deleted.
+    """
     from planner.documents.netbox.comparison import format_object_count
 
     new = [

@@ -22,7 +22,10 @@ class ClusterOfGroup:
 
 
 def clusters_apart(sizing: ExportSizing, by: SplitBy) -> tuple[ClusterOfGroup, ...]:
-    """Size a separate cluster for each group of VMs in the export, largest group first."""
+    """Split the exported VMs into groups, and choose servers for one cluster per group.
+
+    ``by`` is the grouping selected with ``--by``. The group with the most VMs comes first.
+    """
     name_of = group_names(by, Pools())
     groups = by_key((name_of(vm), vm) for vm in sizing.inventory.machines)
     policy = sizing.plan.capacity  # from the chosen basis; a group may lack measurements

@@ -40,5 +40,8 @@ def changed_value(line: ChangeLine) -> ChangedValue:
 
 
 def _name_prefix(line: ChangeLine) -> str:
-    """Return the item's type and name to put before its values, or "" for several items."""
+    """Return text such as ``"Node HV01; "`` that identifies the item in a change line.
+
+    Return "" if the line covers several items.
+    """
     return f"{line.what} {item_name(line.change.location.items[-1])}; " if line.count == 1 else ""

@@ -72,9 +72,9 @@ def changes(before: Plan, after: Plan) -> Iterator[Change]:
 
 
 def new_names(all_changes: Iterable[Change]) -> Mapping[str, str]:
-    """Return the new names of renamed items, keyed by their old path.
+    """Map the old, casefolded path of each renamed plan item to the item's new name.
 
-    Parents that were also renamed appear in the path under their new name.
+    If an item's parent was also renamed, the path contains the parent's new name.
     """
     return {
         _subject(change.location, change.before).casefold(): path(change.after)
@@ -84,7 +84,10 @@ def new_names(all_changes: Iterable[Change]) -> Mapping[str, str]:
 
 
 def _subject(location: ChangeLocation, name: str) -> str:
-    """Return the path of the last item in ``location``, using ``name`` as that item's name."""
+    """Return the plan path of a changed list item, such as ``nodes/HV01``, ending in ``name``.
+
+    ``name`` replaces the item's current name, so that the path from before a rename can be built.
+    """
     items = iter(location.items[:-1])
     steps: list[str] = []
     kind: type = Plan
@@ -105,9 +108,9 @@ def renamed_items(
 ) -> list[tuple[Any, Any]]:
     """Return ``(old, new)`` pairs of the list items that appear to have been renamed.
 
-    Two items are a pair if they have similar values and follow the same item in their lists. If the
-    lists have different numbers of candidates at that position, only items with identical values
-    are paired.
+    ``keys`` names the fields that identify an item. A removed item and an added item are paired if
+    they have similar values and follow the same item in their lists. If different numbers of items
+    were removed and added at that position, only items with identical values are paired.
     """
     old, new = without_common_ends(old, new)
     if not old or not new:
@@ -122,7 +125,11 @@ def renamed_items(
 def _group_by_predecessor(
     items: Iterable[Any], keys: tuple[str, ...], others: Set[Key]
 ) -> dict[Key | None, list[Any]]:
-    """Group the items missing from the other list by the last shared item before them."""
+    """Group the ``items`` that another list lacks by the nearest earlier item in both lists.
+
+    ``keys`` names the fields that identify an item, and ``others`` holds the identifiers in the
+    other list. Items without such a predecessor are grouped under None.
+    """
     neighbours: dict[Key | None, list[Any]] = {}
     last = None
     for item in items:

@@ -23,7 +23,10 @@ class PatchError(ValueError):
 
 
 def apply_patch(document: Any, patch: Any, place: str = "") -> Any:
-    """Return ``document`` with ``patch`` applied, or raise ``PatchError`` if it does not fit."""
+    """Return ``document`` with ``patch`` applied, or raise ``PatchError`` if that is impossible.
+
+    ``place`` is the dotted path of ``document`` within the outermost JSON document.
+    """
     if not isinstance(patch, dict):
         return patch
     if isinstance(document, list):
@@ -59,7 +62,10 @@ def _patch_list(members: list[Any], patch: dict[str, Any], place: str) -> list[A
 
 
 def _key(place: str) -> str | None:
-    """Return the field that identifies a list's members, or None if several are needed."""
+    """Return the field, usually ``name``, that identifies the members of the list at ``place``.
+
+    ``place`` is a dotted path. Return None if it takes several fields to identify a member.
+    """
     keys = IDENTIFIED_BY.get(place.rpartition(".")[2], ("name",))
     return keys[0] if len(keys) == 1 else None
 
@@ -86,7 +92,11 @@ def patch_between(before: dict[str, Any], after: dict[str, Any], place: str = ""
 
 
 def _patch_between_lists(old: list[Any], new: list[Any], place: str) -> Any:
-    """Return a patch by member name if that can express the change, otherwise the new list."""
+    """Return the merge patch that turns the list ``old`` into ``new``.
+
+    The patch is an object keyed by member name. If that cannot express the change, as when members
+    were reordered, the patch is the whole new list.
+    """
     key = _key(place)
     was, now = _by_name(old, key), _by_name(new, key)
     if not was or not now:
@@ -104,7 +114,10 @@ def _patch_between_lists(old: list[Any], new: list[Any], place: str) -> Any:
 
 
 def _by_name(members: list[Any], key: str | None) -> dict[str, Any]:
-    """Index list members by case-folded name, or return {} if a name is missing or repeated."""
+    """Index a list of JSON objects by the casefolded value of their field ``key``.
+
+    Return {} if that value is missing from any object or is not unique.
+    """
     if not all(isinstance(each, dict) and each.get(key or "") for each in members):
         return {}
     named = {str(each[key or ""]).casefold(): each for each in members}

@@ -99,10 +99,11 @@ class AmountReader:
     def fit_to_column(
         self, texts: Iterable[str], said: str = "", *, several: bool = False
     ) -> AmountReader:
-        """Return a reader adapted to a column, given its cells and the unit in its header.
+        """Return a copy of this reader with the decimal separator and unit of a column.
 
-        The decimal separator is inferred from ``texts``. If no unit is given (``said``) and the
-        amounts would be implausibly large, they are assumed to be in a smaller unit.
+        The separator is inferred from the cells in ``texts``, and ``several`` means that a cell may
+        hold more than one amount. ``said`` is the unit in the column header. If there is none and
+        the amounts would be implausibly large, they are assumed to be in a smaller unit.
         """
         cells = [text.translate(_FULL_WIDTH) for text in texts if text.strip()]
         decimal = self.decimal or decimal_separator(cells, several=several)
@@ -135,9 +136,10 @@ class AmountReader:
         return self._resolve_readings([self._readings(text, several=False)])[0]
 
     def several(self, text: str) -> Values:
-        """Parse all amounts in a cell, whatever separates them. ``2 x 100`` counts as two.
+        """Parse a cell that may hold several amounts. ``2 x 100`` gives two amounts of 100.
 
-        If only some of the amounts have a unit, the column header must give the unit of the others.
+        Any separator is accepted. If only some of the amounts have a unit, the column header must
+        give the unit of the others.
         """
         readings: list[Readings] = []
         factors = set()
@@ -150,7 +152,10 @@ class AmountReader:
         return self._resolve_readings(readings)
 
     def _resolve_readings(self, parts: Sequence[Readings]) -> Values:
-        """Return the values of all parts, or raise ``AmbiguousError`` if a part is ambiguous."""
+        """Return a cell's values, given the possible interpretations of each amount in it.
+
+        Raise ``AmbiguousError`` if an amount has more than one interpretation.
+        """
         max_readings = max(map(len, parts), default=1)
         if max_readings == 1:
             return _flatten(next(iter(each)) for each in parts)
@@ -164,7 +169,11 @@ class AmountReader:
         raise AmbiguousError(alternatives, _flatten(each[0] for each in usual) if sure else None)
 
     def _readings(self, text: str, *, several: bool) -> Readings:
-        """Return every way to interpret one part of a cell, as one value or as several."""
+        """Map each possible interpretation of an amount to an unambiguous way of writing it.
+
+        An interpretation is a tuple of numbers in the reader's unit. With ``several``, text such as
+        ``60,80`` may also be read as two numbers.
+        """
         match = _AMOUNT.fullmatch(text.translate(_FULL_WIDTH).strip())
         if match is None:
             raise ValueError(NO_AMOUNT)
@@ -195,7 +204,10 @@ class AmountReader:
         }
 
     def _lists(self, figures: str) -> list[Values]:
-        """Return the ways to read ``figures`` as several space- or comma-separated values."""
+        """Return the ways to split numeric text such as ``60,80`` at spaces or commas.
+
+        Each way is a tuple of two or more numbers.
+        """
         lists = []
         padded = re.search(",[0-9]{2}0$", figures)  # nobody writes 100.200
         for sign in " " if self.decimal == "," and not padded else " ,":
@@ -213,7 +225,10 @@ class AmountReader:
 
 
 def _parts(text: str) -> Iterator[str]:
-    """Yield each amount in a cell without its drive label, expanding ``2 x 100`` to two."""
+    """Split a cell into the texts of its amounts, and yield them without any drive labels.
+
+    A repeated amount such as ``2 x 100`` yields ``100`` twice.
+    """
     for part in filter(None, _BETWEEN.split(_LABEL.sub(";", text).strip())):
         match = _REPEATED.fullmatch(part)
         before, size, other, behind = match.groups() if match else ("", part, "", "")
@@ -231,7 +246,10 @@ def _flatten(parts: Iterable[Values]) -> Values:
 
 
 def possible_values(figures: str, decimal: str = "") -> Values:
-    """Return every number that ``figures`` could mean: none, one, or two (for ``1,500``)."""
+    """Return every number that the text ``figures`` could mean, or () if it is not a number.
+
+    ``1,500`` gives both 1500 and 1.5, unless the decimal separator is given in ``decimal``.
+    """
     figures = figures.translate(_FULL_WIDTH).strip()
     match = _GROUPS.fullmatch(figures) or _LAKHS.fullmatch(figures)
     match = match or _THOUSANDS.fullmatch(figures)

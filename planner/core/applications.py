@@ -124,7 +124,10 @@ def _normalize(text: str) -> str:
 
 
 def _detect_applications(raw_text: str, patterns: Mapping[str, str]) -> tuple[str, ...]:
-    """Return the keys of the applications that a guest OS or a VM name spells out."""
+    """Return the keys of the applications that a guest OS description or VM name mentions.
+
+    ``patterns`` maps each application's key to the regular expression that detects it.
+    """
     text = _normalize(raw_text)
     if not any(hint in text for hint in _HINTS):
         return ()

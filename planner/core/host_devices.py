@@ -24,7 +24,7 @@ def uses_gpu_partition(vm: Vm) -> bool:
 
 
 def has_assigned_device(vm: Vm) -> bool:
-    """Return whether the VM's host-bound resource is an assigned device, such as a GPU."""
+    """Return whether a host device, such as a GPU, is assigned to the VM."""
     return uses_gpu(vm) or _OTHER.search(vm.local_device or "") is not None
 
 

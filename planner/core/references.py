@@ -23,10 +23,11 @@ KEYS: dict[str, tuple[str, ...]] = {
 
 @dataclass(frozen=True, slots=True)
 class ReferenceFault:
-    """A duplicate name or a dangling reference in a plan.
+    """A duplicate name in a plan, or a reference to an object that does not exist.
 
-    ``place`` is its path, as field names and list indexes. For a dangling reference, ``names`` is
-    the name that was not found, and ``kinds`` are the lists that it may refer to.
+    ``place`` is the path to the faulty value, as field names and list indexes. For a reference,
+    ``names`` is the name that was not found, and ``kinds`` names the plan's lists that were
+    searched for it.
     """
 
     place: tuple[str | int, ...]
@@ -57,9 +58,9 @@ def ref_of(annotation: Any) -> Ref | None:
 
 @cache_for_process
 def part_of(part: type, name: str) -> tuple[type, bool] | None:
-    """Return the dataclass that a field holds and whether the field is a list of them.
+    """Return (nested dataclass, is a list) for the field ``name`` of the dataclass ``part``.
 
-    Return None if the field holds plain values.
+    Return None if the field holds plain values instead of nested objects.
     """
     annotation = field_annotations(part).get(name)
     for each in (annotation, *get_args(annotation)):
@@ -70,7 +71,11 @@ def part_of(part: type, name: str) -> tuple[type, bool] | None:
 
 @cache_for_process
 def references_in(part: type) -> tuple[tuple[tuple[str, Ref], ...], tuple[str, ...]]:
-    """Return a plan class's reference fields and the names of its fields with nested objects."""
+    """Return a plan dataclass's reference fields and nested fields, as two tuples.
+
+    The first holds a (field name, ``Ref``) pair for each field that refers to another object by
+    name. The second holds the names of the fields that contain nested objects.
+    """
     refs = []
     rest = []
     for name, annotation in field_annotations(part).items():
@@ -89,7 +94,11 @@ class Targets:
     """
 
     def __init__(self, plan: Plan, known: Mapping[str, dict[str, str]] | None = None) -> None:
-        """Index ``plan``, using the names in ``known`` in place of the corresponding lists."""
+        """Create a name index for ``plan``.
+
+        ``known`` supplies ready-made names for some lists, as {list: {case-folded name: name}}.
+        Those lists are not read from the plan.
+        """
         self._plan = plan
         self._found = dict(known or {})
         self._above: Targets | None = None
@@ -100,14 +109,17 @@ class Targets:
         return self._found[kind]
 
     def beside(self, node: Any) -> Targets:
-        """Return the targets for references inside ``node``, which include its own NICs."""
+        """Return a name index for the references inside ``node``, which adds the node's NICs."""
         inner = Targets(self._plan, {"own_nics": _index_names(node.nics)})
         inner._above = self
         return inner
 
 
 def list_of(plan: Plan, kind: str) -> tuple[Any, ...]:
-    """Return the plan's list that references of type ``kind`` point to (the nodes for NICs)."""
+    """Return the list of plan objects that references of type ``kind`` can point to.
+
+    For ``nics``, return the nodes, because they contain the NICs.
+    """
     if kind in ("arrays", "volumes"):
         in_storage: tuple[Any, ...] = getattr(plan.storage, kind)
         return in_storage
@@ -143,10 +155,11 @@ def referenced_lists(part: type) -> frozenset[str]:
 
 
 def already_checked(plan: Plan, stored: Plan | None) -> frozenset[str]:
-    """Return the plan's top-level fields that need no check because ``stored`` was checked.
+    """Return the names of the plan's top-level fields whose references need no new check.
 
-    A field qualifies if it is the same object in both plans and the lists that it refers to contain
-    the same names.
+    ``stored`` is an earlier state of the plan that was already checked. A field qualifies if its
+    value is the identical Python object in both plans, and no name has changed in the lists that
+    the field refers to.
     """
     if stored is None:
         return frozenset()
@@ -244,7 +257,11 @@ def _duplicate_name_faults(
 
 
 def references_to(plan: Plan, kind: str, *names: str) -> tuple[tuple[str | int, ...], ...]:
-    """Return the paths of all references to the objects ``names`` in the list ``kind``."""
+    """Return the path of every field in the plan that refers to one of the named objects.
+
+    ``kind`` is the list that holds those objects, such as ``networks``. Each path is a tuple of
+    field names and list indexes.
+    """
     wanted = set(map(str.casefold, names))
     names_left = {key: text for key, text in Targets(plan)[kind].items() if key not in wanted}
     targets = Targets(plan, {kind: names_left})
@@ -256,5 +273,5 @@ def references_to(plan: Plan, kind: str, *names: str) -> tuple[tuple[str | int, 
 
 
 def member_name(member: Any) -> str:
-    """Return a list member's name, or its network's name if it has none, like an interface."""
+    """Return a list item's name, or the network name for a nameless item such as an interface."""
     return str(getattr(member, "name", None) or member.network)

@@ -1,6 +1,7 @@
-"""Keeps the client's requirements in sync across all plans of a deal.
+"""Keeps the client's requirements in sync across all plans of a deal (a sales opportunity).
 
-The plans share one list of requirements, but each plan has its own evidence for meeting them.
+The plans share one list of requirements, but each plan records separately whether and how it meets
+them.
 """
 
 from collections.abc import Iterable
@@ -14,9 +15,12 @@ from planner.schema import Requirement
 def with_own_evidence(
     demanded: Iterable[Requirement], own: Iterable[Requirement]
 ) -> tuple[Requirement, ...]:
-    """Return the shared requirements with the status and evidence from a plan's ``own`` list.
+    """Return the requirements ``demanded`` with ``met`` and ``evidence`` taken from ``own``.
 
-    Evidence that another plan has yet to provide is expected of this plan too.
+    ``demanded`` holds the client requirements that several plans share, and ``own`` holds one
+    plan's copies of them, matched by name. A requirement without a copy in ``own`` has both fields
+    cleared. As an exception, it keeps ``evidence`` if ``met`` is None, because that text then
+    describes proof that is still to be provided.
     """
     said = {each.name.casefold(): each for each in own}
     unsaid = Requirement(name="")
@@ -27,10 +31,12 @@ def with_own_evidence(
 def follow_requirements(
     plan: Plan, old: Plan, new: Plan, before: Iterable[Requirement] = ()
 ) -> Plan:
-    """Return ``plan`` with the requirement changes made in another plan of the same deal.
+    """Return ``plan`` with the changes that a related plan made to the client's requirements.
 
-    The other plan changed from ``old`` to ``new``. Requirements that only ``plan`` has are kept. A
-    requirement that is restored gets its earlier evidence back from ``before``.
+    The related plan belongs to the same deal (sales opportunity) and changed from ``old`` to
+    ``new``. Requirements that only ``plan`` has are kept. ``before`` holds requirements that
+    ``plan`` had earlier, so that a restored requirement gets its ``met`` and ``evidence`` values
+    back.
     """
     place, moves = ("requirements",), moved_paths(old, new)
     names = {

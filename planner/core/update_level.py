@@ -47,11 +47,14 @@ class UpdateLevel:
     named: tuple[tuple[Form, int], ...]
 
     def is_before(self, update: Update) -> bool:
-        """Return whether the level names any updates and all are older than ``update``."""
+        """Return whether every update in this update level is older than ``update``.
+
+        Return False if the update level names no updates.
+        """
         return bool(self.named) and all(self._older(update))
 
     def names_one_before(self, update: Update) -> bool:
-        """Return whether the level names anything older than ``update``.
+        """Return whether at least one update in this update level is older than ``update``.
 
         An example is old installation media that is listed together with a newer update.
         """

@@ -156,9 +156,10 @@ def _frame(box: Box) -> tuple[float, float, float, float]:
 
 
 def _labels_in(box: Box, left: list[Label]) -> list[Label]:
-    """Remove the labels that belong inside ``box`` from the list ``left`` and return them.
+    """Remove and return the labels in ``left`` that are positioned inside ``box``.
 
-    Call this for smaller boxes first, so that a label goes to the innermost box.
+    ``left`` lists the labels that no box has claimed yet. Call this for smaller boxes first, so
+    that each label goes to the innermost box.
     """
     found = [
         label
@@ -194,7 +195,7 @@ def _html(labels: Sequence[Label]) -> str:
 
 
 def _join_into_paths(lines: Sequence[Line]) -> Iterator[tuple[Line, list[Point]]]:
-    """Join lines that meet at corners, yielding each path's first line and its points."""
+    """Join lines that meet end to end into paths, yielding (first line, all points) per path."""
     left = list(lines)
     while left:
         first = left.pop(0)
@@ -207,9 +208,11 @@ def _join_into_paths(lines: Sequence[Line]) -> Iterator[tuple[Line, list[Point]]
 
 
 def _next(end: Point, first: Line, left: Sequence[Line]) -> tuple[Line, Point] | None:
-    """Return the line that continues a path at ``end``, together with its far end.
+    """Return (line, far end point) for the line that continues a path at the point ``end``.
 
-    Return None unless exactly one line of the same type and family starts or ends there.
+    ``first`` is the path's first line, and ``left`` holds the lines not used yet. Return None
+    unless exactly one of them starts or ends at that point and has the same kind and color
+    (``family``) as ``first``.
     """
     found = [
         (line, other)

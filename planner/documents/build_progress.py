@@ -18,10 +18,11 @@ ONCE = ""  # used in place of a node name for a task that is done once
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """A build step or acceptance test, with the latest attempt on each node.
+    """A build step or acceptance test, with the progress that users recorded for it.
 
-    ``nodes`` are the nodes on which it must be done. If there are none, the task is done once, and
-    ``last`` has at most one attempt.
+    ``nodes`` are the nodes on which the task must be done, and ``last`` maps node names to the
+    latest attempt there. A task without nodes is done once for the cluster, and ``last`` then has
+    at most one attempt.
     """
 
     number: str
@@ -46,14 +47,19 @@ class Task:
 
     @property
     def is_next(self) -> bool:
-        """Return whether the task is still pending, meaning not done or skipped everywhere."""
+        """Return whether the task is still pending.
+
+        A task is pending until it is done or skipped on each of its nodes, or once if it has no
+        nodes.
+        """
         return any(self._result(each) not in (DONE, SKIPPED) for each in self.places)
 
     @property
     def ticked(self) -> dict[str, str]:
-        """Return the completion date for each node on which the task is done.
+        """Map each node on which the task is done to the ISO date of completion.
 
-        The key ``ONCE`` is included, with the latest date, only if the task is done everywhere.
+        Once the whole task is done, the result also has the key ``ONCE`` with the latest of those
+        dates.
         """
         found = {
             each: self.last[each].ended[:10] for each in self.places if self._result(each) == DONE
@@ -82,9 +88,9 @@ def phase_title(phase: Phase) -> str:
 def step_progress(
     plan: Plan, attempts: Iterable[Attempt], *, moves: Moves = None
 ) -> tuple[TaskGroup, ...]:
-    """Return the build steps by phase, each with its latest attempts.
+    """Return one group of build steps per phase, with the latest recorded attempts at each step.
 
-    ``moves`` are the migration waves, as for ``steps``.
+    ``moves`` are the waves in which VMs migrate from another platform, or None if no VMs do.
     """
     groups = [
         (
@@ -158,9 +164,10 @@ def _with_attempts(
 
 
 def _last(task: Task, attempts: Mapping[str, Attempt]) -> Mapping[str, Attempt]:
-    """Return the attempts to show for a task, reduced to one if the task is done only once.
+    """Return the attempts to show for a task, given the latest attempt on each node.
 
-    A successful attempt on any node takes precedence over all other attempts.
+    For a per-node task, ``attempts`` is returned unchanged. A task that is done only once gets a
+    single attempt under the key ``ONCE``: the latest successful one, or else the latest of all.
     """
     if task.nodes or not attempts:
         return attempts
@@ -206,7 +213,7 @@ def _script(name: str) -> str:
 
 
 def _position(text: str) -> tuple[int, ...]:
-    """Parse the step number at the start of a spreadsheet cell or script name into integers."""
+    """Parse a leading step number such as 5.2 in a cell or script name into a tuple of integers."""
     match = re.match(r"\D?(\d{1,4})(?:\.(\d{1,4}))?", text)
     return tuple(int(each or 0) for each in match.groups()) if match else ()
 

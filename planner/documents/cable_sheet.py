@@ -27,7 +27,7 @@ Row = tuple[Cell, ...]
 
 
 class _Facts(NamedTuple):
-    """Read-only values in a cable row, which are derived from the plan."""
+    """The read-only cells in a row of the Cables sheet: the port's card, networks and speed."""
 
     card: str | None = None
     networks: str | None = None
@@ -37,8 +37,8 @@ class _Facts(NamedTuple):
 def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Register:
     """Return the Cables sheet, listing each cable once with the networks on its switch port.
 
-    Older workbooks had a row for each end of a direct cable, so the import still accepts the row
-    for the second end.
+    ``pattern`` is the template for cable labels. Older workbooks had a row for each end of a direct
+    cable, so the import still accepts the row for the second end.
     """
     of_device = by_key((id(port.device), port) for port in cabled_ports(plan))
     listed = [port for _, device in in_rack_order(plan) for port in of_device.get(id(device), ())]
@@ -112,7 +112,10 @@ def _other_end(plan: Plan, port: CabledPort) -> Row:
 
 
 def _names(part: object, *names: str) -> tuple[str, ...]:
-    """Return a port's field names, prefixed with ``management_`` for a node's BMC port."""
+    """Return the field ``names``, prefixed with ``management_`` if ``part`` is a node.
+
+    A node stores the cabling of its BMC port in fields with that prefix.
+    """
     return tuple(f"management_{name}" for name in names) if isinstance(part, Node) else names
 
 
@@ -137,7 +140,10 @@ def _facts(plan: Plan, port: CabledPort) -> _Facts:
 
 
 def _cable(plan: Plan, port: CabledPort, cable: Cable) -> Row:
-    """Return a cable's color, length and label cells, marking values not entered as suggested."""
+    """Return a cable's color, length and label cells.
+
+    A value that no user has entered is marked as a suggestion.
+    """
     part = part_at(plan, port.place)
     place = (*port.place, *_names(part, "cable"))
     is_link = isinstance(part, Switch)

@@ -49,7 +49,7 @@ class NoRecordError(ValueError):
 
 
 class OtherFileError(NoRecordError):
-    """The file is not a build record at all, but for example a script from the same folder."""
+    """The file is not a build record at all. It may be a script from the same folder."""
 
 
 class StepLine(NamedTuple):

@@ -19,10 +19,11 @@ MIN_HEADS = 2  # cells that must equal their header, since a VM may be called "N
 
 
 def reason_left_out(row: Row, headers: Row, name_index: int | None) -> str:
-    """Return the reason to skip a row, or "" if it may be a data row.
+    """Return why a spreadsheet row is not data, or "" if it may be a data row.
 
-    ``name_index`` is the index of the name column. If that cell is empty or a number, a label such
-    as "Total" is also recognized in another column.
+    Rows of totals and repeated header rows are not data. ``name_index`` is the index of the name
+    column. If that cell is empty or a number, a label such as "Total" is also recognized in another
+    column.
     """
     name = text_at(row, name_index)
     if name and name.casefold() == text_at(headers, name_index).casefold():

@@ -34,7 +34,10 @@ def plan_of_clusters(plans: Mapping[str, Plan]) -> Plan:
 
 
 def as_texts(plan: Plan) -> list[list[str]]:
-    """Serialize an option's clusters as [name, plan JSON] pairs to pass to another process."""
+    """Serialize a proposal option's plan as one [cluster name, plan JSON] pair per cluster.
+
+    In this form, the plan can be passed to another process.
+    """
     return [[name, plan_json.dumps(own)] for name, own in clusters_of(plan)]
 
 

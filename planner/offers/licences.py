@@ -26,10 +26,11 @@ DESKTOPS = "Licences for desktop Windows"
 
 
 def licence_pieces(plan: Plan) -> dict[Piece, int]:
-    """Return the quantity of each license item that a plan's nodes need.
+    """Map each Windows license item that a plan needs to its quantity.
 
-    Quantities are 16-core packs, or individual licenses for versions before 2016. A node whose
-    licenses cannot be counted yet adds one piece whose ``lacks`` names the missing value.
+    Quantities are 16-core packs, or individual licenses for versions before 2016. If a node's
+    licenses cannot be counted because a plan value is missing, the result has a placeholder item
+    whose ``lacks`` field names that value.
     """
     counts: Counter[Piece] = Counter()
     failures = plan.capacity.node_failures_to_tolerate
@@ -56,7 +57,7 @@ def licence_pieces(plan: Plan) -> dict[Piece, int]:
 
 
 def is_pack(piece: Piece) -> bool:
-    """Return whether a piece is a license sold in core packs, with a known quantity."""
+    """Return whether an item is a license sold in core packs, with a known quantity."""
     return piece.kind == "licences" and not piece.lacks and at_least(piece.type, "2016")
 
 
@@ -69,16 +70,21 @@ def _with_windows(plan: Plan) -> Plan:
 
 
 def _smaller_edition(version: Version) -> Edition:
-    """Return the edition of a version whose license count depends on the number of Windows VMs."""
+    """Return the Windows Server edition below Datacenter: Enterprise in 2008 R2, else Standard.
+
+    With this edition, the number of licenses depends on the number of Windows VMs.
+    """
     return "enterprise" if version == "2008r2" else "standard"
 
 
 def _number(
     version: Version, edition: Edition | None, low: NodeLicences, high: NodeLicences
 ) -> tuple[str, int]:
-    """Return ("", license count) for a node, or (name of the missing value, 1).
+    """Return ("", license count) for a node, or (missing value, 1) if the count is unknown.
 
-    ``low`` ignores VMs without a guest OS, whereas ``high`` counts them as Windows.
+    The missing value is "cores", "edition" or "guest_os". ``low`` holds the licenses that the node
+    needs if VMs without a guest OS are ignored, and ``high`` those that it needs if they run
+    Windows.
     """
     if edition in ("datacenter", "datacenter_azure"):
         return ("", low.datacenter) if low.datacenter else ("cores", 1)

@@ -120,9 +120,11 @@ def _former_line(
     others: Mapping[int, Price],
     replaced: Mapping[int, Price],
 ) -> int | None:
-    """Return the index of the line for the item that ``piece`` replaces, or None.
+    """Return the index of the price line for the item that ``piece`` has replaced, or None.
 
-    A line for the same model is preferred.
+    Three mappings of price lines by index are searched in order. ``former`` has the lines for items
+    that the plan no longer needs, ``others`` those not linked to an item, and ``replaced`` those
+    that kept a price but have no quantity. A line for the same model is preferred.
     """
     same, alike = _alike(piece, former)
     before, older = _alike(piece, replaced)
@@ -135,7 +137,11 @@ def _former_line(
 
 
 def _alike(piece: Piece, lines: Mapping[int, Price]) -> tuple[list[int], list[int]]:
-    """Return the indexes of lines with the same model, and with the same kind, newest first."""
+    """Return the indexes of the price lines for items like ``piece``, as two lists.
+
+    The first list has the lines for the same model. The second has all lines for the same kind of
+    item, such as servers. Both list the newest line first.
+    """
     kind = piece.kind, piece.cluster
     alike = {
         index: e.piece
@@ -147,18 +153,20 @@ def _alike(piece: Piece, lines: Mapping[int, Price]) -> tuple[list[int], list[in
 
 
 def changed_quantities(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[OpenPrice]:
-    """Yield the price lines whose quantity differs from the count in an option's plan.
+    """Yield an ``OpenPrice`` for each price line whose quantity differs from an option's plan.
 
-    Lines tied to a specific ``piece`` are skipped unless they are optional or annual.
+    ``plans`` maps each option's key to its plan. Lines that are linked to a specific hardware or
+    license item (``piece``) are skipped unless they are optional or annual.
     """
     for key, plan in plans.items():
         yield from _find_quantity_mismatches(offer.prices or (), key, plan)
 
 
 def _find_quantity_mismatches(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice]:
-    """Yield the price lines whose quantity in one option differs from the count in its plan.
+    """Yield an ``OpenPrice`` for each price line whose quantity differs from the plan's count.
 
-    Lines that count the same item also match if their quantities add up to the plan's count.
+    ``key`` identifies the proposal option that uses ``plan``. Several lines for the same item are
+    not reported as long as their quantities add up to the plan's count.
     """
     for index, price in enumerate(lines):
         if price.counts in (None, DESIGN) or (price.piece and not price.is_extra):
@@ -179,10 +187,10 @@ def _find_quantity_mismatches(lines: Sequence[Price], key: str, plan: Plan) -> I
 def with_open_lines(
     offer: Offer, open_ones: Sequence[OpenPrice], line_of: Callable[[Piece], Price]
 ) -> Offer:
-    """Return the offer for display, with an unpriced line for each missing or outdated price.
+    """Return the offer for display, with an unpriced line for each entry in ``open_ones``.
 
-    Each such line has the quantity from the plan. ``line_of`` supplies the name and unit for a
-    piece.
+    ``open_ones`` lists the missing or outdated prices. Each added line has the quantity from the
+    plan. ``line_of`` returns a line with the name and unit for a hardware or license item.
     """
     lines = list(offer.prices or ())
     added: dict[Piece | tuple[int, ...], Price] = {}

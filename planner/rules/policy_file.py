@@ -75,9 +75,10 @@ def _figure_faults(key: str, value: Any) -> Iterator[FieldFault]:
 
 
 def rule_fault(rule_id: str, choice: str, chosen: Collection[str]) -> str:
-    """Return an error message if the rule cannot be in the policy list ``choice``, else ``""``.
+    """Return why a rule cannot be added to a team policy list, or ``""`` if it can.
 
-    ``chosen`` holds the IDs of the rules that the policy has already listed.
+    ``choice`` names the list: ``raised``, ``refused`` or ``silenced``. ``chosen`` holds the IDs of
+    the rules that the policy has already listed.
     """
     rule = RULES.get(rule_id)
     if rule is None:

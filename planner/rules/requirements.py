@@ -14,9 +14,10 @@ MAX_TITLES = 2
 def answer_requirements(
     report: Report, requirements: Iterable[Requirement] | None = None
 ) -> tuple[AnsweredRequirement, ...]:
-    """Return each requirement with an answer that says whether the report's plan meets it.
+    """Return an ``AnsweredRequirement`` for each client requirement, saying whether it is met.
 
-    ``requirements`` defaults to the plan's own requirements.
+    ``report`` is the result of checking the plan against the rules. ``requirements`` defaults to
+    those stored in that plan.
     """
     asked = report.plan.requirements if requirements is None else requirements
     support = support_answer(report)
@@ -27,9 +28,11 @@ def answer_requirements(
 
 
 def support_answer(report: Report) -> Answer:
-    """Return an answer that says whether the vendors support the whole design.
+    """Return an ``Answer`` that says whether the vendors support the checked design, and why.
 
-    Open questions that are only due at a later project stage also leave the answer undecided.
+    The answer is no if ``report`` has a Blocker or Unsupported finding. Otherwise it is undecided
+    while any open question could lead to such a finding, even a question that is not due until a
+    later project stage.
     """
     titles = list(dict.fromkeys(f.rule.title for f in report.findings if f.level in GRAVE))
     if titles:

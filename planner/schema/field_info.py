@@ -1,4 +1,4 @@
-"""Helpers that declare plan fields with a label, unit, help text and traits, as Django does."""
+"""Helpers that declare plan fields with metadata, such as a label, unit and help text."""
 
 from dataclasses import MISSING, dataclass, field, fields
 from functools import cache
@@ -51,5 +51,8 @@ def field_infos(model: type) -> dict[str, FieldInfo]:
 
 
 def fields_with(model: type, trait: str) -> tuple[str, ...]:
-    """Return the names of the model's fields that have a trait, such as ``client_data``."""
+    """Return the names of a plan class's fields that have a given ``FieldInfo`` flag set.
+
+    ``trait`` is the name of the flag, such as ``client_data``.
+    """
     return tuple(name for name, info in field_infos(model).items() if getattr(info, trait))

@@ -74,7 +74,10 @@ class Normalized:
 
 @dataclass(frozen=True, slots=True)
 class Ref:
-    """Field annotation for a reference by name. ``to`` names the lists that may hold the target."""
+    """Field annotation for text that refers to another plan object by its name.
+
+    ``to`` names the plan's lists in which that object may be, such as ``("sites",)``.
+    """
 
     to: tuple[str, ...]
 
@@ -169,7 +172,8 @@ def normalize_line(text: str) -> str:
 def one_line(text: str) -> str:
     """Normalize text like ``normalize_line``, but replace control characters with spaces.
 
-    Use this for text that the user cannot correct, such as a cell.
+    Use this instead of raising an error for text that the user cannot correct, such as a
+    spreadsheet cell.
     """
     return normalize_line(_REFUSED.sub(" ", text))
 
@@ -188,7 +192,10 @@ _VIRAMA = 9  # combining class of the sign that joins Indic letters
 
 
 def _joins(match: re.Match[str]) -> bool:
-    """Return whether an invisible character is a joiner that affects rendering (RFC 5892, A.1)."""
+    """Return whether the matched invisible character is a joiner that the text needs.
+
+    A joiner affects rendering in emoji, between Arabic letters and after a virama (RFC 5892, A.1).
+    """
     before, after = match.string[: match.start()][-1:], match.string[match.end() :][:1]
     if match[0] not in _JOINERS or not before or not after:
         return False

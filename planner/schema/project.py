@@ -19,10 +19,10 @@ class Client:
 
 @plan_model
 class Requirement:
-    """A single client requirement. ``measure`` selects the analysis that verifies it.
+    """One thing that the client requires of the cluster, such as surviving a node failure.
 
-    ``met`` and ``evidence`` record the result when no analysis can verify the requirement, for
-    example a test at handover.
+    ``measure`` selects the analysis that verifies the requirement. If no analysis can, a person
+    records the result in ``met`` and the proof, such as a test at handover, in ``evidence``.
     """
 
     name: Name = required("Requirement", "One statement that can be met or missed.")
@@ -64,12 +64,13 @@ class AcceptedFinding:
 
 @plan_model
 class Assumption:
-    """Marks a plan field whose values were derived from other values and are only assumed.
+    """A note that a plan field's values were derived automatically and are not yet confirmed.
 
-    ``field`` is the field's path with ``*`` in place of names, such as ``nodes/*/memory_gib``.
-    ``sort`` says who can confirm the values: nobody (``design``), the person who orders the
-    hardware (``order``) or the client. ``settled`` lists the paths, with actual names, that have
-    since been edited or confirmed.
+    ``field`` is the field's path with ``*`` in place of object names, such as
+    ``nodes/*/memory_gib``. ``sort`` says who has to confirm the values: nobody (``design``), the
+    person who orders the hardware (``order``) or the client (``client``). ``settled`` lists the
+    individual values that have since been edited or confirmed, as paths such as
+    ``nodes/HV01/memory_gib``.
     """
 
     field: Name = required("Value", client_data=False, unique=False)

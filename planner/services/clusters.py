@@ -16,7 +16,10 @@ from planner.sizing.move_settings import ClusterSplit
 
 
 def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
-    """Return the plans of the other clusters in the same deal that the user may read."""
+    """Return the other plans that resulted from splitting one plan into several clusters.
+
+    ``row`` is the plan of one of these clusters. Plans that the user may not read are left out.
+    """
     if not row.cluster:
         return ()
     rows = PlanRow.objects.visible_to(user).of_deal(row).exclude(pk=row.pk)
@@ -25,11 +28,11 @@ def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
 
 @transaction.atomic
 def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
-    """Create one plan for each cluster that a plan's VMs are split into, largest first.
+    """Split a plan's VMs into several clusters, and return a new plan for each, largest first.
 
-    The new plans form one deal, and the first holds the proposal for all of them. Each gets its
-    share of the VM export and the migration data stored with the plan. The original plan is not
-    changed.
+    The new plans are offered to the client together, in a single proposal that is stored with the
+    first plan. Each new plan gets the imported VM inventory and the migration data for its own VMs.
+    The original plan is not changed.
     """
     overview, stored = move_overview(row, plan)
     parts, split, pools = overview.parts, overview.split, stored.settings.pools

@@ -51,7 +51,11 @@ class KnownModel:
         return " ".join(facts)
 
     def read(self) -> tuple[HardwareModel | None, list[HardwareModel]]:
-        """Return the hardware model, and the NIC models that such a server has in another plan."""
+        """Return a pair: this suggestion's ``HardwareModel``, and a list of its NIC models.
+
+        The hardware model comes from the library, or else from another plan. The NIC models come
+        from a server of this model in the newest other plan that uses it.
+        """
         nodes = load_stored_plan(self.latest).nodes if self.latest else ()
         node = next((each for each in nodes if same_name(model_name(each), self.name)), None)
         nics = [model_of(nic).without_notes() for nic in node.nics if nic.model] if node else []
@@ -63,10 +67,12 @@ class KnownModel:
 def known_models(
     row: PlanRow, like: LikeParts, name: str, search: str
 ) -> tuple[dict[str, KnownModel], int]:
-    """Return the team's known models by name, and the library size if it needs a search.
+    """Return a pair: the hardware models to suggest by name, and the team library's size.
 
-    The size is 0 if the whole library can be listed. The model called ``name`` is always included
-    if it is known.
+    ``like`` gives the kind of component and the Windows Server version, and ``search`` is the
+    user's search text. The model called ``name`` is always included if it is known.
+
+    The size is 0 unless the library is too large to list, so that the user has to search it.
     """
     (items,), size = offer_hardware(row.team, [Wanted(SLUGS[like.kind], name)], search)
     models = {each.entry.name: KnownModel(each.entry.name, like.version, each) for each in items}

@@ -18,11 +18,12 @@ from planner.services.teams.teams import cable_pattern
 
 
 def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[Filled, str]:
-    """Return the values that were entered in a build workbook, and a warning.
+    """Return a pair: the values that were entered in a build workbook, and a warning text.
 
-    Values are compared with the revision that the workbook was generated from. The warning is empty
-    unless the workbook was made for another plan or client. ``plan`` is the current content of
-    ``row``. Raise ``NoRegisterError`` if the file is not a build workbook.
+    ``data`` is the workbook file, and ``plan`` is the current content of ``row``. Cells are
+    compared with the revision that the workbook was generated from. The warning is empty unless the
+    workbook was made for another plan or client. Raise ``NoRegisterError`` if the file is not a
+    build workbook.
     """
     sheets = read_workbook(data)
     before, warning = plan, ""
@@ -37,10 +38,11 @@ def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[Filled, str]:
 
 
 def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
-    """Return the newest revision that the workbook could have been generated from, or None.
+    """Return the newest revision that a workbook could have been generated from, or None.
 
-    The title and client are compared with those of each revision, because the plan may have been
-    renamed since.
+    ``origin`` is what the workbook says about its plan. If the plan code does not settle the
+    question, the workbook's title and client are compared with those of each revision, because the
+    plan may have been renamed since.
     """
     revisions = row.revisions.order_by("-number")
     if origin.revision is not None:
@@ -59,7 +61,11 @@ def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
 
 
 def _was_split_off(row: PlanRow, origin: Origin) -> bool:
-    """Return whether the workbook came from a plan whose earlier history has been split off."""
+    """Return whether a workbook's revision has since moved to a plan for a former client.
+
+    ``origin`` names the plan and revision that the workbook was generated from. See ``split_plan``
+    for how revisions move.
+    """
     split = PlanRow.objects.filter(team=row.team, history_from__gt=origin.revision or 1)
     return origin.code in map(str, split.values_list("code", flat=True))
 
@@ -71,9 +77,10 @@ def _is_for_former_client(revision: Revision, row: PlanRow, plan: Plan) -> bool:
 
 
 def _warning(origin: Origin) -> str:
-    """Return the warning for a workbook from another plan or client.
+    """Return the warning for a build workbook that was made for another plan or client.
 
-    It quotes only the workbook, so that a guest learns nothing about a former client.
+    It only quotes what the workbook itself says about its plan (``origin``), so that a guest learns
+    nothing about a former client.
     """
     revision = "" if origin.revision is None else f"revision {origin.revision} of "
     client = f" for {origin.client.removesuffix('.')}" if origin.client else ""

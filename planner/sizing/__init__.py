@@ -25,7 +25,11 @@ def quick_start(answers: Mapping[str, Any], folder: Path | None = None) -> Plan:
 
 
 def size(export: bytes, servers: bytes, **options: Any) -> dict[str, Any]:
-    """Choose servers for the VMs in an export. See ``export_sizing.size_export`` for options."""
+    """Choose servers for the VMs in a VM export, and return the result as a dict.
+
+    ``export`` is the export file, and ``servers`` is a .csv file of candidate servers. See
+    ``export_sizing.size_export`` for the options.
+    """
     from planner.sizing.export_sizing import size_export
 
     return size_export(export, servers, **options)

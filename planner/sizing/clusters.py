@@ -30,9 +30,11 @@ LONGEST_TITLE = 200
 
 
 def group_names(by: SplitBy, pools: Pools) -> Callable[[SourceVm], str]:
-    """Return a function that maps a VM to its group: its source cluster, site or purpose.
+    """Return a function that gives the name of a VM's group when splitting into clusters.
 
-    A VM counts as a database if its name or folder suggests one, or if ``pools`` lists it as one.
+    ``by`` selects whether VMs are grouped by source cluster, site or purpose (databases or others).
+    A VM counts as a database if its name or folder suggests one, or if it matches the database name
+    patterns in ``pools``.
     """
     if by == "cluster":
         return lambda vm: vm.cluster or NOWHERE[by]
@@ -47,7 +49,10 @@ def group_names(by: SplitBy, pools: Pools) -> Callable[[SourceVm], str]:
 
 
 def possible_splits(vms: Iterable[SourceVm], pools: Pools) -> tuple[SplitBy, ...]:
-    """Return the split criteria that divide these VMs into more than one group."""
+    """Return the criteria (source cluster, site, purpose) that would split these VMs.
+
+    A criterion is included if it divides the VMs into more than one group.
+    """
     vms = [*vms]
     return tuple(by for by in get_args(SplitBy) if len({*map(group_names(by, pools), vms)}) > 1)
 
@@ -71,7 +76,11 @@ class ClusterPart:
 def split_vms(
     vms: Iterable[Vm], exported: Iterable[SourceVm], split: ClusterSplit, pools: Pools
 ) -> tuple[ClusterPart, ...]:
-    """Group a plan's VMs by new cluster, largest first, using their groups in ``exported``."""
+    """Divide a plan's VMs among new clusters, and return the clusters, largest first.
+
+    ``split`` says whether to group the VMs by source cluster, site or purpose. That information
+    comes from each VM's row in the VM export, ``exported``.
+    """
     name_of = group_names(split.by or "cluster", pools)
     group_of = {vm.name.casefold(): name_of(vm) for vm in exported}
     groups = by_key((group_of[vm.name.casefold()], vm) for vm in vms)
@@ -89,9 +98,10 @@ def split_vms(
 
 @dataclass(frozen=True, slots=True)
 class SizedCluster:
-    """A new cluster with its best server choice. ``spare`` is the node failures it tolerates.
+    """A new cluster together with the best server choice for its VMs.
 
-    If no server fits, ``choice`` is None and ``why`` gives the reason for the first candidate.
+    ``spare`` is the number of node failures that it tolerates. If no server fits, ``choice`` is
+    None and ``why`` explains why the first candidate server does not.
     """
 
     part: ClusterPart
@@ -151,7 +161,11 @@ def size_cluster(
     prices: LicencePrices,
     pools: Pools,
 ) -> SizedCluster:
-    """Find the best servers for a subset of a plan's VMs, using the plan's capacity policy."""
+    """Return a ``SizedCluster`` with the best of ``servers`` for the VMs in ``part``.
+
+    The plan's capacity policy applies. Its vCPU-to-core ratio is recalculated from ``pools`` for
+    these VMs, unless a user has changed it.
+    """
     policy = plan.capacity
     if pools.ratio(plan.vms) == policy.vcpus_per_core_limit:  # unless a user changed it
         policy = replace(policy, vcpus_per_core_limit=pools.ratio(part.vms))
@@ -161,7 +175,10 @@ def size_cluster(
 
 
 def best_of(plan: Plan, part: ClusterPart, found: ServerComparison | None) -> SizedCluster:
-    """Return the cluster with the best choice in ``found``, which is None without candidates."""
+    """Return a ``SizedCluster`` that pairs the VMs in ``part`` with their best server choice.
+
+    ``found`` is the server comparison for those VMs, or None if there are no candidate servers.
+    """
     if found is None:
         return SizedCluster(part, None, 0)
     if not found.choices:
@@ -197,11 +214,12 @@ def split_export(
     split: ClusterSplit,
     pools: Pools,
 ) -> tuple[Inventory, ...]:
-    """Split a VM export into one inventory per new cluster.
+    """Split a VM export into one inventory for each new cluster in ``parts``.
 
     Each row goes to exactly one inventory, including rows that are not VMs of the plan. The
     existing hosts go to the cluster that receives most of their VMs, so that each host counts only
-    once in the VMware renewal. ``exported`` holds the VMs of the plan.
+    once in the VMware renewal cost. ``exported`` holds the export rows of the plan's VMs, and
+    ``split`` says how they are grouped.
     """
     name_of = group_names(split.by or "cluster", pools)
     names = [part.name for part in parts]

@@ -34,9 +34,9 @@ USE_NOTE = (
 class MeasuredUse:
     """The measured usage of VMs on one basis: average, 95th percentile or peak.
 
-    ``measured`` of the ``vms`` have a CPU measurement. The others count with their allocated size,
-    also in ``memory_gib``. ``vcpus_per_core`` is the ratio at which the cores reach the target
-    load.
+    ``vms`` is the number of VMs, and ``measured`` is how many of them have a CPU measurement. VMs
+    without a measurement count with their allocated size, in ``memory_gib`` too. ``vcpus_per_core``
+    is the ratio at which the cores reach the target load.
     """
 
     basis: Basis

@@ -30,9 +30,11 @@ class Pools:
     """Pools of VMs that each have their own vCPU-to-core ratio.
 
     ``database`` and ``test`` hold VM name patterns with ``*`` wildcards. ``general`` is the ratio
-    for all other VMs, and is None while the plan's ratio applies to every VM. The ratios refer to
-    allocated vCPUs; with any other ``basis``, measured usage decides instead. ``given`` is the
-    vCPUs-per-core value that these pools last wrote to the plan.
+    for all other VMs, and is None while the plan's ratio applies to every VM.
+
+    The ratios are used when ``basis`` is "allocated", which sizes by allocated vCPUs. Any other
+    ``basis`` sizes by measured CPU usage instead. ``given`` is the vCPUs-per-core value that was
+    last calculated from these settings and saved to the plan.
     """
 
     general: float | None = None
@@ -42,7 +44,11 @@ class Pools:
     given: float | None = None
 
     def ratio(self, vms: Iterable[Vm]) -> float:
-        """Return one vCPU-to-core ratio that needs as many cores as the separate pools."""
+        """Return one overall vCPU-to-core ratio for these VMs.
+
+        Each VM pool (database, test, general) has its own ratio. The result needs as many cores as
+        sizing each pool separately would.
+        """
         general = self.general or USUAL_RATIOS["general"]
         ratios: defaultdict[float, int] = defaultdict(int)
         for vm in vms:
@@ -51,17 +57,21 @@ class Pools:
         return round(combined_ratio(ratios), 3) if any(ratios.values()) else general
 
     def has(self, name: str, pool: Pool) -> bool:
-        """Return whether the VM name matches one of the pool's patterns, ignoring case."""
+        """Return whether a VM name matches the patterns of ``pool`` ("database" or "test").
+
+        Case is ignored.
+        """
         name = name.casefold()
         return any(fnmatchcase(name, each.casefold()) for each in getattr(self, pool))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ClusterSplit:
-    """Settings for splitting the exported VMs into several clusters.
+    """Settings for splitting the VMs of a VMware export into several clusters.
 
-    If ``by`` is None, the first criterion that produces several clusters is used. ``names`` maps
-    the export's groups that were renamed or merged to the names of their new clusters.
+    ``by`` is the criterion for grouping the VMs. If it is None, the first criterion that produces
+    several groups is used. ``names`` maps a group's name to the name of its new cluster, for groups
+    that the user renamed or merged.
     """
 
     by: SplitBy | None = None
@@ -84,12 +94,13 @@ class WaveSettings:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CostSettings:
-    """Assumptions for the cost comparison with VMware. Values of None and "" are derived.
+    """Assumptions for the cost comparison with VMware.
 
-    ``least_order`` applies VMware's minimum number of cores per order. If ``term`` is set, only
-    that term is compared. The watts are totals for all old hosts and for all new hosts. ``prices``
-    holds the prices that users entered, by item name, and ``left_out`` lists the cost lines that
-    are excluded from the comparison.
+    A field that is None or "" is derived automatically. ``least_order`` applies VMware's minimum
+    number of cores per order. If ``term`` is set, only that contract term is compared. The watts
+    are totals for all old hosts and for all new hosts. ``prices`` holds the prices that users
+    entered, by item name, and ``left_out`` lists the cost lines that are excluded from the
+    comparison.
     """
 
     renewal: Renewal = "vcf"

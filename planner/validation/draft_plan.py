@@ -129,18 +129,29 @@ class _Draft:
         return self.plan
 
     def records(self, *tests: str) -> Iterator[tuple[str, Record]]:
-        """Yield the node key and record for each entry that the tests list about a node."""
+        """Yield (node key, record) for the table records in the named validation tests.
+
+        The node key is the ``server_key`` of the node that the record describes. Records that are
+        not about a known node are skipped.
+        """
         for test in tests:
             for record in self.tables.records(test):
                 if record.server in self.nodes:
                     yield record.server, record
 
     def texts(self, test: str, name: str) -> dict[str, str]:
-        """Return the value called ``name`` from a test's output, by node key, where present."""
+        """Map each node's key to the value labeled ``name`` in a validation test's output.
+
+        Nodes for which the report has no such value are omitted.
+        """
         return {key: text for key, each in self.records(test) if (text := each.text(name))}
 
     def set_with_node_overrides(self, top: Part, field: str, values: Mapping[str, str]) -> None:
-        """Set the most common value on ``top``, and override it on the nodes that differ."""
+        """Store a field's most common value cluster-wide, and override it on nodes that differ.
+
+        ``values`` maps each node's key to its value for ``field``. ``top`` is the dict in the draft
+        plan that holds the cluster-wide settings.
+        """
         if values:
             top[field] = Counter(values.values()).most_common(1)[0][0]
         for key, value in values.items():
@@ -186,7 +197,10 @@ class _Draft:
             self.nodes[key]["memory_gib"] = _parse_in_giga_units(text, 1024)
 
     def read_host(self) -> None:
-        """Read the Windows settings that are the same on every node."""
+        """Copy the system drive, time zone, locale and memory dump type to the draft plan.
+
+        A setting is left unset if it differs between nodes.
+        """
         host = self.plan["host"]
         drives = self.texts("Validate System Drive Variable", "System Drive")
         zones = self.texts("List System Information", "Time Zone")
@@ -222,7 +236,10 @@ class _Draft:
                 self.nodes[key]["site"] = _get_or_create(self.plan["sites"], site)["name"]
 
     def read_adapters(self) -> None:
-        """Read the NICs, teams and virtual switches that have their own IP configuration."""
+        """Add the report's NICs, NIC teams and virtual switches to the draft plan.
+
+        Only adapters that have their own IP configuration are read.
+        """
         own: dict[str, list[str]] = {}
         switches = self.plan["virtual_switches"]
         for key, text in self.texts(SWITCHES, "Virtual Ethernet Switches").items():
@@ -247,10 +264,11 @@ class _Draft:
                 self.via[place] = self.add_nic(key, name, model, order.get(place))
 
     def switch_of(self, adapter: str, own: list[str]) -> str:
-        """Return the name of the virtual switch behind a host virtual NIC.
+        """Return the name of the virtual switch behind the host virtual NIC ``adapter``.
 
-        This is the switch named like the adapter, or else the node's only switch, or else a
-        placeholder.
+        ``own`` lists the names of the node's virtual switches. The result is the switch named like
+        the adapter, or else the node's only switch, or else a placeholder. The switch is added to
+        the draft plan if it is missing.
         """
         same = [each for each in own if each.casefold() == adapter.casefold()]
         name = (same or own)[0] if same or len(own) == 1 else UNNAMED_SWITCH
@@ -381,7 +399,10 @@ def _title(report: ValidationReport, names: list[str]) -> str:
 
 
 def _version(machine: ReportedNode, system: str) -> Version | None:
-    """Detect the Windows Server version from the OS name, or else from the build number."""
+    """Return a node's Windows Server version, or None if the report does not reveal it.
+
+    The version is detected from the OS name in ``system``, or else from the node's build number.
+    """
     for version in reversed(VERSIONS):
         if VERSION_WORDS[version].casefold() in system.casefold():
             return version
@@ -391,9 +412,10 @@ def _version(machine: ReportedNode, system: str) -> Version | None:
 
 
 def _check_size(found: list[V]) -> list[V]:
-    """Return the list, or raise ``Refusal`` if it is too long to belong to one cluster.
+    """Return a list of items read from the report, or raise ``Refusal`` if it is too long.
 
-    The limit exists because comparing all the names would be slow.
+    More than ``MAX_FOUND`` items cannot belong to one cluster, and comparing all their names would
+    be slow.
     """
     if len(found) > MAX_FOUND:
         raise sandbox.Refusal(TOO_MUCH)
@@ -401,7 +423,7 @@ def _check_size(found: list[V]) -> list[V]:
 
 
 def _get_or_create(parts: list[Part], name: str) -> Part:
-    """Return the object with this name from the list, appending a new one if there is none."""
+    """Return the dict with this ``name`` in the list ``parts``, appending one if it is missing."""
     part = find_by_name(parts, name)
     if part is None:
         part = {"name": name}
@@ -410,7 +432,12 @@ def _get_or_create(parts: list[Part], name: str) -> Part:
 
 
 def _meanings(texts: Mapping[str, str], meanings: Mapping[str, str]) -> dict[str, str]:
-    """Map each node's text to the value of the first ``meanings`` key that it contains."""
+    """Map each node's key to the plan value that the node's text in the report stands for.
+
+    ``texts`` holds the text by node key. ``meanings`` maps keywords to plan values, and the first
+    of those keywords that occurs in the text wins. Nodes whose text contains no keyword are
+    omitted.
+    """
     found = {
         key: next((value for part, value in meanings.items() if part in text.casefold()), None)
         for key, text in texts.items()

@@ -13,7 +13,10 @@ FIELD = "chapters"  # sent even if no chapter is selected
 
 @dataclass(frozen=True, slots=True)
 class ChapterChoice:
-    """The optional chapters of a plan's documents, by key, as shown by ``_chapters.html``."""
+    """The selection of optional chapters in a plan's documents, shown by ``_chapters.html``.
+
+    ``chapters`` maps the key of each optional chapter to its title.
+    """
 
     row: PlanRow
     chapters: Mapping[str, str]
@@ -27,5 +30,8 @@ class ChapterChoice:
         return f"Chapters: {len(self.left_out)} left out" if self.left_out else "Chapters: all"
 
     def take(self, sent: QueryDict) -> bool:
-        """Save the submitted chapter selection, if any, and return whether it changed."""
+        """Save the chapter selection in the POST data ``sent``, and return whether it changed.
+
+        Return False if the data contains no selection.
+        """
         return FIELD in sent and leave_out(self.row, self.chapters, sent.getlist(FIELD))

@@ -30,8 +30,9 @@ State = Document.State
 class Download:
     """The status of a requested document, as shown by ``_download_status.html``.
 
-    With ``starts``, the browser saves the file as soon as it is ready. Long document lists turn off
-    ``checks_file``, because each check may be a request to the document store.
+    If ``starts`` is true, the browser saves the file as soon as it is ready. ``checks_file``
+    verifies that a finished document's file still exists. Long document lists turn it off, because
+    each check may be a request to the document store.
     """
 
     row: PlanRow
@@ -41,7 +42,11 @@ class Download:
 
     @cached_property
     def state(self) -> str:
-        """Return the job's state, or "gone" or "away" if its finished file cannot be read."""
+        """Return the document job's state, unless it is done but its file cannot be read.
+
+        In that case, return "gone" if the file is missing, or "away" if the document store is
+        unavailable.
+        """
         if self.document.state == State.DONE and self.checks_file:
             file = exports.file_state(self.document)
             if file != "there":
@@ -106,9 +111,10 @@ class Download:
 
 
 def visible_documents(opened: OpenedPlan) -> tuple[QuerySet[Export], QuerySet[OfferDocument]]:
-    """Return the documents of a plan and of its proposal that the user may see.
+    """Return two querysets of documents that the user may see: the plan's and the proposal's.
 
-    Guests see neither prices nor the documents of a former client.
+    Guests get no proposal documents, because those contain prices, and no documents that were
+    created for a former client of the plan.
     """
     row = opened.row
     of_plan = Export.requested().filter(plan=row)

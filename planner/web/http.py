@@ -61,9 +61,9 @@ def is_api_request(request: HttpRequest) -> bool:
 def client_address(request: HttpRequest) -> str:
     """Return the client's IP address, which is the nearest hop not in ``TRUSTED_PROXIES``.
 
-    Values that a client puts into ``X-Forwarded-For`` itself are to the left of those that the
-    proxies add, so they are never reached. A request without an address came through a local
-    socket.
+    ``X-Forwarded-For`` is read from right to left. A client cannot spoof its address, because the
+    entries that it sends are to the left of those that the proxies add. A request without
+    ``REMOTE_ADDR`` came through a local socket and is treated as coming from 127.0.0.1.
     """
     here = _address(request.META.get("REMOTE_ADDR") or "127.0.0.1")
     if here is None:

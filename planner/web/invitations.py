@@ -31,9 +31,10 @@ class Invited:
 def invite(
     request: PageRequest, form: InvitationForm, *, team: Team, plan: PlanRow | None = None
 ) -> Invited | None:
-    """Create the invitation that the form describes, and email it if requested.
+    """Create an invitation to ``team``, or to a single ``plan``, and email it if requested.
 
-    Return None if the form was not submitted or has errors.
+    Return the invitee's address and link as ``Invited``, or None if the form was not submitted or
+    has errors.
     """
     if not form.is_valid():
         return None

@@ -15,9 +15,10 @@ from django.urls import reverse
 
 @dataclass(frozen=True, slots=True)
 class PlacePage:
-    """A page in a plan's navigation. Routes that start with its route name are its subpages.
+    """A page in a plan's navigation.
 
-    A ``for_team`` page shows prices, so the plan's guests cannot open it.
+    Any route whose name starts with this page's route name counts as a subpage. If ``for_team`` is
+    true, the page shows prices, so the plan's guests cannot open it.
     """
 
     word: str
@@ -98,8 +99,8 @@ def places(*, is_guest: bool) -> tuple[Place, ...]:
 def page_at(route: str, kwargs: Mapping[str, Any]) -> PlacePage:
     """Return the navigation page that a plan route belongs to.
 
-    A route named after a place belongs to that place's first page. Any other route belongs to the
-    plan's overview page.
+    A route named after a navigation area (``Place``) belongs to that area's first page. A route
+    that matches no page or area belongs to the plan's overview page.
     """
     if kwargs.get("page") in PAGES:
         return PAGES[kwargs["page"]]

@@ -43,7 +43,7 @@ class PublicLinkForm(forms.Form):
 
 
 def extend_any_link(request: PageRequest, link: ShareLink | QuestionLink) -> None:
-    """Extend a share link or question link, and show the new date or an error as a message."""
+    """Extend a share link or question link, and report the new expiration date or an error."""
     try:
         until = sharing.extend_link(link=link, by=request.user)
     except sharing.TooManyLinksError:

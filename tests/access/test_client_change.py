@@ -1,6 +1,7 @@
-"""Tests of changing a plan's client name, either as a rename or as a different client.
+"""Tests of editing a plan's client name, and of undoing that edit.
 
-Both kinds of change can be undone.
+A new name means either that the same client was renamed or that the plan now belongs to a different
+client.
 """
 
 import datetime
@@ -43,7 +44,11 @@ QUESTION = "Is this a new name or a different client?"
 
 @pytest.fixture
 def row(team, alice, mallory):
-    """Return option A of an accepted deal, with a release, link, guest and open invitation."""
+    """Return the plan for option A, which the client has accepted.
+
+    The options are the alternative plans offered to the client in one deal. The returned plan has
+    been released and shared by link. It has a guest and a pending invitation.
+    """
     first = a_deal(team, alice, client=Client(name=OLD))["A"]
     release_plan(row=first, by=alice, status="discussion")
     accept(release(first, alice), alice, "A")
@@ -63,7 +68,11 @@ def fresh(row):
 
 
 def everything(row):
-    """Return the deal's proposal, stage, acceptance and counts of client-facing records."""
+    """Return the deal data that a change of client can hide, for comparison in assertions.
+
+    The data is the proposal, the deal stage, the client's acceptance, and the numbers of releases,
+    share links, guests and invitations.
+    """
     row = fresh(row)
     return {
         "offer": current_offer(row),
@@ -90,7 +99,10 @@ def plan_url(name, row, *more, **query):
 
 
 def enter(web, row, name):
-    """Save a client name on the Project tab, and return the response and the posted data."""
+    """Submit ``name`` as the client name on the Project tab of the plan ``row``.
+
+    Return the response and the posted form data.
+    """
     address = plan_url("plan-requirements-tab", row, "engagement")
     data = form_data(web.get(address))
     field = next(key for key in data if "client" in key and key.endswith("name"))
@@ -132,7 +144,7 @@ def test_corrected_client_name_is_saved_without_prompt(row, web):
 
 
 @pytest.mark.slow
-def test_choice_made_for_another_client_name_prompts_again(row, web):
+def test_client_rename_prompt_is_shown_again_if_user_answered_it_for_different_name(row, web):
     _, data = enter(web, row, NEW)
     sent = {**data, "client-asked": "Globex", "client-change": "rename"}
 
@@ -142,7 +154,7 @@ def test_choice_made_for_another_client_name_prompts_again(row, web):
 
 
 @pytest.mark.slow
-def test_client_prompt_preserves_edit_conflict_resolution(row, web, bob):
+def test_edit_conflict_stays_resolved_after_answering_client_rename_prompt(row, web, bob):
     address = plan_url("plan-requirements-tab", row, "engagement")
     _, data = enter(web, row, NEW)
     save_name(row, bob, f"{OLD} Ltd")
@@ -205,7 +217,7 @@ def test_restoring_revision_from_before_rename_keeps_deal_data(row, web, alice):
 
 
 @pytest.mark.slow
-def test_undo_is_refused_after_work_is_added_for_new_client(row, web, alice):
+def test_client_change_cannot_be_undone_after_comment_is_added_for_new_client(row, web, alice):
     changed = save_name(row, alice, NEW)
     comments.start_thread(row=changed, text="Their budget", by=alice, for_guests=True)
 
@@ -230,7 +242,7 @@ def test_undo_of_client_change_requires_undoing_later_edits_first(row, web, alic
     assert "Merger" not in plan_json.dumps(snapshot(fresh(row)))
 
 
-def test_sister_company_does_not_inherit_former_clients_data(row, alice):
+def test_different_client_with_similar_name_does_not_inherit_former_clients_data(row, alice):
     save_name(row, alice, NEW)
 
     save_name(row, alice, f"{OLD} GmbH", ClientChange.DIFFERENT)
@@ -239,7 +251,7 @@ def test_sister_company_does_not_inherit_former_clients_data(row, alice):
 
 
 @pytest.mark.slow
-def test_word_added_to_client_name_prompts_for_choice(row, web):
+def test_adding_word_to_client_name_asks_whether_it_is_rename_or_different_client(row, web):
     before = everything(row)
 
     page, _ = enter(web, row, f"{OLD} Polska")
@@ -252,7 +264,9 @@ def test_word_added_to_client_name_prompts_for_choice(row, web):
 
 
 @pytest.mark.slow
-def test_undone_client_stays_hidden_from_guests_links_and_exports(row, web, alice, mallory):
+def test_undoing_client_change_hides_new_client_from_guests_share_links_and_exports(
+    row, web, alice, mallory
+):
     save_name(row, alice, NEW, title="Baltic cluster")
     undo(web, row)
     guest = Web()
@@ -282,7 +296,9 @@ def test_undone_client_stays_hidden_from_guests_links_and_exports(row, web, alic
 
 
 @pytest.mark.slow
-def test_guest_cannot_request_document_of_undone_client(row, web, alice, mallory):
+def test_guest_cannot_request_document_for_revision_whose_client_change_was_undone(
+    row, web, alice, mallory
+):
     save_name(row, alice, NEW)
     undo(web, row)
     _, token = create_token(user=mallory, name="Test", scope="write", days=1)
@@ -299,7 +315,9 @@ def test_guest_cannot_request_document_of_undone_client(row, web, alice, mallory
 
 
 @pytest.mark.slow
-def test_erasing_undone_client_removes_its_text_from_revisions(row, web, alice, team):
+def test_erasing_client_whose_assignment_to_plan_was_undone_removes_its_text_from_revisions(
+    row, web, alice, team
+):
     before = everything(row)
     save_name(row, alice, NEW, notes="Kaulquappe")
     undo(web, row)
@@ -321,7 +339,9 @@ def test_erasing_undone_client_removes_its_text_from_revisions(row, web, alice, 
         ("?client_change=different", f"{OLD} AG", False),
     ],
 )
-def test_api_applies_client_change_parameter_or_infers_it_from_name(row, alice, query, name, keeps):
+def test_api_tells_rename_from_new_client_by_query_parameter_or_name_similarity(
+    row, alice, query, name, keeps
+):
     before = everything(row)
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
 
@@ -356,7 +376,9 @@ def restore_proposal(web, row):
 
 
 @pytest.mark.slow
-def test_proposal_page_restores_proposal_hidden_before_data_migration(row, alice, bob, sign_in):
+def test_owner_can_restore_proposal_hidden_by_client_changes_made_before_db_migration_0062(
+    row, alice, bob, sign_in
+):
     before = everything(row)
     for name in (NEW, "Globex", NEW):
         save_name(row, alice, name)
@@ -377,7 +399,7 @@ def test_proposal_page_restores_proposal_hidden_before_data_migration(row, alice
 
 
 @pytest.mark.slow
-def test_restoring_proposal_keeps_newer_draft_as_revision(row, web, alice):
+def test_restoring_hidden_proposal_keeps_newer_draft_in_proposal_history(row, web, alice):
     before = everything(row)
     create_offer(row=save_name(row, alice, NEW), offer=Offer(title="Second try"), by=alice)
 
@@ -389,7 +411,9 @@ def test_restoring_proposal_keeps_newer_draft_as_revision(row, web, alice):
 
 
 @pytest.mark.slow
-def test_repeated_restore_request_does_not_reveal_older_client(row, web, alice):
+def test_submitting_restore_form_twice_restores_data_of_most_recent_former_client_only(
+    row, web, alice
+):
     offer = create_offer(row=save_name(row, alice, "Globex"), offer=Offer(title="Theirs"), by=alice)
     sent = {"since": save_name(row, alice, NEW).client_since}
 

@@ -1,8 +1,8 @@
-"""Tests that data hidden from a user on pages does not leak through another entry point.
+"""Tests that data that the pages hide from a user does not leak through another entry point.
 
 The entry points are lists, searches, downloads, the API, error responses and the log.
-``policy.DOORS`` lists the web routes among them, and ``policy.READS`` says who may read which data.
-A download that is missing from ``policy.DOORS`` fails in ``test_access``.
+``policy.DOORS`` lists those that are web routes, and ``policy.READS`` says who may read which data.
+``test_access`` fails if a download route is missing from ``policy.DOORS``.
 """
 
 import logging
@@ -46,7 +46,12 @@ def log():
 
 
 def behind_doors(there, actor):
-    """Yield a label and the actor's response for each ``DOORS`` route, search and bad POST."""
+    """Yield ``(label, response)`` for each web request through which data could leak.
+
+    ``there`` holds the test data, and ``actor`` is the user who sends the requests. The requests
+    are a GET of each route in ``DOORS``, searches for the marker words that were planted in the
+    test data, and one invalid POST.
+    """
     for name, ownership in product(DOORS, OWNERSHIPS):
         url = there.address(name, actor, ownership)
         yield f"{name}, {ownership}", there.ask(actor, "GET", url)
@@ -58,7 +63,11 @@ def behind_doors(there, actor):
 
 
 def by_program(there, actor):
-    """Yield the API's responses to read and write requests made with the actor's token."""
+    """Yield ``(label, response)`` for each API request through which data could leak.
+
+    The requests read and write the test data ``there`` with an API token of the user ``actor``.
+    Nothing is yielded if ``actor`` has no account.
+    """
     if actor.name not in there.users:
         return
     user, plans = there.users[actor.name], [there.plan(actor, each) for each in OWNERSHIPS]

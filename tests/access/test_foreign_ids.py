@@ -70,7 +70,10 @@ def there(django_db_setup, django_db_blocker):
     ],
 )
 def test_forms_reject_ids_of_another_team(there, pages):
-    """Post every form with another team's IDs; ``post`` fails if that team is affected."""
+    """Post every form with another team's IDs.
+
+    The ``post`` helper fails the test if a request shows or changes that team's data.
+    """
     accepted, refused, wizard = set(), set(), pages is PAGES_OF_WIZARD
     for page, action, data, names in forms(there, pages):
         if not names or not post(there, action, data):
@@ -91,7 +94,8 @@ def test_forms_reject_ids_of_another_team(there, pages):
 def test_foreign_ids_in_query_string_reveal_no_data(there, at_once):
     """Put another team's IDs into every query parameter that a page reads.
 
-    With ``at_once``, all parameters are sent in one URL, and only numeric IDs are tried.
+    If ``at_once`` is true, all of a page's parameters are sent in one URL, and only numeric IDs are
+    tried. Otherwise, each parameter is sent on its own.
     """
     ids = [each for each in ids_of(there.theirs) if each.isdigit() or not at_once]
     asked = set()
@@ -118,7 +122,11 @@ def test_document_request_rejects_release_of_another_plan(there):
 
 
 def forms(there, pages):
-    """Yield the route, URL, data and possible ID fields of each POST form on the pages."""
+    """Yield ``(route name, URL, form data, ID fields)`` for each distinct POST form on ``pages``.
+
+    The ID fields are the form fields that might accept a database ID, as ``(name, offered values)``
+    pairs.
+    """
     seen = set()
     for page in pages:
         url = there.address(page, OWNER, "own")
@@ -140,9 +148,10 @@ def forms(there, pages):
 
 
 def post(there, url, data):
-    """Post the data as the owner, and return whether the request wrote any team data.
+    """Post ``data`` to ``url`` as our team's owner, and return whether any team data was written.
 
-    Fail if the request changes or shows the other team's data, or creates a reference to it.
+    Fail the test if the request shows or changes the other team's data, or creates a reference to
+    that data.
     """
     written = set()
 
@@ -171,12 +180,15 @@ def digests(team):
 
 
 def digest(model, team):
-    """Return a SHA-256 digest of a team's rows of the model."""
+    """Return a SHA-256 digest of the ``model`` rows that belong to ``team``, to detect changes."""
     return hashlib.sha256(repr(list(of_the_team(model, team).values_list())).encode()).digest()
 
 
 def mixed_up(there, model):
-    """Return the foreign keys in our team's rows that point to the other team's rows or users."""
+    """Return the foreign keys in our team's ``model`` rows that point into the other team.
+
+    Each is a ``(field name, value)`` pair that refers to a row or user of the other team.
+    """
     columns = [each for each in model._meta.concrete_fields if each.is_relation]
     theirs = {each.related_model: keys(each.related_model, there.theirs.team) for each in columns}
     return columns and [
@@ -195,15 +207,18 @@ def keys(model, team):
 
 
 def ids_of(side):
-    """Return one of the team's IDs for users and for each model that is not part of a plan."""
+    """Return sample IDs of one test team: a user's ID and one ID per model that teams own.
+
+    ``side`` holds that team's test data. Models that store the parts of a plan are left out.
+    """
     return sorted({id_of(kind, side) for kind in (User, *TENANTS) if kind not in PARTS})
 
 
 def ids_like(offered, side):
-    """Return the team's IDs that suit a field with the ``offered`` values.
+    """Return the IDs of the test team ``side`` that are worth submitting in a form field.
 
-    A field that offers only numbers rejects other text without a lookup, so it gets only numeric
-    IDs.
+    ``offered`` holds the field's choices. If all choices are numbers, return only numeric IDs,
+    because such a field rejects other text without a database lookup.
     """
     are_numbers = all(each.isdigit() for each in offered if each) and offered != {""}
     return [each for each in ids_of(side) if each.isdigit() or not are_numbers]

@@ -182,7 +182,7 @@ def test_former_clients_approval_request_is_hidden_from_guest_reviewer(
     assert not approval.reviews_waiting_for(mallory).exists()
 
 
-def test_only_team_can_replace_former_clients_approval_request(
+def test_team_member_but_not_guest_can_replace_approval_request_made_for_former_client(
     row,
     change_client,
     sign_in,

@@ -38,9 +38,11 @@ READERS = set(ROLES) - {"stranger"}
 
 @dataclass(frozen=True)
 class Write:
-    """A write operation, the model that it changes, and the roles allowed in each situation.
+    """A change that can be made through both a web form and the REST API, and who may make it.
 
-    ``page`` and ``rest`` build the request from the scene and the sender's role.
+    ``model`` names the model that is changed. ``allowed`` maps the name of each test situation to
+    the roles that may make the change in it. ``page`` builds the web form request and ``rest``
+    builds the REST API request. Both take the test data (a ``Scene``) and the sender's role.
     """
 
     name: str
@@ -316,7 +318,7 @@ WITHOUT_PAGE = {
 
 @pytest.fixture(scope="module")
 def scenes(django_db_setup, django_db_blocker):
-    """Build the scenes once, in a transaction that is rolled back after the last test."""
+    """Create the test data (``Scene`` objects) once, and roll it back after the last test."""
     with django_db_blocker.unblock(), undone():
         yield build_scenes()
 

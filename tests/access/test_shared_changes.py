@@ -1,4 +1,7 @@
-"""Tests that a change shared by all options of a deal requires permission to edit each one."""
+"""Tests that a change that affects all plans of a deal requires permission to edit each plan.
+
+A deal groups the alternative plans, called options, that are offered to one client.
+"""
 
 import json
 from dataclasses import replace
@@ -27,7 +30,10 @@ REFUSED = "apply to the whole project"
 
 @pytest.fixture
 def deal(team, alice, mallory):
-    """Return a deal with two options, in which Mallory is a guest editor of option B."""
+    """Return two alternative plans for one client, keyed by option letter (A and B).
+
+    Mallory is a guest editor of option B only.
+    """
     deal = a_deal(team, alice, client=CLIENT, requirements=(NIGHT,))
     Guest.objects.create(plan=deal["B"], user=mallory, role="editor")
     return deal
@@ -81,7 +87,9 @@ def test_guest_cannot_change_option_in_recycle_bin(deal, mallory, rest):
     assert rest(mallory, "PATCH", deal["B"], {"requirements": []}).status_code == 403
 
 
-def test_refused_project_wide_change_keeps_form_input(deal, mallory, sign_in):
+def test_form_keeps_input_when_guest_is_denied_change_that_affects_all_deal_options(
+    deal, mallory, sign_in
+):
     web, before = sign_in(mallory), stored()
     address = reverse("plan-requirements-tab", args=[deal["B"].code, "engagement"])
     data = form_data(web.get(address))
@@ -96,7 +104,9 @@ def test_refused_project_wide_change_keeps_form_input(deal, mallory, sign_in):
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("way", ["undo", "restore", "file"])
-def test_guest_cannot_change_other_options_through_history(deal, alice, mallory, sign_in, way):
+def test_guest_cannot_change_other_deal_options_by_undo_restore_or_file_upload(
+    deal, alice, mallory, sign_in, way
+):
     row = change(deal["B"], alice, requirements=(NIGHT, Requirement(name="It is quiet")))
     web, before, version = sign_in(mallory), stored(), {"version": row.version}
 
@@ -114,7 +124,9 @@ def test_guest_cannot_change_other_options_through_history(deal, alice, mallory,
     assert REFUSED in page.text
 
 
-def test_guest_can_change_notes_and_evidence_of_own_option(deal, mallory):
+def test_guest_can_edit_notes_and_requirement_evidence_in_deal_option_shared_with_them(
+    deal, mallory
+):
     change(deal["B"], mallory, notes="Mine", requirements=(replace(NIGHT, evidence="Seen"),))
 
     assert {key: row.version for key, row in plans_of(deal["A"]).items()} == {"A": 1, "B": 2}
@@ -128,7 +140,9 @@ def test_guest_editor_of_every_option_can_change_requirements(deal, mallory):
     assert snapshot(plans_of(deal["A"])["A"]).requirements == ()
 
 
-def test_guest_can_correct_client_name_but_not_change_client(team, alice, mallory, rest):
+def test_guest_can_correct_client_name_but_not_assign_plan_to_different_client(
+    team, alice, mallory, rest
+):
     row = create_plan(team=team, plan=a_plan(client=CLIENT), by=alice)
     Guest.objects.create(plan=row, user=mallory, role="editor")
 
@@ -144,7 +158,7 @@ def test_guest_cannot_delete_plan_through_api(deal, mallory, rest):
     assert (rest(mallory, "DELETE", deal["B"]).status_code, stored()) == (404, before)
 
 
-def test_team_viewer_with_guest_editor_role_cannot_change_deal(
+def test_team_viewer_who_is_guest_editor_of_one_option_cannot_change_deal(
     deal, team, alice, mallory, rest, sign_in
 ):
     Membership.objects.create(team=team, user=mallory, role="viewer")

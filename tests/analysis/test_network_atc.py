@@ -27,7 +27,9 @@ from tests.designs import DESIGNS
         ("workgroup_2025", [("ConvergedSwitch(VM_switch)", "Management Compute", [])]),
     ],
 )
-def test_intents_have_expected_switch_types_and_storage_vlans(design, found):
+def test_network_atc_intents_have_expected_switch_names_traffic_types_and_storage_vlans(
+    design, found
+):
     plan = DESIGNS[design]()
 
     assert [
@@ -36,7 +38,7 @@ def test_intents_have_expected_switch_types_and_storage_vlans(design, found):
     ] == found
 
 
-def test_vm_only_virtual_switch_is_named_compute_switch():
+def test_virtual_switch_without_management_traffic_gets_atc_name_computeswitch():
     plan = DESIGNS["campus_2025"]()
     nodes = (
         replace(node, interfaces=tuple(i for i in node.interfaces if i.network != "Management"))

@@ -32,7 +32,7 @@ def shelves(*nodes):
     ],
     ids=["just below", "in the lower unit", "in the upper unit", "just above"],
 )
-def test_nodes_with_overlapping_rack_units_share_shelf(second, expected):
+def test_nodes_with_overlapping_rack_units_are_grouped_in_one_row_of_rack(second, expected):
     assert shelves(node("A", 10, 2), node("B", second)) == expected
 
 
@@ -116,7 +116,7 @@ def test_unset_power_draw_is_reported_as_unknown():
     ]
 
 
-def test_device_without_feeds_counts_as_unknown_load_on_feed():
+def test_load_of_power_feed_lists_device_as_unknown_if_device_has_no_feeds_set():
     plan = a_plan(
         node("HV01", 1, power_watts=400, power_feeds=("A",)), node("HV02", 2, power_watts=400)
     )
@@ -217,7 +217,7 @@ def test_more_than_three_nodes_in_one_unit_are_drawn_as_count(count, labels):
 
 
 @pytest.mark.parametrize(("count", "height"), [(12, 34), (13, 17)])
-def test_nodes_in_tall_stack_are_drawn_one_unit_high(count, height):
+def test_rack_with_more_than_12_two_unit_nodes_draws_each_node_one_unit_high(count, height):
     picture = picture_of(*(node(f"A{index}", 2 * index + 1, 2) for index in range(count)))
 
     assert {g.boxes[0].height for g in picture.groups if g.kind == "node"} == {height}

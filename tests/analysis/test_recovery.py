@@ -70,7 +70,7 @@ def test_self_replicating_application_needs_no_replication_bandwidth():
     )
 
 
-def test_recovery_group_without_vm_list_gets_unassigned_vms():
+def test_recovery_group_without_vm_list_contains_all_vms_not_in_another_group():
     vms = tuple(map(a_vm, ("A", "B", "C")))
     named = RecoveryGroup(name="One", vms=("A",))
     plan = a_plan(vms=vms, recovery=(RecoveryGroup(name="Rest"), named))

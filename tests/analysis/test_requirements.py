@@ -20,7 +20,8 @@ def without_feeds(plan):
 def without_cable(plan):
     """Return the plan with no switch set for the first node's NIC ``SET-2``.
 
-    The plan would survive a switch failure whichever switch that NIC were connected to.
+    The missing value does not affect redundancy: with that NIC on any switch, the cluster would
+    survive a switch failure.
     """
     first, *others = plan.nodes
     nics = tuple(replace(e, switch=None) if e.name == "SET-2" else e for e in first.nics)
@@ -44,14 +45,16 @@ def without_cable(plan):
         ("half-done-2019", "redundancy", None, "Not set: memory of HV03"),
     ],
 )
-def test_measured_requirement_gets_result_and_reason_from_analysis(name, measure, is_met, figure):
+def test_automatically_checked_requirement_gets_result_and_reason_from_analysis(
+    name, measure, is_met, figure
+):
     found = answered(example(name), measure=measure)
 
     assert found.is_met is is_met
     assert figure in found.reason
 
 
-def test_requirement_stays_undecided_while_value_is_missing():
+def test_requirement_is_undecided_while_plan_lacks_value_needed_to_check_it():
     plan = example("iscsi-2node-2025")
     sized = a_plan(a_node(memory_gib=64), a_node("HV02", memory_gib=64), vms=(a_vm(memory_gib=8),))
     unsized = tuple(replace(each, size_gib=None) for each in plan.storage.volumes)
@@ -68,7 +71,7 @@ def test_requirement_stays_undecided_while_value_is_missing():
     assert answered(plan, measure="supported") is SUPPORT
 
 
-def test_growth_requirement_may_use_reserved_free_volume_space():
+def test_growth_requirement_is_met_even_if_growth_uses_volumes_free_space_reserve():
     plan = example("iscsi-2node-2025")
     mostly_free = replace(plan.capacity, volume_free_percent=90)
     grown = replace(plan.capacity, disk_growth_percent=900)
@@ -97,7 +100,7 @@ def test_recovery_requirement_needs_method_that_meets_rpo_and_rto(values, is_met
     assert figure in found.reason
 
 
-def test_estimated_recovery_time_needs_test_evidence_to_be_met():
+def test_recovery_requirement_with_estimated_recovery_time_is_met_only_with_test_evidence():
     line = {"changed_gib_per_day": 10, "line_mbps": 500, "lost_minutes": 5, "method": "array"}
     plan = a_plan(recovery=(RecoveryGroup(name="Orders", down_hours=2, **line),))
     demand = {"measure": "recovery", "evidence": "Test on 3 December: 90 minutes"}
@@ -106,7 +109,7 @@ def test_estimated_recovery_time_needs_test_evidence_to_be_met():
     assert answered(plan, met=True, **demand) == Answer(True, demand["evidence"])
 
 
-def test_manual_answer_needs_evidence_and_cannot_hide_failed_analysis():
+def test_marking_requirement_as_met_needs_evidence_and_cannot_override_failed_analysis():
     plan = example("article-3nic-iscsi")
 
     assert answered(plan).is_met is None

@@ -46,7 +46,9 @@ ROUTER = a_plan(networks=(a_network(gateway="10.0.0.1"),))
         (with_array("SAN01"), with_array("SAN02"), True),
     ],
 )
-def test_address_conflicts_only_when_two_connected_devices_use_it(one, other, is_conflict):
+def test_duplicate_ip_is_conflict_only_between_distinct_devices_on_connected_networks(
+    one, other, is_conflict
+):
     assert addresses_used_twice([one, other]) == (("10.0.0.1",) if is_conflict else ())
 
 

@@ -229,7 +229,7 @@ def cables_that_are_no_network(report):
         ("switchless_three_2022", cables_that_are_no_network),
     ],
 )
-def test_inconclusive_report_data_causes_no_deviation(name, change):
+def test_inconclusive_data_in_cluster_report_is_not_reported_as_deviation_from_plan(name, change):
     plan = DESIGNS[name]()
     report = report_of(plan)
     before = json.dumps(report)
@@ -247,7 +247,7 @@ def test_windows_version_deviation_names_actual_and_planned_version():
     assert found.get(sentence) == "Windows Server 2019", found
 
 
-def test_unreachable_node_is_reported_as_unread_instead_of_missing():
+def test_unreachable_node_is_reported_as_not_responding_instead_of_as_deviation():
     plan = converged_direct_2025()
     report = report_of(plan)
     name = report["nodes"][1]["name"]
@@ -260,7 +260,7 @@ def test_unreachable_node_is_reported_as_unread_instead_of_missing():
 
 
 @pytest.mark.slow
-def test_failed_report_command_causes_no_deviation():
+def test_command_that_failed_while_collecting_cluster_report_causes_no_deviation():
     plan = set_with_iscsi()
     for command in report_of(plan)["nodes"][0]:
         if command in ("name", "problems", "absent"):
@@ -299,7 +299,7 @@ def test_renamed_vm_is_reported_as_single_rename():
     assert taken.vms[0].name == "RENAMED"
 
 
-def test_second_report_marks_new_and_resolved_deviations():
+def test_second_cluster_report_marks_deviations_as_new_or_resolved_since_first_report():
     plan = set_with_iscsi()
     first, second = report_of(plan), report_of(plan, at="2026-06-20T14:00:00Z")
     without_witness(first)

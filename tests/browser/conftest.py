@@ -93,10 +93,11 @@ def find_message(page, text, **options):
 
 
 def barriers(page):
-    """Return the page's accessibility violations and horizontal overflow.
+    """Check the page for accessibility problems, and return a dict of the checks that failed.
 
-    Overflow is measured in the current window and at phone width. In dark mode, only color contrast
-    is checked, because nothing else differs.
+    ``"light"`` and ``"dark"`` hold the axe violations in each color scheme. In dark mode, only
+    color contrast is checked, because nothing else differs. ``"wide"`` and ``"phone"`` hold the
+    horizontal overflow in pixels, in the current window and at phone width.
     """
     found = {"light": violations(page), "wide": sideways_px(page)}
     page.emulate_media(color_scheme="dark")

@@ -32,7 +32,9 @@ def test_client_rename_can_be_confirmed_by_keyboard(page, team, alice):
 
 
 @pytest.mark.slow
-def test_client_prompt_and_hidden_proposal_page_are_accessible(scripted, team, alice):
+def test_client_rename_question_and_restore_proposal_page_pass_accessibility_checks(
+    scripted, team, alice
+):
     row = ask(scripted, team, alice)
     assert barriers(scripted) == {}
 

@@ -1,4 +1,7 @@
-"""Browser test of creating a proposal from the quick start, releasing it and superseding it."""
+"""Browser test of a proposal's life cycle, starting from a plan made by the quick start form.
+
+The proposal is priced, released and then replaced by a newer release.
+"""
 
 import io
 
@@ -25,9 +28,10 @@ def create_and_download(page, button):
 
 
 def enter_prices(page):
-    """Fill in the missing fields of the price table, and return how many were filled.
+    """Fill in the empty fields of the proposal's price table, and return how many were filled.
 
-    The day rate comes last, so that the first complete total in the preview is the final one.
+    The day rate is entered last, so that the preview shows no complete total until all prices are
+    in.
     """
     filled = {"[name=currency]": "EUR", "[name='days-2-A']": "4", "[name=day_rate]": "1,000"}
     empty = page.locator("tr.is-open input:not([name^=owned])").all()

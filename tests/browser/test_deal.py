@@ -1,4 +1,4 @@
-"""Browser test that follows a deal through every stage, from quick start to built cluster."""
+"""Browser test that follows a sale through every stage, from the first plan to a built cluster."""
 
 import re
 
@@ -27,9 +27,10 @@ def phone(browser, live_server):
 
 
 def expect_step(page, turn, stage, step):
-    """Assert that the plan list and the plan's page show the expected stage and next step.
+    """Assert that the plan list and the plan's page show the expected deal stage and next step.
 
-    The browser is left on the plan's page.
+    ``stage`` is a label such as "Sent", ``step`` is the text of the next step, and ``turn`` says
+    who must act, such as "Your turn". The browser is left on the plan's page.
     """
     page.get_by_role("link", name="Plans", exact=True).first.click()
     line = page.get_by_role("row", name="Contoso")
@@ -71,7 +72,11 @@ def accept_option_b(phone):
 
 
 def read_labels(phone):
-    """Enter the servers' serial numbers through the question link, as on-site staff would."""
+    """Enter the servers' serial numbers on the ``phone`` page, as on-site staff would.
+
+    The page shows a question link, through which people without an account supply missing plan
+    values.
+    """
     serials = phone.get_by_role("group", name="Serial or asset number")
     for node in NODES:
         serials.get_by_label(node).fill(f"7QX-{node}")

@@ -51,7 +51,7 @@ def test_download_button_shows_progress_and_saves_pdf(page, request, team, alice
         expect(page.get_by_role("button", name="Download PDF")).to_be_focused()
 
 
-def test_word_download_saves_chapter_selection(page, team, alice):
+def test_requesting_word_download_stores_which_chapters_user_deselected(page, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/documents/")

@@ -387,7 +387,9 @@ def test_grid_page_disables_smooth_scrolling(scripted, stored, open_page):
 
 
 @pytest.mark.slow
-def test_more_columns_button_keeps_input_and_persists_after_save(page, stored, open_page):
+def test_more_columns_button_keeps_typed_input_and_columns_stay_visible_after_save(
+    page, stored, open_page
+):
     row = stored(a_plan(a_node("HV01", serial="S-1")))
     open_page(page, row, "nodes")
     serial = page.locator("[name='nodes-0-serial']")
@@ -435,7 +437,7 @@ def test_escape_moves_focus_from_grid_to_toolbar(scripted, stored, open_page):
 
 
 @pytest.mark.slow
-def test_assumed_cell_can_be_confirmed_by_keyboard(scripted, stored, open_page):
+def test_assumed_value_in_grid_cell_can_be_confirmed_by_keyboard(scripted, stored, open_page):
     page, row = scripted, stored(derive(THREE_NODES))
     open_page(page, row, "networks")
     page.locator("[name='networks-1-vlan']").focus()
@@ -451,7 +453,9 @@ def test_assumed_cell_can_be_confirmed_by_keyboard(scripted, stored, open_page):
 
 
 @pytest.mark.very_slow
-def test_accessible_labels_of_new_row_follow_typed_name(scripted, stored, open_page):
+def test_accessible_labels_of_new_grid_row_update_to_include_typed_name(
+    scripted, stored, open_page
+):
     page, row = scripted, stored(a_plan(a_node("HV01")))
     open_page(page, row, "adapters")
     add = page.get_by_role("button", name="Add NIC")
@@ -475,7 +479,9 @@ SPOKEN = """() => {
 
 
 @pytest.mark.very_slow
-def test_live_region_announces_fill_down_once_and_new_finding_count(scripted, stored, open_page):
+def test_screen_reader_is_told_once_about_fill_down_and_then_about_new_finding_count(
+    scripted, stored, open_page
+):
     page, row = scripted, stored(example("iscsi-6node-2022"))
     open_page(page, row, "vms")
     page.evaluate(SPOKEN)

@@ -1,4 +1,7 @@
-"""Browser test of changing the quick start answers and saving the result as a new option."""
+"""Browser test of editing a plan's quick start form and saving the result as a second plan.
+
+The second plan becomes an alternative (option B) for the same client.
+"""
 
 import re
 
@@ -14,7 +17,9 @@ from tests.sizing.answer_sets import THREE_NODES
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 
-def test_changed_answers_are_saved_as_option_within_two_pages(page, team, alice):
+def test_changing_quick_start_answers_and_saving_as_option_b_needs_only_two_page_visits(
+    page, team, alice
+):
     row = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/")

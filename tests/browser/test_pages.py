@@ -59,7 +59,7 @@ def test_public_pages_pass_accessibility_checks(scripted, alice, address):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("width", [pytest.param(1440, marks=pytest.mark.very_slow), 390])
-def test_rules_page_is_short_and_anchor_expands_rule_group(page, alice, width):
+def test_rules_page_starts_collapsed_and_link_to_rule_expands_its_group(page, alice, width):
     page.set_viewport_size({"width": width, "height": 900})
     page.goto("/rules/")
     height = page.evaluate("document.documentElement.scrollHeight")
@@ -119,7 +119,9 @@ def test_signed_in_pages_are_accessible_without_horizontal_scrolling(scripted, p
 
 
 @pytest.mark.slow
-def test_save_and_failure_result_are_announced_and_keep_focus(scripted, team, alice):
+def test_saving_and_simulating_failure_are_announced_to_screen_readers_and_keep_focus(
+    scripted, team, alice
+):
     """Also check that the memory legend's swatches stay distinct in forced-colors mode."""
     example = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
     plan = create_plan(team=team, plan=example, by=alice)

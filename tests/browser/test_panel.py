@@ -51,7 +51,7 @@ def test_accepting_finding_keeps_and_rechecks_unsaved_input(scripted, plan):
     assert snapshot(PlanRow.objects.get()).cluster.name == "CLUSTER01"
 
 
-def test_draft_acceptance_reason_survives_live_check(scripted, plan):
+def test_half_typed_reason_for_accepting_finding_is_kept_when_findings_refresh(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
     finding = scripted.locator("#findings .finding", has=scripted.locator(".accept")).first
@@ -160,7 +160,7 @@ def test_offline_save_shows_error_and_keeps_input(scripted, plan):
     assert snapshot(PlanRow.objects.get()).cluster.name == "CLUSTER01"
 
 
-def test_failed_check_does_not_replace_the_not_saved_message(scripted, plan):
+def test_not_saved_message_stays_when_findings_refresh_also_fails_offline(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
     scripted.context.set_offline(True)
@@ -216,7 +216,7 @@ def test_narrow_screen_shows_link_that_jumps_to_findings(scripted, plan):
     expect(scripted.get_by_role("heading", name="Findings", exact=True)).to_be_in_viewport()
 
 
-def test_panel_offers_either_accept_form_or_accept_link(page, plan):
+def test_findings_panel_shows_form_or_link_for_accepting_finding_but_not_both(page, plan):
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{plan.code}/cluster/")
     panel = page.locator("#findings")

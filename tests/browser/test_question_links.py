@@ -1,4 +1,7 @@
-"""Browser tests for client question links: creating a link, answering, and applying answers."""
+"""Browser tests for the links through which a client answers open questions about a plan.
+
+They cover creating a link, answering the questions, and applying the answers to the plan.
+"""
 
 import pytest
 

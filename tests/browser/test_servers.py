@@ -19,7 +19,11 @@ HAS_SCRIPT = "typeof htmx !== 'undefined'"
 
 
 def upload(page, rows, hosts=2):
-    """Upload an RVTools export of ``rows`` on the open page, leaving it for the worker to read."""
+    """Upload an RVTools export with the VMs in ``rows`` on the page that is already open.
+
+    ``hosts`` is the number of hosts in the export. The file is only queued, so the background
+    worker still has to read it.
+    """
     data = rvtools(rows, hosts)
     page.set_input_files(
         "[name=file]", {"name": "rvtools.xlsx", "mimeType": "application/xlsx", "buffer": data}
@@ -117,7 +121,7 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
 
 
 def large_environment():
-    """Yield 805 export rows: 763 running VMs, 32 powered-off VMs and 10 templates."""
+    """Yield 805 rows for an RVTools export: 763 running VMs, 32 powered-off VMs, 10 templates."""
     for index, (vcpus, mib) in enumerate(LARGE.elements()):
         yield vm_row(f"app{index % 60:02}-{index}", vcpus=vcpus, mib=mib)
     for index, (vcpus, mib) in enumerate(sizes_of(LARGE_OFF).elements()):

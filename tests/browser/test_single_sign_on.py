@@ -70,7 +70,9 @@ def test_sso_user_signs_in_and_reauthenticates_through_provider(scripted, compan
     assert len(Provider.asked) == asked + 1
 
 
-def test_save_shows_success_after_redirect_through_sso_provider(page, company, monkeypatch):
+def test_form_submitted_after_sso_session_expired_is_saved_after_redirect_via_provider(
+    page, company, monkeypatch
+):
     page.goto("/account/elsewhere/")
     page.get_by_role("button", name="Sign in with Company").click()
     page.get_by_role("button", name="Sign in there").click()

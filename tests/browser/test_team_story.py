@@ -67,7 +67,11 @@ def clash(page, newcomer, row):
 
 
 def ask(page, stranger, row):
-    """Answer a VLAN question through a client question link, then apply the answer to the plan."""
+    """Ask the client for a VLAN through a question link, then apply the answer to the plan.
+
+    Alice creates the link in ``page``, and a visitor without an account answers in the browser page
+    ``stranger``.
+    """
     page.goto(f"{reverse('plan-questions-send', args=[row.code])}?for=network")
     press(page, page.get_by_role("button", name="Create question link"))
     stranger.goto(page.input_value("#ask-link"))
@@ -92,7 +96,7 @@ def approve(page, newcomer, row):
 
 
 def release(newcomer, row):
-    """Carol freezes the approved revision, and its document is made."""
+    """Release the approved revision as Carol, download its PDF, and return the file's path."""
     newcomer.goto(reverse("plan-proposal-send", args=[row.code]))
     press(newcomer, newcomer.get_by_role("link", name="Create release"))
     if newcomer.locator("[name=confirmed]").count():
@@ -123,7 +127,10 @@ def share(page, stranger, row):
 
 
 def verify(stranger, row, pdf):
-    """Upload the PDF on the release's verification page and assert that it is genuine."""
+    """Upload ``pdf`` on the release's verification page, and assert that it is found genuine.
+
+    ``stranger`` is the browser page of a visitor without an account.
+    """
     stranger.goto(reverse("verify-release", args=[row.releases.get().code]))
     stranger.set_input_files("[name=file]", pdf)
     press(stranger, stranger.get_by_role("button", name="Verify document"))

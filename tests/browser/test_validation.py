@@ -1,4 +1,4 @@
-"""Browser tests for uploading a Test-Cluster report and comparing it with the forecast."""
+"""Browser tests for uploading a Test-Cluster report and comparing it with predicted results."""
 
 import re
 
@@ -24,7 +24,9 @@ FAULTY = re.sub(  # fails a test that the forecast expects to pass
 
 
 @pytest.mark.slow
-def test_uploaded_report_lists_tests_worse_than_forecast(page, team, alice):
+def test_uploading_validation_report_lists_tests_with_worse_results_than_predicted(
+    page, team, alice
+):
     nodes = [a_node(f"Compute{number}", x64=True) for number in range(1, 5)]
     row = create_plan(team=team, plan=a_plan(*nodes, windows_server="2016"), by=alice)
     sign_in(page, "alice@example.org")

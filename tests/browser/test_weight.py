@@ -20,9 +20,10 @@ MOVED = """() => new Promise(found => {
 
 @pytest.fixture(scope="module")
 def server(browser, empty_database):
-    """Start the server and yield its URL, signed-in browser state and the URL of a plan.
+    """Start the server, and yield ``(server URL, browser state, plan URL)``.
 
-    The plan has 16 nodes and 200 VMs.
+    The browser state is Playwright's storage state for a signed-in user, as JSON. The plan has 16
+    nodes and 200 VMs.
     """
     with run_temporary_server(empty_database) as (address, code):
         with weight.open_browser_context(browser, address, None) as context:
@@ -63,7 +64,9 @@ def test_first_visit_stays_within_download_budget(scale, server):
     assert sign_in.kb > 25  # the font is included, so nothing was left out
 
 
-def test_later_pages_need_one_request_within_download_budget(scale, server):
+def test_pages_after_first_visit_need_one_request_each_and_stay_within_download_budget(
+    scale, server
+):
     _, state, plan = server
     scale.page.context.add_cookies(json.loads(state)["cookies"])
     scale.weigh(f"{plan}requirements/")

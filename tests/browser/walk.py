@@ -4,7 +4,10 @@ APART = {"nics", "hbas", "interfaces", "drives", "iscsi_initiator", "disks", "po
 
 
 def answers(part, skip=APART):
-    """Flatten a plan object's dict into form keys and values, omitting empty and ``skip`` keys."""
+    """Flatten ``part``, a plan object as a nested dict, into form field names and values.
+
+    Nested keys are joined with an underscore. Empty values and the keys in ``skip`` are left out.
+    """
     found = {}
     for key, value in part.items():
         if key in skip or value in (None, []):

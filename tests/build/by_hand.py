@@ -6,11 +6,12 @@ REVISION = r"HKLM:\SOFTWARE\Microsoft\Windows NT\CurrentVersion\UBR"
 
 
 class Change(NamedTuple):
-    """A change made on node HV02, with the drift message and level that it should produce.
+    """A change on node HV02 that makes the cluster drift from its plan.
 
-    ``does`` is PowerShell: either an administrator's commands or a simulated failure in the server
-    ``$Here``. ``back`` reverts the change. If ``back`` is empty, the drift report itself supplies
-    the fix.
+    ``does`` is the PowerShell code that makes the change. It either runs an administrator's
+    commands or simulates a failure by modifying ``$Here``, the simulated server. ``says`` and
+    ``level`` are the message and severity that the drift report should show. ``back`` is the code
+    that reverts the change. If ``back`` is empty, the drift report itself supplies the fix.
     """
 
     does: str

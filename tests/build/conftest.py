@@ -16,9 +16,10 @@ def simulation():
 
 @pytest.fixture
 def delivered(simulation, tmp_path_factory):
-    """Yield a function that creates a plan's unconfigured simulated servers and build scripts.
+    """Yield a function that takes a plan and returns a simulated ``Cluster`` that is not built yet.
 
-    All tests use the same path, because PowerShell caches compiled scripts by path and content.
+    The function also writes the plan's build scripts. All tests use the same script folder, because
+    PowerShell caches compiled scripts by path and content.
     """
     folder = tmp_path_factory.getbasetemp() / "delivered"
     folder.mkdir()

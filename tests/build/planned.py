@@ -22,7 +22,10 @@ ROLES = {"none": 0, "cluster_only": 1, "cluster_and_client": 3}
 
 
 def planned(plan):
-    """Return the expected cluster state, in the format of the simulator's ``Get-Built``."""
+    """Return the state that the simulated cluster should have once the plan is built.
+
+    The dict has the same format as the output of the simulator's ``Get-Built`` command.
+    """
     met = [n for n in plan.networks if plan.connections_by_network[n.name.casefold()]]
     witness = plan.quorum.witness
     return {

@@ -52,9 +52,10 @@ class Simulation:
         )
 
     def ask(self, do, *, typed="", **values):
-        """Send a request to PowerShell and return the decoded response.
+        """Send the request named ``do`` to PowerShell, and return the decoded JSON response.
 
-        ``typed`` holds the keystrokes for prompts that can only be answered at a console.
+        ``values`` are the request's arguments. ``typed`` holds the keystrokes for prompts that can
+        only be answered at a console.
         """
         self.process.stdin.write(json.dumps({"do": do, **values}) + "\n" + typed)
         self.process.stdin.flush()
@@ -70,7 +71,10 @@ class Simulation:
 
 
 class Cluster:
-    """A plan's simulated servers, initially unconfigured, and the folder of its build scripts."""
+    """A simulated cluster for one plan, together with the folder of the plan's build scripts.
+
+    The servers start out unconfigured.
+    """
 
     def __init__(self, simulation, plan, folder):
         self.simulation, self.plan, self.folder = simulation, plan, folder
@@ -110,7 +114,11 @@ class Cluster:
         return _sorted(self.ask("built"))
 
     def start(self, script, node, *, typed="", **parameters):
-        """Run a script on a node and return its errors, output and number of changes."""
+        """Run a script on a node, and return a dict of its errors, output and change count.
+
+        ``parameters`` are passed to the script. ``typed`` holds the keystrokes for its console
+        prompts.
+        """
         found = self.file(script)
         asks = script == BUILD_NODE or "ConfirmImpact = 'High'" in found.read_text("utf-8")
         if asks and "WhatIf" not in parameters:
@@ -150,7 +158,11 @@ class Cluster:
         return errors
 
     def _start_until_it_stops(self, script, node, errors):
-        """Rerun a script after each restart or new error, and return its last output line."""
+        """Rerun a script until it ends without an error or a restart of the node.
+
+        Return the last line of its output. Errors are appended to ``errors``. The test fails if the
+        same errors occur twice in a row.
+        """
         answer, before = None, []
         while answer is None or answer["errors"] or answer["restarted"]:
             answer = self.start(script, node)
@@ -172,11 +184,14 @@ class Cluster:
             assert (script, self.start(script, node)["errors"]) == (script, [])
 
     def changes_something(self, script):
-        """Return whether a script supports ``-WhatIf``."""
+        """Return whether a script makes changes, judging by whether it supports ``-WhatIf``."""
         return "SupportsShouldProcess" in self.file(script).read_text("utf-8")
 
     def where(self, step):
-        """Return the computers a step runs on: its nodes, node 1 or the domain controller."""
+        """Return the names of the computers on which a build step runs.
+
+        A step that does not list its nodes runs on the first node or on the domain controller.
+        """
         if step.nodes or step.where == EVERY_NODE:
             return step.nodes
         beside = any(word in step.where for word in ("domain controller", "computer in"))
@@ -197,7 +212,10 @@ class Cluster:
                     self.ask("by hand", act=act)
 
     def _by_hand(self, step):
-        """Yield the manual actions in a step that later scripts depend on."""
+        """Yield simulator requests that perform the manual actions of a build step.
+
+        Only the actions that later scripts depend on are simulated.
+        """
         plan = self.plan
         if "vendor's DSM" in step.title:
             yield from ({"do": "claim", "on": name} for name in step.nodes)

@@ -19,7 +19,10 @@ def record(cluster, node=FIRST):
 
 
 def answer(cluster, texts):
-    """Set the simulated user's replies, keyed by text that the prompt contains."""
+    """Set what the simulated user replies to the prompts of the build scripts.
+
+    ``texts`` maps a part of each prompt's text to the reply.
+    """
     cluster.ask("set", name="Answers", value=texts)
 
 
@@ -75,7 +78,7 @@ def test_skipped_step_is_recorded_with_reason(cluster):
 
 
 @pytest.mark.slow
-def test_other_node_progress_is_read_from_share_or_prompted(cluster):
+def test_build_reads_other_nodes_progress_from_file_share_or_asks_user_for_it(cluster):
     last_words(cluster, FIRST)
     own = cluster.folder / f"record-{FIRST}.csv"
     lines = own.read_text("utf-8-sig").splitlines()
@@ -133,7 +136,7 @@ def test_truncated_record_line_does_not_corrupt_other_lines(cluster, cut):
 
 
 @pytest.mark.slow
-def test_build_continues_record_saved_by_spreadsheet(cluster):
+def test_build_resumes_from_record_file_that_was_resaved_by_spreadsheet_program(cluster):
     answer(cluster, {"Is 1.2": ""})
     last_words(cluster, FIRST)
     path = cluster.folder / f"record-{FIRST}.csv"

@@ -39,7 +39,10 @@ def cluster(simulation, tmp_path_factory):
 
 
 def written(cluster, *, node="HV01", **parameters):
-    """Run the collector script as a user would, and return its result and the report's text."""
+    """Run ``Get-ClusterReport.ps1`` on ``node``, and return the run's result and the report text.
+
+    The text is empty if the script wrote no report.
+    """
     path = cluster.folder / "report.json"
     path.unlink(missing_ok=True)
     answer = cluster.start(SCRIPT, node, Path=str(path), **parameters)
@@ -90,7 +93,7 @@ def test_collector_reads_cluster_from_remote_computer(cluster):
 
 @pytest.mark.slow
 def test_report_omits_witness_key_and_hides_vm_names_on_request(cluster):
-    """VM names could also leak through the error for a missing disk or through group names."""
+    """VM names must also be hidden in the error for a missing disk and in cluster group names."""
     witness = "$World.Cluster.Resources | Where-Object Name -eq 'Cloud Witness'"
     do(cluster, f"$World.Secret = 'right'; ({witness}).Parameters.PrimaryToken = 'hunter2'")
     do(cluster, "$Here.VMs[0].HardDrives[0].Path += '.gone'")
@@ -147,7 +150,7 @@ def test_interrupted_collector_still_writes_partial_report(cluster):
 
 
 @pytest.mark.slow
-def test_collector_outside_cluster_suggests_cluster_parameter(cluster):
+def test_collector_run_on_computer_outside_cluster_tells_user_to_pass_cluster_name(cluster):
     answer, text = written(cluster, node=DOMAIN_CONTROLLER)
 
     assert answer["errors"] == [

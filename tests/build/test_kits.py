@@ -18,7 +18,10 @@ NOT_SIMULATED = {"free_hypervisor_2019", "upgrading_2019"}
 
 
 def left_the_plan(cluster):
-    """Return the messages of the cluster's drift report, or none for versions before 2012 R2."""
+    """Return the messages that describe how the simulated cluster differs from its plan.
+
+    Return an empty list if the cluster is older than Windows Server 2012 R2.
+    """
     if not at_least(cluster.plan.oldest_version, "2012r2"):
         return []
     found = compare_with_cluster(cluster.plan, cluster.report())
@@ -26,7 +29,10 @@ def left_the_plan(cluster):
 
 
 def recorded(cluster):
-    """Yield an ``Attempt`` for each line in the build records of all nodes."""
+    """Yield an ``Attempt`` (one run of a build step) for each line of the nodes' build records.
+
+    The build records are the ``record-*.csv`` log files in the script folder.
+    """
     for path in cluster.folder.glob("record-*.csv"):
         record = read_record(path.read_bytes())
         assert record.faults == ()
@@ -119,7 +125,7 @@ def test_build_completes_when_every_third_change_fails(delivered):
 
 
 @pytest.mark.very_slow
-def test_individual_scripts_complete_when_every_change_fails_once(delivered):
+def test_rerunning_each_script_builds_cluster_even_if_every_change_fails_on_first_try(delivered):
     plan = small(KITS["iscsi"](), vms=1)
     cluster = delivered(plan)
     cluster.ask("set", name="Interrupt", value=1)

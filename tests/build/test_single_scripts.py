@@ -16,7 +16,11 @@ from tests.documents.build_steps.test_scripts import scripts
 
 @pytest.mark.slow
 def test_iscsi_script_prompts_once_for_missing_target_name(delivered):
-    """A quick start plan has no target name, which is fine if the array has only one target."""
+    """A plan from the quick start form names no iSCSI target.
+
+    That is enough if the array has one target. Here it has two, so the script must ask which to
+    use.
+    """
     plan = KITS["quick_start"]()
     cluster = delivered(plan)
     cluster.build(until="Connect-iSCSI.ps1")
@@ -60,7 +64,7 @@ def test_corrected_ip_address_and_gateway_replace_old_values(delivered, kit):
 
 
 @pytest.mark.slow
-def test_free_name_check_allows_dns_records_with_planned_address(delivered):
+def test_name_availability_check_allows_dns_record_that_resolves_to_planned_address(delivered):
     plan = KITS["iscsi"]()
     cluster = delivered(plan)
     cluster.ask("set", name="Records", value={"HV01": "10.30.10.21", "HV02": "10.1.1.1"})
@@ -120,7 +124,7 @@ def test_scripts_refuse_to_run_in_powershell_7_on_windows(delivered):
 
 @pytest.mark.slow
 def test_address_script_warns_before_cutting_off_connection(delivered):
-    """The NIC that gets the planned address already has an address from DHCP."""
+    """The NIC already has an address from DHCP, which the planned address will replace."""
     cluster = delivered(KITS["iscsi"]())
     cluster.build(until="Set-temporary-address.ps1")
     cluster.ask("set", name="Lease", value="10.9.9.9")
@@ -136,7 +140,7 @@ def test_address_script_warns_before_cutting_off_connection(delivered):
 
 
 @pytest.mark.slow
-def test_switch_and_address_scripts_list_addresses_they_cut_off(delivered):
+def test_virtual_switch_and_ip_scripts_warn_which_ip_addresses_will_lose_connectivity(delivered):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Create-virtual-switches.ps1")
 
@@ -210,8 +214,11 @@ def test_roce_priorities_can_be_swapped_and_undone(delivered):
 
 
 @pytest.mark.slow
-def test_rdma_check_counts_node_connections_on_any_address(delivered):
-    """Some nodes respond on a DHCP address, and the domain controller never uses RDMA."""
+def test_rdma_check_includes_connections_to_nodes_at_unplanned_ip_addresses(delivered):
+    """Some nodes are reached at a DHCP address that is not in the plan, and must still be checked.
+
+    The connection to the domain controller must not be checked, because it never uses RDMA.
+    """
     cluster = delivered(KITS["storage_spaces_direct"]())
     cluster.build(until="Check-RDMA.ps1")
     node = cluster.plan.nodes[0].name
@@ -306,7 +313,7 @@ def test_replica_script_enables_replication_once_per_vm(delivered):
 
 
 @pytest.mark.slow
-def test_placement_script_handles_vms_created_later_on_rerun(delivered):
+def test_rerunning_placement_script_configures_vms_created_since_first_run(delivered):
     plan = small(KITS["iscsi"](), vms=2)
     first, second = (
         replace(vm, anti_affinity="both", depends_on=after)
@@ -333,7 +340,7 @@ def test_placement_script_handles_vms_created_later_on_rerun(delivered):
 
 
 @pytest.mark.slow
-def test_live_migration_script_starts_powered_off_vm_first(delivered):
+def test_live_migration_test_script_starts_named_vm_before_migrating_it(delivered):
     """Only running VMs can live migrate, so the script picks a running VM if none is named."""
     cluster = delivered(small(KITS["workgroup_2025"](), vms=1))
     cluster.build(until="Test-live-migration.ps1")

@@ -151,7 +151,7 @@ def test_sarif_reports_line_number_of_each_file_error(run, tmp_path):
     assert "typo.json: environment" in said.err
 
 
-def test_policy_file_makes_refused_finding_fail_check(run, tmp_path):
+def test_check_command_fails_on_finding_that_team_policy_file_does_not_allow(run, tmp_path):
     refused = check(example("article-fc")).findings[0].rule.id
     (tmp_path / "policy.json").write_text(json.dumps({"refused": [refused]}))
 

@@ -64,7 +64,7 @@ def test_check_json_prints_one_line_per_file(capsys, tmp_path):
     assert all(f["missing"] for f in third["findings"] if f["level"] == "unknown")
 
 
-def test_check_text_shows_verdict_and_finding_location(capsys):
+def test_check_command_text_output_shows_verdict_and_finding_location(capsys):
     code, out, _ = run(capsys, "check", file("article-2nic-lab"))
 
     assert code == 0
@@ -72,7 +72,7 @@ def test_check_text_shows_verdict_and_finding_location(capsys):
     assert "LAB-HV1 / LAN" in out
 
 
-def test_check_text_groups_similar_findings_on_one_line(capsys, tmp_path):
+def test_check_command_text_output_groups_similar_findings_on_one_line(capsys, tmp_path):
     document = json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     for node in document["nodes"]:
         node["processor"]["hardware_virtualization"] = False
@@ -92,7 +92,7 @@ def test_check_text_groups_similar_findings_on_one_line(capsys, tmp_path):
     assert rows == [f"nodes/{name}" for name in names]
 
 
-def test_check_text_keeps_distinct_messages_for_same_location(capsys, tmp_path):
+def test_check_command_text_output_keeps_distinct_messages_for_same_location(capsys, tmp_path):
     document = json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     for node, version in zip(document["nodes"], ("2012", "2012r2"), strict=False):
         node["windows_server"] = version
@@ -121,7 +121,7 @@ def test_check_reads_standard_input(capsys, monkeypatch):
     assert out.startswith("-: supported")
 
 
-def test_forecast_text_lists_tests_under_their_category(capsys):
+def test_forecast_command_lists_cluster_validation_tests_under_their_category(capsys):
     code, out, _ = run(capsys, "forecast", file("article-fc"))
 
     assert code == 0
@@ -129,7 +129,7 @@ def test_forecast_text_lists_tests_under_their_category(capsys):
     assert "\nNetwork\n  list only: List Network Binding Order\n" in out
 
 
-def test_forecast_json_prints_single_object(capsys):
+def test_forecast_command_prints_single_object_in_json_mode(capsys):
     code, out, _ = run(capsys, "forecast", file("s2d-4node-2022"), "--format", "json")
 
     told = json.loads(out)
@@ -255,7 +255,9 @@ def test_read_command_drafts_plan_from_validation_report(capsys, tmp_path):
 
 
 @pytest.mark.parametrize("arguments", [("drift",), ("read", "--plan")])
-def test_comparing_plan_with_validation_report_is_rejected(capsys, arguments):
+def test_drift_and_read_commands_refuse_to_compare_plan_with_cluster_validation_report(
+    capsys, arguments
+):
     code, out, err = run(
         capsys, arguments[0], str(VALIDATION_REPORT), *arguments[1:], file("article-fc")
     )

@@ -50,9 +50,9 @@ def write_files(page):
 
 @pytest.fixture
 def run(tmp_path, monkeypatch, capsys):
-    """Return a function that runs a command line in a folder with the page's example files.
+    """Return a function that runs a command line and returns its exit code and output.
 
-    The function returns the exit code and the printed output.
+    The command runs in a temporary folder that holds the example files from the documentation page.
     """
     monkeypatch.chdir(tmp_path)
     write_files(PAGE)
@@ -101,7 +101,7 @@ def test_documented_offer_file_creates_price_workbook(run):
 
 
 @pytest.mark.slow
-def test_size_command_picks_server_from_documented_list(run):
+def test_size_command_picks_server_model_from_example_list_in_documentation(run):
     Path("vms.csv").write_text(VMS)
 
     code, shown = run("clusterwright size vms.csv --servers servers.csv --physical physical.csv")

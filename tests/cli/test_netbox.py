@@ -159,7 +159,7 @@ def test_plans_at_same_site_share_switches_and_report_conflicts(run, netbox):
     assert row(netbox, "dcim/devices", name="SW-LAN-A")["tags"] == [{"slug": tag_of(two)}]
 
 
-def test_delete_keeps_objects_with_manual_additions(run, netbox):
+def test_sync_with_delete_flag_keeps_netbox_objects_with_manually_added_ports_or_ips(run, netbox):
     run(PLAN, "--apply")
     node = row(netbox, "dcim/devices", name="HV02")["id"]
     port = row(netbox, "dcim/interfaces", name="BMC", device=node)["id"]
@@ -206,7 +206,7 @@ def test_sync_reports_rejected_objects_and_writes_remaining_ones(run, netbox):
 
 
 @pytest.mark.slow
-def test_former_title_option_keeps_objects_of_renamed_plan(run, netbox):
+def test_sync_with_former_title_flag_reuses_netbox_objects_of_renamed_plan(run, netbox):
     plan = replace(PLAN, client=Client())  # so the tenant, VRF and site use the title
     run(plan, "--apply")
     before = counts(netbox)

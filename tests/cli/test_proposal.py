@@ -37,7 +37,11 @@ OFFER = {
 
 @pytest.fixture
 def run(capsys, tmp_path, monkeypatch):
-    """Return a function that runs ``proposal`` on an offer and returns exit code and stderr."""
+    """Return a function that runs the ``proposal`` command and returns its exit code and stderr.
+
+    The function writes ``OFFER`` as the command's input file. Extra keyword arguments override its
+    fields.
+    """
     monkeypatch.setattr("django.utils.log.configure_logging", lambda *_given: None)
 
     def run(*plan, output="out.xlsx", **changes):
@@ -73,7 +77,7 @@ def test_option_plan_paths_are_relative_to_offer_file(run, tmp_path, monkeypatch
 
 
 @pytest.mark.django_db
-def test_offer_options_can_reference_stored_plans_by_code(run, capsys):
+def test_options_in_offer_file_can_refer_to_plans_in_database_by_plan_code(run, capsys):
     team = models.Team.objects.create(name="Field team")
     alice = models.User.objects.create(email="alice@example.com")
     models.Membership.objects.create(team=team, user=alice, role="owner")
@@ -87,7 +91,7 @@ def test_offer_options_can_reference_stored_plans_by_code(run, capsys):
     assert run(options=[{"key": "A", "plan": unknown}])[0] == 2
 
 
-def test_plan_argument_replaces_plan_of_recommended_option(run):
+def test_plan_given_on_command_line_replaces_plan_of_offers_recommended_option(run):
     options = [{"key": "A", "plan": "nowhere.json"}, {"key": "B", "plan": example("article-fc")}]
 
     assert run(example("article-fc"), options=options)[0] == 0
@@ -95,7 +99,7 @@ def test_plan_argument_replaces_plan_of_recommended_option(run):
     assert (code, "option A" in said) == (2, True)
 
 
-def test_blocked_plan_is_rejected_with_one_line_per_blocker(run, tmp_path):
+def test_proposal_command_rejects_plan_with_blockers_and_prints_one_line_per_blocker(run, tmp_path):
     code, said = run(example("broken-everything"), output="out.pdf")
 
     lines = [line for line in said.splitlines() if line.startswith("option A: blocker: ")]
@@ -144,7 +148,7 @@ def test_invalid_proposal_input_exits_with_code_2_and_reason(run, arguments, cha
     assert said in error
 
 
-def test_proposal_warns_about_quantities_work_days_and_example_terms(run):
+def test_proposal_warns_about_quantity_mismatch_missing_work_days_and_example_terms(run):
     support = {**LINE, "group": "yearly", "name": "Support", "counts": "server"}
     support["quantity"] = {"A": 3}
 

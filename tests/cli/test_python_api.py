@@ -37,7 +37,7 @@ def test_api_errors_name_invalid_argument_and_allowed_values(call, place, allowe
 
 
 @pytest.mark.slow
-def test_quick_start_reads_vm_export_only_when_given_folder(tmp_path):
+def test_quick_start_reads_vm_export_file_only_when_folder_argument_is_passed(tmp_path):
     (tmp_path / "vms.csv").write_text("Name,vCPUs,Memory GB,Disk GB\nerp,8,64,500\n")
     answers = {
         "client": "Fabrikam",

@@ -43,7 +43,9 @@ def test_plan_can_be_imported_checked_and_exported_over_api(run, team):
     assert json.loads(document.out) == json.loads((EXAMPLES / FILE).read_text("utf-8"))
 
 
-def test_server_commands_report_not_found_url_and_token_errors(run, team, monkeypatch):
+def test_server_commands_report_unknown_plan_unknown_team_http_url_and_missing_token(
+    run, team, monkeypatch
+):
     unknown = "00000000-0000-4000-8000-000000000000"
 
     assert run("export", unknown)[1].err.endswith("refused: Not found.\n")
@@ -80,7 +82,10 @@ def test_check_of_stored_plan_applies_team_policy(run, refused, form):
 def test_documents_of_stored_plan_are_downloaded_from_server(
     run, refused, monkeypatch, tmp_path, command, kind
 ):
-    """A locally rendered document would lack the team policy, the logo and the releases."""
+    """The server must render the document, because only the server has the team's data.
+
+    A document rendered locally would lack the team policy, the logo and the plan's releases.
+    """
 
     def worker(seconds):
         exports.store_document(jobs.claim_job(refused.exports.get(kind=kind)), b"of the server")

@@ -33,7 +33,7 @@ def test_service_settings_file_is_loaded_when_environment_is_unset(settings_file
     assert os.environ["MAIL_FROM"] == "Plans <a@b.example>"
 
 
-def test_settings_file_is_not_mixed_with_environment_database(settings_file):
+def test_database_url_from_environment_is_never_combined_with_settings_file(settings_file):
     os.environ["DATABASE_URL"] = "postgres://elsewhere"
     name_settings_file()
 
@@ -45,7 +45,7 @@ def test_settings_file_is_not_mixed_with_environment_database(settings_file):
     assert "DATABASE_URL" not in os.environ
 
 
-def test_settings_file_error_gives_line_number_without_value(settings_file):
+def test_settings_file_error_gives_line_number_without_revealing_secret_on_that_line(settings_file):
     settings_file.write_text("PORT=8000\nexport SECRET_KEY=hush\n")
     name_settings_file()
 

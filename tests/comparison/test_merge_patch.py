@@ -58,7 +58,7 @@ def test_patch_for_unknown_list_item_raises_error_with_path(patch, place):
     assert error.value.place == place
 
 
-def test_patch_by_name_is_rejected_for_duplicate_list_items():
+def test_patch_that_addresses_list_item_by_name_is_rejected_if_name_is_not_unique():
     prices = {"prices": [{"name": "Switch"}, {"name": "Switch"}]}
 
     with pytest.raises(PatchError, match="more than once"):

@@ -65,7 +65,7 @@ def test_disk_sizes_in_one_cell_are_split_at_any_separator(sizes, between, unit)
 
 @SETTINGS
 @given(st.floats(0, 2**40).map(lambda value: round(value, 6)))
-def test_unambiguous_text_parses_back_to_same_number(value):
+def test_number_formatted_unambiguously_parses_back_to_same_value(value):
     assert AmountReader().one(unambiguous_text(value)) == value
 
 
@@ -111,7 +111,9 @@ def test_conflicting_column_values_give_no_decimal_separator():
         (AmountReader("GiB", said="bytes"), "8,589934592E+09", 8),
     ],
 )
-def test_units_and_limits_determine_parsed_value(reader, text, value):
+def test_amount_parser_converts_units_and_uses_field_limits_to_resolve_ambiguity(
+    reader, text, value
+):
     assert reader.one(text) == value
 
 
@@ -161,7 +163,7 @@ def test_free_form_disk_lists_are_parsed_into_sizes(text, sizes):
 @pytest.mark.parametrize(
     ("text", "likely"), [("60 100", (60, 100)), ("1,500", (1500,)), ("60,100", None)]
 )
-def test_ambiguous_disk_text_has_at_most_one_likely_reading(text, likely):
+def test_error_for_ambiguous_disk_sizes_names_likely_interpretation_if_there_is_one(text, likely):
     with pytest.raises(AmbiguousError) as asked:
         DISKS.several(text)
 
@@ -174,7 +176,7 @@ def test_disk_text_with_numbers_that_may_not_be_sizes_is_rejected(text):
         DISKS.several(text)
 
 
-def test_trailing_zeros_after_decimal_comma_make_disk_list_ambiguous():
+def test_disk_cell_100_comma_200_is_ambiguous_in_column_that_uses_decimal_commas():
     with pytest.raises(AmbiguousError, match=r"may be 100\.2 or 100; 200"):
         DISKS.fit_to_column(["80,5"], several=True).several("100,200")
 

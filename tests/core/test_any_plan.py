@@ -1,10 +1,12 @@
-"""Property-based tests that check every plan the file format accepts.
+"""Property-based tests that run the rules on any plan that the file format accepts.
 
 ``INVENTED`` plans have random values in every field. ``BENT`` plans are realistic plans with some
-values replaced, which exercises the rules that have many preconditions. Every plan is checked for
-every Windows Server version: there is always a report, its verdict follows from its findings, every
-subject exists in the plan and has a page, and the order of lists does not matter. The same applies
-under any team policy, and cluster validation is forecast for each version.
+values replaced, which exercises the rules that have many preconditions.
+
+Every plan is checked for every Windows Server version. The check must always produce a report whose
+verdict matches its findings. Every finding must refer to an object that exists in the plan and has
+a page, and the order of the plan's lists must not matter. The same applies under any team policy.
+The results of Microsoft's cluster validation are also predicted for each version.
 """
 
 import random
@@ -34,7 +36,11 @@ ONE_OF_SEVERAL = {"addresses.duplicate-address", "capacity.anti-affinity-beyond-
 
 
 def found_by(plan):
-    """Assert that the plan's report and forecast are consistent for each Windows Server version."""
+    """Check the plan once for each Windows Server version, and assert that the results are valid.
+
+    The findings report must be consistent and refer only to objects in the plan. The predicted
+    results of Microsoft's cluster validation must be consistent too.
+    """
     for version in VERSIONS:
         here = replace(plan, windows_server=version)
         report = check(here)
@@ -103,7 +109,10 @@ def checked_with_a_policy(plan, policy):
 
 
 def is_in(part, subject):
-    """Return whether a subject path exists in the plan; the empty path is the plan itself."""
+    """Return whether the path ``subject``, such as ``nodes/HV01``, exists in the plan ``part``.
+
+    The empty path stands for the plan itself.
+    """
     steps = [each.replace("%2F", "/").replace("%25", "%") for each in subject.split("/")]
     while steps and steps != [""]:
         key, *steps = steps
@@ -136,10 +145,11 @@ def shuffled(part, chance):
 
 
 def in_short(plan):
-    """Return the plan's verdict and the rule, level and subject of every finding.
+    """Return the plan's verdict and a set of ``(rule ID, level, object path)`` for its findings.
 
-    Messages are left out because they may depend on list order. So may the subject of an open
-    question that covers several objects, so the missing field is used instead.
+    Messages are left out because they may depend on the order of the plan's lists. So may the path
+    of an open question about several objects, so an open question gets the name of its missing
+    field instead of a path.
     """
     report = check(plan)
     return report.verdict, {
@@ -160,12 +170,12 @@ def checked_in_any_order(plan, seed):
 
 
 @for_any(st.tuples(INVENTED), few=25, many=800)
-def test_random_plan_gets_consistent_report_for_every_version(drawn):
+def test_random_plan_gets_consistent_findings_report_for_every_windows_version(drawn):
     found_by(*drawn)
 
 
 @for_any(st.tuples(BENT), few=25, many=800)
-def test_mutated_plan_gets_consistent_report_for_every_version(drawn):
+def test_mutated_plan_gets_consistent_findings_report_for_every_windows_version(drawn):
     found_by(*drawn)
 
 

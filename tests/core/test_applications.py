@@ -44,7 +44,9 @@ def test_application_is_detected_from_guest_os_text(guest, expected):
         ("Exchange-Rates", []),
     ],
 )
-def test_vm_name_identifies_application_only_when_spelled_out(name, expected):
+def test_application_is_detected_from_vm_name_with_full_product_name_not_abbreviation(
+    name, expected
+):
     assert applications(name=name) == expected
 
 

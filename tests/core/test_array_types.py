@@ -25,7 +25,10 @@ WWPN = "50:01:43:80:12:34:56:78"
 
 
 def beside(main, *ports):
-    """Return a plan with ``main`` storage and a second array that has these ports and no type."""
+    """Return a plan with the storage type ``main`` and two arrays.
+
+    The second array has the given ``ports`` and no storage type of its own.
+    """
     arrays = (an_array("SAN01"), an_array("SAN02", ports=ports))
     plan = a_plan(switches=SWITCHES, networks=NETWORKS)
     return storage(plan, type=main, arrays=arrays)

@@ -27,7 +27,7 @@ def plan(*sizes):
     )
 
 
-def test_wildcard_assumption_covers_only_values_that_are_set():
+def test_wildcard_path_marks_values_as_assumed_only_if_they_are_set():
     assert set(assumed_places(plan(64, None, 64))) == {
         "nodes/HV01/memory_gib",
         "nodes/HV03/memory_gib",
@@ -35,7 +35,7 @@ def test_wildcard_assumption_covers_only_values_that_are_set():
     }
 
 
-def test_editing_value_confirms_only_that_value():
+def test_editing_assumed_value_confirms_it_and_leaves_other_values_assumed():
     before = plan(64, 64)
     after = replace(before, nodes=plan(64, 128).nodes)
 
@@ -50,7 +50,7 @@ def test_assumption_is_removed_when_all_its_values_are_confirmed():
     assert found.assumed == (EDITION,)
 
 
-def test_renamed_node_keeps_assumed_and_confirmed_status():
+def test_values_of_renamed_node_stay_marked_as_assumed_or_confirmed():
     before = confirm(plan(64, 64), ["nodes/HV02/memory_gib"])
     after = apply_renames(before, ("nodes",), "nodes", {"HV01": "SRV01", "HV02": "SRV02"})
 
@@ -59,7 +59,7 @@ def test_renamed_node_keeps_assumed_and_confirmed_status():
     assert set(assumed_places(found)) == {"nodes/SRV01/memory_gib", "edition"}
 
 
-def test_assumed_key_is_serialized_only_when_plan_has_assumptions():
+def test_plan_json_has_assumed_key_only_when_plan_has_assumed_values():
     bare = replace(plan(64), assumed=())
 
     assert "assumed" not in plan_json.dumps(bare)

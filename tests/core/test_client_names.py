@@ -96,7 +96,7 @@ def test_node_names_stay_unique_after_client_name_is_replaced():
         ("Data Systems AG", "DATA-SYSTEMS, data of systems", "XXX, data of systems"),
     ],
 )
-def test_short_or_generic_client_names_match_only_as_written(client, text, left):
+def test_short_or_generic_client_names_do_not_match_ordinary_words_or_numbers(client, text, left):
     assert client_pattern([client]).sub("XXX", text) == left
     first = re.split("[ ,]", text)[0]
     assert client_name_pattern(client).sub("XXX", first) == "XXX"

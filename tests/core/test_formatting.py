@@ -11,7 +11,7 @@ from planner.core.formatting import gib_to_tb, sum_text
         ((6, 5, 4, 3, 2, 1), "6 + 5 + 4 + 3 + 3 of others"),
     ],
 )
-def test_sum_text_groups_identical_values(values, expected):
+def test_formatted_sum_shows_repeated_values_as_multiplication(values, expected):
     assert sum_text(values) == expected
 
 

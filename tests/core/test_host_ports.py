@@ -14,5 +14,7 @@ from tests.support.builders import an_hba
         ({}, False),
     ],
 )
-def test_port_is_direct_when_flagged_or_cabled_without_switch(values, expected):
+def test_port_is_directly_cabled_when_marked_so_or_switch_port_is_set_without_switch(
+    values, expected
+):
     assert is_direct(an_hba(**values)) is expected

@@ -68,7 +68,7 @@ def test_identical_change_on_both_sides_does_not_conflict():
     assert found.clashes == ()
 
 
-def test_conflict_on_same_field_holds_base_and_both_values():
+def test_conflict_on_same_field_records_original_value_and_both_new_values():
     found = merge(BASE, with_lan(vlan=11), with_lan(vlan=12))
 
     place = ("networks", "lan", "vlan")
@@ -131,7 +131,7 @@ def test_scalars_and_nested_objects_merge_field_by_field():
     [(Certification(note="m"), None), (None, Certification(note="t"))],
     ids=["I changed it", "they changed it"],
 )
-def test_clearing_object_conflicts_with_editing_same_object(mine, theirs):
+def test_setting_nested_object_to_none_conflicts_with_other_users_edit_of_that_object(mine, theirs):
     base = a_plan(a_node("A", certification=Certification(status="certified")))
     sides = [a_plan(a_node("A", certification=each)) for each in (mine, theirs)]
 
@@ -234,7 +234,7 @@ def test_different_renames_of_same_item_conflict_on_name(choice, name):
     assert found.plan == rename_references(with_lan(name=name), "networks", "LAN", name)
 
 
-def test_conflict_keys_do_not_depend_on_chosen_name():
+def test_conflict_identifiers_stay_same_whichever_name_is_chosen_in_rename_conflict():
     mine, theirs = (
         replace(
             BASE,
@@ -386,7 +386,11 @@ def _renamed(plan, chance):
 
 
 def leaves(part, place=()):
-    """Yield ``(path, value)`` for every plain value in a plan, identifying list items by name."""
+    """Yield ``(path, value)`` for every plain value in ``part``, a plan or an object within it.
+
+    A path is a tuple that starts with ``place`` and identifies list items by name, such as
+    ``("nodes", "hv01", "serial")``.
+    """
     for each in fields(part):
         value = getattr(part, each.name)
         here = (*place, each.name)
@@ -407,7 +411,10 @@ cases = st.tuples(
 
 
 def three(case):
-    """Return an example plan and two independently edited copies of it."""
+    """Return an example plan and two independently edited copies of it.
+
+    ``case`` holds the key of the example plan and the random seed for each copy.
+    """
     base = EXAMPLE_PLANS[case[0]]
     return base, edited(base, case[1]), edited(base, case[2])
 
@@ -513,7 +520,7 @@ def test_merge_applies_many_renames_in_batches(monkeypatch):
     assert asked == [("vms", names), ("vms", names)]
 
 
-def test_accepted_finding_follows_rename_when_casefold_changes_length():
+def test_renaming_node_updates_path_of_accepted_finding_even_if_name_contains_sharp_s():
     about = AcceptedFinding(
         rule="r", subject="nodes/STRASSE/nics/A", reason="-", by="-", on="2026-01-31"
     )

@@ -23,7 +23,7 @@ def test_path_joins_names_and_escapes_slashes(names, expected):
     assert path(*names) == expected
 
 
-def test_placed_address_includes_path_of_its_owner():
+def test_plan_lists_each_ip_address_with_path_of_object_that_uses_it():
     vm = a_vm("A/B", nics=(a_vm_nic("LAN", address="10.0.0.5"),))
 
     assert a_plan(vms=(vm,)).addresses == (
@@ -33,14 +33,14 @@ def test_placed_address_includes_path_of_its_owner():
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_at_least_accepts_same_and_older_minimum_versions(version):
+def test_windows_version_satisfies_minimum_of_same_or_older_version(version):
     older = [floor for floor in VERSIONS if at_least(version, floor)]
 
     assert older == list(VERSIONS[: VERSIONS.index(version) + 1])
     assert not at_least("2008", version)
 
 
-def test_networks_for_matches_any_given_purpose():
+def test_network_lookup_by_purpose_matches_any_of_given_purposes():
     lan, lm = a_network("LAN", "management", "cluster"), a_network("LM", "live_migration")
     plan = a_plan(networks=(lan, lm, a_network("Empty")))
 
@@ -49,7 +49,7 @@ def test_networks_for_matches_any_given_purpose():
     assert plan.networks_for("iscsi") == ()
 
 
-def test_nics_below_returns_team_members_or_named_nic():
+def test_virtual_switch_or_nic_name_resolves_to_underlying_physical_nics():
     nics = (a_nic("A", team="t1"), a_nic("B"), a_nic("C", team="T1"))
     node = a_node(nics=nics, interfaces=(Interface(network="LAN", via="V1"),))
     team, switch = NicTeam(name="T1"), VirtualSwitch(name="V1", via="T1")
@@ -60,7 +60,7 @@ def test_nics_below_returns_team_members_or_named_nic():
     assert plan.nics_below(node, "none") == ((), None, None)
 
 
-def test_nics_below_uses_given_node_instead_of_plan_node():
+def test_physical_nic_lookup_uses_passed_node_instead_of_same_named_node_in_plan():
     plan = a_plan(a_node("HV01", nics=(a_nic("A"),)))
     changed = a_node("HV01", nics=(a_nic("B"),))
 
@@ -68,7 +68,7 @@ def test_nics_below_uses_given_node_instead_of_plan_node():
     assert plan.nics_below(changed, "A") == ((), None, None)
 
 
-def test_once_per_plan_caches_result_for_each_plan():
+def test_once_per_plan_decorator_caches_result_for_each_plan():
     asked = []
 
     @once_per_plan

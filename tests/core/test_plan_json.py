@@ -41,7 +41,9 @@ def test_canonical_form_is_stable_and_matches_schema(file):
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
-def test_plan_above_size_limit_is_written_as_compact_json(file, monkeypatch):
+def test_plan_is_written_as_compact_json_if_usual_formatting_would_exceed_size_limit(
+    file, monkeypatch
+):
     plan = plan_json.loads(file.read_bytes())
     usual = plan_json.dumps(plan)
     monkeypatch.setattr(plan_json, "MAX_BYTES", len(usual.encode()) - 1)
@@ -193,7 +195,9 @@ PLACES = [p for p in leaves(json.loads((EXAMPLES / "broken-everything.json").rea
         st.just([]),
     ),
 )
-def test_arbitrary_field_value_is_rejected_or_round_trips(place, value):
+def test_plan_with_arbitrary_field_value_is_either_rejected_or_survives_json_round_trip(
+    place, value
+):
     document = json.loads((EXAMPLES / "broken-everything.json").read_text())
     inner = document
     for step in place[:-1]:
@@ -247,7 +251,7 @@ def test_every_field_and_enum_value_has_label():
         assert list(choices(part.__name__, name))[: len(values)] == values, (part, name)
 
 
-def test_fields_added_to_format_later_are_written_only_when_set():
+def test_newer_plan_format_fields_are_omitted_from_json_when_unset():
     drives = (Drive(name="Flash"), Drive(name="Disks", model="PM9A3"))
 
     written = plan_json.document(drives)

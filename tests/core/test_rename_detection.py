@@ -29,11 +29,13 @@ def after(**values):
     ],
     ids=["same", "renamed", "renamed and changed", "slash", "removed", "another in its place"],
 )
-def test_path_follows_renamed_network_but_not_replacement(networks, expected):
+def test_object_path_is_updated_when_network_is_renamed_but_not_when_it_is_replaced(
+    networks, expected
+):
     assert follow_path("networks/LAN", after(networks=networks)) == expected
 
 
-def test_path_follows_renames_of_both_node_and_nic():
+def test_object_path_is_updated_when_both_node_and_its_nic_are_renamed():
     nic = replace(HV01.nics[0], name="Slot 2")
 
     found = after(nodes=(replace(HV01, name="HOST1", nics=(nic,)),))

@@ -10,9 +10,11 @@ ALWAYS = replace(NIGHT, name="Runs always")
 
 
 def followed(*own, new):
-    """Return a plan's requirements after syncing a change from another plan in the same deal.
+    """Return a plan's requirements after a requirement was edited in another plan of its deal.
 
-    The plan starts with the requirements ``own``. In the other plan, ``TESTED`` changes to ``new``.
+    The plans of a deal are alternatives for one client and share their requirements. This plan
+    starts with the requirements ``own``. In the other plan, the requirement ``TESTED`` is changed
+    to ``new``.
     """
     old, new = a_plan(requirements=(TESTED,)), a_plan(requirements=(new,))
     return follow_requirements(a_plan(requirements=own), old, new).requirements
@@ -27,11 +29,15 @@ def test_renamed_requirement_keeps_evidence_of_each_plan():
 
 
 def test_syncing_different_requirement_lists_keeps_all_entries():
-    """Lists can differ for an older version, or for a plan that became an option later."""
+    """The alternative plans in one deal can have different lists of requirements.
+
+    This happens if a plan was saved by an older Clusterwright version or was added to the deal
+    later.
+    """
     assert followed(AUDIT, new=replace(TESTED, name="Runs always")) == (ALWAYS, AUDIT)
 
 
-def test_pending_evidence_is_copied_to_other_plans():
+def test_evidence_text_of_undecided_requirement_is_copied_to_other_plans_in_deal():
     waits = Requirement(name="Restore", evidence="Test at the handover")
 
     assert followed(NIGHT, new=waits) == (waits,)

@@ -25,11 +25,11 @@ def nics(*names, ports):
         (["vms/a%2Fb"], "a/b"),
     ],
 )
-def test_subjects_label_condenses_several_subjects(subjects, label):
+def test_label_for_several_finding_subjects_condenses_names_into_ranges(subjects, label):
     assert subjects_label(subjects) == label
 
 
-def test_open_question_covers_identical_nodes_missing_same_field():
+def test_nodes_missing_same_field_are_grouped_under_one_open_question():
     plan = a_plan(a_node("HV01"), a_node("HV02", update_level="2026-11"), a_node("HV03"))
 
     identical = like_subjects(plan, "nodes/HV01", "update_level")

@@ -59,5 +59,5 @@ def test_multiline_text_keeps_line_breaks_as_newlines():
 
 
 @given(any_text)
-def test_one_line_output_is_already_normalized(text):
+def test_normalizing_text_already_converted_to_one_line_changes_nothing(text):
     assert normalize_line(one_line(text)) == one_line(text)

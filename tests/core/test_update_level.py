@@ -29,7 +29,7 @@ def test_newer_or_unclear_update_level_is_not_treated_as_older(text):
     assert not parse_update_level(text, "2025").is_before(DECEMBER_2025)
 
 
-def test_old_install_media_are_detected_despite_newer_update():
+def test_old_install_media_date_is_detected_even_if_text_also_names_newer_update():
     level = parse_update_level("2026-05, installed from media of March 2025", "2025")
 
     assert level.names_one_before(DECEMBER_2025)

@@ -38,14 +38,17 @@ PLAN = a_plan(vms=(WEB, DB, DC))
 
 
 def named(found):
-    """Return the names of VMs, or ``VM/device`` for pairs of a VM and its disk or NIC."""
+    """Return a name for each item of ``found``, which is a VM or a ``(VM, disk or NIC)`` pair.
+
+    A pair is named ``VM/device``.
+    """
     return [
         each.name if not isinstance(each, tuple) else f"{each[0].name}/{each[1].name}"
         for each in found
     ]
 
 
-def test_vm_load_multiplies_by_count_and_skips_unset_values():
+def test_total_vm_load_multiplies_each_vm_entry_by_its_count_and_skips_unset_values():
     assert workload.total_load(PLAN) == workload.VmLoad(vms=5, vcpus=14, memory_gib=26.5, nics=5)
     assert workload.clustered_load(PLAN) == workload.VmLoad(
         vms=4, vcpus=14, memory_gib=24.0, nics=3
@@ -80,7 +83,7 @@ def test_virtual_disks_are_grouped_by_format_type_and_volume():
     }
 
 
-def test_unusual_disk_size_means_unset_zero_or_above_vhd_limit():
+def test_disk_size_is_flagged_as_unusual_when_unset_zero_or_above_vhd_limit():
     sizes = (None, 0.0, 0.1, 2040.0, 2040.1)
     vm = a_vm("VM", disks=tuple(a_vm_disk(str(size), size_gib=size) for size in sizes))
 

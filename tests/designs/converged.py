@@ -5,7 +5,11 @@ from tests.designs import parts as p
 
 
 def a_set_switch(name="VM switch", team="SET", **values):
-    """Return the ``Plan`` arguments for a SET team and a virtual switch shared with the host."""
+    """Return ``Plan`` keyword arguments for a SET team and the virtual switch bound to it.
+
+    The virtual switch is shared with the management OS. ``name`` is the switch's name, and
+    ``values`` override its settings.
+    """
     usual = {"bandwidth_mode": "weight", "sr_iov": False, "load_balancing": "hyper_v_port"}
     return {
         "teams": (NicTeam(name=team, kind="set", mode="switch_independent"),),
@@ -22,7 +26,10 @@ def a_set_switch(name="VM switch", team="SET", **values):
 
 
 def converged_networks(third, vlan, *dns_servers):
-    """Return management, cluster, live migration and VM networks in ``10.<third>.0.0/16``."""
+    """Return management, cluster, live migration and VM networks in ``10.<third>.0.0/16``.
+
+    ``vlan`` is the management VLAN ID, from which the other VLAN IDs are counted up.
+    """
     return (
         p.the_lan(
             "Management",
@@ -54,7 +61,11 @@ def converged_interfaces(third, n, via="VM switch"):
 
 
 def iscsi_ports(third, controllers=("A", "B")):
-    """Return two array ports per controller, one in each iSCSI network."""
+    """Return two array ports per controller, one in each iSCSI network.
+
+    Each port is a ``(name, controller, other fields)`` tuple with an address in
+    ``10.<third>.0.0/16``.
+    """
     return [
         (
             f"{c}{s}",

@@ -98,7 +98,11 @@ def _lighter(network):
 
 
 def _with_iscsi(plan, third, vlan, switches):
-    """Return the plan with an added iSCSI archive array and two dedicated iSCSI NICs per node."""
+    """Return the plan with an added iSCSI archive array and two dedicated iSCSI NICs per node.
+
+    The new NICs and array ports are cabled to the two ``switches`` and get addresses in
+    ``10.<third>.0.0/16``.
+    """
     v = plan.windows_server
     networks = converged.iscsi_networks(third, vlan)
     nodes = tuple(

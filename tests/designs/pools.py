@@ -22,7 +22,11 @@ def flash(count, size_gib):
 
 
 def pool_networks(third, vlan, *dns_servers):
-    """Return management and VM networks, and two for SMB, cluster and live migration traffic."""
+    """Return a management network, a VM network and two SMB networks in ``10.<third>.0.0/16``.
+
+    ``vlan`` is the management VLAN ID. The SMB networks carry storage, cluster and live migration
+    traffic.
+    """
     gateway = f"10.{third}.1.254"
     return (
         p.the_lan(
@@ -35,7 +39,11 @@ def pool_networks(third, vlan, *dns_servers):
 
 
 def pool_nics(v, n, lan_model, smb_model, speed, rdma, prefix=""):
-    """Return two teamed NICs for management and VMs and two RDMA storage NICs, on two switches."""
+    """Return a node's four NICs: two teamed for management and VMs, and two RDMA NICs for storage.
+
+    Each pair is spread over two switches whose names start with ``prefix``. ``v`` is the Windows
+    Server version, and ``n`` is the node's number, which determines the switch ports.
+    """
     return (
         p.a_nic("LAN-1", "OCP", lan_model, 10, v, f"{prefix}TOR-1", f"{n}", team="SET"),
         p.a_nic("LAN-2", "Slot 3", lan_model, 10, v, f"{prefix}TOR-2", f"{n}", team="SET"),
@@ -64,7 +72,10 @@ def a_pool(volumes, size_gib, resiliency):
 
 
 def machines(name, volumes, count, vlan, guest_os, vcpus=4, memory_gib=16, disk_gib=200):
-    """Return ``count`` identical VMs for each of ``volumes`` volumes."""
+    """Return one VM entry per storage volume, each standing for ``count`` identical VMs.
+
+    ``volumes`` is the number of volumes, which are named Volume1, Volume2 and so on.
+    """
     return tuple(
         workload.a_vm(
             f"{name}-{n}",

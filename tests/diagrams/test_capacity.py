@@ -10,9 +10,10 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def cluster(*memory_gib, needed=100, **policy):
-    """Return a plan with one node per given usable memory size and one VM of ``needed`` GiB.
+    """Return a plan with one VM of ``needed`` GiB and one node for each value in ``memory_gib``.
 
-    Each node gets 10 GiB of extra memory to cover the host reserve and the CSV cache.
+    Each value is the memory that the node has available for VMs. The node's installed memory is 10
+    GiB more, to cover the host reserve and the CSV cache.
     """
     nodes = [a_node(f"HV{number}", memory_gib=gib + 10) for number, gib in enumerate(memory_gib, 1)]
     policy = CapacityPolicy(host_reserve_gib=9, **policy)  # and 1 GiB for the CSV cache
@@ -20,13 +21,20 @@ def cluster(*memory_gib, needed=100, **policy):
 
 
 def rows(plan):
-    """Return the title, failed nodes, free memory and usable memory labels of each capacity bar."""
+    """Return a tuple of four label texts for each bar of the plan's capacity diagram.
+
+    The labels are the bar's title, the failed nodes, the free memory and the usable memory.
+    """
     bars = [group for group in capacity_diagram(plan).groups if group.kind == "bar"]
     return [tuple(label.text.replace("\u202f", " ") for label in bar.labels[:4]) for bar in bars]
 
 
 def kinds(plan):
-    """Return the segment types of each capacity bar, omitting ``plate`` and ``gone`` boxes."""
+    """Return the types of the segments in each capacity bar, such as ``used`` or ``growth``.
+
+    The boxes for the nodes themselves are left out: ``plate`` for a running node and ``gone`` for a
+    failed node.
+    """
     bars = [group for group in capacity_diagram(plan).groups if group.kind == "bar"]
     return [[b.kind for b in bar.boxes if b.kind not in ("plate", "gone")] for bar in bars]
 
@@ -46,7 +54,7 @@ def test_capacity_rows_assume_largest_nodes_fail_first():
     ]
 
 
-def test_capacity_diagram_adds_row_for_tolerated_failure_count():
+def test_capacity_diagram_adds_n_minus_4_row_when_plan_must_tolerate_four_node_failures():
     plan = cluster(100, 100, 100, 100, 100, node_failures_to_tolerate=4)
 
     assert [row[0] for row in rows(plan)] == ["N", "N\u22121", "N\u22122", "N\u22124"]
@@ -56,7 +64,7 @@ def test_single_node_plan_has_no_node_failure_rows():
     assert [row[0] for row in rows(cluster(100))] == ["N"]
 
 
-def test_shortfall_is_flagged_only_within_tolerated_failure_count():
+def test_memory_shortfall_is_flagged_only_for_node_failures_that_plan_must_tolerate():
     plan = cluster(100, 100, 100, needed=150, growth_percent=20)
 
     assert kinds(plan) == [["used", "growth"], ["used", "growth"], ["used", "beyond"]]

@@ -20,8 +20,9 @@ def lost(name, text):
 
 
 def states(name, text, kind):
-    """Return the titles of the failed components and of the affected components in a diagram.
+    """Simulate a failure, and return two lists of titles from the resulting diagram.
 
+    The first list holds the failed components, and the second the components that they affect.
     ``name`` selects the example plan, ``text`` lists the components to fail, and ``kind`` is the
     diagram type.
     """
@@ -115,7 +116,7 @@ def test_failed_component_type_determines_which_diagrams_are_shown(text, kinds):
     assert kinds_for_failure(*lost("fc-8node-2025", text)) == kinds
 
 
-def test_rack_diagram_marks_devices_left_on_one_power_feed():
+def test_rack_diagram_marks_devices_that_have_only_one_power_feed_after_feed_failure():
     plan = a_plan(
         a_node("HV01", rack="R1", rack_unit=1, power_feeds=("A", "B")),
         a_node("HV02", rack="R1", rack_unit=2, power_feeds=("A",)),

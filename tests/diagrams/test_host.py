@@ -27,7 +27,8 @@ from tests.support.builders import (
 def many_nics(count, teamed=0, long=""):
     """Return a single-node plan with ``count`` NICs spread over three switches.
 
-    The first ``teamed`` NICs form a SET team. ``long`` is added to the names to make them longer.
+    The first ``teamed`` NICs form a SET team. ``long`` is extra text that lengthens the names of
+    NICs, networks and switches.
     """
     nics = tuple(
         a_nic(
@@ -62,7 +63,11 @@ def many_nics(count, teamed=0, long=""):
 
 
 def tangled():
-    """Return a plan with networks bound to a team, its virtual switches and one of its NICs."""
+    """Return a single-node plan whose network connections are hard to draw.
+
+    Different networks are bound to a NIC team, to one of the team's NICs, and to two virtual
+    switches on the same team.
+    """
     nics = (a_nic("A", team="T"), a_nic("B", team="T"), a_nic("C"), a_nic("D", switch_port="X"))
     meets = (
         an_interface("N0", "B"),
@@ -260,7 +265,7 @@ def test_switch_line_has_one_dot_per_connected_nic():
         ({}, "switch not set"),
     ],
 )
-def test_nic_connects_to_switch_direct_cable_or_not_set_placeholder(values, end):
+def test_host_diagram_labels_nic_with_switch_name_or_direct_cable_or_switch_not_set(values, end):
     picture = picture_of(a_plan(a_node(nics=(a_nic(**values),)), switches=(a_switch(),)))
 
     assert [group.title for group in picture.groups if group.kind == "bus"] == [end]
@@ -338,7 +343,7 @@ def test_host_description_lists_nic_cabling_and_network_paths():
     )
 
 
-def test_short_names_are_not_truncated_and_titles_keep_long_names():
+def test_short_names_are_not_truncated_and_long_names_appear_in_full_in_box_titles():
     picture = picture_of(many_nics(2))
     long = picture_of(many_nics(2, long="W" * 80))
 

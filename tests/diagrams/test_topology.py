@@ -68,7 +68,7 @@ def test_stacked_switches_are_joined_by_one_stack_link():
     ]
 
 
-def test_switch_note_names_connected_switch_in_other_site():
+def test_switch_linked_to_switch_in_another_site_gets_connected_to_note_in_diagram():
     switches = (a_switch("A", site="East", connected_to=("B",)), a_switch("B", site="West"))
     nodes = [a_node(f"HV{each}", nics=(a_nic(switch=each),)) for each in "AB"]
 
@@ -77,7 +77,7 @@ def test_switch_note_names_connected_switch_in_other_site():
     assert [rail.note for rail in topology.rails] == ["connected to B", "connected to A"]
 
 
-def test_nic_connects_to_switch_direct_cable_or_not_set_placeholder():
+def test_cabling_diagram_shows_whether_nic_is_cabled_to_switch_directly_or_has_no_switch_set():
     nics = (
         a_nic("A", switch="SW1", switch_port="7"),
         a_nic("B", switch_port="HV02 B"),

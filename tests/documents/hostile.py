@@ -79,7 +79,8 @@ def info():
 def filled(plan, texts):
     """Return a copy of the plan with its free-text fields filled from ``texts`` in rotation.
 
-    Names are kept, but each one gets an item of ``texts`` appended.
+    The names of nodes and other objects are not replaced. Instead, each name gets an item of
+    ``texts`` appended.
     """
     return _part(plan, _Filling(texts))
 
@@ -93,7 +94,10 @@ class _Filling:
         return next(self.turn)[:max_length]
 
     def name(self, old):
-        """Append a test string to ``old``, choosing the same string regardless of case."""
+        """Return the name ``old`` with one of the test strings appended.
+
+        Names that differ only in letter case get the same string.
+        """
         return old + self.texts[crc32(old.casefold().encode()) % len(self.texts)]
 
 

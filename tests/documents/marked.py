@@ -115,7 +115,10 @@ def _text(shown, font, page, found):
 
 
 def _font(font, known):
-    """Return a PDF font's character code width in bytes and its mapping from codes to text."""
+    """Return ``(bytes per character code, mapping from codes to text)`` for a PDF font.
+
+    ``known`` is a dict that caches the result for each font.
+    """
     if font.objgen not in known:
         width = 2 if font.Subtype == "/Type0" else 1
         data = font.ToUnicode.read_bytes() if "/ToUnicode" in font else b""

@@ -21,7 +21,7 @@ def facts_of(plan):
     return {fact for group in checklist(plan) for line in group.lines for fact in line.facts}
 
 
-def test_acceptance_tests_cite_facts_valid_for_their_versions():
+def test_acceptance_tests_cite_documented_facts_that_apply_to_their_windows_versions():
     known = facts()
 
     wrong = [

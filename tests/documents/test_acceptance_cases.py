@@ -16,7 +16,7 @@ def failover_test(plan, start):
     return found
 
 
-def test_failover_tests_cover_component_types_and_skip_fatal_switch():
+def test_failover_tests_cover_each_component_type_but_skip_switch_that_would_stop_cluster():
     plan = example("article-3nic-iscsi")
 
     assert [(each.kind, each.also) for each in choose_failover_tests(plan).tests] == [
@@ -72,7 +72,7 @@ def test_failover_tests_are_unique_and_never_stop_cluster(file):
         assert not any(part in each.do for each in found.tests if each.kind == "switch")
 
 
-def test_failover_test_asks_for_witness_when_type_is_not_set():
+def test_failover_test_tells_user_to_set_quorum_witness_when_witness_type_is_not_set():
     plan = example("article-3nic-iscsi")
     plan = replace(plan, quorum=Quorum(witness=Witness(type=None)))
 

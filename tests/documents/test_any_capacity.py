@@ -32,7 +32,7 @@ def told(plan):
 
 
 @for_any(st.tuples(BENT), few=25, many=600)
-def test_capacity_calculation_handles_real_plans_with_unusual_values(drawn):
+def test_capacity_calculation_handles_realistic_plans_modified_with_unusual_values(drawn):
     told(*drawn)
 
 

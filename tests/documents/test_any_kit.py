@@ -1,4 +1,7 @@
-"""Property tests that a build kit can be generated for any plan that the format accepts."""
+"""Property tests that build scripts and a build workbook can be generated for any valid plan.
+
+The scripts and the workbook are part of the build kit.
+"""
 
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.register_sheets import editable_registers, registers
@@ -14,7 +17,10 @@ def shown(value):
 
 
 def assert_whole(plan):
-    """Assert that the plan yields scripts and a build workbook that imports without changes."""
+    """Assert that build scripts and a build workbook can be generated for the plan.
+
+    Importing the unedited workbook must not change any value in the plan.
+    """
     assert "cluster.psd1" in script_folder(plan)
     if sum(vm.count for vm in plan.vms) <= SMALL:  # the failure tests place every VM
         assert all(len(row) == len(each.headers) for each in registers(plan) for row in each.rows)
@@ -34,7 +40,7 @@ def assert_whole(plan):
 
 
 @for_any(BENT, few=15, many=600)
-def test_build_kit_is_generated_for_real_plans_with_unusual_values(plan):
+def test_build_kit_is_generated_for_realistic_plans_modified_with_unusual_values(plan):
     assert_whole(plan)
 
 

@@ -1,4 +1,7 @@
-"""Tests for how the build plan presents assumed values that still need confirmation."""
+"""Tests for how the build plan shows assumed values, such as those the quick start fills in.
+
+These values still need to be confirmed.
+"""
 
 from dataclasses import replace
 
@@ -24,7 +27,10 @@ POWER = Assumption(field="host/power_plan", reason="Full speed", sort="design")
 
 @pytest.fixture(scope="module")
 def derived():
-    """Return a derived plan with three assumptions and unverified hardware certification."""
+    """Return a plan from the quick start with three values marked as assumed, not confirmed.
+
+    The certification of its hardware has not been verified.
+    """
     return replace(derive(THREE_NODES), assumed=(MEMORY, VLAN, POWER))
 
 
@@ -33,8 +39,9 @@ def document_of(plan, info=INFO):
 
 
 def rows_of(plan):
-    """Return the rows of each table of values to confirm, keyed by table caption.
+    """Return the build plan's tables of assumed values that still need to be confirmed.
 
+    The result maps each table caption to a list of rows, and each row is a tuple of cell texts.
     No-break spaces are replaced with ordinary spaces.
     """
     tables = [each for each in tables_to_confirm(plan) if isinstance(each, Table)]
@@ -47,7 +54,7 @@ def rows_of(plan):
 
 
 @pytest.mark.slow
-def test_plan_with_assumptions_is_proposal_listing_values_to_confirm(derived):
+def test_build_plan_with_assumed_values_is_labeled_proposal_and_lists_values_to_confirm(derived):
     html = html_of(derived)
 
     assert document_of(derived).kind == "Proposal"
@@ -56,7 +63,7 @@ def test_plan_with_assumptions_is_proposal_listing_values_to_confirm(derived):
     assert "Full speed" not in html
 
 
-def test_proposal_verdict_ignores_questions_of_later_stages(derived):
+def test_verdict_at_proposal_stage_ignores_open_questions_that_only_matter_later(derived):
     assert check(derived).verdict == "incomplete"
 
     cover = document_of(derived).cover
@@ -67,7 +74,7 @@ def test_proposal_verdict_ignores_questions_of_later_stages(derived):
     )
 
 
-def test_released_proposal_shows_stage_in_status_and_footer(derived):
+def test_build_plan_released_with_assumptions_says_proposal_stage_in_status_and_footer(derived):
     document = document_of(derived, ISSUED)
 
     assert ("Status", "For construction, proposal stage") in document.facts
@@ -82,7 +89,7 @@ def test_cover_verdict_depends_on_plan_stage(derived, stage, verdict):
     assert ("proposal stage" in document.footer) is (stage == "proposal")
 
 
-def test_proposal_cover_says_open_questions_can_wait_until_order():
+def test_cover_at_proposal_stage_says_open_questions_can_wait_until_order_is_placed():
     plan = example("article-fc")
     nodes = tuple(replace(node, update_level=None) for node in plan.nodes)
 
@@ -92,7 +99,7 @@ def test_proposal_cover_says_open_questions_can_wait_until_order():
     assert "can wait until the order" in cover.text
 
 
-def test_plan_with_confirmed_assumptions_is_no_longer_proposal(derived):
+def test_build_plan_is_no_longer_labeled_proposal_after_assumed_values_are_confirmed(derived):
     places = [place for place, each in assumed_places(derived).items() if each is not POWER]
     confirmed = confirm(derived, places)
     assert confirmed.assumed == (POWER,)
@@ -149,7 +156,7 @@ def test_confirmed_values_are_excluded_from_assumption_table():
     assert where == "NICs of nodes\nHV01, HV02: 3 places"
 
 
-def test_assumption_can_cover_entire_list_or_section():
+def test_assumption_table_lists_values_when_entire_node_list_or_host_section_is_assumed():
     assumed = tuple(Assumption(field=field, sort="client") for field in ("nodes", "host"))
     plan = replace(example("article-fc"), assumed=assumed)
 

@@ -48,7 +48,7 @@ def filled(pdf):
     "name",
     [pytest.param(each, marks=() if each in QUICK else pytest.mark.very_slow) for each in NAMES],
 )
-def test_build_plan_pdf_is_compact_and_lists_open_points_once(drawn, name):
+def test_build_plan_pdf_is_compact_and_mentions_unset_values_only_on_open_points_page(drawn, name):
     nodes = len(example(name).nodes)
     reader = pypdf.PdfReader(io.BytesIO(drawn(name)))
     texts = [" ".join(page.extract_text().split()) for page in reader.pages]
@@ -104,7 +104,10 @@ def test_omitted_chapters_are_listed_in_document_control():
 
 
 def chapter_texts(plan, *left_out):
-    """Return the HTML of each build plan chapter, keyed by title."""
+    """Return the HTML of each build plan chapter, keyed by title.
+
+    ``left_out`` names the chapters to omit from the document.
+    """
     document = build_plan(plan, check(plan), replace(INFO, left_out=left_out))
     return {
         each.title: document_html(replace(document, sections=(each,), cover=None))
@@ -113,7 +116,7 @@ def chapter_texts(plan, *left_out):
 
 
 @pytest.mark.slow
-def test_ip_addresses_appear_in_build_steps_or_else_in_nodes_chapter():
+def test_ip_addresses_move_to_nodes_chapter_when_build_steps_chapter_is_omitted():
     plan = example("iscsi-2node-2025")
     all_chapters = chapter_texts(plan)
     without_steps = chapter_texts(plan, "steps")
@@ -140,7 +143,7 @@ def test_mandatory_chapters_cannot_be_omitted():
     ]
 
 
-def test_chapter_absent_from_plan_is_not_listed_as_omitted():
+def test_chapter_that_does_not_apply_to_plan_is_not_listed_as_omitted():
     plan = a_plan()
     assert CHAPTERS["failures"] not in titles_without(plan)
 
@@ -151,7 +154,7 @@ def words_of(plan):
     return " ".join(Html(html_of(plan)).text.split())
 
 
-def test_only_unverified_requirements_get_sign_off_checkbox():
+def test_only_requirements_not_verified_by_analysis_get_sign_off_checkbox():
     plan = example("article-3nic-iscsi")
     demands = (
         Requirement(name="All VMs run", measure="node_failure"),
@@ -188,7 +191,7 @@ def test_rack_failure_is_reported_unknown_if_node_has_no_rack():
     assert notice in words_of(replace(plan, nodes=(replace(first, rack=None), *others)))
 
 
-def test_build_plan_shows_no_usage_against_zero_capacity():
+def test_build_plan_never_shows_usage_as_n_of_0_when_capacity_is_zero():
     assert " of 0" not in words_of(example("broken-everything"))
 
 
@@ -279,7 +282,7 @@ def a_table(*rows, headers=("Name", "Same", "Empty", "Own", "Ready")):
     )
 
 
-def test_lean_table_drops_empty_and_constant_columns():
+def test_simplified_table_drops_empty_columns_and_moves_constant_columns_to_note():
     found = lean(a_table(("A", "25 GB", "none", "1", ""), ("B", "25 GB", "", "", "")))
 
     assert [(each.label, each.width) for each in found.headings] == [
@@ -299,7 +302,7 @@ def test_lean_table_drops_empty_and_constant_columns():
         (("EAST-1", "WEST-1"), ("EAST-1", "WEST-1")),
     ],
 )
-def test_checkbox_headers_drop_common_node_name_prefix(names, headers):
+def test_per_node_checkbox_column_headers_drop_common_prefix_of_node_names(names, headers):
     assert strip_common_prefix(names) == headers
 
 
@@ -315,8 +318,8 @@ def plain_text(name):
 
 
 @pytest.mark.slow
-def test_skipped_failure_tests_have_no_generic_acceptance_test():
-    """Losing the lab's only switch or its only power feed would stop the cluster."""
+def test_failure_test_skipped_as_unsafe_is_also_left_out_of_generic_acceptance_tests():
+    """In the lab example, losing the only switch or the only power feed stops the cluster."""
     lab, draft = plain_text("article-2nic-lab"), plain_text("half-done-2019")
 
     assert "Not tested, because the cluster would stop: LAB-SW, controller single of" in lab
@@ -328,7 +331,7 @@ def test_skipped_failure_tests_have_no_generic_acceptance_test():
 
 
 @pytest.mark.slow
-def test_values_missing_for_failure_test_are_listed_as_open_points():
+def test_build_plan_lists_unset_values_that_prevent_a_failure_test():
     found = plain_text("two-sites-2019")
 
     assert "Not tested before the open points are answered: power feed A" in found
@@ -348,7 +351,7 @@ def test_build_plan_avoids_doubled_words_and_keeps_capitalization():
 
 
 @pytest.mark.slow
-def test_few_open_points_are_merged_into_prerequisites_chapter():
+def test_open_points_chapter_is_merged_into_prerequisites_chapter_when_it_is_short():
     titles = {
         name: [
             each.title for each in build_plan(example(name), check(example(name)), INFO).sections

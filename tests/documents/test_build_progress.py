@@ -1,4 +1,7 @@
-"""Tests for how recorded build progress appears in documents, as checkmarks and a build record."""
+"""Tests for how completed and failed build steps appear in the build plan.
+
+They appear as checkmarks and in the build record, a table of the recorded attempts.
+"""
 
 from dataclasses import replace
 
@@ -47,7 +50,11 @@ def section(title, *attempts):
 
 
 def ticked(title, text, *attempts):
-    """Return the type and text of the per-node checkboxes in the row that contains ``text``."""
+    """Return ``(cell type, text)`` for each node's checkbox in one row of a build plan table.
+
+    The row is the one whose first cell contains ``text``, in the section named ``title``.
+    ``attempts`` are the recorded runs of build steps.
+    """
     table = next(each for each in section(title, *attempts) if hasattr(each, "rows"))
     row = next(row for row in table.rows if text in f"{row[0].lead}{row[0].text}")
     return [(cell.kind, cell.text) for cell in row[-len(PLAN.nodes) :]]
@@ -72,7 +79,7 @@ def test_completed_acceptance_tests_are_checked_with_date():
     assert ("check", "") not in boxes
 
 
-def test_build_record_lists_failed_attempts_and_merges_nodes():
+def test_build_record_lists_failed_attempts_and_shows_nodes_with_same_result_in_one_row():
     failed = attempt(ON_NODES, result="failed", message="No such adapter")
     later = "2026-12-22T09:00:00"
 
@@ -124,7 +131,9 @@ def test_word_export_shows_checkmarks_for_completed_steps():
         (("5.3", "Another step", ""), None),
     ],
 )
-def test_renumbered_step_is_matched_by_title_or_script(recorded, number):
+def test_recorded_step_is_matched_by_title_or_script_name_after_steps_are_renumbered(
+    recorded, number
+):
     tasks = [
         Task("5.3", "Compare the nodes", "05.3-Compare-nodes.ps1", ()),
         Task("8.2", "Compare the nodes", "08.2-Compare-nodes.ps1", ()),
@@ -137,7 +146,7 @@ def test_renumbered_step_is_matched_by_title_or_script(recorded, number):
     assert (found and found.number) == number
 
 
-def test_skipped_step_counts_as_neither_done_nor_next():
+def test_skipped_build_step_is_not_counted_as_done_or_suggested_as_next_step():
     skipped = attempt(TASKS[0], result="skipped")
 
     state = build_state(step_progress(PLAN, [skipped]))

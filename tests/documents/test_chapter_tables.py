@@ -30,14 +30,14 @@ def _context():
     return Context({}, use_l10n=False)
 
 
-def test_document_info_has_rule_pack_and_survives_json_round_trip():
+def test_document_info_names_rule_pack_by_default_and_survives_json_round_trip():
     info = DocumentInfo(made_on="2026-11-20")
 
     assert info.rule_pack != ""
     assert DocumentInfo(**info.as_json()) == info
 
 
-def test_cells_with_unset_values_are_marked_as_open():
+def test_table_cells_with_unset_values_say_not_set_and_are_flagged_as_open_points():
     rows = storage.volume_table(with_storage(a_plan(), volumes=(a_volume(),))).rows
 
     marked = {cell.text for row in rows for cell in row if cell.is_open}
@@ -142,7 +142,7 @@ def test_incomplete_memory_calculation_lists_missing_values():
     assert memory.undecided == ("Memory of HV01",)
 
 
-def test_failed_node_without_usable_memory_subtracts_zero():
+def test_memory_table_subtracts_0_gib_when_failed_node_had_no_usable_memory():
     rows = texts(memory_of(example("broken-everything")).sum)
 
     assert ("minus HV-PRODUCTION-BERLIN-01, down", "0\u202fGiB") in rows

@@ -33,7 +33,7 @@ def text():
 
 
 @pytest.mark.parametrize("version", VERSIONS[2:])
-def test_report_script_uses_available_cmdlets_except_known_gaps(version):
+def test_report_script_cmdlets_exist_in_each_windows_version_apart_from_listed_exceptions(version):
     known = commands_of(version)
 
     lacking = {

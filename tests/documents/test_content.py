@@ -76,7 +76,7 @@ def test_word_output_contains_text_of_every_block():
     assert [phrase for phrase in WORDS if phrase not in text] == []
 
 
-def test_change_texts_transforms_text_but_not_svg_figures():
+def test_transforming_all_texts_of_document_leaves_svg_figures_unchanged():
     changed = change_texts(a_document(), str.upper)
 
     assert changed.sections[0].body[3].text == ("SOME ", "STRONG", " WORDS")
@@ -101,7 +101,7 @@ def test_tint_ranges_from_white_to_full_color():
     assert (tint("#0e5a60", 1), tint("#0e5a60", 0)) == ("#0e5a60", "#ffffff")
 
 
-def test_trimmed_table_drops_empty_columns_and_dashes_empty_cells():
+def test_trimmed_table_drops_empty_columns_and_puts_dash_in_empty_cells():
     headings = (Heading("A", 50, "text"), Heading("B", 25, "text"), Heading("C", 25, "text"))
     table = blocks.make_trimmed_table(
         headings, [tuple(map(TableCell, row)) for row in (("a", "", "c"), "b  ")]

@@ -17,7 +17,7 @@ def texts(table):
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_operational_duties_cite_facts_valid_for_plan_version(version):
+def test_operational_duties_cite_documented_facts_that_apply_to_plans_windows_version(version):
     plan = storage(a_plan(windows_server=version), type="iscsi", volumes=(a_volume(),))
     known = facts()
 
@@ -56,7 +56,7 @@ def test_upgrade_advice_depends_on_rolling_upgrade_support(version, expected):
     assert rows["Newer Windows Server version"] == expected
 
 
-def test_revalidation_table_has_caveat_only_before_2012():
+def test_revalidation_table_has_caveat_note_only_for_versions_before_windows_server_2012():
     old, new = (
         operation.validation_duties(a_plan(windows_server=each)) for each in ("2008r2", "2012")
     )

@@ -9,7 +9,7 @@ from tests.support.builders import example
 
 
 @pytest.mark.parametrize("name", ["article-fc", "broken-everything", "half-done-2019"])
-def test_forecast_lists_every_validation_test_exactly_once(name):
+def test_predicted_validation_results_list_every_validation_test_exactly_once(name):
     plan = example(name)
     report = check(plan)
 
@@ -20,7 +20,7 @@ def test_forecast_lists_every_validation_test_exactly_once(name):
     assert sorted(named) == sorted(line.name for line in forecast(plan, report).lines)
 
 
-def test_forecast_marks_warnings_that_apply_to_finished_cluster():
+def test_predicted_validation_results_say_which_tests_will_warn_once_cluster_is_built():
     plan = example("broken-everything")
 
     _, told, _ = forecast_blocks(plan, check(plan))

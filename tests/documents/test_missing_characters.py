@@ -67,7 +67,7 @@ def test_missing_character_warning_lists_at_most_eight_characters():
     )
 
 
-def test_collect_missing_does_not_swallow_other_warnings():
+def test_collecting_missing_character_warnings_does_not_swallow_other_warnings():
     with pytest.warns(DeprecationWarning, match="other"), collect_missing():
         warnings.warn("other", DeprecationWarning, stacklevel=1)
 
@@ -103,7 +103,9 @@ def test_worker_stores_missing_character_warning_with_document(row, alice, monke
     assert "(fonts-noto-cjk on Debian and Ubuntu) and restart Clusterwright." in warning
 
 
-def test_worker_restart_discards_drafts_with_missing_characters(row, alice, monkeypatch):
+def test_worker_restart_discards_draft_pdfs_that_have_characters_missing_from_fonts(
+    row, alice, monkeypatch
+):
     monkeypatch.setattr("planner.services.worker.close_old_connections", lambda: None)
     release = release_plan(row=row, by=alice, status="construction")
     stored = {}

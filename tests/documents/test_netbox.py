@@ -78,7 +78,11 @@ def test_netbox_references_resolve_to_earlier_files(file):
 
 
 def test_netbox_identifiers_of_two_clients_do_not_collide():
-    """Shared objects must match, because NetBox rejects a duplicate manufacturer or role."""
+    """Two clients with similar names must get different slugs and descriptions in NetBox.
+
+    Objects that clients share, such as manufacturers and device roles, must instead be exported
+    identically. Otherwise, NetBox would reject them as duplicates.
+    """
     plan = example("iscsi-2node-2025")
     first, second = (
         netbox_files(replace(plan, client=replace(plan.client, name=name)))

@@ -62,7 +62,7 @@ sys.stdout.buffer.write(render(plan, info()))
 
 
 def elsewhere(paths, places):
-    """Return the paths that lie outside all of ``places`` after symlinks are resolved."""
+    """Return the ``paths`` that are not under any directory in ``places``, resolving symlinks."""
     homes = {Path(os.path.realpath(place)) for place in places}
     return sorted(path for path in paths if homes.isdisjoint(_lineage(path)))
 
@@ -106,14 +106,17 @@ def run(command, plan, folder):
 
 @pytest.fixture(scope="module")
 def watched(plan, folder):
-    """Render the PDF under an audit hook, and return the PDF and the recorded audit events."""
+    """Render the plan's PDF under a Python audit hook, and return the PDF and the audit events."""
     log = folder / "events"
     pdf = run([sys.executable, "-m", "tests.documents.watched", str(log)], plan, folder)
     return pdf, [json.loads(line) for line in log.read_text().splitlines()]
 
 
 def opened(watched):
-    """Return a ``(path, is_write)`` pair for each file that was opened by name."""
+    """Return ``(path, is_write)`` for each file that was opened by name while rendering the PDF.
+
+    ``watched`` is the result of the fixture of that name: the PDF and its audit events.
+    """
     return {
         (str(path), bool(flags & WRITES))
         for event, (path, _mode, flags) in (each for each in watched[1] if each[0] == "open")

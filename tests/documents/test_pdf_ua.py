@@ -90,5 +90,5 @@ def test_pdf_ua_check_passes_on_conforming_document(statement):
     assert ua.STATEMENTS[statement](Tagged(pikepdf.open(io.BytesIO(small())))) == []
 
 
-def test_every_pdf_ua_check_has_injected_fault():
+def test_every_pdf_ua_check_has_a_test_case_that_makes_it_fail():
     assert set(ua.STATEMENTS) == {name for name, _make in FAULTS}

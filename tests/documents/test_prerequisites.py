@@ -46,7 +46,7 @@ def asked(plan, owner):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_every_owner_has_prerequisites_citing_existing_facts(name):
+def test_every_responsible_party_has_prerequisites_and_all_cited_fact_ids_exist(name):
     found = prerequisites(example(name))
 
     assert tuple(found) == get_args(Owner)
@@ -55,7 +55,7 @@ def test_every_owner_has_prerequisites_citing_existing_facts(name):
         assert {each for need in needs for each in need.facts} <= set(facts())
 
 
-def test_blades_count_rack_units_of_their_chassis_once():
+def test_rack_space_prerequisite_counts_rack_units_shared_by_blades_only_once():
     blades = [
         a_node(f"HV0{index}", rack="R1", rack_unit=unit, height_units=2, chassis="C1")
         for index, unit in enumerate((10, 10, 12))
@@ -86,7 +86,7 @@ def test_prerequisites_count_direct_cables_once_and_list_bmc_ports():
 
 
 @pytest.mark.parametrize("name", [name for name in NAMES if name != "broken-everything"])
-def test_prerequisites_cite_facts_valid_for_plan_version(name):
+def test_prerequisites_cite_documented_facts_that_apply_to_plans_windows_version(name):
     plan = example(name)
     known = facts()
 
@@ -101,7 +101,7 @@ def test_prerequisites_cite_facts_valid_for_plan_version(name):
     assert wrong == []
 
 
-def test_no_owner_has_duplicate_prerequisites():
+def test_no_responsible_party_is_given_the_same_prerequisite_twice():
     for name in NAMES:
         for needs in prerequisites(example(name)).values():
             texts = [(need.what, need.values) for need in needs]
@@ -135,8 +135,8 @@ def test_vlan_prerequisites_list_ports_of_each_switch():
         ),
     ],
 )
-def test_vlan_tagged_by_nodes_is_requested_as_tagged(name, vlans):
-    """Virtual switches and RoCE NICs tag traffic even when they carry only one network."""
+def test_prerequisites_request_tagged_switch_ports_for_vlans_that_nodes_tag(name, vlans):
+    """Virtual switches and RoCE NICs add VLAN tags even when they carry only one network."""
     needs = asked(example(name), "network")
 
     found = [what.partition(" for ")[2] for what in needs if what.startswith("VLAN ")]
@@ -276,8 +276,11 @@ def test_iscsi_prerequisites_list_target_initiators_and_luns():
     )
 
 
-def test_prerequisites_request_only_accounts_for_zones_and_shares():
-    """Build steps create zones, shares and the witness share, so only permission is needed."""
+def test_prerequisites_request_accounts_that_can_create_fibre_channel_zones_and_file_shares():
+    """The build steps create the zones, file shares and witness share themselves.
+
+    The prerequisites therefore only need to ask for permission to create them.
+    """
     fabrics, share = example("fc-8node-2025"), storage(a_plan(a_node("HV1")), type="smb")
 
     zones = asked(fabrics, "storage")[
@@ -431,7 +434,10 @@ def test_licenses_are_counted_by_core_for_2016_and_later(version, sockets, cores
 
 
 def test_license_prerequisite_matches_proposal_license_count():
-    """A license covers two processors and two VMs, so counting only processors gives too few."""
+    """One Windows Server 2012 Standard license covers two processors and two VMs.
+
+    Counting only the processors would therefore give too few licenses.
+    """
     plan = example("shared-sas-2012")
 
     need = next(n for n in prerequisites(plan)["order"] if "LIC-07" in n.facts)
@@ -463,7 +469,7 @@ def test_power_prerequisite_claims_no_redundancy_for_single_feed():
         ),
     ],
 )
-def test_many_iqns_are_summarized_as_pattern_or_workbook_reference(names, expected):
+def test_long_iqn_list_is_replaced_by_name_pattern_or_reference_to_build_workbook(names, expected):
     nodes = (a_node(name, iscsi_initiator=iqn) for name, iqn in names.items())
     plan = storage(a_plan(*nodes), type="iscsi")
 
@@ -472,7 +478,7 @@ def test_many_iqns_are_summarized_as_pattern_or_workbook_reference(names, expect
     assert need.values == expected
 
 
-def test_media_prerequisite_names_minimum_build_for_processor():
+def test_installation_media_prerequisite_names_minimum_windows_build_for_processor_model():
     node = a_node(processor=Processor(model="EPYC 9754", cores_per_socket=128))
 
     needs = asked(a_plan(node), "order")

@@ -18,7 +18,9 @@ PLAN = a_plan(a_node("HV01"), a_node("HV02"), vms=(a_vm("VM01"),))
 
 
 @pytest.mark.very_slow
-def test_printer_output_is_identical_with_prestarted_or_killed_process(tmp_path, monkeypatch):
+def test_printer_renders_same_pdf_with_prestarted_process_and_after_that_process_is_killed(
+    tmp_path, monkeypatch
+):
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     with Printer() as printer:
         printer.keep_ready(1)

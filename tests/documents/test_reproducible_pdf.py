@@ -44,7 +44,7 @@ def alone(plan):
 
 @pytest.mark.very_slow
 def test_pdf_is_independent_of_hash_seed_time_zone_and_locale(plan, alone):
-    """The reference PDF also comes from a new process, which has its own hash seed."""
+    """The ``alone`` fixture is the digest of the same PDF, rendered with another hash seed."""
     environment = {"PYTHONHASHSEED": "4242", "TZ": "Asia/Tokyo", "LANG": "C"}
 
     made = subprocess.run(
@@ -74,7 +74,7 @@ def test_pdf_is_independent_of_hash_seed_time_zone_and_locale(plan, alone):
     ids=lambda other: next(iter(other)),
 )
 @pytest.mark.very_slow
-def test_changing_document_info_field_changes_pdf_bytes(plan, alone, other):
+def test_changing_document_metadata_such_as_author_or_date_changes_pdf_bytes(plan, alone, other):
     assert digest(render(plan, replace(INFO, **other))) != alone
 
 

@@ -44,7 +44,7 @@ def on_iscsi(*nodes, **values):
     return storage(a_plan(*nodes, networks=NETWORKS), type="iscsi", **values)
 
 
-def test_nodes_with_equal_paths_share_table_row():
+def test_nodes_with_same_iscsi_paths_share_one_table_row():
     volumes = (
         a_volume("V1", array="SAN01"),
         a_volume("V2", array="san01", presented_to=("hv03",)),
@@ -89,7 +89,7 @@ def test_expected_paths_note_describes_mpio_setting(mpio, text):
 
 
 @pytest.mark.parametrize(("ports", "count"), [((), "not set"), (PORTS, "0")])
-def test_path_count_is_not_set_only_if_array_has_no_ports(ports, count):
+def test_iscsi_path_count_is_not_set_if_array_has_no_ports_and_0_if_none_is_reachable(ports, count):
     plan = on_iscsi(a_node(), arrays=(an_array(ports=ports),))
 
     assert texts(expected_paths(plan))[0][-1] == count

@@ -81,7 +81,7 @@ def test_step_checkboxes_are_clickable_content_controls():
     assert boxes == [("1", TICKED), ("0", BOX), ("0", BOX)]
 
 
-def test_node_name_header_row_is_horizontal_and_repeats():
+def test_step_table_header_has_horizontal_text_and_repeats_on_every_page():
     word = written(STEPS)
 
     (steps,) = (each for each in word.tables if each.rows[0].cells[0].text == "Step")
@@ -131,7 +131,11 @@ def test_signatures_stay_on_same_page_as_preceding_text():
 
 
 def test_each_signature_field_has_separate_signing_line():
-    """Word draws a border between two same-style paragraphs directly below the first one."""
+    """Each signing line is the bottom border of a separate empty paragraph above its label.
+
+    If two paragraphs of the same style were adjacent, Word would draw the border between them
+    directly below the first one.
+    """
     word = written(blocks.Signatures((("For us", ("Place and date", "Signature")),)))
 
     *_, table = word.tables
@@ -164,7 +168,7 @@ def test_all_styles_inherit_font_from_normal_style():
     assert {(style.base_style.name, style.font.name) for style in ours} == {("Normal", None)}
 
 
-def test_chosen_option_header_and_total_stay_bold():
+def test_word_table_header_and_total_stay_bold_in_highlighted_column():
     """Word turns bold off if both the paragraph style and the character style set it."""
     chosen = Table("", (Heading("A", 100, "chosen"),), ((TableCell("EUR 100"),),), totals={0})
     word = written(chosen)
@@ -177,7 +181,7 @@ def test_chosen_option_header_and_total_stay_bold():
 
 
 @pytest.mark.parametrize(("accent", "follows"), [("#8a1f3d", True), ("#14181b", False)])
-def test_accent_uses_theme_color_unless_equal_to_text_color(accent, follows):
+def test_accent_color_becomes_word_theme_color_unless_it_equals_text_color(accent, follows):
     """If the text color became the theme accent, changing the theme would recolor all text."""
     chosen = Table("", (Heading("A", 100, "chosen"),), ((TableCell("EUR 100"),),))
     word = written(chosen, accent=accent)

@@ -1,8 +1,8 @@
-"""Checks of a build plan PDF against PDF/UA-1 (ISO 14289-1) and our own requirements.
+"""Checks of a build plan PDF against the PDF/UA-1 accessibility standard and our own rules.
 
-Each check is a small function that takes a ``Tagged`` document and returns the locations that
-violate the requirement. The checks are our own reading of part of the standard, not a formal
-validation.
+Each check is a small function that takes a parsed PDF (a ``Tagged``) and returns the locations that
+violate one requirement. The checks are our own interpretation of part of the standard (ISO
+14289-1), not a formal validation.
 """
 
 from tests.documents import ua_content, ua_document, ua_links, ua_structure

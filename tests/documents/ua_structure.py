@@ -123,10 +123,10 @@ def _width(row):
 
 @statement
 def captions_tables_first_or_last(tagged):
-    """Return the tables whose caption is repeated, empty, or neither first nor last.
+    """Return the tables that have several captions, an empty caption or a misplaced caption.
 
-    A caption is optional, because a table that continues on the next page appears to the reader as
-    a table without one.
+    A caption must be the table's first or last child. It is optional, because the part of a table
+    that continues on the next page appears as a table without a caption.
     """
     faults = []
     for table in _tables(tagged):

@@ -6,7 +6,7 @@ from planner.importers.application_list import ListedVm, read_applications
 from planner.importers.hardware_list import FaultyListError
 
 
-def test_application_list_yields_vms_that_have_application():
+def test_application_list_import_skips_vms_without_an_application():
     text = "My waves\n\nServer;Anwendung;Criticality\nerp1;ERP;High\nsql1;ERP;\nold;;\n"
 
     assert read_applications(text.encode()) == (

@@ -25,7 +25,10 @@ LINE = {
 
 
 def as_csv(*lines, delimiter=",", quoting=csv.QUOTE_ALL, headers=build_record.COLUMNS):
-    """Return a build record CSV with one row for each dict of overrides to ``LINE``."""
+    """Return the CSV text of a build record (the log of build steps), with one row per dict.
+
+    Each dict in ``lines`` overrides columns of the default row, ``LINE``.
+    """
     text = io.StringIO(newline="")
     writer = csv.writer(text, delimiter=delimiter, quoting=quoting)
     writer.writerow(headers)
@@ -77,7 +80,7 @@ def test_invalid_lines_are_reported_and_valid_lines_are_kept():
     )
 
 
-def test_ambiguous_date_is_reported_with_both_readings():
+def test_ambiguous_date_is_reported_with_both_possible_dates():
     record = read_record(as_csv({"Started": "3/4/2026 14:05", "Ended": "3/4/2026 14:06"}).encode())
 
     assert record.lines == ()
@@ -85,7 +88,7 @@ def test_ambiguous_date_is_reported_with_both_readings():
 
 
 @pytest.mark.parametrize("data", [b"", b"@{ Plan = 'x' }", b"%PDF-1.7\0\0", b"Name;Memory\nSQL;8"])
-def test_file_that_is_not_build_record_raises_other_file_error(data):
+def test_file_that_is_not_a_build_record_is_rejected_as_wrong_file_type(data):
     with pytest.raises(OtherFileError):
         read_record(data)
 

@@ -24,7 +24,10 @@ ANYTHING += ([[[]]], {"Name": []}, [{}], "999.999.999.999", "10.0.0.1", "%n", "a
 
 
 def places(part, path=()):
-    """Yield the path, as a tuple of keys and indexes, of every value in nested dicts and lists."""
+    """Yield the path of every value in ``part``, a structure of nested dicts and lists.
+
+    Each path is a tuple of keys and indexes that starts with ``path``.
+    """
     pairs = part.items() if isinstance(part, dict) else enumerate(part)
     for key, value in pairs:
         yield (*path, key)

@@ -13,7 +13,9 @@ from tests.support.cluster_reports import report_of
 @pytest.mark.parametrize(
     ("nodes", "resiliency"), [(2, "nested_two_way_mirror"), (4, "rack_level_nested_mirror")]
 )
-def test_four_data_copies_map_to_nested_resiliency_by_node_count(nodes, resiliency):
+def test_four_data_copies_mean_nested_mirror_on_two_nodes_and_rack_level_mirror_on_four(
+    nodes, resiliency
+):
     plan = converged_direct_2025()
     plan = replace(plan, nodes=plan.nodes[:nodes], vms=())
     report = report_of(plan)

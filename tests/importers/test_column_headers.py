@@ -66,7 +66,7 @@ def test_vm_headers_map_to_fields_and_units(line, columns):
     assert asked(line) == columns
 
 
-def test_nic_and_volume_headers_map_to_fields_of_that_class():
+def test_headers_in_nic_and_volume_lists_map_to_nic_and_volume_fields():
     assert asked("Node|Name|Speed Mbit/s", "Nic") == [
         ("owner", ""),
         ("name", ""),
@@ -106,7 +106,7 @@ def test_nic_and_volume_headers_map_to_fields_of_that_class():
         ("Nom|Prix total|Prix unitaire HT", "ServerOffer", [NAME, "", "price"]),
     ],
 )
-def test_ambiguous_header_maps_to_field_not_yet_taken(line, part, keys):
+def test_ambiguous_header_is_mapped_to_field_that_no_other_column_uses(line, part, keys):
     assert [key for key, _ in asked(line, part)] == keys
 
 
@@ -122,7 +122,9 @@ def test_ambiguous_header_maps_to_field_not_yet_taken(line, part, keys):
         ("Name|Powerstate", "x|x", None),
     ],
 )
-def test_second_row_is_joined_only_if_it_holds_headers_or_units(above, below, headers):
+def test_second_row_is_merged_into_header_row_only_if_it_holds_headers_or_units(
+    above, below, headers
+):
     assert join_second_row("Vm", above.split("|"), below.split("|")) == headers
 
 
@@ -140,7 +142,7 @@ def test_windows_version_is_matched_within_longer_text(text, value):
     assert matching_option(text, {"2012": "2012", "2012r2": "2012 R2", "2016": "2016"}) == value
 
 
-def test_choice_is_matched_in_other_languages_and_with_prefix():
+def test_cell_text_matches_field_choice_when_translated_or_prefixed_as_in_gen_2():
     assert matching_option("Gen 2", {"": "-", "1": "Generation 1", "2": "Generation 2"}) == "2"
     assert matching_option("TPM 2.0", {"none": "None", "1.2": "1.2", "2.0": "2.0"}) == "2.0"
     assert [matching_option(each, {"yes": "Yes", "no": "No"}) for each in ("Oui", "nein")] == [
@@ -150,7 +152,7 @@ def test_choice_is_matched_in_other_languages_and_with_prefix():
     assert matching_option("High", {"": "Not decided yet", "high": "High"}) == "high"
 
 
-def test_grid_labels_take_precedence_over_known_spellings():
+def test_imported_header_equal_to_app_column_label_maps_to_that_column_not_to_a_synonym():
     headers = read_headers(["Disk", "System disk"], "Vm", {"disks.name": "Disk"})
 
     assert [each.key for each in headers] == ["disks.name", "disks.size_gib"]

@@ -40,11 +40,11 @@ def test_date_round_trips_through_every_unambiguous_format(date, form):
         ("20251103", "2025-11-03"),
     ],
 )
-def test_date_with_only_one_possible_reading_is_parsed(text, date):
+def test_unambiguous_date_is_parsed_in_various_formats_and_languages(text, date):
     assert read_date(text) == date
 
 
-def test_ambiguous_date_is_rejected_with_both_readings():
+def test_ambiguous_date_is_rejected_with_message_naming_both_possible_dates():
     with pytest.raises(ValueError, match="write 2025-11-03 or 2025-03-11") as asked:
         read_date("11/3/2025")
 
@@ -59,6 +59,6 @@ def test_day_month_order_is_inferred_from_other_dates_in_column():
 
 
 @pytest.mark.parametrize("text", ["", "soon", "2025-13-01", "31.02.2025", "2025", "May 2025"])
-def test_invalid_date_is_rejected_with_example(text):
+def test_invalid_date_is_rejected_with_message_showing_valid_example(text):
     with pytest.raises(ValueError, match="such as 2025-11-30"):
         read_date(text)

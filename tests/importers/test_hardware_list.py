@@ -8,7 +8,10 @@ from tests.support.workbooks import workbook
 
 
 def one(text):
-    """Parse a hardware list with exactly one model and return its component and certifications."""
+    """Parse a list with exactly one hardware model, and return ``(component, certifications)``.
+
+    ``text`` is the content of the file, as text or bytes.
+    """
     (model,) = read_hardware(text if isinstance(text, bytes) else text.encode()).models
     return model.part, model.certifications
 
@@ -104,7 +107,7 @@ def test_title_above_header_row_is_skipped():
     assert one("Our servers\n\nHardware,Model\nserver,S1")[0].model == "S1"
 
 
-def test_hardware_list_is_read_from_matching_workbook_sheet():
+def test_hardware_list_is_found_on_second_sheet_of_workbook():
     rows = [["hardware", "model", "power_watts"], ["server", "S1", 1400]]
 
     assert one(workbook({"Notes": [["hello"]], "Servers": rows}))[0].power_watts == 1400

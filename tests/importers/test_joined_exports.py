@@ -9,12 +9,18 @@ HEADS = VINFO[0]
 
 
 def rows(inventory):
-    """Return each VM's name and the reason it was left out, which is empty if it was included."""
+    """Return ``(name, reason)`` for each VM that was read from the export files.
+
+    The reason says why the VM is left out of the import. It is empty if the VM is included.
+    """
     return [(each.name, each.left_out) for each in inventory.machines]
 
 
 def info(*vms, center="A"):
-    """Return an RVTools workbook for the vCenter ``center``, given ``(name, VM ID)`` pairs."""
+    """Return an RVTools workbook that lists ``vms``, which are ``(name, VM ID)`` pairs.
+
+    ``center`` identifies the vCenter that the VMs belong to.
+    """
     found = [[name, "poweredOn", "False", 4, 8192, 1, "PROD", key, center] for name, key in vms]
     return workbook({"vInfo": [HEADS, *found]})
 
@@ -38,7 +44,7 @@ def test_same_vm_name_in_two_vcenters_counts_as_two_vms():
     assert rows(found) == [("DC01", ""), ("DC01", "")]
 
 
-def test_vms_without_ids_are_deduplicated_by_name_across_files_only():
+def test_vms_without_ids_are_deduplicated_by_name_across_files_but_not_within_one_file():
     found = read("Name,RAM\nweb,8\nweb,4\ndb,8", "Name,RAM\nWEB,8\nweb,4\nweb,2\nnew,8")
 
     assert rows(found)[:3] == [("web", ""), ("web", ""), ("db", "")]
@@ -59,7 +65,7 @@ def test_value_missing_in_first_file_is_taken_from_next_file():
     assert (found.source, found.by_hand) == ("RVTools and A list", False)
 
 
-def test_separate_vdisk_file_joins_export_with_matching_vms():
+def test_separate_vdisk_file_is_merged_into_the_export_that_contains_its_vms():
     other = workbook(
         {"vInfo": [HEADS, ["APP", "poweredOn", "False", 2, 2048, 1, "X", "vm-1", "B"]]}
     )

@@ -1,4 +1,7 @@
-"""Tests for listing the checks that a VM export lacks data for, and the sheet or column needed."""
+"""Tests for the list of migration checks that are skipped because a VM export lacks data.
+
+Each entry in the list names the sheet or column that the check needs.
+"""
 
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceNic, SourceUse, SourceVm
 from planner.importers.vms.not_checked import NotChecked, not_checked
@@ -15,11 +18,11 @@ WEB = SourceVm(
 HOSTS = (SourceHost("esx1"),)
 
 
-def test_complete_export_leaves_nothing_unchecked():
+def test_no_migration_check_is_skipped_when_vm_export_is_complete():
     assert not_checked(Inventory("RVTools and Live Optics", (WEB,), hosts=HOSTS)) == ()
 
 
-def test_not_checked_names_missing_sheet_or_missing_columns():
+def test_skipped_migration_check_names_the_missing_sheet_or_columns():
     disks = ("physical_raw_disk", "virtual_raw_disk", "shared_disk", "independent_disk")
     cut = Inventory(
         "RVTools", (WEB,), hosts=HOSTS, unknown_traits=("snapshots", "shared_disk", "ide_disk")
@@ -50,7 +53,7 @@ def test_minimal_vinfo_leaves_os_hosts_vlans_and_utilization_unchecked():
     assert needs["Live Optics, or a CSV for Azure Migrate"] == "use over time"
 
 
-def test_plain_list_asks_for_export_only_for_virtual_machines():
+def test_rvtools_and_live_optics_exports_are_suggested_for_plain_vm_list_not_physical_servers():
     vms, servers = (
         not_checked(read(f"Name,vCPUs,RAM GB,OS,Type\na,2,8,Debian,{kind}"))
         for kind in ("Virtual", "Physical")

@@ -30,7 +30,10 @@ def plan():
 
 
 def edited(plan, change, revision=3):
-    """Export the plan's build workbook, apply ``change`` to it, and return the parsed sheets."""
+    """Export the plan's build workbook, edit it, and return its sheets as the importer reads them.
+
+    ``change`` is a function that edits the openpyxl workbook in place.
+    """
     book = openpyxl.load_workbook(io.BytesIO(register_workbook(plan, "2026-12-23", revision)))
     change(book)
     data = io.BytesIO()
@@ -144,7 +147,7 @@ def test_bmc_switch_port_and_cable_are_imported():
 
 
 @pytest.mark.slow
-def test_inter_switch_port_is_reported_but_not_imported():
+def test_port_entered_for_switch_to_switch_cable_is_reported_but_not_imported():
     plan = example("iscsi-2node-2025")
     first, *others = plan.switches
     plan = replace(plan, switches=(replace(first, connected_to=(others[0].name,)), *others))
@@ -185,7 +188,11 @@ def test_legacy_row_for_second_end_of_direct_cable_is_imported():
 
 @pytest.mark.slow
 def test_legacy_suggested_cable_label_is_not_imported_as_change():
-    """Older labels used the text entered for a direct cable, not the port at its other end."""
+    """Older workbooks suggested a different label for a direct cable.
+
+    Earlier Clusterwright versions built the label from the text that the user had entered for the
+    cable's other end. The current version uses the name of the port at that end.
+    """
     plan = switchless_2022()
     label = "EDGE-N1 SMB-1 > EDGE SMB-1"
 
@@ -196,7 +203,7 @@ def test_legacy_suggested_cable_label_is_not_imported_as_change():
 
 
 @pytest.mark.slow
-def test_different_wording_is_ignored_only_in_legacy_workbook():
+def test_changed_networks_cell_is_reported_unless_workbook_is_from_older_app_version():
     plan = example("iscsi-2node-2025")
 
     def reword(book):
@@ -217,7 +224,7 @@ def test_different_wording_is_ignored_only_in_legacy_workbook():
 
 
 @pytest.mark.slow
-def test_switch_rack_unit_is_imported_and_invalid_array_power_reported(plan):
+def test_switch_rack_unit_is_imported_while_invalid_array_wattage_is_reported(plan):
     switch, array = plan.switches[0].name, plan.storage.arrays[0].name
 
     def place(book):
@@ -232,7 +239,7 @@ def test_switch_rack_unit_is_imported_and_invalid_array_power_reported(plan):
 
 
 @pytest.mark.slow
-def test_entered_label_is_imported_although_suggested_label_changed(plan):
+def test_entered_cable_label_is_imported_even_if_suggested_label_changed_since_export(plan):
     def fill(book):
         cell(book["Cables"], ("HV01", "NIC1"), "Label at the port").value = "C-017"
 
@@ -246,7 +253,7 @@ def test_entered_label_is_imported_although_suggested_label_changed(plan):
 
 
 @pytest.mark.slow
-def test_suggested_labels_from_custom_pattern_are_not_imported():
+def test_cable_labels_generated_from_custom_pattern_are_not_imported_as_changes():
     plan = example("iscsi-2node-2025")
     data = register_workbook(plan, "2026-12-23", labels="{device}-{port}")
     sheets = read_workbook(data)
@@ -257,7 +264,7 @@ def test_suggested_labels_from_custom_pattern_are_not_imported():
 
 
 @pytest.mark.slow
-def test_suggested_length_in_other_notation_is_not_imported():
+def test_suggested_cable_length_retyped_in_another_notation_is_not_imported_as_change():
     plan = example("iscsi-2node-2025")
 
     def rewrite(book):
@@ -344,7 +351,7 @@ def test_value_mangled_by_excel_is_reported_and_not_imported(plan, value):
 
 
 @pytest.mark.slow
-def test_newer_plan_value_wins_over_workbook_value(plan):
+def test_value_changed_in_plan_after_export_is_not_overwritten_by_workbook_value(plan):
     def fill(book):
         cell(book["Nodes"], ("HV01",), "Serial number").value = "on site"
         cell(book["Nodes"], ("HV01",), "Firmware").value = "2.6"
@@ -360,7 +367,7 @@ def test_newer_plan_value_wins_over_workbook_value(plan):
 
 
 @pytest.mark.slow
-def test_conflicting_values_import_first_and_report_second(plan):
+def test_when_two_sheets_disagree_first_value_is_imported_and_second_is_reported(plan):
     def fill(book):
         cell(book["Nodes"], ("HV01",), "BMC address").value = "10.0.0.1"
         cell(book["IP addresses"], ("HV01", "BMC"), "IP address").value = "10.0.0.2"

@@ -106,7 +106,7 @@ def test_disk_is_shared_only_if_bus_sharing_is_enabled(bus, shared):
     assert any("is shared" in each for each in web.remarks) == shared
 
 
-def test_ft_and_connection_state_0_raise_no_migration_issue():
+def test_value_0_for_fault_tolerance_or_connection_state_is_not_a_migration_issue():
     headers = ["VM", "Powerstate", "CPUs", "Memory", "FT State", "Connection state"]
     info = [headers, ["web", "poweredOn", 2, 4096, 0, "0"], ["db", "poweredOn", 2, 4096, 4, "1"]]
     web, db = read(workbook({"vInfo": info})).machines
@@ -115,7 +115,7 @@ def test_ft_and_connection_state_0_raise_no_migration_issue():
     assert db.traits == ("fault_tolerance", "not_connected")
 
 
-def test_traits_without_source_sheet_or_column_are_unknown():
+def test_migration_issues_are_marked_unknown_when_their_sheet_or_column_is_missing():
     complete, alone = read(workbook(SHEETS)), read(workbook({"vInfo": VINFO}))
 
     assert set(complete.unknown_traits) == {

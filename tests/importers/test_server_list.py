@@ -63,7 +63,7 @@ def test_invalid_row_is_rejected_with_location_and_hint(rows, said):
     assert str(found.value).startswith(said)
 
 
-def test_incomplete_header_and_totals_rows_are_skipped_with_note():
+def test_incomplete_rows_repeated_headers_and_totals_rows_are_skipped_with_note():
     rows = "R660,32,512,14000\nR760,64,1024,on request\nR860,,,\n* without VAT,,,\n"
     found = read_servers(f"{HEADS}{rows}{HEADS}R960,64,1024,26000\nTotal,96,1536,40000".encode())
 

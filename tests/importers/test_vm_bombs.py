@@ -113,7 +113,7 @@ def test_harmful_files_are_rejected_within_time_and_memory_limits(tmp_path):
     assert max(mib for _, _, mib in answers.values()) < MAX_MIB
 
 
-def test_empty_rows_and_styled_far_corner_cell_are_ignored():
+def test_empty_rows_and_formatted_empty_cell_at_very_end_of_sheet_are_ignored():
     corner = '<row r="1048576"><c r="XFD1048576" s="0"/></row>'
     rows = "".join(
         f'<row r="{row_number}"><c r="A{row_number}" s="0"/></row>' for row_number in range(3, 5000)

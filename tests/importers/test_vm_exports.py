@@ -18,7 +18,10 @@ SAMPLES = Path(__file__).parent.parent / "data" / "rvtools"
 
 
 def read(*files):
-    """Parse VM export files into an ``Inventory`` without starting the sandbox subprocess."""
+    """Parse VM export files, given as text or bytes, and return the ``Inventory`` of their VMs.
+
+    Unlike in production, the files are parsed in this process rather than in a sandbox subprocess.
+    """
     data = [each.encode() if isinstance(each, str) else each for each in files]
     request = json.dumps(list(map(len, data))).encode() + b"\n" + b"".join(data)
     return plan_json.part_from_text(Inventory, reader.inventory_as_json(request))
@@ -139,7 +142,7 @@ def test_synthetic_rvtools_sample_is_imported_completely():
     assert [each.generation for each in found.machines] == [1, 2, 1]
 
 
-def test_real_rvtools_sample_is_read_by_rows_not_declared_range():
+def test_real_rvtools_sample_is_read_in_full_regardless_of_declared_sheet_dimensions():
     found = read((SAMPLES / "example1.xlsx").read_bytes())
 
     by_name = {each.name: each for each in found.machines}

@@ -80,7 +80,7 @@ def test_disk_sizes_are_parsed_in_every_supported_notation(text, expected):
     assert disks(read(text)) == expected
 
 
-def test_number_format_inferred_from_delimiter_is_noted():
+def test_import_adds_note_when_it_infers_thousands_separator_from_csv_delimiter():
     assert read('Name,Disk (GB)\nfs1,"1,200"\nfs2,"3,500"').notes[-1] == (
         'Disk (GB): "1,200" is read as 1200 GiB, as in other lists with commas between the cells.'
     )
@@ -186,7 +186,7 @@ def test_workbook_with_two_vinfo_sheets_is_rejected_naming_both():
         read(workbook({"East": info, "West": info}))
 
 
-def test_sheet_named_vms_does_not_hide_other_sheets():
+def test_other_sheets_are_still_imported_when_one_sheet_is_named_vms():
     rows = [["Name", "RAM (GB)"], ["a", 8]]
 
     assert len(read(workbook({"VMs": rows, "More": rows})).machines) == 2

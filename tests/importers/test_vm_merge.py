@@ -85,7 +85,7 @@ def test_reimport_keeps_values_missing_from_new_export():
     assert second.plan == first.plan
 
 
-def test_prefer_source_overwrites_values_edited_in_plan():
+def test_reimport_with_prefer_source_option_overwrites_values_edited_in_plan():
     first = joined(a_plan(), machine())
     plan = edited(first.plan, "WEB01", memory_gib=12)
 
@@ -173,7 +173,7 @@ def test_excluded_vm_is_listed_with_reason(values, reason):
     assert (line.outcome, line.reason) == (RowOutcome.OUT, reason)
 
 
-def test_import_assigns_anti_affinity_group_and_sole_virtual_switch():
+def test_imported_vm_is_assigned_its_anti_affinity_group_and_the_only_virtual_switch():
     tied = machine(rules=("Web apart", "Other"), nics=(SourceNic("NIC", vlan=10),))
     plan = a_plan(virtual_switches=(VirtualSwitch(name="VMs", type="external"),))
     inventory = source(tied, rules=(SourceRule("Web apart", True), SourceRule("Other")))
@@ -200,7 +200,9 @@ def test_volume_unknown_to_plan_is_left_unset_with_remark():
 
 
 @pytest.mark.parametrize(("kind", "answer"), [("fibre_channel", False), ("iscsi", None)])
-def test_imported_vm_has_virtual_fibre_channel_off_only_on_fc_storage(kind, answer):
+def test_import_sets_virtual_fibre_channel_to_off_on_fc_storage_and_leaves_it_unset_on_iscsi(
+    kind, answer
+):
     (vm,) = joined(a_plan(storage=Storage(type=kind)), machine()).plan.vms
 
     assert vm.virtual_fibre_channel is answer

@@ -1,6 +1,7 @@
-"""Tests for matching price lines that have no ``piece`` to the hardware in the plan.
+"""Tests for matching an offer's price lines to the plan's hardware when they lack a ``piece``.
 
-Such lines were saved by earlier versions or entered manually.
+The ``piece`` field stores the hardware configuration that a price applies to. Lines that were
+entered manually or saved by an earlier Clusterwright version do not have it.
 """
 
 from dataclasses import replace
@@ -30,10 +31,10 @@ PLAN = example("iscsi-6node-2022")
 
 
 def offer(**names):
-    """Return an offer as an earlier version saved it, optionally with some lines renamed.
+    """Return an offer whose price lines are in the format of an earlier Clusterwright version.
 
-    Each keyword is the last word of a line's model, such as ``R660``, and its value is the new
-    name.
+    Keyword arguments rename lines. The keyword is the last word of the line's hardware model, so
+    ``R660="Server"`` renames the line for the Dell PowerEdge R660.
     """
     return Offer(
         prices=tuple(
@@ -57,7 +58,7 @@ def reasons(offer, plan):
     return tuple(LANGUAGES["en"].open_price(offer, each) for each in found)
 
 
-def test_legacy_price_applies_to_configuration_in_its_name():
+def test_legacy_price_line_stays_valid_when_its_name_describes_the_planned_hardware():
     assert reasons(offer(), PLAN) == ()
     assert reasons(offer(R660=f"{SERVER}, with rails"), PLAN) == ()
 
@@ -79,11 +80,13 @@ def test_legacy_price_applies_to_configuration_in_its_name():
     ],
     ids=["memory", "one more", "storage"],
 )
-def test_legacy_price_does_not_apply_to_changed_configuration(change, reason):
+def test_legacy_price_line_needs_repricing_when_planned_hardware_or_quantity_changes(
+    change, reason
+):
     assert reasons(offer(), change(PLAN))[0] == reason
 
 
-def test_legacy_price_without_configuration_in_name_needs_repricing():
+def test_legacy_price_line_needs_repricing_when_its_name_omits_hardware_configuration():
     (reason,) = reasons(offer(R660="Server R660"), PLAN)
 
     start = "Server R660: the price may be for another configuration"
@@ -98,7 +101,7 @@ def test_legacy_offer_json_round_trips_without_piece_field():
 
 
 @pytest.mark.parametrize("name", ["s2d-4node-2022", "half-done-2019", "article-fc"])
-def test_piece_of_price_line_survives_json_round_trip(name):
+def test_hardware_configuration_of_price_line_survives_json_round_trip(name):
     new = Offer(prices=plan_prices({"A": example(name)}, TEXTS))
 
     assert offer_json.loads(offer_json.dumps(new)) == new

@@ -11,9 +11,10 @@ from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
 
 
 def counted(plan, kind):
-    """Return how many items of ``kind`` the plan needs.
+    """Return the quantity of each item of ``kind``, such as ``"switch"``, that the plan needs.
 
-    Each key is a tuple of the item's type, its model or size, and the data that is still missing.
+    Each key of the dict is ``(type, model or size, missing data)``, where the last value says what
+    the plan does not yet specify about the item.
     """
     return {
         (piece.type, piece.model or piece.size_gib, piece.lacks): count
@@ -46,7 +47,7 @@ def test_s2d_drives_are_counted_by_type_and_size():
     assert counted(replace(plan, storage=Storage(type="iscsi")), "drive") == {}
 
 
-def test_unplanned_drives_and_storage_are_listed_as_missing():
+def test_drives_and_storage_not_yet_specified_in_plan_are_listed_as_missing():
     pool = Storage(type="storage_spaces_direct")
 
     assert counted(a_plan(a_node(), storage=pool), "drive") == {("", None, "drives"): 1}
@@ -59,7 +60,7 @@ def test_switches_are_listed_as_missing_unless_ports_are_cabled_directly():
     assert counted(a_plan(node), "switch") == {("fibre_channel", None, "switches"): 1}
 
 
-def test_switches_are_listed_as_missing_if_node_site_has_none():
+def test_switches_are_listed_as_missing_if_a_node_is_in_a_site_without_switches():
     here, there = (a_node(name, site=name, nics=(a_nic(),)) for name in ("Here", "There"))
     switch = Switch(name="S", kind="ethernet", site="here", model="S4128")
     either = replace(switch, site=None)
@@ -82,7 +83,7 @@ def test_unconnected_fibre_channel_ports_require_switches():
 
 
 def test_switch_without_model_is_described_by_port_count_and_speed():
-    """The count includes one inter-switch link and is rounded up to a common switch size."""
+    """The port count includes one inter-switch link and is rounded up to a common switch size."""
     switch = Switch(name="LAN", kind="ethernet")
 
     def inside(nodes, **port):
@@ -159,7 +160,9 @@ def test_hyper_v_server_without_windows_vms_needs_no_licenses():
 
 
 @pytest.mark.parametrize(("vms", "edition", "packs"), [(10, "Standard", 10), (11, "Datacenter", 2)])
-def test_hyper_v_server_guests_get_cheaper_license_edition(vms, edition, packs):
+def test_windows_vms_on_hyper_v_server_are_licensed_with_cheaper_of_standard_and_datacenter(
+    vms, edition, packs
+):
     node = a_node(sockets=2, cores_per_socket=16)
     vms = (Vm(name="APP", count=vms, guest_os="Windows Server 2019"),)
     plan = a_plan(node, edition="hyper_v_server", vms=vms)
@@ -180,7 +183,7 @@ def test_desktop_windows_vms_get_separate_license_line():
     assert names[-1] == "Licences for desktop Windows, 40 VMs"
 
 
-def test_server_quantity_mismatch_is_reported_when_plan_shrinks():
+def test_mismatch_of_offered_and_planned_server_count_is_reported_after_node_is_removed():
     plan = example("iscsi-6node-2022")
     smaller = replace(plan, nodes=plan.nodes[:5])
     line = Price(group="hardware", name="Support", quantity={"A": 6}, counts="server")

@@ -25,7 +25,7 @@ def spans(found):
     return [(str(each.start), str(each.end)) for each in found.phases]
 
 
-def test_phases_run_in_sequence_after_decision_in_whole_weeks():
+def test_project_phases_last_whole_weeks_and_run_in_sequence_after_decision_deadline():
     found = dates()
 
     assert (str(found.decide_by), str(found.start)) == ("2027-01-22", "2027-01-25")

@@ -1,7 +1,7 @@
-"""Tests that an offer's total either covers everything the plan needs or is incomplete.
+"""Tests that an offer's total price includes everything the plan needs or is marked incomplete.
 
-The test prices depend on memory, cores, sizes and editions, so that ``cost`` can calculate the
-expected total directly from the plan.
+The test prices are formulas based on memory, cores, storage sizes and Windows editions, so that the
+``cost`` helper can calculate the expected total directly from the plan.
 """
 
 import math
@@ -92,9 +92,9 @@ def switch(kind, model):
 
 
 def licence_packs(plan):
-    """Return the price of all Windows Server licenses in cents, or ``None`` if it is unknown.
+    """Return the price in cents of the plan's Windows Server licenses, or ``None`` if unknown.
 
-    The number of licenses for each node comes from ``licences``.
+    The number of licenses for each node comes from the production function ``licences``.
     """
     need = {}
     minimum, maximum = (licences(each, tolerated(plan)).nodes for each in (plan, with_guest(plan)))
@@ -142,7 +142,10 @@ def licence_price(version, edition):
 
 
 def price_of(piece):
-    """Return the unit price that ``cost`` would use for the configuration in ``piece``."""
+    """Return the test price in cents for one unit of ``piece``, a hardware item or license.
+
+    The ``cost`` helper uses the same prices to calculate the expected total.
+    """
     if piece.kind == "server":
         return server_price(piece.cores, piece.memory_gib)
     if piece.model == "Licences for desktop Windows":
@@ -251,7 +254,7 @@ A_CHANGE = st.sampled_from([*CHANGES])
 
 
 def with_prices(offer):
-    """Return a copy of the offer with a unit price on every line whose ``piece`` is complete."""
+    """Return a copy of the offer with a test price on each line whose item is fully specified."""
     return replace(
         offer,
         prices=tuple(
@@ -268,7 +271,10 @@ def lines(plans):
 
 
 def planned(offer, plans):
-    """Return the offer updated to match the plans, together with its unpriced items."""
+    """Update the offer's price lines to match ``plans``, a dict of plans by option letter.
+
+    Return the updated offer and the items that still have no price.
+    """
     return as_planned(with_pieces(offer, plans, TEXTS), plans, TEXTS)
 
 
@@ -277,7 +283,7 @@ def total_of(offer, plans, key="A"):
 
 
 @for_any(st.sampled_from(PLANS), few=80, many=500)
-def test_total_matches_plan_cost_and_survives_irrelevant_changes(plan):
+def test_offer_total_equals_plan_cost_even_after_plan_changes_that_do_not_affect_price(plan):
     offer = Offer(prices=lines({"A": plan}))
 
     assert bool(total_of(offer, {"A": plan})) == (plan.title != DRAFT)
@@ -294,7 +300,7 @@ def test_total_matches_plan_cost_and_survives_irrelevant_changes(plan):
     few=250,
     many=5000,
 )
-def test_total_of_changed_plan_is_correct_or_incomplete(given):
+def test_offer_total_after_plan_change_is_either_correct_or_marked_incomplete(given):
     plan, names = given
     changed = plan
     for name in names:
@@ -314,7 +320,7 @@ def test_total_of_changed_plan_is_correct_or_incomplete(given):
     many=2000,
 )
 def test_options_with_different_hardware_get_separate_totals(given):
-    """Each total also includes a manually entered line that both options share."""
+    """Each option's total also includes mounting rails, a manually entered line in both options."""
     plan, first, second = given
     rails = Price(group="hardware", name="Rails", unit_price_cents=77, quantity={"A": 2})
     offer = Offer(options=(Option(key="A"),), prices=(rails, *lines({"A": plan})))
@@ -338,7 +344,11 @@ def with_nodes(number, storage="iSCSI, 20 TB", **answers):
 
 
 def test_client_owned_servers_stay_free_in_legacy_offers():
-    """Earlier versions split the servers into two lines with manually entered quantities."""
+    """Earlier Clusterwright versions saved two price lines with manually entered quantities.
+
+    One line held the servers that the client already owns, at a price of zero, and the other held
+    the new servers.
+    """
     plan = with_nodes(3)
     server, *others = lines({"A": plan})
     free = replace(server, unit_price_cents=0, quantity={"A": 2}, counts="server")

@@ -5,7 +5,10 @@ from django.db.migrations.executor import MigrationExecutor
 
 @pytest.fixture
 def latest(settings):
-    """Return the newest migration, after recording all as applied: tests do not run them."""
+    """Mark all migrations as applied, and return the newest ``planner`` migration.
+
+    They have to be marked because the test database is created without running migrations.
+    """
     settings.MIGRATION_MODULES = {}
     executor = MigrationExecutor(connection)
     executor.migrate(executor.loader.graph.leaf_nodes(), fake=True)

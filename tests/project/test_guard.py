@@ -1,4 +1,8 @@
-"""Tests for the query guard, which fails requests that read rows without an owner filter."""
+"""Tests for the query guard, a test helper that catches queries without an access filter.
+
+A request fails unless each query is filtered by the current user or by rows that the user is
+already known to have access to.
+"""
 
 import pytest
 from django.test import RequestFactory
@@ -16,13 +20,18 @@ def row(alice, team):
 
 @pytest.fixture
 def asked(row, bob):
-    """Return the query guard's state for a request by Bob, who is a member of the team."""
+    """Return a ``guard.Asked`` for a request by Bob, who is a member of the team.
+
+    The query guard uses this object to track which rows the request may read.
+    """
     request = RequestFactory().get("/")
     request.user = bob
     return guard.Asked(request)
 
 
-def test_guard_accepts_only_queries_scoped_to_user_or_known_rows(asked, row, bob, alice):
+def test_query_guard_accepts_only_queries_filtered_by_user_or_by_rows_already_authorized(
+    asked, row, bob, alice
+):
     def passes(rows):
         return guard.scoped(rows.query, asked)
 

@@ -11,7 +11,11 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 
 
 def printed(name, *options):
-    """Run ``bench.<name>`` on SQLite and return its printed results as a dict keyed by label."""
+    """Run the stress test ``bench.<name>`` on SQLite, and return the results that it prints.
+
+    The dict maps the label of each output line to its value. ``options`` are command-line
+    arguments.
+    """
     done = subprocess.run(
         [sys.executable, "-m", f"bench.{name}", *options],
         cwd=ROOT,
@@ -34,7 +38,7 @@ def test_concurrent_edits_survive_killed_web_workers():
 
 
 @pytest.mark.very_slow
-def test_killing_any_process_loses_or_corrupts_no_data():
+def test_no_data_is_lost_or_corrupted_when_any_process_is_killed():
     table = printed("kills", "--kills", "8", "--seed", "3", "--ready", "60")
 
     assert table["kills"] == "8"

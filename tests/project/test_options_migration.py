@@ -1,6 +1,7 @@
-"""Tests for migration 0050, which groups the option plans of each proposal into one deal.
+"""Tests for migration 0050, which links the alternative plans of each proposal to each other.
 
-Before this migration, the options of a stored proposal were independent plans.
+A proposal offers the client one or more options, each of which is a plan. Before this migration,
+these plans were independent. Afterward, they form a group called a deal.
 """
 
 from importlib import import_module
@@ -53,7 +54,10 @@ def plan(team, alice):
 
 
 def propose(row, **plans):
-    """Store a proposal for ``row`` in the old format, with each option referring to a plan."""
+    """Store a proposal on the plan ``row`` in the format used before migration 0050.
+
+    ``plans`` maps each option letter to the plan that the option refers to.
+    """
     options = tuple(Option(key=key, plan=str(each.code)) for key, each in plans.items())
     text, now = offer_json.dumps(Document(options=options)), timezone.now()
     stored = Offer.objects.create(plan=row, document=text, made_at=now, changed_at=now)
@@ -61,12 +65,14 @@ def propose(row, **plans):
 
 
 def designs(row, user):
-    """Return the node names of each option in the plan's current proposal, by option key."""
+    """Map each option letter in the current proposal of ``row`` to that option's node names."""
     found = draft(row, read_offer(current_offer(row)), user)
     return {key: [node.name for node in plan.nodes] for key, plan in found.plans.items()}
 
 
-def test_plans_in_proposal_become_options_of_first_plan(plan, alice, mallory):
+def test_migration_links_plans_offered_in_proposal_to_plan_on_which_proposal_is_stored(
+    plan, alice, mallory
+):
     one, two, three = plan("one"), plan("two"), plan("three")
     Guest.objects.create(plan=two, user=mallory)
     propose(one, A=one, C=two)
@@ -100,7 +106,7 @@ def test_plan_used_by_several_proposals_is_copied(plan, alice):
     assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 
-def test_copy_of_plan_with_split_history_passes_verification(plan, alice):
+def test_plan_copied_by_migration_has_intact_revisions_even_if_its_history_was_split(plan, alice):
     one, two, split = plan("one"), plan("two"), plan("split", client=Client(name="Contoso"))
     other = a_plan(a_node("split1"), client=Client(name="Fabrikam"))
     split = save_plan(row=split, plan=other, version=1, by=alice)
@@ -129,7 +135,7 @@ def test_plan_listed_twice_in_proposal_becomes_two_options(plan, alice):
     assert plans_of(two).keys() == {"A", "B", "C"}
 
 
-def test_option_plan_of_deleted_proposal_stays_out_of_recycle_bin(plan, alice):
+def test_offered_plan_stays_visible_if_proposal_is_stored_on_plan_in_recycle_bin(plan, alice):
     one, two = plan("one"), plan("two")
     propose(one, A=one, B=two)
     move_to_recycle_bin(row=one, by=alice)
@@ -142,7 +148,9 @@ def test_option_plan_of_deleted_proposal_stays_out_of_recycle_bin(plan, alice):
     }
 
 
-def test_deal_includes_proposal_plan_but_not_other_clients_plan(plan, alice):
+def test_migration_puts_plan_that_stores_proposal_in_deal_but_not_plan_of_another_client(
+    plan, alice
+):
     one, two, foreign = plan("one"), plan("two"), plan("foreign", client=Client(name="Contoso"))
     PlanRow.objects.exclude(pk=foreign.pk).update(client_name="Fabrikam")
     propose(one, A=two, B=foreign)

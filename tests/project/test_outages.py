@@ -98,7 +98,10 @@ def stored_cache(settings):
 
 
 def test_idle_session_can_read_pages_with_read_only_database(web, alice, team, stored_cache):
-    """The session's last activity cannot be saved, and expired cache entries cannot be deleted."""
+    """The page must load although two routine database writes fail.
+
+    These writes save the time of the session's last activity and delete expired cache entries.
+    """
     row = create_plan(team=team, plan=a_plan(), by=alice)
     session = web.session
     session[TIMES] = [time.time() - 2 * STEP_S] * 2

@@ -1,4 +1,4 @@
-"""The migrations that rename models and fields keep every row, in both directions."""
+"""Tests that the migrations that rename models and fields keep every row, forward and backward."""
 
 import pytest
 from django.apps import apps
@@ -29,7 +29,11 @@ OLD_FIELDS = {
 
 
 def read_rows(registry, *, old=False):
-    """Return the rows of every affected model, by the model's current name."""
+    """Return the rows of every model that the migrations rename or whose fields they rename.
+
+    The result is keyed by each model's current name. Models are looked up in the app registry
+    ``registry``, under their former model and field names if ``old`` is true.
+    """
     rows = {}
     for name in OLD_MODELS | OLD_FIELDS:
         columns = [each.attname for each in apps.get_model("planner", name)._meta.concrete_fields]

@@ -29,7 +29,11 @@ BODIES = {
 
 @pytest.fixture
 def run(tmp_path, monkeypatch):
-    """Return a function that runs one of the ``BODIES`` in a sandboxed subprocess."""
+    """Return a function that runs a code snippet in a sandboxed subprocess and returns its reply.
+
+    The function takes the snippet's key in ``BODIES``, the request bytes, an optional monitoring
+    callback and resource limits.
+    """
 
     def start(name, request=b"", check=None, **limits):
         module = tmp_path / f"body_{name}.py"
@@ -56,7 +60,7 @@ def test_monitored_subprocess_handles_request_larger_than_pipe_buffer(run):
     assert run("echo", b"x" * 1_000_000, check=lambda: None) == b"X" * 1_000_000
 
 
-def test_exception_in_check_callback_aborts_subprocess(run):
+def test_subprocess_is_aborted_when_callback_that_monitors_it_raises_exception(run):
     def give_up():
         raise InterruptedError
 
@@ -71,7 +75,7 @@ def test_subprocess_print_output_is_not_part_of_response(run):
     assert run("prints") == b"answer"
 
 
-def test_subprocess_refusal_is_raised_with_original_message(run):
+def test_refusal_in_subprocess_raises_refused_error_in_parent_with_same_message(run):
     with pytest.raises(sandbox.RefusedError, match=r"^No, because of this\.$"):
         run("refuses")
 
@@ -111,7 +115,7 @@ def test_sleeping_subprocess_is_stopped_at_time_limit(run):
 
 
 @pytest.mark.slow
-def test_cpu_limit_ends_busy_subprocess_without_parent(tmp_path):
+def test_cpu_time_limit_ends_busy_subprocess_without_help_from_parent_process(tmp_path):
     """If the parent is killed, the subprocess's own CPU time limit must still end it."""
     code = "from planner import sandbox; sandbox.limit_process(1024, 1)\nwhile True: pass"
 

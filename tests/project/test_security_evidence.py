@@ -29,7 +29,10 @@ def test_files_and_tests_cited_in_security_docs_exist(name):
 
 
 def requirements(page, row):
-    """Return the ASVS requirement numbers that the regex ``row`` captures in ``page``."""
+    """Return the OWASP ASVS requirement numbers in the document ``page``, as tuples of integers.
+
+    ``row`` is a regex that captures the requirement numbers in one table row.
+    """
     cells = re.findall(row, (ROOT / page).read_text("utf-8"), re.MULTILINE)
     return [tuple(map(int, each.split("."))) for cell in cells for each in cell.split(", ")]
 

@@ -75,7 +75,7 @@ def test_first_start_serves_setup_page_with_style_sheet(monkeypatch, tmp_path):
 
 @pytest.mark.django_db
 def test_migration_lock_excludes_other_database_connections():
-    """A second server, such as one on another host, must wait until the first has finished."""
+    """A second server, such as one on another host, must wait while the first runs migrations."""
     if connection.vendor != "postgresql":
         pytest.skip("SQLite serves one machine, and has no such lock")
     other = connection.copy()

@@ -14,10 +14,10 @@ READ = ("ALLOWED_HOSTS", "PORT", "PUBLIC_URL")
 
 @pytest.fixture
 def told(tmp_path, monkeypatch, settings):
-    """Return a function that loads the settings with the given environment variables.
+    """Return a function that reloads the settings with the given environment variables.
 
-    The function returns the HSTS header of a response and an absolute URL as it would appear in
-    emails.
+    The function returns two values that depend on those settings: the HSTS header of a response,
+    and the absolute URL of the plan list as it would appear in emails.
     """
 
     def ask(**variables):

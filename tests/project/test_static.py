@@ -62,7 +62,7 @@ def test_vendored_files_match_checksums_in_readme(file, named_in):
 
 
 @pytest.mark.slow
-def test_trimmed_bootstrap_has_rules_for_exactly_used_classes():
+def test_trimmed_bootstrap_css_keeps_all_used_classes_and_no_unused_ones():
     all_classes = classes_of(bootstrap.WHOLE.read_text())
 
     assert classes_of(bootstrap.MADE.read_text()) == bootstrap.find_used_classes() & all_classes

@@ -288,7 +288,9 @@ WRITERS = {
 
 
 @pytest.mark.parametrize(("writer", "module"), WRITERS.items())
-def test_output_writer_is_called_only_from_designated_module(writer, module):
+def test_csv_excel_word_and_email_writers_are_each_called_only_from_their_designated_module(
+    writer, module
+):
     called = re.compile(rf"(?<![\w\"]){re.escape(writer)}\(")
 
     places = [

@@ -78,15 +78,16 @@ WITHOUT_FACTS = {
 }
 
 
-def test_every_expected_fault_without_facts_is_mapped_to_rule():
+def test_faults_of_broken_example_without_fact_citation_are_each_mapped_to_a_rule():
     assert {entry["fault"] for entry in FAULTS if not entry["facts"]} == set(WITHOUT_FACTS)
 
 
 def rests_on(fault, rule):
-    """Return whether ``rule`` is one that should detect the expected ``fault``.
+    """Return whether ``rule`` should detect ``fault``, a known fault of the broken example plan.
 
-    A fault with facts must share a fact with the rule. Otherwise the rule must have the fault's
-    source and be the one listed in ``WITHOUT_FACTS``.
+    If the fault cites documented facts (entries of the fact index), the rule must cite at least one
+    of the same facts. Otherwise, the rule must have the same source as the fault, and
+    ``WITHOUT_FACTS`` must map the fault to the rule.
     """
     if fault["facts"]:
         return not set(fault["facts"]).isdisjoint(rule.facts)
@@ -128,7 +129,7 @@ def test_two_nic_lab_in_production_is_not_acceptable():
     assert (report.verdict, report.acceptable) == ("unsupported", False)
 
 
-def test_certified_two_nic_layout_is_only_risk_on_2008_r2():
+def test_iscsi_sharing_heartbeat_nic_is_risk_but_still_supported_on_windows_2008_r2():
     plan = replace(example("article-2nic-lab"), environment="production")
 
     report = check(certified_for_its_version(plan))
@@ -138,7 +139,7 @@ def test_certified_two_nic_layout_is_only_risk_on_2008_r2():
     assert [f.level for f in fallback] == [Level.RISK]
 
 
-def test_two_nic_fallback_is_unsupported_in_2012():
+def test_iscsi_sharing_heartbeat_nic_is_unsupported_on_windows_2012():
     plan = replace(example("article-2nic-lab"), environment="production", windows_server="2012")
 
     report = check(certified_for_its_version(plan))
@@ -183,7 +184,7 @@ def test_report_is_sorted_and_deterministic(file):
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_empty_plan_is_incomplete_in_every_version(version):
+def test_empty_plan_gets_incomplete_verdict_for_every_windows_version(version):
     report = check(a_plan(windows_server=version))
 
     assert report.verdict == "incomplete"
@@ -209,7 +210,7 @@ def test_accepted_finding_stays_listed_and_leaves_verdict_unchanged():
     }
 
 
-def test_report_about_returns_only_findings_at_or_below_path():
+def test_filtering_report_by_path_returns_only_findings_at_or_below_that_path():
     report = check(example("broken-everything"))
 
     about = report.about("nodes/*/nics")
@@ -227,7 +228,7 @@ def test_report_about_returns_only_findings_at_or_below_path():
         ("nodes", "Nodes"),
     ],
 )
-def test_subject_label_turns_path_into_readable_names(subject, label):
+def test_subject_label_turns_object_path_of_finding_into_readable_names(subject, label):
     assert subject_label(subject) == label
 
 
@@ -258,7 +259,7 @@ def test_rules_import_only_modules_from_rule_pack_folders():
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("folder", PACK_FOLDERS)
-def test_change_in_any_rule_pack_folder_changes_digest(folder, tmp_path):
+def test_editing_file_in_any_rule_pack_folder_changes_rule_pack_hash(folder, tmp_path):
     for each in PACK_FOLDERS:
         shutil.copytree(PLANNER / each, tmp_path / "one" / each)
     shutil.copytree(tmp_path / "one", tmp_path / "other")
@@ -315,7 +316,9 @@ def test_finding_acceptance_expires_after_last_day(today, holds):
     ],
     ids=["its model", "its name", "another node", "a part of it"],
 )
-def test_accepted_finding_reopens_when_its_subject_changes(path, change, holds):
+def test_acceptance_of_finding_lapses_when_the_node_it_concerns_gets_another_model(
+    path, change, holds
+):
     plan = accepted_of(example("article-2nic-lab"))
     (line,) = plan.accepted
     assert line.subject == "nodes/LAB-HV1"
@@ -333,7 +336,11 @@ def test_accepted_finding_reopens_when_its_subject_changes(path, change, holds):
 
 
 def with_part(part, steps, change):
-    """Return a copy of ``part`` with ``change`` applied at a path of field names and indexes."""
+    """Return a copy of the plan object ``part`` with new values on one nested object.
+
+    ``steps`` is the path to the nested object, such as ``["nodes", "0"]``. ``change`` maps field
+    names to their new values.
+    """
     if not steps:
         return replace(part, **change)
     key, index, *rest = steps
@@ -351,7 +358,7 @@ def test_plan_without_nodes_or_with_node_without_nics_is_incomplete(name):
     assert check(replace(plan, nodes=(*plan.nodes[:-1], bare))).verdict == "incomplete"
 
 
-def test_single_node_is_reported_without_follow_up_capacity_risks():
+def test_single_node_is_reported_as_too_few_nodes_without_extra_failover_capacity_risks():
     plan = example("iscsi-2node-2025")
     plan = replace(plan, nodes=plan.nodes[:1])
     assert plan.capacity.node_failures_to_tolerate == 1
@@ -373,7 +380,7 @@ def test_version_dependent_finding_names_node_with_older_windows():
 
 
 @pytest.mark.parametrize("name", ["half-done-2019", "s2d-4node-2022"])
-def test_unknown_stage_raises_error_listing_valid_stages(name):
+def test_unknown_project_stage_raises_error_listing_valid_stages(name):
     """The stage is validated even if the plan has no open questions."""
     with pytest.raises(ValueError, match='"propsal": use proposal or order or build or handover'):
         check(example(name), stage="propsal")

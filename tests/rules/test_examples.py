@@ -17,9 +17,10 @@ MODULES = sorted({rule_id.partition(".")[0] for rule_id in examples()})
 
 
 def wrong_examples(module, wrong):
-    """Run ``wrong`` on every example of the rules in ``module`` and return the mismatches.
+    """Check every example of the rules in ``module`` and return the errors found.
 
-    The result is keyed by rule ID and example number.
+    ``wrong`` is a function that takes a rule and an example and returns that example's errors. The
+    result maps "<rule ID>, example <number>" to those errors.
     """
     found = {}
     for rule_id in (each for each in examples() if each.startswith(f"{module}.")):
@@ -54,7 +55,7 @@ def checked(rule, plan):
 
 @pytest.mark.sampled(4)
 @pytest.mark.parametrize("module", MODULES)
-def test_rule_examples_pass_and_fail_in_every_listed_version(module):
+def test_rule_accepts_passing_example_and_flags_failing_one_in_each_listed_windows_version(module):
     def wrong(rule, example):
         only_asks = example.fails is None
         edits = example.unknown if only_asks else example.fails
@@ -95,7 +96,7 @@ def test_rule_examples_cover_open_question_and_not_applicable_cases(module):
     assert wrong_examples(module, lambda *each: list(wrong(*each))) == {}
 
 
-def test_rule_examples_cover_every_fact_and_version_of_their_rule():
+def test_examples_of_each_rule_cover_all_its_documented_facts_and_windows_versions():
     missing = {}
     for rule_id, found in examples().items():
         rule = RULES[rule_id]

@@ -9,12 +9,12 @@ def test_rule_coverage_page_is_up_to_date():
     assert written == as_markdown(), "bin/plan coverage > docs/rule-coverage.md"
 
 
-def test_coverage_exemptions_name_only_existing_facts_without_rule():
+def test_facts_exempt_from_rule_coverage_exist_and_are_not_checked_by_any_rule():
     checked = {row.fact.id for row in coverage() if row.rules}
 
     assert set(reasons()) - set(facts()) == set()
     assert set(reasons()) & checked == set()
 
 
-def test_every_fact_has_rule_acceptance_test_or_exemption_reason():
+def test_every_documented_fact_is_checked_by_rule_or_acceptance_test_or_is_exempt():
     assert [row.fact.id for row in coverage() if row.open] == []

@@ -1,7 +1,7 @@
-"""Tests that removing values from a valid plan causes only open questions, never problems.
+"""Tests that removing values from a valid plan causes open questions but no other findings.
 
-Setting a value therefore never causes an unrelated problem. It may lead to further questions, but
-only from a rule that needed the value or about the same object.
+Filling in a missing value therefore never causes an unrelated finding. It may lead to further open
+questions, but they must come from a rule that needed the value or concern the same object.
 """
 
 import random
@@ -39,7 +39,11 @@ LEADS_ON = {"model", "type", "kind", "mode", "edition", "sr_iov"}
 
 
 def answers(part, place=()):
-    """Yield the path (field names and indexes) of every value that is set but may be missing."""
+    """Yield the path of every optional value that is set in ``part``, a plan or plan object.
+
+    A path is a tuple of field names and list indexes. Fields for which ``None`` is a real answer
+    rather than a missing value are skipped.
+    """
     for key, annotation in field_annotations(type(part)).items():
         value = getattr(part, key)
         if is_dataclass(value):
@@ -62,7 +66,10 @@ def value_at(part, place):
 
 
 def answered(part, place, value):
-    """Return a copy of ``part`` with the value at the path ``place`` replaced."""
+    """Return a copy of the plan or plan object ``part`` with one nested field set to ``value``.
+
+    ``place`` is the path to that field, as a tuple of field names and list indexes.
+    """
     step, *rest = place
     if isinstance(step, int):
         return (*part[:step], answered(part[step], rest, value), *part[step + 1 :])
@@ -75,7 +82,10 @@ def leads_on(plan, place):
 
 
 def subject_of(plan, place):
-    """Return the finding subject (a path of names) of the object holding the value at ``place``."""
+    """Return the path by which findings refer to the object that holds the field at ``place``.
+
+    For example, ``("nodes", 0, "model")`` gives ``nodes/HV01``.
+    """
     names = []
     for length, step in enumerate(place[:-1], 1):
         thing = value_at(plan, place[:length])
@@ -109,7 +119,7 @@ def questions(report):
 
 
 def follows(subject, thing):
-    """Return whether the path ``subject`` is ``thing``, lies inside it or contains it.
+    """Return whether two object paths are equal, or one object is nested inside the other.
 
     Arrays and volumes depend on each other, so any two paths below ``storage/`` also match.
     """
@@ -154,7 +164,7 @@ def test_removing_random_values_causes_no_new_problem(drawn):
 
 
 @for_any(TITLE_AND_CHANCE, few=40, many=3000)
-def test_setting_missing_value_raises_only_related_open_questions(drawn):
+def test_filling_in_missing_value_causes_only_open_questions_related_to_that_value(drawn):
     title, seed = drawn
     plan = PLANS[title]
     chance = random.Random(seed)  # noqa: S311 -- gaps to try, not a secret

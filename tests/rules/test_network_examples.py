@@ -68,7 +68,7 @@ def test_network_rules_report_nothing_on_valid_examples(name):
 
 
 @pytest.mark.parametrize(("version", "level"), [("2008r2", "risk"), ("2012", "unsupported")])
-def test_two_nic_lab_gets_one_finding_for_iscsi_with_heartbeat(version, level):
+def test_two_nic_lab_example_gets_one_finding_for_iscsi_sharing_heartbeat_network(version, level):
     plan = replace(an_example("article-2nic-lab"), windows_server=version)
 
     about_private = [each for each in in_short(findings(plan)) if each[2] == "networks/Private"]

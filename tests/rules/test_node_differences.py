@@ -33,18 +33,18 @@ def test_compare_nodes_reports_difference_despite_missing_value():
     ]
 
 
-def test_compare_nodes_asks_for_each_missing_value_if_others_agree():
+def test_compare_nodes_reports_open_question_per_missing_value_if_other_nodes_agree():
     assert checked("1", None, "1", None) == [
         Unknown("nodes/HV02", "firmware"),
         Unknown("nodes/HV04", "firmware"),
     ]
 
 
-def test_compare_nodes_asks_only_once_if_all_values_are_missing():
+def test_compare_nodes_reports_one_open_question_if_value_is_missing_on_all_nodes():
     assert checked(None, None, None) == [Unknown("nodes/HV01", "firmware")]
 
 
-def test_compare_overrides_asks_once_and_reports_with_oldest_version():
+def test_unset_edition_gives_one_open_question_and_mixed_editions_give_one_finding():
     undecided = Unknown("", "edition")
     open_plan = a_plan(a_node(), a_node("HV02"))
     mixed_plan = a_plan(

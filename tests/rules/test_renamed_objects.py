@@ -27,7 +27,10 @@ def turned(text):
 
 
 def called_otherwise(part, named=False):
-    """Return a copy of ``part`` with all object names, and all references to them, changed."""
+    """Return a copy of the plan or plan object ``part`` with every object renamed by ROT13.
+
+    References to the objects change to match. ``named`` says whether to rename ``part`` itself.
+    """
     changes = {}
     for key, annotation in field_annotations(type(part)).items():
         value = getattr(part, key)

@@ -22,11 +22,11 @@ HALF_DONE = EXAMPLES / "half-done-2019.json"
         ("backup_product", "handover"),
     ],
 )
-def test_stage_of_returns_stage_that_needs_field(field, stage):
+def test_each_field_maps_to_project_stage_in_which_it_is_first_required(field, stage):
     assert stage_of(field) == stage
 
 
-def test_open_questions_accumulate_from_stage_to_stage():
+def test_each_project_stage_includes_open_questions_of_earlier_stages():
     plan = plan_json.loads(HALF_DONE.read_bytes())
     full_report = check(plan)
     reports = [check(plan, stage=stage) for stage in STAGES]
@@ -40,7 +40,7 @@ def test_open_questions_accumulate_from_stage_to_stage():
         assert len(report.findings) + len(report.later) == len(full_report.findings)
 
 
-def test_check_command_with_stage_defers_later_questions(capsys):
+def test_check_command_stage_option_defers_open_questions_of_later_project_stages(capsys):
     cli.main(["check", "--stage", "proposal", "--format", "json", str(HALF_DONE)])
     proposal = json.loads(capsys.readouterr().out)
     cli.main(["check", "--format", "json", str(HALF_DONE)])

@@ -40,7 +40,7 @@ def test_policy_silences_advice_but_not_risks():
     assert ADVICE not in report.passed
 
 
-def test_finding_refused_by_policy_leaves_plan_supported_but_unacceptable():
+def test_finding_that_team_policy_forbids_makes_plan_unacceptable_but_still_supported():
     report = check(plan_with_both(), TeamPolicy(refused=frozenset({RISK})))
 
     assert levels(report, RISK) == {(Level.RISK, "refused")}

@@ -37,7 +37,7 @@ def test_vm_rules_report_nothing_on_valid_examples(name):
     assert found(name) == set()
 
 
-def test_vm_rules_without_facts_find_their_faults_in_broken_example():
+def test_vm_rules_that_cite_no_documented_fact_find_expected_faults_in_broken_example():
     expected = {
         ("guests.not-on-an-external-switch", "risk", "vms/WEB"),
         ("vms.not-highly-available", "advice", "vms/CLUSTER_PRODUCTION_1"),

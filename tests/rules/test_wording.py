@@ -27,7 +27,7 @@ def test_pluralize_uses_singular_only_for_one(number, text):
     assert pluralize(number, "NIC") == text
 
 
-def test_labels_quoted_in_remediations_match_existing_field_labels():
+def test_field_labels_quoted_in_rule_remediations_exist():
     labels = {field.label for fields in FIELDS.values() for field in fields.values()}
     quoted = {
         (rule.id, label) for rule in RULES.values() for label in re.findall("“(.+?)”", rule.remedy)

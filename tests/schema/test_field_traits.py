@@ -1,4 +1,8 @@
-"""Checks that stop a new field of the plan from leaking, repeating or changing fingerprints."""
+"""Tests that every plan field declares how it is copied and serialized.
+
+Otherwise, a new field could leak client data, duplicate a value that must be unique, or change the
+fingerprints of existing plans.
+"""
 
 import ast
 import json
@@ -24,10 +28,11 @@ def holds_text(annotation):
 
 
 def find_text_fields(model=Plan, *, in_list=False):
-    """Yield the name and traits of each text field, and whether it belongs to a list item.
+    """Yield ("Class.field", field metadata, is in a list item) for each text field of a plan.
 
-    Names and references are left out, because every copy needs them. So are the fields of a
-    hardware model, and those inside an object that is removed as a whole.
+    Names and references are skipped, because every copy of a plan needs them. Also skipped are the
+    fields that describe a hardware model, and the fields of an object that is removed entirely as
+    client data.
     """
     for name, annotation in field_annotations(model).items():
         info, inner = field_infos(model)[name], part_of(model, name)
@@ -39,7 +44,10 @@ def find_text_fields(model=Plan, *, in_list=False):
 
 
 def find_field_keys(path):
-    """Yield each class and field name that a source file spells out as text."""
+    """Yield the (class name, field name) pairs that string literals in a source file refer to.
+
+    An example is ``"Nic.driver"``.
+    """
     text = path.read_text("utf-8")
     if path.suffix == ".toml":
         lines = re.findall(r'^fields = ("""[^"]*|"[^"]*)', text, re.MULTILINE)
@@ -71,8 +79,13 @@ def test_every_text_field_of_a_list_item_states_whether_it_is_unique():
     assert not undecided, "Add unique=True or unique=False to these fields."
 
 
-def test_every_new_field_is_marked_as_added():
-    """The file lists the fields that released versions always write, so it must never change."""
+def test_every_new_plan_field_is_marked_as_added_so_fingerprints_stay_unchanged():
+    """Never change ``fields-always-written.json`` to make this test pass.
+
+    That file lists the fields that released versions of Clusterwright always write to a plan's
+    JSON. Mark a new field with ``added=True`` instead, or the fingerprints (content hashes) of
+    existing plans will change.
+    """
     released = json.loads(ALWAYS_WRITTEN.read_text("utf-8"))
     expected = {f"{model}.{name}" for model, names in released.items() for name in names.split()}
 
@@ -86,7 +99,7 @@ def test_every_new_field_is_marked_as_added():
     assert always_written == expected, "A new field needs added=True, or fingerprints will change."
 
 
-def test_every_field_that_a_table_names_exists():
+def test_every_plan_field_named_in_python_or_toml_string_exists():
     source = ROOT / "planner"
     paths = [*source.rglob("*.py"), *source.rglob("*.toml")]
     keys = {(*key, path.name) for path in paths for key in find_field_keys(path)}

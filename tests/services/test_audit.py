@@ -109,7 +109,7 @@ def test_inserted_forged_event_is_detected(events, team, number):
     assert first_broken_event(team) == BrokenLink(number, "was changed, or what stood before it")
 
 
-def test_deleted_event_chain_record_is_detected(events, team):
+def test_deleting_record_that_tracks_last_audit_event_of_team_is_detected(events, team):
     EventChain.objects.filter(team=team).delete()
 
     assert first_broken_event(team) == BrokenLink(1, "is not the last one that was written")
@@ -209,7 +209,7 @@ def test_deleted_revision_is_detected_as_missing(saved, number):
     assert first_broken_revision(saved) == BrokenLink(number, "is missing")
 
 
-def test_rehashed_revision_history_is_detected_through_audit_events(saved, team, alice):
+def test_audit_events_expose_revisions_that_were_altered_and_given_new_hashes(saved, team, alice):
     record(team=team, kind="plan.exported", text="exported", by=alice, plan=saved)
     saved.history_sha256 = None
     for revision in saved.revisions.order_by("number"):

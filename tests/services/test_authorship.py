@@ -1,4 +1,4 @@
-"""Tests that documents name the main author of a plan and the person who released it."""
+"""Tests that documents name a plan's main author and the user who released the plan."""
 
 from dataclasses import replace
 

@@ -31,7 +31,7 @@ def _read_anew():
 
 
 @pytest.mark.slow
-def test_document_cache_key_covers_every_module_of_pdf_process():
+def test_document_cache_key_depends_on_every_project_module_that_pdf_process_imports():
     command = [sys.executable, "-c", LOADED]
     loaded = subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True).stdout
     ours = {Path(each) for each in loaded.split() if Path(each).is_relative_to(ROOT / "planner")}

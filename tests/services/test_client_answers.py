@@ -1,4 +1,4 @@
-"""Tests that the client's decision is appended to the PDF of a release."""
+"""Tests that a client's decision on a release is appended to that release's PDF."""
 
 import re
 from io import BytesIO

@@ -1,4 +1,4 @@
-"""Tests of document exports, which are generated once per content and stored for a while."""
+"""Tests of document exports, which are stored temporarily and reused for identical content."""
 
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -71,7 +71,11 @@ def content(export):
 
 
 def made(row, by, data=b"%PDF-", now=NOW, **options):
-    """Create and return a finished export of the current revision."""
+    """Create and return a finished document export of the plan's current revision.
+
+    ``by`` is the requesting user, ``data`` is the file content, and ``options`` go to
+    ``ExportOptions``.
+    """
     export = exports.request_document(row=row, by=by, options=ExportOptions(**options), now=now)
     exports.store_document(jobs.claim_job(export, now=now), data, now=now)
     exports.prune_exports(row)
@@ -85,7 +89,7 @@ def test_requesting_document_creates_waiting_job(row, alice):
     assert (export.requested_by, export.asked_at) == (alice, NOW)
 
 
-def test_repeated_request_reuses_existing_export(row, alice, bob, asked):
+def test_repeated_document_request_reuses_existing_export(row, alice, bob, asked):
     assert exports.request_document(row=row, by=bob, now=NOW) == asked
     exports.store_document(jobs.claim_job(asked), b"%PDF-")
     again = exports.request_document(row=row, by=bob, now=NOW)
@@ -103,14 +107,18 @@ def test_different_revision_release_or_branding_creates_new_export(row, alice, a
     assert len({asked.pk, issued.pk, rebranded.pk, revision.pk}) == 4
 
 
-def test_stored_validation_report_leads_to_new_export(row, alice, asked):
+def test_uploading_validation_report_makes_next_document_request_create_new_export(
+    row, alice, asked
+):
     report = ValidationReport((), "", "", ())
     store_validation_report(row=row, data=b"x", file_name="r.htm", report=report, by=alice)
 
     assert exports.request_document(row=row, by=alice) != asked
 
 
-def test_release_keeps_its_export_after_branding_code_and_plan_change(row, alice, monkeypatch):
+def test_release_reuses_its_export_after_changes_to_branding_rendering_code_and_plan(
+    row, alice, monkeypatch
+):
     release = release_plan(row=row, by=alice, status="approval")
     first = made(row, alice, release=release)
     teams.save_branding(team=row.team, name="Platform", accent="#084b49")
@@ -145,7 +153,7 @@ def test_finished_document_is_stored_with_size_and_sha256(claim, row):
     assert content(export) == b"abc"
 
 
-def test_result_of_worker_that_lost_claim_leaves_no_file(claim, row):
+def test_document_from_worker_that_lost_its_claim_on_job_is_not_stored(claim, row):
     jobs.reclaim_expired(Export, now=NOW + LEASE)
     second = jobs.claim_job(claim.job)
     exports.store_document(second, b"second")
@@ -164,7 +172,7 @@ def test_result_after_lease_expiry_is_stored_if_job_was_not_reclaimed(claim):
     assert stored(claim.job).state == "done"
 
 
-def test_result_for_deleted_plan_leaves_no_file(claim, row, committed):
+def test_document_rendered_for_deleted_plan_leaves_no_file(claim, row, committed):
     with committed():
         delete_plans(rows=[row])
 
@@ -203,7 +211,7 @@ def test_export_with_missing_file_is_queued_again(row, alice):
     assert (again.pk, again.state, again.file.name) == (export.pk, "waiting", "")
 
 
-def test_running_job_adopts_changed_team_branding(claim, row):
+def test_running_export_job_picks_up_changed_team_branding(claim, row):
     teams.save_branding(team=row.team, name="Platform", accent="#084b49")
 
     exports.update_branding(claim)
@@ -211,7 +219,7 @@ def test_running_job_adopts_changed_team_branding(claim, row):
     assert exports.current_export(row) == claim.job
 
 
-def test_running_job_adopts_changed_chapter_selection(claim, row):
+def test_running_export_job_picks_up_changed_chapter_selection(claim, row):
     exports.leave_out(row, ["storage", "vms"], ["vms"])
 
     exports.update_branding(claim)
@@ -221,7 +229,7 @@ def test_running_job_adopts_changed_chapter_selection(claim, row):
     assert exports.current_export(row) == claim.job
 
 
-def test_chapter_selection_changes_build_plan_keys_but_not_annex_key(row):
+def test_omitting_chapter_changes_export_cache_keys_of_build_plan_but_not_of_annex(row):
     def keys():
         kinds = (exports.BUILD_PLAN, exports.BUILD_PLAN_WORD, exports.BUILD_KIT, exports.ANNEX)
         return [exports.export_key(row, 1, ExportOptions(kind=each)) for each in kinds]

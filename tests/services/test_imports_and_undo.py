@@ -1,4 +1,4 @@
-"""Tests that repeated VM imports track earlier imports across undo, redo and restore."""
+"""Tests that a repeated VM import knows which VMs came in earlier, after undo, redo or restore."""
 
 from dataclasses import replace
 from importlib import import_module
@@ -109,7 +109,7 @@ def test_reimport_after_restore_uses_import_history_of_that_revision(
     assert names(row) == expected
 
 
-def test_data_migration_fills_undoes_and_restores_from_summaries(row, alice):
+def test_data_migration_derives_undone_and_restored_revision_numbers_from_summaries(row, alice):
     row = undo_save(row=row, by=alice, number=2).row
     row = undo_save(row=row, by=alice, number=4).row
     row = undo_save(row=row, by=alice, number=3).row

@@ -58,13 +58,13 @@ def test_concurrent_edits_to_different_fields_are_both_kept(row, alice, bob):
     assert saved.row.version == 3
 
 
-def test_save_from_current_version_reports_no_concurrent_editors(row, alice):
+def test_save_based_on_latest_revision_reports_no_concurrent_editors(row, alice):
     saved = save_with_others(row=row, plan=lan(mtu=9000), version=1, by=alice)
 
     assert (saved.others, saved.made_revision) == (None, True)
 
 
-def test_stale_save_without_own_changes_creates_no_revision(row, alice, bob):
+def test_saving_unedited_outdated_copy_of_plan_creates_no_revision(row, alice, bob):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
 
     saved = save_with_others(row=row, plan=BASE, version=1, by=alice)
@@ -90,7 +90,9 @@ def test_conflict_reports_values_author_and_time_and_saves_nothing(row, alice, b
 
 
 @pytest.mark.parametrize(("side", "vlan"), [("mine", 12), ("theirs", 11)])
-def test_conflict_choice_is_saved_together_with_other_changes(row, alice, bob, side, vlan):
+def test_users_choice_in_merge_conflict_is_saved_together_with_other_changes(
+    row, alice, bob, side, vlan
+):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
     choices = ConflictChoices(2, {"networks/lan/vlan": side})
 
@@ -99,7 +101,7 @@ def test_conflict_choice_is_saved_together_with_other_changes(row, alice, bob, s
     assert stored() == lan(vlan=vlan, mtu=9000)
 
 
-def test_conflict_choice_expires_when_its_field_changes_again(row, alice, bob):
+def test_users_choice_in_merge_conflict_is_asked_again_if_same_field_changes_again(row, alice, bob):
     save_plan(row=row, plan=lan(vlan=11, mtu=1), version=1, by=bob)
     choices = ConflictChoices(2, {"networks/lan/vlan": "mine", "networks/lan/mtu": "mine"})
     save_plan(row=row, plan=lan(vlan=13, mtu=1), version=2, by=bob)
@@ -112,7 +114,7 @@ def test_conflict_choice_expires_when_its_field_changes_again(row, alice, bob):
 
 
 @pytest.mark.parametrize("seen", [0, 3, 99])
-def test_conflict_choice_for_nonexistent_version_is_ignored(row, alice, bob, seen):
+def test_conflict_resolution_that_refers_to_nonexistent_revision_is_ignored(row, alice, bob, seen):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
     choices = ConflictChoices(seen, {"networks/lan/vlan": "mine"})
 
@@ -157,7 +159,7 @@ def test_merging_disjoint_sections_loads_no_old_section_data(row, alice, bob):
     assert texts == []
 
 
-def test_plan_as_of_loads_only_sections_changed_since_revision(row, bob):
+def test_rebuilding_plan_at_old_revision_loads_only_sections_changed_since_then(row, bob):
     row = save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
     current = stored()
     SectionDocument.objects.exclude(digest=row.revisions.get(number=1).digests["networks"]).delete()

@@ -1,4 +1,7 @@
-"""Tests of a deal's options: each option is a plan, and actions on the deal affect them all."""
+"""Tests of deal options, the alternative plans offered to a client in one proposal.
+
+Actions on the deal affect all of its options.
+"""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -67,7 +70,7 @@ def test_option_letters_are_never_reused(deal, alice):
         add_option(row=first, by=alice)
 
 
-def test_saving_offer_links_its_plans_unless_they_belong_to_another_deal(team, deal, alice):
+def test_saving_offer_adds_its_plans_to_deal_unless_they_belong_to_another_deal(team, deal, alice):
     free = create_plan(team=team, plan=a_plan(title="Free"), by=alice)
     other = a_deal(team, alice, title="Other")
     stored, codes = current_offer(deal["A"]), {"A": deal["A"], "F": free, "O": other["A"]}
@@ -106,7 +109,9 @@ def test_hardware_inventory_lists_only_accepted_option_after_acceptance(deal, al
     assert plans() == {deal["B"]}
 
 
-def test_guest_still_sees_hardware_of_own_option_after_other_is_accepted(deal, alice, mallory):
+def test_guest_invited_to_one_option_still_sees_its_hardware_after_another_is_accepted(
+    deal, alice, mallory
+):
     Guest.objects.create(plan=deal["A"], user=mallory)
     accept(release(deal["A"], alice), alice, "B")
 
@@ -146,7 +151,9 @@ def test_moving_plan_to_another_team_moves_all_options(deal, alice, bob):
     assert not PlanRow.objects.visible_to(bob).exists()
 
 
-def test_client_change_applies_to_all_options_and_suspends_acceptance(deal, alice):
+def test_changing_client_updates_all_deal_options_and_suspends_former_clients_acceptance(
+    deal, alice
+):
     first = change(deal["A"], alice, client=Client(name="Contoso"))
     accept(release(first, alice), alice, "B")
     change(plans_of(first)["B"], alice, client=Client(name="Fabrikam"))
@@ -159,7 +166,7 @@ def test_client_change_applies_to_all_options_and_suspends_acceptance(deal, alic
     assert plans_of(first)["A"].accepted == deal["B"]
 
 
-def test_client_requirements_are_shared_but_evidence_is_per_option(deal, alice):
+def test_deal_options_share_client_requirements_but_record_fulfillment_separately(deal, alice):
     night, audit = Requirement(name="Runs at night"), Requirement(name="Passes the audit")
     tested = replace(night, met=True, evidence="Test 4")
 
@@ -186,7 +193,9 @@ def test_client_requirements_are_shared_but_evidence_is_per_option(deal, alice):
         demand("B", night)
 
 
-def test_split_gives_former_client_own_deal_with_options_and_offer(team, deal, alice):
+def test_splitting_plan_after_client_change_leaves_former_client_a_copy_of_whole_deal(
+    team, deal, alice
+):
     first = change(deal["A"], alice, client=Client(name="Contoso"))
     accept(release(first, alice), alice, "B")
     change(plans_of(first)["B"], alice, client=Client(name="Fabrikam"))

@@ -31,9 +31,9 @@ def row(team, alice):
 
 @pytest.fixture(autouse=True)
 def while_printing(monkeypatch):
-    """Replace the PDF subprocess with a stub, and return a list for callbacks.
+    """Replace the PDF subprocess with a stub, and return an empty list of callbacks.
 
-    Functions appended to the list run while the stub renders a document.
+    A test can append functions to the list, and the stub calls them while it renders a document.
     """
     events = []
 
@@ -129,7 +129,9 @@ def test_requested_document_is_rendered_before_older_prerender_job(row, alice, m
     assert not row.exports.exclude(state="done").exists()
 
 
-def test_prerendering_yields_to_requested_document_and_resumes_later(row, alice, while_printing):
+def test_prerendering_is_interrupted_for_requested_document_and_resumes_later(
+    row, alice, while_printing
+):
     prepare_build_plan(row, alice)
     prepared = Export.objects.get()
     while_printing.append(lambda: exports.request_document(row=row, by=alice, options=ANNEX))
@@ -175,7 +177,7 @@ def test_only_newest_prerender_job_per_user_stays_queued(team, row, alice, bob):
     assert {each.plan for each in Export.objects.all()} == {rows[0], rows[2]}
 
 
-def test_prerendered_pdfs_replace_each_other_but_not_requested_ones(
+def test_new_prerendered_pdf_replaces_older_prerendered_pdfs_but_keeps_user_requested_pdfs(
     row, alice, django_capture_on_commit_callbacks
 ):
     exports.request_document(row=row, by=alice)
@@ -191,7 +193,7 @@ def test_prerendered_pdfs_replace_each_other_but_not_requested_ones(
     assert len(document_storage().listdir(str(row.code))[1]) == 2
 
 
-def test_request_completes_after_reverting_to_prerendered_chapters(row, alice):
+def test_pdf_request_completes_if_chapter_selection_reverts_to_that_of_prerendered_pdf(row, alice):
     prepare_build_plan(row, alice)
     print_next()
     exports.leave_out(row, ["storage"], [])

@@ -34,7 +34,7 @@ def test_second_read_of_plan_comes_from_cache_without_query(row, django_assert_n
     assert first == snapshot(row)
 
 
-def test_plan_cache_returns_new_version_after_save(row, alice):
+def test_plan_cache_returns_updated_plan_after_save(row, alice):
     old = load_stored_plan(row)
     save_plan(row=row, plan=replace(old, title="Another title"), version=1, by=alice)
 
@@ -43,7 +43,7 @@ def test_plan_cache_returns_new_version_after_save(row, alice):
     assert (old.title, now.title) == ("A plan", "Another title")
 
 
-def test_plan_cache_separates_plans_with_same_version_number(row, team, alice):
+def test_plan_cache_does_not_confuse_different_plans_with_same_revision_number(row, team, alice):
     other = create_plan(team=team, plan=a_plan(title="Other"), by=alice)
 
     assert [load_stored_plan(each).title for each in (row, other)] == ["A plan", "Other"]

@@ -1,4 +1,4 @@
-"""Tests that a plan's verdict is stored on first view, and only for the version viewed."""
+"""Tests that a plan's verdict is stored when first viewed, and only for the revision viewed."""
 
 import datetime
 from dataclasses import replace
@@ -47,7 +47,7 @@ def test_plan_list_recomputes_verdict_after_save(row, alice, sign_in):
     assert now.rule_pack == pack_version()
 
 
-def test_verdict_of_older_version_is_not_stored_on_newer_version(row, alice):
+def test_verdict_computed_for_old_revision_is_not_stored_after_plan_is_saved_again(row, alice):
     PlanRow.objects.update(rule_pack="older")
     stale = PlanRow.objects.get()
     save_plan(row=row, plan=OTHER, version=1, by=alice)
@@ -96,7 +96,7 @@ def checked(row):
     return row.stage, row.verdict, row.counts["unknown"], row.counts["later"]
 
 
-def test_plan_is_checked_for_stage_of_newest_active_release(to_certify, alice):
+def test_newest_release_that_is_not_withdrawn_sets_project_stage_for_plan_check(to_certify, alice):
     assert checked(to_certify) == ("proposal", "supported", 0, 1)
 
     release_plan(row=to_certify, by=alice, status="approval")
@@ -107,7 +107,9 @@ def test_plan_is_checked_for_stage_of_newest_active_release(to_certify, alice):
     assert checked(to_certify) == ("proposal", "supported", 0, 1)
 
 
-def test_verdict_for_earlier_stage_is_not_stored_after_release(to_certify, alice):
+def test_verdict_computed_for_proposal_stage_is_not_stored_after_release_for_construction(
+    to_certify, alice
+):
     PlanRow.objects.update(rule_pack="older")
     stale = PlanRow.objects.get()
     release_plan(row=to_certify, by=alice, status="construction")
@@ -117,7 +119,9 @@ def test_verdict_for_earlier_stage_is_not_stored_after_release(to_certify, alice
     assert (stale.verdict, PlanRow.objects.get().rule_pack) == ("supported", verdicts.OPEN)
 
 
-def test_migration_0038_fills_plan_stage_without_rule_change_notice(to_certify, team, alice):
+def test_migration_0038_sets_project_stage_of_plans_without_triggering_rule_change_notice(
+    to_certify, team, alice
+):
     built = create_plan(team=team, plan=load_stored_plan(to_certify), by=alice)
     release_plan(row=built, by=alice, status="construction")
     withdrawn = create_plan(team=team, plan=load_stored_plan(to_certify), by=alice)

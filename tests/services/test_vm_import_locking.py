@@ -71,7 +71,7 @@ class LongestTransaction:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("way", ["import_vms", "upload_plan"])
-def test_saving_10000_vms_locks_database_for_under_tenth_of_run_time(request, way):
+def test_saving_10000_vms_locks_database_for_less_than_10_percent_of_total_time(request, way):
     work, machines, longest = request.getfixturevalue(way), vms(10_000), LongestTransaction()
 
     start = time.perf_counter()

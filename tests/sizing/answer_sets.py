@@ -1,4 +1,4 @@
-"""Sample sets of answers for the quick start tests."""
+"""Sample answers to the quick start questionnaire, from which the tests generate plans."""
 
 import json
 from pathlib import Path

@@ -31,7 +31,7 @@ def test_alternative_assumptions_are_sorted_by_cost_difference():
     ]
 
 
-def test_alternative_that_no_server_fits_has_no_choice_or_cost():
+def test_what_if_assumption_that_no_server_can_meet_has_no_suggested_server_or_cost():
     counted = CountedVms(Workload({(400, 4): 63}), Workload({}), 0, 0, ())
 
     found = alternatives(a_cluster(), counted, [a_server()], PRICES)
@@ -42,10 +42,10 @@ def test_alternative_that_no_server_fits_has_no_choice_or_cost():
 
 
 def test_lowering_vm_memory_to_measured_peak_saves_one_node():
-    """1,000 GiB fill 2.2 nodes of 459.8 GiB; the measured peak plus 20% fills only 1.04.
+    """Ten VMs need 2.2 nodes as allocated, but only 1.04 nodes at their measured peak.
 
-    Ten VMs with a peak of 40 GiB plus 20% need 480 GiB. A node costs 10,000, plus 2 x 1,176 for
-    Windows Server Standard.
+    A node has 459.8 GiB for VMs. The VMs have 1,000 GiB allocated, but at a peak of 40 GiB each
+    plus 20% they need 480 GiB. A node costs 10,000, plus 2 x 1,176 for Windows Server Standard.
     """
     use = SourceUse(peak_memory_gib=40)
     vm = SourceVm(row=2, name="A", count=10, vcpus=4, memory_gib=100, guest_os="Debian", use=use)

@@ -126,7 +126,7 @@ def test_unclear_storage_answer_is_refused_with_valid_example(text, example):
 
 
 @pytest.mark.parametrize("text", ["to be chosen", "", None])
-def test_undecided_server_answer_gives_empty_server(text):
+def test_blank_or_to_be_chosen_server_answer_leaves_server_specification_unset(text):
     assert read(server=text).server == Server()
 
 

@@ -25,7 +25,7 @@ NAMED = replace(
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize("name", answer_sets.SETS)
-def test_answers_recovered_from_plan_derive_same_plan(name):
+def test_quick_start_answers_recovered_from_plan_generate_same_plan(name):
     plan = derive(answer_sets.answers_of(name))
 
     assert derive(answers_of(plan)) == plan
@@ -40,7 +40,7 @@ def test_recovered_answers_keep_entered_vm_names_and_drop_generated_ones():
     assert derive(found) == plan
 
 
-def test_many_unnamed_vm_kinds_survive_answer_recovery():
+def test_answers_recovered_from_plan_with_80_mostly_unnamed_vm_groups_rebuild_same_plan():
     kinds = [
         VmKind(count=1 + index % 3, vcpus=2, memory_gib=4, disk_gib=50 + index)
         for index in range(80)
@@ -53,7 +53,7 @@ def test_many_unnamed_vm_kinds_survive_answer_recovery():
     assert replace(derive(answers_of(plan)), assumed=()) == replace(plan, assumed=())
 
 
-def test_confirmed_assumptions_are_recovered_as_answers():
+def test_assumed_values_that_user_confirmed_are_recovered_as_quick_start_answers():
     plan = derive(answer_sets.THREE_NODES)
 
     found = answers_of(confirm(plan, assumed_places(plan)))
@@ -68,7 +68,7 @@ def test_example_plans_yield_no_quick_start_answers(file):
     assert answers_of(plan_json.loads(file.read_bytes())) is None
 
 
-def test_plan_with_differing_node_nics_yields_no_answers():
+def test_quick_start_answers_cannot_be_recovered_from_plan_whose_nodes_have_different_nics():
     plan = derive(answer_sets.THREE_NODES)
     first, *others = plan.nodes
 

@@ -97,7 +97,7 @@ def test_added_nodes_and_nics_inherit_entered_models(plan):
     assert ports == {("E810", "1.13")}
 
 
-def test_changed_answers_preserve_assumed_and_confirmed_status(plan):
+def test_changing_answers_keeps_assumed_values_assumed_and_confirmed_values_confirmed(plan):
     ours = confirm(plan, {"nodes/HV01/memory_gib", "cluster/name"})
 
     assumed = assumed_places(changed(ours, nodes=4))
@@ -151,7 +151,7 @@ def test_added_networks_avoid_manually_assigned_vlans():
     }
 
 
-def test_renamed_and_edited_network_is_still_recognized(plan):
+def test_renamed_and_edited_network_is_kept_or_removed_as_changed_answers_require(plan):
     *others, last = plan.networks
     networks = (*others, replace(last, name="Blue", vlan=444))
     ours = rename_references(replace(plan, networks=networks), "networks", last.name, "Blue")
@@ -181,7 +181,7 @@ def test_edited_volumes_grow_when_growth_answer_increases(plan):
     assert sizes(changed(ours, growth_percent=30))[0] == sizes(changed(plan, growth_percent=30))[0]
 
 
-def test_edited_vm_count_survives_added_node(plan):
+def test_manually_edited_vm_count_is_kept_when_node_is_added(plan):
     first, *others = plan.vms
     ours = replace(plan, vms=(replace(first, count=first.count + 7), *others))
 
@@ -192,7 +192,7 @@ def test_edited_vm_count_survives_added_node(plan):
 
 
 @pytest.mark.slow
-def test_lower_node_count_removes_even_edited_node(plan):
+def test_lowering_node_count_removes_node_even_if_it_was_manually_edited(plan):
     four = changed(plan, nodes=4)
     ours = confirm_edited(
         four, replace(four, nodes=(*four.nodes[:3], replace(four.nodes[3], rack="R9")))
@@ -238,7 +238,7 @@ def test_unchanged_answers_return_same_plan_object(plan):
     ],
     ids=str,
 )
-def test_changing_answers_of_unedited_plan_equals_fresh_derivation(plan, answers):
+def test_changing_answers_of_unedited_plan_gives_same_plan_as_new_quick_start(plan, answers):
     found = changed(plan, **answers)
 
     node = found.nodes[0]
@@ -271,7 +271,7 @@ def test_extra_node_is_suggested_only_when_capacity_is_short(plan):
     assert with_one_more_node(plan) is None
 
 
-def test_extra_node_suggestion_groups_many_vms_into_few_rows(monkeypatch):
+def test_identical_vms_of_large_plan_are_grouped_when_evaluating_extra_node_suggestion(monkeypatch):
     vms = tuple(
         VmKind(name=f"VM{number}", count=1, vcpus=4, memory_gib=16, disk_gib=100 + number % 2)
         for number in range(40)

@@ -111,7 +111,7 @@ def test_custom_name_pattern_marks_vms_as_databases():
 
 
 def test_split_export_assigns_each_vm_and_host_to_one_cluster():
-    """The databases share hosts with the other VMs, which are the majority and get the hosts."""
+    """The non-database cluster gets the shared hosts, because it has most of their VMs."""
     rows = [
         *(exported(f"app{index}", index, cluster="Old") for index in range(2, 5)),
         exported("sql1", 5, cluster="Old"),

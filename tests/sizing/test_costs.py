@@ -56,9 +56,10 @@ def a_quote(amount, currency="USD"):
 
 
 def facts(**given):
-    """Return cost facts in which ten servers replace 34 VMware hosts within 9 months.
+    """Return the ``CostFacts`` of a project that replaces 34 VMware hosts with ten servers.
 
-    VMware bills 1,088 cores for those hosts.
+    The migration takes 9 months, and VMware bills 1,088 cores for the old hosts. Keyword arguments
+    override these values.
     """
     usual = {"nodes": 10, "vmware_cores": 1088, "new_vmware_cores": 960, "months_until_moved": 9}
     return CostFacts(**usual | given)
@@ -119,7 +120,7 @@ def test_72_core_minimum_order_applies_only_when_enabled():
     assert change not in dict(RunningCosts(with_minimum, small).others())
 
 
-def test_vmware_price_depends_on_term_and_renews_at_current_rate():
+def test_vmware_price_depends_on_contract_length_and_renewals_use_todays_price():
     assert staying(USD, facts()) == [1088 * 39_500, 3 * 1088 * 35_000, 5 * 1088 * 31_500]
     assert staying(replace(USD, term=3), facts()) == [3 * 1088 * 35_000]
 
@@ -130,7 +131,11 @@ def test_vmware_price_depends_on_term_and_renews_at_current_rate():
 
 
 def test_proposal_costs_use_only_quoted_vmware_prices():
-    """Migrating needs a quote for one more year of VMware, and no five-year quote exists."""
+    """The cost comparison lists only the periods for which VMware has quoted a price.
+
+    Unless the migration ends within the current VMware contract, the comparison also needs a quote
+    for a one-year renewal. The five-year period is left out here because it has no quote.
+    """
     prices = {"vcf": a_quote(330), "vcf_1": a_quote(380)}
     only_three = replace(USD, prices={"vcf": a_quote(330)})
     in_time = replace(only_three, months_until_moved=0)
@@ -142,14 +147,17 @@ def test_proposal_costs_use_only_quoted_vmware_prices():
 
 
 def test_vmware_cost_is_unpriced_when_most_vms_stay_on_old_hosts():
-    """The hosts' cores are not charged to the migrating VMs until a core count is entered."""
+    """VMware's cost stays unpriced until the user enters how many cores to count.
+
+    Otherwise, all cores of the old hosts would be charged to the few VMs that migrate.
+    """
     partly = facts(vms_left=74)
 
     assert "74 more VMs" in RunningCosts(USD, partly).vmware.open
     assert not RunningCosts(replace(USD, vmware_cores=64), partly).vmware.open
 
 
-def test_cost_line_stays_unpriced_on_both_sides_until_all_prices_exist():
+def test_running_cost_row_has_no_amounts_until_all_its_prices_are_entered():
     prices = {"backup": a_quote(5000), "support": a_quote(300), "old_support": a_quote(2000)}
     costs = RunningCosts(replace(USD, prices=prices), facts())
     backup, support, power = [row for row in costs.rows() if row.item in LINES.values()]
@@ -167,9 +175,10 @@ def test_cost_line_stays_unpriced_on_both_sides_until_all_prices_exist():
 
 
 def compared(offer, settings, facts):
-    """Return the costs of staying and migrating, and the break-even month, by term in years.
+    """Compare the cost of staying on VMware with the cost of migrating, for each period.
 
-    The costs are in whole currency units.
+    The result maps a period in years to ``((cost of staying, cost of migrating), break-even
+    month)``. The costs are in whole currency units.
     """
     costs = RunningCosts(settings, facts)
     found = with_offered_costs(replace(offer, migration=running_costs(costs))).migration
@@ -182,18 +191,14 @@ def compared(offer, settings, facts):
 
 
 def test_total_costs_for_60_vms_match_manual_calculation():
-    """4 old hosts with 2 x 12 cores. Over three years, calculated by hand:
+    """Compare staying on 4 VMware hosts (2 x 12 cores each) with migrating, over three years.
 
-    ==================  ==============================  =======  ==============================
-    VMware              128 x 330 x 3                   126,720  128 x 380 for a year    48,640
-    proposal                                                     42,000 + 40,626 + 12,000 94,626
-    backup              9,000 x 3                        27,000  6,000 x 3               18,000
-    support             8,000 x 3                        24,000  3 x 450 x 3              4,050
-    electricity         1.8 kW x 8,760 x 0.25 x 3        11,826  1.5 kW                   9,855
-    two months of both                                           20,942 / 6               3,490
-    training                                                                              5,000
-    sum                                                 189,546                         183,661
-    ==================  ==============================  =======  ==============================
+    Staying costs 189,546: VMware 128 x 330 x 3 = 126,720; backup 9,000 x 3 = 27,000; support 8,000
+    x 3 = 24,000; electricity 1.8 kW x 8,760 x 0.25 x 3 = 11,826.
+
+    Migrating costs 183,661: one more year of VMware 128 x 380 = 48,640; the proposal 42,000 +
+    40,626 + 12,000 = 94,626; backup 6,000 x 3 = 18,000; support 3 x 450 x 3 = 4,050; electricity
+    for 1.5 kW = 9,855; two months of running both environments 20,942 / 6 = 3,490; training 5,000.
     """
     offer = Offer(
         currency="USD",
@@ -267,7 +272,10 @@ def test_total_costs_with_host_replacement_match_manual_calculation():
     ids=["as it is", "hosts are replaced anyway", "vSphere Foundation"],
 )
 def test_break_even_month_and_savings_depend_on_cost_settings(changes, month, after_five_years):
-    """Staying pays for 1,088 cores for five years; a nine-month migration pays for one year."""
+    """Staying on VMware means licensing 1,088 cores for five years.
+
+    The migration takes nine months, so it needs those licenses for only one year.
+    """
     (stay, move), found = compared(LARGE, replace(SHORT, **changes), facts())[5]
 
     assert (found, stay - move) == (month, after_five_years)
@@ -307,8 +315,11 @@ def test_missing_offer_price_leaves_totals_incomplete():
     assert not move_costs(replace(LARGE, currency="EUR"), running)
 
 
-def test_legacy_three_and_five_year_amounts_round_trip_unchanged():
-    """Older offers store no list of years. An offer that lists years needs amounts for each."""
+def test_older_offer_with_only_three_and_five_year_costs_round_trips_through_json_unchanged():
+    """Older offers do not store which periods, in years, their cost comparison covers.
+
+    An offer that does list its periods must have amounts for each of them.
+    """
     text = dumps(replace(LARGE, migration=Migration(currency="USD", costs=(FORMER,))))
 
     assert dumps(loads(text)) == text
@@ -319,9 +330,10 @@ def test_legacy_three_and_five_year_amounts_round_trip_unchanged():
 
 
 def test_legacy_migration_costs_are_replaced_by_offer_prices():
-    """The stored costs assume that the hosts are replaced anyway, so both sides buy hardware.
+    """The legacy cost lines assume that the client buys new hosts even if staying on VMware.
 
-    Applying the offer's prices a second time changes nothing.
+    The offer's hardware price therefore counts toward both staying and migrating. Applying the
+    offer's prices a second time changes nothing.
     """
     former = (
         FORMER,

@@ -23,7 +23,7 @@ def test_cpu_usage_above_100_percent_counts_as_100_percent():
     assert per_core(vm(180)) == per_core(vm(100)) == [0.7]
 
 
-def test_vm_with_missing_or_zero_cpu_usage_counts_as_allocated():
+def test_vm_with_missing_or_zero_cpu_usage_is_sized_by_its_allocated_vcpus():
     """Eight vCPUs at 35% need 4 cores, and the eight unmeasured vCPUs need 2."""
     assert per_core(vm(35), vm()) == per_core(vm(35), vm(0)) == [2.66]
     assert per_core(vm(0)) == per_core(vm()) == []

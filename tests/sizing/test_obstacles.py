@@ -25,7 +25,7 @@ WEB = SourceVm(
 )
 
 
-def test_every_exported_vm_trait_has_migration_issue_entry():
+def test_every_vm_property_flagged_by_vm_import_has_migration_issue_definition():
     assert set(get_args(Trait)) <= set(OBSTACLES)
 
 
@@ -89,7 +89,10 @@ def waves_of(vms):
 
 
 def test_anti_affinity_vms_migrate_in_different_waves():
-    """Both a VMware rule and a plan's anti-affinity group separate VMs with similar names."""
+    """VMs with similar names get separate waves if an anti-affinity setting keeps them apart.
+
+    The setting may be a VMware cluster rule or an anti-affinity group in the plan.
+    """
     headers = "VM,Powerstate,Template,CPUs,Memory,VM ID,Cluster rule(s),Cluster rule name(s)"
     rows = [
         f"DC{number},poweredOn,False,2,4096,{number},Anti Affinity,Separate DCs"
@@ -132,7 +135,7 @@ def test_anti_affinity_group_is_split_into_two_halves():
 
 
 def test_vcenter_and_backup_servers_migrate_last():
-    """They even follow the blocked VMs, whose migration may still need them."""
+    """These servers migrate even after the blocked VMs, whose migration may still need them."""
     old = vm("erp", guest_os="Microsoft Windows Server 2003 (32-bit)")
     tools = [vm("vcenter01", group="Infra"), vm("veeam01", group="Infra")]
 

@@ -47,7 +47,7 @@ def test_second_cluster_continues_names_and_reuses_no_address(first, second):
     assert check(second, stage="proposal").verdict == check(first, stage="proposal").verdict
 
 
-def test_second_cluster_answers_are_recoverable_after_confirmation(second):
+def test_quick_start_answers_of_second_cluster_are_recoverable_after_confirming_assumptions(second):
     assert answers_of(replace(second, assumed=())).nodes == 2
 
 

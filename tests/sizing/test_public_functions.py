@@ -23,7 +23,7 @@ SERVERS = b"Name,Cores,Memory GB,Price\nSmall,16,128,9000\nLarge,64,1024,40000\n
 
 
 @pytest.mark.slow
-def test_quick_start_and_size_run_without_django_settings():
+def test_quick_start_and_size_functions_run_without_django_settings():
     program = f"""
 import json, os
 os.environ.pop("DJANGO_SETTINGS_MODULE", None)
@@ -42,7 +42,7 @@ print(json.dumps([rules.check(plan, stage="proposal").verdict, size({VMS!r}, {SE
     assert (found["choices"][0]["server"], found["choices"][0]["nodes"]) == ("Small", 2)
 
 
-def test_quick_start_and_size_raise_value_error_on_bad_input():
+def test_quick_start_and_size_functions_raise_value_error_on_bad_input():
     with pytest.raises(ValueError, match="Add this answer"):
         quick_start({**ANSWERS, "nodes": None})
     with pytest.raises(ValueError, match="no VM to find servers for"):

@@ -33,13 +33,13 @@ def plans():
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize("name", SETS)
-def test_answer_set_derives_plan_with_expected_verdict(plans, name):
+def test_each_sample_set_of_quick_start_answers_generates_plan_with_expected_verdict(plans, name):
     report = check(plans[name], stage="proposal")
     assert (report.verdict, report.question_count) == (SETS[name]["verdict"], 0)
     assert plan_json.loads(plan_json.dumps(plans[name])) == plans[name]
 
 
-def test_every_derived_value_is_answered_or_marked_as_assumed(plans):
+def test_every_value_in_generated_plan_comes_from_answer_or_is_marked_as_assumed(plans):
     answered = {field for line in ANSWERED for field in line.split()}
     for plan in plans.values():
         assumed = assumed_places(plan)
@@ -47,7 +47,7 @@ def test_every_derived_value_is_answered_or_marked_as_assumed(plans):
         assert silent <= answered
 
 
-def test_every_assumption_reason_is_used_by_some_answer_set(plans):
+def test_every_field_that_quick_start_can_assume_is_assumed_in_some_sample_plan(plans):
     assert {each.field for plan in plans.values() for each in plan.assumed} == set(REASONS)
 
 
@@ -116,7 +116,7 @@ def test_vms_and_live_migration_avoid_1_gbit_ports_when_possible(storage, ports)
     assert 1 not in speeds(plan, "live_migration")
 
 
-def test_derived_nodes_fit_vms_but_half_their_memory_does_not():
+def test_vms_fit_on_generated_nodes_but_not_if_node_memory_is_halved():
     plan = derive(THREE_NODES)
     assert placement_tolerance(plan).fits
     memory_gib = plan.nodes[0].memory_gib
@@ -124,13 +124,13 @@ def test_derived_nodes_fit_vms_but_half_their_memory_does_not():
     assert not placement_tolerance(replace(plan, nodes=half)).fits
 
 
-def test_identical_vms_are_spread_over_all_volumes_without_loss():
+def test_identical_vms_are_spread_over_all_volumes_and_total_vm_count_is_unchanged():
     plan = derive(THREE_NODES)
     assert sum(vm.count for vm in plan.vms) == 32
     assert {disk.volume for vm in plan.vms for disk in vm.disks} == {"CSV01", "CSV02", "CSV03"}
 
 
-def test_every_derived_csv_holds_at_least_one_vm():
+def test_every_csv_in_generated_plan_holds_at_least_one_vm():
     vms = (VmKind(count=2, vcpus=8, memory_gib=64, disk_gib=20_000),)
     plan = derive(replace(THREE_NODES, vms=vms, usable_gib=100_000))
     assert {disk.volume for vm in plan.vms for disk in vm.disks} == {"CSV01", "CSV02"}
@@ -152,7 +152,7 @@ def test_sas_cluster_is_supported_with_4_nodes_but_blocked_with_9():
     assert verdicts == {4: "supported", 9: "not_buildable"}
 
 
-def test_volumes_shrink_growth_headroom_to_fit_small_array():
+def test_generated_volumes_get_less_growth_headroom_so_they_fit_small_array():
     plan = derive(replace(THREE_NODES, usable_gib=6000))
     assert sum(volume.size_gib for volume in plan.storage.volumes) <= 6000
     assert check(plan, stage="proposal").verdict == "supported"
@@ -163,7 +163,7 @@ def test_nodes_get_one_logical_processor_per_vcpu_of_largest_vm():
     assert derive(replace(THREE_NODES, vms=vms)).nodes[0].processor.logical_processors == 64
 
 
-def test_split_vm_rows_get_unique_names():
+def test_vm_names_stay_unique_when_group_of_identical_vms_is_split_across_volumes():
     vms = (
         VmKind(name="APP", count=9, vcpus=2, memory_gib=8, disk_gib=100),
         VmKind(name="APP1", count=1, vcpus=2, memory_gib=8, disk_gib=100),

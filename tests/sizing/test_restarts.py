@@ -52,7 +52,10 @@ def test_every_vm_restarts_whichever_nodes_fail(sizes, server, policy, usable_gi
 
 
 def test_three_small_vms_are_moved_so_giant_vm_can_restart():
-    """The other two nodes run ten 16 GiB VMs each, leaving 991 of the 1,024 GiB needed."""
+    """Each surviving node has only 991 GiB free, but the giant VM needs 1,024 GiB.
+
+    Before any VM is moved, each of these two nodes runs ten 16 GiB VMs.
+    """
     plan = chosen(WITH_GIANT, a_server(48, 1280))
 
     found = list(restarts(plan))

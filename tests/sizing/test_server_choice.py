@@ -55,7 +55,10 @@ def with_windows(sizes, number):
 
 
 def workload(sizes, windows=0):
-    """Return a workload from VM counts by (vCPUs, MiB), rounding memory as the importer does."""
+    """Return a workload from ``sizes``, which maps (vCPUs, memory in MiB) to a number of VMs.
+
+    Memory is rounded up as the VM import does. The first ``windows`` VMs run Windows Server.
+    """
     found = Counter()
     for (vcpus, mib), count in sizes.items():
         found[ceil(mib / 128) / 8, vcpus] += count
@@ -68,7 +71,11 @@ def nodes_of(server, work, plan):
 
 
 def least_nodes(server, work, plan):
-    """Return the minimum node count, including spares, from an exact solver, or ``None``."""
+    """Return the fewest nodes of type ``server``, including spares, that can run ``work``.
+
+    An exact solver places the VMs of the workload ``work`` under the capacity policy of ``plan``.
+    Return ``None`` if the VMs do not fit on 64 nodes.
+    """
     policy, vms = plan.capacity, list(work.sizes.items())
     growth = 1 + policy.growth_percent / 100
     usable = server.memory_gib - max(4, server.memory_gib / 10) - 1
@@ -101,7 +108,11 @@ def a_random_case(seed):
 
 
 def check_against_the_solver(seeds):
-    """Assert that sizing never picks fewer nodes than the solver, and more in at most 1%."""
+    """Assert that sizing never picks fewer nodes than the exact solver finds necessary.
+
+    Each of ``seeds`` generates one random case. Sizing may pick more nodes than the solver in at
+    most 1% of the cases.
+    """
     more = 0
     for seed in seeds:
         case = a_random_case(seed)
@@ -154,7 +165,10 @@ def test_server_is_reranked_when_placement_needs_extra_node():
 
 
 def test_extra_node_is_chosen_when_license_savings_exceed_cost():
-    """With 8 nodes, each runs 3 VMs and needs two sets of Standard; with 11, only one set."""
+    """With 8 nodes, each runs 3 VMs and needs two sets of Windows Server Standard licenses.
+
+    With 11 nodes, each needs only one set.
+    """
     work = with_windows({(64, 2): 20}, 20)
 
     (choice,) = compare_servers(a_cluster(), work, [a_server(16, 256, 1000)], PRICES).choices
@@ -210,8 +224,8 @@ def test_cheaper_edition_is_chosen_by_windows_vms_per_node(vms, windows, edition
     assert (choice.edition, choice.licences_cost) == (edition, licences)
 
 
-def test_combined_vcpu_ratio_adds_up_cores_of_each_pool():
-    """The 200 database, 400 general and 600 test vCPUs need 100 cores per pool."""
+def test_overall_vcpu_to_core_ratio_is_based_on_sum_of_cores_for_each_workload_type():
+    """Each workload type needs 100 cores: 200 database, 400 general and 600 test vCPUs."""
     ratio = combined_ratio({USUAL_RATIOS["database"]: 200, USUAL_RATIOS["general"]: 400, 6: 600})
     work = Workload({(1, 4): 300})
 
@@ -266,7 +280,7 @@ def test_costs_round_half_currency_units_up():
     assert choice.licences_cost == 30_470
 
 
-def test_equal_totals_are_ranked_by_nodes_and_cores():
+def test_servers_with_equal_total_cost_are_ranked_by_fewest_nodes_then_fewest_cores():
     free = LicencePrices(0, 0)
     work = Workload({(100, 4): 8})
     few, many = a_server(32, 1024, 15_000), a_server(32, 512, 10_000)

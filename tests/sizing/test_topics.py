@@ -1,4 +1,4 @@
-"""Tests for grouping a plan's assumed values into topics and summarizing each topic."""
+"""Tests for grouping a plan's assumed (unconfirmed) values by topic and summarizing each topic."""
 
 from dataclasses import replace
 
@@ -36,7 +36,11 @@ def a_sized_plan(**more):
 
 
 def assumed(plan, *entries):
-    """Return the plan with assumptions built from (field, sort, reason) tuples."""
+    """Return a copy of the plan with the given fields marked as assumed (not yet confirmed).
+
+    Each entry is a tuple of the field path, the category ("client", "order" or "design") and the
+    reason for the assumption.
+    """
     found = tuple(Assumption(field=f, sort=sort, reason=reason) for f, sort, reason in entries)
     return replace(plan, assumed=found)
 
@@ -55,7 +59,7 @@ def test_topic_lists_paths_of_all_assumed_values():
     assert memory.places == ("nodes/A/memory_gib", "nodes/B/memory_gib")
 
 
-def test_topic_takes_reason_from_most_significant_assumption():
+def test_group_of_assumed_values_shows_reason_of_its_most_significant_assumption():
     plan = assumed(
         a_plan(vms=(), capacity=replace(a_plan().capacity, growth_percent=33)),
         ("capacity/volume_free_percent", "design", "Room to repair"),
@@ -141,7 +145,10 @@ def test_storage_access_and_cluster_summaries_show_plan_values():
 
 
 def test_every_quick_start_assumption_has_specific_topic():
-    """The catch-all topics at the ends of the lists are only for manually created plans."""
+    """No value that the quick start assumes may be grouped under a catch-all topic.
+
+    The catch-all topics are only for manually created plans.
+    """
     found = {topic_of(Assumption(field=f, sort=r.sort)) for f, r in REASONS.items()}
 
     assert [topic.title for topic in found if topic.value is None] == []

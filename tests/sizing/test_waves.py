@@ -49,14 +49,14 @@ def test_downtime_is_final_copy_time_plus_half_hour():
     assert RULES.downtime_hours(full_copy) == pytest.approx(1.422 + 0.5, rel=0.001)
 
 
-def test_free_memory_shrinks_with_each_wave():
+def test_free_cluster_memory_shrinks_with_each_migration_wave():
     """Two nodes of 459.8 GiB are up, and the VMs need 720 GiB, or 864 GiB with growth."""
     assert room_after_waves(plan_waves(SMALL, RULES), 919.6, 20) == pytest.approx(
         [823.6, 679.6, 439.6, 247.6, 55.6]
     )
 
 
-def test_precopied_data_counts_only_changes_toward_cutover_window():
+def test_only_changed_data_counts_toward_cutover_window_if_disks_are_copied_in_advance():
     """Copying 5% of 2,000 GiB takes 22 minutes, so 20 such applications fit in 8 hours."""
     groups = [group(f"App {index:02}", 1, 2000, changes_only=True) for index in range(22)]
 

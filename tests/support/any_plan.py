@@ -27,9 +27,10 @@ BENT = bent_plans(handy(REAL))
 
 
 def for_any(strategy, few, many):
-    """Return a decorator that runs a property test with ``few`` cases and again as a slow test.
+    """Return a decorator that runs a Hypothesis test on values from ``strategy``, twice.
 
-    The slow test tries more cases, up to ``many`` in an exhaustive run.
+    The normal run tries at most ``few`` cases. The second run is marked as slow and tries more, up
+    to ``many`` if ``TEST_EXHAUSTIVE=1`` is set.
     """
     more = max(count_cases(many), 2 * few)
     counts = [min(few, EVERYDAY_CASES), pytest.param(more, marks=pytest.mark.very_slow)]

@@ -14,9 +14,10 @@ from planner.services.api_tokens import create_token
 def api_answers(
     user: User, plans: Iterable[PlanRow], *, scope: str = "read", queries: Iterable[str] = ()
 ) -> Iterator[tuple[str, HttpResponse]]:
-    """Yield a label and response for every API GET on these plans and their teams.
+    """Call every GET endpoint of the API as ``user``, and yield (URL label, response) pairs.
 
-    Search endpoints are called once for each of ``queries``.
+    The URLs refer to ``plans`` and their teams, and ``scope`` is the scope of the API token. Search
+    endpoints are called once for each search term in ``queries``.
     """
     _, token = create_token(user=user, name="Test", scope=scope, days=1)
     client = Client(headers={"Authorization": f"Bearer {token}"}, raise_request_exception=False)
@@ -55,7 +56,7 @@ def _addresses(path: str, plans: list[PlanRow]) -> set[str]:
 def api_refusals(
     user: User, plans: Iterable[PlanRow], *, scope: str
 ) -> Iterator[tuple[str, HttpResponse]]:
-    """Yield a label and response for API writes that contain nothing that could be stored."""
+    """Send API writes with an empty JSON object, and yield a label and response for each."""
     _, token = create_token(user=user, name="Test", scope=scope, days=1)
     client = Client(headers={"Authorization": f"Bearer {token}"}, raise_request_exception=False)
     for plan in plans:

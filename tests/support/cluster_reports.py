@@ -41,7 +41,11 @@ def guid(text):
 
 
 def report_of(plan, at="2026-05-20T14:03:11Z"):
-    """Return the plan's cluster report as plain dicts and lists that a test can modify."""
+    """Return the report that Get-ClusterReport.ps1 would write for a cluster built as planned.
+
+    The report consists of plain dicts and lists that a test can modify. ``at`` is the time it was
+    collected.
+    """
     return {
         "format": "cluster-report/1",
         "collected": {"at": at, "version": "1.0", "vm_names": True},

@@ -2,9 +2,11 @@
 
 
 def fate_of_each_set(counting, judge):
-    """Return the quorum outcome of every failure combination, indexed by its bit mask.
+    """Return one byte with the quorum outcome for every combination of failed voters.
 
-    Bit 0 is the first voting node by name, and the bit after the last node is the witness.
+    The index is a bit mask of the failed voters. Bit 0 is the first voting node by name, and the
+    bit after the last node is the witness. ``counting`` describes the cluster's voters, and
+    ``judge`` is the function that computes the outcomes, such as ``simultaneous_failures``.
     """
     fates = bytearray(256)
     for lost, fate in judge(counting).items():
@@ -13,9 +15,10 @@ def fate_of_each_set(counting, judge):
 
 
 def _cases(nodes, *, witness):
-    """Return ``2 * failed nodes + failed witness`` for every failure bit mask.
+    """Return one byte per failure bit mask that encodes how many voters have failed.
 
-    Each additional voter doubles the number of masks.
+    The value is twice the number of failed nodes, plus 1 if the witness has failed. Each additional
+    voter doubles the number of masks.
     """
     cases = b"\0"
     for weight in [2] * nodes + [1] * witness:

@@ -15,7 +15,10 @@ ENTRY_POINTS = {"planner.cli.__main__", "planner.wsgi"}  # Importing these start
 
 
 def count_cases(exhaustive):
-    """Return a slow test's case count: all with ``TEST_EXHAUSTIVE=1``, otherwise a tenth."""
+    """Return how many cases a slow test should run.
+
+    This is ``exhaustive`` if ``TEST_EXHAUSTIVE=1`` is set, and a tenth of it otherwise.
+    """
     return exhaustive if EXHAUSTIVE else exhaustive // REDUCTION_FACTOR
 
 

@@ -1,4 +1,4 @@
-"""Marker strings planted in ``world`` to detect leaked prices, secrets and client names."""
+"""Recognizable strings planted in the test data to detect leaked prices, secrets and clients."""
 
 import io
 from dataclasses import replace
@@ -47,7 +47,11 @@ SETTINGS = {
 
 
 def marked(there: World) -> dict[str, tuple[str, ...]]:
-    """Plant the marker strings in the test data and return them by category."""
+    """Plant recognizable prices, client names and secrets in the test data ``there``.
+
+    Return a dict that maps each category, such as "price", to the strings that would reveal a leak
+    in a response.
+    """
     secrets = ["geheim", settings.SECRET_KEY]
     for side, client in ((there.ours, CLIENT), (there.theirs, FOREIGN_CLIENT)):
         row = _plan_for(side, client[0].title())

@@ -5,7 +5,7 @@ from django.db.migrations.executor import MigrationExecutor
 
 
 def migrate(*target):
-    """Migrate, and return the models of that time."""
+    """Migrate the test database to ``target`` and return that state's historical app registry."""
     executor = MigrationExecutor(connection)
     executor.migrate(target)
     return executor.loader.project_state(target).apps

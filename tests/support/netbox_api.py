@@ -121,7 +121,11 @@ class StandIn(ThreadingHTTPServer):
         return is_primary and old["assigned_object_id"] != row["assigned_object_id"]
 
     def check(self, path, row, now):
-        """Raise ``RefusalError`` if the row duplicates a stored row or one in this request."""
+        """Raise ``RefusalError`` if the object ``row`` duplicates another one at this API path.
+
+        ``row`` is compared with the stored objects and with ``now``, which holds the objects of the
+        current request by ID.
+        """
         others = [e for e in (self.rows[path] | now).values() if e["id"] != row["id"]]
         for fields in UNIQUE.get(path, ()):
             key = [folded(row.get(name)) for name in fields]

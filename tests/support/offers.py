@@ -19,7 +19,10 @@ CENTS = {"drive": 90_000, "licences": 592_000}
 
 
 def offer_for(plans, **changes):
-    """Return an offer that lists only the hardware of the plans, with every item priced."""
+    """Return a fully priced offer for ``plans``, a dict of plans by option letter.
+
+    The only hardware in the offer is that of the plans. ``changes`` overrides fields of the offer.
+    """
     options = tuple(schema.Option(key=key, name=f"Way {key}") for key in plans)
     offer = Offer(
         currency="EUR",

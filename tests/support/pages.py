@@ -108,7 +108,12 @@ FILLED = {"email": "somebody@example.org", "date": "2099-01-02", "number": "7"}
 
 
 def forms_of(response):
-    """Return the method, action, required data and offered values of each form on the page."""
+    """Return a (method, action, data, choices) tuple for each form on the page.
+
+    ``data`` is what the form would submit, with sample values in its empty required fields.
+    ``choices`` maps field names to the values of their options, buttons, checkboxes, radio buttons
+    and hidden inputs.
+    """
     parser = _Forms()
     parser.feed(response.content.decode())
     return parser.found

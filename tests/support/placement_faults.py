@@ -20,10 +20,11 @@ def placement_faults(
     home: Placement | None = None,
     growth_percent: float = 0,
 ) -> tuple[str, ...]:
-    """Return a message for every error in a VM placement, or nothing if it is valid.
+    """Return a message for every error in a VM placement, or an empty tuple if it is valid.
 
     ``up`` holds the casefolded names of the running nodes (default: all). ``home`` is the placement
-    with every node up, and VMs that are tied to a node must stay where it puts them.
+    with every node up. A VM that is not highly available or uses a local device must stay on the
+    node it has in ``home``.
     """
     nodes = {node.name: node for node in plan.nodes if up is None or node.name.casefold() in up}
     faults = list(_names(plan, placement))

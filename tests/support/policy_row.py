@@ -1,13 +1,14 @@
 """Builders for the rows of the route permission table, which the permission matrix checks.
 
-A new route needs only one line in the table. ``world`` creates a row of every model related to a
-plan or team, and fills in the IDs in a URL from the names of its arguments.
+A new route needs only one line in the table. The ``world`` module creates a database row for every
+model related to a plan or team, and fills in the IDs in a URL from the names of its arguments.
 
 ``plan(READ)`` means that GET needs READ and returns 200, and POST returns 405.
 
 ``plan(None, SHARE)`` means that GET is not accepted, and POST needs SHARE and returns 302.
 
-``plan(EDIT, EDIT, posted=200)`` also gives the status of an almost empty POST.
+``plan(EDIT, EDIT, posted=200)`` means that GET and POST need EDIT, and that an almost empty POST
+returns 200.
 """
 
 from collections.abc import Mapping
@@ -39,11 +40,13 @@ GUESTS = "guests"  # only the guests of a plan
 
 @dataclass(frozen=True, kw_only=True)
 class Row:
-    """A route's required permissions and expected status codes for GET and POST.
+    """A route's entry in the permission table: who may call it and the expected status codes.
 
-    ``get`` or ``post`` is ``None`` if the route does not accept that method. ``below`` is the
-    object in the URL: "plan", "team", "link" or empty. ``sends`` is posted along with the plan's
-    version. ``mine`` marks a route to an object that only its creator may see.
+    ``get`` and ``post`` hold the permission that each method requires, or ``None`` if the route
+    does not accept the method. ``shown`` and ``posted`` are the status codes of an allowed GET and
+    POST. ``below`` is the type of object in the URL: "plan", "team", "link", "bin" or empty.
+    ``sends`` is form data to post along with the plan's version. ``mine`` marks a route to an
+    object that only its creator may see.
     """
 
     below: str
@@ -59,39 +62,62 @@ class Row:
 
 
 def anyone(shown: int = 200, posted: int = 405, *, known: tuple[int, int] | None = None) -> Row:
-    """Return the row of a public route with these GET and POST status codes.
+    """Return the permission table entry for a route that needs no sign-in.
 
-    ``known`` gives the two status codes for signed-in users if they differ.
+    ``shown`` and ``posted`` are the expected status codes of GET and POST. ``known`` gives the two
+    status codes for signed-in users if they differ.
     """
     shown_known, posted_known = known or (shown, posted)
     return replace(signed_in(shown_known, posted_known), strangers=(shown, posted))
 
 
 def by_link(kind: str, shown: int = 200, posted: int = 405) -> Row:
-    """Return the row of a route that needs a link of this kind and returns 404 without one."""
+    """Return the permission table entry for a route opened by a share link or question link.
+
+    ``kind`` says which of the two the route needs; without that link, it returns 404. ``shown`` and
+    ``posted`` are the expected status codes of GET and POST with the link.
+    """
     return Row(below="link", get=kind, post=kind, shown=shown, posted=posted)
 
 
 def by_token() -> Row:
-    """Return the row of a route that returns 404 for every method without a valid token."""
+    """Return the permission table entry for a route that needs a secret token.
+
+    Without a valid token, the route returns 404 for every HTTP method.
+    """
     return replace(anyone(404, 404), otherwise=404)
 
 
 def signed_in(shown: int = 200, posted: int = 405) -> Row:
-    """Return the row of a route for any signed-in user, with its GET and POST status codes."""
+    """Return the permission table entry for a route that any signed-in user may call.
+
+    ``shown`` and ``posted`` are the expected status codes of GET and POST.
+    """
     return Row(below="", get="anyone", post="anyone", shown=shown, posted=posted)
 
 
 def team(get: frozenset[Role] | None, post: frozenset[Role] | None = None, **more: Any) -> Row:
-    """Return the row of a team route, given the roles that may GET and that may POST."""
+    """Return the permission table entry for a route that belongs to a team.
+
+    ``get`` and ``post`` are the roles that may use each method, or ``None`` if the route does not
+    accept the method. ``more`` sets further fields of ``Row``.
+    """
     return Row(below="team", get=get, post=post, **more)
 
 
 def plan(get: Action | None, post: Action | None = None, **more: Any) -> Row:
-    """Return the row of a plan route, given the permissions needed for GET and for POST."""
+    """Return the permission table entry for a route that belongs to a plan.
+
+    ``get`` and ``post`` are the permission that each method needs, or ``None`` if the route does
+    not accept the method. ``more`` sets further fields of ``Row``.
+    """
     return Row(below="plan", get=get, post=post, **more)
 
 
 def in_bin(get: Action | None, post: Action | None = None, **more: Any) -> Row:
-    """Return the row of a route to a plan in the recycle bin, given the permissions needed."""
+    """Return the permission table entry for a route to a plan in the recycle bin.
+
+    ``get`` and ``post`` are the permission that each method needs, or ``None`` if the route does
+    not accept the method. ``more`` sets further fields of ``Row``.
+    """
     return Row(below="bin", get=get, post=post, **more)

@@ -13,7 +13,10 @@ def is_slow(item):
 
 
 def mark_slow_tests(items):
-    """Add the ``slow`` marker to very slow tests, and to the later cases of a sampled test."""
+    """Add the ``slow`` marker to ``very_slow`` tests and to some cases of ``sampled`` tests.
+
+    For a test marked ``sampled(n)``, every parametrized case after the first ``n`` is slow.
+    """
     cases = Counter()
     for item in items:
         if item.get_closest_marker("very_slow"):

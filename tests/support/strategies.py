@@ -107,9 +107,11 @@ def parts(part: type) -> st.SearchStrategy:
 
 @st.composite
 def houses(draw):
-    """Draw a valid team policy with about half of the eligible rules in each list.
+    """Draw a random valid team policy, which changes how the findings of rules are treated.
 
-    Any rule may be refused, but only rules that give recommendations may be raised or silenced.
+    The policy lists rules whose findings are refused, raised to a risk or silenced, and each list
+    gets about half of the eligible rules. Any rule may be refused, but only rules that give
+    recommendations may be raised or silenced.
     """
     chance = random.Random(draw(st.integers()))  # noqa: S311 -- rules to try, not a secret
     lists = {
@@ -225,9 +227,11 @@ def _referring(part, names):
 
 
 def _target(text, ref, names):
-    """Return ``text`` if it is a valid reference target, or else a deterministic substitute.
+    """Return the name of an existing plan object that the reference field ``ref`` may point to.
 
-    Return ``None`` if the plan has no possible target.
+    This is ``text`` if it already names such an object, and otherwise a name picked
+    deterministically from ``names``, which holds the existing names by object type. Return ``None``
+    if the plan has no suitable object.
     """
     there = [name for to in ref.to for name in names[to]]
     if any(name.casefold() == text.casefold() for name in there):

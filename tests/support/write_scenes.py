@@ -124,7 +124,10 @@ def _queries():
 
 @dataclass
 class Scene:
-    """A plan with a target for every write request, created by a colleague who owns the team."""
+    """A test plan with the objects that write requests act on, such as comments and links.
+
+    The plan is created by ``colleague``, who owns the team.
+    """
 
     row: PlanRow
     colleague: Person
@@ -157,7 +160,10 @@ class Scene:
 
     @cached_property
     def details_form(self):
-        """Return the title and client form data, as shown while no option is accepted."""
+        """Return the data of the form for the plan's title and client.
+
+        The form is read as if the client had not accepted any option yet.
+        """
         with undone():
             PlanRow.objects.update(accepted=None)
             return self._form("plan-requirements-tab", "engagement")
@@ -185,9 +191,10 @@ class Scene:
         return Request("POST", path, {"version": self.row.version, **data})
 
     def confirmation(self, route, content):
-        """Return the POST request that confirms an upload.
+        """Return the POST request that confirms the upload of the file ``content`` to ``route``.
 
-        The colleague previews the upload, so that any user can attempt the confirmation.
+        The team owner (``colleague``) performs the preview step first, so that any user can attempt
+        the confirmation.
         """
         if (route, content) not in self._previews:
             preview = self.colleague.send(self.page(route, file=a_file(content)))
@@ -195,7 +202,11 @@ class Scene:
         return self.page(route, held=self._previews[route, content])
 
     def rest(self, method, path="", body=None, /, **fields):
-        """Return a REST request for this plan with a raw body, a ``file`` or JSON fields."""
+        """Return an unsent REST API request for ``path`` below this plan's URL.
+
+        The request uploads a file if ``fields`` contains ``file``. Otherwise, it sends ``body``, or
+        else ``fields`` as JSON.
+        """
         version = self.offer.version if self.offer and "offer/" in path else self.row.version
         path = f"/api/plans/{self.row.code}/{path}"
         if "file" in fields:
@@ -219,7 +230,12 @@ def _ask_question(proposal, by):
 
 
 def build_scenes():
-    """Return a scene for each plan situation, in a team whose releases need no approval."""
+    """Create four test plans and return a ``Scene`` for each, keyed by the plan's situation.
+
+    One plan stands alone. The others are options of a deal: one still undecided, one that the
+    client did not choose, and one that the client accepted. The plans belong to a team whose
+    releases need no approval.
+    """
     team = Team.objects.create(name="Platform", unapproved_since=timezone.now())
     colleague, people = Person("colleague"), {role: Person(role) for role in ROLES}
     Membership.objects.create(team=team, user=colleague.user, role=Role.OWNER)

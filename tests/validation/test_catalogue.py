@@ -21,7 +21,7 @@ def test_catalog_names_and_categories_match_reference_data():
         assert {version: test.name_in(version) for version in row["names"]} == row["names"], test.id
 
 
-def test_versions_without_source_are_marked_as_unseen():
+def test_catalog_marks_test_as_unconfirmed_for_windows_versions_missing_from_reference_data():
     for row in NAMED:
         test = TESTS[row["id"]]
         told = {v for v in VERSIONS[:4] if test.name_in(v) is not None and v not in test.unseen}
@@ -48,7 +48,7 @@ def test_find_test_returns_none_for_unknown_name_or_category():
     assert find_test("", "") is None
 
 
-def test_rules_reference_only_catalog_tests_that_can_fail():
+def test_rules_reference_only_validation_tests_that_check_rather_than_list_configuration():
     judging = {test.id for test in TESTS.values() if test.decides != "list"}
 
     wrong = {rule.id: rule.tests for rule in RULES.values() if not judging.issuperset(rule.tests)}
@@ -56,7 +56,7 @@ def test_rules_reference_only_catalog_tests_that_can_fail():
     assert wrong == {}
 
 
-def test_catalog_severities_reference_only_rules_tagged_with_test():
+def test_validation_test_overrides_severity_only_for_rules_that_reference_it():
     for test in TESTS.values():
         for rule_id in test.severities:
             assert test.id in RULES[rule_id].tests

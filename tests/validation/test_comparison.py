@@ -1,4 +1,4 @@
-"""Tests for comparing a cluster validation report with the forecast and the plan."""
+"""Tests for comparing a cluster validation report with the plan and its predicted results."""
 
 import datetime
 
@@ -51,7 +51,9 @@ def foreseen(outcome, later=None):
         (ExpectedOutcome.PASS, ReportedOutcome.OTHER, ForecastMatch.UNKNOWN),
     ],
 )
-def test_reported_outcome_is_classified_against_forecast(outcome, seen, match):
+def test_actual_validation_result_is_classified_by_how_it_compares_with_predicted_result(
+    outcome, seen, match
+):
     (pair,) = compare_with_forecast(foreseen(outcome), a_report(a_result(seen)))
 
     assert pair.match is match
@@ -76,7 +78,7 @@ def test_validation_test_that_did_not_run_is_classified_as_missing(outcome, resu
     assert pair.match is ForecastMatch.MISSING
 
 
-def test_post_build_test_is_compared_with_post_build_forecast():
+def test_result_of_test_that_needs_existing_cluster_is_compared_with_post_build_prediction():
     (pair,) = compare_with_forecast(
         foreseen(ExpectedOutcome.NOT_RUN, ExpectedOutcome.PASS),
         a_report(a_result(ReportedOutcome.FAILED)),
@@ -85,7 +87,7 @@ def test_post_build_test_is_compared_with_post_build_forecast():
     assert pair.match is ForecastMatch.WORSE
 
 
-def test_unknown_tests_are_kept_and_worse_results_sort_first():
+def test_comparison_keeps_unknown_tests_and_lists_results_worse_than_predicted_first():
     unknown = a_result(name="Validate Quantum Disks")
 
     pairs = compare_with_forecast(
@@ -132,7 +134,7 @@ def test_report_for_other_nodes_or_version_yields_mismatch_message(tested, expec
     assert report_mismatches(PLAN, a_report(machines=tested)) == expected
 
 
-def test_node_version_override_causes_no_report_mismatch():
+def test_report_matching_node_specific_windows_version_is_not_flagged_as_mismatch():
     plan = a_plan(a_node("HV01", windows_server="2022"))
 
     assert report_mismatches(plan, a_report(machines=machines("HV01", build="20348"))) == ()
@@ -149,7 +151,7 @@ def test_node_version_override_causes_no_report_mismatch():
         ("yesterday", []),
     ],
 )
-def test_possible_times_returns_every_reading_of_local_timestamp(text, expected):
+def test_possible_times_returns_both_day_month_orders_of_ambiguous_timestamp(text, expected):
     assert list(possible_times(text)) == [datetime.datetime(*each) for each in expected]  # noqa: DTZ001
 
 
@@ -163,8 +165,13 @@ def test_possible_times_returns_every_reading_of_local_timestamp(text, expected)
         ("", False),
     ],
 )
-def test_report_counts_as_older_only_when_timestamp_is_surely_earlier(completed, expected):
-    """The plan is saved at 00:00 UTC on 5 May; 4/5 may mean April and 6/4 may mean June."""
+def test_report_predates_plan_save_only_if_every_interpretation_of_its_timestamp_is_earlier(
+    completed, expected
+):
+    """The plan is saved at 00:00 UTC on 5 May 2025.
+
+    The report dates are ambiguous: 4/5 is 5 April or 4 May, and 6/4 is 6 April or 4 June.
+    """
     saved_at = datetime.datetime(2025, 5, 5, tzinfo=datetime.UTC)
 
     assert ran_surely_before(a_report(completed=completed), saved_at) is expected

@@ -41,9 +41,10 @@ def by_node(*contents):
 
 
 def report(nodes=NODES, end="</html>", **changes):
-    """Return an HTML validation report with the given output for each test.
+    """Return the bytes of an HTML validation report for ``nodes``.
 
-    Each keyword is the name of a test, with underscores for spaces.
+    Each extra keyword argument adds a test. Its name is the test's name with underscores for
+    spaces, and its value is the test's HTML output. ``end`` is the text that closes the document.
     """
     tests = {VERSION: table(("Node", "Operating System"), *((n, SYSTEM_2022) for n in NODES))}
     tests |= {name.replace("_", " "): text for name, text in changes.items()}
@@ -321,7 +322,7 @@ def test_unusable_report_is_refused_with_specific_message(data, message):
     assert str(error.value) == message
 
 
-def test_sandbox_refusal_is_raised_as_not_a_report_error():
+def test_not_a_report_error_with_reason_is_raised_when_parser_subprocess_rejects_file():
     with pytest.raises(NotAReportError, match="does not name the tested nodes"):
         plan_from_validation_report(XML.encode())
 

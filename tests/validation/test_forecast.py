@@ -22,7 +22,7 @@ def outcomes(plan, *tests):
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_forecast_for_empty_plan_predicts_no_pass_warning_or_failure(version):
+def test_no_validation_test_is_predicted_to_pass_warn_or_fail_for_empty_plan(version):
     found = forecast(plan := a_plan(windows_server=version), check(plan))
 
     assert found.counts["pass"] == found.counts["warn"] == found.counts["fail"] == 0
@@ -30,7 +30,7 @@ def test_forecast_for_empty_plan_predicts_no_pass_warning_or_failure(version):
 
 
 @pytest.mark.parametrize("name", sorted(SOUND))
-def test_forecast_for_valid_design_has_no_unexpected_problems(name):
+def test_valid_design_has_no_unexpected_predicted_validation_failures_or_warnings(name):
     found = forecast(SOUND[name], check(SOUND[name]))
 
     said = {(line.test.id, str(line.later or line.outcome)) for line in found.lines}
@@ -38,7 +38,7 @@ def test_forecast_for_valid_design_has_no_unexpected_problems(name):
     assert complaints <= {("STO-14", "warn"), ("HV-02", "undecided")}
 
 
-def test_forecast_failure_lists_responsible_findings():
+def test_predicted_validation_failure_lists_findings_that_cause_it():
     plan = example("broken-everything")
 
     found = lines(plan)["STO-07"]
@@ -47,7 +47,7 @@ def test_forecast_failure_lists_responsible_findings():
     assert [each.rule.id for each in found.findings] == ["host.automount-off"]
 
 
-def test_undecided_forecast_names_missing_field():
+def test_validation_result_that_cannot_be_predicted_names_missing_plan_field():
     plan = replace(example("article-fc"), host=Host())
 
     found = lines(plan)["SYS-08"]
@@ -66,7 +66,7 @@ def test_undecided_forecast_names_missing_field():
         (None, ("undecided",) * 4),
     ],
 )
-def test_storage_test_forecast_depends_on_storage_type(kind, expected):
+def test_predicted_results_of_storage_validation_tests_depend_on_storage_type(kind, expected):
     plan = a_plan(a_node("HV01"), a_node("HV02"), storage=Storage(type=kind))
 
     assert outcomes(plan, "STO-05", "STO-14", "STO-04", "S2D-10") == expected
@@ -88,7 +88,7 @@ def test_active_directory_test_is_not_run_in_workgroup(mode, expected):
     assert outcomes(plan, "SYS-01") == (expected,)
 
 
-def test_cluster_configuration_test_gets_post_build_forecast():
+def test_cluster_configuration_test_is_predicted_to_run_only_after_cluster_is_built():
     plan = example("article-fc")
     alone = replace(
         plan,
@@ -102,7 +102,7 @@ def test_cluster_configuration_test_gets_post_build_forecast():
     assert [each.rule.id for each in bad.findings] == ["quorum.two-nodes-alone"]
 
 
-def test_virtual_fibre_channel_forecast_needs_virtual_san_on_every_node():
+def test_virtual_fibre_channel_test_is_predicted_to_pass_only_if_every_node_has_virtual_san():
     plan = example("fc-8node-2025")
     using = replace(plan, vms=(replace(plan.vms[0], virtual_fibre_channel=True),))
     with_sans = replace(
@@ -141,7 +141,7 @@ def test_hyper_v_tests_are_absent_before_2012():
     assert new.absent == ("Storage Spaces Direct",)
 
 
-def test_forecast_json_contains_every_test_with_reason():
+def test_predicted_validation_results_as_json_list_every_test_with_reason():
     plan = example("s2d-4node-2022")
     found = forecast(plan, check(plan))
 
@@ -154,7 +154,10 @@ def test_forecast_json_contains_every_test_with_reason():
 
 
 def without(plan, place):
-    """Return the plan with one field unset, such as ``nodes/*/processor/x64``."""
+    """Return a copy of the plan with the field at the path ``place`` unset.
+
+    A ``*`` in the path stands for every item of a list, as in ``nodes/*/processor/x64``.
+    """
     name, _, rest = place.partition("/")
     value = getattr(plan, name)
     if rest.startswith("*/"):
@@ -189,7 +192,9 @@ def without(plan, place):
         ("SYS-12", "iscsi-6node-2022", "host/system_drive"),
     ],
 )
-def test_unsetting_field_turns_forecast_from_pass_to_undecided(test, example_name, place):
+def test_unsetting_plan_field_changes_predicted_test_result_from_pass_to_undecided(
+    test, example_name, place
+):
     plan = example(example_name)
 
     assert outcomes(plan, test) == ("pass",)

@@ -15,7 +15,9 @@ CODE = "6fc2f18c-d33f-4163-a2bf-c0fa37dc7951"
     [(place, page) for place in PLACES for page in place.pages],
     ids=lambda each: getattr(each, "word", None) or each.title,
 )
-def test_page_url_view_template_tests_and_guide_share_one_name(place, page):
+def test_each_page_uses_same_name_for_its_url_view_template_test_file_and_guide_section(
+    place, page
+):
     folder, name = place.title.lower(), page.word.replace("-", "_")
     chapters = user_guide().chapters
 

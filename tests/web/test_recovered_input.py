@@ -175,11 +175,13 @@ def test_recovered_team_form_is_prefilled_but_not_saved(team, alice, client, sig
     assert (team.name != "Harbour", team.policy) == (True, None)
 
 
-def test_unsent_input_page_without_key_redirects_to_plan_list(alice, sign_in):
+def test_page_for_recovering_unsent_input_redirects_to_plan_list_if_url_has_no_key(alice, sign_in):
     assert sign_in(alice).get(reverse("unsent"))["Location"] == reverse("plans")
 
 
-def test_invalid_acceptance_date_keeps_selected_findings(alice, team, sign_in):
+def test_accept_findings_form_keeps_selected_findings_when_expiry_date_is_invalid(
+    alice, team, sign_in
+):
     row = create_plan(team=team, plan=plan_json.loads(LAB.read_bytes()), by=alice)
     sent = {"rule": "host.antivirus", "subject": ["a", "b"], "reason": "Lab", "by": "Alice"}
 

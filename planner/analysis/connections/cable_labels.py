@@ -55,7 +55,10 @@ def check_pattern(pattern: str) -> None:
 
 
 def cable_label(pattern: str, end: CableEnd, other: CableEnd) -> str:
-    """Return the label for one end of a cable, omitting unknown values and their separators."""
+    """Fill in ``pattern`` to get the label for one ``end`` of a cable that leads to ``other``.
+
+    Placeholders whose value is unknown are omitted, along with their separators.
+    """
     pieces = PLACEHOLDER.split(pattern)
     texts, names = pieces[::2], pieces[1::2]
     sides = [PLACEHOLDERS[name][0] for name in names]

@@ -19,10 +19,13 @@ BMC = "BMC"  # the port name used for a BMC
 class CabledPort:
     """A port that has a cable, with its device, switch connection and purpose.
 
-    ``subject`` is the port's path by names and ``place`` its position in the plan. A BMC uses those
-    of its node. ``uses`` says what the cable is for, such as a network. ``socket`` is the same for
-    devices that share a physical port, and therefore a cable. A ``loose`` port is not connected to
-    a switch and may have a direct cable. Switch ports are not modeled in the plan and have no name.
+    ``subject`` is the port's path in the plan by object names, and ``place`` is its location by
+    position. For a BMC port, both refer to the node. ``entered`` holds the cable values that the
+    user entered, and ``uses`` says what the cable is for, such as a network.
+
+    ``socket`` is the same for devices that share a physical port, and therefore a cable. A
+    ``loose`` port is not connected to a switch and may have a direct cable. ``name`` is empty for a
+    switch port, because the plan does not model switch ports.
     """
 
     subject: str
@@ -117,7 +120,10 @@ def _link_ports(plan: Plan) -> Iterator[CabledPort]:
 
 @once_per_plan
 def switch_links(plan: Plan) -> Mapping[str, tuple[Switch, Switch]]:
-    """Return each pair of stacked or connected switches once, keyed by the link's path."""
+    """Return each pair of stacked or connected switches once.
+
+    The keys are paths such as ``switches/SW1/connected_to/SW2``.
+    """
     links: dict[str, tuple[Switch, Switch]] = {}
     seen: set[frozenset[str]] = set()
     for switch in plan.switches:
@@ -131,7 +137,7 @@ def switch_links(plan: Plan) -> Mapping[str, tuple[Switch, Switch]]:
 
 
 def _uses(plan: Plan, node: Node) -> dict[tuple[str, str], set[Use]]:
-    """Return the networks, virtual switches and fabrics that each physical port serves."""
+    """Map each physical port of a node to the networks, virtual switches and fabrics it serves."""
     uses: dict[tuple[str, str], set[Use]] = {physical_port(port): set() for port in ports(node)}
     for connection in plan.connections_by_node[node.name.casefold()]:
         for nic in connection.nics:

@@ -20,12 +20,15 @@ UNIT, SLACK = 0.0445, 1.0  # meters: one rack unit, and routing to the side of t
 
 
 def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Mapping[str, Cable]:
-    """Return the cable of each port, keyed by the port's path, with suggested values filled in.
+    """Return the cable of each port, with suggestions for unset colors, lengths and labels.
 
-    A BMC's cable is keyed by its node's path, and inter-switch cables by the paths from
-    ``switch_links``. A direct cable appears under both of its ends. All cables of a network or
-    fabric have the same color, so a color entered for one applies to all. Values that cannot be
-    derived from the plan stay None, such as the length to a switch that has no rack.
+    ``pattern`` is the label template. The keys are the ports' paths in the plan. A BMC's cable is
+    keyed by its node's path, and inter-switch cables by the paths from ``switch_links``. A direct
+    cable appears under both of its ends.
+
+    All cables of a network or fabric have the same color, so a color entered for one applies to
+    all. Values that cannot be derived from the plan stay None, such as the length to a switch that
+    has no rack.
     """
     colours = _colours(cabled_ports(plan))
     names: dict[tuple[str, ...], str] = {}  # devices of a converged adapter share a cable
@@ -51,7 +54,10 @@ def device_at_other_end(plan: Plan, port: CabledPort) -> Device | None:
 
 
 def _merge_entered_values(port: CabledPort, partner: CabledPort | None) -> Cable:
-    """Return the cable values that the user entered at this port or at its other end."""
+    """Merge the color, length and labels that the user entered at the two ends of a cable.
+
+    Values entered at ``port`` take precedence over those at ``partner``, the other end.
+    """
     own, other = port.entered, partner.entered if partner else Cable()
     return Cable(
         colour=own.colour or other.colour,
@@ -69,9 +75,11 @@ def _end(device: Device, port: str) -> CableEnd:
 def _other_end(
     plan: Plan, port: CabledPort, partner: CabledPort | None
 ) -> tuple[Device | None, CableEnd]:
-    """Return the device at a cable's other end, if it is in the plan, and that end's details.
+    """Return the device at the other end of a port's cable, and the ``CableEnd`` there.
 
-    For a direct cable, the ``switch_port`` text may start with the name of a device.
+    The device is None if it is not in the plan. ``partner`` is the other port of a direct cable, if
+    known. Without a partner or a switch, the device is taken from the start of the port's
+    ``switch_port`` text.
     """
     if partner is not None:
         return partner.device, _end(partner.device, partner.name)
@@ -88,7 +96,10 @@ def _other_end(
 
 
 def _colours(cabled: Iterable[CabledPort]) -> dict[str, CableColour]:
-    """Assign a color to each cable whose purpose is known, until the colors run out."""
+    """Map each port's path to a cable color, with one color per network or fabric.
+
+    Ports with no known purpose are omitted, as are those for which no color is left.
+    """
     cabled = [port for port in cabled if port.uses]
     groups: list[frozenset[Use]] = []  # uses that share a cable get the same color
     for uses in dict.fromkeys(port.uses for port in cabled):

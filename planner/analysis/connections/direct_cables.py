@@ -11,7 +11,10 @@ from planner.schema import Node, StorageArray
 
 @once_per_plan
 def second_ends(plan: Plan) -> frozenset[str]:
-    """Return the path of each direct cable's second port, in the order of ``cabled_ports``."""
+    """Return the plan path of one port of each direct cable, so that duplicates can be skipped.
+
+    Of a cable's two ports, this is the one that comes later in ``cabled_ports``.
+    """
     order = {port.subject: index for index, port in enumerate(cabled_ports(plan))}
     return frozenset(
         subject
@@ -22,7 +25,10 @@ def second_ends(plan: Plan) -> frozenset[str]:
 
 @once_per_plan
 def direct_partners(plan: Plan) -> Mapping[str, CabledPort]:
-    """Map the path of each directly cabled port to the port at the other end, where known."""
+    """Map the plan path of each directly cabled port to the port at its cable's other end.
+
+    Ports whose other end cannot be identified are omitted.
+    """
     loose = [port for port in cabled_ports(plan) if port.loose]
     by_name = by_key((_normalize(f"{port.device.name} {port.name}"), port) for port in loose)
     by_text = by_key((_normalize(port.switch_port), port) for port in loose)
@@ -59,15 +65,19 @@ def _is_short_for(text: str, port: CabledPort) -> bool:
 
 
 def _find_candidates(port: CabledPort, others: Iterable[CabledPort]) -> list[CabledPort]:
-    """Return the ports that could be at the other end, preferring those with the same name."""
+    """Return the ports in ``others`` that could be directly cabled to ``port``.
+
+    If some of them have the same name as ``port``, only those are returned.
+    """
     found = [each for each in others if _may_share_a_cable(port, each)]
     return [each for each in found if _normalize(each.name) == _normalize(port.name)] or found
 
 
 def _may_share_a_cable(one: CabledPort, other: CabledPort) -> bool:
-    """Return whether two ports with the same ``switch_port`` text could be one cable's ends.
+    """Return whether two ports with the same ``switch_port`` text could be cabled together.
 
-    They must be on different nodes and have the same uses, and the text must not be a port number.
+    They must be on different nodes and serve the same networks, virtual switches or fabrics. The
+    text must not be just a port number.
     """
     return (
         isinstance(one.device, Node)

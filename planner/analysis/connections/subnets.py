@@ -66,7 +66,11 @@ def free_ranges(plan: Plan, subnet: Subnet) -> tuple[AddressRange, ...]:
 
 
 def _free(plan: Plan, subnet: Subnet, taken: set[Address]) -> tuple[AddressRange, ...]:
-    """Return a subnet's ranges that are not ``taken`` or in another network's nested subnet."""
+    """Return the free address ranges of a subnet.
+
+    An address is not free if it is in ``taken`` or in another network's subnet that lies inside
+    this one.
+    """
     inner = {
         other
         for other in (ip_network(network.subnet) for network in plan.networks if network.subnet)
@@ -86,11 +90,12 @@ def addresses_in_use(plan: Plan) -> frozenset[Address]:
 
 
 def _between(subnet: Subnet, pieces: list[tuple[int, int]]) -> tuple[AddressRange, ...]:
-    """Return the ranges of host addresses in a subnet that lie outside the sorted ``pieces``.
+    """Return the ranges of host addresses in a subnet that are not already used.
 
-    Hosts cannot use the network address or, in IPv4, the broadcast address (RFC 950). In IPv6, the
-    first address is the subnet-router anycast address (RFC 4291, 2.6.1). Subnets of one or two
-    addresses reserve neither (RFC 3021, RFC 6164).
+    ``pieces`` holds the used ranges as sorted (first, last) pairs of integers. Hosts cannot use the
+    network address or, in IPv4, the broadcast address (RFC 950). In IPv6, the first address is the
+    subnet-router anycast address (RFC 4291, 2.6.1). Subnets of one or two addresses reserve neither
+    (RFC 3021, RFC 6164).
     """
     kind = IPv4Address if subnet.version == 4 else IPv6Address
     start, end = int(subnet.network_address), int(subnet.broadcast_address)

@@ -47,7 +47,11 @@ def with_new_numbers(plan: Plan, before: Plan, others: tuple[Plan, ...] = ()) ->
 
 
 def _without_numbers(plan: Plan, networks: Collection[str], nodes: Collection[str]) -> Plan:
-    """Clear the VLANs, subnets and addresses of these networks, and these nodes' addresses."""
+    """Return the plan with the addressing of the named networks and nodes cleared.
+
+    The networks lose their VLAN, their subnet and all node and array addresses on them. The nodes
+    lose the addresses of all their interfaces.
+    """
 
     def clear_address(part: End) -> End:
         return replace(part, address=None) if part.network in networks else part
@@ -79,9 +83,10 @@ def _without_numbers(plan: Plan, networks: Collection[str], nodes: Collection[st
 
 
 def _with_known_addresses(node: Node, was: Node, new: Collection[str]) -> Node:
-    """Return the node with its previous addresses restored, except on the ``new`` networks.
+    """Return ``node`` with the addresses that it had in its earlier state ``was``.
 
-    An address that the user removed therefore stays empty.
+    Interfaces on the networks named in ``new`` keep their newly assigned addresses. An address that
+    the user removed from another network therefore stays empty.
     """
     pairs = zip(node.interfaces, was.interfaces, strict=True)
     return replace(node, interfaces=tuple(now if now.network in new else old for now, old in pairs))

@@ -26,7 +26,11 @@ Offsets = dict[int, int]  # from the start of the subnet, by position in the ser
 
 @dataclass(slots=True)
 class _Series:
-    """A sequence of similar objects in one subnet, with their known and missing addresses."""
+    """A sequence of addresses in one subnet, such as all nodes' addresses on one network.
+
+    ``known`` maps a position in the sequence to its host number, and ``missing`` maps a position
+    without an address to its location in the plan.
+    """
 
     subnet: Subnet
     start: int
@@ -42,7 +46,10 @@ class _Series:
 
 @once_per_plan
 def proposed_addresses(plan: Plan) -> Mapping[Place, str]:
-    """Return a unique, unused address for each address field in the plan that is empty."""
+    """Suggest a unique, unused IP address for each empty address field in the plan.
+
+    The result is keyed by location in the plan.
+    """
     found: dict[Place, str] = {}
     free: dict[Subnet, tuple[AddressRange, ...]] = {}
     taken: set[int] = set()
@@ -67,9 +74,10 @@ def free_address_by_part(plan: Plan) -> Mapping[int, str]:
 
 
 def _kinds(plan: Plan) -> Iterator[list[_Series]]:
-    """Yield the groups of series that share a numbering pattern: hosts, ports, cluster name.
+    """Yield one list of address sequences each for the nodes, array ports and cluster name.
 
-    Each group is built only after the previous one has been assigned its addresses.
+    The sequences in a list share a numbering pattern. Each list is built only after the missing
+    addresses in the previous list have been suggested.
     """
     hosts = [*_hosts(plan), *_controllers(plan)]
     yield hosts
@@ -108,7 +116,10 @@ def _hosts(plan: Plan) -> Iterator[_Series]:
 
 
 def _controllers(plan: Plan) -> Iterator[_Series]:
-    """Yield the series of BMC addresses, provided that one is set to indicate the subnet."""
+    """Yield the series of BMC addresses, or nothing if no node has a BMC address yet.
+
+    The first BMC address in the plan determines the subnet.
+    """
     known = next((node.management_address for node in plan.nodes if node.management_address), None)
     if known is None:
         return
@@ -137,7 +148,10 @@ def _ports(plan: Plan) -> Iterator[_Series]:
 
 
 def _cluster_name(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
-    """Yield a series for each cluster IP address, starting just before the first node's."""
+    """Yield an address series for each of the cluster name's static IP addresses.
+
+    The preferred address is the one just below the lowest node address in the same subnet.
+    """
     if plan.cluster.addressing not in (None, "static"):
         return
     subnets = _subnets(plan)
@@ -153,7 +167,11 @@ def _cluster_name(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
 
 
 def _predict_offset(index: int, series: _Series, others: Iterable[Offsets]) -> int:
-    """Return the offset that continues the series' pattern at ``index``, even if it is taken."""
+    """Return the host number that continues an address sequence at position ``index``.
+
+    ``others`` holds the host numbers in related sequences, such as the same nodes on other
+    networks, whose pattern is tried first. The predicted address may already be in use.
+    """
     known, size = series.known, series.subnet.num_addresses
     for other in others:
         shifts = {known[each] - other[each] for each in known.keys() & other.keys()}
@@ -183,9 +201,10 @@ def _step(known: Offsets) -> int:
 def _next_free(
     subnet: Subnet, wanted: int, free: Iterable[AddressRange], taken: set[int]
 ) -> Address | None:
-    """Take the first free address from offset ``wanted`` on, wrapping to the subnet's start.
+    """Return the first free address from host number ``wanted`` on, and add it to ``taken``.
 
-    The subnet's first address stays free for a router.
+    The search wraps around to the start of the subnet, but leaves the first address free for a
+    router. Return None if no address is free.
     """
     first_usable = int(subnet.network_address) + ROUTER_AT + 1
     for lowest in (int(subnet.network_address) + wanted, first_usable):

@@ -22,7 +22,7 @@ class _Class:
     nodes: tuple[int, ...]
 
     def is_worse_failure(self, other: _Class) -> bool:
-        """Return whether losing a node of this group is at least as bad as one of ``other``."""
+        """Return whether losing a node of this group is at least as bad as in group ``other``."""
         return (
             self is not other
             and self.tied == other.tied == ()
@@ -34,11 +34,12 @@ class _Class:
 def worst_node_sets(
     plan: Plan, rooms: Sequence[NodeRoom], number: int, tied: Tied
 ) -> Iterator[tuple[int, ...]]:
-    """Yield each set of ``number`` node indexes that could be the worst to fail.
+    """Yield each tuple of ``number`` node indexes whose joint failure could be the worst case.
 
-    The first of several identical nodes represent them all. A node is included only together with
-    every node that has at least as much of each resource. A node with ``tied`` VMs is not
-    comparable with other nodes.
+    ``rooms`` holds each node's capacity, and ``tied`` holds the VMs that can never leave each node.
+    Identical nodes are chosen in plan order. A node is included only together with every node that
+    has at least as much of each resource, but a node with tied VMs is not compared with other
+    nodes.
     """
     identical: defaultdict[tuple[NodeRoom, int, tuple[VmKind, ...]], list[int]] = defaultdict(list)
     for index, room in enumerate(rooms):
@@ -58,7 +59,12 @@ def _choose(
     left: int,
     taken: dict[int, int],
 ) -> Iterator[dict[int, int]]:
-    """Yield each way to distribute the failures across the node classes, worst classes first."""
+    """Yield each way to distribute ``left`` node failures among groups of equivalent nodes.
+
+    Each item maps ``id(group)`` to a number of failed nodes, and ``taken`` holds the numbers chosen
+    so far. A group loses nodes only if the groups that are ``worse`` to lose have failed
+    completely.
+    """
     if len(taken) == len(classes):
         if not left:
             yield taken

@@ -25,7 +25,11 @@ def other_site(plan: Plan) -> Phase:
 
 
 def replica_data(plan: Plan) -> dict[str, Data]:
-    """Return the script data for the VMs that Hyper-V Replica protects, by recovery group."""
+    """Return the Hyper-V Replica settings for the build scripts' data file.
+
+    The key ``Replicas`` lists the VM names and the replication interval of each recovery group (a
+    set of VMs that are protected the same way). Return {} if no group uses Hyper-V Replica.
+    """
     groups: list[Data] = [
         {
             "Names": [name for vm in each.vms for name in vm_names(vm) if is_usable(name)],
@@ -98,7 +102,11 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
 
 
 def _step(plan: Plan, each: GroupRecovery) -> Step:
-    """Return the manual setup step for a group that uses a method other than Hyper-V Replica."""
+    """Return the manual build step that sets up disaster recovery for one group of VMs.
+
+    This covers every method other than Hyper-V Replica, such as Storage Replica or an off-site
+    backup.
+    """
     group, names = each.group.name, join_names(vm.name for vm in each.vms)
     if each.key == "application":
         members = dict.fromkeys(a.own_copy for vm in each.vms for a in applications_of(plan, vm))

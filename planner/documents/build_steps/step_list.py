@@ -19,7 +19,7 @@ CREATE_VMS = "Create-VMs.ps1"
 
 
 def step_list(plan: Plan, *, moves: bool) -> str:
-    """Return the text of ``steps.psd1``.
+    """Return the text of ``steps.psd1``, which lists the build steps for Build-node.ps1.
 
     ``moves`` is true if VMs are migrated from another platform.
     """
@@ -44,9 +44,13 @@ def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
 def _step(step: Step, *, by_hand: bool, alone: bool) -> dict[str, Data]:
     """Return the ``steps.psd1`` entry for one build step.
 
-    ``Where`` is set if the engineer performs the step somewhere other than this node. A step
-    without ``Nodes`` is done once. ``Together`` means that the other nodes must have reached the
-    same step. ``ByHand`` means that the engineer performs the step or starts its script.
+    In the entry, ``Where`` is set if the engineer performs the step somewhere other than this node,
+    and a step without ``Nodes`` is done once. ``Together`` means that the other nodes must have
+    reached the same step. ``ByHand`` means that the engineer performs the step or starts its
+    script.
+
+    ``by_hand`` forces ``ByHand``. ``alone`` suppresses ``Together``, for the steps of a rolling
+    upgrade that nodes go through one at a time.
     """
     where = "another node" if step.script.endswith(ON_ANOTHER_NODE) else step.where
     beside = where not in (EVERY_NODE, ONE_NODE)

@@ -14,7 +14,10 @@ AS_BUILT = "As built"
 
 
 def as_built(info: DocumentInfo) -> tuple[Block, ...]:
-    """Return the chapter's blocks, or nothing unless the release has the status "As built"."""
+    """Return the content of the "as built" chapter, which describes the running cluster.
+
+    The result is empty unless the document is for a release with the status "As built".
+    """
     if info.stamp is None or info.issues[0].status != AS_BUILT:
         return ()
     if not info.as_built:

@@ -20,9 +20,9 @@ ABOUT = "What was done when, by whom, and with which result. Failed attempts are
 
 @dataclass(slots=True)
 class _Line:
-    """A table row that merges one day's attempts at the same step with the same result.
+    """A row of the build record, for one day's attempts at the same step with the same result.
 
-    ``last`` is the end time of the last attempt.
+    ``last`` is the time at which the latest of those attempts ended.
     """
 
     first: Attempt
@@ -64,7 +64,10 @@ def _time(line: _Line) -> str:
 
 
 def _nodes(plan: Plan, counts: Counter[str]) -> str:
-    """List the nodes in a row, adding the number of attempts for any node that had several."""
+    """Return the node names for a build record row, such as "HV01, HV02 (3 times)".
+
+    ``counts`` maps each node's name to its number of attempts at the step.
+    """
     if len(counts) > 2 and counts == Counter(node.name for node in plan.nodes):
         return f"all {len(counts)}"
     return ", ".join(f"{name} ({n} times)" if n > 1 else name for name, n in counts.items())

@@ -44,7 +44,11 @@ def beside_step(plan: Plan, step: Step) -> tuple[Table, ...]:
 
 
 def values_without_steps(plan: Plan, *, steps_are_printed: bool) -> Iterator[Table]:
-    """Yield the cable and address tables that no printed build step already shows for all nodes."""
+    """Yield the per-node cable and IP address tables for the document's chapter on nodes.
+
+    If the document includes the build steps (``steps_are_printed``), values that already appear for
+    all nodes below a step are left out.
+    """
     shown: set[NodeValues | None] = set()
     if steps_are_printed and not is_rolling_upgrade(plan):  # upgrade steps omit some nodes
         shown = {step.shows for phase in steps(plan) for step in phase.steps}
@@ -148,7 +152,11 @@ def _addresses(
     connections: Iterable[Connection],
     adapter: Callable[[Connection], str],
 ) -> Iterator[Table]:
-    """Yield tables of the nodes' IP addresses, with a column for each network and its adapter."""
+    """Yield tables of the nodes' IP addresses, with one row per node and one column per network.
+
+    ``adapter`` is a function that returns the adapter name for a connection. A column header
+    includes that name if it is the same on all nodes.
+    """
     by_network: dict[str, list[Connection]] = {}
     for each in connections:
         by_network.setdefault(each.network.name, []).append(each)
@@ -185,7 +193,11 @@ def _split_columns(
     node_header: str = "Node",
     caption: str = "",
 ) -> Iterator[Table]:
-    """Yield the columns as one table, or as several if there are more than ``max_columns``."""
+    """Yield tables with one row per node, spreading ``columns`` over as many tables as needed.
+
+    Each table has at most ``max_columns`` of them. They follow a column of node names titled
+    ``node_header``, which is omitted if that title is "".
+    """
     name: Column[Node] = Column(node_header, 12, lambda node: node.name, "strong")
     first = (name,) if node_header else ()
     parts = -(-len(columns) // max_columns)
@@ -197,7 +209,11 @@ def _split_columns(
 
 
 def _wrap_rows(narrow: Table, max_columns: int) -> Table:
-    """Rearrange the rows of a narrow table into several side-by-side blocks."""
+    """Shorten a narrow table by splitting its rows into blocks that are printed side by side.
+
+    The blocks together have at most ``max_columns`` columns. A table that is too wide or too short
+    to split is returned unchanged.
+    """
     blocks = min(max_columns // max(1, len(narrow.headings)), -(-len(narrow.rows) // FEW_NODES))
     if blocks < 2 or len(narrow.headings) < 2:
         return narrow

@@ -34,7 +34,10 @@ def recovery_table(plan: Plan) -> Table:
 
 
 def recovery_lines(plan: Plan, failure: FailureResult) -> Iterator[str]:
-    """Yield a recovery summary for each group that loses VMs in a cluster or site outage."""
+    """Yield the method, RPO and RTO of each recovery group whose VMs stop in a failure.
+
+    Yield nothing unless the failure is a cluster outage or the loss of a site.
+    """
     if failure.effect != OUTAGE and all(part.kind != "site" for part in failure.parts):
         return
     stopped = {*failure.vms_not_placed, *failure.gone}

@@ -44,9 +44,10 @@ class Change:
 class Result:
     """The outcome of a NetBox sync or dry run.
 
-    ``others`` lists objects that differ from the plan but do not belong to this plan exclusively.
-    ``shared`` counts objects of other plans that also get this plan's tag. ``gone`` holds objects
-    that have this plan's tag but are no longer in the plan.
+    ``others`` lists NetBox objects that differ from the plan but do not belong exclusively to it.
+    ``shared`` counts the objects that already belong to another plan and get this plan's tag as
+    well. ``gone`` holds, by NetBox model, the objects that have this plan's tag but are no longer
+    in the plan.
     """
 
     created: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
@@ -99,9 +100,10 @@ class Comparison:
         return self.result
 
     def _compare(self, kind: str, items: list[Item]) -> None:
-        """Match the items of one kind with NetBox objects, then update or create them.
+        """Update or create the NetBox objects for the planned ``items`` of the model ``kind``.
 
-        This takes several passes, because an item may refer to another item of the same kind.
+        This takes several passes, because an item may refer to another item of the same model that
+        has to be created first.
         """
         items = [item for item in items if self._check_dependencies(item)]
         found = self._find(kind, items)
@@ -118,9 +120,10 @@ class Comparison:
             self._refuse(item, "an object that it needs is missing")
 
     def _check_dependencies(self, item: Item) -> bool:
-        """Return whether all objects of other kinds that an item refers to exist.
+        """Return whether all objects that a planned item refers to exist in NetBox.
 
-        If one is missing, the item is recorded as refused.
+        References to objects of the same NetBox model as the item are not checked. If an object is
+        missing, the item is listed as refused in the sync result.
         """
         missing = [e for e in _references(item) if e.kind != item.kind and e not in self.ids]
         if missing:
@@ -135,7 +138,10 @@ class Comparison:
         self.result.refused.append(f"{KINDS[item.kind].one} {item.name}: {reason}")
 
     def _find(self, kind: str, items: list[Item]) -> dict[Item, Row]:
-        """Return the existing NetBox object for each item that has a match."""
+        """Map each planned item of the model ``kind`` to its existing NetBox object, if any.
+
+        Objects that have this plan's tag but match no item are recorded in ``result.gone``.
+        """
         wanted = {item: self._payload(item.values) for item in items}
         rows = self._read(kind, wanted)
         found: dict[Item, Row] = {}
@@ -154,7 +160,11 @@ class Comparison:
         return {item: row for item, row in found.items() if item not in self.blocked}
 
     def _read(self, kind: str, wanted: Mapping[Item, Row]) -> dict[int, Row]:
-        """Fetch the NetBox objects that could match the items or that have this plan's tag."""
+        """Fetch the NetBox objects of the model ``kind`` that may belong to the plan, by ID.
+
+        These are the objects that could match a planned item or that have this plan's tag.
+        ``wanted`` maps each planned item to its API payload.
+        """
         identity = IDENTITIES[kind]
         values = {payload.get(identity.by) for payload in wanted.values()}
         if kind == "cables":
@@ -172,7 +182,12 @@ class Comparison:
     def _resolve_conflicts(
         self, kind: str, wanted: Mapping[Item, Row], others: Sequence[Row]
     ) -> None:
-        """Resolve conflicts over ports, rack units and VLAN names in favor of existing objects."""
+        """Adjust planned items whose port, rack unit or VLAN name is already taken in NetBox.
+
+        ``wanted`` maps the planned items to their API payloads, and ``others`` are the NetBox
+        objects that match no item. A conflicting cable is skipped, a device loses its rack
+        position, and a VLAN gets its ID appended to its name.
+        """
         fields = {"cables": ENDS, "devices": ("rack", "position"), "vlans": ("group", "name")}
         taken = by_key(others, fields[kind]) if kind in fields else {}
         for item, payload in wanted.items() if taken else ():
@@ -222,7 +237,10 @@ class Comparison:
             self._send(self._replug(kind, patches), partial(self._patch, kind))
 
     def _release(self, kind: str, patches: Sequence[Row]) -> None:
-        """Clear the values in NetBox that would block the given patches."""
+        """Temporarily clear the NetBox values that would make the given updates fail.
+
+        For example, two devices cannot swap rack units until their positions have been cleared.
+        """
         if kind == "clusters" and not self.unfinished:  # its nodes change site afterward
             for patch in patches:
                 if "scope_id" in patch:
@@ -242,9 +260,10 @@ class Comparison:
                         row |= held
 
     def _replug(self, kind: str, patches: Sequence[tuple[Item, Row]]) -> Sequence[tuple[Item, Row]]:
-        """Recreate cables that swap ports, and return the remaining patches.
+        """Delete and recreate cables if several change ports, and return the other updates.
 
-        NetBox does not allow a cable to be disconnected temporarily.
+        ``patches`` holds (planned item, update payload) pairs. Cables cannot swap ports through
+        updates, because NetBox does not allow a cable to be disconnected temporarily.
         """
         moved = [(item, patch) for item, patch in patches if patch.keys() & set(ENDS)]
         if kind != "cables" or len(moved) < 2:
@@ -278,10 +297,11 @@ class Comparison:
     def _send(
         self, rows: Sequence[tuple[Item, Row]], write: Callable[[list[Row]], list[Row] | None]
     ) -> dict[Item, Row]:
-        """Write rows in batches, retrying refused rows for as long as others succeed.
+        """Send (planned item, payload) ``rows`` to NetBox in batches by calling ``write``.
 
-        A row may be refused only because another object still holds a unique value, such as a
-        number.
+        Return NetBox's response for each item that was written. Rejected rows are retried until a
+        round writes nothing, because a later row may free a unique value, such as a number, that an
+        earlier row needs.
         """
         done: dict[Item, Row] = {}
         refused: dict[Item, str] = {}
@@ -302,9 +322,10 @@ class Comparison:
         write: Callable[[list[Row]], list[Row] | None],
         refused: dict[Item, str],
     ) -> dict[Item, Row]:
-        """Write one batch, splitting it in half recursively to isolate refused objects.
+        """Send one batch to NetBox, and return its response for each item that was written.
 
-        NetBox rejects the whole batch if a single object is invalid.
+        NetBox rejects the whole batch if a single object is invalid, so a rejected batch is split
+        in half recursively. The error for each invalid item is stored in ``refused``.
         """
         try:
             answer = write([row for _, row in rows]) or [{}] * len(rows)
@@ -363,7 +384,7 @@ class Comparison:
         return {f"{name}_type": TYPES[item.kind], f"{name}_id": self.ids[item]}
 
     def _is_own(self, row: Row) -> bool:
-        """Return whether an object has this plan's tag and no other plan's."""
+        """Return whether a NetBox object is tagged as belonging to this plan and no other plan."""
         return marks(row) == {self.tag}
 
 

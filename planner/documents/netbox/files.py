@@ -62,9 +62,10 @@ def netbox_files(plan: Plan) -> dict[str, list[Row]]:
 
 
 def few_netbox_files(plan: Plan) -> dict[str, list[Row]]:
-    """Return the rows of the reduced set of import files defined in ``FEW``.
+    """Return the rows of the reduced set of NetBox import files (``FEW``), keyed by file name.
 
-    These files identify devices and VLANs by values that are unique only within one client.
+    These files are suitable only for a NetBox instance that holds a single client's data, because
+    they identify devices and VLANs by values that another client could also use.
     """
     items = netbox_objects(plan).items
     files = {}
@@ -80,7 +81,10 @@ def few_netbox_files(plan: Plan) -> dict[str, list[Row]]:
 
 
 def _site_of_vlan(item: Item) -> Row:
-    """Return the site column for a VLAN or a prefix's VLAN, or {} if all sites share the VLAN."""
+    """Return the CSV column that names the site of a VLAN, given the VLAN or its IP prefix.
+
+    Return {} if the VLAN is shared by all sites.
+    """
     vlan = item.values.get("vlan") if item.kind == "prefixes" else item
     group = vlan.values.get("group") if isinstance(vlan, Item) else None
     site = group.values.get("scope") if isinstance(group, Item) else None
@@ -118,7 +122,11 @@ def _after_no_break_space(text: str) -> str:
 
 
 def _row(item: Item, described: Collection[str] = DESCRIBED) -> Row:
-    """Return an item's CSV row, referring to objects of ``described`` kinds by description."""
+    """Return the CSV row for a NetBox item.
+
+    ``described`` lists the NetBox models whose objects the row refers to by their description field
+    instead of by name.
+    """
     row: Row = {}
     for name, value in (item.first | item.values).items():
         if name in SIDES and isinstance(value, tuple):
@@ -138,14 +146,23 @@ def _row(item: Item, described: Collection[str] = DESCRIBED) -> Row:
 
 
 def _port(port: Item, before: str, name: str, described: Collection[str]) -> Row:
-    """Return the CSV columns that identify an interface by its device or VM and its name."""
+    """Return the two CSV cells that identify an interface: its device or VM, and its name.
+
+    ``before`` is a prefix for the header of the device or VM column, and ``name`` is the header of
+    the interface name column. ``described`` lists the NetBox models whose objects are identified by
+    description instead of by name.
+    """
     owner = OWNERS[port.kind]
     column = _column(f"{before}{owner}", port.values[owner], described)
     return {column: _text(port.values[owner], described), name: _text(port)}
 
 
 def _column(name: str, value: Value, described: Collection[str]) -> str:
-    """Return a column name, adding ".description" if it refers to objects by description."""
+    """Return the CSV column name for a field.
+
+    The name gets the suffix ".description" if the field refers to objects of a model in
+    ``described``, which NetBox then looks up by their description.
+    """
     is_vlan = name in ("untagged_vlan", "tagged_vlans") and "vlans" in described
     is_described = isinstance(value, Item) and value.kind in described
     return f"{name}.description" if is_vlan or is_described else name

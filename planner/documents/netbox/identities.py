@@ -6,9 +6,10 @@ from planner.documents.netbox.rows import ENDS
 
 
 class Key(NamedTuple):
-    """Fields that uniquely identify an object.
+    """A set of fields whose values uniquely identify a NetBox object.
 
-    If ``own`` is true, the key matches only objects that belong exclusively to this plan.
+    If ``own`` is true, the key matches only objects that belong exclusively to the plan being
+    synced.
     """
 
     fields: tuple[str, ...]
@@ -16,11 +17,12 @@ class Key(NamedTuple):
 
 
 class Identity(NamedTuple):
-    """How to look up one kind of object in NetBox.
+    """The settings for finding the existing NetBox objects of one model.
 
-    ``filter`` is the API filter, and ``by`` is the field that supplies its values. The first
-    matching key in ``keys`` wins. Keys marked ``own`` find objects whose name, number or address
-    has changed.
+    Candidates are fetched with the API filter named ``filter``, using the planned objects' values
+    for the field ``by``. The ``keys`` are then tried in order until one matches. A key with ``own``
+    set matches only objects of the plan being synced, and finds them even after their name, number
+    or address has changed.
     """
 
     filter: str

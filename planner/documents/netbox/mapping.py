@@ -118,9 +118,10 @@ class _Mapping:
         return self.made.add(kind, (name,), {"name": name, "slug": slug(name)}, first)
 
     def _site(self, name: str) -> Item:
-        """Add a site, prefixed with the client name to keep it distinct from other clients.
+        """Add a NetBox site, prefixing its name with the client's so that it stays unique.
 
-        A plan without sites uses its title as the site name, which keeps its racks separate.
+        A plan without sites uses its title as the site name, which keeps its racks separate from
+        those of other plans.
         """
         full = f"{self.plan.client.name} - {name}" if self.plan.client.name else name
         values: Values = {"name": truncate_with_hash(full, LONG), "tenant": self.tenant}
@@ -224,7 +225,12 @@ class _Mapping:
         return {"rack": rack} | ({"position": unit, "face": "front"} if unit else {})
 
     def _port(self, device: str, port: str, medium: str, **values: Value) -> Item:
-        """Add an interface. If its type is unknown, later syncs leave the type to NetBox users."""
+        """Add a NetBox interface named ``port`` to the device named ``device``.
+
+        ``medium`` is the NetBox interface type, and ``values`` are further NetBox fields. If the
+        type is unknown (``OTHER``), it is set only on creation, so that later syncs do not
+        overwrite a type that someone enters in NetBox.
+        """
         known: Values = {"type": medium} if medium != OTHER else {}
         given = {name: value for name, value in values.items() if name != "wwn" or value}
         named: Values = {
@@ -302,7 +308,11 @@ class _Mapping:
         return made
 
     def _add_cable(self, port: CabledPort) -> None:
-        """Add a cable if both ends are known, exporting entered values but not suggested ones."""
+        """Add a port's cable if both of its ends are known.
+
+        The label, color and length are exported only if a user entered them, not if they are merely
+        suggested.
+        """
         end = self.made.get("interfaces", port.device.name, port.name)
         partner = direct_partners(self.plan).get(port.subject)
         if end is None or port.subject in second_ends(self.plan):
@@ -324,7 +334,11 @@ class _Mapping:
         self.made.add("cables", (port.subject,), values, {"status": "planned"}, name)
 
     def _switch_port(self, port: CabledPort, end: Item) -> Item | None:
-        """Add the switch port at the far end of a cable, with the same VLANs as the near end."""
+        """Add and return the NetBox interface for the switch port that ``port`` is cabled to.
+
+        ``end`` is the NetBox interface of ``port`` itself, whose VLANs the switch port gets. Return
+        None if the switch or its port is unknown.
+        """
         if not port.switch or not port.switch_port or port.switch.casefold() not in self.devices:
             return None
         team = end.values.get("lag")
@@ -358,7 +372,11 @@ class _Mapping:
 
 
 def _about(name: str, place: Item) -> str:
-    """Return a unique description, which the import files use to refer to the object."""
+    """Return a unique NetBox description for an object, in the form "<name> of <place>".
+
+    ``place`` is the NetBox object that it belongs to, such as a site or tenant. The import files
+    refer to the object by this description.
+    """
     return truncate_with_hash(f"{name} of {place.first.get('description', place.name)}", LONGEST)
 
 

@@ -13,7 +13,8 @@ MARK, TAG_COLOUR = "Clusterwright", "3f51b5"  # prefix and color of plan tags
 class Kind(NamedTuple):
     """A NetBox model with its API path and its singular and plural labels.
 
-    Objects of a ``common`` model are created if missing, but the sync does not update them.
+    If ``common`` is true, the sync creates missing objects of this model but never updates existing
+    ones.
     """
 
     path: str
@@ -47,10 +48,11 @@ KINDS = {  # in dependency order
 
 @dataclass(eq=False, slots=True)
 class Item:
-    """A NetBox object to be synced, whose values may refer to other items.
+    """A NetBox object that the plan calls for. Its field values may refer to other items.
 
-    ``name`` is for display. ``values`` are kept in sync with the plan. ``first`` holds values that
-    are set only on creation, so that users can change them later.
+    ``kind`` is its NetBox model, and ``name`` is for display. ``values`` holds the fields that
+    every sync updates from the plan. ``first`` holds the fields that are set only on creation, so
+    that users can change them in NetBox later.
     """
 
     kind: str
@@ -65,10 +67,11 @@ Values = dict[str, Value]
 
 @dataclass(slots=True)
 class Objects:
-    """All NetBox items for a plan, by kind and key. For duplicate keys, the first item wins.
+    """All NetBox objects that a plan calls for, by NetBox model and identifying key.
 
-    ``primary`` holds (device or VM, field name, IP address) tuples. ``left_out`` describes the data
-    that NetBox cannot represent.
+    If two objects have the same key, the one added first is kept. ``primary`` holds a (device or
+    VM, field name, IP address) tuple for each primary address to set. ``left_out`` describes the
+    plan data that NetBox cannot represent.
     """
 
     tag: str
@@ -86,7 +89,11 @@ class Objects:
         first: Values | None = None,
         name: str = "",
     ) -> Item:
-        """Add an item unless its key already exists, and return the stored item."""
+        """Add an object of the NetBox model ``kind`` and return its ``Item``.
+
+        If that model already has an item with ``key``, ignoring case, return the existing item
+        instead. ``values`` are updated on every sync, whereas ``first`` is set only on creation.
+        """
         made = Item(kind, name or " ".join(key), values, first or {})
         return self.items[kind].setdefault(_casefold_key(key), made)
 

@@ -27,9 +27,11 @@ USES = {
 
 
 def remove(netbox: NetBox, tag: str, gone: Mapping[str, Sequence[Row]]) -> list[str]:
-    """Delete objects, children first, and return a message for each one that had to be kept.
+    """Delete the NetBox objects in ``gone``, and return a message for each that had to be kept.
 
-    Objects that other plans share only lose this plan's tag.
+    ``gone`` holds the objects that are no longer in the plan, by NetBox model. Child objects are
+    deleted first. An object that also belongs to another plan is not deleted, but loses ``tag``,
+    the tag of this plan.
     """
     said = []
     devices: dict[int, str] = {}  # devices with a component that is kept
@@ -58,7 +60,10 @@ def _without_tag(row: Row, tag: str) -> Row:
 
 
 def _delete(netbox: NetBox, path: str, rows: Sequence[Row]) -> dict[int, str]:
-    """Delete as many rows as NetBox allows, and return its error message for the rest by ID."""
+    """Delete as many objects as NetBox allows, and return the errors for those it refuses.
+
+    The result maps each remaining object's ID to NetBox's error message.
+    """
     try:
         netbox.delete(path, rows)
     except RefusedError as error:
@@ -70,7 +75,11 @@ def _delete(netbox: NetBox, path: str, rows: Sequence[Row]) -> dict[int, str]:
 
 
 def _uses(netbox: NetBox, kind: str, rows: Sequence[Row]) -> Iterator[tuple[int, str]]:
-    """Yield the ID and a reason for each object that something else in NetBox still uses."""
+    """Yield (ID, reason) for each NetBox object in ``rows`` that must not be deleted.
+
+    An object must be kept if another NetBox object uses it, or if it is a device to which someone
+    added components. ``kind`` is the objects' NetBox model.
+    """
     ids = [row["id"] for row in rows]
     for path, name, field in USES.get(kind, ()):
         found = netbox.read(path, name, ids, ("id", "display", field))
@@ -88,7 +97,11 @@ def _uses(netbox: NetBox, kind: str, rows: Sequence[Row]) -> Iterator[tuple[int,
 
 
 def _later_parts(netbox: NetBox, ids: Sequence[int]) -> Iterator[tuple[int, str]]:
-    """Yield the device ID and a message for each component added after the device was created."""
+    """Yield (device ID, message) for each component that someone added to a NetBox device.
+
+    ``ids`` are the devices to check. A component counts if it was created more than ``AT_ONCE``
+    after its device.
+    """
     counts = {each: f"{each[:-1].replace('-', '_')}_count" for each in COMPONENTS}
     fields = ("id", "created", *counts.values())
     devices = {row["id"]: row for row in netbox.read("dcim/devices", "id", ids, fields)}

@@ -59,9 +59,10 @@ class NetBox:
     def read(
         self, path: str, name: str, values: Iterable[object], fields: Iterable[str]
     ) -> Iterator[Row]:
-        """Yield all objects for which the filter ``name`` matches one of ``values``.
+        """Yield the NetBox objects at the API ``path`` whose filter ``name`` matches ``values``.
 
-        Only ``fields`` are requested, because additional fields slow the query down.
+        An object needs to match only one of the values. Only ``fields`` are requested, because
+        additional fields slow the query down.
         """
         wanted = sorted({str(value) for value in values})
         for start in range(0, len(wanted), FILTERED):
@@ -69,9 +70,10 @@ class NetBox:
             yield from self._pages(path, [*terms, ("fields", ",".join(fields))])
 
     def _pages(self, path: str, terms: Sequence[tuple[str, str]]) -> Iterator[Row]:
-        """Yield the objects on all result pages.
+        """Yield the objects on all result pages of a query to the API ``path``.
 
-        Pages are requested by offset, because the "next" URLs in responses may name another host.
+        ``terms`` are the query parameters, as (name, value) pairs. Pages are requested by offset,
+        because the "next" URLs in responses may name another host.
         """
         read = 0
         while True:

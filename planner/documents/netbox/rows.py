@@ -10,12 +10,15 @@ ENDS = ("a_terminations", "b_terminations")  # the two ends of a cable
 
 
 def marks(row: Row) -> set[str]:
-    """Return the slugs of the Clusterwright plan tags on a NetBox object."""
+    """Return the slugs of the tags that mark which plans a NetBox object belongs to."""
     return {each["slug"] for each in row.get("tags", ()) if each["slug"].startswith(slug(MARK))}
 
 
 def current(value: Any) -> Any:
-    """Convert a value from a NetBox response to the form that write requests use."""
+    """Convert a field value from a NetBox response to the form that write requests use.
+
+    For example, a nested object becomes its ID, and a choice becomes its plain value.
+    """
     if isinstance(value, dict):
         return value["value"] if "value" in value else value.get("id")
     if isinstance(value, list):
@@ -26,7 +29,7 @@ def current(value: Any) -> Any:
 
 
 def differences(row: Row, payload: Row) -> Row:
-    """Return the payload values that differ from the object's current values."""
+    """Return the entries of the API ``payload`` that differ from the NetBox object ``row``."""
     new = {name: e for name, e in payload.items() if not _same(current(row.get(name)), e)}
     if new.keys() & set(ENDS):
         ends = [[each for name in ENDS for each in current(e[name])] for e in (row, payload)]
@@ -42,9 +45,10 @@ def _same(old: Any, new: Any) -> bool:
 
 
 def keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:
-    """Yield an object's lookup key for ``fields``, unless one of those fields is empty.
+    """Yield a NetBox object's values for ``fields`` as one tuple, for use as a lookup key.
 
-    A cable yields one key for each end.
+    Yield nothing if one of those fields is empty. If the fields are a cable's ends, yield an
+    (object type, object ID) key for each end instead.
     """
     if fields[0] in ENDS:
         for name in fields:

@@ -56,7 +56,10 @@ def _package(character: str) -> str:
 
 @contextmanager
 def collect_missing() -> Iterator[set[str]]:
-    """Collect the missing characters of documents created in the block instead of warning."""
+    """Suppress ``MissingCharactersWarning`` in a ``with`` block and collect the characters.
+
+    The yielded set is filled when the block ends, with the characters that no font could print.
+    """
     missing: set[str] = set()
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always", MissingCharactersWarning)

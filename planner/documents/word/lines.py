@@ -20,7 +20,10 @@ Place = WordDocument | _Cell
 
 
 class Lines:
-    """Adds styled paragraphs and columns to a Word document, using its ``accent`` and ``tint``."""
+    """Adds styled paragraphs and side-by-side columns to a Word document.
+
+    ``accent`` is the document's accent color, and ``tint`` is a lighter shade of it.
+    """
 
     def __init__(self, word: WordDocument, accent: str) -> None:
         self.accent, self.tint = accent, tint(accent, TINT)
@@ -28,10 +31,10 @@ class Lines:
         self._style_ids = {style.name: style.style_id for style in word.styles}
 
     def line(self, place: Place, style: str) -> Paragraph:
-        """Return the next paragraph to write to, with the given style.
+        """Return an empty paragraph in ``style`` at the end of ``place``, a document or cell.
 
-        A cell's trailing empty paragraph is reused. One exists in a new cell and after a nested
-        table.
+        A new cell, or one that ends with a nested table, already has an empty last paragraph, which
+        is reused.
         """
         line: Paragraph | None = place.paragraphs[-1] if isinstance(place, _Cell) else None
         if line is None or len(line._p):
@@ -71,9 +74,10 @@ class Lines:
         gap: float = GAP_MM,
         per_row: int = 0,
     ) -> Iterator[tuple[_Cell, T]]:
-        """Add an equal-width cell for each item, and return (cell, item) pairs.
+        """Add equal-width columns to a document or cell, and return a (cell, item) pair per item.
 
-        ``per_row`` limits the number of cells in a row. By default, all items share one row.
+        ``width`` is the total width in millimeters. ``per_row`` limits the number of cells in a
+        row. By default, all items share one row.
         """
         number = per_row or len(items)
         return self._add_columns(place, items, [width / number] * number, gap)
@@ -81,9 +85,10 @@ class Lines:
     def fit_columns(
         self, place: Place, items: Sequence[tuple[str, str]], width: float, *, scale: float = 1
     ) -> Iterator[tuple[_Cell, tuple[str, str]]]:
-        """Add a column for each pair of short texts, sized in proportion to their length.
+        """Add a row of columns sized to their texts, and return a (cell, item) pair per item.
 
-        ``scale`` is the font size of the first text relative to the second.
+        Each item is a pair of short texts for one column. ``scale`` is the font size of the first
+        text relative to the second, and ``width`` is the total width in millimeters.
         """
         needs = [max(MIN_LETTERS, scale * len(one), len(other)) for one, other in items]
         return self._add_columns(

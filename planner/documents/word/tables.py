@@ -19,7 +19,10 @@ OPTION_MM = 2  # left padding in option comparison cells
 def write_table(
     lines: Lines, place: Place, block: Table, width: float, *, is_inner: bool = False
 ) -> None:
-    """Write a table with its caption and note. ``is_inner`` marks a table nested in another."""
+    """Add the table ``block``, with its caption and note, to the document or cell ``place``.
+
+    ``width`` is in millimeters. ``is_inner`` is true if the table is nested in another table.
+    """
     if not block.rows:
         if block.empty:
             lines.add(place, "Small", block.empty)
@@ -114,13 +117,20 @@ class _Rows:
         return index < last and (block.is_short or index == last - 1 or self.starts(index))
 
     def starts(self, index: int) -> bool:
-        """Return whether a row starts a group or table and is followed by an ordinary row."""
+        """Return whether the row at ``index`` starts a table or group and precedes a plain row.
+
+        A group is the rows under a subheading in the table. A plain row is neither such a
+        subheading nor a row with a nested table below it.
+        """
         block = self.block
         is_alone = index + 1 in block.groups or bool(block.rows[index + 1][0].below)
         return (index == 0 or index - 1 in block.groups) and not is_alone
 
     def below(self, row: _Row, block: Table, *, is_last: bool) -> None:
-        """Write a nested table into a row whose cells are merged to full width."""
+        """Merge a row's cells into one full-width cell, and write the table ``block`` into it.
+
+        If ``is_last`` is true, the cell gets a thin bottom border.
+        """
         keep_whole(row)
         cell = row.cells[0].merge(row.cells[-1])
         paint(cell, right_mm=0, bottom=(HAIR, 4 if is_last else 0))
@@ -162,7 +172,11 @@ class _Rows:
         return NUMBER_GAP_MM if kind == "number" and others[0] != "number" else None
 
     def align(self, line: Paragraph, kind: str) -> None:
-        """Right-align numbers, and indent option text from the edge of its shaded background."""
+        """Align the paragraph ``line`` in a table cell according to the cell's type, ``kind``.
+
+        Numbers are right-aligned. Cells in a proposal option's column are indented, so that the
+        text does not touch the edge of their shaded background.
+        """
         if kind == "number":
             line.alignment = WD_ALIGN_PARAGRAPH.RIGHT
         if kind in ("option", "chosen"):

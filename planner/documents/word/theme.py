@@ -15,7 +15,10 @@ FIRST_ACCENT = re.compile(rb'(<a:accent1>\s*<a:srgbClr val=")[0-9A-Fa-f]{6}')
 
 
 def use_theme(word: WordDocument, accent: str) -> None:
-    """Link all text, borders and backgrounds in the team's accent color to the theme color."""
+    """Make the team's accent color the Word theme's first accent color.
+
+    All text, borders and backgrounds in that color are changed to refer to the theme.
+    """
     colour, pale = accent.lstrip("#").upper(), tint(accent, TINT).lstrip("#").upper()
     if colour == INK.upper():  # body text would be recolored too
         return

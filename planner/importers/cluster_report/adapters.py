@@ -58,7 +58,10 @@ def is_port(adapter: Values) -> bool:
 
 
 def _is_used(answers: Answers, port: Values) -> bool:
-    """Return whether a port has an IP address or belongs to a team or virtual switch."""
+    """Return whether a NIC port has an IP address or belongs to a team or virtual switch.
+
+    ``answers`` is the command output that the report holds for the port's node.
+    """
     name = (port.text("Name") or "").casefold()
     addresses = answers.rows("Get-NetIPAddress") or ()
     teams = answers.rows("Get-NetLbfoTeam") or ()
@@ -76,7 +79,10 @@ def _is_used(answers: Answers, port: Values) -> bool:
 
 
 def _pair_nics(node: Part, answers: Answers, ports: Iterable[Values]) -> dict[int, Part]:
-    """Match the reported ports to planned NICs, and return the NICs keyed by ``id(port)``."""
+    """Match a node's reported network ports to its planned NICs by name, IP address or slot.
+
+    Return a dict that maps ``id(port)`` to the planned NIC. Ports without a match are omitted.
+    """
     left = {(nic["name"].casefold()): nic for nic in node["nics"]}
     pairs: dict[int, Part] = {}
     for port in ports:
@@ -108,7 +114,11 @@ def _pair_nics(node: Part, answers: Answers, ports: Iterable[Values]) -> dict[in
 
 
 def _find_nic_by_slot(left: dict[str, Part], seen: Values | None) -> Part | None:
-    """Return the planned NIC in the reported slot and port, or None unless exactly one matches."""
+    """Return the planned NIC whose slot and port number match a reported adapter.
+
+    ``left`` holds the planned NICs that are still unmatched, and ``seen`` is the adapter's
+    Get-NetAdapterHardwareInfo output. Return None unless exactly one NIC matches.
+    """
     slot, port = (seen.integer("Slot"), seen.integer("Function")) if seen else (None, None)
     if slot is None or port is None:
         return None
@@ -208,7 +218,10 @@ def read_interfaces(reading: Reading) -> None:
 
 
 def _via(reading: Reading, node: Part, answers: Answers, alias: str) -> str | None:
-    """Return the plan's name for the virtual switch, team or NIC behind an interface alias."""
+    """Return the name of the planned virtual switch, team or NIC that an IP interface uses.
+
+    ``alias`` is the interface's name in Windows. Return None if nothing in the plan matches.
+    """
     virtual = _virtual_adapter(answers, alias)
     if virtual is not None:
         return reading.switches.get((virtual.text("SwitchName") or "").casefold())
@@ -246,7 +259,11 @@ def _interfaces(
     answers: Answers,
     found: dict[tuple[str, str], list[tuple[str, str]]],
 ) -> list[Part]:
-    """Return a node's interfaces as reported, with the planned ones first and in plan order."""
+    """Return a node's IP interfaces for the plan, updated with the reported addresses.
+
+    ``found`` maps (network name, name of the switch, team or NIC) to the reported (IP address,
+    interface alias) pairs. Interfaces on the node's planned networks come first, in plan order.
+    """
     order = {each["network"]: index for index, each in enumerate(node["interfaces"])}
     planned = {(each["network"], each["via"].casefold()): each for each in node["interfaces"]}
     interfaces = []

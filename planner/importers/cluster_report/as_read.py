@@ -62,9 +62,12 @@ READINGS = {
 class ClusterAsRead:
     """The result of applying a cluster report to a plan.
 
-    ``plan`` holds the reported values, and ``remarks`` the observations that a plan has no field
-    for. ``planned`` is the original plan, except that VMs that differ from their shared entry have
-    been split into separate entries. ``counts`` is the number of values read per section.
+    ``plan`` is the plan updated with the reported values. ``remarks`` holds the observations that a
+    plan has no field for, and ``uneven`` the settings that differ between nodes. ``counts`` is the
+    number of values read per section.
+
+    ``planned`` is the original plan, except that a VM is split into its own entry if it shared an
+    entry with VMs from which it differs on the cluster.
     """
 
     planned: Plan
@@ -106,7 +109,11 @@ def _read(reading: Reading, before: Plan) -> ClusterAsRead:
 
 
 def _apply_split_vms(plan: Plan, vms: list[Part]) -> Plan:
-    """Return the plan with ``vms`` as its VM entries, or unchanged if no entry was split."""
+    """Return the plan with its VM entries replaced by ``vms``, if any entry was split.
+
+    One entry can stand for several identical VMs. In ``vms``, each VM that differs from the rest on
+    the running cluster has its own entry.
+    """
     if len(vms) == len(plan.vms):
         return plan
     return replace(plan, vms=plan_json.part_from_document(tuple[Vm, ...], vms))
@@ -151,7 +158,10 @@ def _without_dangling(document: Part) -> Plan:
 
 
 def _valid_plan(document: Part) -> Plan:
-    """Build a plan from a document, dropping any invalid values that came from the report."""
+    """Build a ``Plan`` from JSON data, dropping invalid values that came from the report.
+
+    Raise ``NotAClusterReportError`` if the data is still invalid after ``REPAIRS`` attempts.
+    """
     for _ in range(REPAIRS):
         try:
             return plan_json.part_from_document(Plan, document)
@@ -169,7 +179,10 @@ def _steps(place: str) -> Iterator[str | int]:
 
 
 def _remove(document: Part, place: tuple[str | int, ...]) -> None:
-    """Remove the value at a path, or its whole object if the value identifies that object."""
+    """Remove the value at a path from a plan document.
+
+    If the value identifies its object, as a name does, the whole object is removed.
+    """
     *above, last = place
     holder: Any = document
     for step in above:

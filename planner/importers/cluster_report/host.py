@@ -148,7 +148,10 @@ def _is_domain_controller(own: Values) -> bool | None:
 
 
 def _service(answers: Answers, name: str, field: str, wanted: str) -> bool | None:
-    """Return whether a Windows service's ``field`` is ``wanted``, or None without that service."""
+    """Return whether the property ``field`` of a Windows service has the value ``wanted``.
+
+    Return None if the node does not report the service.
+    """
     for each in answers.rows("Win32_Service") or ():
         if each.text("Name") == name:
             return (each.text(field) or "").casefold() == wanted
@@ -180,10 +183,10 @@ def _other_roles(answers: Answers) -> list[str] | None:
 
 
 def _smb_bindings(reading: Reading) -> Callable[[Answers], bool | None]:
-    """Return a function that checks a node's SMB client and server bindings.
+    """Return a function that checks whether a node has the SMB client and server bound.
 
-    The function returns whether both are enabled on every adapter in a network that the cluster
-    uses.
+    The function takes the node's command output. It returns whether both bindings are enabled on
+    every adapter in a network that the cluster uses, or None if no such bindings were reported.
     """
     # A network that the plan excludes from cluster use lacks these bindings on purpose.
     kept = {each.name for each in reading.planned.networks if each.cluster_use == "none"}

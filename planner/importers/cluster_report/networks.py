@@ -90,9 +90,10 @@ def _subnet(seen: Values) -> ipaddress.IPv4Network | ipaddress.IPv6Network | Non
 
 
 def read_switches(reading: Reading) -> None:
-    """Read the virtual switches, matching them to the plan by name or else by their NICs.
+    """Update the plan's virtual switches from the cluster report, adding any that are new.
 
-    A setting that differs between nodes is recorded as a deviation.
+    Switches are matched by name or else by their NICs. A setting that differs between nodes is
+    recorded as a deviation.
     """
     reading.section = "adapters"
     known = reading.plan["virtual_switches"]
@@ -140,7 +141,10 @@ def _find_renamed_switch(
 
 
 def _switch_values_by_node(reading: Reading, switch: Part, command: str) -> dict[str, Values]:
-    """Return each node's ``command`` output for a planned virtual switch, keyed by node name."""
+    """Map each node's name to what the cmdlet ``command`` reported there for ``switch``.
+
+    ``switch`` is a virtual switch in the plan. Nodes that did not report it are omitted.
+    """
     return {
         answers.name: seen
         for answers in reading.report.nodes
@@ -248,7 +252,10 @@ def _set_team(reading: Reading, switch: Part) -> str:
 
 
 def _set_uplink(reading: Reading, node: Part, answers: Answers, switch: Part, adapter: str) -> None:
-    """Set the uplink of a virtual switch that does not use SET to an LBFO team or a single NIC."""
+    """Set a virtual switch's uplink to the LBFO team or single NIC that it is bound to.
+
+    This is only for switches that do not use SET.
+    """
     nics = {
         (each.text("Name") or "").casefold(): each
         for each in answers.rows("Get-NetLbfoTeamNic") or ()
@@ -283,10 +290,10 @@ def _set_team_members(reading: Reading, node: Part, member_of: dict[str, str | N
 
 
 def _is_hidden(reading: Reading, node: Part, team: str) -> bool:
-    """Return whether a planned team appears to exist although Windows reports no LBFO teams.
+    """Return whether a planned NIC team seems to exist on a node that reports no LBFO teams.
 
-    The evidence is an IP interface with the team's name, or a virtual switch that is planned on
-    this team and is bound to a team adapter.
+    It does if the node has an IP interface with the team's name, or if a virtual switch that is
+    planned on this team is bound to a team adapter.
     """
     answers = reading.answers[node["name"].casefold()]
     if answers.rows("Get-NetLbfoTeam"):

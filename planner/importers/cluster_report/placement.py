@@ -12,10 +12,11 @@ SEPARATE = ("differentnode", "differentfaultdomain", "2", "4")
 
 @dataclass(slots=True)
 class Placement:
-    """The cluster's placement settings for VMs, which are identified by casefolded name.
+    """A running cluster's settings for where its VMs run and in which order they start.
 
-    ``after`` maps each VM to the VMs that start before it. It is None if the Windows Server version
-    does not support a start order or the order could not be read.
+    VMs are identified by casefolded name. ``after`` maps each VM to the VMs that start before it.
+    ``after`` is None if the Windows Server version does not support a start order or the order
+    could not be read.
     """
 
     roles: dict[str, Values] = field(default_factory=dict)
@@ -25,10 +26,10 @@ class Placement:
     disks: dict[str, list[str]] = field(default_factory=dict)  # cluster disks by role
 
     def group_of(self, name: str, planned: str | None) -> str | None:
-        """Return the name of a VM's anti-affinity group, or None if it has none.
+        """Return the anti-affinity group of the VM called ``name``, or None if it has none.
 
-        The planned name is kept as long as some rule or class on the cluster keeps all VMs of the
-        planned group apart.
+        ``planned`` is the VM's group in the plan. That name is returned if one affinity rule or
+        anti-affinity class on the cluster still keeps all of the group's VMs apart.
         """
         own = [label for label, members in self.apart.items() if name in members]
         if planned is not None and any(
@@ -41,8 +42,8 @@ class Placement:
 def vm_names(vms: Iterable[Part]) -> dict[str, list[str]]:
     """Return the names of the individual VMs that each VM entry in the plan represents.
 
-    An entry with several VMs gets numbered names, as in the build scripts. A numbered name that has
-    its own entry is skipped.
+    An entry with several VMs gets numbered names such as ``WEB-1``, as in the build scripts. A
+    number is skipped if another entry already has the resulting name.
     """
     vms = list(vms)
     single = {vm["name"].casefold() for vm in vms if (vm.get("count") or 1) == 1}
@@ -99,9 +100,10 @@ def _start_order(sets: Iterable[Values]) -> dict[str, list[str]]:
 def update_dependencies(
     reading: Reading, placement: Placement, members: Mapping[str, list[str]]
 ) -> None:
-    """Update ``depends_on`` of each VM entry from the cluster's start order.
+    """Update ``depends_on`` of each VM entry in the plan from the cluster's VM start order.
 
-    ``members`` maps each planned entry to the names of its VMs.
+    One entry can stand for several identical VMs, so ``members`` maps each entry's name to the
+    names of its VMs.
     """
     if placement.after is None:
         return

@@ -114,7 +114,12 @@ def _by_node(
 def _set_with_overrides(
     reading: Reading, top: Part, field: str, values: Mapping[str, str], common: str | None = None
 ) -> None:
-    """Set a plan-wide value on ``top``, with an override on each node whose value differs."""
+    """Store a setting as one plan-wide value, with an override on each node that differs.
+
+    ``values`` maps casefolded node names to the reported values. The plan-wide value is
+    ``top[field]``. It stays as planned if some node reports it, and otherwise becomes ``common``
+    or, without that, the most frequent value.
+    """
     nodes = {node["name"].casefold(): node for node in reading.plan["nodes"]}
     seen = {name: value for name, value in values.items() if name in nodes}
     if not seen:

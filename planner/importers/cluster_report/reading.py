@@ -17,7 +17,7 @@ Part = dict[str, Any]  # an object in the plan's JSON document
 
 
 class RemarkKind(StrEnum):
-    """The category of a remark about a running cluster."""
+    """The category of an observation from a cluster report, such as a fault or a rename."""
 
     FAULT = "fault"  # a planned component does not work
     RENAMED = "renamed"  # a component's name differs from the plan
@@ -27,9 +27,10 @@ class RemarkKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Remark:
-    """An observation about the plan object ``subject`` that the plan has no field for.
+    """An observation from a cluster report that cannot be stored in any plan field.
 
-    ``topic`` identifies the remark across reports of the same cluster. ``planned`` is what the plan
+    ``subject`` is the path of the plan object that it concerns. ``topic`` is a key by which the
+    same observation is recognized in other reports of the cluster. ``planned`` is what the plan
     specifies instead, and ``advice`` says what to do.
     """
 
@@ -81,7 +82,7 @@ class Reading:
 
     @property
     def nodes(self) -> list[tuple[Part, Answers]]:
-        """Return the plan's nodes that responded, each paired with its command output."""
+        """Return a (node, command output) pair for each of the plan's nodes that responded."""
         pairs = ((node, self.answers.get(node["name"].casefold())) for node in self.plan["nodes"])
         return [(node, answers) for node, answers in pairs if answers is not None]
 
@@ -97,7 +98,10 @@ class Reading:
         self.remarks.append(Remark(kind, subject, topic, text, planned, advice))
 
     def put(self, part: Part, field: str, value: Any) -> None:
-        """Set a field to a reported value. Do nothing if it is None, which means not read."""
+        """Set ``field`` of the plan object ``part`` to a value from the cluster report.
+
+        Do nothing if the value is None, which means that it could not be read.
+        """
         if value is None:
             return
         self.counts[self.section] += 1
@@ -113,7 +117,11 @@ class Reading:
         subject: str,
         kind: str,
     ) -> None:
-        """Read a setting from every node with ``read``, and store it with ``put_common``."""
+        """Set ``field`` of the plan object ``part`` to a setting that all nodes should share.
+
+        ``read`` extracts the setting from one node's command output. See ``put_common`` for the
+        other arguments and for nodes that disagree.
+        """
         values = [(answers.name, read(answers)) for answers in self.report.nodes]
         self.put_common(part, field, values, subject=subject, kind=kind)
 
@@ -126,10 +134,11 @@ class Reading:
         subject: str,
         kind: str,
     ) -> None:
-        """Set a field that should be the same on all nodes, given (node name, value) pairs.
+        """Set ``field`` of the plan object ``part`` to the value that the nodes agree on.
 
-        If the nodes disagree, record an ``UnevenValue`` and keep the planned value. If no value is
-        planned, use the most common one.
+        ``values`` holds (node name, value) pairs. If the nodes disagree, keep the planned value, or
+        use the most common one if none is planned. Also record an ``UnevenValue`` with the object's
+        path, ``subject``, and its class name, ``kind``.
         """
         found: dict[Any, list[str]] = {}
         for name, value in values:

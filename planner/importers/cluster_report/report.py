@@ -67,7 +67,10 @@ class Values:
         return None if _number(value) is None and not isinstance(value, bool) else bool(value)
 
     def choice(self, name: str, meanings: Mapping[str | int, T]) -> T | None:
-        """Look up an enum property in ``meanings``. Windows may give its name or its number."""
+        """Return the value that ``meanings`` assigns to the enum property ``name``, or None.
+
+        Windows may report an enum by name or by number, so ``meanings`` can have both as keys.
+        """
         value = self._values.get(name)
         if isinstance(value, bool):
             return None
@@ -80,7 +83,7 @@ class Values:
         return _texts(self._values.get(name)) or ()
 
     def rows(self, name: str) -> tuple[Values, ...] | None:
-        """Return the objects that a command output, or None if the output could not be read.
+        """Return the objects that the command ``name`` returned, or None if they are unreadable.
 
         An empty tuple means that the command ran and returned nothing.
         """
@@ -95,7 +98,7 @@ class Values:
         return self._rows[name]
 
     def one(self, name: str) -> Values | None:
-        """Return the output of a command that returns a single object, or None."""
+        """Return the single object that the command ``name`` returned, or None."""
         return next(iter(self.rows(name) or ()), None)
 
 
@@ -116,7 +119,7 @@ class Answers(Values):
         return name in self and name not in self.failed
 
     def all_texts(self, name: str) -> tuple[str, ...] | None:
-        """Return the strings that a command output, or None if they could not be read."""
+        """Return the strings that the command ``name`` returned, or None if they are unreadable."""
         return _texts(self._values.get(name))
 
 

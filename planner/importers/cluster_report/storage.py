@@ -114,7 +114,10 @@ def _read_mpio(reading: Reading) -> None:
 
 
 def _sessions(answers: Answers) -> list[tuple[str, str, Values]] | None:
-    """Return (target, port address, session) for each iSCSI connection, or None if not read."""
+    """Return (target name, target IP address, session) for each of a node's iSCSI connections.
+
+    Return None if the report has no readable Get-IscsiSession output for the node.
+    """
     rows = answers.rows("Get-IscsiSession")
     if rows is None:
         return None
@@ -185,7 +188,7 @@ def _check_ports(reading: Reading, array: Part, name: str, connected: set[str]) 
 
 
 def _add_targets(reading: Reading, sessions: Iterable[list[tuple[str, str, Values]]]) -> None:
-    """Add a storage array to a new plan for each iSCSI target."""
+    """Add one storage array for each iSCSI target, when creating a plan from a report."""
     arrays = reading.plan["storage"]["arrays"]
     ends = {(target, address) for found in sessions for target, address, _ in found}
     disks = [
@@ -364,7 +367,10 @@ def _cluster_disks(reading: Reading, disks: dict[str, Values]) -> list[Part]:
 
 
 def _pair_volumes(reading: Reading, found: list[Part]) -> dict[int, str]:
-    """Match reported volumes to the plan, and return their planned names by index in ``found``."""
+    """Match the volumes in ``found``, from the cluster report, to the volumes in the plan.
+
+    Return a dict that maps each matched volume's index in ``found`` to its name in the plan.
+    """
     planned = {volume["name"].casefold(): volume for volume in reading.plan["storage"]["volumes"]}
     pairs: dict[int, str] = {}
     for index, seen in enumerate(found):
@@ -473,9 +479,10 @@ def is_local(reading: Reading, path: str) -> bool:
 
 
 def volume_of_path(reading: Reading, path: str) -> str | None:
-    """Return the name of the plan's volume that contains a file, or None.
+    """Return the name of the plan's volume that contains the file at ``path``, or None.
 
-    In a new plan, a volume is added for a file share that is not listed yet.
+    If the plan is being created from the report and the file is on a share that is not listed yet,
+    a volume is added for that share.
     """
     match = SHARED_FOLDER.match(path)
     if match:
@@ -506,7 +513,11 @@ def _file_server(reading: Reading, name: str) -> str:
 
 
 def raw_disk(reading: Reading, answers: Answers, number: int) -> tuple[str | None, float | None]:
-    """Return the volume name and the size in GiB of a pass-through disk, given its disk number."""
+    """Return (volume name in the plan, size in GiB) for a VM's pass-through disk.
+
+    ``number`` is the disk's number on the node whose command output is ``answers``. Either value is
+    None if it is unknown.
+    """
     for disk in answers.rows("Get-Disk") or ():
         if disk.integer("Number") != number:
             continue

@@ -97,11 +97,14 @@ def _reconcile_entry(
     seen: Mapping[str, SeenVm],
     placement: Placement,
 ) -> Iterator[Entry]:
-    """Compare a planned VM entry with its running VMs, and yield (planned, actual, VM names).
+    """Compare the planned VM entry ``vm`` with the VMs found on the cluster, ``seen``.
 
-    The actual entry is None if none of its VMs exist anymore. Identical VMs keep sharing one entry,
-    and a VM that differs is split into its own. A VM does not count as removed if it is still a
-    cluster role or if some node's VMs could not be read.
+    One entry can stand for several identical VMs, which ``names`` lists. Yield a (planned entry,
+    actual entry, VM names) tuple for those that are still identical, and another for each VM that
+    differs.
+
+    The actual entry is None if all of the VMs were removed. A missing VM does not count as removed
+    if it is still a cluster role or if some node's VMs could not be read.
     """
     is_complete = not reading.report.unreachable and all(
         answers.rows("Get-VM") is not None for answers in reading.report.nodes
@@ -144,10 +147,11 @@ def _merge_new_vms(
     new: list[tuple[SeenVm, Part]],
     placement: Placement,
 ) -> Iterator[Part]:
-    """Yield the VM entries that still exist, followed by the new ones.
+    """Yield the plan's VM entries that still exist on the cluster, followed by the new VMs.
 
-    If exactly one missing VM and exactly one new VM have the same configuration, treat them as a
-    single VM that was renamed.
+    ``entries`` holds (planned, actual) pairs, where the actual entry is None for a missing VM.
+    ``new`` pairs each unplanned VM with its plan entry. If exactly one missing VM and exactly one
+    new VM have the same configuration, they count as one VM that was renamed.
     """
     gone = Counter(_shape(vm) for vm, now in entries if now is None)
     come = Counter(_shape(vm) for _, vm in new)
@@ -164,13 +168,16 @@ def _merge_new_vms(
 
 
 def _shape(vm: Part) -> tuple[Any, ...]:
-    """Return the count, vCPUs, memory, generation and disk sizes that identify a renamed VM."""
+    """Return the values by which a VM entry is recognized after it has been renamed.
+
+    These are its count, vCPUs, memory, generation and disk sizes.
+    """
     sizes = sorted(disk.get("size_gib") or 0 for disk in vm["disks"])
     return vm.get("count"), vm.get("vcpus"), vm.get("memory_gib"), vm.get("generation"), *sizes
 
 
 def _vm(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) -> Part:
-    """Return a copy of a plan's VM entry, updated with the values of the running VM."""
+    """Return a copy of the plan's VM entry ``vm``, updated from the reported VM ``seen``."""
     vm, values = dict(vm), seen.values
     group = placement.roles.get(seen.name.casefold())
     reading.put(vm, "vcpus", values.integer("ProcessorCount"))
@@ -360,9 +367,9 @@ def _read_nics(reading: Reading, vm: Part, seen: SeenVm) -> None:
 
 
 def _has_names(planned: list[Part], adapters: Iterable[Values]) -> bool:
-    """Return whether any reported adapter has the name of a planned NIC.
+    """Return whether any of a VM's reported ``adapters`` is named like one of its planned NICs.
 
-    If so, the adapters with other names are new.
+    If so, the NICs can be matched by name, and adapters with other names count as new.
     """
     names = {(adapter.text("Name") or "").casefold() for adapter in adapters}
     return any(nic["name"].casefold() in names for nic in planned)

@@ -18,10 +18,11 @@ LARGEST_BOOT_DISK_GIB = 2048  # the limit for generation 1 VMs
 
 @dataclass(frozen=True, slots=True)
 class PlanContext:
-    """The plan's volumes and virtual switches, and the user's choices, for converting VMs.
+    """What the import needs to know about the target plan in order to convert VMs.
 
-    ``volumes`` and ``switches`` are keyed by casefolded name. ``only_switch`` is set if the plan
-    has exactly one virtual switch.
+    ``volumes`` and ``switches`` map casefolded names to the plan's spelling. ``only_switch`` is set
+    if the plan has exactly one virtual switch. ``generations`` says whether its Windows Server
+    version has VM generations, and ``choices`` holds the user's import options.
     """
 
     volumes: Mapping[str, str]
@@ -44,7 +45,10 @@ class PlanContext:
 
 
 def as_vm(vm: SourceVm, name: str, around: PlanContext) -> Vm:
-    """Convert an imported VM to a plan VM called ``name``, leaving missing values unset."""
+    """Convert a VM from an export to a plan VM called ``name``, leaving missing values unset.
+
+    ``around`` supplies the plan's volumes and virtual switches and the user's import options.
+    """
     apart = (each for each in vm.rules if each in around.choices.apart)
     return Vm(
         name=name,
@@ -101,14 +105,22 @@ def _disks(vm: SourceVm, around: PlanContext) -> tuple[VmDisk, ...]:
 
 
 def _likely_sizes(together_gib: float) -> tuple[float, ...]:
-    """Return a total disk size as one disk, or as two if it is too large for a boot disk."""
+    """Guess the sizes of a VM's disks from their total size.
+
+    The result is a single disk, or a boot disk and a data disk if the total is too large for a boot
+    disk.
+    """
     if together_gib <= LARGEST_BOOT_DISK_GIB:
         return (together_gib,)
     return BOOT_DISK_GIB, together_gib - BOOT_DISK_GIB
 
 
 def open_fields(vm: SourceVm, around: PlanContext) -> Iterator[str]:
-    """Yield a remark for each value of an imported VM that cannot be set in the plan."""
+    """Yield a message for the user about each value of an imported VM that cannot be set.
+
+    An example is a volume or virtual switch that the target plan, described by ``around``, does not
+    have.
+    """
     volumes = {each.volume for each in vm.disks if each.volume}
     switches = {each.virtual_switch for each in vm.nics if each.virtual_switch}
     for what, names, known in (

@@ -47,7 +47,7 @@ class NotChecked:
 
 
 def not_checked(inventory: Inventory) -> tuple[NotChecked, ...]:
-    """Return the checks that could not run for any VM because the export lacks the data."""
+    """Return the migration checks that cannot run because the export has no data for them."""
     vms = [
         vm
         for vm in inventory.machines
@@ -79,7 +79,10 @@ def _missing_in_rvtools(
 
 
 def _of_sheets(missing: Sequence[tuple[str, str, str]]) -> Iterator[NotChecked]:
-    """Yield one entry per RVTools sheet, naming its columns unless the whole sheet is missing."""
+    """Yield a ``NotChecked`` entry for each RVTools sheet that is missing or incomplete.
+
+    For an incomplete sheet, the entry also names the missing columns.
+    """
     for sheet, theirs in by_key((each[0], each) for each in missing).items():
         is_absent = {*theirs} == {each for each in EVERY if each[0] == sheet}
         columns = "" if is_absent else ", ".join(dict.fromkeys(each[1] for each in theirs))
@@ -96,9 +99,9 @@ def _of_list(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotCheck
 
 
 def _use(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotChecked]:
-    """Yield an entry if no VM has utilization data measured over time.
+    """Yield a ``NotChecked`` entry if the export has no utilization history for any VM.
 
-    RVTools never provides this, because its figures are a snapshot.
+    RVTools never provides such a history, because its figures are a snapshot.
     """
     if not any(vm.use for vm in vms):
         is_live_optics = inventory.source == "Live Optics"

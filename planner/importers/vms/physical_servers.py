@@ -9,9 +9,9 @@ HEADERS = "Name,Cores,Memory (GiB),Disks in use (GiB),OS,CPU average %,CPU peak 
 
 
 def as_physical(inventory: Inventory) -> tuple[SourceVm, ...]:
-    """Return a list's rows marked as physical servers.
+    """Return the machines of an imported list, each marked as a physical server.
 
-    If a row has no disk sizes, its used space is taken as the total size.
+    If a machine has no disk sizes, its used space is taken as the total size.
     """
     return tuple(
         replace(

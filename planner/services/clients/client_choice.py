@@ -11,9 +11,9 @@ from planner.services.clients import client_change
 
 
 class ClientChange(enum.StrEnum):
-    """The meaning of a changed client name.
+    """What a change to a plan's client name means, such as a rename or a different client.
 
-    Users and API clients choose between ``RENAME`` and ``DIFFERENT``.
+    Users and API callers choose between ``RENAME`` and ``DIFFERENT``.
     """
 
     RENAME = "rename"
@@ -55,11 +55,12 @@ class CannotReturnError(Exception):
 
 
 def names_other_client(row: PlanRow, old: Plan, new: Plan, stated: ClientChange | None) -> bool:
-    """Return whether the client name in a save could refer to a different client.
+    """Return whether saving plan ``new`` over ``old`` could assign it to a different client.
 
-    An interactive user is asked about every change except to the legal form, which keeps the rule
-    predictable. If nobody can be asked, a name that only corrects or completes the old name counts
-    as the same client.
+    ``stated`` is the caller's choice of what a name change means, if any. If it is ``ASK``, every
+    name change counts except one to the company's legal form, such as "Ltd", so that users can
+    predict when they are prompted. If nobody can be asked, a name that only corrects or completes
+    the old name counts as the same client.
     """
     name = normalize_client_name(new.client.name)
     if name == normalize_client_name(old.client.name):
@@ -77,11 +78,15 @@ def names_other_client(row: PlanRow, old: Plan, new: Plan, stated: ClientChange 
 def decide_client_change(
     row: PlanRow, old: Plan, new: Plan, stated: ClientChange | None
 ) -> ClientChange:
-    """Return the kind of client change for a save where ``names_other_client`` is true.
+    """Return whether a new client name means ``RENAME``, ``DIFFERENT`` or ``RETURN``.
 
-    The result is never ``ASK``. Without a stated choice, assume a different client, because that
-    reveals nothing to the wrong people. Raise ``ClientQuestionError`` if the user has to be asked,
-    and ``CannotReturnError`` if the plan cannot return to its former client.
+    ``RETURN`` gives the plan back to its former client. ``old`` and ``new`` are the plan before and
+    after the save, and ``stated`` is the caller's own choice. Without a choice, a rename is never
+    assumed, because that could reveal data to the wrong people. Call this only if
+    ``names_other_client`` is true.
+
+    Raise ``ClientQuestionError`` if ``stated`` is ``ASK``, and ``CannotReturnError`` if the plan
+    cannot return to its former client.
     """
     if stated is ClientChange.RENAME:
         return stated
@@ -98,7 +103,11 @@ def decide_client_change(
 
 
 def choice_for_undo(row: PlanRow, undone: Revision) -> ClientChange:
-    """Return the kind of client change to use when undoing a revision restores an earlier name."""
+    """Return how to treat the change of client name when the revision ``undone`` is undone.
+
+    The result is ``RETURN`` if that revision assigned the plan to its current client, ``RENAME`` if
+    the revision before it belongs to the current client too, and ``DIFFERENT`` otherwise.
+    """
     if undone.starts_client and undone.made_at == row.client_since_at:
         return ClientChange.RETURN
     is_present = client_change.present_revisions(row).filter(number=undone.number - 1).exists()
@@ -108,8 +117,8 @@ def choice_for_undo(row: PlanRow, undone: Revision) -> ClientChange:
 def _can_return(row: PlanRow) -> bool:
     """Return whether the plan can go back to its former client without exposing newer work.
 
-    Revisions for the current client can be withheld, but their changes remain in the plan until
-    they are undone.
+    Revisions saved for the current client can be hidden, but the former client would still see
+    their changes in the plan. These changes must therefore be undone first.
     """
     kinds: set[type[Model]] = {*client_change.BY_REVISION, *client_change.BY_TIME}
     work = [kind for kind in kinds - {Revision, Export} if hasattr(kind, "plan")]

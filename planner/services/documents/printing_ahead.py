@@ -41,7 +41,9 @@ def prepare_proposal(stored: Offer, proposal: Draft, by: User) -> None:
 def _prepare(documents: Manager[Any], by: User, values: dict[str, Any]) -> None:
     """Queue a document for pre-rendering, and discard the pre-rendered documents it supersedes.
 
-    A plan keeps only one such document, and each user has only one such job in the queue.
+    ``documents`` is the manager to add it to, and ``values`` holds its field values, including the
+    cache key. A plan keeps only one pre-rendered document, and each user has only one pre-rendering
+    job in the queue.
     """
     key = values["key"]
     if documents.filter(key=key).exists():
@@ -59,7 +61,11 @@ def print_next(
     work_by_model: Mapping[type[Job], Callable[[Claim[Any]], None]],
     is_worker_needed: Callable[[], bool],
 ) -> bool:
-    """Pre-render one document that nobody has requested yet, and return False if there is none."""
+    """Pre-render one document that nobody has requested yet, and return False if there is none.
+
+    ``work_by_model`` maps each job model to the function that runs its jobs. Rendering is
+    interrupted if ``is_worker_needed`` reports that somebody is waiting for another job.
+    """
     for model in MODELS:
         document = (
             _unrequested_documents(model).filter(state=State.WAITING).order_by("asked_at").first()
@@ -72,7 +78,12 @@ def print_next(
 
 
 def _give_way(claim: Claim[Document], is_worker_needed: Callable[[], bool]) -> None:
-    """Abort a pre-rendering job if it was discarded, or requeue it if another job is urgent."""
+    """Raise ``LostClaimError`` to stop pre-rendering a document that is obsolete or can wait.
+
+    The job stops if this worker no longer holds it, for example because it was deleted. If nobody
+    has requested the document and ``is_worker_needed`` returns True, the job is put back in the
+    queue and stops too.
+    """
     is_requested = claim.held.values_list("is_requested", flat=True).first()
     if is_requested is None:
         raise LostClaimError

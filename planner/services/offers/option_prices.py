@@ -11,9 +11,11 @@ from planner.services.offers.storing import current_offer, read_offer
 
 
 def option_prices(first: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, int | None]]:
-    """Return the offer and each option's total in cents, excluding VAT.
+    """Return a deal's offer and a mapping from option letter to total price in cents.
 
-    A total is None while any of its items is not priced.
+    ``first`` is the deal's first plan. Totals exclude VAT, and a total is None while any of its
+    items is not priced. Once the client has accepted an option, the released offer is used instead
+    of the draft. Return ``(None, {})`` if there is no offer.
     """
     stored = current_offer(first)
     if stored is None:

@@ -34,7 +34,11 @@ class PlanChange:
 
 
 def shared_changes(change: PlanChange, *, is_undo: bool) -> list[PlanChange]:
-    """Lock the deal's other plans, and return the changes that a save causes in them."""
+    """Return the changes that copy a save's client details and requirements to the whole deal.
+
+    ``change`` is the save of one plan. The result has a ``PlanChange`` for each other plan in the
+    deal that is affected. If either of the two changed, the other plans are locked.
+    """
     old, new = change.old, change.new
     new_client, new_list = old.client != new.client, old.requirements != new.requirements
     if not (new_client or new_list):
@@ -58,7 +62,9 @@ def authorize_shared(
 ) -> None:
     """Raise ``SharedChangeError`` unless the user may edit every plan that a save affects.
 
-    Set ``for_team`` if the save names another client, which affects the team's proposal.
+    ``change`` is the save itself, and ``others`` are the changes that it causes in the deal's other
+    plans. Set ``for_team`` if the save assigns the plan to another client. That affects the team's
+    proposal, so only the user's team role counts.
     """
     if not (others or for_team):
         return

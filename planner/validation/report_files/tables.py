@@ -17,10 +17,11 @@ def server_key(name: str) -> str:
 
 @dataclass(slots=True)
 class Record:
-    """One object in a report table: either a row under column headers or a whole item table.
+    """The values that a validation report lists for one object, such as an adapter or a disk.
 
-    An item table has one name and value per row. ``node`` is the full name of the server that the
-    record describes, and ``above`` is the text before its table.
+    They come either from one row under column headers, or from a whole table that has a name and a
+    value in each row. ``node`` is the full name of the server that the record describes, and
+    ``above`` is the text before its table.
     """
 
     node: str
@@ -38,7 +39,7 @@ class Record:
             self.values.setdefault(name, []).append(text)
 
     def text(self, name: str) -> str | None:
-        """Return the first value called ``name``, or None if the report has none."""
+        """Return this record's first value labeled ``name``, or None if it has none."""
         return next(iter(self.texts(name)), None)
 
     def texts(self, name: str) -> list[str]:

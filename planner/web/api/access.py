@@ -59,9 +59,10 @@ def open_plan(
 
 
 def deal_of_team(request: HttpRequest, code: UUID, action: Action = Action.READ) -> PlanRow:
-    """Return the deal's first plan, which holds the offer, or raise 404 for non-members.
+    """Return the first plan of the deal that the plan ``code`` is in, for team members only.
 
-    Guests must not see prices.
+    The first plan holds the deal's offer. Anybody outside the team gets a 404, because guests must
+    not see prices.
     """
     return find_plan(request, code, action, for_team=True).first_of_deal
 
@@ -91,7 +92,10 @@ def approval_page(request: HttpRequest, code: UUID) -> str:
 
 
 def refuse(place: str, message: str) -> ValidationError:
-    """Return a ``ValidationError`` for one field, which the API reports as 422."""
+    """Return a ``ValidationError`` for the request field named ``place``.
+
+    When it is raised, the API responds with 422.
+    """
     return ValidationError([{"loc": (place,), "msg": message}])
 
 

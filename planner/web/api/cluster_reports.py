@@ -31,9 +31,9 @@ REPORT: dict[str, Any] = {
 
 
 class ClusterReportState(Schema):
-    """The status of a cluster report: waiting, running, done or failed.
+    """The processing status of an uploaded cluster report: waiting, running, done or failed.
 
-    ``counts`` gives the number of deviations from the plan at each level.
+    ``counts`` gives the number of deviations from the plan for each severity.
     """
 
     code: uuid.UUID

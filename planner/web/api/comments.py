@@ -65,7 +65,7 @@ class CommentFilter(Paging):
 
 
 class NewReply(Schema):
-    """A reply to a comment. Mention `@Name` or `@address` to notify a reader of the plan."""
+    """A reply to a comment. Write `@Name` or `@` and an email address to notify a plan reader."""
 
     model_config = ConfigDict(extra="forbid")
 
@@ -74,9 +74,10 @@ class NewReply(Schema):
 
 
 class NewComment(NewReply):
-    """A new comment on the whole plan or on a location in it.
+    """A new comment on the whole plan or on a part of it.
 
-    ``subject``, ``field`` and ``rule`` identify the location in the same way as in a finding.
+    As in a finding, ``subject`` is the path of a plan object such as ``nodes/HV01``, ``field`` is a
+    field of that object, and ``rule`` is a rule ID.
     """
 
     section: str = Field("", max_length=20)
@@ -201,9 +202,10 @@ def _thread(row: PlanRow, pk: int) -> models.Comment:
 
 
 def _comment(row: PlanRow, pk: int) -> models.Comment:
-    """Return a comment or reply that the user can see, or raise 404.
+    """Return the comment or reply ``pk`` on a plan if the user may see it, or raise 404.
 
-    A thread's first comment also counts if the user can see one of its replies.
+    A hidden comment that starts a thread is also returned, as long as the user may see one of its
+    replies.
     """
     found = comments.comments_on([row], for_guest=not is_member(row)).filter(pk=pk).first()
     return found or _thread(row, pk)

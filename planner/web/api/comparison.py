@@ -19,7 +19,10 @@ router = Router(tags=["Plans"])
 
 
 class ValueChange(Schema):
-    """A changed value as readable text. ``places`` lists the objects in which it changed."""
+    """A plan value that differs between two revisions, with its old and new value as text.
+
+    ``places`` lists the plan objects in which it changed.
+    """
 
     label: str
     before: str

@@ -55,7 +55,7 @@ class Part:
 
     @property
     def place(self) -> dict[str, Any]:
-        """Return ``count`` and ``next`` as keyword arguments for a ``Page`` schema."""
+        """Return the total row count and the next page's URL as arguments for a ``Page``."""
         return {"count": self.count, "next": self.next}
 
 

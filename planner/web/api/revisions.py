@@ -32,30 +32,42 @@ IfNoneMatch = Annotated[
 
 
 def gives(what: str, content: dict[str, Any]) -> dict[str, Any]:
-    """Return the OpenAPI description of the 200 and 304 responses of ``document_response``."""
+    """Return the OpenAPI description of the 200 and 304 responses of ``document_response``.
+
+    ``what`` is the description text of the 200 response, and ``content`` maps its media types to
+    schemas.
+    """
     unchanged = {"description": "You have it: If-None-Match names it.", "headers": TAG}
     sent = {"description": what, "content": content, "headers": TAG}
     return {"responses": {200: sent, 304: unchanged}}
 
 
 def takes(content: dict[str, Any], stored: int) -> dict[str, Any]:
-    """Return the OpenAPI description of a request body that is stored.
+    """Return the OpenAPI description of an endpoint that stores a plan or offer sent to it.
 
-    ``stored`` is the status code of the success response, which carries the new ETag.
+    ``content`` maps the request body's media types to schemas. ``stored`` is the status code of the
+    success response, which carries the new ETag.
     """
     body = {"required": True, "content": content}
     return {"requestBody": body, "responses": {stored: {"headers": TAG}}}
 
 
 def takes_patch(stored: int, **examples: dict[str, Any]) -> dict[str, Any]:
-    """Return the OpenAPI description of a JSON Merge Patch body, with named examples."""
+    """Return the OpenAPI description of an endpoint that accepts a JSON Merge Patch.
+
+    ``stored`` is the status code of the success response, and ``examples`` are example patches by
+    name.
+    """
     shown = {name: {"value": value} for name, value in examples.items()}
     schema = {"$ref": "#/components/schemas/MergePatch"}
     return takes({PATCH_TYPE: {"schema": schema, "examples": shown}}, stored)
 
 
 def parse_if_match(tag: str | None) -> int:
-    """Return the revision number in an ``If-Match`` header, or respond with 428 if it has none."""
+    """Return the revision number in ``tag``, the value of an ``If-Match`` header.
+
+    Raise a 428 error if the header is missing or is not such an ETag.
+    """
     sent = ETAG.fullmatch((tag or "").strip())
     if sent is None:
         raise HttpError(428, 'Send the ETag that you read as If-Match, such as "14".')
@@ -63,7 +75,10 @@ def parse_if_match(tag: str | None) -> int:
 
 
 def complete_document(kind: type, part: object) -> dict[str, Any]:
-    """Return a plan or offer as plain data, including empty fields that its JSON omits."""
+    """Return a plan or offer as a dict, including the empty fields that its JSON file omits.
+
+    ``part`` is the plan or offer, and ``kind`` is its class.
+    """
     values = plan_json.adapter(kind).dump_python(part, by_alias=True)
     document: dict[str, Any] = plan_json.document(values)
     return document
@@ -84,9 +99,11 @@ def apply_merge_patch_body(document: Any, body: bytes) -> str:
 
 
 def document_response(known: str | None, version: int, read: Callable[[], str]) -> HttpResponse:
-    """Return the document with its ETag, or 304 if ``known`` already lists that ETag.
+    """Return a plan or offer as a JSON response with an ETag, or 304 if the client has it.
 
-    ETags are compared weakly (RFC 9110, 13.1.2), because compression turns them into weak tags.
+    ``known`` is the ``If-None-Match`` header, ``version`` is the revision number that serves as the
+    ETag, and ``read`` returns the JSON text. ETags are compared weakly (RFC 9110, 13.1.2), because
+    compression turns them into weak tags.
     """
     tag = f'"{version}"'
     if tag in (each.removeprefix("W/") for each in parse_etags(known or "")):

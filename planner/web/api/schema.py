@@ -60,10 +60,11 @@ def _refusals(method: str, operation: dict[str, Any]) -> set[int]:
 
 
 def describe_defaults(operation: dict[str, Any], components: dict[str, Any]) -> None:
-    """Move the default values of request fields from the schema into their descriptions.
+    """Move the defaults of an operation's request fields into the fields' description texts.
 
-    Generated clients treat every field with a default as required, because responses always include
-    it. Plans and offers are skipped, since they are both requests and responses.
+    Generated API clients would otherwise treat every field with a default as required, because
+    responses always include such a field. The plan and offer schemas are skipped, since they are
+    used in both requests and responses.
     """
     for body in operation.get("requestBody", {}).get("content", {}).values():
         name = body["schema"].get("$ref", "").removeprefix(REF)
@@ -79,7 +80,10 @@ def describe_defaults(operation: dict[str, Any], components: dict[str, Any]) -> 
 
 
 def require_if_match(method: str, operation: dict[str, Any]) -> None:
-    """Mark ``If-Match`` as required for generated clients, except on PUT, which may create."""
+    """Mark the ``If-Match`` header as required in an OpenAPI operation, for generated clients.
+
+    The header stays optional for PUT, because a PUT may create a document that has no ETag yet.
+    """
     for each in operation["parameters"]:
         if each["name"] == "If-Match" and method != "put":
             each.update(required=True, schema={"type": "string"})
@@ -113,9 +117,10 @@ def _rewrite_refs(part: Any) -> Any:
 
 
 def name_choices(part: Any) -> None:
-    """Copy each optional field's title to its enum, throughout the OpenAPI schema.
+    """Give the enum of each optional field that field's title, recursively in an OpenAPI schema.
 
-    Generated clients name the enum type after the title, and otherwise after its position.
+    Client generators name an enum type after its title. Without one, they name it after its
+    position in the schema.
     """
     if isinstance(part, dict):
         for each in part.get("anyOf", ()):

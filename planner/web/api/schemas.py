@@ -89,9 +89,10 @@ class PlanSummary(Schema):
 
     @classmethod
     def of_rows(cls, rows: Iterable[PlanRow], user: User) -> list[PlanSummary]:
-        """Build a summary for each plan row.
+        """Build a ``PlanSummary`` for each plan row.
 
-        Related plans of the same deal are referenced only if the user may read them.
+        ``option_of`` and ``accepted`` refer to other plans in the same deal, and are None unless
+        the user may read those plans.
         """
         rows = list(rows)
         named = {pk for row in rows for pk in (row.option_of_id, row.accepted_id) if pk}
@@ -131,7 +132,10 @@ class RevisionSummary(Schema):
 
     @classmethod
     def of(cls, row: Revision, first: int) -> RevisionSummary:
-        """Build the summary of a revision. ``first`` is the oldest one the user may see."""
+        """Build the response schema from a ``Revision`` row.
+
+        ``first`` is the number of the plan's oldest revision that the user may see.
+        """
         author, summary = str(row.author) if row.author else None, change_text(row, first)
         return cls(number=row.number, author=author, made_at=row.made_at, summary=summary)
 
@@ -171,7 +175,7 @@ class Findings(Schema):
 
 
 class Found(Schema):
-    """A search match inside a plan."""
+    """A name, IP address, WWPN or serial number in a plan that matches the search."""
 
     plan: uuid.UUID
     kind: str

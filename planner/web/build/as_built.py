@@ -56,10 +56,11 @@ class ClusterReportForm(UploadForm):
 
 @dataclass(frozen=True, slots=True)
 class ShownDeviation:
-    """A deviation from the plan as the page shows it. ``number`` is its index in the result.
+    """A difference between the running cluster and the plan, prepared for the as-built page.
 
-    ``script`` is the build kit file that corrects the cluster. ``is_taken`` means that the affected
-    values have changed in the plan since it was released.
+    ``number`` is its index in the list of all deviations. ``script`` is the build kit file that
+    corrects the cluster. ``is_taken`` means that the affected values have changed in the plan since
+    the plan was released.
     """
 
     number: int
@@ -147,7 +148,11 @@ def _comparison(opened: OpenedPlan, shown: ClusterReport) -> dict[str, Any]:
 
 
 def _groups(opened: OpenedPlan, result: AsBuilt, built: Plan) -> Iterator[DeviationGroup]:
-    """Yield the deviations in groups: first those that need action, then the others."""
+    """Yield the deviations from the plan in two groups: those that need action, then the rest.
+
+    ``result`` is the comparison of the running cluster with ``built``, the plan as it was released.
+    An empty group is skipped.
+    """
     scripts = _scripts(opened, result.deviations)
     shown = [
         ShownDeviation(
@@ -170,7 +175,10 @@ def _groups(opened: OpenedPlan, result: AsBuilt, built: Plan) -> Iterator[Deviat
 
 
 def _scripts(opened: OpenedPlan, deviations: Sequence[Deviation]) -> dict[str, str]:
-    """Map each build kit script's name to its numbered file name."""
+    """Map each build kit script's file name without its number prefix to the full file name.
+
+    Return an empty dict if none of the deviations refers to a script.
+    """
     if not any(each.script for each in deviations):
         return {}
     phases = steps(opened.plan)
@@ -181,7 +189,11 @@ def _scripts(opened: OpenedPlan, deviations: Sequence[Deviation]) -> dict[str, s
 @plan_page
 @require_POST
 def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpResponse:
-    """Update the plan from the cluster report, for one deviation or for all reported values."""
+    """Copy values from a report of the running cluster into the plan, and save the plan.
+
+    The POST parameter ``deviation`` is the index of the one deviation to copy, or "all" for all
+    reported values.
+    """
     opened = open_plan(request, code)
     if not opened.editable:
         raise Http404

@@ -25,7 +25,12 @@ ALL = "all"
 
 
 def topic_groups(plan: Plan, links: PlanLinks) -> list[dict[str, Any]]:
-    """Group the assumed topics by who confirms them, with edit links. Empty groups are omitted."""
+    """Return the plan's assumed values for a template, grouped by who has to confirm them.
+
+    Assumed values are those that the quick start filled in. Each group is a dict with a ``title``
+    and a list of ``topics``, such as VLANs. Each topic has an edit link and the project stage by
+    which it must be confirmed. Empty groups are omitted.
+    """
     titles: dict[Sort, str] = {
         "client": f"{plan.client.name or 'The client'} confirms",
         "order": "The hardware quote confirms",
@@ -45,7 +50,11 @@ def topic_groups(plan: Plan, links: PlanLinks) -> list[dict[str, Any]]:
 @plan_page
 @require_POST
 def confirm_assumptions(request: PageRequest, code: UUID) -> HttpResponse:
-    """Confirm one topic, one group or all assumptions, depending on the button clicked."""
+    """Mark values that the quick start assumed as confirmed, and save the plan.
+
+    The clicked button selects one topic, all topics that the same party has to confirm, or all
+    assumptions.
+    """
     opened = open_plan(request, code)
     version = read_version(request, opened.row)
     pressed = request.POST.get("confirm", "")

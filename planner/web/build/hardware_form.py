@@ -51,7 +51,10 @@ class HardwareForm(QuestionForm):
 
     @property
     def asked(self) -> list[tuple[FieldInfo, list[ValueInput]]]:
-        """Return the question's inputs, followed by those for the catalog certification."""
+        """Return the form's inputs as (field description, inputs) pairs for display.
+
+        There is one pair per hardware field, and a last pair for the certification inputs.
+        """
         inputs = [ValueInput(str(self.fields[name].label), self[name]) for name in CATALOG]
         version = version_name(self.hardware.version)
         return [*super().asked, (FieldInfo(f"Certification for {version}"), inputs)]
@@ -62,13 +65,20 @@ class HardwareForm(QuestionForm):
         return not {*CATALOG}.isdisjoint(self.changed_data)
 
     def _certification(self, part: Any) -> Certification:
-        """Return the device's certification, or an empty one if it is for another version."""
+        """Return the certification of device ``part`` for the plan's Windows Server version.
+
+        Return an empty ``Certification`` if the device has none, or has one for another version.
+        """
         known: Certification | None = part.certification
         is_relevant = known and known.windows_server in (None, self.hardware.version)
         return known if known and is_relevant else Certification()
 
     def clean(self) -> dict[str, Any]:
-        """Reject a future check date, and a catalog lookup without a result or a model."""
+        """Validate the entered result of looking up the model in the Windows Server Catalog.
+
+        The lookup date must not be in the future. A date or URL requires a result, and a result
+        requires a model name.
+        """
         values = self.cleaned_data
         if values.get("known") in self.models or not self.is_looked_up:
             return values

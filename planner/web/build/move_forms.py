@@ -35,7 +35,11 @@ class WaveForm(forms.Form):
     method = forms.ChoiceField(choices=[(key, each.title) for key, each in METHODS.items()])
 
     def __init__(self, sent: QueryDict | None, *, settings: WaveSettings, rules: MoveRules) -> None:
-        """Initialize the form. ``rules`` includes the defaults derived from the VM count."""
+        """Build the form from the POST data ``sent`` and the stored wave ``settings``.
+
+        ``rules`` holds the limits in effect, such as the maximum number of VMs per wave, including
+        defaults derived from the VM count.
+        """
         initial = {name: getattr(settings, name) for name in self.base_fields}
         super().__init__(sent, initial=initial)
         self.usual = None if settings.rules.most_vms else rules.most_vms
@@ -59,7 +63,10 @@ class WaveForm(forms.Form):
         }
 
     def settings(self, now: WaveSettings) -> WaveSettings:
-        """Return ``now`` updated with the entered values. Call ``is_valid()`` first."""
+        """Return the current wave settings ``now`` updated with the entered values.
+
+        Call ``is_valid()`` first.
+        """
         values = dict(self.cleaned_data)
         rules = {key: values.pop(key) for key in ("window_hours", "most_vms", "mib_per_second")}
         if rules["most_vms"] == self.usual:
@@ -81,7 +88,10 @@ class ApplicationForm(forms.Form):
     is_pilot = forms.BooleanField(label="Part of the pilot", required=False)
 
     def settings(self, now: WaveSettings) -> WaveSettings:
-        """Return ``now`` with this application added, replacing any of the same name."""
+        """Return the current wave settings ``now`` with the entered application added.
+
+        An existing application with the same name is replaced.
+        """
         values = self.cleaned_data
         vms = tuple(filter(None, (each.strip() for each in values["vms"].split(","))))
         applications = (

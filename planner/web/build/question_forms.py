@@ -34,9 +34,10 @@ INPUT_CLASSES: dict[type, str] = {
 
 @dataclass(frozen=True, slots=True)
 class ValueInput:
-    """The form field for one missing value, with any ``answer`` received through a link.
+    """The form field for one missing plan value on a question page.
 
-    ``place`` names the plan objects that the value applies to.
+    ``place`` names the plan objects that the value applies to, such as "HV01 to HV03". ``answer``
+    is the text of the answer that someone gave through a question link, if any.
     """
 
     place: str
@@ -47,8 +48,9 @@ class ValueInput:
 class QuestionForm(forms.Form):
     """Form for entering the values that answer one open question.
 
-    If ``plan`` is given, references to its objects are choices. People without an account do not
-    see the plan, so they type the names.
+    If ``plan`` is given, a field that refers to a plan object, such as a network, offers the
+    existing names as choices. People without an account cannot see the plan, so they type the name
+    instead.
     """
 
     def __init__(self, data: Any, *, question: OpenQuestion, plan: Plan | None = None) -> None:
@@ -70,7 +72,10 @@ class QuestionForm(forms.Form):
 
     @property
     def asked(self) -> list[tuple[FieldInfo, list[ValueInput]]]:
-        """Return the inputs grouped by plan field, with one input for each affected object."""
+        """Return the form's inputs as one (field description, inputs) pair per plan field.
+
+        Each pair has an input for every plan object, or group of objects, that is asked about.
+        """
         inputs: dict[FieldInfo, list[ValueInput]] = {}
         for key, value in self.values.items():
             info = FieldInfo("Answer")
@@ -125,9 +130,10 @@ class AnswerForm(QuestionForm):
         return " ".join(self.cleaned_data["who"].split())
 
     def answers(self, *, unsure: bool) -> dict[int, Answer]:
-        """Return the answers by value ID, ignoring invalid input. Call ``is_valid()`` first.
+        """Return a dict of the answers, keyed by the primary key of each requested value.
 
-        If ``unsure`` is set, unanswered values are marked as not known to this person.
+        Invalid input is ignored. If ``unsure`` is true, unanswered values are marked as not known
+        to the person who answers. Call ``is_valid()`` first.
         """
         found = {}
         for key, value in self.values.items():
@@ -142,7 +148,10 @@ class AnswerForm(QuestionForm):
 
 
 def _field(value: Question, plan: Plan | None) -> forms.Field:
-    """Build the form field for one value. Without ``plan``, object names are free text."""
+    """Build the form field for one missing plan value.
+
+    Without ``plan``, a reference to a plan object is typed as text rather than selected.
+    """
     if not value.places:
         widget = forms.Textarea(attrs={"rows": 3, "class": "form-control"})
         return ParsedField(
@@ -167,7 +176,11 @@ def _field(value: Question, plan: Plan | None) -> forms.Field:
 
 
 def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> forms.Field:
-    """Build an optional form field for a plan class's field, styled for the question pages."""
+    """Build an optional form field for the question pages.
+
+    It edits the field ``name`` of the plan dataclass ``part``, and ``original`` is the current
+    value.
+    """
     leaf = next(each for each in leaves(part) if each.path == (name,))
     several = get_origin(leaf.bare) is tuple
     if leaf.ref and (plan is None or several):
@@ -189,9 +202,10 @@ def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> for
 
 
 class QuestionLinkForm(PublicLinkForm):
-    """Form for creating a question link: its recipient, validity and questions.
+    """Form for creating a link through which someone without an account answers questions.
 
-    The user can select the plan's open questions and add free-text ones.
+    The user enters the recipient and how long the link is valid, selects from the plan's open
+    questions, and can add free-text questions.
     """
 
     field_order = ("label", "picked", "own", "days", "password")
@@ -227,7 +241,11 @@ class QuestionLinkForm(PublicLinkForm):
         picked: Sequence[str],
         sent_to: Mapping[str, str],
     ) -> None:
-        """Initialize the form. ``sent_to`` maps question slugs to active links' recipients."""
+        """Offer ``questions`` as choices, preselecting those whose slugs are in ``picked``.
+
+        ``sent_to`` maps the slug of each question that is already on an active link to that link's
+        recipient, who is named next to the choice.
+        """
         super().__init__(data, initial={"label": recipient, "picked": picked})
         self.questions = {each.slug: each for each in questions if each.values}
         choices: forms.MultipleChoiceField = self.fields["picked"]  # type: ignore[assignment]

@@ -37,10 +37,11 @@ HARDWARE: dict[type, str] = {  # slug of the model question for each hardware cl
 
 @dataclass(frozen=True, slots=True)
 class OpenQuestion:
-    """An open question and the missing ``values`` that it asks for.
+    """A question on the Questions page, which asks for one or more missing plan ``values``.
 
-    The values are saved rows if they belong to a question link. ``lists`` holds a label and link
-    for each missing list, which is edited on its own page. ``hardware`` is set if the question is
+    Each value is a ``Question`` model instance, which is stored in the database only if it belongs
+    to a question link. If an entire list of the plan is missing, ``lists`` holds its label and a
+    link to the page where it is edited. ``hardware`` holds the identical devices if the question is
     about a hardware model.
     """
 
@@ -52,13 +53,16 @@ class OpenQuestion:
 
     @property
     def about(self) -> str:
-        """Return the names of the objects that all values refer to, or "" if they differ."""
+        """Return the names of the plan objects that the question is about, as one text.
+
+        Return "" if the question's values belong to different objects.
+        """
         places = {place_text(each.places) for each in self.values}
         return places.pop() if len(places) == 1 else ""
 
     @property
     def title(self) -> str:
-        """Return the question text for lists, naming the devices for a hardware question."""
+        """Return the question's title, with the device names added for a hardware question."""
         return f"{self.text.words} ({self.about})" if self.hardware else self.text.words
 
     @property
@@ -76,7 +80,10 @@ class OpenQuestion:
 
     @property
     def editions(self) -> str:
-        """Return a version token for the answers, so that newer ones are not applied unseen."""
+        """Return a token that identifies the versions of the answers shown for review.
+
+        It prevents applying an answer that changed after the user saw it.
+        """
         return " ".join(f"{each.pk}-{each.edition}" for each in self.values if each.pk)
 
     @property
@@ -93,7 +100,10 @@ class OpenQuestion:
 
 
 def questions_to_review(answers: Iterable[Question]) -> Iterator[OpenQuestion]:
-    """Yield the answered questions per link, because two people may answer the same question."""
+    """Group the answers received through question links into questions to review.
+
+    Each link's answers are grouped separately, because two people may answer the same question.
+    """
     for link, values in groupby(answers, lambda answer: answer.link_id):
         for question in group_into_questions(values):
             yield replace(question, slug=f"{question.slug}-of-{link}")
@@ -102,10 +112,11 @@ def questions_to_review(answers: Iterable[Question]) -> Iterator[OpenQuestion]:
 def open_questions(
     plan: Plan, findings: Iterable[Finding], links: PlanLinks, answers: Iterable[Question] = ()
 ) -> list[OpenQuestion]:
-    """Return questions for the values that the rules need, plus serial numbers and rack units.
+    """Return questions for missing values that rules need, and for serials and rack units.
 
-    They are sorted by stage, and within a stage those for other people come first. Values with
-    ``answers`` that await review are omitted.
+    The questions are sorted by the project stage that needs them. Within a stage, questions for
+    other people come before those for the plan's author. A value is omitted if ``answers`` already
+    holds an answer for it that awaits review.
     """
     answered = {(place, each.field) for each in answers for place in each.places}
     values: dict[tuple[str, str], list[str]] = {}
@@ -148,9 +159,10 @@ def open_questions(
 
 
 def group_into_questions(values: Iterable[Question]) -> list[OpenQuestion]:
-    """Group values that are looked up together into questions; free-text ones stand alone.
+    """Group missing plan values into questions, so that related values are asked together.
 
-    Each question holds at most ``MAX_VALUES`` values. The rest are asked once those are answered.
+    A free-text question from the user is never grouped with others. Each question holds at most
+    ``MAX_VALUES`` values. The rest are asked once those are answered.
     """
     groups: dict[QuestionText, list[Question]] = {}
     for value in values:
@@ -180,7 +192,10 @@ def hardware_questions(plan: Plan) -> Iterator[OpenQuestion]:
 
 
 def place_text(places: list[str]) -> str:
-    """Return the names of plan objects, such as ``HV01 to HV03``, or "" for an unnamed section."""
+    """Return a label such as ``HV01 to HV03`` for the plan objects at the paths ``places``.
+
+    Return "" if the paths lead to a group of settings that has no name of its own.
+    """
     first = names_in(places[0]) if places else [""]
     is_named = first[0] in LISTS or len(first) > 2
     return subjects_label(places) if is_named else ""

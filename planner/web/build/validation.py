@@ -1,4 +1,4 @@
-"""The Validation page: the Test-Cluster forecast, and how uploaded reports differ from it."""
+"""The Validation page, which compares predicted Test-Cluster results with uploaded reports."""
 
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
@@ -80,14 +80,17 @@ NO_RESULTS = ValidationReport(machines=(), started="", completed="", results=())
 
 @dataclass(frozen=True, slots=True)
 class ShownTest:
-    """A validation test as the page shows it, with links to the values behind its forecast."""
+    """A Test-Cluster test as displayed, with links to the plan values that predict its result."""
 
     test: ComparedTest
     links: PlanLinks = field(repr=False)
 
     @property
     def forecast(self) -> ExpectedOutcome | None:
-        """Return the expected result, including for tests that need an existing cluster."""
+        """Return the test's expected result, or None if the forecast does not include it.
+
+        For a test that runs only once the cluster exists, return the result expected at that time.
+        """
         line = self.test.line
         return (line.later or line.outcome) if line else None
 
@@ -110,9 +113,10 @@ class ShownTest:
 
     @property
     def not_set(self) -> list[tuple[str, str]]:
-        """Return a URL and a label for each unset field that the forecast needs.
+        """Return a (URL, label) pair for each unset field needed to predict the test's result.
 
-        The URL leads to the first affected object, and the label names all of them.
+        The URL leads to the first plan object that lacks the value, and the label names all such
+        objects.
         """
         places: defaultdict[str, list[Unknown]] = defaultdict(list)
         for each in self.test.line.missing if self.test.line else ():
@@ -145,7 +149,10 @@ WRONG_ENDING = "A report ends in .htm, .mht or .xml. Upload the file as the clus
 
 
 class ValidationForm(UploadForm):
-    """Form for uploading a Test-Cluster report. Validation sets ``name`` and ``data_read``."""
+    """Form for uploading a Test-Cluster report.
+
+    Calling ``is_valid()`` sets the ``name`` and ``data_read`` attributes from the uploaded file.
+    """
 
     file = forms.FileField(
         label="Test-Cluster report",
@@ -175,7 +182,10 @@ class ValidationForm(UploadForm):
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpResponse:
-    """Show the forecast and compare it with a report, by default the latest. POST uploads one."""
+    """Show the predicted Test-Cluster results next to an uploaded report. POST uploads one.
+
+    ``report`` selects the report to compare with, and defaults to the latest.
+    """
     opened = open_plan(request, code)
     sent = (request.POST, request.FILES) if request.method == "POST" else ()
     form = ValidationForm(*sent)
@@ -211,7 +221,11 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
 def _groups(
     opened: OpenedPlan, expected: Forecast, results: ValidationReport | None
 ) -> list[TestGroup]:
-    """Group all tests of the forecast and the report for display, most urgent first."""
+    """Group the Test-Cluster tests for display, most urgent group first.
+
+    If there is an uploaded report (``results``), tests are grouped by how their result compares
+    with the prediction (``expected``). Otherwise they are grouped by predicted result.
+    """
     links = PlanLinks(opened.plan, opened.row.code)
     tests: defaultdict[str | None, list[ShownTest]] = defaultdict(list)
     for each in compare_with_forecast(expected, results or NO_RESULTS):
@@ -225,7 +239,7 @@ def _groups(
 
 
 def _doubts(opened: OpenedPlan, file: ValidationFile, results: ValidationReport) -> tuple[str, ...]:
-    """Return the reasons why the report may not apply to the current plan."""
+    """Return the reasons why an uploaded Test-Cluster report may not match the current plan."""
     row = opened.row
     is_older = file.plan_version < row.version or ran_surely_before(results, row.changed_at)
     return (*report_mismatches(opened.plan, results), *((CHANGED,) if is_older else ()))

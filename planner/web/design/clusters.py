@@ -30,7 +30,11 @@ MAX_CLUSTERS = 20  # limit on the plans created at once
 
 
 class SplitForm(forms.Form):
-    """Form for splitting the VMs, with a field that names the target cluster of each group."""
+    """Form for distributing the VMs to migrate across several new clusters.
+
+    The user chooses how the VMs are grouped, and enters the name of the target cluster for each
+    group.
+    """
 
     def __init__(self, sent: QueryDict | None, *, overview: MoveOverview) -> None:
         self.split = overview.split
@@ -50,9 +54,9 @@ class SplitForm(forms.Form):
             )
 
     def get_split(self) -> ClusterSplit:
-        """Return the entered split. Call ``is_valid()`` first.
+        """Return the entered assignment of VM groups to clusters. Call ``is_valid()`` first.
 
-        A group whose field is empty keeps its own name as the cluster name.
+        If a group's field is empty, its cluster is named after the group.
         """
         values = self.cleaned_data
         entered = {group: values[field] for field, group in self.groups.items()}
@@ -86,7 +90,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 @plan_page
 @require_POST
 def create(request: PageRequest, code: UUID) -> HttpResponse:
-    """Create a separate plan for each cluster of the split."""
+    """Create a separate plan for each cluster that the VMs have been distributed to."""
     opened = open_plan(request, code, for_team=True)
     overview, _ = overview_of(opened)
     if not 1 < len(overview.parts) <= MAX_CLUSTERS:

@@ -58,7 +58,11 @@ TOP, HEIGHT, LEFT, RIGHT = 40.0, 160.0, 84.0, 128.0
 def failure_chart(
     outcome: Restarts, names: Sequence[str], room_gib: float, growth_percent: float
 ) -> SafeString:
-    """Render one bar per node, showing its memory use after the failure, today and with growth."""
+    """Render an SVG bar chart of each node's memory use after the node failure ``outcome``.
+
+    The bars show the use today and with the planned growth. ``names`` are the node names. The
+    result contains a wide and a narrow version of the chart.
+    """
     label = (
         f"{' and '.join(outcome.down)} fail: {pluralize(len(outcome.restarted), 'VM')} restart on "
         f"the other nodes. The fullest has {format_rounded(outcome.min_free_gib)} GiB left."
@@ -115,9 +119,10 @@ def _draw_bars(
 
 
 def fitting_names(names: Sequence[str], room: float) -> Sequence[str]:
-    """Return node labels that fit in ``room``, dropping their common prefix if necessary.
+    """Return a chart label for each node name, each narrower than the width ``room``.
 
-    If the shortened names still do not fit, the labels are empty.
+    The common prefix of the names is dropped if necessary. If the shortened names still do not fit,
+    the labels are empty.
     """
     shared = commonprefix(names).rstrip("0123456789")  # noqa: RUF071 - names, not paths
     short = [name.removeprefix(shared) for name in names]

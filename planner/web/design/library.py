@@ -173,7 +173,12 @@ def add_template(request: PageRequest, code: UUID) -> HttpResponse:
 def _lines(
     opened: OpenedPlan, only: str, search: str = "", sent: Mapping[str, Any] | None = None
 ) -> tuple[list[HardwareLine], int]:
-    """Return the plan's hardware rows, and the library's size if it is too large to list."""
+    """Return a ``HardwareLine`` for each hardware model in the plan, and the library's size.
+
+    The size is the number of entries in the team's hardware library, and is given only if there are
+    too many to list. ``search`` is the text to search the library for, and ``sent`` holds the
+    submitted choice of library entry for each line.
+    """
     groups = group_by_model(opened.plan, only)
     wanted = [
         Wanted(SLUGS[like.group[0]], like.group[2], (sent or {}).get(f"take-{number}", ""))

@@ -30,9 +30,10 @@ class NetworkRow:
 
 @dataclass(frozen=True, slots=True)
 class Carrier:
-    """A single NIC or a team's NICs, which carry the same networks and form one table column.
+    """A column of the network layout table: a single NIC, or the NICs of one NIC team.
 
-    ``above`` names the team and virtual switch on top of them.
+    ``above`` names the NIC team and virtual switch that are built on these NICs, and ``cables``
+    names the physical switches that they connect to.
     """
 
     nics: tuple[str, ...]
@@ -97,7 +98,10 @@ def network_rows(before: Plan, proposal: LayoutProposal) -> list[NetworkRow]:
 
 
 def other_choices(proposal: LayoutProposal) -> list[LayoutChoice]:
-    """Return the layout's settings that are not about networks, whether new or unchanged."""
+    """Return the settings of a suggested network layout, except for those of the networks.
+
+    Both new and unchanged settings are included, but warnings are not.
+    """
     return [
         choice
         for choice in proposal.choices
@@ -172,7 +176,11 @@ def _on(plan: Plan, node: Node, column: Carrier) -> list[CarriedNetwork]:
 
 
 def _for_vms(plan: Plan, node: Node, column: Carrier) -> Iterable[str]:
-    """Return the VMs that have these NICs to themselves, or else the VM-only networks on them."""
+    """Return labels that say how VMs use the NICs of a table column.
+
+    If any VMs use one of the NICs as a dedicated NIC, the labels name those VMs. Otherwise, they
+    name the VM-only networks, provided that the NICs belong to a virtual switch.
+    """
     own = {name.casefold() for name in column.nics}
     alone = [vm for vm in plan.vms if vm.dedicated_nic and vm.dedicated_nic.casefold() in own]
     if alone:

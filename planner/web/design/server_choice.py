@@ -147,7 +147,10 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _answer(overview: MoveOverview) -> dict[str, Any]:
-    """Return context for the current nodes, the best candidates and what would change them."""
+    """Return the template context for the plan's current nodes and the best servers to buy.
+
+    It also says which changes to the sizing inputs would make a different server the best choice.
+    """
     if not overview.work.vms:
         return {"current": None, "choices": (), "found": None}
     return {
@@ -173,7 +176,10 @@ def _build_shown_choices(overview: MoveOverview) -> Iterator[ShownChoice]:
 
 
 def _current(overview: MoveOverview) -> ShownChoice | None:
-    """Return the plan's existing nodes as a choice with failure simulations, or None."""
+    """Return the plan's existing nodes as a ``ShownChoice``, to compare with other servers.
+
+    It includes the simulated node failures. Return None if ``overview`` has no server choice.
+    """
     if overview.choice is None:
         return None
     plan = replace(overview.plan, vms=tuple(filter(is_sized, overview.plan.vms)))
@@ -226,7 +232,10 @@ def _save_sizing(request: PageRequest, opened: OpenedPlan, form: SizingForm) -> 
 @plan_page
 @require_POST
 def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
-    """Create nodes from the chosen server and, in a bare plan, the rest of the design too."""
+    """Create the plan's nodes from the server that the user chose, unless it has nodes already.
+
+    If nothing has been designed yet, also create the networks, storage and cluster settings.
+    """
     opened = open_plan(request, code)
     if opened.plan.nodes:
         messages.error(request, "No nodes created: the plan already has nodes.")

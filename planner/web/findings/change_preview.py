@@ -39,7 +39,10 @@ class ChangePreview:
 
     @property
     def levels(self) -> list[tuple[str, int, int]]:
-        """Return each level with its finding or open question count before and after."""
+        """Return a (finding level, count before, count after) tuple for each level in use.
+
+        For the open question level, the counts are numbers of questions rather than findings.
+        """
         was, would = self.before.points, self.after.points
         return [(str(each), was[each], would[each]) for each in Level if was[each] or would[each]]
 
@@ -50,7 +53,11 @@ class ChangePreview:
 
 
 def preview_changes(before: Report, after: Report, code: UUID) -> ChangePreview:
-    """Compare the check reports of the current plan and the changed plan."""
+    """Return how the findings and open questions differ between two rule check reports.
+
+    ``before`` is the report of the current plan and ``after`` that of the changed plan. ``code`` is
+    the plan's UUID, which is used in links.
+    """
     changed = finding_changes(before, after)
     old, new = PlanLinks(before.plan, code), PlanLinks(after.plan, code)
     open_before, open_after = questions_of(before.findings, old), questions_of(after.findings, new)

@@ -63,7 +63,7 @@ class PlanLinks:
     def _is_of_the_platform(self, finding: Finding) -> bool:
         """Return whether the finding concerns the plan-wide Windows Server version.
 
-        This applies only if no node overrides the platform settings.
+        Return False if any node has its own version, edition, installation option or update level.
         """
         if finding.subject != "nodes" or not finding.rule.id.startswith(_OF_THE_PLATFORM):
             return False
@@ -71,7 +71,11 @@ class PlanLinks:
         return not any(getattr(node, name) for node in self.plan.nodes for name in own)
 
     def url_of(self, subject: str, missing: str | None) -> str:
-        """Return the URL for editing the object at ``subject``, or its field ``missing``."""
+        """Return the URL where the plan object at the path ``subject`` is edited.
+
+        ``subject`` looks like ``nodes/HV01``. If ``missing`` names a field of the object, the URL
+        leads to that field.
+        """
         local = self._here(subject, missing) if self._here else None
         if local:
             return f"#{local}"
@@ -94,8 +98,9 @@ class PlanLinks:
     def _url_of_kind(self, pattern: str) -> str:
         """Return the URL for editing the first assumed value that matches a path pattern.
 
-        A pattern looks like ``nodes/*/nics/*/model``. The URL leads to the value's grid cell or, if
-        no grid has a column for it, to its field on the item's page.
+        An assumed value is one that was filled in for the user and is not yet confirmed. A pattern
+        looks like ``nodes/*/nics/*/model``. The URL leads to the value's grid cell or, if no grid
+        has a column for it, to its field on the item's page.
         """
         keys, place = pattern.split("/"), self._first_assumed[pattern].split("/")
         end = len(keys) - keys[::-1].index("*")  # start of the item's own field path
@@ -118,7 +123,10 @@ class PlanLinks:
 
     @cached_property
     def _first_assumed(self) -> dict[str, str]:
-        """Map each assumed field pattern to the path of its first value in the plan."""
+        """Map wildcard paths, such as ``nodes/*/model``, to their first assumed value's path.
+
+        An assumed value is one that was filled in for the user and is not yet confirmed.
+        """
         places: dict[str, str] = {}
         for place, assumption in assumed_places(self.plan).items():
             places.setdefault(assumption.field, place)
@@ -147,7 +155,10 @@ class PlanLinks:
 
 
 def section_of(subject: str, missing: str | None) -> PlanSection:
-    """Return the plan section that edits the object at ``subject`` or its field ``missing``."""
+    """Return the plan section in which the object at the path ``subject`` is edited.
+
+    If ``missing`` names one of the object's fields, return the section for that field.
+    """
     names = [*subject.split("/"), *(missing or "").split("/")]
     names = [name for name in names if name]
     if names and names[0] == "nodes":
@@ -159,7 +170,11 @@ def section_of(subject: str, missing: str | None) -> PlanSection:
 
 
 def _place_on_page(code: UUID, section: PlanSection, names: list[str], field: list[str]) -> str:
-    """Return the URL of a list's tab, or of an object's field, within a section."""
+    """Return the URL of the tab or form field in ``section`` that edits a plan path.
+
+    ``names`` holds the segments of the object's path, and ``field`` those of the field's path. If
+    no tab matches, return the section's URL.
+    """
     wanted = [name for name in (*names, *field) if name]
     for tab in section.tabs:
         if tab.grid is not None:
@@ -192,9 +207,10 @@ def _contains_path(block: Block, wanted: list[str]) -> bool:
 
 
 def _key(kind: type, field: list[str]) -> str:
-    """Return the form field key for a field path, such as ``processor_dep``.
+    """Return the form field name for the attribute path ``field`` of the dataclass ``kind``.
 
-    A certification maps to its status field.
+    For example, ``["processor", "dep"]`` gives ``processor_dep``. A path to a certification gives
+    the name of its status field.
     """
     part: type = kind
     kept: list[str] = []

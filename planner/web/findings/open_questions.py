@@ -86,9 +86,10 @@ class Question:
 
 
 def questions_of(findings: Iterable[Finding], links: PlanLinks) -> list[Question]:
-    """Return the open questions in the findings, starting with those that affect the verdict.
+    """Group the findings that report a missing value into one open question per field.
 
-    A question about a node and one about a VM are separate, even if they have the same label.
+    Questions that may affect the verdict come first. A field of a node and a field of a VM are
+    separate questions, even if they have the same label.
     """
     questions: dict[Key, Question] = {}
     known: set[tuple[Key, str]] = set()
@@ -124,7 +125,10 @@ class StageQuestions:
 
 
 def questions_by_stage(questions: Iterable[Question]) -> list[StageQuestions]:
-    """Group questions by the stage that needs them, in stage order, omitting empty stages."""
+    """Group open questions by the project stage that needs their answers, in stage order.
+
+    Stages without questions are omitted.
+    """
     by_stage: dict[Stage, list[Question]] = {stage: [] for stage in STAGES}
     for each in questions:
         by_stage[each.stage].append(each)
@@ -134,7 +138,11 @@ def questions_by_stage(questions: Iterable[Question]) -> list[StageQuestions]:
 
 
 def _rank(section: PlanSection, subject: str, part: str, name: str) -> tuple[int, ...]:
-    """Return a sort key that follows the order of the edit pages: section, class and field."""
+    """Return a key that sorts open questions in the order of their fields on the edit pages.
+
+    ``subject`` is the plan object's path, ``part`` the name of its class and ``name`` the field's
+    name.
+    """
     kind = Plan if part == "Plan" else getattr(schema, part)
     top = _position(Plan, subject.partition("/")[0])
     return (PLAN_SECTIONS.index(section), top, _position(kind, name))
@@ -159,7 +167,10 @@ class OpenField:
 
 
 def open_fields(places: Iterable[tuple[str, str]], links: PlanLinks) -> list[OpenField]:
-    """Group (subject, field) pairs into one ``OpenField`` for each distinct field."""
+    """Return one ``OpenField`` for each distinct unset field in ``places``.
+
+    ``places`` holds a (plan object path, field name) pair for each missing value.
+    """
     objects: dict[tuple[str, str], list[tuple[str, str]]] = {}
     for subject, name in dict.fromkeys(places):
         objects.setdefault(field_at(subject, name), []).append((subject, name))
@@ -170,5 +181,8 @@ def open_fields(places: Iterable[tuple[str, str]], links: PlanLinks) -> list[Ope
 
 
 def _place(subject: str, field: str, links: PlanLinks) -> QuestionPlace:
-    """Return the location of an unset field, labeled with a name only if it is in a list item."""
+    """Return a ``QuestionPlace`` for an unset field of the object at the path ``subject``.
+
+    Its label is the object's name if the object is in a list, such as a node, and is "" otherwise.
+    """
     return QuestionPlace(subject_label(subject) if "/" in subject else "", subject, field, links)

@@ -7,7 +7,10 @@ from pathlib import Path
 
 
 class Owner(StrEnum):
-    """The party who usually knows the answer to a question. No question defaults to ``OTHER``."""
+    """The party who usually knows the answer to a question.
+
+    ``OTHER`` is never the default owner of a question.
+    """
 
     NETWORK = "network"
     STORAGE = "storage"
@@ -29,9 +32,9 @@ TITLES = {
 
 @dataclass(frozen=True, eq=False)
 class QuestionText:
-    """The wording of a question that covers several ``fields`` that are looked up together.
+    """The wording of one question that asks for several related plan ``fields``.
 
-    ``owner`` is None if the plan's author is expected to answer.
+    ``owner`` is the party who usually knows the answer, or None if that is the plan's author.
     """
 
     slug: str

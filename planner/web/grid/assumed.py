@@ -1,4 +1,8 @@
-"""Mark assumed values on a plan's edit pages, and let users confirm them there."""
+"""Mark assumed values on a plan's edit pages, and let users confirm them there.
+
+An assumed value is one that was filled in for the user, for example by the quick start, and is not
+yet confirmed.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -27,9 +31,9 @@ Places = Mapping[str, Assumption]
 
 @dataclass(frozen=True, slots=True)
 class AssumedSettings:
-    """The number of assumed settings on a page.
+    """The number of settings on an edit page whose values are assumed and not yet confirmed.
 
-    The page's confirm button covers all values under the path ``below``.
+    ``below`` is a plan path. The page's confirm button confirms all assumed values under it.
     """
 
     count: int
@@ -37,7 +41,10 @@ class AssumedSettings:
 
 
 def places_on_page(plan: Plan, section: PlanSection, below: str) -> dict[str, Assumption]:
-    """Return a section's assumed values at or under the path ``below``, or all if it is empty."""
+    """Return a section's assumed (unconfirmed) values as a dict of plan path to ``Assumption``.
+
+    If the path ``below`` is not empty, only values at or under it are included.
+    """
     if not plan.assumed:
         return {}
     kinds = {each.field for each in plan.assumed if section_of(each.field, None) is section}
@@ -57,7 +64,7 @@ def _lies_below(place: str, wanted: str) -> bool:
 
 
 def confirm_pressed(plan: Plan, data: QueryDict, section: PlanSection) -> Plan:
-    """Return the plan with the assumptions confirmed that the clicked button covers."""
+    """Confirm the assumed values that the clicked button refers to, and return the new plan."""
     below = data.get("confirm", "").replace("\r\n", "\n")
     return confirm(plan, places_on_page(plan, section, below))
 
@@ -73,9 +80,11 @@ def summarize_confirmation(before: Plan, after: Plan) -> str:
 def mark_assumed(
     plan: Plan, section: PlanSection, form: PageForm, spec: ListSpec | None, shown: ShownGrid | None
 ) -> AssumedSettings | None:
-    """Mark each field and cell that holds an assumed value, and return a summary or None.
+    """Mark each form field and grid cell on a page that holds an assumed (unconfirmed) value.
 
-    Values that have been edited but not yet saved are not marked.
+    Return the number of assumed settings as ``AssumedSettings``, or None if there are none.
+    ``spec`` describes the page's list and ``shown`` is its grid, if it has them. Values that have
+    been edited but not yet saved are not marked.
     """
     below = form.subject(plan) or (spec.pattern if spec else "")
     places = places_on_page(plan, section, below)
@@ -122,7 +131,11 @@ def _mark_field(form: PartForm, key: str, place: str, assumption: Assumption) ->
 
 
 def _mark_common(form: PartForm, spec: ListSpec, places: Places) -> None:
-    """Mark each field that applies to all rows if any row has an assumed value for it."""
+    """Mark assumed values in the form above a grid, which edits all rows at once.
+
+    A field is marked if its value is assumed (not yet confirmed) in any row. ``places`` maps the
+    paths of assumed values to their assumptions.
+    """
     for key, leaf in form.leaves.items():
         pattern = "/".join((spec.pattern, *leaf.path))
         assumption = next((a for place, a in places.items() if _lies_below(place, pattern)), None)
@@ -141,7 +154,12 @@ def _mark_cells(shown: ShownGrid, line: ShownRow, places: Places) -> None:
 def _assumption_for_cell(
     row: GridRow, column: Column, start: str, places: Places
 ) -> tuple[str, str]:
-    """Return a cell's assumption note and the path that confirms it, or two empty strings."""
+    """Return the "Assumed" note for a grid cell and the plan path that its confirm button posts.
+
+    ``start`` is the path of the row's item, and ``places`` maps the paths of assumed values to
+    their assumptions. Return two empty strings if the cell's value is not assumed or has been
+    edited.
+    """
     name, dot, key = column.key.partition(".")
     form, key = (row.children[name], key) if dot else (row.form, column.key)
     starts = [start]

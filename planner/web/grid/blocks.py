@@ -42,7 +42,10 @@ class Block:
 
     @classmethod
     def of_item(cls, spec: ListSpec, index: int, plan: Plan) -> Block:
-        """Return the block for the list item at ``index``; one past the end is a new item."""
+        """Return the block that edits the list item at ``index``.
+
+        An ``index`` equal to the length of the list stands for a new item.
+        """
         common = spec.usual_keys(plan)
         place: Place = (*spec.place, index)
         return cls(place, spec.kind, only=spec.fields, common=common, rows=spec.rows)
@@ -110,7 +113,11 @@ class BoundBlock:
             yield from rows.forms()
 
     def apply_to_plan(self, plan: Plan, ref_kind: str) -> Plan:
-        """Return the plan with the posted values, updating references to renamed objects."""
+        """Return the plan with this block's posted values applied.
+
+        ``ref_kind`` is the edited object's type, such as "networks", or "" if nothing can refer to
+        the object. If the object was renamed, references to it are updated.
+        """
         place, old, new = self.spec.place, self.original, self.form.part()
         lists = {
             rows.spec.name: rows.merge_rows(
@@ -129,7 +136,10 @@ class BoundBlock:
         return plan
 
     def complain(self, place: Place, message: str) -> bool:
-        """Attach an error to the field at ``place``, and return whether this block has it."""
+        """Add an error to the form field that edits the plan path ``place``.
+
+        Return whether this block contains that field.
+        """
         own = self.spec.place
         if place[: len(own)] != own:
             return False
@@ -149,7 +159,10 @@ def _own_nics(original: Any, data: QueryDict | None) -> list[str]:
 
 
 def with_new_row(data: QueryDict, specs: Sequence[ListSpec]) -> QueryDict | None:
-    """Return the POST data with a row added or copied, or None if no such button was clicked."""
+    """Return the POST data with one more row if a list's add or copy button was clicked.
+
+    ``specs`` describes the lists on the page. Return None if no such button was clicked.
+    """
     for spec in specs:
         for key in data:
             pressed = re.fullmatch(rf"add-{spec.name}|copy-{spec.name}-([0-9]{{1,4}})", key)
@@ -159,7 +172,10 @@ def with_new_row(data: QueryDict, specs: Sequence[ListSpec]) -> QueryDict | None
 
 
 def _with_row(data: QueryDict, spec: ListSpec, model: str | None) -> QueryDict:
-    """Return the data with one more row: a copy of row number ``model``, or an empty row."""
+    """Return the POST data with a row appended to the list that ``spec`` describes.
+
+    ``model`` is the index of the row to copy, or None for an empty row.
+    """
     new, name = data.copy(), spec.name
     total = row_count(data, name, MAX_ROWS)
     if total == MAX_ROWS:

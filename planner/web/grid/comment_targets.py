@@ -63,7 +63,7 @@ class CommentTarget:
 
     @property
     def step(self) -> str:
-        """Return the section title, or "" if the target's label is already that title."""
+        """Return the title of the target's plan section, or "" if the target is a section."""
         inner = self.subject or self.field or self.rule
         return BY_SLUG[self.section].title if inner and self.section in BY_SLUG else ""
 
@@ -88,7 +88,11 @@ class CommentTarget:
 
 
 def parse_comment_target(sent: QueryDict, plan: Plan, report: Report) -> CommentTarget | None:
-    """Return the comment target named in a query or form, or None if the plan lacks it."""
+    """Return what a comment refers to, read from the query string or form data ``sent``.
+
+    Return None if that section, object, field or finding does not exist in the plan or its check
+    ``report``.
+    """
     topic = _read_target(sent, plan)
     if (topic.section and topic.section not in BY_SLUG) or topic.explain_if_missing(plan, report):
         return None
@@ -126,7 +130,12 @@ def _has_field(plan: Plan, subject: str, field: str) -> bool:
 def _locate_focused_input(
     step: PlanSection, plan: Plan, subject: str, sent: QueryDict
 ) -> tuple[str, str]:
-    """Return the subject and field of the input that had focus, as far as its name reveals."""
+    """Return (plan object path, field name) for the form input that had keyboard focus.
+
+    Both are derived from the input's name, which is submitted in ``sent``. Either is "" if it
+    cannot be determined. ``step`` is the plan section being edited, and ``subject`` is the item's
+    path if the page edits a single item.
+    """
     input_name, was, of = (sent.get(key, "").replace("\r\n", "\n") for key in ("at", "was", "of"))
     if subject:
         return subject, _field(type(item_at(plan, subject)), input_name.partition("-")[2])
@@ -149,7 +158,11 @@ def _field(kind: type, key: str) -> str:
 
 
 def comment_target_choices(topic: CommentTarget, plan: Plan) -> list[CommentTarget]:
-    """Return the targets to offer in the form: the requested one, its parents, its children."""
+    """Return the choices for what a new comment is about, starting with the target ``topic``.
+
+    Then come the wider targets that contain it, up to the whole plan, and the narrower targets
+    inside it.
+    """
     wider = [topic]
     if topic.subject and (topic.field or topic.rule):
         wider.append(CommentTarget(topic.section, topic.subject))

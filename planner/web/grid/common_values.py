@@ -13,9 +13,10 @@ from planner.web.grid.list_spec import Column, ListSpec
 
 
 def common_columns(spec: ListSpec, plan: Plan) -> tuple[Column, ...]:
-    """Return the ``alike`` columns that have the same value in every row of the list.
+    """Return the grid columns whose value can be edited once for all rows of the list.
 
-    A list with fewer than two rows has no common columns.
+    These are the columns that are expected to match across rows (``alike``) and currently do. A
+    list with fewer than two rows has no such columns.
     """
     items = [item for _, item in spec.entries(plan)]
     if len(items) < 2:
@@ -86,10 +87,11 @@ class CommonValues:
             yield self.form
 
     def apply_to(self, plan: Plan, new: Collection[tuple[str, str]]) -> Plan:
-        """Return the plan with the common values written to the rows of the list.
+        """Return the plan with this form's values written to every item of the list.
 
-        Existing rows get only the values that changed, and new rows get all of them. ``new`` holds
-        the casefolded (owner name, row name) pair of each new row.
+        Existing items get only the values that changed, and new items get all of them. ``new``
+        identifies each new item by a casefolded (parent name, item name) pair, such as a node and
+        its NIC.
         """
         if self.form is None:
             return plan

@@ -24,7 +24,8 @@ SHOWN = 4  # maximum number of addresses listed in the message
 def show_free_addresses(form: PageForm, shown: ShownGrid | None) -> int:
     """Show a free IP address as the placeholder of each empty address field on the page.
 
-    Return how many addresses can be filled in, including rows on other pages of the list.
+    ``shown`` is the page's grid, if it has one. Return how many addresses can be filled in,
+    including rows on other pages of the list.
     """
     if not _has_addresses(form, shown):
         return 0
@@ -73,9 +74,9 @@ def fill_empty_addresses(form: PageForm) -> FillAction:
 
 
 def _has_addresses(form: PageForm, shown: ShownGrid | None) -> bool:
-    """Return whether the page has an IP address field.
+    """Return whether the page's forms or its grid (``shown``) have an IP address field.
 
-    Pages without one skip the search for free addresses, which would slow them down.
+    Pages without such a field skip the search for free addresses, which would slow them down.
     """
     if isinstance(form.table, NetworkMatrix):
         return True

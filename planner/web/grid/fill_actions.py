@@ -1,4 +1,7 @@
-"""Section buttons that save and also add copies, fill down a column or copy a network layout."""
+"""Grid buttons that save the page and also apply a bulk change.
+
+They add copies of an item, fill a value down a column, or copy a node's network layout.
+"""
 
 import re
 from collections.abc import Callable

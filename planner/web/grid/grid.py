@@ -49,7 +49,10 @@ class GridRow:
 
     @property
     def key(self) -> tuple[str, str]:
-        """Return the casefolded owner name and item name that identify this row."""
+        """Return the casefolded (parent name, item name) pair that identifies this row.
+
+        The parent is the node or array that the item belongs to, if the list is nested.
+        """
         return self.owner.casefold(), self.name.casefold()
 
     @property
@@ -90,7 +93,11 @@ class GridRow:
 
 
 def _expand_amounts(member: Any) -> tuple[Any, ...]:
-    """Return one copy of the item per amount if a cell lists several, or else just the item."""
+    """Expand a list item whose grid cell holds several amounts into one item per amount.
+
+    For example, two sizes in a VM's disk cell become two disks. Any other item is returned alone in
+    a tuple.
+    """
     for each in fields(member):
         values = getattr(member, each.name)
         if isinstance(values, SeveralAmounts):
@@ -120,9 +127,9 @@ class Grid:
     ) -> None:
         """Build the rows from the POST data, or from the plan if ``data`` is None.
 
-        ``page`` holds the list indexes to show when there is no POST data. On the page of a single
-        owner, such as a node, pass the owner's nested items as ``members`` and the form factory for
-        them as ``form``.
+        ``page`` holds the list indexes to show when there is no POST data. ``typed`` holds unsaved
+        names that cells may already refer to. To edit the nested items of a single object, such as
+        one node's NICs, pass those items as ``members`` and a factory for their forms as ``form``.
         """
         self.spec = spec
         self.plan = plan
@@ -158,7 +165,11 @@ class Grid:
                 yield row
 
     def member(self, of: str, was: str) -> GridRow:
-        """Return an unbound row for a list item that is not on the current page."""
+        """Return an unbound row for a list item that is not on the current page.
+
+        ``was`` is the item's saved name. In a nested list, ``of`` names the node or array that it
+        belongs to.
+        """
         return self._row(None, 0, of, was)
 
     def _row(self, data: QueryDict | None, index: int | str, of: str, was: str) -> GridRow:
@@ -210,7 +221,10 @@ class Grid:
         return [row for row in self.rows if row.gone and row.original is not None]
 
     def find_orphan_rows(self, plan: Plan) -> list[GridRow]:
-        """Return the new rows of a nested list whose owner is not in the plan."""
+        """Return the new rows that belong to a node or array that is not in the plan.
+
+        Only a nested list, such as the NICs of all nodes, can have such rows.
+        """
         if not self.spec.inner:
             return []
         names = {item.name.casefold() for item in self.spec.items(plan)}
@@ -220,7 +234,8 @@ class Grid:
     def apply_to(self, plan: Plan) -> Plan:
         """Return the plan with the grid's rows written to the list.
 
-        Call this only after the forms have validated and every row's owner exists in the plan.
+        Call this only after the forms have validated. In a nested list, the node or array that each
+        row belongs to must already exist in the plan.
         """
         items = self.spec.items(plan)
         new = self._merge_into_owners(items) if self.spec.inner else self.merge_rows(items)
@@ -244,9 +259,11 @@ class Grid:
         above: tuple[int | str, ...] = (),
         rows: list[GridRow] | None = None,
     ) -> tuple[Any, ...]:
-        """Return ``items`` with the additions, edits and removals from the rows applied.
+        """Return the list ``items`` with the rows' additions, edits and removals applied.
 
-        For a nested list, ``above`` is the position of the owner of the items.
+        ``rows`` defaults to all rows of the grid. For a nested list, such as a node's NICs,
+        ``above`` is the position of the parent object, which is recorded so that errors can be
+        traced back to their rows.
         """
         rows = self.rows if rows is None else rows
         by_name = {row.was: row for row in rows if row.original is not None}
@@ -259,7 +276,10 @@ class Grid:
         return tuple(item if row is None else row.part(item) for row, item in pairs)
 
     def renames(self) -> list[tuple[str, str, str]]:
-        """Return the owner, old name and new name of every renamed item."""
+        """Return a (parent name, old name, new name) tuple for every renamed item.
+
+        The parent is the node or array that the item belongs to, if the list is nested.
+        """
         if not self.spec.grows or self.spec.name in KEYS:
             return []
         renames = []
@@ -270,9 +290,10 @@ class Grid:
         return renames
 
     def complain(self, place: Place, message: str) -> bool:
-        """Attach an error to the cell for ``place``, and return whether the cell was found.
+        """Add an error to the grid cell that edits the plan path ``place``.
 
-        ``place`` refers to the plan that ``apply_to()`` returned.
+        Return whether the grid has that cell. List indexes in ``place`` refer to the plan that
+        ``apply_to()`` returned.
         """
         spec, depth = self.spec, len(self.spec.place)
         if place[:depth] != spec.place:
@@ -295,7 +316,10 @@ class Grid:
 
     @cached_property
     def anchors(self) -> dict[str, GridRow]:
-        """Return the rows keyed by their casefolded subject path, using the entered names."""
+        """Map each item's casefolded plan path, such as ``nodes/hv01``, to its grid row.
+
+        The paths use the names as entered, which may not be saved yet.
+        """
         rows = {}
         for row in self.kept:
             name = str(row.form["name"].value() or "").strip() if self.spec.grows else row.was

@@ -61,7 +61,11 @@ class GridCell:
 
     @property
     def remarks(self) -> str:
-        """Return the notes that say the value differs from other rows or is assumed."""
+        """Return a note if the cell's value differs from other rows or is only assumed.
+
+        An assumed value was filled in for the user and is not yet confirmed. Return "" if neither
+        applies.
+        """
         return ". ".join(filter(None, (self.differs, self.assumed)))
 
     @property
@@ -198,7 +202,10 @@ def find_usual_value(values: Iterable[Hashable]) -> Hashable | None:
 
 
 def row_cells(spec: ListSpec, row: GridRow, usual: UsualValues) -> list[GridCell]:
-    """Return the cells of a row in column order."""
+    """Return the cells of a grid row in column order.
+
+    ``usual`` holds the most common value of each column, which is used to flag cells that differ.
+    """
     title = row.title
     cells = []
     for column, header in zip(spec.columns, spec.headers, strict=True):

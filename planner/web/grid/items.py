@@ -74,7 +74,10 @@ def remove_item(
 
 
 def growing_list_or_404(page: str, kind: str) -> tuple[PlanSection, ListSpec]:
-    """Return the section and list spec, or raise 404 unless items can be added and removed."""
+    """Return the plan section and ``ListSpec`` for the URL segments ``page`` and ``kind``.
+
+    Raise 404 if there is no such list, or if it does not allow adding and removing items.
+    """
     current, spec = list_or_404(page, kind)
     if not spec.grows:
         raise Http404
@@ -88,9 +91,10 @@ def save_from_button(
     summary: str = "",
     save: Callable[..., PlanRow] = save_plan,
 ) -> PlanRow | None:
-    """Save a change made by a single button click and return the saved plan row.
+    """Save ``plan`` after a one-click action, such as copying an item, and return its ``PlanRow``.
 
-    If the save conflicts with another change, show an error message and return None.
+    ``summary`` describes the new revision, and ``save`` is the function that stores it. If the save
+    conflicts with another change, show an error message and return None.
     """
     version = read_version(request, opened.row)
     try:

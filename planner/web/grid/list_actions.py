@@ -46,8 +46,8 @@ def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
 def fill_down(plan: Plan, spec: ListSpec, index: int, key: str) -> Plan:
     """Return the plan with one item's value in column ``key`` copied to all later items.
 
-    ``index`` is the position of the source item. If an item has several nested objects for the
-    column, they are changed only if the column is ``shared``.
+    ``index`` is the position of the source item. If the column edits a nested list, such as a VM's
+    disks, an item with several entries in that list is changed only if the column is ``shared``.
     """
     entries = [item for _, item in spec.entries(plan)]
     shared = any(column.key == key and column.shared for column in spec.columns)
@@ -58,9 +58,10 @@ def fill_down(plan: Plan, spec: ListSpec, index: int, key: str) -> Plan:
 def with_values_of(
     plan: Plan, spec: ListSpec, model: Any, keys_of: Callable[[tuple[str, str]], Iterable[str]]
 ) -> Plan:
-    """Return the plan with selected field values copied from ``model`` to the list's items.
+    """Return the plan with field values copied from the item ``model`` to the items of a list.
 
-    ``keys_of`` takes an item's casefolded (owner name, item name) and returns the fields to copy.
+    ``keys_of`` is called for each item and returns the keys of the fields to copy. It receives the
+    casefolded (parent name, item name) pair, such as a node and its NIC.
     """
     by_key = {leaf.key: leaf for leaf in leaves(spec.kind)}
     members = []
@@ -164,10 +165,11 @@ def _with_adapters_of(node: Node, model: Node) -> Node:
 
 
 def _match_addresses(node: Node, model: Node) -> dict[tuple[str, str], str]:
-    """Return the node's IP addresses, keyed by the network and adapter that ``model`` uses.
+    """Map (network, adapter) pairs to the node's IP addresses, to keep them in a new layout.
 
-    If the node has an address on an adapter that ``model`` does not use for that network, the
-    address goes to the first interface on the same network that has none.
+    The layout is copied from the node ``model``. If an address is on an adapter that ``model`` does
+    not use for that network, it is reassigned to the first of ``model``'s interfaces on that
+    network for which the node has no address.
     """
     addresses = {_interface_key(each): each.address for each in node.interfaces if each.address}
     wanted = [_interface_key(each) for each in model.interfaces]
@@ -218,7 +220,10 @@ def _derive_iqn(iqn: str | None, old: str, new: str) -> str | None:
 
 
 def references_from_elsewhere(plan: Plan, spec: ListSpec, index: int) -> tuple[Place, ...]:
-    """Return the places in the plan that refer to a list item from outside the item."""
+    """Return the paths of the plan fields that refer to the list item at ``index``.
+
+    References from within the item itself are excluded.
+    """
     if not spec.ref_kind:
         return ()
     own = (*spec.place, index)

@@ -61,7 +61,11 @@ def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
 
 
 def _find_matching_indexes(entries: Sequence[tuple[str, Any]], find: str) -> Sequence[int]:
-    """Return the indexes of the entries whose name or owner name contains the search text."""
+    """Return the indexes of the list entries that match the search text ``find``.
+
+    Each entry is a (parent name, item) pair, such as a node's name and one of its NICs. It matches
+    if either name contains the text, ignoring case.
+    """
     if not find:
         return range(len(entries))
     text = find.casefold()

@@ -20,7 +20,10 @@ When = Callable[[Plan], bool]
 
 
 def never(plan: Plan) -> bool:
-    """Return False, so that a column with this ``when`` appears only if a cell has a value."""
+    """Return False for every plan.
+
+    Pass this as a column's ``when`` to hide the column unless one of its cells has a value.
+    """
     return False
 
 
@@ -110,7 +113,11 @@ class ListSpec:
 
     @cached_property
     def _resolved_path(self) -> tuple[tuple[str, ...], str, type]:
-        """Return the list's place in the plan, its nested list key and the class of its items."""
+        """Split ``list_path`` into (outer list path, nested list key, item class).
+
+        For ``nodes/nics``, the path is ``("nodes",)`` and the key is "nics". The key is "" if the
+        list is not nested.
+        """
         steps = tuple(self.list_path.split("/"))
         kind: type = Plan
         place = steps
@@ -125,12 +132,15 @@ class ListSpec:
 
     @cached_property
     def place(self) -> tuple[str, ...]:
-        """Return the keys that lead to the list, or to its owners' list if it is nested."""
+        """Return the path from the plan to the list, as a tuple of keys.
+
+        For a nested list such as ``nodes/nics``, return the path of the outer list: ``("nodes",)``.
+        """
         return self._resolved_path[0]
 
     @cached_property
     def inner(self) -> str:
-        """Return the owner's attribute that holds this list, or "" if the list is not nested."""
+        """Return a nested list's key, such as "nics" for ``nodes/nics``, or "" if not nested."""
         return self._resolved_path[1]
 
     @cached_property
@@ -144,9 +154,9 @@ class ListSpec:
 
     @cached_property
     def slug(self) -> str:
-        """Return the list's URL segment for item pages.
+        """Return the URL segment that identifies this list in the URLs of its item pages.
 
-        A nested list uses the segment of its owners' list.
+        A nested list uses the segment of its outer list, so ``nodes/nics`` uses that of ``nodes``.
         """
         return self.place[-1].replace("_", "-")
 
@@ -158,7 +168,11 @@ class ListSpec:
 
     @property
     def ref_kind(self) -> str:
-        """Return the kind that references to this list's items use, or "" if there are none."""
+        """Return the type name by which plan fields refer to items of this list.
+
+        The name is a key of ``WORDS``, such as "networks". Return "" if the list is nested or
+        nothing in a plan can refer to its items.
+        """
         return self.name if not self.inner and self.name in WORDS else ""
 
     @property
@@ -166,7 +180,10 @@ class ListSpec:
         return "Node" if self.place == ("nodes",) else "Array"
 
     def items(self, plan: Plan) -> tuple[Any, ...]:
-        """Return the list's items, or their owners if the list is nested."""
+        """Return the list's items or, for a nested list, the items of the outer list.
+
+        For ``nodes/nics``, this returns the nodes rather than their NICs.
+        """
         items: tuple[Any, ...] = part_at(plan, self.place)
         return items
 
@@ -175,9 +192,10 @@ class ListSpec:
         return changed
 
     def entries(self, plan: Plan) -> list[tuple[str, Any]]:
-        """Return an (owner name, item) pair for every item, in plan order.
+        """Return a (parent name, item) pair for every item, in plan order.
 
-        The owner name is "" unless the list is nested.
+        For ``nodes/nics``, each pair holds a node's name and one of its NICs. The parent name is ""
+        unless the list is nested.
         """
         items = self.items(plan)
         if not self.inner:
@@ -185,7 +203,10 @@ class ListSpec:
         return [(item.name, each) for item in items for each in getattr(item, self.inner)]
 
     def subject(self, owner: str, name: str) -> str:
-        """Return an item's name-based path. ``owner`` is ignored unless the list is nested."""
+        """Return the plan path of the item called ``name``, such as ``nodes/HV01/nics/NIC1``.
+
+        ``owner`` names the parent object, here HV01, and is ignored unless the list is nested.
+        """
         inner = (owner, self.inner) if self.inner else ()
         return path(*self.place, *inner, name)
 
@@ -233,10 +254,10 @@ class ListSpec:
         return keys
 
     def common_keys(self, name: str, members: Sequence[Any]) -> tuple[str, ...]:
-        """Return the fields of the nested list ``name`` that a row can edit.
+        """Return the fields of the nested list ``name`` that a grid row can edit.
 
-        If there are several ``members``, only ``shared`` fields with the same value in all of them
-        can be edited.
+        ``members`` are the row's entries in that list, such as a VM's disks. If there are several,
+        a field is editable only if its column is ``shared`` and all entries have the same value.
         """
         keys = self.child_keys()[name]
         if len(members) < 2:
@@ -263,9 +284,10 @@ class ListSpec:
         return f"{self.label(column)}, {unit}" if unit else self.label(column)
 
     def value(self, column: Column, item: Any) -> LabelledValue:
-        """Return the label and display text of an item's value in a column.
+        """Return the column's label and the display text of ``item``'s value in that column.
 
-        For a nested list, the text joins the distinct values of all nested items.
+        If the column shows a field of a nested list, such as a VM's disks, the text joins the
+        distinct values of all entries in that list.
         """
         name, dot, _ = column.key.partition(".")
         leaf = self.leaf(column)

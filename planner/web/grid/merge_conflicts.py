@@ -48,7 +48,11 @@ class ConflictForm:
 
 
 def read_conflict_choices(data: QueryDict) -> ConflictChoices:
-    """Return the posted conflict choices and the plan version that they were made for."""
+    """Read from the POST data whose value the user chose for each merge conflict.
+
+    The result also holds the number of the plan revision that the conflicts were shown for, or 0 if
+    none was posted.
+    """
     seen = data.get("seen", "")
     sides = {
         key.removeprefix(PREFIX): SIDES[side]
@@ -65,9 +69,10 @@ def choice_fields(choices: ConflictChoices) -> list[tuple[str, str]]:
 
 
 def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -> ConflictForm:
-    """Build the form that lets the user resolve the conflicts of a stale save.
+    """Build the form for resolving a save that conflicts with a newer revision of the plan.
 
-    Unresolved conflicts are marked as missing only after the form has been submitted once.
+    ``error`` lists the conflicts, and ``choices`` holds the user's decisions so far. Conflicts
+    without a decision are flagged only after the form has been submitted once.
     """
     saved_at = timezone.localtime(error.changed_at)
     when = f"{saved_at:%H:%M}"

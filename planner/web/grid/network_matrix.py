@@ -168,7 +168,10 @@ class NetworkMatrix(PageTable):
         return replace(plan, nodes=nodes)
 
     def complain(self, plan: Plan, place: Place, message: str) -> bool:
-        """Attach an error about a host interface to its cell, and return whether it was found."""
+        """Add an error to the matrix cell for the host interface at the plan path ``place``.
+
+        Return whether the page has an editable cell for that interface.
+        """
         if len(place) < 4 or place[0] != "nodes" or place[2] != "interfaces":
             return False
         node = plan.nodes[int(place[1])]
@@ -191,7 +194,7 @@ class NetworkMatrix(PageTable):
 
     @property
     def create_offers(self) -> Iterator[CreateOffer]:
-        """Yield an offer to create each entered adapter that the plan does not have."""
+        """Yield a ``CreateOffer`` button for each entered adapter that is not in the plan."""
         for _, cells in self.rows:
             for cell in cells:
                 yield from cell.offers
@@ -204,7 +207,7 @@ class NetworkMatrix(PageTable):
 
     @cached_property
     def anchors(self) -> dict[str, MatrixCell]:
-        """Return the cells keyed by their casefolded subject path."""
+        """Map each cell's casefolded plan path, like ``nodes/hv01/interfaces/lan``, to the cell."""
         return {
             path("nodes", node.name, "interfaces", cell.network).casefold(): cell
             for node, cells in self.rows
@@ -288,6 +291,9 @@ def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
 
 
 def _index_inputs_by_value(data: QueryDict, names: re.Pattern[str]) -> dict[str, int]:
-    """Map the casefolded value of each input matching ``names`` to the number in its name."""
+    """Map the casefolded values of posted inputs to the row or column index in their names.
+
+    Only inputs whose name matches the pattern ``names`` are included. Its first group is the index.
+    """
     matches = ((names.fullmatch(name), value) for name, value in data.items())
     return {str(value).casefold(): int(match[1]) for match, value in matches if match}

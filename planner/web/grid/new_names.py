@@ -1,4 +1,4 @@
-"""Offers to create objects whose names were entered in a form but are not in the plan yet."""
+"""Buttons that create objects whose names were entered in a form but are not in the plan yet."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -18,9 +18,10 @@ PRESSED, AGREED = "create", "new-name"
 
 @dataclass(frozen=True, slots=True)
 class CreateOffer:
-    """A button that creates a missing object and saves the page.
+    """A button that creates an object that was named in a form but is not in the plan yet.
 
-    ``kind`` is the list to add the object to, and is a key of ``WORDS``.
+    The button also saves the page. ``kind`` is the plan list to add the object to, such as
+    "networks", and is a key of ``WORDS``.
     """
 
     kind: str
@@ -37,9 +38,9 @@ class CreateOffer:
 
 
 def create_offers(plan: Plan, name: str, kinds: Iterable[str]) -> list[CreateOffer]:
-    """Return an offer to create ``name`` in each of the lists in ``kinds``.
+    """Return a ``CreateOffer`` button for adding ``name`` to each plan list in ``kinds``.
 
-    There are no offers for an empty or overlong name, and none for a NIC in a plan without nodes.
+    There are no buttons for an empty or overlong name, and none for a NIC in a plan without nodes.
     """
     if not name or len(name) > LONGEST_NAME:
         return []
@@ -47,9 +48,10 @@ def create_offers(plan: Plan, name: str, kinds: Iterable[str]) -> list[CreateOff
 
 
 def create_all(offers: Sequence[CreateOffer]) -> str:
-    """Return the value for a single button that accepts all of the offers.
+    """Return the value for one button that combines all the create buttons in ``offers``.
 
-    Return "" if there are fewer than two offers or a name is offered for more than one list.
+    Return "" if there are fewer than two objects to create, or if a name could be added to more
+    than one plan list.
     """
     names = {offer.name.casefold() for offer in offers}
     return "\n".join(offer.token for offer in offers) if 1 < len(names) == len(offers) else ""
@@ -106,7 +108,10 @@ def _choose(data: QueryDict, field: str, name: str, *, several: bool) -> None:
 
 
 def tokens(names: Mapping[str, Sequence[str]]) -> list[str]:
-    """Encode the names to create as ``kind:name`` values for hidden inputs."""
+    """Encode the names of objects to create as ``kind:name`` values for hidden inputs.
+
+    ``names`` maps each plan list (the kind), such as "networks", to the new names for that list.
+    """
     return [CreateOffer(kind, name).token for kind, each in names.items() for name in each]
 
 

@@ -29,7 +29,10 @@ from planner.web.grid.page_table import PageError, errors_of_form
 
 
 class ExtraActionError(ValueError):
-    """Raised when a button's extra action cannot be carried out. The message gives the reason."""
+    """Raised when a button cannot make the change that it adds to a save, such as a fill-down.
+
+    The message gives the reason.
+    """
 
 
 class ExtraAction(Protocol):
@@ -60,9 +63,11 @@ class PageForm:
         rows: Sequence[int] | None = None,
         all_columns: bool = False,
     ) -> None:
-        """Build the forms for ``blocks`` and, if ``grid`` is given, the table for that list.
+        """Build a form for each of ``blocks``, and a table for the list that ``grid`` describes.
 
-        ``rows`` holds the indexes of the list items that the page shows.
+        ``rows`` holds the indexes of the list items that the page shows. ``ref_kind`` is the type
+        of the edited object, such as "networks", which is needed to update references if the object
+        is renamed.
         """
         self.plan = plan
         self.order: ExtraAction | None = None
@@ -157,7 +162,10 @@ class PageForm:
         return canonical(self._updated_plan, self.plan)
 
     def subject(self, plan: Plan) -> str:
-        """Return the name-based path of the item that this page edits, or "" on a section page."""
+        """Return the plan path of the list item that this page edits, such as ``nodes/HV01``.
+
+        Return "" if the page does not edit a single item.
+        """
         place = self.blocks[0].spec.place if self.blocks else ()
         if not place or not isinstance(place[-1], int):
             return ""
@@ -191,7 +199,7 @@ class PageForm:
 
     @property
     def create_offers(self) -> list[CreateOffer]:
-        """Return offers to create the objects that are named on the page but not in the plan."""
+        """Return a button to create each object that is named on the page but not in the plan."""
         if not self.is_bound or self.shown_only:
             return []
         offers = [offer for form in self.forms() for offer in offers_of_form(form)]
@@ -201,9 +209,10 @@ class PageForm:
 
     @property
     def agreed(self) -> list[str]:
-        """Return the hidden input values for the objects that the user agreed to create.
+        """Return a ``kind:name`` value for each missing object that the user agreed to create.
 
-        They carry the confirmation over to the next save when the page is shown again.
+        The values go into hidden inputs, so that the user is not asked again if the page is
+        redisplayed before it is saved.
         """
         return tokens(self.new_names)
 
@@ -216,5 +225,9 @@ class PageForm:
         return [position_text(plan, place).removesuffix(",") for place in self.table.in_the_way]
 
     def anchor(self, subject: str, missing: str | None) -> str | None:
-        """Return the HTML ID of the input for a subject's field, or None if it is not shown."""
+        """Return the HTML ID of the table row or input for the plan object at path ``subject``.
+
+        ``missing`` optionally names a field of that object. Return None if the page's table does
+        not show it.
+        """
         return self.table.anchor(subject, missing) if self.table is not None else None

@@ -98,9 +98,10 @@ class PageGrid(PageTable):
         )
 
     def _with_new_owners(self, plan: Plan) -> tuple[Plan, list[tuple[str, str]]]:
-        """Create the confirmed nodes and arrays that new rows belong to.
+        """Create the missing nodes or arrays that new rows belong to, if the user agreed.
 
-        Return the updated plan and the (list, name) pair of each created object.
+        Return the updated plan and a list with a pair such as ``("nodes", "HV03")`` for each
+        created object.
         """
         created = []
         kind = self.spec.place[-1]
@@ -154,7 +155,10 @@ class PageGrid(PageTable):
         return plan
 
     def complain(self, plan: Plan, place: Place, message: str) -> bool:
-        """Attach an error to the cell for ``place``, and return whether the cell was found."""
+        """Add an error to the grid cell that edits the plan path ``place``.
+
+        Return whether the grid has that cell.
+        """
         return self.grid.complain(place, message)
 
     @property
@@ -173,9 +177,10 @@ class PageGrid(PageTable):
                     yield from (PageError(anchor, f"{where}: {text}") for text in messages)
 
     def anchor(self, subject: str, missing: str | None) -> str | None:
-        """Return the HTML ID of a subject's row, or of the cell for its field ``missing``.
+        """Return the HTML ID of the grid row for the plan object at the path ``subject``.
 
-        Return None if the page does not show that row or cell.
+        If ``missing`` names a field of the object, return the ID of that field's input instead.
+        Return None if the page does not show that row or input.
         """
         row = self.grid.anchors.get(subject.casefold())
         if row is None:
@@ -196,9 +201,10 @@ class PageGrid(PageTable):
 def _collect_pending_names(
     data: QueryDict | None, spec: ListSpec, new_names: Mapping[str, Sequence[str]]
 ) -> dict[str, list[str]]:
-    """Return the names that will exist once the page is saved, grouped by list.
+    """Return the names of unsaved objects that cells may already refer to, by plan list.
 
-    These are ``new_names`` plus the names entered in the grid.
+    These are the names that the user agreed to create (``new_names``) plus the names entered in the
+    grid.
     """
     typed = {kind: list(names) for kind, names in new_names.items()}
     kind = "nics" if spec.inner == "nics" else spec.ref_kind

@@ -30,10 +30,12 @@ def errors_of_form(form: PartForm) -> Iterator[PageError]:
 class PageTable(ABC):
     """Base class for an editable table that validates posted rows and applies them to the plan.
 
-    ``is_change`` is true if the clicked button only updates the page, for example by adding a row.
-    ``remarks`` are messages about pasted rows. ``created`` holds the (list, name) pair of each
-    created object. ``in_the_way`` holds the places in ``plan_in_the_way`` that still refer to
-    removed rows.
+    ``is_change`` is true if the clicked button only updates the page without saving, for example by
+    adding a row. ``remarks`` are messages about pasted rows. ``created`` holds a pair such as
+    ``("nodes", "HV03")`` for each created object.
+
+    ``in_the_way`` holds the paths of fields that still refer to removed rows, and
+    ``plan_in_the_way`` is the plan that those paths point into.
     """
 
     is_change: bool = field(default=False, init=False)
@@ -60,7 +62,10 @@ class PageTable(ABC):
 
     @abstractmethod
     def complain(self, plan: Plan, place: Place, message: str) -> bool:
-        """Attach an error to the cell for ``place``, and return whether the cell was found."""
+        """Add an error to the table cell that edits the plan path ``place``.
+
+        Return whether the table has that cell.
+        """
 
     @property
     @abstractmethod
@@ -70,11 +75,15 @@ class PageTable(ABC):
     @property
     @abstractmethod
     def create_offers(self) -> Iterator[CreateOffer]:
-        """Yield offers to create unknown objects that are named in inputs outside ``forms()``."""
+        """Yield a button to create each object that is named in the table but not in the plan.
+
+        This covers only inputs that do not belong to the Django forms from ``forms()``.
+        """
 
     @abstractmethod
     def anchor(self, subject: str, missing: str | None) -> str | None:
-        """Return the HTML ID of the input for a subject, or None if it is not shown.
+        """Return the HTML ID of the row or input for the plan object at the path ``subject``.
 
-        If ``missing`` is given, it selects the field of the subject.
+        ``missing`` optionally names a field of that object. Return None if the table does not show
+        it.
         """

@@ -22,9 +22,11 @@ def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryD
     """Return the POST data with the pasted rows filled into the grid, plus user messages.
 
     If the first line has headers, they identify the columns. Otherwise the grid's column order
-    applies. A row with an existing name updates that row, and any other row is added. ``<grid>-at``
-    names the input that the text was pasted into. Text without headers or without names is filled
-    in from there.
+    applies. A pasted row updates the grid row with the same name, or is added if there is none.
+
+    The POST field ``<grid>-at`` identifies the cell that the text was pasted into. If it is given
+    and the text has no headers or no name column, the rows are filled in by position from that
+    cell.
     """
     new = data.copy()
     place = re.fullmatch(rf"{spec.name}-([0-9]{{1,4}})-(.+)", data.get(f"{spec.name}-at", ""))
@@ -92,7 +94,7 @@ class _Page:
         return str(row.form["name"].value() or "").strip() if self.spec.grows else row.was
 
     def field_for_column(self, column: str) -> Any:
-        """Return the form field for a column, or None if the grid has no such column."""
+        """Return the form field that edits ``column``, or None if the grid has no such column."""
         name, dot, key = column.partition(".")
         if dot:
             form = self.model.children.get(name)
@@ -138,7 +140,11 @@ class _Page:
         return True
 
     def summarize(self, count: int, rows: int) -> list[str]:
-        """Return the messages that report a paste in which ``count`` of ``rows`` rows fit."""
+        """Return the messages that tell the user the outcome of a paste.
+
+        ``rows`` is the number of pasted rows, and ``count`` is how many of them were written to the
+        grid.
+        """
         messages = [f"{count} row{' was' if count == 1 else 's were'} put in. Look, then save."]
         if count < rows and self.total >= MAX_ROWS:
             messages = [
@@ -215,7 +221,11 @@ class _Page:
 
 
 def _rebase_prefix(form: PartForm, prefix: str) -> str:
-    """Return the prefix that ``form`` would have in the row with the given ``prefix``."""
+    """Return the Django form prefix that ``form`` would have in another grid row.
+
+    ``prefix`` is the prefix of that other row. It replaces the list name and row number at the
+    start of the form's own prefix.
+    """
     start = str(form.prefix).split("-")
     return "-".join([prefix, *start[2:]])
 

@@ -32,9 +32,9 @@ Texts = list[str]
 
 @dataclass(slots=True)
 class PastedRows:
-    """Pasted rows, each a dict of field keys to the text to post.
+    """Rows pasted from a spreadsheet, each as a dict that maps field keys to input text.
 
-    ``said`` holds remarks for the user about values that were changed or skipped.
+    ``said`` holds messages for the user about values that were changed or skipped.
     """
 
     rows: list[dict[str, str]] = field(default_factory=list)
@@ -49,11 +49,12 @@ class PastedRows:
 def read_pasted(
     text: str, spec: ListSpec, field_of: Callable[[str], Any], start: str = ""
 ) -> PastedRows:
-    """Parse pasted text into rows for a grid.
+    """Parse text pasted from a spreadsheet into rows for the grid that ``spec`` describes.
 
-    Text without headers is mapped to the grid's columns in order, beginning with ``start``.
-    ``field_of`` returns the form field for a column key, or None if the grid has none. Raise
-    ``ValueError`` if the text is too long. Its message completes the sentence "The pasted text …".
+    Text without headers is mapped to the grid's columns in order, beginning with the column
+    ``start``. ``field_of`` returns the form field for a column key, or None if the grid has no such
+    field. Raise ``ValueError`` if the text is too long. The error message completes the sentence
+    "The pasted text …".
     """
     labels = _labels(spec)
     cells = _cells(text, spec, labels)
@@ -139,10 +140,11 @@ def _labels(spec: ListSpec) -> dict[str, str]:
 def _match_headers(
     cells: Sequence[Texts], spec: ListSpec, labels: Mapping[str, str]
 ) -> list[ColumnHeader]:
-    """Match the cells of the first row, read as headers, to the grid's fields.
+    """Return a ``ColumnHeader`` for each cell of the first pasted row, matched to a grid field.
 
-    For VMs, a "Disks" column that holds the number of disks is ignored. If no column lists
-    individual disk sizes, the total size is used as a single disk.
+    ``labels`` maps field keys to the grid's own headers. For VMs, a "Disks" column that holds the
+    number of disks is ignored. If no column lists individual disk sizes, the total size is used as
+    a single disk.
     """
     headers = read_headers(cells[0], spec.kind.__name__, labels)
     if not any(header.key == "name" for header in headers):
@@ -165,7 +167,11 @@ def _match_headers(
 def _with_vcpus(
     headers: list[ColumnHeader], cells: list[Texts], remarks: Texts
 ) -> tuple[list[ColumnHeader], list[Texts]]:
-    """Return the headers and cells with the socket and core columns combined into vCPUs."""
+    """Return the pasted headers and rows with VM sockets and cores combined into vCPUs.
+
+    The headers and rows are unchanged unless the columns give sockets and cores per socket.
+    Messages about the conversion are appended to ``remarks``.
+    """
     columns = ListColumns(SourceTable(cells[0], cells[1:]))
     sockets, vcpus = (columns.places[key][:1] for key in ("sockets", "vcpus"))
     if not (sockets and vcpus) or columns.cores_per_socket is False:
@@ -215,10 +221,11 @@ def _is_figure(text: str) -> bool:
 def _validate_headers(
     headers: Sequence[ColumnHeader], field_of: Callable[[str], Any], remarks: Texts
 ) -> list[ColumnHeader]:
-    """Return the headers with unusable columns unmapped, and report those in ``remarks``.
+    """Return the pasted headers, with the field key cleared for each column that is unusable.
 
     A column is unusable if the grid has no such field, it repeats an earlier column, or its unit
-    cannot be converted.
+    cannot be converted. Messages about these columns are appended to ``remarks``. ``field_of``
+    returns the form field for a column key.
     """
     strange: Texts = []
     taken: list[ColumnHeader] = []
@@ -244,7 +251,11 @@ def _validate_headers(
 def _convert_column(
     cells: Texts, header: ColumnHeader, question: Any, remarks: Texts
 ) -> Iterator[str]:
-    """Yield the text to post for each cell of a column, with amounts in the field's unit."""
+    """Yield the input text for each cell of a pasted column, converting units if needed.
+
+    ``question`` is the column's form field, which determines the target unit. Messages about
+    guessed or unreadable values are appended to ``remarks``.
+    """
     reader: AmountReader | None = getattr(question, "amounts", None)
     empty = NOTHING if reader else NO_ANSWER
     cells = ["" if empty.fullmatch(cell) else cell for cell in cells]
@@ -280,9 +291,10 @@ def _convert_column(
 
 
 def _guess_integer_values(error: ValueError) -> Values:
-    """Return the likely values of an ambiguous cell if they are all integers, or else ().
+    """Return the likely numbers for a cell that failed to parse as ambiguous, such as "1,024".
 
-    An integer result means that the comma or period was a thousands separator.
+    The guess comes from ``error`` and is used only if all its numbers are integers, which means
+    that the comma or period was a thousands separator. Otherwise return ().
     """
     likely = (error.likely if isinstance(error, AmbiguousError) else None) or ()
     return likely if all(value == int(value) for value in likely) else ()

@@ -1,4 +1,4 @@
-"""Fills a section's missing values with recommended ones, where exactly one fix applies."""
+"""Fills a plan section's missing values automatically where only one fix is available."""
 
 from collections.abc import Iterable
 from uuid import UUID
@@ -24,7 +24,11 @@ def with_recommendation(questions: Iterable[Question]) -> list[tuple[Question, F
 
 
 def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> FillAction:
-    """Return an action that fills a section's missing values by applying the recommended fixes."""
+    """Return an action that fills a plan section's missing values with recommended values.
+
+    A value is filled only if exactly one automatic fix applies to it. ``code`` is the plan's UUID,
+    and ``terms`` holds the team policy, date and project stage for checking the rules.
+    """
 
     def act(plan: Plan) -> Plan:
         links = PlanLinks(plan, code)

@@ -39,8 +39,9 @@ def tab_view(
 ) -> Callable[..., HttpResponse]:
     """Create the view for a plan page with tabs, which shows the first tab by default.
 
-    ``facts`` returns extra template context for a plan. ``follow`` takes the plan as it was before
-    the edit and returns an action that applies the consequences of the posted fields.
+    ``facts`` takes the plan and returns extra template context. ``follow`` takes the plan as it was
+    before the edit and returns an action that makes dependent changes on save, such as adapting the
+    virtual switches when Network ATC is selected.
     """
 
     @recoverable_form_page
@@ -60,7 +61,11 @@ def tab_page(
     facts: Callable[[Plan], dict[str, Any]],
     follow: Callable[[Plan], ExtraAction] | None,
 ) -> HttpResponse:
-    """Show a tab or save it. For an htmx request, check the posted values without saving."""
+    """Show the tab ``slug`` of the plan editing page ``page``, or save it on POST.
+
+    For an htmx request, return the findings for the posted values without saving. See ``tab_view``
+    for ``facts`` and ``follow``.
+    """
     opened = open_plan(request, code)
     section, tab = tab_or_404(page, slug)
     grid = tab.grid and (tab.grid.fit_to_plan(opened.plan) or tab.grid)
@@ -95,7 +100,10 @@ def tab_page(
 
 
 def apply_confirmations(request: PageRequest, opened: OpenedPlan, section: PlanSection) -> Plan:
-    """Return the plan with assumed values confirmed if a confirm button was clicked."""
+    """Return the plan, with assumed values confirmed if the user clicked a confirm button.
+
+    An assumed value is one that was filled in for the user, for example by the quick start.
+    """
     if "confirm" not in request.POST:
         return opened.plan
     return confirm_pressed(opened.plan, request.POST, section)
@@ -141,7 +149,10 @@ def redirect_after_tab_save(request: PageRequest, code: UUID, form: PageForm) ->
 def item(
     request: PageRequest, code: UUID, page: str, kind: str, number: int | None = None
 ) -> HttpResponse:
-    """Show a list item or save it. For an htmx request, check the values without saving."""
+    """Show the edit page of one list item, such as a node, or save it on POST.
+
+    For an htmx request, check the posted values without saving.
+    """
     opened = open_plan(request, code)
     section, spec = list_or_404(page, kind)
     accepted = opened.plan.accepted
@@ -223,7 +234,10 @@ def read_original_name(data: QueryDict | None) -> str:
 
 
 def item_position_now(sent: Submission, spec: ListSpec, name: str) -> int | None:
-    """Return an item's index in the saved plan, or None if it was renamed or removed."""
+    """Return the index of the list item called ``name`` in the plan that ``sent`` has saved.
+
+    Return None if the item was renamed or removed, or if nothing was saved.
+    """
     items = spec.items(sent.saved.plan) if sent.saved else ()
     return next((index for index, each in enumerate(items) if same_name(each.name, name)), None)
 

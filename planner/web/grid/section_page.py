@@ -45,10 +45,10 @@ QUESTIONS_SHOWN = 6
 def findings_panel(
     plan: Plan, report: Report, links: PlanLinks, section: PlanSection, subject: str
 ) -> dict[str, Any]:
-    """Return the template context for a page's findings panel.
+    """Return the template context for the findings panel of a plan editing page.
 
-    On an item's page, ``subject`` is the item's path and only findings about that item are
-    included.
+    If the page edits a single item, ``subject`` is the item's plan path, such as ``nodes/HV01``,
+    and only findings about that item are included.
     """
     of_page = [each for each in report.findings if links.section(each).page == section.page]
     own = [finding for finding in of_page if is_about(finding.subject, subject)]
@@ -72,7 +72,10 @@ def findings_panel(
 
 
 def is_about(subject: str, wanted: str) -> bool:
-    """Return whether ``subject`` is at or below the path ``wanted``. An empty path matches all."""
+    """Return whether the plan path ``subject`` equals the path ``wanted`` or lies below it.
+
+    If ``wanted`` is empty, every path matches.
+    """
     return not wanted or f"{subject}/".casefold().startswith(f"{wanted}/".casefold())
 
 
@@ -128,7 +131,11 @@ def render_item(
 def _tabs(
     opened: OpenedPlan, section: PlanSection, tab: Tab
 ) -> list[tuple[str, str, int | None, bool]]:
-    """Return the title, URL, row count and active flag of each tab that the plan needs."""
+    """Return (title, URL, row count, is current) for each tab to show on an editing page.
+
+    Tabs that are irrelevant to the plan are omitted, except for the current ``tab``. The row count
+    is None for a tab without a grid.
+    """
     tabs = []
     for each in sections_of_page(section.page):
         for other in each.tabs:

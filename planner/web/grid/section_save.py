@@ -28,7 +28,8 @@ from planner.web.recovered_input import take_input
 class Submission:
     """A submitted plan form and the outcome of saving it.
 
-    The data is either posted or restored from input that was stored before the user signed in.
+    ``data`` is either the POST data or input that was recovered after the session expired.
+    ``version`` is the number of the plan revision that the form was rendered from.
     """
 
     data: QueryDict | None
@@ -41,10 +42,10 @@ class Submission:
 
 
 def submission(request: PageRequest, opened: OpenedPlan) -> Submission:
-    """Return the posted or restored form data, and set ``opened.plan`` to the form's version.
+    """Return the POST data, or input recovered after a session expired, as a ``Submission``.
 
-    Using the version that the form was rendered from means that the values are compared with what
-    the user saw. Later changes are merged on save.
+    Also set ``opened.plan`` to the revision that the form was rendered from, so that the values are
+    compared with what the user saw. Later revisions are merged on save.
     """
     sent = read_posted_or_recovered_input(request, opened)
     opened.plan = plan_as_of(opened.row, sent.version, opened.plan)
@@ -52,7 +53,10 @@ def submission(request: PageRequest, opened: OpenedPlan) -> Submission:
 
 
 def read_posted_or_recovered_input(request: PageRequest, opened: OpenedPlan) -> Submission:
-    """Return the request's POST data, or else the input stored before the user signed in."""
+    """Return a ``Submission`` of the POST data, or of input recovered after a session expired.
+
+    If there is neither, its ``data`` is None.
+    """
     version = opened.row.version
     if request.method == "POST":
         version = read_version(request, opened.row)
@@ -73,10 +77,10 @@ def read_posted_or_recovered_input(request: PageRequest, opened: OpenedPlan) -> 
 def save_section(
     request: PageRequest, opened: OpenedPlan, form: PageForm, sent: Submission
 ) -> bool:
-    """Save the form's values and return whether that succeeded.
+    """Save the form's values to the plan and return whether that succeeded.
 
-    Errors are added to the form. Merge conflicts and questions about the client are recorded in
-    ``sent``.
+    Errors are added to the form. ``sent`` records any merge conflict, and whether the user must say
+    if a changed client name is a rename or a different client.
     """
     if not form.is_valid():
         return False
@@ -111,10 +115,10 @@ def save_section(
 
 
 def _read_client_change(data: QueryDict, name: str | None) -> ClientChange:
-    """Return whether the user declared a new client name a rename or a different client.
+    """Return the user's answer to whether a new client name is a rename or a different client.
 
-    The answer counts only for the name that the user was asked about. Otherwise, return
-    ``ClientChange.ASK``.
+    Return ``ClientChange.ASK`` if there is no answer, or if it was given for a name other than
+    ``name``.
     """
     chosen = CHOICES.get(data.get("client-change", ""))
     return chosen if chosen and data.get("client-asked") == name else ClientChange.ASK

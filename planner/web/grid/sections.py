@@ -60,7 +60,10 @@ class PlanSection:
 
     @cached_property
     def grids(self) -> tuple[ListSpec, ...]:
-        """Return the section's lists and nested lists that have columns and thus a grid."""
+        """Return the section's lists, including nested ones, that are edited in a grid.
+
+        These are the lists that define columns.
+        """
         lists = (each for spec in self.lists for each in (spec, *spec.rows))
         return tuple(each for each in lists if each.columns)
 
@@ -242,6 +245,9 @@ def sections_of_page(page: str) -> tuple[PlanSection, ...]:
 
 
 def list_on_page(page: str, slug: str) -> tuple[PlanSection, ListSpec] | None:
-    """Return the section and list whose item URLs use ``page`` and ``slug``, or None."""
+    """Return the (section, ``ListSpec``) pair for the list ``slug`` on the plan page ``page``.
+
+    Both arguments are segments of an item's URL. Return None if there is no such list.
+    """
     lists = ((section, spec) for section in sections_of_page(page) for spec in section.lists)
     return next((each for each in lists if each[1].slug == slug), None)

@@ -66,12 +66,12 @@ class ShownGrid:
 
     @property
     def after(self) -> int:
-        """Return the number of items on later pages."""
+        """Return how many list items come after the last row of the current page."""
         return self.pager.total - self.pager.last
 
     @property
     def patterns(self) -> list[str]:
-        """Return the names of the items on this page, which "add more like" offers to copy."""
+        """Return the names of the saved items on this page, which the user can add copies of."""
         return [shown.row.was for shown in self.rows if shown.row.was]
 
 
@@ -130,10 +130,12 @@ def _columns(
     *,
     all_columns: bool,
 ) -> list[int]:
-    """Return the indexes of the columns to show.
+    """Return the indexes of the grid columns to show.
 
-    Columns with a cell that needs attention are always shown. The remaining room goes to the
-    standard columns first and to the optional ones next.
+    Columns in ``common`` are omitted, because they are edited once above the grid. Any other column
+    is always shown if one of its cells has an error, was changed or differs from the other rows. Up
+    to the column limit, the standard columns are added next, and then the optional ones. ``model``
+    is the blank template row, and ``all_columns`` lifts the limit.
     """
     wanted = [index for index, column in enumerate(spec.columns) if column not in common]
     if all_columns:

@@ -54,7 +54,10 @@ def message_saved(request: PageRequest, saved: Saved) -> None:
 
 
 def message_done(request: PageRequest, row: PlanRow, message: str, undo: str = "Undo") -> None:
-    """Add a success message with a button that undoes the newest revision of ``row``."""
+    """Add a success message with a button that undoes the newest revision of the plan ``row``.
+
+    ``undo`` is the button's label.
+    """
     messages.success(request, message, extra_tags=f"undo {row.code} {row.version} {undo}")
 
 

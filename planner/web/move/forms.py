@@ -137,9 +137,10 @@ class SizingForm(forms.Form):
         return (field for field in self if field.name not in folded)
 
     def pools(self) -> Pools:
-        """Return the entered vCPU ratio, sizing basis, and database and test VM name patterns.
+        """Return the entered settings for sizing general, database and test VMs as ``Pools``.
 
-        Call ``is_valid()`` first.
+        They are the vCPUs per core for general VMs, the name patterns of database and test VMs, and
+        whether to size by allocation or by measured usage. Call ``is_valid()`` first.
         """
         given = self.cleaned_data
         return Pools(
@@ -150,7 +151,12 @@ class SizingForm(forms.Form):
         )
 
     def _ratio(self, plan: Plan, pools: Pools) -> float:
-        """Return the vCPUs per core for the pools, based on allocated size or measured usage."""
+        """Return the overall number of vCPUs per physical core to size the plan with.
+
+        ``pools`` holds the sizing settings for general, database and test VMs. Its ``basis``
+        selects allocated sizes or measured usage. Without such measurements, allocated sizes are
+        used.
+        """
         allocated = pools.ratio(plan.vms)
         uses = {each.basis: each for each in measured_uses(self.vms, allocated)}
         return uses[pools.basis].vcpus_per_core if pools.basis in uses else allocated
@@ -269,9 +275,10 @@ class ServersForm(UploadForm):
         return given
 
     def settings(self, now: MoveSettings, today: datetime.date) -> MoveSettings:
-        """Return the settings ``now`` updated with the entered servers and prices.
+        """Return the current migration settings ``now`` with the entered servers and prices.
 
-        Call ``is_valid()`` first.
+        The prices are for Windows Server licenses, and those that changed are dated ``today``. Call
+        ``is_valid()`` first.
         """
         currency = self.currency or self.usual_currency
         prices = dict(now.costs.prices)

@@ -1,4 +1,4 @@
-"""The migration overview and template context shared by the pages from VM import to waves."""
+"""Loads the migration data used by the VM import, server sizing and migration wave pages."""
 
 from typing import Any
 
@@ -9,7 +9,10 @@ from planner.web.plan_access import OpenedPlan
 
 
 def overview_of(opened: OpenedPlan) -> tuple[MoveOverview, StoredMove]:
-    """Return the migration overview and stored migration data for a plan. Guests get no prices."""
+    """Return a plan's computed migration overview and the stored data that it is based on.
+
+    The overview covers the existing VMs, server sizing and migration waves. Guests get no prices.
+    """
     return move_overview(opened.row, opened.plan, with_prices=not opened.is_guest)
 
 

@@ -49,7 +49,8 @@ class Thread:
     """A comment with its replies and the part of the plan that it is about.
 
     If that part no longer exists, ``gone`` says why. ``may_comment`` says whether the user may
-    reply, which varies because a guest can have a different role in each option.
+    reply. It can differ between threads, because they may belong to different options (alternative
+    plans for the same client), and a guest can have a different role in each.
     """
 
     first: ShownComment
@@ -67,7 +68,11 @@ class Thread:
 def threads(
     found: Sequence[Comment], user: User, people: Iterable[User], *, guest: bool = False
 ) -> list[Thread]:
-    """Build a thread for each comment in ``found``, as a team member or a guest sees it."""
+    """Build a ``Thread`` for each top-level comment in ``found``, as ``user`` sees it.
+
+    ``people`` are the users whose mentions are recognized in the text. If ``guest`` is true,
+    comments that are not shared with guests are hidden.
+    """
     rows = {each.plan_id: each.plan for each in found}
     plans = {
         pk: (load_stored_plan(row), report_of(row, load_stored_plan(row)))
@@ -186,7 +191,8 @@ def _render_comments(
 def change_thread(request: PageRequest, code: UUID, comment: int) -> HttpResponse:
     """Reply to, resolve or reopen a thread, or edit or delete the user's own comment.
 
-    The thread may belong to any option of the deal.
+    The thread may belong to this plan or to one of its options (alternative plans for the same
+    client).
     """
     opened = open_plan(request, code, Action.COMMENT)
     able = list(PlanRow.objects.allowed(request.user, Action.COMMENT).of_deal(opened.row))

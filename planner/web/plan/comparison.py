@@ -53,7 +53,10 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _read_revision_range(request: PageRequest, row: PlanRow) -> tuple[int, int]:
-    """Return the "from" and "to" revisions in the query string, by default the last save."""
+    """Return the "from" and "to" revision numbers in the query string.
+
+    "to" defaults to the latest revision, and "from" to the revision before "to".
+    """
     after = read_requested_revision(request, "to", row, row.version)
     return read_requested_revision(request, "from", row, max(1, after - 1), or_earlier=True), after
 
@@ -75,7 +78,10 @@ def make_annex(request: PageRequest, code: UUID) -> HttpResponse:
 def comparison_context(
     opened: OpenedPlan, request: PageRequest, before: int, after: int
 ) -> dict[str, Any]:
-    """Return the template context for a comparison: findings and one page of changed values."""
+    """Return the template context that compares plan revisions ``before`` and ``after``.
+
+    Both are revision numbers. The context holds the findings and one page of the changed values.
+    """
     found = compare_revisions(opened.row, before, after)
     page = Paginator(found.lines, LINES_PER_PAGE).get_page(request.GET.get("page"))
     return {

@@ -105,7 +105,10 @@ def proposal_text(deal: Deal) -> str:
 
 
 def questions_text(stages: Sequence[StageQuestions]) -> str:
-    """Summarize the open questions of the earliest stage that has any, or return ""."""
+    """Return a sentence that counts the open questions of the earliest project stage with any.
+
+    Return "" if there are no open questions.
+    """
     if not stages:
         return ""
     number = pluralize(len(stages[0].questions), "open question")

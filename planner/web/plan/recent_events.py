@@ -30,9 +30,10 @@ class Event:
 
 
 def recent_events(opened: OpenedPlan, options: Sequence[PlanRow]) -> list[Event]:
-    """Return the most recent events that the user may see, newest first.
+    """Return the most recent activity on a plan that the user may see, newest first.
 
-    Comments are taken from all ``options``, which must be plans that the user may read.
+    Comments are collected from all plans in ``options``, which holds the plan and its alternatives.
+    The caller must pass only plans that the user may read.
     """
     events = [*_revisions(opened), *_comments(opened, options), *_releases(opened)]
     if not opened.is_guest:

@@ -84,7 +84,10 @@ def _load_signed_plan(sent: str) -> tuple[str, Plan]:
 
 
 def _render_preview(request: PageRequest, opened: OpenedPlan, held: str) -> HttpResponse:
-    """Render the changes that the uploaded plan would make, with that plan in the form."""
+    """Render a preview of the changes that restoring the uploaded plan would make.
+
+    ``held`` is the uploaded plan as a signed value, which the confirmation form posts back.
+    """
     name, plan = _load_signed_plan(held)
     taken = without_former_client(plan, opened.plan)
     context = {

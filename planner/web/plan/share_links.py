@@ -104,7 +104,10 @@ def extend(request: PageRequest, code: UUID, link: int) -> HttpResponse:
 @plan_page
 @require_POST
 def take_ownership(request: PageRequest, code: UUID, link: int) -> HttpResponse:
-    """Take ownership of a link whose owner is no longer allowed to share the plan."""
+    """Make the user the owner of a suspended share link, which reactivates it.
+
+    A link is suspended when its owner is no longer allowed to share the plan.
+    """
     link_row = _get_link_to_manage(request, code, link)
     sharing.take_link_ownership(link=link_row, by=request.user)
     messages.success(request, f"Link \u201c{link_row}\u201d reactivated. You are its owner.")

@@ -129,7 +129,10 @@ class CostForm(forms.Form):
 
     @property
     def items(self) -> tuple[str, ...]:
-        """Return the keys of the items to price: those not yet final first, optional ones last."""
+        """Return the keys of the cost items that get a price field, in display order.
+
+        Items whose price is not final come first, and optional items come last.
+        """
         return (*sorted(self.costs.items, key=self.costs.is_final), *OPTIONAL)
 
     @property
@@ -138,7 +141,10 @@ class CostForm(forms.Form):
 
     @property
     def prices(self) -> Iterator["ShownPrice"]:
-        """Yield each price with its form fields and status, missing prices first."""
+        """Yield a ``ShownPrice`` for each price in the cost comparison, missing prices first.
+
+        Each has the form fields for the amount and its source, and a status text such as "Missing".
+        """
         today = timezone.localdate()
         for key in self.items:
             price, is_final = self.costs.price(key), self.costs.is_final(key)
@@ -157,9 +163,10 @@ class CostForm(forms.Form):
             )
 
     def settings(self, now: MoveSettings) -> MoveSettings:
-        """Return the settings ``now`` updated with the entered assumptions and prices.
+        """Return the current migration settings ``now`` with the entered cost values applied.
 
-        Call ``is_valid()`` first.
+        These are the assumptions, the prices and the lines excluded from the cost comparison. Call
+        ``is_valid()`` first.
         """
         given, prices = self.cleaned_data, dict(now.costs.prices)
         currency = self.costs.settings.currency
@@ -199,7 +206,11 @@ class ShownPrice:
 
 @dataclass(frozen=True, slots=True)
 class ShownLine:
-    """A line of the cost comparison. The user can exclude lines that have a ``key``."""
+    """A line in the comparison of VMware costs with migration costs.
+
+    ``key`` identifies the line if the user can exclude it from the comparison, and is empty
+    otherwise.
+    """
 
     item: str
     note: str
@@ -210,9 +221,9 @@ class ShownLine:
 
 @dataclass(frozen=True, slots=True)
 class Period:
-    """The total costs of staying and of migrating after a number of years.
+    """The total cost of staying on VMware and of migrating, each after a number of years.
 
-    A total is None while one of its lines has no price.
+    A total is None if any cost that it includes has no price yet.
     """
 
     years: int
@@ -273,18 +284,20 @@ class Comparison:
 
     @property
     def open_keys(self) -> str:
-        """Return the space-separated keys of the unpriced lines, for excluding them all at once.
+        """Return the space-separated keys of the cost lines that have no price.
 
-        Return "" unless there are at least two.
+        They let the user exclude all these lines from the comparison at once. Return "" unless
+        there are at least two.
         """
         keys = [each.key for each in self.open_lines if each.key]
         return " ".join(keys) if len(keys) > 1 else ""
 
 
 def _warn_about_work_days(offer: Offer, overview: MoveOverview) -> str:
-    """Return a warning if the offered days are too few to check each VM for an hour, or "".
+    """Return a warning if the offer has too few work days to check each VM for an hour.
 
-    One hour per VM is the estimate that github.com/kubev2v/migration-planner uses.
+    Otherwise return "". One hour per VM is the estimate that github.com/kubev2v/migration-planner
+    uses.
     """
     days = sum(each.days.get(offer.best, 0) for each in offer.phases or ())
     vms = sum(vm.count for vm in overview.existing.counted)
@@ -306,16 +319,19 @@ def _periods(rows: Sequence[MoveCost], years: Sequence[int]) -> list[Period]:
 
 
 def cost_input(request: PageRequest) -> QueryDict | None:
-    """Return the cost form's data, posted now or before the session expired, or None."""
+    """Return the data submitted in the cost comparison form, or None if there is none.
+
+    The data is either from this request or recovered after the session expired.
+    """
     sent = request.POST if request.method == "POST" else take_input(request)
     return sent if sent and "renewal" in sent else None
 
 
 def comparison(request: PageRequest, opened: OpenedPlan) -> Comparison | None:
-    """Return the cost comparison for a plan, or None if it should not be shown.
+    """Return the comparison of VMware and migration costs, or None if it should not be shown.
 
-    It is shown if servers were found for the VMs, and the user requested it, a VMware export was
-    imported or a price was entered.
+    It requires that servers were found for the plan's VMs. In addition, the user must have
+    requested the comparison, imported a VMware export or entered a price.
     """
     overview, move = overview_of(opened)
     entered = move.settings.costs
@@ -342,10 +358,11 @@ def save_costs(request: PageRequest, opened: OpenedPlan) -> bool:
 def _offer(
     request: PageRequest, opened: OpenedPlan, overview: MoveOverview
 ) -> tuple[Offer, tuple[str, ...]]:
-    """Return the offer updated to the current plans, and a description of each missing price.
+    """Return the offer (the proposal's data) for the current designs, and its missing prices.
 
-    If there is no saved offer, a new one is created in memory. While the plan has no nodes, that
-    offer uses the servers found by sizing.
+    The missing prices are descriptions, and cover only the recommended option. If there is no saved
+    offer, a new one is created in memory. While the plan has no nodes, that new offer uses the
+    servers found by sizing.
     """
     row, plan, language = opened.row, opened.plan, LANGUAGES["en"]
     if stored := current_offer(row):

@@ -172,9 +172,10 @@ class AnswersForm(forms.Form):
 
     @property
     def vm_rows(self) -> list[tuple[str, list[forms.BoundField], float | None]]:
-        """Return the name, form fields and read-only disk total of each VM type.
+        """Return (name, form fields, total disk space) for each VM type in the quick start.
 
-        The total is None if the VM type has a disk size field, which requires a single disk.
+        The total is in GiB and is shown read-only. It is None for a VM type with a single disk,
+        whose size is edited in a form field instead.
         """
         return [
             (
@@ -289,7 +290,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _apply_answers(plan: Plan, form: AnswersForm) -> Plan | None:
-    """Return the plan with the form's answers applied, or None if the form has errors."""
+    """Return the plan updated for the changed quick start answers, or None if they are invalid."""
     if not form.is_valid():
         return None
     try:
@@ -306,10 +307,11 @@ def _save_answers(
     form: AnswersForm,
     options: Sequence[OptionWithVms],
 ) -> HttpResponse | None:
-    """Save the plan in place or as a new option, and redirect to it.
+    """Save the plan that results from changed quick start answers, and redirect to it.
 
-    Its VMs are also copied to the selected options. If one of those cannot take the VMs, save
-    nothing and return None.
+    It replaces the current plan, or becomes a new option (an alternative plan) if the user chose
+    that. The changed VMs are also saved to those of the existing ``options`` that the user
+    selected. If one of them cannot take the VMs, save nothing and return None.
     """
     as_option = "as_option" in request.POST
     if as_option:

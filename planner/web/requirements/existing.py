@@ -88,7 +88,11 @@ class OldCluster:
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show the current environment. On POST, change which VMs count or who owns an obstacle."""
+    """Show the client's current VMs, hosts and migration issues.
+
+    A POST changes which of the exported VMs are included in the plan, or who owns a migration
+    issue.
+    """
     opened = open_plan(request, code)
     if request.method == "POST":
         return _save_changes(request, opened)
@@ -173,7 +177,7 @@ def _render_page(
 
 
 def _standing(vm: SourceVm) -> str:
-    """Return a VM's migration readiness, based on its worst obstacle."""
+    """Return a VM's migration readiness, based on its most severe migration issue."""
     worst = next(iter(obstacles_of(vm)), None)
     return STANDING[OBSTACLES[worst].level] if worst else READY
 
@@ -219,14 +223,18 @@ def _cluster(name: str, hosts: Sequence[SourceHost]) -> OldCluster:
 
 
 def _share(parts: Iterable[tuple[float, float | None]]) -> float | None:
-    """Return the size-weighted mean of (size, percent) pairs, or None if none is known."""
+    """Return the mean utilization in percent across hosts, weighted by their capacity.
+
+    ``parts`` holds a (capacity, utilization) pair for each host. Pairs with an unknown utilization
+    or no capacity are ignored. Return None if no pair is left.
+    """
     known = [(size, percent) for size, percent in parts if percent is not None and size]
     total = sum(size for size, _ in known)
     return sum(size * percent for size, percent in known) / total if total else None
 
 
 def _save_changes(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
-    """Save the owner of an obstacle, or recount the VMs with the posted rules."""
+    """Save who is responsible for a migration issue, or which exported VMs the plan includes."""
     slug = request.POST.get("obstacle", "")
     if slug:
         owner = " ".join(request.POST.get("owner", "").split())[:MAX_OWNER]
@@ -254,7 +262,7 @@ def _with_owner(settings: MoveSettings, slug: str, owner: str) -> dict[str, str]
 
 @dataclass(frozen=True, slots=True)
 class Squares:
-    """An SVG chart of squares, with its size and the path data for each kind of square."""
+    """An SVG chart that shows counts as small squares, with one SVG path for each category."""
 
     width: int
     height: int
@@ -262,7 +270,10 @@ class Squares:
 
 
 def squares(kinds: Iterable[tuple[str, int]]) -> Squares:
-    """Lay out a chart with the given number of squares of each kind, column by column."""
+    """Lay out an SVG chart of small squares, filling it column by column.
+
+    ``kinds`` holds a (category, number of squares) pair for each category.
+    """
     kinds = [(kind, number) for kind, number in kinds if number]
     total = sum(number for _, number in kinds)
     columns = max(MIN_COLUMNS, math.ceil(math.sqrt(total * WIDE)))
@@ -277,7 +288,11 @@ def squares(kinds: Iterable[tuple[str, int]]) -> Squares:
 
 
 def _columns(first: int, end: int, rows: int) -> Iterator[str]:
-    """Yield the vertical SVG path segments that cover the squares in ``range(first, end)``."""
+    """Yield a vertical SVG path segment for each chart column that a run of squares occupies.
+
+    Squares are numbered column by column, with ``rows`` squares per column. The run starts at
+    number ``first`` and stops before ``end``.
+    """
     while first < end:
         column, row = divmod(first, rows)
         number = min(rows - row, end - first)

@@ -145,9 +145,10 @@ class ImportChoicesForm(forms.Form):
     def __init__(
         self, sent: QueryDict, *, inventory: Inventory, plan: Plan, again: bool = False
     ) -> None:
-        """Build the fields that apply to this export and plan.
+        """Build the fields that apply to the parsed VM export ``inventory`` and to the plan.
 
-        ``again`` says whether earlier imports added VMs to the plan.
+        ``sent`` holds the submitted options. ``again`` says whether earlier imports added VMs to
+        the plan.
         """
         self.inventory = inventory
         self.lists = lists = _lists(inventory)
@@ -241,9 +242,11 @@ Lists = dict[str, dict[str, str]]
 
 
 def _lists(inventory: Inventory) -> Lists:
-    """Return the selectable clusters, power states and rules, each labeled with its VM count.
+    """Return the choices for the import form's checkbox lists, as a dict of dicts.
 
-    Forms and URLs refer to them by index, to keep the client's cluster names out of logs.
+    The outer keys are "clusters", "power" (power states) and "apart" (affinity rules). Each inner
+    dict maps a value to a label that includes its VM count. Forms and URLs refer to the choices by
+    index, to keep the client's cluster names out of logs.
     """
     clusters = Counter(vm.cluster for vm in inventory.machines)
     power = Counter(vm.power for vm in inventory.machines)
@@ -262,7 +265,10 @@ def _rules(inventory: Inventory) -> list[SourceRule]:
 
 
 def _default_form_data(inventory: Inventory, plan: Plan, lists: Lists) -> QueryDict:
-    """Return the form data for the default import options."""
+    """Return the default VM import options as form data, as if the user had submitted them.
+
+    ``lists`` holds the choices of the checkbox lists, as returned by ``_lists``.
+    """
     usual = QueryDict(mutable=True)
     usual["leave_out"] = ", ".join(LEFT_OUT)
     usual["one_disk"] = "on"
@@ -280,7 +286,8 @@ def _default_form_data(inventory: Inventory, plan: Plan, lists: Lists) -> QueryD
 def may_import(request: HttpRequest, form: forms.Form) -> bool:
     """Return whether the user is within the import rate limit, adding a form error if not.
 
-    File uploads always pass here, because every plan page has already counted them.
+    Only pasted rows are limited here. The decorator of every plan view already applies the rate
+    limit to file uploads.
     """
     allowed = bool(request.FILES) or within_limit(request, "import")
     if not allowed:

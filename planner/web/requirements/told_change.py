@@ -27,7 +27,11 @@ TEXTS = LANGUAGES["en"].texts
 
 @dataclass(frozen=True, slots=True)
 class PriceChange:
-    """A price difference in cents. ``cents`` is None if ``missing`` lists unpriced items."""
+    """The price difference in cents that a change of requirements causes.
+
+    ``missing`` names the added or removed items that have no price. If there are any, ``cents`` is
+    None.
+    """
 
     cents: int | None
     currency: str
@@ -64,7 +68,8 @@ class DateChange:
 class ToldChange:
     """The effects of a change of requirements on hardware, risks, price and dates.
 
-    ``added`` and ``removed`` list hardware and licenses. The findings are risks or worse.
+    ``added`` and ``removed`` list hardware and licenses. Only findings of level Risk or worse are
+    included.
     """
 
     asked: str
@@ -88,10 +93,11 @@ class ToldChange:
 def summarize_change(
     answers: Sequence[str], row: PlanRow, preview: ChangePreview, *, with_price: bool
 ) -> ToldChange:
-    """Return the effects of a previewed change on hardware, risks, price and dates.
+    """Return the effects of changed quick start answers on hardware, risks, price and dates.
 
-    ``answers`` describes the changed answers. Price and dates are only for team members, and are
-    included only if ``with_price`` is true.
+    ``answers`` describes the changed answers, and ``preview`` compares the plan before and after
+    the change. Price and dates are only for team members, and are included only if ``with_price``
+    is true.
     """
     before, after = (Counter(pieces(each.plan)) for each in (preview.before, preview.after))
     names = TEXTS.price_names({**before, **after})
@@ -111,7 +117,11 @@ def summarize_change(
 
 
 def _date_change(first: PlanRow) -> DateChange | None:
-    """Return how a new release would shift the end date that the client was given, or None."""
+    """Return how releasing the proposal again would shift the project's end date.
+
+    ``first`` is the plan that the proposal is stored with. Return None if the date would not
+    change, or if the proposal is not awaiting the client's decision.
+    """
     if deal_of(first).stage not in ("sent", "asked"):
         return None
     was, now = released_calendar(first), calendar_of_draft(first)
@@ -134,7 +144,10 @@ def _format_quantities(counts: Counter[Piece], names: Mapping[Piece, str]) -> li
 
 
 def _prices(row: PlanRow, plan: Plan) -> Offer:
-    """Return the deal's offer, or an empty one, with its prices matched to the plan's items."""
+    """Return the proposal's offer with a price line for each item that ``plan`` needs.
+
+    If no offer has been saved for the plan ``row``, start from an empty offer.
+    """
     stored = current_offer(row.option_of or row)
     return with_pieces(read_offer(stored) if stored else Offer(), {"": plan}, TEXTS)
 
@@ -146,10 +159,12 @@ def _price_change(
     after: Counter[Piece],
     names: Mapping[Piece, str],
 ) -> PriceChange:
-    """Return the price of the added and removed items.
+    """Return the net price difference between two bills of materials.
 
-    Prices come from the deal's offer, or else from the team's price list. A line priced at 0 is
-    something the client already owns, so any additional units have to be bought.
+    ``before`` and ``after`` count the hardware items and licenses, and ``names`` maps each item to
+    its display name. Prices come from ``offer``, or else from the team's price list. An offer line
+    priced at 0 means that the client already owns the item. That price is not used for additional
+    units, because they have to be bought.
     """
     listed = price_list(row.team)
     currency = offer.currency or next((each.currency for each in listed), "")

@@ -1,4 +1,4 @@
-"""Applies changed VM requirements to all options of a deal, so that they stay comparable."""
+"""Applies changed VM requirements to a plan's alternatives (options) to keep them comparable."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
@@ -18,9 +18,9 @@ from planner.web.requirements.told_change import summarize_change
 
 @dataclass(frozen=True, slots=True)
 class OptionWithVms:
-    """An option of a deal and its plan with the new VMs applied.
+    """An alternative plan (option) for the client, with the changed VM requirements applied.
 
-    If the option cannot take the VMs, ``plan`` is None and ``refusal`` gives the reason.
+    If the VMs cannot be applied to this option, ``plan`` is None and ``refusal`` gives the reason.
     """
 
     row: PlanRow
@@ -51,10 +51,13 @@ class OptionWithVms:
 def options_with_vms(
     request: PageRequest, opened: OpenedPlan, before: Answers, after: Answers
 ) -> Iterator[OptionWithVms]:
-    """Yield the options that the user may edit and that do not have the new VMs yet.
+    """Yield the alternative plans (options) that the user could also apply changed VMs to.
 
-    The open plan is included if more than its VMs changed, because that change can be saved as a
-    new option.
+    ``before`` and ``after`` are the quick start answers before and after the edit. Options that the
+    user may not edit, or that already have the new VMs, are skipped.
+
+    The plan being edited is included only if answers other than its VMs changed too. The full
+    change can then be saved as a new option, while this plan gets only the new VMs.
     """
     if after.vms == before.vms or (opened.row.option_of or opened.row).accepted_id:
         return
@@ -76,9 +79,10 @@ def options_with_vms(
 
 
 def _with_vms(plan: Plan, before: Answers, after: Answers) -> Plan:
-    """Return an option's plan with the new VMs.
+    """Return ``plan`` with the VMs from the changed quick start answers ``after``.
 
-    Raise ``AnswersError`` if its VMs were edited or differ from those in ``before``.
+    Raise ``AnswersError`` if the plan's VMs were edited by hand, or match neither ``after`` nor the
+    previous answers ``before``.
     """
     answers = answers_of(plan)
     if answers is None or has_own_vms(plan):

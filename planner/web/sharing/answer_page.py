@@ -24,9 +24,11 @@ TOO_OFTEN = "Too many saves in a short time. Try again in 15 minutes."
 @public_page(client_questions.link_by_token)
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
-    """Show a question, and save each valid answer to it even if other answers have errors.
+    """Show one question of a question link, and save the recipient's answers on POST.
 
-    If the URL names no question, show the first unanswered one, or else the list of all questions.
+    A question can have several fields, and valid ones are saved even if others have errors. If the
+    URL names no question, show the first unanswered one, or the list of all questions if none is
+    unanswered.
     """
     if not is_unlocked(request, link):
         return password_page(request, link)
@@ -84,6 +86,9 @@ def _save(request: PublicRequest, link: QuestionLink, form: AnswerForm) -> bool:
 
 
 def _read_posted_ids(request: PublicRequest) -> set[int]:
-    """Return the IDs of the posted questions, including those resolved in the meantime."""
+    """Return the question IDs in the posted field names, such as 12 for ``q12``.
+
+    The IDs are not checked, so they may include questions that can no longer be answered.
+    """
     names = (re.fullmatch(r"q([0-9]{1,18})", key, re.ASCII) for key in request.POST)
     return {int(name[1]) for name in names if name}

@@ -113,7 +113,10 @@ def _marks(price: ListedPrice, today: date) -> dict[str, str]:
 @plan_page
 @require_safe
 def download(request: PageRequest, pk: int, form: str) -> HttpResponse:
-    """Download the price list as a spreadsheet with the same columns that the import reads."""
+    """Download the team's price list as a spreadsheet that can be imported again.
+
+    ``form`` names the file format.
+    """
     team = get_object_or_404(Team.objects.of(request.user), pk=pk)
     headers = [str(field.label) for field in PriceForm().fields.values()]
     rows = ([_cell(each, name) for name in PriceForm().fields] for each in prices.price_list(team))
@@ -126,7 +129,10 @@ def download(request: PageRequest, pk: int, form: str) -> HttpResponse:
 
 
 def _cell(price: ListedPrice, name: str) -> Any:
-    """Return a price's field as a spreadsheet value, converting cents to currency units."""
+    """Return the attribute ``name`` of a price list entry as a value for a spreadsheet cell.
+
+    Cents are converted to currency units, and the entry's kind to its label.
+    """
     if name == "kind":
         return KINDS[price.kind]
     value = getattr(price, name)
@@ -189,7 +195,10 @@ def _grid(sent: Any, stored: Iterable[ListedPrice], *, editable: bool, file: Any
 
 
 def _name_lists(team: Team, stored: Iterable[ListedPrice]) -> Mapping[str, list[str]]:
-    """Return the autocomplete lists: hardware library and license names, and units."""
+    """Return the autocomplete suggestions for the price list's item names and units.
+
+    The item names are the models in the team's hardware library and the licenses.
+    """
     priced = [*prices.names_to_price(team)]
     units = {"piece", "pack", "day", "year", "lump sum", *(each.unit for each in stored)}
     units |= {each.unit for each in ITEMS.values()}

@@ -2,7 +2,7 @@ from planner.analysis.capacity.array_space import array_spaces
 from tests.support.builders import a_plan, a_volume, an_array, storage
 
 
-def test_array_space_counts_volumes_replicas_and_snapshots():
+def test_used_array_space_includes_volumes_replicas_and_snapshot_reserves():
     arrays = (an_array("A", usable_gib=1000), an_array("B", usable_gib=500, replicates_to="A"))
     volumes = (
         a_volume("V1", array="A", size_gib=400, snapshot_reserve_percent=25),

@@ -20,7 +20,7 @@ def cluster(percent, memory_gib=32, disk_gib=100, **policy):
     return storage(plan, volumes=(a_volume(size_gib=1000),))
 
 
-def test_runway_computes_years_until_each_resource_runs_out():
+def test_capacity_runway_gives_years_until_memory_vcpus_and_volumes_run_out():
     found = runway(cluster(100))
 
     assert [(end.resource, end.name) for end in found.ends] == [
@@ -33,12 +33,12 @@ def test_runway_computes_years_until_each_resource_runs_out():
     assert found.undecided == ()
 
 
-def test_runway_flags_current_shortfall_and_never_ends_without_growth():
+def test_capacity_forecast_flags_existing_shortfall_and_never_runs_out_at_zero_growth():
     assert runway(cluster(10, memory_gib=65)).ends[0].is_short
     assert {end.years for end in runway(cluster(0)).ends} == {None}
 
 
-def test_runway_reports_missing_growth_rate_and_vcpu_limit():
+def test_capacity_runway_reports_missing_growth_rate_and_vcpu_limit():
     no_growth = runway(cluster(None))
     no_limit = runway(cluster(10, vcpus_per_core_limit=None))
 

@@ -33,7 +33,9 @@ def cluster(version, windows, *, sockets=2, cores=10, roles=(), guest="Windows S
         ("2008r2", 1, 3 * 2, 3 * 2),  # Enterprise allows 4; Datacenter goes by processor
     ],
 )
-def test_license_count_depends_on_version_and_node_failures(version, failures, smaller, datacenter):
+def test_license_count_depends_on_windows_version_and_tolerated_node_failures(
+    version, failures, smaller, datacenter
+):
     found = licences(cluster(version, 12), failures)
 
     assert (found.smaller, found.datacenter) == (smaller, datacenter)
@@ -49,7 +51,7 @@ def test_core_licenses_meet_minimum_and_round_up_to_pairs(sockets, cores, licens
     assert (node.in_a_set, node.datacenter) == (licensed, licensed)
 
 
-def test_extra_host_role_increases_license_sets_needed():
+def test_file_server_role_on_host_requires_additional_set_of_licenses():
     assert licences(cluster("2019", 6, roles=("File server",)), 0).nodes[0].sets == 2
     assert licences(cluster("2019", 6), 0).nodes[0].sets == 1
     assert licences(cluster("2019", 6, guest="Debian"), 0).nodes[0].sets == 1
@@ -75,7 +77,7 @@ def windows_after(plan, down):
     return Counter(host for name, host in placed.hosts.items() if name.split("-")[0] in windows)
 
 
-def test_licenses_cover_node_that_hosts_all_small_vms():
+def test_license_count_is_sufficient_when_one_node_hosts_all_small_vms():
     """The large VMs fill three nodes, so the small VMs run on the fourth."""
     large = a_vm("DB", count=3, memory_gib=96, vcpus=4, guest_os="Windows Server 2022")
     small = a_vm("WEB", count=24, memory_gib=4, vcpus=1, guest_os="Windows Server 2022")
@@ -113,8 +115,12 @@ def test_licenses_cover_vm_placement_after_every_tolerated_failure(seed, failure
         assert all(licensed[name] >= number for name, number in running.items())
 
 
-def test_growth_adds_only_whole_vms_to_license_count():
-    """20% growth adds 2 VMs to 12, and a node with 6 may get both. It adds none to 2 VMs."""
+def test_vm_growth_is_rounded_down_to_whole_vms_when_counting_licenses():
+    """With 20% growth, a plan with 12 VMs gains 2 VMs, and a plan with 2 VMs gains none.
+
+    In the larger plan, both new VMs may run on the same node, so a node with 6 VMs needs licenses
+    for 8.
+    """
 
     def guests(vms):
         plan = cluster("2019", vms)

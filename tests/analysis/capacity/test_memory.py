@@ -81,7 +81,7 @@ def test_usable_memory_never_falls_below_zero():
     assert node_memory(plan, plan.nodes[0]).usable_gib == 0
 
 
-def test_memory_calculation_drops_largest_node_and_adds_growth():
+def test_failover_memory_calculation_assumes_largest_node_fails_and_adds_growth_reserve():
     plan = a_plan(
         a_node("HV01", memory_gib=64),
         a_node("HV02", memory_gib=128),
@@ -180,7 +180,7 @@ def test_empty_plan_reports_missing_nodes_and_vms():
     assert memory_after_failures(a_plan()).undecided == (("", "nodes"), ("", "vms"))
 
 
-def test_local_drives_without_storage_type_report_missing_type():
+def test_memory_calculation_reports_missing_storage_type_when_nodes_have_local_drives():
     plan = a_plan(a_node(memory_gib=64, drives=(Drive(name="D"),)), vms=(a_vm(memory_gib=4),))
 
     assert memory_after_failures(plan).undecided == (("storage", "type"),)
@@ -221,7 +221,7 @@ def test_fastest_media_becomes_cache_when_media_types_differ(medias, cache):
     assert {drive.name for drive in roles.capacity} == set(medias) - set(cache)
 
 
-def test_planned_drive_roles_override_choice_by_media():
+def test_cache_role_set_in_plan_overrides_automatic_choice_by_media_type():
     drives = (Drive(name="A", media="nvme"), Drive(name="B", media="ssd", role="cache"))
 
     roles = drive_roles(a_node(drives=drives))
@@ -236,5 +236,5 @@ def test_planned_drive_roles_override_choice_by_media():
     ("value", "text"),
     [(0, "0"), (4, "4"), (25.6, "25.6"), (1228.84, "1,228.8"), (0.02, "0.02"), (-3.0, "-3")],
 )
-def test_rounded_formats_numbers_without_needless_decimals(value, text):
+def test_format_rounded_omits_needless_decimals(value, text):
     assert format_rounded(value) == text

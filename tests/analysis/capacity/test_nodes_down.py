@@ -27,7 +27,7 @@ def test_capacity_is_computed_for_zero_to_two_nodes_down():
     assert [each.limiting for each in found] == ["memory"] * 3
 
 
-def test_scenarios_keep_one_node_up_and_include_tolerated_failures():
+def test_nodes_down_scenarios_include_tolerated_failure_count_but_never_all_nodes():
     assert [each.down for each in capacity_by_nodes_down(cluster(nodes=2))] == [0, 1]
     assert [
         each.down for each in capacity_by_nodes_down(cluster(nodes=6, node_failures_to_tolerate=4))
@@ -39,7 +39,7 @@ def test_scenarios_keep_one_node_up_and_include_tolerated_failures():
     ]
 
 
-def test_memory_shortfall_is_limiting_even_without_vcpu_limit():
+def test_memory_shortfall_makes_memory_the_limiting_resource_even_if_vcpu_limit_is_unset():
     no_limit = {"vcpus_per_core_limit": None}
     small, large = a_vm(memory_gib=8, vcpus=4), a_vm(memory_gib=200, vcpus=4)
 
@@ -70,7 +70,7 @@ def test_volume_space_sums_disks_growth_and_free_reserve():
 
 
 def test_vcpus_memory_and_disks_use_separate_growth_rates():
-    """The specific growth rates override the general rate of 20%.
+    """The growth rates for vCPUs, memory and disks override the plan's general rate of 20%.
 
     40 vCPUs grow by 50%, 80 GiB of memory by 25%, and 500 GiB of disks by 10%.
     """

@@ -20,8 +20,8 @@ THREE_WAY = "three_way_mirror"
 def a_pool(*servers, **volumes):
     """Return a Storage Spaces Direct plan with the given servers and volumes.
 
-    Each server is a list of ``(media, count, size)`` tuples. Each keyword maps a volume name to
-    ``(size, resiliency)``.
+    Each server is a list of ``(media type, drive count, drive size)`` tuples. Each keyword argument
+    names a volume and gives its ``(size, resiliency)``.
     """
     nodes = (
         a_node(
@@ -81,7 +81,7 @@ def test_nested_parity_efficiency_depends_on_drives_and_mirror_share(drives, by_
 
 
 @pytest.mark.parametrize(("mirror", "expected"), [(None, 50.0), (0, 50.0), (50, 40.0), (100, 33.3)])
-def test_mirror_accelerated_parity_efficiency_follows_mirror_share(mirror, expected):
+def test_mirror_accelerated_parity_efficiency_falls_as_mirrored_percentage_rises(mirror, expected):
     assert efficiency("mirror_accelerated_parity", mirror) == expected
 
 
@@ -113,7 +113,9 @@ def test_microsoft_capacity_planning_example_fills_pool_exactly():
         (8, [("nvme", 2, 1), ("ssd", 4, 2), ("hdd", 8, 6)], 4 * (2 + 6)),
     ],
 )
-def test_pool_reserves_one_drive_per_media_and_server_up_to_four(servers, drives, expected):
+def test_pool_reserves_one_drive_per_capacity_media_type_on_up_to_four_servers(
+    servers, drives, expected
+):
     assert round(pool_space(a_pool(*[drives] * servers)).reserve_gib, 6) == expected
 
 
@@ -155,7 +157,7 @@ def test_pool_space_is_none_when_server_has_no_drives():
         (4, "dual_parity", 50.0, 50.0),
     ],
 )
-def test_footprint_reports_range_for_unset_mirror_share(
+def test_volume_footprint_in_pool_is_a_range_when_mirrored_percentage_is_not_set(
     servers, kind, max_efficiency, min_efficiency
 ):
     found = pool_space(a_pool(*[[("ssd", 4, 1)]] * servers, V=(1, kind))).footprints[0]

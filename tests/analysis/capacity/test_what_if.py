@@ -10,7 +10,7 @@ def cluster():
     return a_plan(*nodes, vms=(a_vm(owners=("A", "B"), memory_gib=8),), quorum=quorum)
 
 
-def test_what_if_removes_largest_nodes_and_their_references():
+def test_what_if_with_fewer_nodes_removes_largest_node_and_references_to_it():
     found = apply_what_if(cluster(), WhatIf(nodes=2))
 
     assert [node.name for node in found.nodes] == ["A", "C"]

@@ -109,11 +109,11 @@ def test_direct_cable_has_same_length_and_labels_from_both_ends(there):
         ("two_sites", 0),
     ],
 )
-def test_second_ends_finds_one_port_per_direct_cable(design, number):
+def test_direct_cable_is_counted_once_although_it_connects_two_ports(design, number):
     assert len(second_ends(DESIGNS[design]())) == number
 
 
-def test_direct_cables_on_one_network_pair_ports_by_name():
+def test_directly_cabled_nics_on_same_network_are_paired_by_nic_name():
     nics = tuple(a_nic(name, direct_cable=True) for name in ("SMB1", "SMB2"))
     uses = tuple(an_interface("SMB", name) for name in ("SMB1", "SMB2"))
     nodes = [a_node(name, nics=nics, interfaces=uses) for name in ("HV01", "HV02")]
@@ -203,7 +203,7 @@ def test_fabric_has_same_cable_color_in_every_room():
     assert len(found) == 2
 
 
-def test_entered_color_applies_to_all_cables_of_network():
+def test_color_entered_for_one_cable_applies_to_all_cables_of_its_network():
     nodes = [
         a_node(name, nics=(a_nic("A"), a_nic("B")), interfaces=(an_interface("LAN", "A"),))
         for name in ("HV01", "HV02")

@@ -11,11 +11,12 @@ WORDS = ("unnoticed", "failover", "degraded")
 
 
 def answer(plan, lost, hosts):
-    """Return the expected result of a failure of the ``lost`` components.
+    """Return the expected result when the components in ``lost`` fail.
 
-    The result holds the effect, whether quorum is kept, the nodes that are up, the lost volumes and
-    the VMs without a node. ``hosts`` maps each VM to its node. If chance decides which partition
-    keeps running, the worst case is returned.
+    The result is a tuple of the effect (such as "failover" or "outage"), whether quorum is kept,
+    the nodes that are up, the lost volumes and the VMs without a node. ``hosts`` maps each VM to
+    the node it ran on before the failure. If chance decides which partition keeps running, the
+    worst case is returned.
     """
     intact, now = Rest(plan, []), Rest(plan, lost)
     found = [_answer(plan, intact, now, running, hosts) for running in now.winners()]
@@ -38,7 +39,12 @@ def _answer(plan, intact, now, running, hosts):
 
 
 def _vms(plan, intact, now, running, hosts):
-    """Return the worst effect on running VMs (an index into ``WORDS``) and the unplaced VMs."""
+    """Return the worst effect of a failure on running VMs, and the VMs that can run nowhere.
+
+    The effect is 0 (unnoticed), 1 (failover) or 2 (degraded). ``intact`` and ``now`` hold the
+    working components before and after the failure. ``running`` holds the surviving nodes, and
+    ``hosts`` maps each VM to the node it ran on before.
+    """
     worst, stranded = 0, []
     for vm in plan.vms:
         fit = [n for n in running if now.has_disks(vm, running)]
@@ -100,7 +106,7 @@ class Rest:
         )
 
     def same_place(self, one, other):
-        """Return whether the sites of two devices are the same or still connected."""
+        """Return whether two devices are in the same site or in sites that are still linked."""
         if one.site is None or other.site is None or one.site == other.site:
             return True
         ends = {one.site, other.site}
@@ -110,8 +116,9 @@ class Rest:
     def linked(self, start, goal, carriers):
         """Return whether the switch ``goal`` can be reached from the switch ``start``.
 
-        The search follows planned links. Where none are planned, the switches in ``carriers`` count
-        as connected.
+        The search follows the plan's links between switches. Where the plan has no links, the
+        switches in ``carriers`` (those that carry the network in question) count as connected to
+        each other.
         """
         found, fresh = set(), [start]
         while fresh:
@@ -205,9 +212,10 @@ class Rest:
         return bool(self.on(self.by_name[name], "LAN"))
 
     def winners(self):
-        """Return the partitions that may keep quorum, smallest first.
+        """Return the cluster partitions that may keep quorum, smallest first.
 
-        If the cluster may stop, return a single empty partition.
+        Each partition is a set of node names. If the whole cluster may stop, the list holds only an
+        empty set.
         """
         sides = [(side, self.sees_witness(side)) for side in self.sides()]
         names = [node.name for node in self.plan.nodes]

@@ -112,7 +112,7 @@ def test_storage_switch_failure_lists_lost_volumes_and_vms():
         ("array", "degraded", "its replica on DX-West does not take over automatically"),
     ],
 )
-def test_only_storage_replica_fails_over_after_array_loss(by, effect, why):
+def test_array_loss_fails_over_with_storage_replica_but_not_with_array_replication(by, effect, why):
     plan = plan_json.loads((DESIGNS / "two-sites-2019.json").read_bytes())
     arrays = tuple(replace(each, replicated_by=by) for each in plan.storage.arrays)
     plan = replace(plan, storage=replace(plan.storage, arrays=arrays))
@@ -138,7 +138,7 @@ def test_quorum_is_recalculated_between_sequential_failures():
     assert simulate_failure(ISCSI, parse_components(ISCSI, lost), in_order=True).keeps_quorum
 
 
-def test_device_without_power_feeds_fails_with_any_feed():
+def test_device_with_unset_power_feeds_is_assumed_to_fail_when_any_feed_fails():
     unfed = tuple(replace(switch, power_feeds=()) for switch in POOL.switches)
     plan = replace(POOL, switches=unfed)
     failure = simulate_failure(plan, parse_components(plan, "feed:A"))
@@ -152,7 +152,7 @@ def test_device_without_power_feeds_fails_with_any_feed():
     assert effect(POOL, "feed:A,feed:B") == "outage"
 
 
-def test_port_without_planned_switch_fails_with_any_switch():
+def test_port_with_unset_switch_is_assumed_to_fail_when_any_switch_fails():
     plan = HALF_DONE
 
     failure = simulate_failure(plan, parse_components(plan, "switch:SW1"))
@@ -162,7 +162,7 @@ def test_port_without_planned_switch_fails_with_any_switch():
     assert failure.rests_on[:2] == (("nodes/HV01", "nics"), ("nodes/HV02", "nics"))
 
 
-def test_unplaceable_vm_is_reported_without_changing_effect():
+def test_vm_too_large_for_any_node_is_reported_but_does_not_worsen_failure_result():
     tall = a_vm("TALL", memory_gib=9_000, vcpus=1)
     plan = replace(ARTICLE, vms=(*ARTICLE.vms, tall))
 
@@ -184,7 +184,7 @@ def test_failure_is_outage_when_no_vm_can_run_at_all():
     assert failure.vms_not_placed == ("TALL",)
 
 
-def test_matrix_explains_failures_of_incomplete_plan():
+def test_failure_matrix_gives_reason_for_each_result_even_if_plan_is_incomplete():
     rows = {row.title: row.why for row in failure_matrix(HALF_DONE).rows}
 
     assert rows["Any node"].startswith("Cannot check whether all VMs fit")
@@ -252,7 +252,7 @@ def test_vms_that_lose_network_do_not_migrate_before_2012_r2():
     assert len(simulate_failure(old, parse_components(old, "nic:HV01/LAN")).cut_off) == 6
 
 
-def test_core_switch_failure_goes_unnoticed_with_planned_links():
+def test_core_switch_failure_has_no_effect_when_switch_links_are_set_in_plan():
     core = a_switch("CORE", connected_to=("TOR-1", "TOR-2"))
     linked = replace(POOL, switches=(*POOL.switches, core))
 
@@ -330,7 +330,7 @@ def test_unknown_component_raises_descriptive_error(typed, said):
     assert str(caught.value).startswith(said)
 
 
-def test_matrix_groups_identical_failures_and_lists_worse_pairs():
+def test_failure_matrix_groups_alike_failures_and_lists_pairs_worse_than_either_alone():
     found = failure_matrix(POOL)
 
     assert [(row.title, row.loss.effect) for row in found.singles[:2]] == [

@@ -195,12 +195,12 @@ def compare_pairs(seeds):
 
 
 @pytest.mark.slow
-def test_matrix_pair_effects_match_exhaustive_search():
+def test_double_failures_in_matrix_match_exhaustive_search():
     compare_pairs(range(4))
 
 
 @pytest.mark.very_slow
-def test_matrix_pair_effects_match_exhaustive_search_on_many_plans():
+def test_double_failures_in_matrix_match_exhaustive_search_on_many_plans():
     compare_pairs(range(4, 4 + count_cases(36)))
 
 

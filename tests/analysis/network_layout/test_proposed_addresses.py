@@ -14,7 +14,11 @@ from tests.support.builders import a_network, a_node, a_plan, a_vm, a_vm_nic, an
 
 
 def hosts(*addresses, subnet="10.0.0.0/24", **values):
-    """Return a plan with one node for each host number; ``None`` leaves the address unset."""
+    """Return a plan with one node in ``subnet`` for each item of ``addresses``.
+
+    Each item is the host part of the node's IP address, such as 21 for 10.0.0.21. ``None`` leaves
+    the address unset.
+    """
     start = ip_network(subnet).network_address
     nodes = (
         a_node(f"HV{index:02}", interfaces=(an_interface(address=each and str(start + each)),))
@@ -72,14 +76,14 @@ def test_node_gets_same_host_number_on_every_network():
     assert [*proposed_addresses(plan).values()] == ["10.0.1.21", "10.0.1.22", "10.0.1.50"]
 
 
-def test_suggested_cluster_address_precedes_node_addresses():
+def test_suggested_cluster_ip_address_is_numbered_just_below_node_addresses():
     plan = hosts(None, 22)
     cluster = replace(plan.cluster, addresses=(ClusterAddress(network="LAN"),))
 
     assert last_numbers(replace(plan, cluster=cluster)) == [21, 20]
 
 
-def test_suggested_bmc_address_follows_other_bmc_addresses():
+def test_suggested_bmc_address_continues_numbering_of_other_nodes_bmc_addresses():
     known = a_node("HV01", management_address="10.9.0.31")
 
     assert [*proposed_addresses(a_plan(known, a_node("HV02"))).values()] == ["10.9.0.32"]

@@ -1,4 +1,4 @@
-"""Small random plans that are hard to place, and an exact solver that says if their VMs fit."""
+"""Small random plans with hard-to-place VMs, and an exact solver that decides if the VMs fit."""
 
 from dataclasses import replace
 from functools import cache
@@ -69,7 +69,8 @@ def a_random_vm(random, index, names):
 def fits(plan, nodes):
     """Return whether all VMs fit on the nodes, using integer programming.
 
-    There is one variable for each combination of VM row and node.
+    Each entry in ``plan.vms`` can stand for several identical VMs. There is one variable for each
+    combination of entry and node.
     """
     vms = plan.vms
     if not nodes:
@@ -95,7 +96,10 @@ def _at_most_one(node, chosen):
 
 
 def _most(plan, vm, node):
-    """Return how many VMs of a row the node may run, given possible owners and dedicated NICs."""
+    """Return how many of the identical VMs in the entry ``vm`` may run on ``node``: all or none.
+
+    The result is 0 if the node is not a possible owner or lacks the VM's dedicated NIC.
+    """
     if vm.owners and node.name not in vm.owners:
         return 0
     if vm.dedicated_nic and vm.dedicated_nic not in [nic.name for nic in node.nics]:
@@ -104,9 +108,11 @@ def _most(plan, vm, node):
 
 
 def solved(highest, rows):
-    """Return whether integers from zero to ``highest`` can satisfy all constraints.
+    """Return whether a matrix of integer variables has values that satisfy all constraints.
 
-    Each constraint in ``rows`` is ``({(row, column): factor}, low, high)``.
+    Each variable ranges from zero to its entry in the matrix ``highest``. Each constraint in
+    ``rows`` is ``({(row, column): factor}, low, high)``, and requires the weighted sum of those
+    variables to lie between ``low`` and ``high``.
     """
     width = len(highest[0])
     starts, columns, values = [0], [], []

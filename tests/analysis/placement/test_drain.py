@@ -67,7 +67,7 @@ def test_drain_is_impossible_when_cluster_is_full():
 @pytest.mark.parametrize(
     "values", [{"local_device": "a dongle"}, {"highly_available": False}], ids=["device", "alone"]
 )
-def test_vm_tied_to_its_node_blocks_drain(values):
+def test_node_cannot_be_drained_if_its_vm_has_local_device_or_is_not_highly_available(values):
     plan = cluster(a_vm("TIED", memory_gib=4, owners=("HV01",), **values))
 
     found = drain_node(plan, plan.nodes[0])
@@ -103,7 +103,7 @@ def test_workgroup_cluster_before_2025_cannot_be_drained():
     assert drain_node(workgroup, plan.nodes[0]).possible is False
 
 
-def test_patch_round_time_counts_drain_and_return_for_each_node():
+def test_time_to_patch_all_nodes_includes_drain_and_failback_of_each_node():
     plan = cluster(APPS)
 
     found = PatchRound(tuple(drain_node(plan, node) for node in plan.nodes))

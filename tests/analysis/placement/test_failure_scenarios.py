@@ -56,7 +56,11 @@ def test_no_scenarios_are_returned_when_memory_is_not_set():
     ("nodes", "machines", "out"), [(4, 4, 0), (4, 9, 1), (3, 4, 0), (2, 4, None)]
 )
 def test_failure_during_maintenance_reports_unplaced_vms(nodes, machines, out):
-    """Each node has capacity for four VMs."""
+    """Each node has memory for four VMs, and ``machines`` is the number of VMs in the plan.
+
+    ``out`` is the expected number of VMs that fit on no node when one node fails while another is
+    in maintenance.
+    """
     hosts = (a_node(f"HV{index}", memory_gib=36) for index in range(nodes))
     plan = a_plan(*hosts, vms=(a_vm("APP", count=machines, memory_gib=8),), windows_server="2016")
 

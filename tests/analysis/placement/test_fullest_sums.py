@@ -16,7 +16,7 @@ from tests.sizing.worked_examples import LARGE_WITH_OFF
 from tests.support.builders import a_node, a_plan, a_vm
 
 
-def test_fullest_sums_matches_brute_force():
+def test_max_memory_that_vms_can_fill_on_each_node_matches_brute_force_search():
     random = Random(7)  # noqa: S311 - sizes, no secrets
     for _ in range(200):
         vms = [(random.randint(0, 30), random.randint(0, 4)) for _ in range(3)]
@@ -29,7 +29,7 @@ def test_fullest_sums_matches_brute_force():
         assert fullest_sums(rooms, vms) == wanted
 
 
-def test_fullest_sums_leaves_negative_and_huge_capacities_unchanged():
+def test_max_memory_that_vms_can_fill_falls_back_to_node_capacity_if_negative_or_huge():
     assert fullest_sums([-1, 7], [(2, 9)]) == [-1, 6]
     assert fullest_sums([10**9], [(7, 9), (10**8, 1)]) == [10**9]
 

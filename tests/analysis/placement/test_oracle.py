@@ -14,9 +14,10 @@ from tests.support.placement_faults import placement_faults
 
 
 def checked(seeds):
-    """Yield the seed, our placement and the solver's result for each random plan.
+    """Yield ``(seed, our VM placement, whether the exact solver fits all VMs)`` for each seed.
 
-    Each plan is placed twice: with all nodes up, and with the first node down.
+    Each seed gives one random plan and two results: one with all nodes up, and one with the first
+    node down.
     """
     for seed in seeds:
         plan = a_case(seed)
@@ -30,7 +31,11 @@ def checked(seeds):
 
 
 def check(seeds):
-    """Assert that placement never wrongly claims a fit or a proof, and misses at most 1%."""
+    """Assert that VM placement agrees with the exact solver on the plans for these seeds.
+
+    Placement must never claim that VMs fit when they do not, or claim proof that they cannot fit
+    when they do. It may fail to find a solution in at most 1% of the solvable cases.
+    """
     feasible = missed = 0
     for seed, found, fitting in checked(seeds):
         placed = not found.not_placed
@@ -43,8 +48,8 @@ def check(seeds):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("failures", [1, 2])
-def test_tolerance_matches_solver_over_all_node_combinations(failures):
-    """Skipping the failures of identical or smaller nodes does not change the result."""
+def test_node_failure_tolerance_matches_solver_that_tries_every_set_of_failed_nodes(failures):
+    """The analysis skips failures of identical or smaller nodes, yet gets the same result."""
     for seed in range(60):
         plan = replace(a_case(seed), storage=Storage(type="iscsi"))
         found = placement_tolerance(plan, failures)

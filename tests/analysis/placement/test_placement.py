@@ -6,7 +6,10 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def two_nodes(*vms, **values):
-    """Return a plan with two 40 GiB nodes, each with 36 GiB for VMs (2008 R2: no CSV cache)."""
+    """Return a plan with ``vms`` and two 40 GiB nodes that each have 36 GiB for VMs.
+
+    The plan uses Windows Server 2008 R2, so that no memory goes to the CSV cache.
+    """
     nodes = (a_node("HV01", memory_gib=40), a_node("HV02", memory_gib=40))
     return a_plan(*nodes, vms=vms, windows_server="2008r2", **values)
 

@@ -12,7 +12,10 @@ from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm
 
 
 def cluster(*memories_gib, vms, **policy):
-    """Return a plan whose nodes each reserve 4 GiB for the host (2016: no CSV cache)."""
+    """Return a plan with one node per size in ``memories_gib`` and a host reserve of 4 GiB.
+
+    The plan uses Windows Server 2016, so that no memory goes to the CSV cache.
+    """
     nodes = (
         a_node(f"HV{index}", memory_gib=gib) for index, gib in enumerate(memories_gib, start=1)
     )
@@ -122,7 +125,9 @@ def test_capacity_command_prints_result_as_json(capsys, failures, answer):
         ("2008r2", 513, 4, 129, "vcpus_per_host"),
     ],
 )
-def test_windows_server_limits_apply_regardless_of_hardware(version, vms, vcpus, off, limiting):
+def test_windows_server_vm_and_vcpu_limits_apply_even_with_ample_hardware(
+    version, vms, vcpus, off, limiting
+):
     plan = cluster(*[9000] * 9, vms=(a_vm("VM", count=vms, memory_gib=1, vcpus=vcpus),))
     plan = replace(plan, windows_server=version, nodes=plan.nodes[: 4 if vcpus > 1 else 9])
 

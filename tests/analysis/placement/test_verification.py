@@ -11,7 +11,11 @@ HOSTS = {"A": "HV01", "B": "HV01", "C": "HV02"}
 
 
 def plan_of(a=None, b=None, **values):
-    """Return a plan with three VMs and two nodes of 36 GiB usable (2016: no CSV cache)."""
+    """Return a plan with the VMs A, B and C, and two nodes that each have 36 GiB for VMs.
+
+    ``a`` and ``b`` are dicts that override fields of the VMs A and B. The plan uses Windows Server
+    2016, so that no memory goes to the CSV cache.
+    """
     nodes = [
         a_node(f"HV0{index}", memory_gib=40, sockets=1, cores_per_socket=8) for index in (1, 2)
     ]

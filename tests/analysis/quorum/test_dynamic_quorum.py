@@ -1,6 +1,7 @@
 """Tests of dynamic quorum and of cluster partitions in each Windows Server version.
 
-They include every cell of Microsoft's failure matrix (fact QRM-08).
+They include every cell of Microsoft's table of the node failures that a cluster survives (QRM-08 in
+the project's index of documented facts).
 """
 
 from itertools import combinations
@@ -29,7 +30,10 @@ def a_side(*numbers, witness=True):
 
 
 def in_words(answers):
-    """Return "yes" if the cluster survives in every outcome, "no" if in none, else "50:50"."""
+    """Return "yes" if the cluster survives in every outcome, "no" if in none, else "50:50".
+
+    ``answers`` is the set of possible outcomes, in which ``None`` means that the cluster stops.
+    """
     if None not in answers:
         return "yes"
     return "no" if answers == {None} else "50:50"
@@ -123,7 +127,7 @@ def test_partition_that_reaches_witness_survives_even_split():
     )
 
 
-def test_static_votes_are_never_recounted():
+def test_votes_are_not_adjusted_after_failures_when_dynamic_quorum_is_off():
     votes = a_cluster(5, "none", dynamic_quorum=False)
     after = recount_votes(votes, a_side(1, 2, 3))
 
@@ -143,7 +147,7 @@ def down_to_one(nodes, witness, version):
 
 @pytest.mark.parametrize("version", ["2012r2", "2016", "2019", "2022", "2025"])
 @pytest.mark.parametrize("nodes", [2, 3, 4, 5])
-def test_last_node_stops_without_witness(version, nodes):
+def test_last_running_node_stops_when_it_cannot_reach_witness(version, nodes):
     votes = down_to_one(nodes, "disk", version)
 
     assert (votes.total, votes.needed, votes.witness) == (3, 2, True)

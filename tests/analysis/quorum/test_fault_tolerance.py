@@ -29,7 +29,11 @@ def a_counting(nodes, witness, version, **values):
 
 
 def weights(up, members, version):
-    """Return every assignment of vote weights that the cluster may choose for these members."""
+    """Return every way the cluster may assign quorum votes, as dicts from member to 0 or 1.
+
+    ``members`` lists the nodes and any witness, and ``up`` holds those that are running.
+    ``version`` is the Windows Server version.
+    """
     nodes = [member for member in members if member != WITNESS]
     live = [node for node in nodes if node in up]
     if version == "2008r2":
@@ -54,9 +58,11 @@ def runs(up, weight):
 
 
 def fates_in_a_row(members, version):
-    """Map each set of surviving members to whether the cluster runs after sequential failures.
+    """Return whether the cluster keeps running as its nodes and witness fail one at a time.
 
-    Every failure order and every choice of weights is tried, so each value is a set of outcomes.
+    The result is a dict that maps each set of surviving ``members`` to ``{True}``, ``{False}`` or
+    ``{True, False}``. Both outcomes can occur because every failure order and every assignment of
+    votes is tried.
     """
     ends = {frozenset(members): {True}}
     for size in range(len(members), 0, -1):
@@ -81,7 +87,11 @@ def fates_at_once(members, version):
 
 
 def checked(ends, members):
-    """Encode the outcomes as ``ClusterFate`` bytes, indexed by the bitmask of failed members."""
+    """Convert ``ends``, a result of ``fates_in_a_row``, to one ``ClusterFate`` byte per failure.
+
+    Each byte says whether the cluster runs, stops or may do either. Its index is the bitmask of the
+    ``members`` that failed.
+    """
     fate = {
         (True,): ClusterFate.RUNS,
         (False,): ClusterFate.STOPS,

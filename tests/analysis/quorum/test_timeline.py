@@ -48,7 +48,7 @@ def test_step_text_explains_vote_removal_after_node_failure():
     )
 
 
-def test_step_text_says_last_node_depends_on_witness():
+def test_quorum_simulator_explains_that_last_node_stops_if_witness_fails():
     plan = a_cluster(3, "cloud")
 
     assert last_words(plan, fails(1), fails(2)) == (
@@ -158,11 +158,11 @@ def test_sequential_failures_keep_quorum_where_simultaneous_do_not():
     ],
     ids=["witness", "none", "two alone", "static", "64", "disk only"],
 )
-def test_failures_left_counts_tolerated_sequential_node_failures(plan, more):
+def test_simulator_reports_how_many_more_nodes_can_fail_one_at_a_time(plan, more):
     assert failures_left(simulate_events(plan, []).now) == more
 
 
-def test_failures_left_is_zero_for_stopped_cluster():
+def test_stopped_cluster_tolerates_zero_further_node_failures():
     assert failures_left(simulate_events(a_cluster(2), [fails(1, 2)]).now) == 0
 
 
@@ -176,7 +176,7 @@ def test_disk_witness_is_located_at_site_of_its_array():
     assert simulate_events(plan, [LINE]).now.running == {"hv1", "hv2"}
 
 
-def test_site_topology_lists_rooms_links_and_witness_of_example():
+def test_site_topology_of_example_plan_lists_rooms_site_links_and_witness_location():
     found = site_topology(example("fc-8node-2025"))
 
     assert [(place.name, len(place.nodes)) for place in found.places] == [
@@ -188,7 +188,7 @@ def test_site_topology_lists_rooms_links_and_witness_of_example():
     assert (found.witness, found.assumed) == (2, ())
 
 
-def test_site_topology_reports_assumed_links_and_witness_site():
+def test_site_topology_states_its_assumptions_when_site_links_or_witness_site_are_unset():
     links = (SiteLink(name="Dark fibre", a="A", b="B"),)
 
     assert site_topology(two_rooms("file_share", "C", site_links=links)).assumed == (
@@ -200,7 +200,7 @@ def test_site_topology_reports_assumed_links_and_witness_site():
     )
 
 
-def test_node_without_site_collapses_topology_to_single_site():
+def test_all_nodes_are_treated_as_one_site_if_any_node_has_no_site_set():
     plan = a_plan(a_node("HV1", site="A"), a_node("HV2", site="B"), a_node("HV3"))
 
     assert [place.name for place in site_topology(plan).places] == [""]

@@ -43,7 +43,7 @@ def test_recommended_witness_depends_on_version_storage_and_sites(plan, kind):
     assert witness_advice(plan).kind == kind
 
 
-def test_workgroup_without_shared_disks_has_no_witness_before_2016():
+def test_no_witness_is_recommended_for_pre_2016_workgroup_cluster_without_shared_disks():
     workgroup = Directory(mode="workgroup")
 
     assert witness_advice(a_cluster(4, "2012r2", "smb", directory=workgroup)).what.startswith(

@@ -22,7 +22,8 @@ def of_version(plan, version):
 def all_plans(version):
     """Yield every example and sample design, converted to the given Windows Server version.
 
-    Also yield variants that cover missing cases, such as a workgroup, LBFO teams or Server Core.
+    Also yield variants with features that those plans lack, such as a workgroup, LBFO teams or
+    Server Core.
     """
     for plan in (*map(read, NAMES), *(build() for build in DESIGNS.values())):
         yield of_version(plan, version)
@@ -39,7 +40,11 @@ def all_plans(version):
 
 
 def fibre_channel(plan):
-    """Return the plan with a virtual SAN, a VM attached to it, and an extra host interface."""
+    """Return a copy of the plan in which the first VM uses virtual Fibre Channel.
+
+    All HBAs join one virtual SAN. Each node also gets an extra interface on the first virtual
+    switch, if there is one.
+    """
     nodes = tuple(
         replace(
             node,

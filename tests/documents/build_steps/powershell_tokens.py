@@ -1,9 +1,9 @@
-"""A small PowerShell tokenizer based on the language's character classes.
+"""A small PowerShell tokenizer, used to compare the structure of two scripts.
 
-It is stricter than PowerShell itself. Every token except a literal value keeps its text, so two
-scripts produce equal tokens only if they differ in literal values alone. ``glued`` is true if no
-whitespace precedes the token. That matters because ``'a''b'`` and ``'a' 'b'`` mean different things
-in PowerShell.
+It is based on the language's character classes and is stricter than PowerShell itself. Every token
+except a literal value keeps its text, so two scripts produce equal tokens only if they differ in
+literal values alone. A token's ``glued`` attribute is true if no whitespace precedes it. That
+matters because ``'a''b'`` and ``'a' 'b'`` mean different things in PowerShell.
 """
 
 import re
@@ -29,7 +29,10 @@ class BrokenError(ValueError):
 
 @dataclass(frozen=True)
 class Token:
-    """A PowerShell token that omits literal values, so that comparisons ignore those values."""
+    """A PowerShell token; the text of literal values is omitted so that comparisons ignore it.
+
+    ``glued`` is true if no whitespace precedes the token.
+    """
 
     kind: str
     text: str

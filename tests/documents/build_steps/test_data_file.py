@@ -1,4 +1,7 @@
-"""Tests for the build scripts' data file: its contents, and that plan text cannot inject code."""
+"""Tests for ``cluster.psd1``, the data file that passes plan values to the build scripts.
+
+They check its contents, and that text in a plan cannot inject PowerShell code.
+"""
 
 import dataclasses
 import functools
@@ -29,8 +32,8 @@ PARSER = Parser(Language(tree_sitter_powershell.language()))
 def free_texts(cls):
     """Return the names of a dataclass's free-text fields, which have no fixed format or choices.
 
-    ``guest_os`` is excluded because it is parsed, so a different value may require different
-    settings.
+    ``guest_os`` is excluded because Clusterwright derives a VM's required settings from that text,
+    so changing it could change those settings.
     """
     hints = typing.get_type_hints(cls, include_extras=True)
     return {
@@ -44,9 +47,10 @@ def free_texts(cls):
 
 
 def changed(part, change, *, free=False):
-    """Return a copy of a plan object with ``change`` applied recursively to all free text.
+    """Return a copy of the plan object ``part`` with all free text passed through ``change``.
 
-    Names and the references to them change in the same way, so references stay valid.
+    Names and the references to them change in the same way, so references stay valid. In recursive
+    calls, ``free`` says whether ``part`` is the value of a free-text field.
     """
     if isinstance(part, str):
         return change(part) if free else part
@@ -64,12 +68,14 @@ def changed(part, change, *, free=False):
 
 
 def tokens_of(plan, text):
-    """Return the data file's tokens after appending ``text`` to every free-text field of a plan.
+    """Append ``text`` to every free-text field of a plan, and return the tokens of its data file.
 
-    Strings and ``$null`` both count as ``"value"``, because text that no cmdlet accepts is written
-    as ``$null``. Newlines and semicolons are dropped, because both only separate values. If
-    ``text`` is unusable in a name, the plan's VMs are removed first, because the data file omits
-    VMs with such names.
+    Strings and ``$null`` both become the token ``"value"``, because the data file has ``$null`` in
+    place of text that no cmdlet accepts. Newlines and semicolons are dropped, because they only
+    separate values.
+
+    If ``text`` is not allowed in a name, the plan's VMs are removed first, because the data file
+    omits VMs with such names.
     """
     plan = plan if is_usable(text) else dataclasses.replace(plan, vms=())
     found = powershell(data_file(changed(plan, lambda old: f"x{old}x{text}")))

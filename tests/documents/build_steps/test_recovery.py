@@ -50,7 +50,9 @@ def test_hyper_v_replica_gets_prepare_replicate_and_test_steps():
         ("backup", "Keep a copy of the backup of Orders"),
     ],
 )
-def test_other_recovery_methods_get_setup_step_and_test_step(method, title):
+def test_recovery_methods_other_than_hyper_v_replica_get_one_setup_step_and_one_test_step(
+    method, title
+):
     plan = with_groups(RecoveryGroup(name="Orders", method=method))
 
     assert [step.title for step in copy_steps(plan)] == [title, "Test the recovery"]

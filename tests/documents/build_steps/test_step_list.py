@@ -22,7 +22,7 @@ def test_step_list_matches_build_plan_steps_in_order():
     )
 
 
-def test_scripts_for_other_computers_are_marked_as_manual():
+def test_steps_whose_scripts_run_on_another_computer_are_marked_as_manual():
     by_hand = {
         step["Script"].partition("-")[2]
         for version in ("2008r2", "2025")

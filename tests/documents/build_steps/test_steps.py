@@ -30,7 +30,7 @@ def titles(plan, **given):
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("version", VERSIONS)
-def test_build_steps_are_complete_and_not_repeated_per_node(version):
+def test_build_steps_have_title_location_and_expected_result_and_are_not_duplicated(version):
     for plan in all_plans(version):
         found = listed(plan)
         names = {node.name for node in plan.nodes}
@@ -97,7 +97,7 @@ def test_fault_domains_are_set_right_before_enabling_s2d():
     assert found.index("Set the fault domains") + 1 == found.index("Enable Storage Spaces Direct")
 
 
-def test_two_racks_are_not_fault_domains_for_three_way_mirror():
+def test_racks_are_not_set_as_fault_domains_when_three_way_mirror_spans_only_two_racks():
     plan = read("s2d-4node-2022")
     racks = tuple(replace(n, rack=f"R{index % 2}") for index, n in enumerate(plan.nodes))
 
@@ -107,7 +107,7 @@ def test_two_racks_are_not_fault_domains_for_three_way_mirror():
     assert "fault domains: a three-way mirror needs 3." in steps["Enable Storage Spaces Direct"].how
 
 
-def test_chassis_become_fault_domains_only_if_there_are_enough():
+def test_chassis_are_set_as_fault_domains_only_if_there_are_enough_for_three_way_mirror():
     plan = read("s2d-4node-2022")
     racks = [replace(n, rack=f"R{index % 2}") for index, n in enumerate(plan.nodes)]
     single = [replace(n, chassis=f"C{index}") for index, n in enumerate(racks)]
@@ -122,7 +122,7 @@ def test_chassis_become_fault_domains_only_if_there_are_enough():
     assert "Do not define the chassis as fault domains: a three-way mirror needs 3." in how
 
 
-def test_cache_drives_of_same_media_type_are_selected_by_model():
+def test_cache_drives_are_selected_by_model_when_capacity_drives_have_same_media_type():
     plan = read("s2d-4node-2022")
     cache = Drive(name="Cache", media="nvme", role="cache", count=2, model="Kioxia CM7-V")
     nodes = tuple(replace(node, drives=(*node.drives, cache)) for node in plan.nodes)
@@ -146,7 +146,7 @@ def test_2008r2_steps_without_cmdlets_are_manual():
     assert "03.2-Enable-PowerShell.cmd" in script_folder(core)
 
 
-def test_disks_are_formatted_on_nodes_they_are_presented_to():
+def test_disk_formatting_step_runs_on_nodes_that_the_luns_are_presented_to():
     plan = read("iscsi-6node-2022")
     first, *others = plan.storage.volumes
     own = replace(first, presented_to=("CHV-N03",))
@@ -226,7 +226,7 @@ def test_install_step_names_planned_windows_product():
     assert "RTM" not in how(replace(hyper_v, nodes=fresh), "Install updates and drivers")
 
 
-def test_install_step_masks_storage_paths_for_fc_but_not_iscsi():
+def test_install_step_says_to_mask_storage_paths_for_fibre_channel_but_not_iscsi():
     assert "mask the storage paths" in how(read("fc-8node-2025"), "Install Windows")
     assert "mask" not in how(read("iscsi-6node-2022"), "Install Windows")
 
@@ -243,7 +243,7 @@ def test_rolling_upgrade_omits_node_comparison_step():
     assert "Compare the nodes" not in titles(DESIGNS["upgrading_2019"]())
 
 
-def test_vendor_team_step_requires_removing_temporary_address():
+def test_vendor_nic_team_step_says_to_remove_temporary_ip_address():
     plan = DESIGNS["vendor_team_2008r2"]()
 
     assert "Set-temporary-address.ps1 with -Undo and remove the VLAN" in how(
@@ -318,7 +318,9 @@ def test_replication_step_title_depends_on_replication_method(by, title):
         ),
     ],
 )
-def test_step_includes_plan_specific_note_only_when_applicable(name, place, values, title, says):
+def test_build_step_includes_note_only_if_plan_has_the_setting_that_the_note_is_about(
+    name, place, values, title, says
+):
     def text(plan):
         step = next((step for step in listed(plan) if step.title == title), None)
         return f"{step.how} {step.expected}" if step else ""
@@ -329,7 +331,7 @@ def test_step_includes_plan_specific_note_only_when_applicable(name, place, valu
     assert says not in text(plan)
 
 
-def test_cno_without_create_permission_requires_prestaged_roles():
+def test_cluster_roles_must_be_prestaged_if_cno_cannot_create_computer_objects():
     plan = edited(read("iscsi-2node-2025"), "cluster", prestaged=True, creates_objects=False)
     step = next(step for step in listed(plan) if step.title == "Prestage the CNO")
 

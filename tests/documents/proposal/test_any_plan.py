@@ -13,7 +13,10 @@ INFO = DocumentInfo(made_on="2026-12-22")
 
 
 def written(plan):
-    """Return the text of a proposal for the plan, ignoring any issues that would block it."""
+    """Return the text of a proposal that offers the plan as both option A and option B.
+
+    The text is generated even if the plan has problems that would normally prevent a proposal.
+    """
     plans = {"A": plan, "B": plan}
     return Html(document_html(document(prepare(offer_for(plans), plans, INFO), INFO))).text
 
@@ -24,7 +27,7 @@ def test_proposal_renders_for_any_generated_plan(plan):
 
 
 @for_any(BENT.filter(lambda plan: plan.nodes), few=20, many=500)
-def test_proposal_renders_for_real_plans_with_unusual_values(plan):
+def test_proposal_renders_for_realistic_plans_modified_with_unusual_values(plan):
     assert "Total without VAT" in written(plan)
 
 

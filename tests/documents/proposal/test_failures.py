@@ -16,7 +16,10 @@ from tests.support.builders import example
 
 
 def told(plan):
-    """Map each failure scenario in the proposal to its impact and recovery time texts."""
+    """Map each row of the proposal's failure table to ``(impact on users, recovery time)`` texts.
+
+    Each key is the text that says what fails.
+    """
     facts = Facts(plan, check(plan), date(2026, 12, 22), date(2027, 4, 2))
     return {
         what_fails(line): (

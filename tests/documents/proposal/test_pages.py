@@ -49,7 +49,7 @@ def test_proposal_has_six_pages_or_seven_with_multiple_options(setter, name, key
     assert all(len(page) > 300 for page in printed)
 
 
-def test_proposal_points_out_costlier_and_less_resilient_option():
+def test_proposal_points_out_when_an_option_costs_more_and_is_less_resilient():
     found = prepared("AB", "s2d-4node-2022", "iscsi-6node-2022")
 
     advice = repr(document(found, INFO))

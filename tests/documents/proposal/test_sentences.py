@@ -34,7 +34,11 @@ LOCAL = {"storage": "S2D"}
 
 
 def sections(plans, info=INFO, **changes):
-    """Return the text of each proposal section by title; the first page has an empty title."""
+    """Build a proposal, and return the text of each section, keyed by section title.
+
+    The key of the first page is an empty string. ``plans`` is a single plan or a dict of plans by
+    option letter, and ``changes`` override fields of the ``Offer``.
+    """
     plans = plans if isinstance(plans, dict) else {"A": plans}
     made = document(prepare(replace(offer_for(plans), **changes), plans, info), info)
     return {
@@ -48,7 +52,7 @@ def text(plans, **changes):
 
 
 def test_optional_prices_show_same_decimals_as_included_prices():
-    """The reader sees optional and included prices as a single column."""
+    """Optional and included prices read as one column, so all must have two decimal places."""
     plans = {"A": example("iscsi-2node-2025")}
     offer = offer_for(plans)
     training = Price(group="services", name="Training", unit_price_cents=1_250_000, optional=True)
@@ -64,8 +68,11 @@ def test_optional_prices_show_same_decimals_as_included_prices():
     assert [each for each in cells if each and each[-3] != "."] == []
 
 
-def test_unnamed_options_are_named_after_their_differences(assumed):
-    """The client selects an option by name. Identical options keep just their letter."""
+def test_unnamed_proposal_options_get_names_that_describe_how_they_differ(assumed):
+    """Options need names because the client selects one by name.
+
+    Identical options get no name and are known only by their letter, such as A or B.
+    """
     local, fewer = (quick_start({**ANSWERS, **each}) for each in (LOCAL, {"nodes": 2}))
 
     def names(*plans, first=None):
@@ -82,7 +89,7 @@ def test_unnamed_options_are_named_after_their_differences(assumed):
 
 @pytest.fixture(scope="module")
 def assumed():
-    """Return a quick start plan, in which most values are assumptions."""
+    """Return a plan from the quick start, which fills in most values as unconfirmed assumptions."""
     return quick_start(ANSWERS)
 
 
@@ -95,7 +102,7 @@ def test_first_page_explains_why_design_is_unsupported():
     assert "Not supported" not in text(example("iscsi-6node-2022"))
 
 
-def test_proposal_counts_only_vendor_rules_and_reports_open_questions(assumed):
+def test_proposal_counts_only_microsoft_rules_as_met_and_states_number_of_open_questions(assumed):
     found = text(assumed)
 
     met = int(re.search(r"meets ([\d,]+) rules of Microsoft", found)[1])
@@ -129,7 +136,7 @@ def test_proposal_omits_assumed_vm_names_and_guest_os(assumed):
     assert "SQL01" in text(example("iscsi-6node-2022"))
 
 
-def test_end_of_security_updates_is_compared_with_completion_date():
+def test_proposal_warns_if_security_updates_end_before_project_is_completed():
     found = text(example("file-server-2016"))
 
     assert "last security updates on 12 January 2027, before completion" in found
@@ -169,7 +176,7 @@ def test_proposal_rates_each_option_against_client_requirements():
     assert "What you asked for" not in sections(plans["B"])
 
 
-def test_proposal_announces_only_failure_tests_from_build_plan():
+def test_proposal_promises_only_failure_tests_that_are_in_the_build_plan():
     found = text(example("two-sites-2019"))
 
     said = re.search(r"On the real ones we test the failure of ([^.]+)\.", found)[1]
@@ -177,7 +184,7 @@ def test_proposal_announces_only_failure_tests_from_build_plan():
     assert "we test the failure of a cable or a server." in text(example("article-2nic-lab"))
 
 
-def test_acceptance_and_working_hours_terms_appear_once(assumed):
+def test_proposal_states_its_acceptance_clause_and_working_hours_clause_only_once(assumed):
     former = (
         "A system may stop for up to 30 minutes when it moves, outside office hours.",
         "We work on weekdays between 8:00 and 18:00.",
@@ -190,12 +197,12 @@ def test_acceptance_and_working_hours_terms_appear_once(assumed):
         assert "when these proofs" not in found
 
 
-def test_assumed_power_feeds_are_stated_next_to_no_interruption_claim(assumed):
+def test_proposal_adds_caveat_to_no_interruption_claim_if_power_feeds_are_only_assumed(assumed):
     assert "No interruption; we assume two separate feeds" in text(assumed)
     assert "we assume two separate feeds" not in text(example("iscsi-6node-2022"))
 
 
-def test_proposal_shows_growth_period_and_storage_in_entered_unit(assumed):
+def test_proposal_states_years_of_growth_and_shows_storage_in_tb_if_entered_in_tb(assumed):
     found = text(assumed)
 
     assert "33 % in three years" in found
@@ -204,7 +211,9 @@ def test_proposal_shows_growth_period_and_storage_in_entered_unit(assumed):
 
 
 @pytest.mark.parametrize("percent_per_year", [5e-324, 1e-310, 1e-300, 1e-20])
-def test_growth_has_no_period_when_yearly_growth_is_negligible(assumed, percent_per_year):
+def test_proposal_omits_number_of_years_of_growth_when_yearly_growth_is_negligible(
+    assumed, percent_per_year
+):
     capacity = replace(assumed.capacity, growth_percent_per_year=percent_per_year)
 
     found = text(replace(assumed, capacity=capacity))
@@ -280,7 +289,7 @@ def test_open_questions_remain_when_resilience_chapter_is_omitted():
     assert "Where do the servers stand, and what feeds them?" in repr(made.sections[-1])
 
 
-def test_start_before_offer_expiry_is_postponed_with_remark():
+def test_start_date_before_offer_expiry_is_postponed_and_user_is_told_why():
     plan = example("iscsi-6node-2022")
     offer = replace(offer_for({"A": plan}), start_on="2027-01-04", valid_until="2027-01-22")
 
@@ -307,7 +316,7 @@ def test_hardware_summary_gives_quantity_and_per_unit_capacity():
     assert "one server with 32 processor cores" in text(plan)
 
 
-def test_first_page_shows_completion_date_instead_of_weeks():
+def test_first_page_of_proposal_shows_completion_date_instead_of_duration_in_weeks():
     plan = example("iscsi-2node-2025")
     day = prepare(offer_for({"A": plan}), {"A": plan}, INFO).proposal.calendar.end
 
@@ -334,7 +343,7 @@ def test_migration_text_describes_pilot_only_if_first_wave_is_pilot(names, said)
     assert said in text(plan, migration=Migration(waves=waves))
 
 
-def test_migration_payback_names_option_if_there_are_several():
+def test_sentence_on_when_migration_pays_off_names_option_if_proposal_has_several():
     cost = MoveCost(item="VMware", amounts_cents=(60_000_000, 0, 100_000_000, 0))
     moved = Migration(currency="EUR", costs=(cost,))
     plan = example("iscsi-2node-2025")
@@ -353,7 +362,7 @@ def test_single_server_proposal_does_not_mention_other_servers():
         assert said not in found
 
 
-def test_proposal_describes_final_windows_version_and_storage():
+def test_proposal_names_post_upgrade_windows_version_and_mentions_array_used_with_s2d():
     upgraded = text(DESIGNS["upgrading_2019"]())
     assert "Windows Server 2019 Datacenter on every server" in upgraded
     assert "certified for Windows Server 2019." in upgraded

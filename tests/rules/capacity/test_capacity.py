@@ -18,20 +18,23 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def a_cluster(*memory_gib, vms=(), version="2016", **policy):
-    """Return a plan with one node per memory size, and a host memory reserve of 8 GiB."""
+    """Return a plan with one node for each value in ``memory_gib``, and a host reserve of 8 GiB.
+
+    ``policy`` sets fields of the plan's ``CapacityPolicy``.
+    """
     nodes = (a_node(f"HV{number:02}", memory_gib=each) for number, each in enumerate(memory_gib, 1))
     capacity = CapacityPolicy(**{"host_reserve_gib": 8, **policy})
     return a_plan(*nodes, windows_server=version, vms=vms, capacity=capacity)
 
 
-def test_oversized_csv_cache_does_not_flag_vm_as_too_large():
+def test_vm_is_not_reported_as_too_large_for_node_just_because_csv_cache_is_oversized():
     cluster = Cluster(properties=ClusterProperties(csv_cache_mib=128 * 1024))
     plan = replace(a_cluster(64, vms=(a_vm(memory_gib=56),)), cluster=cluster)
 
     assert list(vm_larger_than_any_node(plan)) == []
 
 
-def test_vm_fits_lost_nodes_only_skips_pinned_and_unclustered_vms():
+def test_rule_for_vm_that_fits_only_on_failed_nodes_skips_single_owner_and_non_ha_vms():
     alone = a_vm(memory_gib=100, owners=("HV02",))
     apart = a_vm(memory_gib=100, highly_available=False)
 
@@ -51,14 +54,14 @@ def test_vm_fits_lost_nodes_only_skips_pinned_and_unclustered_vms():
     ],
     ids=["just fits", "too much", "one is not highly available", "dynamic memory"],
 )
-def test_too_little_memory_reports_shortfall_with_all_nodes_up(vms, is_short):
+def test_too_little_memory_rule_reports_shortfall_that_exists_with_all_nodes_up(vms, is_short):
     plan = a_cluster(64, 64, vms=vms, growth_percent=50)
 
     assert [each.subject for each in too_little_memory(plan)] == ["capacity"] * is_short
     assert len(list(too_little_memory_after_failures(plan))) == (not is_short)
 
 
-def test_memory_after_failures_asks_for_missing_node_memory_and_vms():
+def test_memory_after_failures_rule_reports_open_question_if_node_memory_or_vms_are_not_set():
     nodes_open = a_cluster(64, None, vms=(a_vm(),))
 
     assert list(too_little_memory_after_failures(nodes_open)) == [
@@ -68,7 +71,7 @@ def test_memory_after_failures_asks_for_missing_node_memory_and_vms():
     assert RULES["capacity.too-little-memory-after-failures"].applies(a_plan()) is False
 
 
-def test_maximum_memory_rule_skips_static_memory_and_full_cluster():
+def test_maximum_dynamic_memory_rule_skips_static_vms_and_cluster_already_short_of_memory():
     dynamic = DynamicMemory(maximum_gib=99)
     fixed = a_cluster(64, 64, vms=(a_vm(memory_gib=4),))
     full = a_cluster(64, 64, vms=(a_vm(memory_gib=57, dynamic_memory=dynamic),))
@@ -136,7 +139,7 @@ def test_anti_affinity_group_larger_than_node_count_is_reported(counts, expected
         ),
     ],
 )
-def test_csv_cache_above_share_of_node_memory_is_reported(version, mib, expected):
+def test_csv_cache_above_allowed_percentage_of_node_memory_is_reported(version, mib, expected):
     cluster = Cluster(properties=ClusterProperties(csv_cache_mib=mib))
     plan = replace(a_cluster(200, 100, None, version=version), cluster=cluster)
 

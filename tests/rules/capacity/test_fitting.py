@@ -4,9 +4,11 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def cluster(*vms, nodes=3, memory_gib=14, limit=None, growth=0, enforced=None):
-    """Return a plan whose nodes each have 10 GiB of memory for VMs by default.
+    """Return a plan with ``vms`` whose nodes each have 10 GiB of memory for VMs by default.
 
-    The plan uses Windows Server 2016, so that no memory goes to the CSV cache.
+    ``limit`` is the maximum number of vCPUs per core, ``growth`` is the growth reserve in percent,
+    and ``enforced`` says whether anti-affinity is enforced. The plan uses Windows Server 2016, so
+    that no memory goes to the CSV cache.
     """
     return a_plan(
         *(
@@ -22,7 +24,7 @@ def cluster(*vms, nodes=3, memory_gib=14, limit=None, growth=0, enforced=None):
     )
 
 
-def test_no_place_after_failures_does_not_apply_to_single_node():
+def test_rule_for_vms_that_fit_on_no_node_after_failures_does_not_apply_to_single_node_plan():
     applies = RULES["fitting.no-place-after-failures"].applies
 
     assert applies(cluster(a_vm())) is True

@@ -10,7 +10,10 @@ from tests.support.builders import a_node, a_plan, a_vm
 
 
 def a_cluster(*cores, vms=(), version="2019", **policy):
-    """Return a plan with one single-socket node per core count, with two threads per core."""
+    """Return a plan with one node for each value in ``cores``, which is the node's core count.
+
+    Each node has one socket and two threads per core.
+    """
     nodes = (
         a_node(f"HV{number:02}", sockets=1, cores_per_socket=each, threads_per_core=2)
         for number, each in enumerate(cores, 1)
@@ -18,7 +21,7 @@ def a_cluster(*cores, vms=(), version="2019", **policy):
     return a_plan(*nodes, windows_server=version, vms=vms, capacity=CapacityPolicy(**policy))
 
 
-def test_more_vcpus_than_any_node_applies_only_with_cores_and_vms():
+def test_rule_for_vm_with_more_vcpus_than_any_node_applies_only_if_cores_and_vms_are_set():
     applies = RULES["processors.more-vcpus-than-any-node"].applies
 
     assert applies(a_cluster(None, None, vms=(a_vm(),))) is False
@@ -62,7 +65,7 @@ def test_vcpus_above_per_core_limit_after_failures_are_reported(vcpus, policy, e
     assert list(too_many_vcpus_after_failures(plan)) == expected
 
 
-def test_vcpus_after_failures_asks_for_missing_limit_and_cores():
+def test_vcpus_after_failures_rule_reports_open_question_if_vcpu_limit_or_cores_are_not_set():
     vms = (a_vm(vcpus=1),)
 
     assert list(too_many_vcpus_after_failures(a_cluster(4, vms=vms))) == [
@@ -96,7 +99,7 @@ def test_vcpus_per_logical_processor_above_2008r2_limit_are_reported(vcpus, gues
     assert found == ([Problem("capacity", message, "2008r2")] if limit else [])
 
 
-def test_vcpu_ratio_rule_skips_unknown_cores_and_single_node():
+def test_vcpu_ratio_rule_skips_single_node_plans_and_plans_with_unknown_core_count():
     vms = (a_vm(vcpus=99),)
     applies = RULES["processors.too-many-vcpus-per-logical-processor"].applies
 

@@ -10,7 +10,11 @@ from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk
 
 
 def over_two_sites(memory_gib, failures=1, sites=("A", "A", "B", "B"), **values):
-    """Return a two-site plan with 96 GiB for VMs per node, and four VMs of ``memory_gib`` each."""
+    """Return a two-site plan with 96 GiB for VMs per node, and four VMs of ``memory_gib`` each.
+
+    ``sites`` gives the site of each node, and ``failures`` is the number of node failures to
+    tolerate.
+    """
     nodes = (
         a_node(f"HV{index}", site=site, memory_gib=101)  # less 4 for the host, 1 for the CSV cache
         for index, site in enumerate(sites)
@@ -44,7 +48,11 @@ def test_memory_shortfall_after_site_failure_is_reported(plan, expected):
 
 
 def with_memory(gib, *, disk=600, size=1000, nodes=3, growth=10, **vm):
-    """Return an N+1 plan with ``gib`` of memory per node and, by default, ten VMs on one volume."""
+    """Return an N+1 plan with ``gib`` of memory per node and, by default, ten VMs on one volume.
+
+    ``disk`` is the total size of the VMs' disks and ``size`` is the size of the volume, both in
+    GiB. ``growth`` is the growth reserve in percent.
+    """
     vm = {"count": 10, "memory_gib": 8, **vm}
     return a_plan(
         *(a_node(f"HV{number:02}", memory_gib=gib) for number in range(nodes)),
@@ -54,7 +62,7 @@ def with_memory(gib, *, disk=600, size=1000, nodes=3, growth=10, **vm):
     )
 
 
-def test_idle_memory_reports_heavily_oversized_nodes():
+def test_idle_memory_rule_reports_nodes_with_far_more_memory_than_vms_need():
     message = (
         "With 1 node down, 919.6 GiB of memory are left for VMs that need 88 GiB with 10 % growth."
     )
@@ -87,5 +95,5 @@ def test_idle_memory_reports_heavily_oversized_nodes():
         "growth of VMs not decided",
     ],
 )
-def test_idle_memory_ignores_justified_or_uncertain_headroom(plan):
+def test_idle_memory_rule_is_not_raised_if_spare_memory_may_be_needed_or_sizes_are_not_set(plan):
     assert list(idle_memory(plan)) == []

@@ -86,8 +86,8 @@ def test_shared_power_feed_is_reported_when_only_lan_traffic_is_lost(feeds, expe
 
 
 @pytest.mark.parametrize("order", [1, -1])
-def test_one_rack_reports_two_site_stack_in_any_switch_order(order):
-    """The stack has a member at each site, so it must not count as remote from either site."""
+def test_switches_in_one_rack_rule_reports_stack_spanning_two_sites_in_any_switch_order(order):
+    """The switch stack has a member in each site, so it must count as local to both sites."""
     nodes = (
         a_node(name, site="A", nics=(a_nic(switch=switch),), interfaces=(an_interface("LAN"),))
         for name, switch in (("HV01", "SW1"), ("HV02", "SW2"))
@@ -102,7 +102,7 @@ def test_one_rack_reports_two_site_stack_in_any_switch_order(order):
     assert "SW1" in found.message
 
 
-def test_one_rack_does_not_report_sole_storage_switch():
+def test_switches_in_one_rack_rule_is_not_raised_when_storage_uses_only_one_switch():
     plan = example("fc-8node-2025")
     only = "FC-A-A"
     nodes = tuple(

@@ -49,7 +49,7 @@ ON_VOLUME = {"highly_available": False, "disks": (a_vm_disk(volume="CSV01"),)}
     ("rule_check", "version"),
     [(cold_start_without_domain_controller, "2008r2"), (no_domain_controller_outside, "2022")],
 )
-def test_cold_start_rules_accept_only_dc_that_starts_without_cluster(
+def test_cold_start_rules_pass_only_if_a_domain_controller_can_start_without_the_cluster(
     rule_check, version, values, is_silent
 ):
     plan = a_domain(version, **{"domain_controllers_outside_cluster": False, **values})

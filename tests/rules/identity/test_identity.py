@@ -15,13 +15,13 @@ def named(cluster, *nodes, **values):
     return a_plan(*map(a_node, nodes), cluster=Cluster(name=cluster), **values)
 
 
-def test_invalid_node_name_is_reported_with_escaped_subject():
+def test_node_name_with_slash_is_reported_and_slash_is_url_encoded_in_path_of_finding():
     assert list(name_refused(named("CL1", "HV/1"))) == [
         Problem("nodes/HV%2F1", "The node name HV/1 contains /, which Windows rejects.")
     ]
 
 
-def test_name_clash_rules_apply_only_with_cluster_name_and_node_or_vm():
+def test_rules_for_cluster_named_like_node_or_vm_apply_only_when_both_names_exist():
     node = RULES["identity.cluster-named-like-a-node"].applies
     vm = RULES["identity.cluster-named-like-a-virtual-machine"].applies
 
@@ -52,7 +52,7 @@ def clients(name="LAN", **values):
     [("static", ("LAN",), True), ("static", (), False), ("dhcp", (), True), (None, (), False)],
     ids=["static", "none yet", "DHCP", "open"],
 )
-def test_client_network_rule_applies_only_with_dhcp_or_cluster_address(
+def test_missing_cluster_address_rule_applies_only_if_cluster_uses_dhcp_or_has_an_address(
     addressing, addresses, applies
 ):
     plan = addressed(addressing, clients(), addresses=addresses)
@@ -107,7 +107,7 @@ def test_dhcp_cluster_address_without_dhcp_network_is_reported(addressing, dhcp,
     assert list(dhcp_without_dhcp_network(addressed(addressing, clients(dhcp=dhcp)))) == expected
 
 
-def test_vm_named_like_node_rule_applies_only_with_vms_and_nodes():
+def test_rule_for_vm_with_same_name_as_node_applies_only_if_plan_has_vms_and_nodes():
     applies = RULES["identity.virtual-machine-named-like-a-node"].applies
 
     assert applies(named("CL01", "HV01", vms=(a_vm(),))) is True

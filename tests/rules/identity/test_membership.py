@@ -29,11 +29,13 @@ def migrating(version="2019", authentication=None, **values):
     [("domain", True), ("ad_detached", True), ("workgroup", False), (None, False)],
 )
 @pytest.mark.parametrize("name", ["several-domains", "several-domains-too-old"])
-def test_several_domains_rules_apply_only_to_domain_joined_nodes(name, mode, applies):
+def test_rules_for_nodes_in_different_domains_apply_only_to_domain_joined_nodes(
+    name, mode, applies
+):
     assert RULES[f"membership.{name}"].applies(a_pair(mode=mode)) is applies
 
 
-def test_certificate_rule_applies_only_to_workgroup_live_migration():
+def test_missing_certificate_rule_applies_only_to_workgroup_cluster_with_live_migration():
     applies = RULES["membership.workgroup-without-certificates"].applies
 
     assert applies(migrating("2025", mode="workgroup")) is True

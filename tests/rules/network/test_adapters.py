@@ -38,7 +38,7 @@ def with_switch(*nics, **values):
     ],
     ids=["fine", "missing", "no uplink yet", "no type yet", "internal", "no NICs yet"],
 )
-def test_no_uplink_reports_external_switch_without_nic(plan, expected):
+def test_missing_uplink_rule_reports_external_virtual_switch_without_nic(plan, expected):
     assert list(no_uplink(plan)) == expected
 
 
@@ -60,7 +60,7 @@ def over_team(team_of_nic, via="T1", *switches):
     ],
     ids=["member", "no member", "no member below the switch: said once"],
 )
-def test_no_uplink_reports_team_without_nics_once(plan, expected):
+def test_missing_uplink_rule_reports_team_without_nics_only_once(plan, expected):
     assert list(no_uplink(plan)) == expected
 
 
@@ -87,12 +87,15 @@ def test_iscsi_and_live_migration_links_below_1_gbit_are_reported(rule, purpose)
     assert list(rule(linked(0.1, "backup"))) == []
 
 
-def test_slow_iscsi_link_does_not_apply_without_iscsi():
+def test_slow_iscsi_link_rule_does_not_apply_to_plan_without_iscsi():
     assert RULES["adapters.slow-iscsi-link"].applies(linked(0.1, "management")) is False
 
 
 def two_nodes(first, second):
-    """Return a plan whose two nodes connect to network N through NIC teams with these speeds."""
+    """Return a plan whose two nodes each connect to network N through a NIC team.
+
+    ``first`` and ``second`` list the speeds in Gbit/s of the teamed NICs in each node.
+    """
     nodes = [
         a_node(
             name,
@@ -140,11 +143,13 @@ def two_nodes(first, second):
     ],
     ids=["alike", "other order", "unlike speed", "unlike number", "unlike mix", "not decided"],
 )
-def test_unlike_links_reports_nodes_with_different_link_speeds(first, second, expected):
+def test_link_mismatch_rule_reports_nodes_with_different_link_speeds_on_same_network(
+    first, second, expected
+):
     assert list(unlike_links(two_nodes(first, second))) == expected
 
 
-def test_unlike_links_applies_only_from_2016_and_to_several_nodes():
+def test_link_mismatch_rule_applies_only_to_multi_node_plans_on_2016_or_later():
     rule = RULES["adapters.unlike-links"]
 
     assert [rule.level_for(version) for version in ("2012r2", "2016")] == [None, "risk"]
@@ -163,7 +168,7 @@ def iscsi_nics(*models):
     return a_plan(*nodes, networks=(a_network("iSCSI", "iscsi"), a_network("LAN", "management")))
 
 
-def test_unlike_iscsi_nics_applies_only_from_2012_and_to_several_nodes():
+def test_iscsi_nic_mismatch_rule_applies_only_to_multi_node_plans_on_2012_or_later():
     rule = RULES["adapters.unlike-iscsi-nics"]
 
     assert [rule.level_for(version) for version in ("2008r2", "2012")] == [None, "risk"]
@@ -189,11 +194,11 @@ def meets_at(speed_gbps, purpose="cluster"):
     ],
     ids=["exactly at the limit", "just below", "not decided", "other purpose"],
 )
-def test_slow_cluster_link_reports_heartbeat_nic_below_1_gbit(plan, expected):
+def test_slow_cluster_link_rule_reports_heartbeat_nic_below_1_gbit(plan, expected):
     assert list(slow_cluster_link(plan)) == expected
 
 
-def test_slow_cluster_link_does_not_apply_without_heartbeat():
+def test_slow_cluster_link_rule_does_not_apply_without_heartbeat_network():
     assert RULES["adapters.slow-cluster-link"].applies(meets_at(0.1, "management")) is False
 
 
@@ -206,5 +211,5 @@ def named(*names):
     return a_plan(*nodes, networks=(a_network("N", "cluster"),))
 
 
-def test_unlike_names_does_not_apply_to_one_node():
+def test_nic_name_mismatch_rule_does_not_apply_to_single_node_plan():
     assert RULES["adapters.unlike-names"].applies(named("NIC1")) is False

@@ -13,7 +13,12 @@ NIC2 = "nodes/HV01/nics/NIC2"
 
 
 def teamed(*nics, kind="lbfo", mode="lacp", stacked=None, **values):
-    """Return a plan whose node HV01 has one NIC per dict in ``nics``, all in team T1."""
+    """Return a plan with one node, HV01, whose NICs all belong to the NIC team T1.
+
+    Each dict in ``nics`` holds the field values of one NIC. ``kind`` and ``mode`` describe the
+    team. The plan has the switches SW1 and SW2, and ``stacked`` names the switch that SW1 is
+    stacked with.
+    """
     members = tuple(a_nic(f"NIC{index}", team="t1", **nic) for index, nic in enumerate(nics, 1))
     switches = (a_switch("SW1", stacked_with=stacked), a_switch("SW2"))
     teams = (NicTeam(name="T1", kind=kind, mode=mode),)
@@ -75,7 +80,7 @@ def test_team_with_all_members_on_one_card_is_reported(plan, expected):
     assert list(one_card(plan)) == expected
 
 
-def test_beside_virtual_switch_rule_needs_virtual_switch_and_2012_or_later():
+def test_rule_on_host_bypassing_virtual_switch_applies_only_with_switch_on_2012_or_later():
     rule = RULES["aggregation.beside-the-virtual-switch"]
 
     assert rule.applies(teamed(SW1)) is False

@@ -11,7 +11,11 @@ from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interfac
 
 
 def a_server(*nics, name="HV01", network=None, media="hdd"):
-    """Return a node with each NIC on its own storage network, or all on ``network`` if given."""
+    """Return a node that has ``nics``, each connected to a separate storage network.
+
+    If ``network`` is given, all NICs connect to that network instead. ``media`` is the media type
+    of the node's drive.
+    """
     rows = tuple(an_interface(network or f"S-{nic.name}", nic.name) for nic in nics)
     return a_node(name, nics=nics, interfaces=rows, drives=(Drive(name="D", media=media),))
 

@@ -82,7 +82,7 @@ def test_switch_port_conflicts_include_array_ports_and_bmcs(plan, names):
     assert found == ([f"Port 7 of SW1 is assigned to {names}."] if names else [])
 
 
-def test_nic_without_switch_is_not_assumed_direct_when_peers_use_switch():
+def test_nic_with_unset_switch_is_open_question_not_direct_cable_if_other_nodes_use_switch():
     def node(name, **values):
         return a_node(name, nics=(a_nic(switch_port="7", **values),), interfaces=(an_interface(),))
 

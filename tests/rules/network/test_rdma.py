@@ -79,7 +79,9 @@ def test_untagged_roce_over_virtual_switch_is_reported(plan, expected):
 @pytest.mark.parametrize(
     ("speed_gbps", "expected"), [(None, []), (1, []), (10, [Unknown(NIC1, "rdma")])]
 )
-def test_unknown_rdma_type_is_open_question_only_for_fast_uplink_nic(speed_gbps, expected):
+def test_unset_rdma_type_is_open_question_only_for_fast_nic_under_virtual_switch(
+    speed_gbps, expected
+):
     node = a_node(nics=(a_nic("NIC1", speed_gbps=speed_gbps),))
     switch = VirtualSwitch(name="V1", via="NIC1", type="external")
 
@@ -89,7 +91,7 @@ def test_unknown_rdma_type_is_open_question_only_for_fast_uplink_nic(speed_gbps,
 
 
 @pytest.mark.parametrize("name", ["infiniband-below-virtual-switch", "untagged-roce", "taken-nic"])
-def test_rdma_virtual_switch_rules_do_not_apply_without_virtual_switch(name):
+def test_rules_on_rdma_over_virtual_switch_do_not_apply_without_virtual_switch(name):
     assert RULES[f"rdma.{name}"].applies(cabled("roce", True)) is False
 
 
@@ -161,5 +163,7 @@ def test_rdma_nic_in_lbfo_or_vendor_team_is_reported(plan, expected):
     ],
     ids=["no team", "no switch", "one node", "no RDMA"],
 )
-def test_rdma_rules_do_not_apply_without_team_switch_second_node_or_rdma(rule_id, plan):
+def test_rdma_rules_are_skipped_if_required_team_switch_second_node_or_rdma_nic_is_missing(
+    rule_id, plan
+):
     assert RULES[rule_id].applies(plan) is False

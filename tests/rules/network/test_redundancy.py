@@ -52,7 +52,7 @@ def test_management_and_heartbeat_on_same_card_are_reported(plan, expected):
         ("iscsi", None, "Slot 2", ["share a single NIC, NIC1."]),
     ],
 )
-def test_shared_card_rule_counts_every_network_that_carries_heartbeats(
+def test_any_heartbeat_network_on_separate_card_prevents_shared_nic_card_finding(
     purpose, cluster_use, card, expected
 ):
     networks = (
@@ -98,7 +98,7 @@ def test_node_depending_on_one_switch_or_stack_is_reported(plan, expected):
 
 
 @pytest.mark.parametrize("cable", [{"switch_port": "HV02 NIC2"}, {"direct_cable": True}])
-def test_shared_switch_rule_counts_direct_cable_as_second_path(cable):
+def test_node_on_one_switch_is_not_reported_if_its_second_nic_has_direct_cable(cable):
     lan = a_nic("NIC1", switch="SW1")
     plan = two_nics(lan, a_nic("NIC2", **cable), switches=(a_switch("SW1"),))
 

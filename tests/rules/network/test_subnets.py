@@ -59,7 +59,7 @@ def test_subnet_contained_in_another_subnet_is_reported(subnets, expected):
     assert found == [Problem("networks", message) for message in expected]
 
 
-def test_overlapping_subnets_does_not_apply_to_one_network():
+def test_overlapping_subnets_rule_does_not_apply_to_plan_with_one_network():
     assert RULES["subnets.overlapping-subnets"].applies(with_subnets("10.0.0.0/24")) is False
 
 
@@ -164,7 +164,11 @@ def test_subnet_too_small_for_nodes_gateway_cluster_and_array_is_reported(plan, 
 
 
 def with_cluster_addresses(*dhcp, addressing="static", address="10.0.{}.9"):
-    """Return a plan with one network per ``dhcp`` value and a cluster address on each network."""
+    """Return a plan with management networks that each have a cluster IP address.
+
+    Each value in ``dhcp`` adds one network and says whether it uses DHCP. ``address`` is a template
+    for the cluster IP address, in which ``{}`` stands for the network's index.
+    """
     networks = tuple(
         a_network(f"N{index}", "management", subnet=f"10.0.{index}.0/24", dhcp=each)
         for index, each in enumerate(dhcp)

@@ -92,7 +92,9 @@ def test_set_team_without_virtual_switch_is_reported(plan, expected):
     ],
     ids=["alike", "another spelling", "single member", "LBFO", "kind not decided"],
 )
-def test_unlike_set_members_rule_accepts_matching_nics_and_ignores_lbfo(plan, expected):
+def test_rule_on_mismatched_set_team_members_accepts_matching_nics_and_ignores_lbfo_teams(
+    plan, expected
+):
     assert list(unlike_set_members(plan)) == expected
 
 

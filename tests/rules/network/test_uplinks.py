@@ -46,7 +46,7 @@ def test_virtual_switch_bound_to_team_member_on_any_node_is_reported(plan, expec
     [a_plan(teams=T1), a_plan(virtual_switches=(external(),))],
     ids=["no switch", "no team"],
 )
-def test_team_member_binding_rule_needs_virtual_switch_and_team(plan):
+def test_rule_on_switch_bound_to_team_member_applies_only_with_virtual_switch_and_team(plan):
     assert RULES["uplinks.bound-to-a-team-member"].applies(plan) is False
 
 

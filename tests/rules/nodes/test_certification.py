@@ -20,7 +20,10 @@ def refused(windows_server=None):
 
 
 def a_certified_plan(*, node=None, nic=None, hba=None, array=None, **values):
-    """Return a plan with one server, NIC, HBA and array, by default all certified for 2019."""
+    """Return a plan with one server, NIC, HBA and array, all certified for Windows Server 2019.
+
+    Pass a certification as ``node``, ``nic``, ``hba`` or ``array`` to override that default.
+    """
     good = certified("2019")
     server = a_node(
         certification=node or good,
@@ -59,14 +62,14 @@ def test_uncertified_server_nic_hba_or_array_is_reported(part, subject, name):
     assert findings(plan) == (expected, [], [])
 
 
-def test_not_certified_status_without_version_is_still_reported():
+def test_nic_marked_not_certified_is_reported_even_if_no_windows_version_is_given():
     plan = a_certified_plan(nic=refused())
 
     expected = [Problem(NIC, "NIC NIC1 of HV01 is not certified for Windows Server 2019.")]
     assert findings(plan) == (expected, [], [])
 
 
-def test_not_certified_status_for_other_version_is_open_question():
+def test_certification_is_open_question_if_not_certified_status_is_for_other_windows_version():
     plan = a_certified_plan(node=refused("2016"))
 
     assert findings(plan) == ([], [], [Unknown(NODE, "certification")])

@@ -11,7 +11,7 @@ from tests.support.builders import a_node, a_plan, storage
 NODE = "nodes/HV01"
 
 
-def test_logical_processor_rule_asks_only_for_missing_values():
+def test_logical_processor_rule_reports_open_questions_only_for_missing_processor_values():
     plan = a_plan(a_node(sockets=2))
 
     assert list(too_many_logical_processors(plan)) == [

@@ -29,7 +29,7 @@ def direct(*nodes, **values):
     return storage(a_plan(*nodes, **values), type="storage_spaces_direct")
 
 
-def test_missing_plan_edition_does_not_hide_wrong_node_edition():
+def test_node_edition_unsuitable_for_s2d_is_reported_even_if_plan_edition_is_unset():
     plan = direct(*a_pair(edition="standard"), edition=None)
 
     message = (
@@ -41,7 +41,7 @@ def test_missing_plan_edition_does_not_hide_wrong_node_edition():
     ]
 
 
-def test_missing_installation_option_is_open_question_without_nodes():
+def test_missing_installation_option_is_open_question_even_if_plan_has_no_nodes():
     assert list(unlike_installation_options(a_plan())) == [Unknown("", "installation")]
     assert list(unlike_installation_options(a_plan(installation="server_core"))) == []
 

@@ -41,7 +41,7 @@ def test_faulty_update_finding_names_update_level_and_fixing_kb(version, level, 
     ],
     ids=["no CSV", "no pool", "backup in the guests", "backup open", "NTFS", "level open"],
 )
-def test_update_fault_is_not_reported_unless_affected_feature_is_used(
+def test_faulty_windows_update_is_reported_only_if_plan_uses_affected_feature(
     version, level, volume, backup
 ):
     assert faults(version, level, volume, backup=backup) == []

@@ -153,7 +153,7 @@ HEARTBEAT = a_network("Heartbeat", "cluster", cluster_use="cluster_only")
     ],
     ids=["one node each", "no shared network", "one client network", "three nodes", "a site open"],
 )
-def test_cross_site_cluster_network_is_reported_only_with_one_node_per_site(plan, found):
+def test_cluster_only_network_spanning_sites_is_reported_only_with_one_node_per_site(plan, found):
     rule = RULES["sites.addresses-lost-with-one-site"]
 
     assert (rule.applies(plan) and bool(list(addresses_lost_with_one_site(plan)))) is found

@@ -12,7 +12,11 @@ NAMES = ("HV01", "HV02", "HV03", "HV04", "HV05")
 
 
 def voting(nodes, *no_vote, witness="none", failures=1, dynamic=False, **values):
-    """Return a plan with ``nodes`` nodes, of which those named in ``no_vote`` have no vote."""
+    """Return a plan with ``nodes`` nodes, where the nodes in ``no_vote`` have no quorum vote.
+
+    ``failures`` is the number of node failures to tolerate, and ``dynamic`` turns on dynamic
+    quorum.
+    """
     quorum = Quorum(witness=Witness(type=witness), no_vote=no_vote, dynamic_quorum=dynamic)
     policy = CapacityPolicy(node_failures_to_tolerate=failures)
     return a_plan(*map(a_node, NAMES[:nodes]), quorum=quorum, capacity=policy, **values)
@@ -28,7 +32,7 @@ def voting(nodes, *no_vote, witness="none", failures=1, dynamic=False, **values)
     ],
     ids=["two nodes", "one node", "no node", "the disk decides"],
 )
-def test_node_vote_rules_need_enough_nodes_and_skip_disk_only_quorum(plan, none, one):
+def test_node_vote_rules_do_not_apply_with_too_few_nodes_or_disk_only_quorum(plan, none, one):
     assert RULES["voters.none-left"].applies(plan) is none
     assert RULES["voters.one-left"].applies(plan) is one
 
@@ -46,7 +50,7 @@ WITH_WITNESS_SITE = (Site(name="A"), Site(name="W", witness_only=True))
     ],
     ids=["no sites", "one site of nodes", "two sites"],
 )
-def test_removed_vote_without_second_site_is_reported(plan, found):
+def test_node_without_quorum_vote_is_reported_in_single_site_cluster(plan, found):
     message = "Votes are removed from HV03, but there is no second site."
 
     assert list(taken_without_second_site(plan)) == ([Problem("quorum", message)] if found else [])
@@ -106,5 +110,5 @@ def test_quorum_surviving_fewer_failures_than_planned_is_reported(
         "the disk decides",
     ],
 )
-def test_too_few_votes_rule_applies_only_to_static_quorum_above_two_nodes(plan, applies):
+def test_too_few_votes_rule_applies_only_to_static_quorum_with_more_than_two_nodes(plan, applies):
     assert RULES["voters.too-few-for-failures"].applies(plan) is applies

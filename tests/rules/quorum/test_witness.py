@@ -61,7 +61,7 @@ def test_witness_share_hosted_on_own_cluster_is_reported(witness, expected):
 @pytest.mark.parametrize(
     ("server", "on"), [("fs-1", "FS"), ("FS-2", "FS"), ("FS-3", None), ("FS-x", None)]
 )
-def test_witness_share_on_numbered_instance_of_cluster_vm_is_reported(server, on):
+def test_witness_share_on_server_fs_2_is_reported_if_plan_has_two_vms_named_fs(server, on):
     share = rf"\\{server}\w"
     plan = witnessed("file_share", vms=(a_vm("FS", count=2),), path=share, on_cluster=False)
 

@@ -87,7 +87,9 @@ def test_ntfs_volume_too_large_for_allocation_unit_is_reported(size, unit, expec
     ("mode", "applies"),
     [("workgroup", True), ("ad_detached", True), ("domain", False), (None, False)],
 )
-def test_bitlocker_cno_rule_applies_only_to_workgroup_or_ad_detached(mode, applies):
+def test_rule_on_bitlocker_without_cno_applies_only_to_workgroup_or_ad_detached_clusters(
+    mode, applies
+):
     plan = with_volumes(directory=Directory(mode=mode))
 
     assert RULES["partitions.bitlocker-without-name-object"].applies(plan) is applies

@@ -35,7 +35,7 @@ def volumes(number, **values):
     ],
     ids=["fits as a mirror", "fits with a small mirror", "small mirror"],
 )
-def test_mirror_percent_is_open_question_only_if_pool_fit_depends_on_it(
+def test_missing_mirror_percent_is_open_question_only_if_it_decides_whether_volume_fits_pool(
     size_gib, mirror_percent, found
 ):
     kind = "mirror_accelerated_parity"
@@ -120,7 +120,9 @@ def test_two_way_mirror_is_reported_on_three_nodes_but_not_two(nodes, expected):
         (65, []),
     ],
 )
-def test_33_to_64_pool_volumes_are_reported_as_unconfirmed_for_2016(number, expected):
+def test_pool_with_33_to_64_volumes_is_reported_because_only_32_are_confirmed_for_2016(
+    number, expected
+):
     assert list(beyond_2016(a_pool(volumes=volumes(number)))) == expected
 
 
@@ -138,7 +140,9 @@ def test_33_to_64_pool_volumes_are_reported_as_unconfirmed_for_2016(number, expe
         ("pool.no-refs", (None, Level.ADVICE, Level.ADVICE)),
     ],
 )
-def test_pool_rules_apply_only_to_s2d_with_expected_level_per_version(rule_id, levels):
+def test_pool_rules_apply_only_to_s2d_and_have_expected_finding_level_per_windows_version(
+    rule_id, levels
+):
     plan = a_pool(volumes=(a_volume("V"),))
 
     assert tuple(map(RULES[rule_id].level_for, ("2012r2", "2016", "2019"))) == levels

@@ -77,7 +77,7 @@ def test_node_without_hba_in_fabric_of_array_is_reported(mine, theirs, expected)
     assert list(array_out_of_reach(on_fc(mine, theirs))) == expected
 
 
-def test_array_counts_as_reachable_if_its_replication_partner_is():
+def test_node_needs_no_hba_in_fabric_of_array_if_it_reaches_replication_partner_of_array():
     node = a_node(hbas=hbas("A1"))
     first = an_array("ONE", ports=ports("A1"), replicates_to="two")
     second = an_array("TWO", ports=ports("B1"))

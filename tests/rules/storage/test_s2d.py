@@ -103,7 +103,7 @@ def cabled(*ends):
     return storage(a_plan(*servers, networks=networks), type="storage_spaces_direct")
 
 
-def test_switchless_mesh_may_use_one_network_per_cable_but_must_be_full():
+def test_switchless_s2d_may_use_one_network_per_cable_but_must_connect_every_node_pair():
     mesh = cabled((1, 2), (1, 3), (2, 3))
     ring = cabled((1, 2), (1, 3))
 

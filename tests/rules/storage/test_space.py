@@ -84,7 +84,10 @@ def test_volume_without_headroom_for_growth_and_free_space_is_reported(size_gib,
 
 
 def on_array(usable_gib, size_gib, *reserves):
-    """Return a plan whose array has one volume of ``size_gib`` per snapshot reserve (percent)."""
+    """Return a plan with one array of ``usable_gib`` and volumes of ``size_gib`` each.
+
+    Each value in ``reserves`` adds one volume and is that volume's snapshot reserve in percent.
+    """
     volumes = tuple(
         a_volume(f"CSV0{index}", size_gib=size_gib, snapshot_reserve_percent=each)
         for index, each in enumerate(reserves, 1)

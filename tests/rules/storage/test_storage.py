@@ -41,7 +41,9 @@ def test_missing_data_volume_is_open_question(volumes, expected):
 
 
 @pytest.mark.parametrize(("value", "count"), [(True, 0), (False, 1), (None, 0)])
-def test_array_without_reservations_is_reported_if_storage_type_is_unset(value, count):
+def test_array_without_persistent_reservations_is_reported_even_if_storage_type_is_unset(
+    value, count
+):
     plan = storage(a_san(persistent_reservations=value), type=None)
 
     assert RULES["storage.no-persistent-reservations"].applies(plan) is True
@@ -49,14 +51,14 @@ def test_array_without_reservations_is_reported_if_storage_type_is_unset(value, 
     assert list(no_persistent_reservations(storage(plan, type="smb"))) == []
 
 
-def test_registration_rule_applies_only_if_array_has_registration_limit():
+def test_persistent_reservation_registration_rule_applies_only_if_array_has_limit():
     applies = RULES["storage.too-few-registrations"].applies
 
     assert applies(a_san(a_node(), registration_limit=8))
     assert not applies(a_san(a_node(), registration_limit=None))
 
 
-def test_node_without_planned_paths_counts_as_one_registration():
+def test_node_without_storage_paths_still_counts_as_one_persistent_reservation_registration():
     plan = a_san(a_node("HV01"), a_node("HV02"), registration_limit=1)
 
     assert list(too_few_registrations(plan)) == [
@@ -113,7 +115,9 @@ TOO_THICK = "The thick LUNs on SAN01 need 300 GiB (200 + 100), but the array has
     ],
     ids=["thick", "one is thin", "not decided", "whichever it is"],
 )
-def test_luns_beyond_array_rule_counts_only_thick_luns(thin, beyond, too_small):
+def test_rule_on_luns_exceeding_array_capacity_counts_only_thick_provisioned_luns(
+    thin, beyond, too_small
+):
     volumes = (a_volume("A", size_gib=100, thin=thin[0]), a_volume("B", size_gib=200, thin=thin[1]))
     plan = a_san(usable_gib=250, volumes=volumes)
 

@@ -65,5 +65,5 @@ SMALLEST = (
         "no disks",
     ],
 )
-def test_generation_1_vm_is_reported_only_if_all_disks_exceed_boot_limit(plan, expected):
+def test_generation_1_vm_is_reported_only_if_every_disk_is_too_large_to_boot_from(plan, expected):
     assert list(boot_disk_too_large(plan)) == expected

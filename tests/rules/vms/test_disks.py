@@ -75,7 +75,7 @@ def test_virtual_disk_above_vhd_or_vhdx_size_limit_is_reported(version, form, si
     ],
     ids=["CSV", "cluster disk", "raw", "file on raw", "not decided", "not clustered"],
 )
-def test_clustered_vm_disk_needs_suitable_cluster_volume(values, expected):
+def test_virtual_disk_file_of_clustered_vm_must_be_on_csv_or_cluster_disk(values, expected):
     assert list(not_on_cluster_storage(with_disk(**values))) == expected
 
 

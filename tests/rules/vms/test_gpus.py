@@ -50,7 +50,7 @@ def test_unknown_node_gpu_is_open_question_for_gpu_vm():
     assert found == [Unknown("nodes/HV02", "gpu_model")]
 
 
-def test_node_gpus_are_not_asked_for_if_edition_lacks_gpu_partitioning():
+def test_unknown_node_gpus_are_no_open_question_if_edition_lacks_gpu_partitioning():
     plan = two_nodes(gpus=(None, None), edition="standard")
 
     assert list(assigned_device(plan)) == []

@@ -80,7 +80,9 @@ def managed_at(first, second, purpose="management"):
         "asked for elsewhere",
     ],
 )
-def test_management_addresses_with_same_last_two_octets_share_mac_range(plan, expected):
+def test_nodes_whose_management_ips_end_in_same_two_octets_are_reported_for_same_mac_range(
+    plan, expected
+):
     assert list(same_mac_range(plan)) == expected
 
 

@@ -85,7 +85,7 @@ def test_virtual_fibre_channel_requires_npiv_hba_in_every_node(nodes, expected):
 
 
 def dedicated(nic="Extra", second=("LAN", "extra"), **values):
-    """Return a plan with a VM whose dedicated NIC is ``nic``.
+    """Return a two-node plan with a VM that has the host NIC named ``nic`` dedicated to it.
 
     HV01 has the NICs LAN and Extra, and HV02 has the NICs named in ``second``.
     """

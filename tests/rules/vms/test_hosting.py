@@ -13,7 +13,9 @@ def numa(memory_gib, *nodes):
 @pytest.mark.parametrize(
     ("memory_gib", "asked"), [(32, False), (33, True)], ids=["an eighth", "more"]
 )
-def test_numa_node_count_is_asked_only_if_vm_exceeds_eighth_of_memory(memory_gib, asked):
+def test_missing_numa_node_count_is_open_question_only_if_vm_exceeds_eighth_of_host_memory(
+    memory_gib, asked
+):
     plan = numa(memory_gib, a_node("HV01", memory_gib=256))
     expected = [Unknown("nodes/HV01", "numa_nodes")] if asked else []
 
@@ -28,7 +30,7 @@ def with_nics(count, nodes=2, failures=1, **values):
     )
 
 
-def test_mac_address_rule_applies_only_if_node_survives_planned_failures():
+def test_mac_address_rule_is_skipped_if_failures_to_tolerate_would_leave_no_node():
     applies = RULES["hosting.too-few-mac-addresses"].applies
 
     assert (applies(with_nics(1)), applies(with_nics(1, failures=2))) == (True, False)

@@ -13,7 +13,7 @@ def tolerating(failures, *owners, nodes=NODES, **values):
     return a_plan(*nodes, capacity=policy, vms=(a_vm(owners=owners, **values),))
 
 
-def test_possible_owner_count_rule_applies_only_if_node_survives_failures():
+def test_possible_owner_count_rule_is_skipped_if_failures_to_tolerate_would_leave_no_node():
     rule = RULES["owners.fewer-than-failures"]
 
     assert rule.applies(tolerating(3)) is True

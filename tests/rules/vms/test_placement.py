@@ -14,7 +14,7 @@ def keeping(path, *volumes, drive="C:", **values):
     return storage(plan, volumes=volumes)
 
 
-def test_vm_folder_on_drive_letter_is_open_question_without_volumes():
+def test_vm_folder_on_drive_letter_gives_open_question_if_plan_has_no_volumes():
     assert list(outside_cluster_storage(keeping("E:\\VMs"))) == [Unknown("storage", "volumes")]
 
 

@@ -40,7 +40,9 @@ def test_vm_memory_limit_applies_to_dynamic_memory_maximum():
         ({"generation": 1}, []),
     ],
 )
-def test_missing_vm_generation_or_generation_2_guest_os_is_open_question(values, expected):
+def test_open_question_is_reported_if_vm_lacks_generation_or_generation_2_vm_lacks_guest_os(
+    values, expected
+):
     assert list(guest_too_old_for_generation_2(with_vm(**values))) == expected
 
 

@@ -32,7 +32,7 @@ def link_in(email):
 
 
 def confirm(client, answer):
-    """Follow a redirect to reauthentication, enter the password and return the next page."""
+    """Follow the redirect ``answer`` to the password prompt, submit it and return the next page."""
     assert answer.status_code == 302
     assert answer["Location"].startswith("/account/confirm/")
     return client.post(answer["Location"], {"password": PASSWORD}, follow=True)
@@ -219,7 +219,9 @@ def test_recovery_code_signs_in_only_once(secret, alice, client):
     assert found.post("/account/code/", {"code": codes[0]}).status_code == 200
 
 
-def test_totp_code_is_rejected_after_secret_key_is_replaced(secret, alice, settings):
+def test_totp_code_is_rejected_after_django_secret_key_is_replaced_without_fallback(
+    secret, alice, settings
+):
     settings.SECRET_KEY = "another"
     client = Client()
     sign_in_with_password(client, alice.email)
@@ -395,7 +397,7 @@ def test_wrong_passwords_from_different_ips_lock_account(alice):
 LIMIT = 5
 
 
-def test_lockout_caused_by_others_spares_known_browser(alice, bob):
+def test_user_can_sign_in_from_known_browser_while_failures_elsewhere_lock_account(alice, bob):
     known = Client(REMOTE_ADDR="203.0.113.50")
     sign_in_with_password(known, alice.email)
     known.post("/account/logout/")

@@ -30,7 +30,7 @@ def test_invitation_page_does_not_reveal_whether_account_exists(team, alice, mal
     assert re.sub(r"\d\d:\d\d", "", unknown) == re.sub(r"\d\d:\d\d", "", known)
 
 
-def test_signup_with_existing_address_emails_owner_naming_inviter(
+def test_sign_up_with_registered_address_sends_that_user_an_email_naming_the_inviter(
     client, team, alice, mallory, mailoutbox, django_capture_on_commit_callbacks
 ):
     token = teams.invite(team=team, email=mallory.email, role="viewer", by=alice)
@@ -44,7 +44,9 @@ def test_signup_with_existing_address_emails_owner_naming_inviter(
 
 
 @pytest.mark.parametrize("mailed", [True, False])
-def test_invitation_confirms_address_only_through_emailed_link(client, team, alice, mailed):
+def test_invitation_sign_up_confirms_email_address_only_if_link_came_by_email(
+    client, team, alice, mailed
+):
     token = teams.invite(team=team, email=CAROL, role="viewer", by=alice)
     mark = invitation_mark(token if mailed else "another")
 

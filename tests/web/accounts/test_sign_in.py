@@ -79,7 +79,7 @@ def test_setup_page_returns_404_after_use(client, code, tmp_path):
     assert not (tmp_path / "setup-code.sha256").exists()
 
 
-def test_setup_service_rejects_reused_code(code):
+def test_first_account_setup_rejects_reused_setup_code(code):
     accounts.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
 
     with pytest.raises(accounts.WrongCodeError):
@@ -87,7 +87,7 @@ def test_setup_service_rejects_reused_code(code):
     assert [user.email for user in User.objects.all()] == ["a@example.org"]
 
 
-def test_setup_rejects_new_code_once_first_user_exists(code):
+def test_newly_generated_setup_code_is_rejected_once_first_user_exists(code):
     accounts.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
     newer = accounts.new_setup_code()
 
@@ -237,7 +237,7 @@ def test_sign_out_invalidates_copied_session_cookie(client, alice, settings):
 
 
 @pytest.mark.parametrize("path", ["/account/signup/", "/account/password/set/"])
-def test_disabled_account_pages_return_404(sign_in, alice, path):
+def test_sign_up_and_set_password_pages_return_404(sign_in, alice, path):
     assert sign_in(alice).get(path).status_code == 404
 
 

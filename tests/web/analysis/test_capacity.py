@@ -52,7 +52,7 @@ def test_s2d_pool_row_includes_mirror_copies_and_repair_reserve(page_of):
     ]
 
 
-def test_missing_values_make_capacity_incomplete_and_are_linked(page_of):
+def test_capacity_page_reports_incomplete_result_and_links_to_missing_values(page_of):
     page = page_of("half-done-2019")
 
     assert "is incomplete" in page.context["answers"][0]
@@ -61,7 +61,7 @@ def test_missing_values_make_capacity_incomplete_and_are_linked(page_of):
     assert "Not set, but needed here: <a href=" in page.text
 
 
-def test_what_if_is_compared_with_plan_and_not_saved(page_of):
+def test_what_if_scenario_is_compared_with_plan_and_not_saved(page_of):
     page = page_of("fc-8node-2025", nodes=7, more_vms=2, vm_memory_gib=16, vm_vcpus=4)
 
     rows = {row[0].text: [cell.text for cell in row[1:]] for row in page.context["compared"].rows}
@@ -79,7 +79,7 @@ def test_comparison_shows_only_license_prices_that_user_entered(page_of):
     assert "Price, Standard" not in texts
 
 
-def test_what_if_vms_require_memory_and_vcpus(page_of):
+def test_adding_vms_in_what_if_scenario_requires_their_memory_and_vcpus(page_of):
     page = page_of("fc-8node-2025", more_vms=2)
 
     assert "Enter the memory and vCPUs of each VM." in page.text
@@ -96,13 +96,13 @@ def test_what_if_adds_nodes_to_plan_without_nodes(page_of):
 
 
 @pytest.mark.parametrize("asked", [{"nodes": "14"}, {"node_memory_gib": "1024"}])
-def test_what_if_on_plan_without_nodes_requires_count_and_memory(page_of, asked):
+def test_what_if_scenario_for_plan_without_nodes_requires_node_count_and_memory(page_of, asked):
     page = page_of(a_plan(vms=(a_vm("APP"),)), **asked)
 
     assert "The plan has no nodes yet: enter their number and the memory of each." in page.text
 
 
-def test_ambiguous_memory_amount_shows_error_with_both_readings(page_of):
+def test_ambiguous_memory_amount_shows_error_naming_both_possible_values(page_of):
     page = page_of("article-fc", node_memory_gib="1.500")
 
     assert "Memory of each node, GiB may be 1500 or 1.5: enter one of these." in page.text

@@ -83,7 +83,7 @@ def test_failures_without_impact_are_listed_only_on_request(show):
     assert {word for *_, word, _ in without.context["singles"]} == {"No impact"}
 
 
-def test_switch_link_shows_effect_of_failure_on_vms_and_quorum(show):
+def test_clicking_switch_shows_effect_of_its_failure_on_vms_and_quorum(show):
     start = show(example("iscsi-6node-2022"))
     (query,) = re.findall(r'href="\?([^"]+)">SW-LAN-A<', start.text)
 
@@ -95,7 +95,7 @@ def test_switch_link_shows_effect_of_failure_on_vms_and_quorum(show):
     assert "after the failure of SW-LAN-A</title>" in page.text
 
 
-def test_link_of_selected_component_deselects_component(show):
+def test_clicking_already_selected_component_deselects_it(show):
     page = show(example("iscsi-6node-2022"), "lose=node:CHV-N01&lose=witness")
 
     assert '<a id="part-1-1" href="?lose=witness" aria-current="true">CHV-N01</a>' in page.text
@@ -111,11 +111,11 @@ def test_node_failure_shows_vm_restart_and_drain_targets(show):
     assert drained.startswith("HV01 can be drained. 6 VMs live migrate to HV02 in about ")
 
 
-def test_unique_name_selects_component_without_type_prefix(show):
+def test_query_string_may_omit_component_type_when_component_name_is_unique(show):
     assert selected(show(example("article-3nic-iscsi"), "lose=SW-STO")) == ["switch:SW-STO"]
 
 
-def test_sequential_failures_recount_votes_and_keep_quorum(show):
+def test_four_of_six_nodes_failing_in_sequence_keep_quorum_but_failing_at_once_lose_it(show):
     lost = "&".join(f"lose=node:CHV-N0{number}" for number in (1, 2, 3, 4))
 
     at_once = show(example("iscsi-6node-2022"), lost)
@@ -134,7 +134,7 @@ def test_failure_of_both_lan_switches_loses_quorum(show):
     assert facts(page)["Quorum"] == ["lost (7 votes, 4 needed)"]
 
 
-def test_site_link_missing_from_plan_is_assumed_and_can_fail(show):
+def test_site_link_is_assumed_when_plan_has_none_so_its_failure_can_be_simulated(show):
     page = show(two_sites("cloud"), "lose=link:A \u2013 B")
 
     assert facts(page)["Running nodes"] == ["HV1, HV2"]
@@ -179,7 +179,9 @@ def test_malformed_query_selects_nothing_and_shows_no_error(show, query):
         ("node=", [], "drain"),
     ],
 )
-def test_quorum_simulator_and_drain_urls_select_matching_components(show, query, expected, how):
+def test_quorum_simulator_and_drain_query_parameters_select_components_and_failure_mode(
+    show, query, expected, how
+):
     page = show(two_sites("cloud"), query)
 
     assert (selected(page), page.context["selection"].how) == (expected, how)
@@ -211,7 +213,9 @@ def test_drain_without_selection_reports_result_for_every_node(show):
 
 
 @pytest.mark.parametrize(("version", "helps"), [("2012", False), ("2012r2", True)])
-def test_compression_is_mentioned_for_2012_r2_but_not_2012(show, version, helps):
+def test_drain_result_mentions_live_migration_compression_for_2012_r2_but_not_2012(
+    show, version, helps
+):
     page = show(cluster(a_vm("WEB", memory_gib=8), version=version), "node=HV01")
 
     assert "VMs with many memory writes take longer." in page.text
@@ -248,7 +252,7 @@ def test_vm_list_of_drained_node_is_paginated(show):
     assert "1 to 50 of 60" in page.text
 
 
-def test_full_outage_shows_disaster_recovery_but_failover_does_not(show):
+def test_disaster_recovery_row_appears_when_all_nodes_fail_but_not_when_one_fails(show):
     group = RecoveryGroup(name="Orders", lost_minutes=15, target="Harbour")
     quorum = Quorum(witness=Witness(type="cloud"))
     plan = replace(cluster(a_vm("SQL", memory_gib=8)), recovery=(group,), quorum=quorum)

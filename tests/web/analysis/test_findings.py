@@ -74,7 +74,7 @@ def test_level_filter_without_matches_shows_empty_state(web, stored):
 
 
 @pytest.mark.slow
-def test_accepted_filter_shows_findings_with_author_and_reason(web, stored):
+def test_filter_for_accepted_findings_shows_who_accepted_each_and_why(web, stored):
     row = stored()
     finding = next(f for f in findings_of(row) if f.level == "risk")
     given = AcceptedFinding(
@@ -90,7 +90,7 @@ def test_accepted_filter_shows_findings_with_author_and_reason(web, stored):
     assert "Accepted by Eve on 31 January 2026: Agreed." in answer.content.decode()
 
 
-def test_open_question_is_listed_once_with_links_to_all_rules(web, stored):
+def test_open_question_is_listed_once_with_links_to_all_rules_that_need_the_value(web, stored):
     row = stored("half-done-2019")
 
     answer = web.get(url("plan-findings", row, "?level=unknown"))

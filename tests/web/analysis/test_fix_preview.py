@@ -84,7 +84,7 @@ def test_previewed_fixes_are_applied_and_can_be_undone(web, row, faulty):
     assert now(row) == faulty
 
 
-def test_fix_leaves_excluded_networks_unchanged(web, row):
+def test_fix_does_not_change_networks_that_user_excluded_in_preview(web, row):
     page = web.get(url(row), {"fix": DNS})
     first, second = page.context["selected_fixes"][0].places
 
@@ -128,7 +128,7 @@ def test_fix_keeps_concurrent_change_to_other_field(web, row, bob, faulty):
     assert (now(row).host.power_plan, now(row).host.time_zone) == ("high_performance", "UTC")
 
 
-def test_only_selected_fix_has_checked_checkbox(web, row):
+def test_fix_preview_checks_only_checkbox_of_fix_named_in_url(web, row):
     page = text(web.get(url(row), {"fix": POWER}))
 
     assert f'name="fix" value="{POWER}" checked>' in page
@@ -148,7 +148,7 @@ def test_applying_fix_redirects_back_to_filtered_findings(web, row):
     assert apply(web, page)["Location"] == f"{url(row)}?level=risk"
 
 
-def test_fix_button_in_section_saves_form_before_preview(web, row):
+def test_fix_button_on_section_page_saves_form_edits_before_opening_fix_preview(web, row):
     address = tab_url(row.code, "platform")
     page = web.get(address)
     assert f'name="mend" value="{POWER}"' in text(page)

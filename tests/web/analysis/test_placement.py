@@ -58,7 +58,7 @@ def test_placement_is_incomplete_when_vm_memory_is_not_set(page_of):
     assert "Memory</a> of WEB" in page.text
 
 
-def test_node_links_toggle_failure_and_title_names_failed_node(page_of):
+def test_node_links_toggle_node_failure_and_page_title_names_the_failed_node(page_of):
     page = page_of(cluster(a_vm("WEB", count=6, memory_gib=8, vcpus=2)), down="HV01")
 
     assert "after the failure of HV01</title>" in page.text

@@ -1,4 +1,4 @@
-"""Tests for listing and confirming assumed values on the Questions page."""
+"""Tests for listing and confirming assumed values (unconfirmed defaults) on the Questions page."""
 
 from dataclasses import replace
 
@@ -44,7 +44,7 @@ def still_assumed(row):
     return {each.field for each in assumed_places(load_stored_plan(row)).values()}
 
 
-def test_assumptions_are_grouped_by_who_confirms(sign_in, alice, row):
+def test_assumptions_are_grouped_by_who_must_confirm_them(sign_in, alice, row):
     page = sign_in(alice).get(reverse("plan-questions", args=[row.code]))
 
     groups = {each["title"]: len(each["topics"]) for each in page.context["groups"]}
@@ -58,7 +58,9 @@ def test_assumptions_are_grouped_by_who_confirms(sign_in, alice, row):
 
 
 @pytest.mark.slow
-def test_assumptions_stay_collapsed_while_questions_are_open(sign_in, alice, row, team):
+def test_assumptions_list_is_collapsed_while_plan_has_unanswered_questions(
+    sign_in, alice, row, team
+):
     asking = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
     decided = create_plan(team=team, plan=replace(load_stored_plan(row), assumed=()), by=alice)
     web = sign_in(alice)

@@ -47,7 +47,11 @@ def url(name, row, *more):
 
 
 def ask(row, by, state="waiting", data=b"%PDF-1.7"):
-    """Request a document and return its ``Export`` after advancing the job to ``state``."""
+    """Request the plan's document and return the ``Export`` with its job in ``state``.
+
+    ``state`` is "waiting", "running", "done" or "failed". ``data`` is the file content of a
+    finished document.
+    """
     export = exports.request_document(row=row, by=by)
     if state != "waiting":
         claim = jobs.claim_job(export)
@@ -75,7 +79,7 @@ def click(web, row, **data):
 
 
 def poll(web, status):
-    """Send the htmx polling request found in the ``status`` response."""
+    """Request the ``hx-get`` URL in the response ``status``, as htmx does when it polls a job."""
     address = unescape(re.search(r'hx-get="([^"]+)"', status.text)[1])
     return web.get(address, headers=FRAGMENT)
 
@@ -154,7 +158,9 @@ def test_rate_limited_download_gets_429_with_message(web, row, settings):
     assert (refused.status_code, refused.text) == (429, TOO_MANY)
 
 
-def test_chapter_change_updates_summary_and_other_file_statuses(web, row):
+def test_changing_chapter_selection_refreshes_chapter_summary_and_status_of_other_documents(
+    web, row
+):
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
 
     status = click(web, row, kind="build_plan_word", chapters=chosen).text
@@ -191,7 +197,9 @@ def test_viewer_and_reviewer_can_request_and_download_document(client, row, team
     assert client.get(url("plan-pdf", row)).content == b"%PDF-"
 
 
-def test_chapter_selection_is_saved_and_frozen_in_next_release(web, row, alice):
+def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier_one(
+    web, row, alice
+):
     before = release_plan(row=row, by=alice, status="construction")
     assert "Chapters: all" in shown(web, row)
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
@@ -350,7 +358,9 @@ def test_plan_change_marks_document_outdated_but_keeps_old_file(web, row, alice)
     assert answer["Content-Disposition"] == 'attachment; filename="later-revision-1.pdf"'
 
 
-def test_new_document_format_marks_document_as_changed(web, row, alice, monkeypatch):
+def test_document_is_marked_as_changed_since_download_after_document_format_is_updated(
+    web, row, alice, monkeypatch
+):
     ask(row, alice, "done")
     monkeypatch.setattr(exports, "document_format", lambda: "next")
 

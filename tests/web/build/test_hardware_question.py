@@ -95,7 +95,9 @@ def test_invalid_input_shows_field_error_and_stays_in_form(row, send, values, me
     assert stored(row).nodes[0].model is None
 
 
-def test_differing_device_values_are_kept_unless_overwritten(team, alice, send):
+def test_values_that_differ_between_devices_are_kept_unless_user_enters_new_value(
+    team, alice, send
+):
     nics = [a_nic("NIC1", model="E810", driver=each, firmware=each) for each in ("1.0", "1.1")]
     nodes = [a_node(f"N{index}", nics=(nic,)) for index, nic in enumerate(nics)]
     row = create_plan(team=team, plan=a_plan(*nodes), by=alice)
@@ -107,7 +109,9 @@ def test_differing_device_values_are_kept_unless_overwritten(team, alice, send):
 
 
 @pytest.mark.slow
-def test_other_version_certification_is_kept_until_new_result_is_entered(team, alice, send):
+def test_certification_for_other_windows_server_version_is_kept_until_new_status_is_entered(
+    team, alice, send
+):
     old = replace(FOUND, windows_server="2019")
     node = a_node("N1", model="R740", certification=old)
     row = create_plan(team=team, plan=a_plan(node, windows_server="2025"), by=alice)
@@ -123,7 +127,7 @@ def test_other_version_certification_is_kept_until_new_result_is_entered(team, a
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("side", "model"), [("mine", "PowerEdge R760"), ("theirs", "DL380")])
-def test_edit_conflict_on_model_is_resolved_by_user_choice(
+def test_concurrent_change_of_hardware_model_lets_user_choose_which_value_to_keep(
     team, alice, bob, send, sign_in, side, model
 ):
     plan = a_plan(a_node("N1"))
@@ -153,7 +157,9 @@ def test_library_model_fills_vendor_model_and_certification(team, alice, row, se
         assert node.processor.model == "Xeon Gold 6526Y"
 
 
-def test_server_from_other_plan_fills_processor_nics_and_certification(team, alice, row, send):
+def test_choosing_server_model_from_other_plan_copies_its_cpu_nic_models_and_certification(
+    team, alice, row, send
+):
     speed = stored(row).nodes[0].nics[0].speed_gbps
     noted = replace(FOUND, note="As Northwind said")
     nic = a_nic("Slot 1", model="E810", speed_gbps=speed, certification=noted)

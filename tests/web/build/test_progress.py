@@ -79,7 +79,10 @@ def test_per_node_step_is_done_once_logs_cover_all_nodes(sign_in, alice, row):
 
 @pytest.mark.slow
 def test_reuploaded_build_log_adds_only_new_lines(sign_in, alice, row):
-    """This holds even if a spreadsheet dropped the seconds and two attempts share a minute."""
+    """Imported log lines are recognized even if a spreadsheet cut the seconds off their times.
+
+    Two attempts at a build step within the same minute still remain two separate records.
+    """
     web, step = sign_in(alice), a_step()
     failed = a_line(row, step, Result="failed", Message="No such adapter")
     upload(web, row, a_record(failed, failed))
@@ -103,7 +106,7 @@ def test_failed_step_shows_escaped_error_and_is_listed_as_next(sign_in, alice, r
     assert f'Next: <a href="#step-{step.number.replace(".", "-")}">' in page.text
 
 
-def test_one_time_step_is_done_when_any_node_succeeds(sign_in, alice, row):
+def test_step_that_runs_once_per_cluster_is_done_when_it_succeeds_on_any_node(sign_in, alice, row):
     step = a_step(each_node=False)
     late = {"Started": "2026-12-24T08:00:00Z", "Ended": "2026-12-24T08:00:00Z"}
     failed = a_line(row, step, OTHER, Result="failed", Message="Exists already", **late)
@@ -204,7 +207,7 @@ def test_removing_build_log_deletes_its_step_records(sign_in, alice, row):
     assert not row.step_records.exists()
 
 
-def test_as_built_release_freezes_build_log_at_release_time(sign_in, alice, row):
+def test_as_built_release_excludes_build_log_lines_uploaded_after_the_release(sign_in, alice, row):
     web, step = sign_in(alice), a_step()
     before = export_key(row, 1)
     upload(web, row, a_record(a_line(row, step, Result="failed", Message="No such adapter")))

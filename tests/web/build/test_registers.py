@@ -102,7 +102,7 @@ def changed(row, **changes):
 
 
 def kit_workbook(row):
-    """Return the workbook without a plan ID, as older Clusterwright build kits contain it."""
+    """Return the plan's workbook without a plan ID, like those in older build kits."""
     return register_workbook(snapshot(row), "2026-12-23", row.version)
 
 
@@ -115,7 +115,10 @@ def edited(data, edit):
 
 
 def as_released(data):
-    """Return the workbook in the version 1.0.0 format, without the client and plan ID."""
+    """Convert the build workbook bytes ``data`` to the format of Clusterwright 1.0.0.
+
+    That format has no Client and Plan ID rows on the About sheet.
+    """
 
     def remove_new_rows(book):
         for cell in reversed(book["About"]["A"]):
@@ -132,7 +135,7 @@ def warns(web, row, data):
 
 
 @pytest.mark.slow
-def test_workbook_of_other_client_is_imported_only_after_warning(row, web):
+def test_importing_other_clients_workbook_shows_warning_and_requires_confirmation(row, web):
     other = a_plan_for("Globex", row, title="Globex cluster")
 
     shown = upload(web, row, filled_in(web, other, "Serial number", "7XK2"))
@@ -146,19 +149,23 @@ def test_workbook_of_other_client_is_imported_only_after_warning(row, web):
 
 
 @pytest.mark.slow
-def test_workbook_of_other_plan_with_same_title_and_client_warns(row, web):
+def test_importing_other_plans_workbook_shows_warning_even_with_same_title_and_client(row, web):
     twin = a_plan_for(snapshot(row).client.name, row)
 
     assert warns(web, row, filled_in(web, twin, "Serial number", "7XK2"))
 
 
 @pytest.mark.slow
-def test_build_kit_workbook_of_other_client_with_same_title_warns(row, web):
+def test_importing_other_clients_build_kit_workbook_shows_warning_even_with_same_plan_title(
+    row, web
+):
     assert warns(web, row, kit_workbook(a_plan_for("Globex", row)))
 
 
 @pytest.mark.slow
-def test_build_kit_workbook_warns_only_when_imported_into_other_plan(row, web, alice, monkeypatch):
+def test_build_kit_workbook_triggers_wrong_plan_warning_only_when_imported_into_other_plan(
+    row, web, alice, monkeypatch
+):
     monkeypatch.setattr(production, "build_plan", lambda claim: b"%PDF-")
     twin = a_plan_for(snapshot(row).client.name, row)
     job = request_document(row=twin, by=alice, options=ExportOptions(kind=BUILD_KIT))
@@ -170,14 +177,16 @@ def test_build_kit_workbook_warns_only_when_imported_into_other_plan(row, web, a
 
 
 @pytest.mark.slow
-def test_legacy_format_workbook_of_other_plan_warns(row, web):
+def test_importing_other_plans_legacy_format_workbook_shows_wrong_plan_warning(row, web):
     other = a_plan_for("Globex", row, title="Globex cluster")
 
     assert warns(web, row, as_released(kit_workbook(other)))
 
 
 @pytest.mark.slow
-def test_workbook_of_former_client_warns_until_client_is_confirmed(row, web, alice):
+def test_workbook_with_old_client_name_triggers_warning_until_user_confirms_same_client(
+    row, web, alice
+):
     row = a_plan_for("Contoso", row)
     workbooks = (filled_in(web, row, "Serial number", "7XK2"), as_released(kit_workbook(row)))
     row = changed(row, client=Client(name="Globex"))
@@ -188,7 +197,7 @@ def test_workbook_of_former_client_warns_until_client_is_confirmed(row, web, ali
 
 
 @pytest.mark.slow
-def test_workbook_from_undone_client_change_warns(row, web):
+def test_workbook_downloaded_after_client_change_triggers_warning_once_change_is_undone(row, web):
     row = a_plan_for("Contoso", row)
     own = kit_workbook(row)
     row = changed(row, client=Client(name="Globex"))
@@ -200,7 +209,9 @@ def test_workbook_from_undone_client_change_warns(row, web):
 
 
 @pytest.mark.slow
-def test_workbook_belongs_to_former_clients_plan_after_split(row, web, alice):
+def test_after_split_by_client_old_workbook_imports_without_warning_only_for_former_client(
+    row, web, alice
+):
     row = a_plan_for("Contoso", row)
     data = filled_in(web, row, "Serial number", "7XK2")
     row = changed(row, client=Client(name="Globex"))
@@ -214,7 +225,9 @@ def test_workbook_belongs_to_former_clients_plan_after_split(row, web, alice):
 @pytest.mark.parametrize(
     ("title", "name"), [("Main cluster", None), ("'=1+1 " + "long " * 38 + "name", "Contoso")]
 )
-def test_own_workbook_does_not_warn_after_plan_is_renamed(row, web, title, name):
+def test_uploading_plans_workbook_after_renaming_plan_gives_no_wrong_plan_warning(
+    row, web, title, name
+):
     row = a_plan_for(name, row, title=title)
     workbooks = {
         "download": filled_in(web, row, "Serial number", "7XK2"),
@@ -230,7 +243,7 @@ def test_own_workbook_does_not_warn_after_plan_is_renamed(row, web, title, name)
 
 
 @pytest.mark.slow
-def test_import_keeps_newer_value_after_plan_is_renamed(row, web):
+def test_workbook_import_keeps_value_changed_since_download_even_if_plan_was_renamed(row, web):
     data = filled_in(web, row, "Serial number", "on site")
     first, *others = snapshot(row).nodes
     row = changed(row, title="Another title", nodes=(replace(first, serial="ordered"), *others))

@@ -1,4 +1,4 @@
-"""Tests that the activity log records who removed evidence from a plan."""
+"""Tests that the activity log shows who removed a build log, a report or a step's completion."""
 
 import pytest
 from django.urls import reverse
@@ -23,7 +23,7 @@ def removals(row):
     return Event.objects.filter(plan_code=row.code, kind="evidence.removed")
 
 
-def test_removed_build_log_is_logged_once(web, alice, row):
+def test_removing_same_build_log_twice_creates_one_activity_event(web, alice, row):
     upload(web, row, a_record(a_line(row, a_step())))
 
     for _ in range(2):
@@ -68,7 +68,9 @@ def test_removed_cluster_report_is_logged(web, alice, bob, row):
     assert (event.by, event.words) == (alice, "removed the cluster report “a.json”")
 
 
-def test_cluster_report_evicted_by_api_upload_is_logged(client, alice, row, monkeypatch):
+def test_activity_log_records_old_cluster_report_dropped_when_api_upload_exceeds_limit(
+    client, alice, row, monkeypatch
+):
     monkeypatch.setattr(cluster_reports, "KEPT", 1)
     _, token = create_token(user=alice, name="Scheduled task", scope="write", days=1)
 

@@ -1,4 +1,4 @@
-"""Tests for the Validation page: the Test-Cluster forecast and uploaded validation reports."""
+"""Tests for the Validation page: predicted Test-Cluster results and uploaded reports."""
 
 import html
 import re
@@ -50,7 +50,9 @@ def example(team, alice):
 
 
 @pytest.mark.parametrize("name", ["article-fc", "half-done-2019", "s2d-4node-2022"])
-def test_forecast_lists_every_validation_test_with_reasons(sign_in, alice, example, name):
+def test_validation_page_lists_every_predicted_test_result_with_its_reasons(
+    sign_in, alice, example, name
+):
     row = example(name)
     plan = plan_json.loads((EXAMPLES / f"{name}.json").read_bytes())
     lines = forecast(plan, check(plan)).lines
@@ -63,8 +65,10 @@ def test_forecast_lists_every_validation_test_with_reasons(sign_in, alice, examp
     assert [line.name for line in lines if not all(each in text for each in line.reasons)] == []
 
 
-def test_forecast_lists_expected_failures_first_with_field_links(sign_in, alice, example):
-    """The counts include tests that run only on the finished cluster."""
+def test_validation_page_lists_predicted_failures_first_with_links_to_plan_fields(
+    sign_in, alice, example
+):
+    """The failure and warning counts include tests that run only on the finished cluster."""
     row = example("broken-everything")
 
     page = sign_in(alice).get(reverse("plan-validation", args=[row.code]))
@@ -75,7 +79,9 @@ def test_forecast_lists_expected_failures_first_with_field_links(sign_in, alice,
     assert f'<a href="{reverse("plan-cluster", args=[row.code])}' in failures
 
 
-def test_forecast_links_to_values_that_are_not_set(sign_in, alice, example):
+def test_validation_page_links_to_unset_values_that_predicted_results_depend_on(
+    sign_in, alice, example
+):
     row = example("half-done-2019")
 
     page = sign_in(alice).get(reverse("plan-validation", args=[row.code]))
@@ -84,7 +90,7 @@ def test_forecast_links_to_values_that_are_not_set(sign_in, alice, example):
     assert f'Not set: <a href="{reverse("plan", args=[row.code])}' in page.text
 
 
-def test_viewer_sees_forecast_without_upload_form(sign_in, bob, example):
+def test_viewer_sees_validation_page_without_upload_form(sign_in, bob, example):
     row = example("article-fc")
     models.Membership.objects.filter(user=bob).update(role="viewer")
 
@@ -102,7 +108,7 @@ def test_report_with_wrong_file_extension_is_rejected(sign_in, alice, row):
 
 
 @pytest.mark.slow
-def test_uploaded_report_is_compared_with_forecast(sign_in, alice, row):
+def test_uploaded_validation_report_is_compared_with_predicted_results(sign_in, alice, row):
     page = upload(sign_in(alice), row, DATA)
 
     assert "Report uploaded." in page.text
@@ -146,7 +152,9 @@ def test_invalid_report_file_is_rejected_with_specific_error(sign_in, alice, row
 
 
 @pytest.mark.slow
-def test_upload_over_report_limit_asks_user_to_remove_report(sign_in, alice, row, monkeypatch):
+def test_upload_asks_user_to_remove_a_report_when_plan_has_maximum_number_of_reports(
+    sign_in, alice, row, monkeypatch
+):
     monkeypatch.setattr(validation, "MAX_FILES", 0)
 
     page = upload(sign_in(alice), row, DATA)

@@ -1,4 +1,4 @@
-"""Tests for comparing one cluster with several and creating a plan for each cluster."""
+"""Tests for comparing single-cluster and multi-cluster designs and creating a plan per cluster."""
 
 from dataclasses import replace
 
@@ -66,7 +66,9 @@ def test_vm_groups_with_same_cluster_name_share_one_cluster(sign_in, alice, row)
     assert PlanRow.objects.count() == 1
 
 
-def test_each_cluster_gets_plan_with_own_imported_vms_and_hosts(sign_in, alice, row):
+def test_plan_created_for_each_cluster_gets_only_that_clusters_imported_vms_and_hosts(
+    sign_in, alice, row
+):
     sign_in(alice).post(address(row, "plan-servers-clusters-create"))
 
     production, dmz = PlanRow.objects.exclude(pk=row.pk).order_by("pk")

@@ -81,7 +81,10 @@ def test_skipped_price_list_rows_are_reported(web, row):
 
 
 def test_team_price_list_provides_server_choices_automatically(web, row, team):
-    """Configurations of one model are named by size, and totals use the servers' currency."""
+    """Configurations of the same server model are labeled with their cores and memory.
+
+    Totals are shown in the currency of the server prices.
+    """
     for position, (cores, memory_gib, cents) in enumerate(
         [(32, 256, 1_000_000), (64, 1024, 3_000_000)]
     ):
@@ -118,14 +121,14 @@ def test_sizing_assumptions_are_loaded_from_and_saved_to_plan(web, row):
     assert form_data(page, "inputs")["ratio"] == ["4"]
 
 
-def test_licenses_without_price_in_server_currency_are_not_priced(web, row):
+def test_license_cost_is_left_out_when_no_license_price_is_in_currency_of_server_price(web, row):
     page = web.post(address(row), {**SMALL, "price_1": "EUR 10000"}, follow=True)
 
     assert "without Windows Server licences: enter their price below" in page.text
     assert "Open: no price in EUR" in page.text
 
 
-def test_edition_without_price_is_marked_as_not_compared(web, row, team):
+def test_windows_server_edition_without_price_is_marked_as_not_compared(web, row, team):
     name = "Windows Server Datacenter"
     listed = {"kind": "licences", "name": name, "cents": 592_000, "currency": "EUR"}
     ListPrice.objects.create(team=team, position=0, **listed)
@@ -193,7 +196,9 @@ def test_choosing_server_creates_complete_plan_without_blockers(web, row):
 
 
 @pytest.mark.slow
-def test_second_cluster_of_deal_continues_names_and_ip_addresses(web, row, team, alice):
+def test_second_cluster_of_deal_numbers_its_names_and_ip_addresses_after_first_clusters(
+    web, row, team, alice
+):
     other = create_plan(team=team, plan=stored(row), by=alice)
     PlanRow.objects.filter(pk=row.pk).update(cluster="Production")
     PlanRow.objects.filter(pk=other.pk).update(cluster="DMZ", option_of=row)

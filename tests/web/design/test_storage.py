@@ -8,7 +8,9 @@ from tests.support.builders import a_node, a_plan
 pytestmark = pytest.mark.django_db
 
 
-def test_storage_page_shows_type_first_and_volumes_on_own_tab(sign_in, team, alice):
+def test_storage_page_shows_storage_type_on_first_tab_and_volumes_on_separate_tab(
+    sign_in, team, alice
+):
     plan = a_plan(a_node(), storage=Storage(type="iscsi", volumes=(Volume(name="CSV01"),)))
     row = create_plan(team=team, plan=plan, by=alice)
     web = sign_in(alice)

@@ -1,4 +1,7 @@
-"""Tests for marking, counting and confirming assumed values in plan forms and grids."""
+"""Tests for marking, counting and confirming assumed values in plan forms and grids.
+
+An assumed value is one that the app filled in and that no user has confirmed yet.
+"""
 
 import re
 from dataclasses import replace
@@ -55,7 +58,7 @@ def test_plan_without_assumptions_shows_no_assumed_markers(web, team, alice):
         assert "ssumed" not in web.get(step(row, section.slug)).content.decode()
 
 
-def test_assumed_field_shows_reason_and_assumed_cell_is_marked(web, row):
+def test_assumed_value_shows_its_reason_in_form_field_and_a_marker_in_grid_cell(web, row):
     found = assumed(row)
     place = next(each for each in found if each.startswith("storage/mpio/"))
     page = web.get(step(row, "storage")).content.decode()
@@ -82,7 +85,9 @@ def test_confirming_one_field_leaves_other_fields_assumed(web, row):
     ("slug", "name"),
     [("vms", "vms-0-disks-volume"), ("adapters/interfaces", "meets-1-0-via")],
 )
-def test_confirming_cell_confirms_all_values_in_cell(web, row, slug, name):
+def test_confirming_grid_cell_confirms_every_assumed_value_that_the_cell_represents(
+    web, row, slug, name
+):
     url, before = step(row, slug), assumed(row)
     page = web.get(url).content.decode()
     place = re.search(rf'data-assumed="([^"]*)"[^>]*(?:><\w+[^>]*)? name="{name}"', page)[1]
@@ -105,7 +110,9 @@ def test_confirming_cell_confirms_all_values_in_cell(web, row, slug, name):
         ("Server features", "servers/nodes/1", r"div_id_item-\w+"),
     ],
 )
-def test_change_link_points_to_first_assumed_field(web, row, title, slug, cell):
+def test_change_link_of_assumption_on_questions_page_points_to_its_first_field(
+    web, row, title, slug, cell
+):
     questions = web.get(reverse("plan-questions", args=[row.code])).text
     link = re.search(rf'href="([^"]*)">Change<span class="visually-hidden">: {title}<', questions)[
         1

@@ -1,4 +1,4 @@
-"""Tests that empty IP address fields suggest a free address, which only a button fills in."""
+"""Tests that empty IP address fields suggest a free address, which is filled in only on request."""
 
 import pytest
 
@@ -19,7 +19,9 @@ FIELDS = {
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("tab", FIELDS)
-def test_address_button_fills_empty_addresses_on_current_page_only(web, team, alice, tab):
+def test_button_fills_suggested_ip_addresses_into_empty_fields_on_current_page_only(
+    web, team, alice, tab
+):
     before = example("iscsi-2node-2025")
     plan = before
     for place in FIELDS.values():

@@ -1,4 +1,8 @@
-"""Tests for a section's findings panel: counts, meters, diagram, questions and acceptance."""
+"""Tests for the findings panel on the page of a plan section.
+
+They cover finding counts, capacity meters, the network diagram, open questions and accepting
+findings.
+"""
 
 import json
 from dataclasses import replace
@@ -65,7 +69,9 @@ def test_panel_counts_match_listed_findings_and_questions(web, stored):
     assert list(counts) == [level for level in rules.Level if level in counts]
 
 
-def test_open_questions_are_listed_separately_with_overflow_collapsed(web, stored):
+def test_panel_lists_open_questions_apart_from_findings_and_collapses_those_over_the_limit(
+    web, stored
+):
     context = panel_of(web, stored("half-done-2019"), "platform")
 
     assert all(fold.level is not rules.Level.UNKNOWN for fold in context["folds"])
@@ -74,13 +80,17 @@ def test_open_questions_are_listed_separately_with_overflow_collapsed(web, store
 
 
 @pytest.mark.parametrize(("name", "said"), [("half-done-2019", False), ("fc-8node-2025", True)])
-def test_empty_state_appears_only_without_findings_or_questions(web, stored, name, said):
+def test_panel_shows_empty_state_only_when_there_are_no_findings_or_questions(
+    web, stored, name, said
+):
     page = web.get(step_url(stored(name), "networks")).content.decode()
 
     assert ("No findings on this page" in page) is said
 
 
-def test_later_stage_questions_are_listed_separately_with_stage(web, stored):
+def test_questions_due_at_later_project_stage_are_listed_separately_and_name_that_stage(
+    web, stored
+):
     plan = example("iscsi-2node-2025")
     nodes = tuple(replace(node, certification=None) for node in plan.nodes)
 
@@ -124,7 +134,7 @@ def test_memory_meter_appears_only_in_sections_that_affect_memory(web, sized, sl
 
 
 @pytest.mark.slow
-def test_only_htmx_response_announces_finding_counts(web, stored):
+def test_finding_counts_are_announced_to_screen_readers_only_in_htmx_response(web, stored):
     row = stored()
     url = step_url(row, "platform")
     first = web.get(url)
@@ -221,7 +231,9 @@ def test_finding_about_unsaved_changes_cannot_be_accepted(web, stored):
     assert now().accepted == ()
 
 
-def test_concurrent_acceptance_is_kept_and_error_names_colleague(web, stored, bob):
+def test_accepting_finding_just_accepted_by_colleague_shows_error_and_keeps_first_acceptance(
+    web, stored, bob
+):
     row = stored()
     context = panel_of(web, row, "platform")
     fold = next(f for f in context["folds"] if len(f.to_accept) == 1)
@@ -267,7 +279,7 @@ def test_panel_links_to_finding_anchor_on_findings_page(web, stored):
 
 
 @pytest.mark.slow
-def test_accepted_notice_reuses_button_id_to_keep_focus(web, stored):
+def test_notice_that_replaces_accept_button_keeps_its_element_id_for_keyboard_focus(web, stored):
     row = stored()
     context = panel_of(web, row, "platform")
     fold = next(f for f in context["folds"] if f.to_accept and len(f.places) == 1)

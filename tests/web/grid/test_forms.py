@@ -256,7 +256,7 @@ def test_cleared_certification_becomes_none():
     assert part(Nic, a_nic(certification=Certification())).certification == Certification()
 
 
-def test_dynamic_memory_settings_exist_only_in_dynamic_mode():
+def test_vm_has_dynamic_memory_settings_only_when_dynamic_memory_is_selected():
     fixed = part(Vm, name="VM")
     dynamic = part(Vm, name="VM", dynamic_memory="dynamic", dynamic_memory_minimum_gib="1")
 
@@ -265,7 +265,7 @@ def test_dynamic_memory_settings_exist_only_in_dynamic_mode():
     assert part(Vm, dynamic, dynamic_memory="fixed").dynamic_memory is None
 
 
-def test_new_object_gets_plan_format_defaults():
+def test_object_created_in_form_gets_default_values_of_its_plan_class():
     assert part(Network, name="LAN") == Network(name="LAN")
     assert part(Vm, name="VM") == Vm(name="VM", virtual_fibre_channel=False)
 
@@ -287,7 +287,7 @@ def test_live_migration_networks_keep_order_of_preference():
 
 
 @pytest.mark.parametrize("count", [24, 25], ids=["ticked", "as lines"])
-def test_name_list_takes_lines_instead_of_checkboxes_when_long(count):
+def test_multi_select_with_many_choices_takes_one_name_per_line_instead_of_checkboxes(count):
     plan = a_plan(vms=tuple(a_vm(f"VM{index}") for index in range(count)))
     typed = ["VM1", "VM2"] if count == 24 else "vm1\nVM2"
 

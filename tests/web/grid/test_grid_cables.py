@@ -28,7 +28,7 @@ def with_all_columns(web, row):
     return web.post(page, {**form_data(web.get(page)), "columns-nics": "more"})
 
 
-def test_cable_columns_appear_only_with_more_columns(web, row):
+def test_cable_columns_appear_only_when_more_columns_toggle_is_on(web, row):
     usual = form_data(web.get(tab_url(row.code, "adapters/nics")))
     every = form_data(with_all_columns(web, row))
 
@@ -62,7 +62,7 @@ def test_cable_length_is_saved_and_can_be_cleared(web, row):
 
 
 @pytest.mark.slow
-def test_filling_down_suggested_cable_color_stores_no_value(web, row):
+def test_filling_down_empty_cable_color_stores_nothing_instead_of_the_suggested_color(web, row):
     page = tab_url(row.code, "adapters/nics")
     before = dumps(now(row))
 

@@ -40,7 +40,7 @@ def nodes(row):
     return snapshot(PlanRow.objects.get(pk=row.pk)).nodes
 
 
-def test_value_shared_by_all_rows_is_shown_and_edited_once(web, row):
+def test_value_shared_by_all_grid_rows_is_shown_and_edited_in_single_field(web, row):
     page = web.get(nodes_page(row))
     data = form_data(page)
 
@@ -54,7 +54,7 @@ def test_value_shared_by_all_rows_is_shown_and_edited_once(web, row):
     ]
 
 
-def test_invalid_shared_value_shows_error_at_shared_field(web, row):
+def test_invalid_value_in_field_shared_by_all_rows_shows_error_at_that_field(web, row):
     data = form_data(web.get(nodes_page(row)))
 
     page = web.post(nodes_page(row), {**data, "all-nodes-memory_gib": "lots", "stay": "1"}).text

@@ -42,7 +42,11 @@ def url(row, slug):
 
 
 def sent(web, address, button="stay", **values):
-    """Submit a page's form with changed ``values``; ``__`` in a key stands for a hyphen."""
+    """Submit the form at the URL ``address`` with changed ``values`` and return the response.
+
+    ``button`` is the name of the submit button to press. In the keys of ``values``, ``__`` stands
+    for a hyphen in the field name.
+    """
     data = form_data(web.get(address))
     data.update({key.replace("__", "-"): value for key, value in values.items()})
     return web.post(address, {**data, button: "1"})
@@ -63,7 +67,7 @@ def test_invalid_or_excessive_row_count_gets_400(web, stored, total, button):
     assert answer.status_code == 400
 
 
-def test_interfaces_follow_nics_that_swap_names(web, stored):
+def test_swapping_two_nic_names_keeps_each_interface_on_its_original_nic(web, stored):
     meets = (an_interface("LAN", "NIC1"), an_interface("SAN", "NIC2"))
     node = a_node("HV01", nics=(a_nic("NIC1"), a_nic("NIC2")), interfaces=meets)
     row = stored(a_plan(node, networks=(a_network("LAN"), a_network("SAN"))))
@@ -77,7 +81,9 @@ def test_interfaces_follow_nics_that_swap_names(web, stored):
 
 
 @pytest.mark.parametrize("owner", ["SAN1", "san1"])
-def test_new_port_is_added_to_array_that_currently_has_given_name(web, stored, owner):
+def test_new_port_goes_to_array_that_now_has_the_typed_name_if_arrays_were_renamed_meanwhile(
+    web, stored, owner
+):
     storage = Storage(type="iscsi", arrays=(StorageArray(name="SAN1"),))
     row = stored(a_plan(storage=storage))
     address = url(row, "storage/ports")
@@ -98,7 +104,7 @@ def test_new_port_is_added_to_array_that_currently_has_given_name(web, stored, o
     assert ports == {"SAN0": [], "SAN1": ["P1"]}
 
 
-def test_accepted_findings_follow_renamed_array_and_port(web, stored):
+def test_findings_stay_accepted_after_their_array_and_port_are_renamed(web, stored):
     array = StorageArray(name="SAN1", ports=(ArrayPort(name="P1"),))
     about = [accepted("storage/arrays/SAN1/ports/P1"), accepted("storage/arrays/SAN1")]
     storage = Storage(type="iscsi", arrays=(array,))
@@ -111,7 +117,7 @@ def test_accepted_findings_follow_renamed_array_and_port(web, stored):
     assert subjects == ["storage/arrays/SAN9/ports/A1", "storage/arrays/SAN9"]
 
 
-def test_acceptance_of_removed_node_is_dropped_when_name_is_reused(web, stored):
+def test_accepted_finding_of_removed_node_does_not_pass_to_node_that_takes_its_name(web, stored):
     nodes = (a_node("HV01"), a_node("HV02"))
     about = (accepted("nodes/HV01"), replace(accepted("nodes/HV02"), rule="other-rule"))
     row = stored(a_plan(*nodes, accepted=about))
@@ -122,7 +128,7 @@ def test_acceptance_of_removed_node_is_dropped_when_name_is_reused(web, stored):
     assert [(e.rule, e.subject) for e in now(row).accepted] == [("other-rule", "nodes/HV01")]
 
 
-def test_copy_network_layout_keeps_two_addresses_in_one_network():
+def test_copying_network_layout_keeps_both_ip_addresses_of_node_with_two_in_one_network():
     def node(name, first, second):
         meets = (an_interface("SAN", "NIC1", first), an_interface("SAN", "NIC2", second))
         return a_node(name, nics=(a_nic("NIC1"), a_nic("NIC2")), interfaces=meets)
@@ -136,7 +142,7 @@ def test_copy_network_layout_keeps_two_addresses_in_one_network():
     assert copy_network_layout(plan, 0) == plan
 
 
-def test_copy_network_layout_keeps_address_when_nic_changes():
+def test_copying_network_layout_keeps_nodes_ip_address_when_interface_moves_to_other_nic():
     plan = a_plan(
         a_node("HV01", nics=(a_nic("A"),), interfaces=(an_interface("LAN", "A", "10.0.0.1"),)),
         a_node("HV02", nics=(a_nic("B"),), interfaces=(an_interface("LAN", "B", "10.0.0.9"),)),
@@ -149,7 +155,9 @@ def test_copy_network_layout_keeps_address_when_nic_changes():
 
 
 @pytest.mark.slow
-def test_virtual_switch_follows_nic_name_swap_only_if_all_nodes_swap(web, stored):
+def test_virtual_switch_uplink_name_changes_only_when_nic_names_are_swapped_on_all_nodes(
+    web, stored
+):
     nics = (a_nic("NIC1"), a_nic("NIC2"))
     switch = VirtualSwitch(name="VMs", via="NIC1")
     nodes = (a_node("HV01", nics=nics), a_node("HV02", nics=nics))
@@ -176,7 +184,9 @@ def forms_made(web, row, monkeypatch, address, data):
     return len(made)
 
 
-def test_paste_builds_same_number_of_forms_regardless_of_vm_count(web, stored, monkeypatch):
+def test_number_of_django_forms_built_for_a_paste_does_not_grow_with_vm_count(
+    web, stored, monkeypatch
+):
     costs = []
     for number in (1, 300):
         row = stored(a_plan(vms=tuple(a_vm(f"VM{index:03}") for index in range(number))))
@@ -200,7 +210,9 @@ def test_pasted_row_for_vm_on_other_page_changes_only_pasted_field(web, stored):
     assert now(row).vms == (*vms[:30], replace(vms[30], vcpus=4), *vms[31:])
 
 
-def test_references_to_removed_rows_are_looked_up_in_one_call(web, stored, monkeypatch):
+def test_removing_several_grid_rows_searches_plan_for_references_only_once(
+    web, stored, monkeypatch
+):
     row = stored(a_plan(vms=tuple(a_vm(f"VM{index}") for index in range(3))))
     asked = []
     find = page_grid.references_to

@@ -43,7 +43,11 @@ def url(row, slug, query=""):
 
 
 def sent(web, address, button="stay", **values):
-    """Submit a page's form with changed ``values``; ``__`` in a key stands for a hyphen."""
+    """Submit the form at the URL ``address`` with changed ``values`` and return the response.
+
+    ``button`` is the name of the submit button to press. In the keys of ``values``, ``__`` stands
+    for a hyphen in the field name.
+    """
     data = form_data(web.get(address))
     data.update({key.replace("__", "-"): value for key, value in values.items()})
     return web.post(address, {**data, button: "1"})
@@ -122,7 +126,7 @@ def test_invalid_cell_shows_error_at_cell_and_in_summary(web, stored, cell, text
     assert form_data(answer)[cell] == [text]
 
 
-def test_references_follow_volumes_that_swap_names(web, stored):
+def test_swapping_two_volume_names_keeps_vm_disks_on_their_original_volumes(web, stored):
     row = stored("fc-8node-2025")
     before = now(row)
     one, two = (volume.name for volume in before.storage.volumes[:2])
@@ -136,7 +140,7 @@ def test_references_follow_volumes_that_swap_names(web, stored):
     assert [[disk.volume for disk in vm.disks].count(two) for vm in after.vms] == users
 
 
-def test_interfaces_follow_nic_renamed_in_grid(web, stored):
+def test_renaming_nic_in_grid_updates_interfaces_that_use_it(web, stored):
     row = stored("article-3nic-iscsi")
     before = now(row)
     nic = before.nodes[0].nics[2].name
@@ -243,7 +247,7 @@ def test_removing_referenced_volume_requires_confirmation(web, stored):
     assert volume not in names
 
 
-def test_findings_panel_warns_that_removed_row_is_still_in_use(web, stored):
+def test_findings_panel_warns_that_object_in_removed_row_is_still_referenced(web, stored):
     node = a_node("HV01", nics=(a_nic("NIC1"),), interfaces=(an_interface("LAN"),))
     row = stored(a_plan(node, networks=(a_network("LAN", "management"),)))
     address = url(row, "networks")
@@ -276,7 +280,7 @@ def test_disk_size_and_vlan_cells_create_vm_disk_and_nic(web, stored):
     assert [(nic.name, nic.vlan) for nic in vm.nics] == [("NIC1", 20)]
 
 
-def test_copying_node_saves_edits_and_continues_names_and_addresses(web, stored):
+def test_copying_node_saves_pending_edits_and_gives_copies_next_names_and_ip_addresses(web, stored):
     node = a_node(
         "HV01",
         memory_gib=256,
@@ -324,7 +328,7 @@ def test_copying_node_rejects_invalid_count(web, stored, count):
     assert len(now(row).nodes) == 1
 
 
-def test_copy_network_layout_keeps_node_specific_ports_and_wwpns():
+def test_copying_network_layout_to_other_nodes_keeps_their_switch_ports_and_wwpns():
     model = a_node(
         "HV01",
         nics=(a_nic("A", card="Slot 1", switch_port="1/1"), a_nic("B")),
@@ -370,7 +374,7 @@ def test_node_copies_use_every_free_address_except_router_address():
     assert addresses == [*(f"10.0.0.{octet}" for octet in (5, 6, 2, 3, 4)), None]
 
 
-def test_cell_that_differs_from_majority_is_marked(web, stored):
+def test_cell_that_differs_from_most_other_values_in_its_column_is_marked(web, stored):
     nodes = tuple(a_node(f"HV0{number}", memory_gib=256) for number in (1, 2, 3))
     row = stored(a_plan(*nodes[:2], replace(nodes[2], memory_gib=128)))
 
@@ -390,7 +394,7 @@ def test_cell_that_differs_from_majority_is_marked(web, stored):
         ((None, 2, 1, 1), 1),
     ],
 )
-def test_most_common_returns_most_frequent_value_only_if_values_differ(values, expected):
+def test_find_usual_value_returns_most_frequent_value_only_if_values_differ(values, expected):
     assert find_usual_value(values) == expected
 
 
@@ -461,7 +465,7 @@ def test_pasted_invalid_choice_stays_in_form_and_is_not_saved(web, stored):
 
 
 @pytest.mark.slow
-def test_paste_over_row_limit_reports_how_many_rows_were_taken(web, stored):
+def test_pasting_more_rows_than_limit_reports_how_many_rows_were_added(web, stored):
     row = stored(a_plan())
     text = "\n".join(f"VM{index}\t1\t2" for index in range(MAX_ROWS + 5))
 
@@ -549,7 +553,7 @@ def test_viewer_sees_read_only_table_instead_of_grid(
     assert "data-grid" not in page
 
 
-def test_live_findings_link_to_grid_row_or_cell(web, stored):
+def test_findings_about_unsaved_input_link_to_grid_row_or_cell(web, stored):
     row = stored("iscsi-6node-2022")
     address = url(row, "nodes")
     data = form_data(web.get(address))
@@ -657,7 +661,7 @@ def two_volumes():
     return Storage(volumes=(Volume(name="CSV1"), Volume(name="CSV2")))
 
 
-def test_shared_volume_cell_updates_all_disks_of_vm(web, stored):
+def test_editing_volume_cell_of_vm_with_all_disks_on_one_volume_moves_every_disk(web, stored):
     row = stored(a_plan(vms=(a_vm_with_disks("CSV1", "CSV1"),), storage=two_volumes()))
     address = url(row, "vms")
 

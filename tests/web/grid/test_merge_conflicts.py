@@ -123,7 +123,9 @@ def test_conflict_is_shown_again_when_colleague_changes_value_again(web, row, ne
 @pytest.mark.parametrize(
     "extra", [{"seen": "x"}, {"seen": ""}, {"seen": "99"}, {VLAN: "both", "seen": "2"}]
 )
-def test_invalid_conflict_choice_or_seen_version_saves_nothing(web, row, network, bob, extra):
+def test_conflict_form_with_invalid_choice_or_revision_number_saves_nothing(
+    web, row, network, bob, extra
+):
     mine = {**form_data(web.get(network)), "item-vlan": "12", VLAN: "mine"}
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
 
@@ -134,7 +136,9 @@ def test_invalid_conflict_choice_or_seen_version_saves_nothing(web, row, network
 
 
 @pytest.mark.slow
-def test_conflict_with_own_save_is_attributed_to_other_window(web, row, network, alice):
+def test_conflict_with_same_users_other_save_says_it_was_made_in_another_window(
+    web, row, network, alice
+):
     mine = {**form_data(web.get(network)), "item-vlan": "12"}
     save_plan(row=row, plan=lan(vlan=11), version=1, by=alice)
 
@@ -166,7 +170,7 @@ def test_changes_to_different_fields_are_merged_with_notice(web, row, network, b
     assert stored() == lan(vlan=11, mtu=9000)
 
 
-def test_edit_saves_to_correct_item_after_earlier_item_is_removed(web, row, bob):
+def test_edit_is_saved_to_correct_item_after_item_above_it_in_list_is_removed(web, row, bob):
     page = reverse("plan-item", args=[row.code, "networks", "networks", 2])
     mine = {**form_data(web.get(page)), "item-vlan": "21"}
     save_plan(row=row, plan=replace(BASE, networks=BASE.networks[1:]), version=1, by=bob)
@@ -201,7 +205,9 @@ def test_reference_to_concurrently_removed_network_shows_error(web, row, bob):
     assert form_data(answer)["live_migration-networks_0"] == ["SAN"]
 
 
-def test_live_check_of_stale_version_shows_no_conflict_and_saves_nothing(web, row, network, bob):
+def test_htmx_check_of_form_for_outdated_revision_shows_no_conflict_and_saves_nothing(
+    web, row, network, bob
+):
     mine = {**form_data(web.get(network)), "item-vlan": "12"}
     save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
 
@@ -247,7 +253,7 @@ def undo_form(answer):
     return found and (found[1], {"version": found[2], "back": found[3]}, found[4])
 
 
-def test_save_offers_undo_and_undo_offers_redo(web, row, network):
+def test_undo_button_appears_after_save_and_redo_button_after_undo(web, row, network):
     saved = web.post(network, {**form_data(web.get(network)), "item-vlan": "12", "stay": "1"})
     page = web.get(saved["Location"])
     address, fields, word = undo_form(page)

@@ -32,9 +32,10 @@ def item(row, *where):
 
 
 def refused(web, address, typed):
-    """Submit a form that will be rejected, and return its data and Create buttons.
+    """Submit the form at ``address`` with the field values ``typed``, and expect a rejection.
 
-    The buttons are returned as a dict that maps each label to the button's value.
+    Return the data of the redisplayed form, and a dict that maps the label of each Create button
+    (which adds a missing object) to the button's value.
     """
     answer = web.post(address, {**form_data(web.get(address)), **typed, "stay": "1"})
     assert answer.status_code == 200
@@ -45,7 +46,11 @@ def refused(web, address, typed):
 
 
 def create(web, address, typed, label):
-    """Submit ``typed``, expect a rejection, and then press the Create button with ``label``."""
+    """Submit the field values ``typed``, which name a missing object, then create that object.
+
+    ``label`` is the label of the Create button to press on the rejected form. Return the redirect
+    response.
+    """
     data, offers = refused(web, address, typed)
     answer = web.post(address, {**data, "create": offers[label]})
     assert answer.status_code == 302, answer.text[:3000]
@@ -63,7 +68,9 @@ def create(web, address, typed, label):
         ("vms", "vms-0-disks-volume", "Create volume New 1"),
     ],
 )
-def test_create_button_adds_unknown_object_and_saves_cell(web, row, slug, field, label):
+def test_create_button_adds_missing_object_named_in_cell_and_saves_the_cell(
+    web, row, slug, field, label
+):
     address = section(row, slug)
 
     answer = create(web, address, {field: "New 1"}, label)
@@ -82,8 +89,11 @@ def test_unknown_node_of_new_nic_can_be_created_on_save(web, row):
     assert now(row).nodes[2] == a_node("HV09", nics=(a_nic("NIC1"),))
 
 
-def test_two_unknown_names_can_be_created_one_at_a_time(web, row):
-    """The first click cannot save the page yet, so the second must create both switches."""
+def test_two_missing_switches_can_be_created_by_clicking_their_create_buttons_in_turn(web, row):
+    """The first click saves nothing because one switch is still missing.
+
+    The second click must therefore create both switches.
+    """
     address = section(row, "adapters")
     data, offers = refused(web, address, {"nics-0-switch": "SW-A", "nics-1-switch": "SW-B"})
     assert list(offers) == ["Create switch SW-A", "Create switch SW-B", "Create all 2"]
@@ -122,7 +132,7 @@ def test_findings_panel_offers_create_button_before_saving(web, row):
 
 
 @pytest.mark.slow
-def test_new_name_field_on_item_page_creates_and_assigns_object(web, row):
+def test_typing_new_name_for_reference_on_item_page_creates_that_object_and_selects_it(web, row):
     node = item(row, "servers", "nodes", 1)
     adapters = item(row, "networks", "nodes", 1)
     vm = item(row, "requirements", "vms", 1)

@@ -20,7 +20,11 @@ ROWS = "Look, then save."
 
 
 def put(text, spec=lists.VMS, plan=None, **posted):
-    """Paste ``text`` into a grid and return its non-empty values by input name, and messages."""
+    """Paste ``text`` into the grid that ``spec`` defines, and return (values, messages).
+
+    ``values`` holds the resulting non-empty form values by input name, and ``messages`` holds the
+    notices for the user. ``posted`` is further form data to send with the paste.
+    """
     plan = plan or a_plan(a_node("HV01"))
     data = QueryDict(mutable=True)
     data.update({f"{spec.name}-total": "0", f"{spec.name}-text": text})
@@ -147,7 +151,7 @@ def test_legacy_headers_and_values_are_still_accepted(spec, header, value, field
     assert said == [f"1 row was put in. {ROWS}"]
 
 
-def test_rows_without_headers_follow_grid_column_order():
+def test_rows_pasted_without_headers_are_mapped_to_columns_in_grid_order():
     values, _ = put("SQL01\t2\t8\t32")
 
     assert [values[f"0-{key}"] for key in ("name", "count", "vcpus", "memory_gib")] == [
@@ -184,7 +188,9 @@ def test_large_memory_values_without_unit_are_read_as_mib():
         (storage_lists.VOLUMES, "Name\tSize\nV1\t4398046511104", "size_gib", "4096", "bytes"),
     ],
 )
-def test_implausibly_large_amounts_are_read_in_smaller_unit(spec, text, field, value, unit):
+def test_implausibly_large_pasted_number_without_unit_is_read_as_mib_mbit_or_bytes(
+    spec, text, field, value, unit
+):
     values, said = put(text, spec)
 
     assert values[f"0-{field}"] == value
@@ -205,7 +211,7 @@ def test_row_without_name_is_skipped_and_reported():
     assert "“16” was left out: it has no name." in said
 
 
-def test_merged_node_cell_applies_to_rows_below():
+def test_node_name_in_merged_spreadsheet_cell_applies_to_pasted_rows_below_it():
     plan = a_plan(a_node("HV01"), a_node("HV02"))
 
     values, _ = put("Server\tName\nHV01\tL1\n\tL2\nHV02\tL1", lists.NICS, plan)
@@ -245,7 +251,7 @@ def test_several_sizes_in_pasted_row_create_several_disks(sign_in, alice, row, t
     assert new.disks == tuple(VmDisk(name=name, size_gib=size) for name, size in sizes)
 
 
-def test_pasted_rows_without_names_fill_down_from_selected_row():
+def test_rows_pasted_without_name_column_update_consecutive_rows_starting_at_selected_row():
     plan = a_plan(vms=(a_vm("A"), a_vm("B")))
     page = {"vms__total": "2", "vms__0__was": "A", "vms__0__name": "A", "vms__1__was": "B"}
 

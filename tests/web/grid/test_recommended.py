@@ -20,7 +20,7 @@ def row(team, alice):
 
 
 @pytest.mark.slow
-def test_recommended_button_fills_open_fields_and_keeps_typed_values(web, row):
+def test_recommended_values_button_fills_empty_fields_and_keeps_typed_values(web, row):
     url = tab_url(row.code, "platform")
     page = web.get(url)
     offered = re.search(
@@ -38,7 +38,7 @@ def test_recommended_button_fills_open_fields_and_keeps_typed_values(web, row):
     assert "Done: " in answer.content.decode()
 
 
-def test_recommended_button_is_hidden_without_recommended_values(web, row):
+def test_recommended_values_button_is_hidden_when_there_is_nothing_to_recommend(web, row):
     page = web.get(tab_url(row.code, "nodes")).content.decode()
 
     assert 'name="recommended"' not in page

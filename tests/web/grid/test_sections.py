@@ -43,7 +43,10 @@ def item_url(row, slug, kind, number):
 
 
 def pages_of(row):
-    """Yield the URL of each tab and of the first, second, middle and last item of each list."""
+    """Yield the URL of every tab of the plan's sections, and of a sample of its item pages.
+
+    For each list, such as the nodes or VMs, the sample is the first, second, middle and last item.
+    """
     plan = snapshot(row)
     for step in PLAN_SECTIONS:
         yield from (step.url(row.code, tab) for tab in step.tabs)
@@ -144,7 +147,7 @@ def test_duplicate_name_shows_error_at_name_field(web, stored):
     assert now(row).nodes[1].name == "HV02"
 
 
-def test_references_follow_renamed_network(web, stored):
+def test_renaming_network_updates_interfaces_that_refer_to_it(web, stored):
     row = stored("article-3nic-iscsi")
     network = now(row).networks[0].name
     users = [each for n in now(row).nodes for each in n.interfaces if each.network == network]
@@ -159,7 +162,7 @@ def test_references_follow_renamed_network(web, stored):
 
 
 @pytest.mark.slow
-def test_interfaces_follow_nic_renamed_on_item_page(web, stored):
+def test_renaming_nic_on_node_page_updates_interfaces_that_use_it(web, stored):
     row = stored("article-3nic-iscsi")
     node = now(row).nodes[0]
     used = next(each.via for each in node.interfaces if each.via in {n.name for n in node.nics})
@@ -196,7 +199,7 @@ def test_add_and_copy_row_buttons_keep_input_without_saving(web, stored, button,
 
 
 @pytest.mark.slow
-def test_copied_and_removed_rows_are_applied_on_save(web, stored):
+def test_copying_and_removing_rows_takes_effect_when_page_is_saved(web, stored):
     row = stored()
     url = item_url(row, "networks", "nodes", 1)
     data = {**form_data(web.get(url)), "copy-nics-1": "1"}
@@ -286,7 +289,9 @@ def test_confirmed_removal_deletes_item_and_references(web, stored):
     assert gone not in [each.network for node in plan.nodes for each in node.interfaces]
 
 
-def test_remove_button_targets_correct_item_after_list_shifts(web, stored, alice):
+def test_remove_button_removes_intended_item_after_earlier_item_was_concurrently_removed(
+    web, stored, alice
+):
     row = stored()
     plan = now(row)
     names = [vm.name for vm in plan.vms]
@@ -298,7 +303,9 @@ def test_remove_button_targets_correct_item_after_list_shifts(web, stored, alice
     assert [vm.name for vm in now(row).vms] == names[2:]
 
 
-def test_conflict_keeps_input_and_choosing_own_value_saves(web, stored, bob):
+def test_edit_conflict_keeps_users_input_and_saves_it_once_user_chooses_their_value(
+    web, stored, bob
+):
     row = stored()
     url = step_url(row, "quorum")
     mine = {**form_data(web.get(url)), "quorum-witness_type": "cloud", "stay": "1"}
@@ -332,7 +339,7 @@ def test_concurrent_change_in_other_section_is_merged(web, stored, bob):
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("version", ["", "0", "2", "x", "99999999999999"])
-def test_invalid_or_nonexistent_plan_version_gets_400(web, stored, version):
+def test_saving_section_with_invalid_or_nonexistent_revision_number_gets_400(web, stored, version):
     row = stored()
 
     answer = save(web, step_url(row, "quorum"), version=version)
@@ -384,7 +391,9 @@ def test_input_posted_after_session_ends_is_restored_after_sign_in(client, web, 
     assert form_data(client.get(url))["quorum-witness_path"] == [""]
 
 
-def test_restore_url_returns_404_for_user_of_other_team(client, stored, mallory):
+def test_url_for_restoring_unsaved_input_returns_404_for_user_of_other_team(
+    client, stored, mallory
+):
     row = stored()
     url = step_url(row, "quorum")
     answer = client.post(url, {"quorum-witness_path": "mine", "version": "1"})
@@ -396,7 +405,9 @@ def test_restore_url_returns_404_for_user_of_other_team(client, stored, mallory)
 
 
 @pytest.mark.parametrize(("length", "kept"), [(199_000, True), (201_000, False)])
-def test_oversized_input_is_not_kept_for_restore(client, stored, length, kept):
+def test_oversized_unsaved_input_is_not_kept_for_restoring_after_sign_in(
+    client, stored, length, kept
+):
     row = stored()
 
     answer = client.post(step_url(row, "quorum"), {"quorum-witness_path": "x" * length})
@@ -404,7 +415,7 @@ def test_oversized_input_is_not_kept_for_restore(client, stored, length, kept):
     assert ("restore" in answer.url) is kept
 
 
-def test_input_without_csrf_token_is_not_kept_for_restore(stored):
+def test_input_without_csrf_token_is_not_kept_for_restoring_after_sign_in(stored):
     row = stored()
     client = Client(enforce_csrf_checks=True)
 
@@ -451,7 +462,7 @@ def test_unknown_tab_or_item_returns_404(web, stored):
     assert web.get(item_url(row, "servers", "volumes", 1)).status_code == 404
 
 
-def test_signed_out_htmx_check_gets_401_and_creates_no_session(client, stored):
+def test_htmx_form_check_while_signed_out_gets_401_and_creates_no_session(client, stored):
     row = stored()
 
     answer = client.post(step_url(row, "quorum"), {"x": "1"}, headers={"HX-Request": "true"})
@@ -471,7 +482,7 @@ def test_signed_out_copy_request_redirects_to_sign_in_without_copying(client, st
     assert now(row) == before
 
 
-def test_accepted_finding_follows_renamed_node(web, stored, alice):
+def test_finding_stays_accepted_after_its_node_is_renamed(web, stored, alice):
     row = stored()
     finding = AcceptedFinding(rule="nodes.some-rule", subject="nodes/HV01/nics/NIC1")
     other = AcceptedFinding(rule="nodes.some-rule", subject="nodes/HV011")
@@ -484,7 +495,7 @@ def test_accepted_finding_follows_renamed_node(web, stored, alice):
 
 
 @pytest.mark.slow
-def test_save_and_next_opens_next_item_or_section_after_last_item(web, stored):
+def test_save_and_next_button_opens_next_item_and_returns_to_section_after_last_item(web, stored):
     row = stored("iscsi-6node-2022")
     first, last = (item_url(row, "servers", "nodes", number) for number in (1, 6))
 

@@ -54,7 +54,7 @@ def test_guide_tables_have_two_columns():
     assert {len(re.findall(r"<t[hd]", row)) for row in rows} == {2}
 
 
-def test_help_links_map_existing_routes_to_existing_guide_sections():
+def test_help_link_mapping_names_only_existing_routes_and_guide_sections():
     assert set(SECTIONS) <= anchors()
     assert {route for routes in SECTIONS.values() for route in routes} <= set(
         filter(None, map(str, get_resolver().reverse_dict))

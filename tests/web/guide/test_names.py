@@ -115,9 +115,10 @@ def bold(markdown):
 
 
 def renamed(markdown, known, meant=MEANT):
-    """Yield an error message for each bold phrase that matches no label in the UI.
+    """Yield an error message for each bold phrase in ``markdown`` that matches no UI label.
 
-    The message suggests similar labels, in case the label was renamed.
+    ``known`` maps each UI label to its source locations. ``meant`` maps some phrases to the file in
+    which the label must appear. The message suggests similar labels, in case the label was renamed.
     """
     for name, line in bold(markdown):
         page = meant.get(name, "")
@@ -142,7 +143,7 @@ def test_every_bold_phrase_in_guide_matches_ui_label():
     assert found == [], "\n".join(["", *found])
 
 
-def test_renamed_button_is_reported_with_similar_labels():
+def test_guide_check_reports_outdated_button_label_and_suggests_similar_labels():
     known = {
         "Create plan": ["templates/team.html:2"],
         "Create the plan": ["templates/new.html:7"],

@@ -78,7 +78,7 @@ def test_comment_form_preselects_target_from_query_string(row, alice, query, lab
 
 
 @pytest.mark.slow
-def test_new_comment_is_attached_to_field_and_counted_as_open(row, bob, alice):
+def test_new_comment_is_attached_to_field_and_counted_as_unresolved(row, bob, alice):
     answer = say(bob, row, about="subject=networks/LAN&field=vlan")
 
     made = Comment.objects.get()
@@ -106,7 +106,9 @@ def test_comment_on_finding_shows_note_when_finding_is_gone(row, alice):
     assert "This finding is gone." in web_of(alice).get(address(row)).text
 
 
-def test_comment_follows_renamed_network_and_notes_its_removal(row, alice):
+def test_comment_stays_attached_to_renamed_network_and_shows_note_once_network_is_removed(
+    row, alice
+):
     say(alice, row, about="subject=networks/LAN&field=vlan")
     renamed = replace(PLAN, networks=(replace(LAN, name="Office"),))
 
@@ -330,7 +332,7 @@ def test_guest_cannot_read_or_answer_team_only_comment(row, alice, mallory):
 
 
 @pytest.mark.slow
-def test_comments_page_combines_comments_on_all_options(team, alice, bob):
+def test_comments_page_shows_comments_from_all_options_of_the_deal(team, alice, bob):
     deal = a_deal(team, alice)
     say(alice, deal["A"], "About the array")
     say(bob, deal["B"], "About the drives")
@@ -351,7 +353,7 @@ def test_comments_page_combines_comments_on_all_options(team, alice, bob):
 
 
 @pytest.mark.slow
-def test_guest_sees_comments_only_on_accessible_options(team, alice, mallory):
+def test_guest_sees_comments_only_on_deal_options_they_were_invited_to(team, alice, mallory):
     deal = a_deal(team, alice)
     Guest.objects.create(plan=deal["A"], user=mallory, role="reviewer")
     for letter, row in deal.items():

@@ -1,4 +1,4 @@
-"""Tests for a deal's stage and next step, as shown on the plan page and in the plan list."""
+"""Tests for the stage and next step of a sales deal, as shown on the plan page and plan list."""
 
 import datetime
 import re
@@ -60,7 +60,7 @@ def complete(team, alice):
 
 
 def state(web, row):
-    """Return whose turn it is, the deal stage and the next step from the plan page.
+    """Return who must act next, the deal stage and the next step, as shown on the plan page.
 
     Also assert that the plan list shows the same values.
     """
@@ -90,7 +90,9 @@ def report_of(outcome):
 
 
 @pytest.mark.slow
-def test_stage_and_next_step_follow_deal_from_draft_to_operation(web, client, team, alice, release):
+def test_deal_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_operation(
+    web, client, team, alice, release
+):
     web.post(reverse("plan-quick-start"), {**SENT, "team": team.pk})
     row = PlanRow.objects.get()
     assert state(web, row) == ("Your turn", "Draft", "Send the proposal to Contoso")
@@ -189,7 +191,9 @@ def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, al
 
 
 @pytest.mark.slow
-def test_expired_or_declined_offer_makes_deal_your_turn(web, client, complete, alice, monkeypatch):
+def test_deal_status_changes_to_your_turn_when_offer_expires_or_is_declined(
+    web, client, complete, alice, monkeypatch
+):
     today = timezone.localdate()
     release_plan(row=complete, by=alice, status="approval", valid_until=today)
     _, token = sharing.create_link(row=complete, by=alice, label="C", days=9, follows_releases=True)

@@ -52,7 +52,9 @@ def test_history_lists_every_revision_with_author_and_summary(row, sign_in, alic
     assert [release.number for entry in day.entries for release in entry.releases] == [1]
 
 
-def test_history_shows_verdict_only_for_evaluated_revisions(row, sign_in, alice):
+def test_history_shows_verdict_only_for_revisions_that_were_checked_against_rules(
+    row, sign_in, alice
+):
     report_of(row, load_stored_plan(row))
     save_plan(row=row, plan=replace(FIRST, title="Fifth"), version=4, by=alice)
 
@@ -63,7 +65,9 @@ def test_history_shows_verdict_only_for_evaluated_revisions(row, sign_in, alice)
     assert [entry.verdict for entry in day.entries] == [verdict, verdict, None, None, verdict]
 
 
-def test_history_labels_verdict_without_stage_as_all_stages(row, sign_in, alice):
+def test_history_labels_verdict_as_all_stages_if_it_was_stored_without_project_stage(
+    row, sign_in, alice
+):
     row.revisions.filter(number=4).update(verdict_before="incomplete", stage_before=None)
     row.revisions.filter(number=3).update(verdict_before="incomplete", stage_before="proposal")
 

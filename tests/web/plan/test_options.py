@@ -1,4 +1,7 @@
-"""Tests for a deal's options on the plan page and in the plan list, search and recycle bin."""
+"""Tests for how a deal's options (alternative plans for one client) appear in the interface.
+
+They cover the plan page, the plan list, search and the recycle bin.
+"""
 
 import json
 from dataclasses import replace
@@ -26,7 +29,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def deal(team, alice):
-    """A deal's plans by option letter, where option B has two nodes."""
+    """Return a deal's alternative plans, keyed by option letter; option B has two nodes."""
     deal = a_deal(team, alice)
     nodes = (a_node("HV01", serial="CZ1"), a_node("HV02", memory_gib=64))
     save_plan(row=deal["B"], plan=replace(snapshot(deal["B"]), nodes=nodes), version=1, by=alice)
@@ -50,7 +53,7 @@ def test_plan_page_lists_options_and_their_differences(sign_in, alice, deal):
 
 
 @pytest.mark.slow
-def test_guest_sees_only_invited_options_and_no_prices(sign_in, mallory, deal):
+def test_guest_sees_only_deal_options_they_were_invited_to_and_no_prices(sign_in, mallory, deal):
     Guest.objects.create(plan=deal["B"], user=mallory)
     web = sign_in(mallory)
 
@@ -63,7 +66,9 @@ def test_guest_sees_only_invited_options_and_no_prices(sign_in, mallory, deal):
 
 
 @pytest.mark.slow
-def test_plan_list_shows_option_count_until_client_accepts(sign_in, alice, mallory, deal):
+def test_plan_list_shows_number_of_deal_options_until_client_accepts_one(
+    sign_in, alice, mallory, deal
+):
     Guest.objects.create(plan=deal["A"], user=mallory)
     assert "1 node, 2 options" in sign_in(alice).get("/plans/").text
     assert "2 options" not in sign_in(mallory).get("/plans/").text
@@ -73,7 +78,7 @@ def test_plan_list_shows_option_count_until_client_accepts(sign_in, alice, mallo
 
 
 @pytest.mark.slow
-def test_adding_option_creates_and_opens_next_option(sign_in, alice, deal):
+def test_adding_deal_option_creates_plan_with_next_letter_and_opens_it(sign_in, alice, deal):
     answer = sign_in(alice).post(reverse("plan-option-add", args=[deal["B"].code]), follow=True)
 
     assert answer.context["row"] == plans_of(deal["A"])["C"]
@@ -90,7 +95,9 @@ def test_all_options_share_one_proposal_page(sign_in, alice, deal):
 
 
 @pytest.mark.slow
-def test_unaccepted_option_is_read_only_but_proposal_stays_editable(sign_in, alice, deal):
+def test_option_that_client_did_not_choose_is_read_only_but_proposal_stays_editable(
+    sign_in, alice, deal
+):
     plan = replace(snapshot(deal["A"]), windows_server="2022")
     first = save_plan(row=deal["A"], plan=plan, version=1, by=alice)
     accept(release(first, alice), alice, "B")
@@ -106,7 +113,9 @@ def test_unaccepted_option_is_read_only_but_proposal_stays_editable(sign_in, ali
 
 
 @pytest.mark.slow
-def test_closed_option_links_to_accepted_option_except_for_guests(sign_in, alice, mallory, deal):
+def test_option_that_client_did_not_choose_links_to_accepted_option_except_for_guests(
+    sign_in, alice, mallory, deal
+):
     accept(release(deal["A"], alice), alice, "B")
     Guest.objects.create(plan=deal["A"], user=mallory, role="editor")
 
@@ -117,7 +126,7 @@ def test_closed_option_links_to_accepted_option_except_for_guests(sign_in, alice
 
 
 @pytest.mark.slow
-def test_deal_advances_through_stages_with_accepted_option(sign_in, alice, deal):
+def test_ordering_and_building_accepted_option_advances_stage_of_whole_deal(sign_in, alice, deal):
     accept(release(deal["A"], alice), alice, "B")
     web = sign_in(alice)
     mark = reverse("plan-stage", args=[deal["B"].code])
@@ -169,7 +178,9 @@ def test_accepted_prices_ignore_later_changes_to_draft_offer(sign_in, alice, dea
     assert [each.price for each in options] == ["7", "14"]
 
 
-def test_acceptance_without_option_can_be_completed_later(sign_in, alice, deal):
+def test_accepted_option_can_be_selected_later_for_deal_marked_accepted_without_one(
+    sign_in, alice, deal
+):
     """Earlier versions of the app did not record which option the client accepted."""
     web, mark = sign_in(alice), reverse("plan-stage", args=[deal["A"].code])
     release(deal["A"], alice)
@@ -184,7 +195,9 @@ def test_acceptance_without_option_can_be_completed_later(sign_in, alice, deal):
     assert (first.accepted, first.accepted_at) == (deal["B"], accepted_at)
 
 
-def test_api_lists_all_options_and_refuses_update_of_closed_option(alice, client, deal):
+def test_api_lists_all_deal_options_and_refuses_to_update_option_client_did_not_choose(
+    alice, client, deal
+):
     accept(release(deal["A"], alice), alice, "B")
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
     headers = {"Authorization": f"Bearer {token}"}
@@ -205,7 +218,9 @@ def test_api_lists_all_options_and_refuses_update_of_closed_option(alice, client
 
 
 @pytest.mark.slow
-def test_plan_list_shows_deal_once_with_verdict_of_accepted_option(sign_in, alice, deal):
+def test_plan_list_has_one_row_per_deal_with_rule_verdict_of_option_client_accepted(
+    sign_in, alice, deal
+):
     web = sign_in(alice)
 
     def listed(**query):

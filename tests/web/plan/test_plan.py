@@ -79,7 +79,7 @@ def test_next_step_of_unbuildable_plan_is_to_resolve_findings(hub):
     assert answer.context["verdict"] == "not_buildable"
 
 
-def test_verdict_ignores_questions_due_at_later_stages(hub):
+def test_verdict_ignores_open_questions_that_are_due_only_at_later_project_stages(hub):
     plan = an_example("iscsi-2node-2025")
     nodes = tuple(replace(node, certification=None) for node in plan.nodes)
 
@@ -136,14 +136,14 @@ def next_title(web, row):
     return web.get(reverse("plan", args=[row.code])).context["next"].title
 
 
-def test_as_built_release_still_requires_validation_report(web, team, alice):
+def test_next_step_after_as_built_release_is_still_to_import_validation_report(web, team, alice):
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
     release_plan(row=row, by=alice, status="as_built")
 
     assert next_title(web, row) == "Import the validation report"
 
 
-def test_next_step_for_requested_reviewer_is_to_approve_revision(team, alice, bob, sign_in):
+def test_user_asked_to_review_plan_sees_approving_revision_as_next_step(team, alice, bob, sign_in):
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
     Membership.objects.filter(user=bob).update(role="reviewer")
     request_review(row=row, by=alice, reviewers=[bob])
@@ -285,7 +285,7 @@ def test_field_missing_on_two_nodes_yields_one_question_naming_both():
     assert memory.where == "HV01, HV02"
 
 
-def test_questions_are_sorted_by_verdict_impact_then_form_order():
+def test_questions_that_can_affect_verdict_come_first_and_are_otherwise_in_form_order():
     asked = asked_of(a_plan(a_node()))
 
     grave = [each.grave for each in asked]
@@ -297,7 +297,11 @@ def test_questions_are_sorted_by_verdict_impact_then_form_order():
 
 
 def a_sized_plan(vm_gib, *, failures=1, growth=0):
-    """Return a plan with one VM and two 104 GiB nodes, each with a 4 GiB host reserve."""
+    """Return a plan with one VM of ``vm_gib`` and two nodes that each have 100 GiB for VMs.
+
+    Each node has 104 GiB, of which the host reserves 4. ``failures`` is the number of node failures
+    to tolerate, and ``growth`` is the growth in percent.
+    """
     nodes = [a_node(name, memory_gib=104) for name in ("HV01", "HV02")]
     capacity = CapacityPolicy(
         host_reserve_gib=4, node_failures_to_tolerate=failures, growth_percent=growth
@@ -329,7 +333,9 @@ def test_memory_chart_shows_bars_for_all_nodes_up_and_one_down():
     ("vm_gib", "fits", "label"),
     [(100, True, "0 GiB free"), (101, False, "1 GiB short")],
 )
-def test_memory_bar_shows_shortfall_only_above_capacity(vm_gib, fits, label):
+def test_memory_bar_shows_shortfall_only_when_vms_need_more_memory_than_is_available(
+    vm_gib, fits, label
+):
     _, down = bars(a_sized_plan(vm_gib))
 
     assert (down.fits, plain(down.text).partition(": ")[2]) == (fits, label)
@@ -357,7 +363,7 @@ def test_memory_chart_of_empty_plan_lists_missing_inputs():
 
 @pytest.mark.slow
 def test_frequent_tasks_are_within_two_clicks_of_overview(web, team, alice):
-    """Cover four tasks that users perform often.
+    """Check four frequent tasks, starting each from the plan overview.
 
     They are changing a VLAN, simulating a switch failure, looking up serial numbers and sending the
     client a question.

@@ -41,7 +41,7 @@ def renamed(row, by, title):
     return save_plan(row=row, plan=plan, version=row.version, by=by)
 
 
-def test_uploading_released_pdf_redirects_to_restore_its_revision(row, alice, web):
+def test_uploading_released_pdf_redirects_to_restore_page_for_its_revision(row, alice, web):
     _, pdf = issued(row, alice)
     row = renamed(row, alice, "Later")
 
@@ -59,7 +59,7 @@ def test_uploading_pdf_of_current_revision_changes_nothing(row, alice, web):
 
 
 @pytest.mark.slow
-def test_uploaded_unknown_revision_is_previewed_before_saving(row, alice, web):
+def test_uploaded_plan_that_matches_no_stored_revision_is_previewed_before_saving(row, alice, web):
     _, pdf = issued(row, alice)
     text = revision_text(row.revisions.get()).replace("Two-node", "Twin")
     wanted = plan_json.loads(text)

@@ -83,7 +83,9 @@ def test_trailing_slash_redirect_forbids_caching_and_referrers(client, kind):
 
 
 @pytest.mark.slow
-def test_inactive_links_return_same_404_naming_their_creator(client, share, row, team, alice, bob):
+def test_inactive_share_links_all_show_same_404_page_that_names_link_creator(
+    client, share, row, team, alice, bob
+):
     unknown = dead(client, f"/s/{'x' * 43}/")
     ended, at_ended = share()
     sharing.revoke_link(link=ended, by=alice)
@@ -134,7 +136,9 @@ def test_share_link_works_until_expiry_then_returns_404(client, share, seconds, 
 
 
 @pytest.mark.slow
-def test_share_link_shows_latest_or_pinned_revision(client, share, row, alice):
+def test_share_link_shows_latest_revision_unless_pinned_to_specific_revision(
+    client, share, row, alice
+):
     _, newest = share()
     _, first = share(revision=1)
     plan = a_plan(a_node("HV01"), title="Harbour, larger")
@@ -160,7 +164,9 @@ def test_link_to_superseded_release_shows_notice(client, share, row, alice):
     assert client.get(address).status_code == 404
 
 
-def test_shared_release_shows_notice_when_rules_are_newer(client, share, row, alice, monkeypatch):
+def test_shared_release_shows_notice_when_rule_pack_was_updated_after_release(
+    client, share, row, alice, monkeypatch
+):
     _, address = share(release=release_plan(row=row, by=alice, status="construction"))
 
     before = client.get(address).text
@@ -171,7 +177,9 @@ def test_shared_release_shows_notice_when_rules_are_newer(client, share, row, al
 
 
 @pytest.mark.parametrize("shows", ["design", "findings", "all"])
-def test_link_scope_controls_access_to_findings_and_pdf(client, team, alice, shows):
+def test_share_link_content_setting_controls_whether_visitor_gets_findings_and_pdf(
+    client, team, alice, shows
+):
     broken = plan_json.loads((EXAMPLES / "broken-everything.json").read_bytes())
     row = create_plan(team=team, plan=broken, by=alice)
     _, token = sharing.create_link(row=row, by=alice, label="x", days=1, shows=shows)
@@ -293,7 +301,7 @@ def test_visitor_cannot_retry_recently_failed_pdf(client, share, row):
 
 
 @pytest.mark.slow
-def test_link_can_be_emailed_and_locked_without_storing_plain_token(
+def test_share_link_can_be_emailed_and_password_protected_without_storing_plaintext_token(
     sign_in, row, client, alice, settings, mail_server, django_capture_on_commit_callbacks
 ):
     settings.PUBLIC_URL = "https://plans.example.org"
@@ -360,7 +368,9 @@ def test_viewer_sees_links_but_cannot_create_or_revoke_them(sign_in, share, row,
     assert ShareLink.objects.open().count() == 1
 
 
-def test_former_members_link_is_suspended_until_taken_over(client, sign_in, share, row, alice, bob):
+def test_share_link_of_former_member_is_suspended_until_another_member_takes_it_over(
+    client, sign_in, share, row, alice, bob
+):
     link, address = share()
     Membership.objects.filter(user=alice).delete()
     Membership.objects.filter(user=bob).update(role="owner")
@@ -413,7 +423,7 @@ def test_extending_former_members_link_reactivates_it(client, sign_in, share, ro
     assert client.get(address).status_code == 200
 
 
-def test_expired_link_cannot_be_extended_at_active_link_limit(
+def test_expired_link_cannot_be_extended_when_maximum_number_of_links_is_active(
     sign_in, share, row, alice, monkeypatch
 ):
     monkeypatch.setattr(sharing, "MAX_OPEN", 1)
@@ -489,7 +499,9 @@ def test_gunicorn_logs_redact_link_tokens(tmp_path):
 
 
 @pytest.mark.parametrize("shows", ["design", "all"])
-def test_shared_page_headline_shows_risk_instead_of_supported_verdict(client, team, alice, shows):
+def test_shared_page_headline_names_capacity_risk_even_though_verdict_is_supported(
+    client, team, alice, shows
+):
     plan = plan_json.loads((EXAMPLES / "article-fc.json").read_bytes())
     plan = replace(plan, vms=tuple(replace(e, memory_gib=e.memory_gib * 2.2) for e in plan.vms))
     report = rules.check(plan)
@@ -506,7 +518,9 @@ def test_shared_page_headline_shows_risk_instead_of_supported_verdict(client, te
 
 
 @pytest.mark.slow
-def test_link_form_defaults_to_release_and_drafts_are_labeled(client, share, row, alice, sign_in):
+def test_share_link_form_preselects_released_revision_and_shared_drafts_are_labeled_draft(
+    client, share, row, alice, sign_in
+):
     _, before = share()
     draft = client.get(before).text
     release_plan(row=row, by=alice, status="construction")

@@ -1,4 +1,8 @@
-"""Tests that every page shows the same verdict, based on the stage of the plan's latest release."""
+"""Tests that every page shows the same verdict for a plan.
+
+The verdict depends on the project stage, such as proposal or build, which the plan's latest release
+sets.
+"""
 
 import re
 from dataclasses import replace
@@ -46,7 +50,7 @@ def verdicts(web, row, team):
 
 
 @pytest.mark.slow
-def test_proposal_verdict_is_supported_everywhere_despite_later_questions(
+def test_every_page_shows_supported_at_proposal_stage_despite_questions_due_at_later_stages(
     row, team, alice, sign_in
 ):
     found = verdicts(sign_in(alice), row, team)
@@ -64,7 +68,9 @@ def test_share_link_shows_supported_verdict_with_certification_caveat(row, alice
 
 
 @pytest.mark.slow
-def test_construction_release_makes_verdict_incomplete_on_every_page(row, team, alice, sign_in):
+def test_missing_certification_makes_verdict_incomplete_everywhere_after_construction_release(
+    row, team, alice, sign_in
+):
     release_plan(row=row, by=alice, status="construction")
 
     found = verdicts(sign_in(alice), row, team)

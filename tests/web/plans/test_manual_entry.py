@@ -24,9 +24,10 @@ ORIGIN = re.compile(r"(?:(?P<row>.+-\d+)-)?(?P<key>was|of)")
 
 
 def typed(shown, empty):
-    """Return POST data that copies the form values in ``shown`` into another plan's form.
+    """Return POST data that enters one plan's form values into the same form of another plan.
 
-    ``empty`` is the current form data of the same page in the other plan.
+    ``shown`` is the form data of the source plan, and ``empty`` is the current form data of the
+    target plan.
     """
     sent = dict(shown)
     for name, value in shown.items():
@@ -47,7 +48,10 @@ def item_url(section, table, number, code):
 
 
 def fill(web, address, wanted, row):
-    """Copy the values on a page of plan ``wanted`` to the same page of plan ``row`` and save."""
+    """Copy the form values of one page from the plan ``wanted`` to the plan ``row``, and save.
+
+    ``address`` is a function that returns the page's URL for a plan code.
+    """
     shown, empty = (form_data(web.get(address(each.code))) for each in (wanted, row))
     page = web.post(address(row.code), {**typed(shown, empty), "stay": "1"})
     said = page.context["errors"] if page.context else []

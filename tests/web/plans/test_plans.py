@@ -62,7 +62,7 @@ def test_viewer_without_plans_sees_empty_state(web, alice):
     assert "<table" not in page
 
 
-def test_plan_list_shows_stage_next_step_and_only_bad_verdicts(web, stored):
+def test_plan_list_shows_deal_stage_and_next_step_and_shows_verdict_only_if_it_is_bad(web, stored):
     half, broken = stored(), stored("broken-everything")
 
     page = web.get(reverse("plans"))
@@ -255,7 +255,7 @@ def test_vm_list_uploaded_as_plan_is_recognized_and_rejected(web, team):
 
 
 @pytest.mark.slow
-def test_uploaded_validation_report_creates_draft_plan_noting_gaps(web, team):
+def test_uploading_validation_report_creates_draft_plan_with_notice_about_missing_data(web, team):
     made = upload(web, team, VALIDATION_REPORT.read_bytes(), "Validation Report.htm")
 
     row = PlanRow.objects.get()
@@ -504,7 +504,7 @@ def test_findings_page_shows_at_most_100_findings_per_rule(web, team, alice, cou
     assert sum(f'id="f-{each.key}"' in text(answer) for each in fold.findings) == shown
 
 
-def test_examples_list_typical_projects_first_and_article_plans_last(web):
+def test_new_plan_page_lists_typical_examples_first_and_2008_r2_article_examples_last(web):
     page = text(web.get(reverse("plan-new")))
 
     names = re.findall(r'/plans/new/example/([\w-]+)/"', page)

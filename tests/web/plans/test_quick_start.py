@@ -157,7 +157,7 @@ def test_quick_start_accepts_ipv6_subnet_and_gateway(send, answers):
 
 
 def test_values_in_hidden_fields_are_ignored(send, answers):
-    """A user can fill in these fields and then select a choice that hides them."""
+    """A user can type a value into a field and then select a choice that hides that field."""
     send(server="Dell R660", memory="much", storage="storage_spaces_direct")
 
     assert answers[0].server == Server()
@@ -218,7 +218,9 @@ def test_form_keeps_input_after_validation_error(send):
     assert 'value="7"' in page.text
 
 
-def test_plan_derivation_error_appears_on_matching_field(send, monkeypatch):
+def test_error_raised_while_generating_plan_from_answers_is_shown_at_matching_form_field(
+    send, monkeypatch
+):
     def derive(answers):
         raise AnswersError("usable_gib", "The VMs need 60 TB")
 
@@ -352,7 +354,7 @@ def test_viewer_sees_read_only_notice_instead_of_quick_start_form(web, alice):
     assert "You have read-only access in your teams." in page.text
 
 
-def test_empty_plan_list_redirects_to_quick_start(web, team, alice):
+def test_plan_list_redirects_to_quick_start_when_user_has_no_plans(web, team, alice):
     first = web.get(reverse("plans"))
     create_plan(team=team, plan=a_plan(), by=alice)
 

@@ -134,7 +134,9 @@ def test_permanent_deletion_removes_revisions_and_files(
     assert Event.objects.first().plan_title == "Heart"
 
 
-def test_delete_confirmations_mention_existing_release(sign_in, team, alice, row):
+def test_delete_and_permanent_delete_confirmation_pages_mention_that_plan_has_release(
+    sign_in, team, alice, row
+):
     release_plan(row=row, by=alice, status="construction")
     web = sign_in(alice)
 

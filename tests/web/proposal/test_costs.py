@@ -52,7 +52,7 @@ def address(row, name):
 
 @pytest.fixture
 def priced(web, row):
-    """A plan with servers from the server search and a fully priced proposal."""
+    """Return a plan with nodes created on the Find servers page and a fully priced proposal."""
     web.post(address(row, "servers-choice"), SERVER)
     web.post(address(row, "servers-create"), {"version": row.version, "server": "Small", **SITE})
     url = address(row, "proposal")
@@ -69,7 +69,10 @@ def total_of(row, web):
 
 @pytest.mark.slow
 def test_server_search_prices_carry_over_to_proposal(web, row):
-    """Server prices need to be entered only once, and new storage is listed as missing."""
+    """Server prices need to be entered only once.
+
+    The proposal page also points out that the new storage system has no price yet.
+    """
     assert web.get(address(row, "proposal")).context["costs"] is None
     web.post(address(row, "servers-choice"), SERVER)
 
@@ -85,9 +88,10 @@ def test_server_search_prices_carry_over_to_proposal(web, row):
 
 @pytest.mark.slow
 def test_costs_compare_vmware_renewal_with_proposal_total(web, priced):
-    """Staying costs 315 per core and year for 64 cores over five years.
+    """Staying on VMware costs 315 per core per year, for 64 cores over five years.
 
-    Migrating adds a one-year renewal at 395 per core, until the last VM is migrated.
+    Migrating costs the proposal total plus a one-year VMware renewal at 395 per core, which covers
+    the time until the last VM is migrated.
     """
     url = address(priced, "proposal")
     page = web.get(url)
@@ -142,7 +146,7 @@ def test_non_vmware_plan_shows_cost_comparison_only_on_request(web, team, alice)
 
 
 @pytest.mark.slow
-def test_vmware_core_count_is_requested_when_export_lacks_it(web, add_plan):
+def test_proposal_page_asks_for_vmware_core_count_when_rvtools_export_lacks_it(web, add_plan):
     info = (*HOSTS[:2], "# CPU", "# Cores")
     row = add_plan(workbook({"vInfo": [INFO, *ROWS], "vHost": [info, ("esx1", "Old", 2, 0)]}))
     web.post(address(row, "servers-choice"), SERVER)
@@ -160,8 +164,10 @@ def test_vmware_core_count_is_requested_when_export_lacks_it(web, add_plan):
 
 
 @pytest.mark.slow
-def test_replacing_hosts_bills_vmware_for_new_server_cores(web, priced):
-    """Two new servers have 32 cores each, and the minimum order is 72 cores."""
+def test_cost_of_staying_on_vmware_uses_cores_of_new_servers_when_hosts_are_replaced_anyway(
+    web, priced
+):
+    """Two new servers have 32 cores each, which is raised to VMware's 72-core minimum order."""
     sent = form_data(web.get(address(priced, "proposal")), "inputs") | {"replaces_hosts": "on"}
 
     page = web.post(address(priced, "proposal"), {**sent, "least_order": "on"}, follow=True)

@@ -1,4 +1,7 @@
-"""Tests that the proposal total becomes incomplete ("open") when a priced configuration changes."""
+"""Tests that the proposal total becomes incomplete when hardware changes after being priced.
+
+The code calls an incomplete total "open".
+"""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -74,7 +77,7 @@ def test_incomplete_total_is_flagged_on_page_in_cli_and_in_all_files(
 
 
 @pytest.mark.slow
-def test_repricing_changed_servers_keeps_price_of_old_configuration(
+def test_price_of_old_server_configuration_is_used_again_when_plan_reverts_to_it(
     row, proposal_url, alice, sign_in
 ):
     web = sign_in(alice)
@@ -124,7 +127,9 @@ def test_price_from_stale_form_does_not_apply_to_changed_design(row, proposal_ur
 
 
 @pytest.mark.slow
-def test_option_with_different_servers_gets_own_unpriced_line(row, proposal_url, alice, sign_in):
+def test_deal_option_with_different_servers_gets_separate_price_line_without_a_price(
+    row, proposal_url, alice, sign_in
+):
     web = sign_in(alice)
     priced(web, proposal_url)
     web.post(reverse("plan-option-add", args=[row.code]))
@@ -140,7 +145,7 @@ def test_option_with_different_servers_gets_own_unpriced_line(row, proposal_url,
 
 
 @pytest.mark.slow
-def test_price_list_price_is_suggested_and_counts_only_after_save(
+def test_price_from_price_list_is_suggested_and_included_in_total_only_after_save(
     row, proposal_url, alice, bob, sign_in
 ):
     web = sign_in(alice)
@@ -179,7 +184,9 @@ def test_proposal_with_incomplete_total_cannot_be_released(row, proposal_url, al
 
 
 @pytest.mark.slow
-def test_option_without_work_days_shows_warning_at_total(row, proposal_url, alice, sign_in):
+def test_deal_option_missing_work_days_for_a_phase_shows_warning_next_to_its_total(
+    row, proposal_url, alice, sign_in
+):
     """It is easy to enter work days for one option and forget them for the other."""
     web = sign_in(alice)
     priced(web, proposal_url)
@@ -206,7 +213,7 @@ def test_day_rate_is_required_even_without_work_days(row, proposal_url, alice, s
 
 
 @pytest.mark.slow
-def test_missing_core_count_blocks_total_and_hides_license_price_field(
+def test_missing_core_count_leaves_total_incomplete_and_hides_license_price_field(
     row, proposal_url, alice, sign_in
 ):
     save_nodes(row, alice, processor=Processor(sockets=2))
@@ -224,7 +231,11 @@ def test_missing_core_count_blocks_total_and_hides_license_price_field(
 
 
 def earlier_version(row, by, **quantity):
-    """Store the offer in the legacy format, with manual quantities and no configurations."""
+    """Rewrite the plan's offer in the legacy format, in which quantities were typed manually.
+
+    Legacy prices do not record which hardware configuration they apply to. ``quantity`` gives the
+    number of servers by option letter, such as ``A=8``.
+    """
     offer = offer_of(row)
     former = tuple(
         replace(each, piece=None, counts="x", source=None, priced_on=None) for each in offer.prices
@@ -237,7 +248,7 @@ def earlier_version(row, by, **quantity):
 
 
 @pytest.mark.slow
-def test_legacy_offer_tracks_plan_quantities_after_price_is_saved(
+def test_offer_saved_by_earlier_version_follows_node_count_again_after_it_is_edited(
     row, proposal_url, alice, sign_in
 ):
     web = sign_in(alice)
@@ -255,7 +266,7 @@ def test_legacy_offer_tracks_plan_quantities_after_price_is_saved(
 
 
 @pytest.mark.slow
-def test_manual_quantity_differing_from_design_is_kept_and_flagged(
+def test_manually_entered_quantity_that_differs_from_plan_is_kept_and_makes_total_incomplete(
     row, proposal_url, alice, sign_in
 ):
     web = sign_in(alice)

@@ -209,7 +209,9 @@ def test_reviewer_sees_count_of_open_build_questions(team, alice, carol, sign_in
     assert "1 question needs an answer</a>" in sign_in(carol).get(page(row)).text
 
 
-def test_verification_page_shows_withdrawal_but_not_its_reason(row, alice, sign_in, client):
+def test_verification_page_says_release_was_withdrawn_but_does_not_show_the_reason(
+    row, alice, sign_in, client
+):
     release = release_plan(row=row, by=alice, status="approval")
     verify = reverse("verify-release", args=[release.code])
     assert "Release 1 is valid" in client.get(verify).text
@@ -316,7 +318,7 @@ def test_review_comment_is_kept_in_form_after_concurrent_save(row, alice, carol,
 
 
 @pytest.mark.slow
-def test_guest_approval_covers_plan_but_not_proposal(team, alice, carol, mallory, sign_in):
+def test_guest_can_approve_plan_but_not_proposal(team, alice, carol, mallory, sign_in):
     row = a_deal(team, alice)["A"]
     stored = current_offer(row)
     Guest.objects.create(plan=row, user=mallory, role="reviewer")
@@ -342,7 +344,9 @@ def test_guest_approval_covers_plan_but_not_proposal(team, alice, carol, mallory
 
 
 @pytest.mark.slow
-def test_legacy_approval_forms_approve_only_what_they_displayed(team, alice, carol, sign_in):
+def test_legacy_approval_urls_for_plan_and_proposal_each_approve_only_their_own_document(
+    team, alice, carol, sign_in
+):
     row = a_deal(team, alice)["A"]
     revision = current_offer(row).revisions.get()
     old = f"/plans/{row.code}"

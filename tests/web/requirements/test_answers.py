@@ -1,4 +1,7 @@
-"""Tests for previewing and saving changed quick start answers, keeping edits and assumptions."""
+"""Tests for previewing and saving changes to the quick start answers of a plan.
+
+Saving must keep manual edits, and unconfirmed values must stay marked as assumed.
+"""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -138,7 +141,7 @@ def test_changing_vcpus_keeps_sizes_of_multi_disk_vm(web, team, alice, plan):
 
 
 @pytest.mark.slow
-def test_preview_prices_change_from_team_price_list(web, row, team, plan):
+def test_preview_calculates_price_difference_using_team_price_list(web, row, team, plan):
     piece = next(each for each in pieces(plan) if each.kind == "server")
     size = {"cores": piece.cores, "memory_gib": piece.memory_gib, "currency": "EUR"}
     team.prices.create(position=0, kind="server", name="R660", cents=1_000_000, **size)
@@ -175,7 +178,7 @@ def test_zero_price_does_not_apply_to_additional_servers(web, row, plan, alice):
     assert len(price.missing) == 2
 
 
-def test_preview_matches_legacy_proposal_prices_by_name(web, row, plan, alice):
+def test_preview_finds_prices_in_legacy_proposal_by_item_name(web, row, plan, alice):
     names = LANGUAGES["en"].texts.price_names(pieces(plan))
     lines = [
         Price(group=group_of(piece), name=name, unit_price_cents=100_000, quantity={"A": 1})
@@ -257,7 +260,11 @@ NVME, MORE_VMS = {"storage": "storage_spaces_direct"}, {"vms_0": "35"}
 
 
 def press(web, row, sent, button="", **changed):
-    """Preview the answers in ``sent``, then submit the preview form as a browser would."""
+    """Preview the quick start answers in ``sent``, submit the preview and return the response.
+
+    ``button`` is the name of the submit button to press, and ``changed`` overrides values of the
+    preview form.
+    """
     data = form_data(web.get(url(row), sent), "apply") | changed
     return web.post(url(row), data | ({button: "B"} if button else {}), follow=True)
 
@@ -267,7 +274,7 @@ def vms_of(row):
 
 
 @pytest.mark.slow
-def test_saving_change_as_option_leaves_original_plan_unchanged(web, row, plan):
+def test_saving_changed_answers_as_new_deal_option_leaves_original_plan_unchanged(web, row, plan):
     page = press(web, row, NVME, "as_option")
 
     option = page.context["row"]
@@ -292,7 +299,7 @@ def test_new_option_includes_concurrently_saved_changes(web, row, plan, bob):
 
 
 @pytest.mark.slow
-def test_added_vms_apply_to_all_options_unless_unchecked(web, row, plan):
+def test_added_vms_are_also_added_to_other_deal_options_unless_user_clears_checkbox(web, row, plan):
     page = press(web, row, NVME | MORE_VMS, "as_option")
     option = page.context["row"]
     assert (vms_of(option), vms_of(row)) == (37, 37)  # so that the client can compare
@@ -310,7 +317,9 @@ def test_added_vms_apply_to_all_options_unless_unchecked(web, row, plan):
 
 
 @pytest.mark.slow
-def test_vm_change_is_refused_when_other_option_has_edited_vms(web, row, alice, plan):
+def test_applying_vm_change_to_all_deal_options_is_refused_if_one_has_manually_edited_vms(
+    web, row, alice, plan
+):
     option = press(web, row, NVME, "as_option").context["row"]
     data = form_data(web.get(url(row), MORE_VMS), "apply")
     edited = now(option)
@@ -326,7 +335,9 @@ def test_vm_change_is_refused_when_other_option_has_edited_vms(web, row, alice, 
 
 
 @pytest.mark.slow
-def test_guest_can_change_own_plan_but_not_add_option(sign_in, web, row, mallory):
+def test_guest_can_change_answers_of_plan_they_were_invited_to_but_cannot_add_deal_option(
+    sign_in, web, row, mallory
+):
     option = press(web, row, NVME, "as_option").context["row"]
     Guest.objects.create(plan=row, user=mallory, role="editor")
     guest = sign_in(mallory)

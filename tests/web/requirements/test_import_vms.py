@@ -34,7 +34,10 @@ def web(alice, sign_in):
 
 
 def upload(web, row, **sent):
-    """Post a file or pasted rows, run the worker and return the resulting page."""
+    """Submit the VM import form, run the background worker and return the resulting page.
+
+    ``sent`` is the form data, with either a file or pasted rows.
+    """
     page = web.post(f"/plans/{row.code}/requirements/import-vms/", sent, follow=True)
     run_batch()
     return web.get(page.request["PATH_INFO"], follow=True) if page.redirect_chain else page

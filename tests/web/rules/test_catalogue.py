@@ -47,7 +47,7 @@ EVERYWHERE = a_rule("nodes.few-nodes", Level.RISK, "Few nodes", facts=("N-07",))
     ],
     ids=lambda each: str(each) if isinstance(each, dict) else f"{len(each)} rules",
 )
-def test_rule_filter_matches_by_text_level_and_version(query, expected):
+def test_rule_filter_matches_by_text_level_and_windows_server_version(query, expected):
     form = RuleFilterForm(query)
 
     assert [rule.id for rule in form.matching([BY_VERSION, EVERYWHERE])] == [

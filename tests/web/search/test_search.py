@@ -57,7 +57,7 @@ def test_hardware_csv_escapes_spreadsheet_formulas(team, alice, sign_in):
     assert (row["Client"], row["Model"]) == ("'=2+2", "'=1+1")
 
 
-def test_search_terms_are_updated_on_save_and_backfilled(row, alice):
+def test_search_terms_are_updated_on_save_and_backfilled_for_plans_without_them(row, alice):
     renamed = replace(PLAN, cluster=replace(PLAN.cluster, name="NEWNAME"))
     kept = set(SearchTerm.objects.values_list("pk", flat=True))
 

@@ -74,7 +74,7 @@ def test_client_cannot_accept_draft_or_superseded_release(client, share, row, al
     assert ClientReply.objects.get().release.number == 2
 
 
-def test_client_reply_requires_role_and_is_hidden_from_guests(
+def test_client_reply_requires_senders_job_title_and_is_hidden_from_guests(
     client, sign_in, share, row, alice, bob
 ):
     release_plan(row=row, by=alice, status="approval")

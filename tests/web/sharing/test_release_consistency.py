@@ -115,7 +115,10 @@ def price_lines(reading):
 
 
 def steps(reading):
-    """Return each phase's last day by phase name, such as ``{"Delivery": "12Mar"}``."""
+    """Return the end date of each project phase in a parsed document, keyed by phase name.
+
+    An example is ``{"Delivery": "12Mar"}``.
+    """
     rows = [row for row in reading.rows if len(row) == 3]
     ends = {name[1:]: re.fullmatch(r"\d+\w{3}to(\d+\w{3})", days) for name, days, _ in rows}
     return {name: day[1] for name, day in ends.items() if day}

@@ -70,7 +70,9 @@ def test_shared_proposal_shows_design_prices_payment_terms_and_dates(
     assert client.get(f"{address}plan.pdf").content == b"%PDF-1.7"
 
 
-def test_option_comparison_lists_only_differing_failure_effects(client, team, alice):
+def test_option_comparison_lists_only_failures_whose_effect_differs_between_options(
+    client, team, alice
+):
     """One option uses the servers' local drives for storage, and the other uses an array."""
     plans = {"A": example("iscsi-2node-2025"), "B": example("s2d-4node-2022")}
     rows = {key: create_plan(team=team, plan=plan, by=alice) for key, plan in plans.items()}
@@ -85,10 +87,13 @@ def test_option_comparison_lists_only_differing_failure_effects(client, team, al
     assert "\u2013" not in [cell.text for cell in storage.cells]
 
 
-def test_shared_page_shows_total_as_released_for_legacy_offer(
+def test_shared_page_of_legacy_offer_shows_released_total_without_recalculating_it(
     client, address, release, rows, alice
 ):
-    """Legacy prices have no configuration, so recalculating would leave the total incomplete."""
+    """Legacy prices do not record which hardware configuration they apply to.
+
+    Recalculating would therefore leave the total incomplete.
+    """
     offer = offer_json.loads(release().document)
     lines = tuple(
         replace(e, piece=None, name=f"Line {index}") for index, e in enumerate(offer.prices)
@@ -108,7 +113,7 @@ def test_shared_proposal_warns_about_unsupported_design(client, rows, plans, ali
     assert "Windows Server 2008 R2 has had no security updates since 14 January 2020." in page
 
 
-def test_link_label_defaults_to_client_name_after_release(sign_in, rows, release, alice):
+def test_share_link_label_defaults_to_client_name_after_release(sign_in, rows, release, alice):
     web, page = sign_in(alice), reverse("plan-access", args=[rows["A"].code])
 
     def recipient():
@@ -206,7 +211,9 @@ def test_shared_proposal_stays_readable_after_option_plan_is_deleted(
 
 
 @pytest.mark.slow
-def test_link_form_preselects_proposal_after_release(sign_in, rows, release, alice):
+def test_share_link_form_preselects_proposal_once_proposal_is_released(
+    sign_in, rows, release, alice
+):
     web, page = sign_in(alice), reverse("plan-access", args=[rows["A"].code])
     selected = '<option value="proposal" selected>'
     assert selected not in web.get(page).text
@@ -247,7 +254,9 @@ def test_client_email_is_not_collected_without_mail_server(client, address, rele
 
 
 @pytest.mark.slow
-def test_client_is_not_asked_to_confirm_working_days_assumption(client, address, rows, alice):
+def test_shared_proposal_states_that_work_is_on_weekdays_but_does_not_ask_client_to_confirm(
+    client, address, rows, alice
+):
     lab = example("article-2nic-lab")
     row = save_plan(row=rows["A"], plan=lab, version=1, by=alice)
     release_offer({"A": row}, {"A": lab}, alice)

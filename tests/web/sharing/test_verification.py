@@ -93,7 +93,9 @@ def test_withdrawn_pdf_is_reported_as_genuine_but_no_longer_valid(row, alice, to
     assert "Wrong subnet" not in text
 
 
-def test_pdf_of_other_release_is_identified_by_its_signature(row, alice, told):
+def test_pdf_uploaded_to_verification_page_of_other_release_is_identified_by_its_signature(
+    row, alice, told
+):
     _, data = issued(row, alice)
     second, _ = issued(row, alice)
 
@@ -155,7 +157,9 @@ def test_pdf_with_appended_bytes_is_reported_as_resaved(row, alice, told):
 
 
 @pytest.mark.slow
-def test_changed_plan_values_are_shown_only_to_users_with_access(row, alice, mallory, client, told):
+def test_values_altered_in_pdfs_attached_plan_are_shown_only_to_users_with_plan_access(
+    row, alice, mallory, client, told
+):
     release, data = issued(row, alice)
     wrong = revision_text(release.revision).replace("Fabrikam", "Contoso")
     data = changed(data, lambda pdf: attach(pdf, wrong))
@@ -174,7 +178,9 @@ def test_changed_plan_values_are_shown_only_to_users_with_access(row, alice, mal
 
 
 @pytest.mark.slow
-def test_pdf_with_later_revision_attached_fails_verification(row, alice, told):
+def test_pdf_fails_verification_when_its_attached_plan_is_replaced_by_later_revision(
+    row, alice, told
+):
     release, data = issued(row, alice)
     plan = replace(snapshot(row), title="Another title")
     row = save_plan(row=row, plan=plan, version=1, by=alice)

@@ -28,7 +28,7 @@ def acme(team, alice):
 
 
 @pytest.mark.parametrize("other", ["acme ltd", " ACME\u00a0 Ltd ", "\uff21cme Ltd"])
-def test_client_name_normalization_ignores_case_spacing_and_width(other):
+def test_client_name_normalization_ignores_case_spacing_and_fullwidth_characters(other):
     assert normalize_client_name("Acme Ltd") == normalize_client_name(other)
 
 
@@ -50,7 +50,9 @@ def test_client_page_lists_active_plans_and_counts_deleted_ones(sign_in, team, a
     assert "1 more in the" in page.text
 
 
-def test_client_page_excludes_plans_from_users_other_teams(sign_in, team, alice, acme):
+def test_client_page_lists_only_this_teams_plans_even_if_user_is_in_other_teams(
+    sign_in, team, alice, acme
+):
     plan_for(create_team(name="Other", by=alice), alice, "Acme Ltd", "Kidney")
 
     page = sign_in(alice).get(place(team, "Acme Ltd"))
@@ -116,7 +118,7 @@ def test_grouping_by_client_puts_plans_without_client_last(sign_in, team, alice,
     assert found == [("ACME ltd", 2), ("Globex", 1), ("No client", 1)]
 
 
-def test_guest_filter_lists_only_plans_shared_with_user(sign_in, mallory, acme):
+def test_plan_list_guest_filter_shows_only_plans_where_user_is_guest(sign_in, mallory, acme):
     plan_for(mallory.teams.get(), mallory, "Hers", "Own")
     Guest.objects.create(plan=acme[0], user=mallory, role="viewer")
 

@@ -57,7 +57,7 @@ def nodes_of(row):
 
 @pytest.fixture
 def entry(team, alice):
-    """The library entry for ``SERVER``, saved from a plan."""
+    """Save the server model ``SERVER`` from a plan to the hardware library; return the entry."""
     noted = replace(SERVER, certification=replace(FOUND, note="Found for ACME"))
     use(alice, a_row(team, alice, noted, windows_server="2022"), keep="0")
     return LibraryEntry.objects.get()
@@ -76,7 +76,9 @@ def test_saved_model_omits_values_specific_to_one_server(entry):
     assert Event.objects.get().kind == "library.kept"
 
 
-def test_applying_model_sets_its_fields_and_keeps_other_values(team, alice, entry):
+def test_applying_library_model_to_node_sets_model_fields_and_keeps_other_values(
+    team, alice, entry
+):
     new = a_node("N1", memory_gib=64, processor=Processor(sockets=1, threads_per_core=2))
     row = a_row(team, alice, new, replace(new, name="N2"), windows_server="2022")
 
@@ -107,7 +109,9 @@ def test_certification_is_not_applied_to_other_windows_server_version(team, alic
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(("days", "stale"), [(180, False), (181, True), (None, True)])
-def test_stale_certification_is_flagged_but_still_applied(team, alice, entry, days, stale):
+def test_certification_checked_too_long_ago_is_flagged_but_still_applied(
+    team, alice, entry, days, stale
+):
     day = days and (TODAY - timedelta(days=days)).isoformat()
     entry.certifications = [{**entry.certifications[0], "checked_on": day}]
     entry.save()
@@ -121,7 +125,9 @@ def test_stale_certification_is_flagged_but_still_applied(team, alice, entry, da
     assert nodes_of(row)[0].certification.status == "certified"
 
 
-def test_team_setting_controls_when_certification_is_stale(team, alice, entry):
+def test_team_setting_controls_after_how_many_days_certification_must_be_checked_again(
+    team, alice, entry
+):
     entry.certifications[0]["checked_on"] = (TODAY - timedelta(days=8)).isoformat()
     entry.save()
     address = reverse("team-library", args=[team.pk])

@@ -94,7 +94,7 @@ def test_editor_can_read_but_not_change_team_policy(sign_in, alice, bob, team):
     assert answer.status_code == 404
 
 
-def test_judge_plans_command_rechecks_plans_with_outdated_rule_pack(row, capsys):
+def test_judge_plans_command_rechecks_plans_last_checked_with_older_rule_pack(row, capsys):
     PlanRow.objects.update(
         rule_pack="2020-01-01-0000000000", verdict="unsupported", grounds=["a.b"]
     )

@@ -1,4 +1,4 @@
-"""Tests for a team's standard texts and company details, and their use in new offers."""
+"""Tests for a team's reusable proposal texts and company details, and their use in new offers."""
 
 import pytest
 from django.test import Client
@@ -21,7 +21,10 @@ def web(alice):
 
 
 def send(web, name, team, **sent):
-    """Submit a team page's form with its current values, overridden by ``sent``."""
+    """Submit the form on the team page with the URL name ``name`` and return the response.
+
+    The form keeps its current values, except for those given in ``sent``.
+    """
     address = reverse(name, args=[team.pk])
     return web.post(address, form_data(web.get(address)) | sent, follow=True)
 

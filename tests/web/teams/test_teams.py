@@ -145,7 +145,7 @@ def test_unknown_role_leaves_membership_unchanged(sign_in, team, alice, bob):
 
 
 @pytest.mark.parametrize(("heir", "opened"), [("alice", 200), (None, 404)])
-def test_removed_members_share_links_work_only_if_transferred(
+def test_removed_members_share_links_keep_working_only_if_transferred_to_another_member(
     request, client, sign_in, team, alice, bob, heir, opened
 ):
     row = create_plan(team=team, plan=a_plan(), by=bob)
@@ -160,7 +160,7 @@ def test_removed_members_share_links_work_only_if_transferred(
 
 
 @pytest.mark.parametrize("heir", ["bob", "carol", "mallory"])
-def test_member_removal_is_refused_if_new_link_owner_is_ineligible(
+def test_member_removal_is_refused_if_user_chosen_to_take_over_share_links_is_ineligible(
     request, sign_in, team, alice, bob, heir
 ):
     carol = User.objects.create_user(CAROL)

@@ -82,7 +82,7 @@ def test_plan_template_keeps_design_and_drops_client_data(team, alice, row):
 
 
 @pytest.mark.parametrize("name", sorted(each.name for each in EXAMPLES.glob("*.json")))
-def test_remove_client_leaves_valid_plan_for_every_example(name):
+def test_removing_client_data_leaves_every_example_plan_valid(name):
     plan = plan_json.loads((EXAMPLES / name).read_bytes())
 
     bare = remove_client(plan)
@@ -93,11 +93,11 @@ def test_remove_client_leaves_valid_plan_for_every_example(name):
     assert not [each.address for each in bare.addresses]
 
 
-def test_remove_client_drops_cable_labels():
+def test_removing_client_data_from_plan_drops_cable_labels():
     assert [nic.cable for nic in remove_client(PLAN).nodes[0].nics] == [None]
 
 
-def test_plan_template_is_usable_only_by_own_teams_editors(alice, bob, mallory, row):
+def test_plan_template_can_be_used_only_by_editors_of_team_that_saved_it(alice, bob, mallory, row):
     keep(alice, row, "plan", "Small office")
 
     assert "Small office" in web_of(alice).get(reverse("plan-new")).text
@@ -109,7 +109,7 @@ def test_plan_template_is_usable_only_by_own_teams_editors(alice, bob, mallory, 
         assert answer.status_code == 404
 
 
-def test_network_template_adds_only_missing_items(alice, row, team):
+def test_network_template_adds_only_objects_that_plan_does_not_have_yet(alice, row, team):
     keep(alice, row, "networks")
     other = a_network("lan", "vm", vlan=99)
     next_one = create_plan(team=team, plan=a_plan(networks=(other,)), by=alice)
@@ -120,7 +120,7 @@ def test_network_template_adds_only_missing_items(alice, row, team):
     assert plan_of(next_one).teams == PLAN.teams
 
 
-def test_node_template_numbers_nodes_and_drops_dangling_references(alice, row, empty):
+def test_nodes_added_from_template_get_numbered_names_and_no_dangling_references(alice, row, empty):
     keep(alice, row, "node/HV01")
 
     add(alice, empty, LibraryEntry.objects.get(), 2)

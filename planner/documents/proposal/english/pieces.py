@@ -72,10 +72,11 @@ def _name(piece: Piece) -> Iterator[str]:
 
 
 def is_name_of(text: str, piece: Piece) -> bool:
-    """Return whether a price line's text names an item, including all of its sizes.
+    """Return whether ``text``, from a price line, names the hardware or license item ``piece``.
 
-    More text may follow after a comma. Names from older proposals also match. They omitted the
-    switch type and the Windows Server version, and gave all storage in TiB.
+    The text may continue after a comma, but all sizes in it must equal those in the item's name.
+    The names that older proposals used also match. Those omitted the switch type and the Windows
+    Server version, and gave all storage in TiB.
     """
     storage = f"Storage system {piece.model}".rstrip()
     former = {

@@ -86,8 +86,9 @@ def type_twice(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: _is_atc_selected(plan) and bool(plan.nodes),
 )
 def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Report each node that lacks an intent's NICs or whose NICs differ from most nodes' NICs.
+    """Report each node whose NICs for a Network ATC intent are missing or unlike the others'.
 
+    NICs are matched by name, and their model and speed are compared with those of a typical node.
     The NIC team rules report an open question if a NIC model is not set.
     """
     typical = typical_node(plan)
@@ -243,7 +244,11 @@ def standard_edition(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: plan.network_setup is None and bool(plan.nodes),
 )
 def fits(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Recommend Network ATC for a new cluster with RDMA storage NICs if ATC can set it all up."""
+    """Recommend Network ATC if it can configure the whole planned network.
+
+    This applies to clusters of two or more nodes that have RDMA storage NICs and no network setup
+    method selected yet.
+    """
     storage = [intent for intent in intents(plan) if intent.storage]
     if not storage or len(plan.nodes) < 2 or not _can_be_set_up(plan):
         return
@@ -266,14 +271,18 @@ def _can_be_set_up(plan: Plan) -> bool:
 
 
 def _loses_weights(plan: Plan, intent: Intent) -> bool:
-    """Return whether host networks share the intent's virtual switch using bandwidth weights."""
+    """Return whether using Network ATC for this intent would drop planned bandwidth weights.
+
+    That is the case if the intent's virtual switch uses weights and carries several host networks.
+    """
     switch = intent.virtual_switch
     return switch is not None and uses_weights(switch) and len(host_networks(plan, switch)) > 1
 
 
 def _has_known_nics(node: Node, intent: Intent) -> bool:
-    """Return whether the node's NICs in the intent have a model and speed and use a switch.
+    """Return whether the node's NICs for this Network ATC intent are suitable for ATC.
 
+    Each NIC must have its model and speed set and must not be cabled directly to another device.
     The NICs of a storage intent must also support RDMA.
     """
     nics = [nic for nic in node.nics if nic.name in intent.nics]

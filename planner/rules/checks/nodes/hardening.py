@@ -16,9 +16,10 @@ def is_hardened(plan: Plan) -> bool:
 
 
 def _describe_hardening(plan: Plan, *settings: str) -> str:
-    """Return the labels of the given hardening settings that the hosts use, joined as text.
+    """Return text that lists which of the security hardening ``settings`` the hosts use.
 
-    Return an empty string if the hosts use none of them.
+    Each setting is listed by its display label. Return an empty string if the hosts use none of
+    them.
     """
     labels = choices("Host", "hardening")
     return join_names(labels[each] for each in settings if each in plan.host.hardening)
@@ -82,7 +83,7 @@ def tls_1_3_forced(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=is_hardened,
 )
 def slow_rdma(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Report required SMB signing or encryption with RDMA NICs on Windows Server 2016 or 2019."""
+    """Report that SMB signing or encryption slows down RDMA on Windows Server 2016 and 2019."""
     named = _describe_hardening(plan, "smb_signing", "smb_encryption")
     version = plan.oldest_version
     has_rdma = any(nic.rdma not in (None, "none") for node in plan.nodes for nic in node.nics)

@@ -58,9 +58,11 @@ def _always(plan: Plan, node: Node) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class UpdateFault:
-    """A known Windows Server bug that the update ``cured_by`` fixes.
+    """A known Windows Server bug, with the range of updates that have it.
 
-    ``first`` is the update that introduced the bug, if there is one.
+    ``fixed_in`` is the update that fixes the bug, and ``cured_by`` names the fix in messages.
+    ``first`` is the update that introduced the bug, if there is one. ``concerns`` tests whether the
+    bug matters for a given plan and node.
     """
 
     version: Version
@@ -140,7 +142,10 @@ FAULTS = (
     facts=("HAS-11", "HAS-12", "HAS-13", "HVS-27", "HVS-29", "CPU-20"),
 )
 def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Report each update level that has known bugs affecting this plan."""
+    """Report nodes whose Windows update level has known bugs that affect this plan.
+
+    Nodes with the same update level are reported together.
+    """
     for level, nodes in by_key((node.update_level, node) for node in plan.nodes).items():
         faults = [fault for fault in FAULTS if any(fault.is_in(plan, node) for node in nodes)]
         if level and faults:
@@ -161,7 +166,10 @@ def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
     facts=("CPU-19", "HVS-26"),
 )
 def old_media(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Report each node whose update level is older than the installation media it requires."""
+    """Report each node whose update level indicates that its installation media are too old.
+
+    Some processors and storage configurations need media of a minimum build.
+    """
     for node, media, reason in needed_media(plan):
         level = parse_update_level(node.update_level, media.version)
         if level.names_one_before(media.oldest):

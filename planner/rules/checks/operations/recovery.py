@@ -64,9 +64,10 @@ def method_too_early(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=has_groups,
 )
 def less_than_demanded(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Report each recovery group whose method misses its RPO or RTO.
+    """Report each group of VMs whose disaster recovery method cannot meet its RPO or RTO.
 
-    Report an open question if the method or its possible data loss is unknown.
+    Report an open question if the method is unknown, or if it is unknown how much data the method
+    could lose.
     """
     for each in recovery_groups(plan):
         group, method = each.group, each.method
@@ -176,7 +177,10 @@ def more_than_one_volume(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=has_groups,
 )
 def line_too_slow(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Report each recovery target whose link is too slow for the changes of all its groups."""
+    """Report each disaster recovery target whose link has too little replication bandwidth.
+
+    The link must carry the changed data of all recovery groups that replicate to that target.
+    """
     lines: dict[str, list[GroupRecovery]] = {}
     for each in recovery_groups(plan):
         if each.needed_mbps is not None and each.line_mbps:

@@ -73,9 +73,10 @@ def disk_type(plan: Plan) -> Iterator[Problem | Unknown]:
 
 
 def _describe_unsupported_disk(disk: VmDisk, shares: set[str]) -> str:
-    """Return a description of the disk's type if it is unsupported, or an empty string.
+    """Describe the virtual disk's type if the VM's application does not support that type.
 
-    Fixed disks are supported, as are dynamically expanding VHDX files on block storage.
+    Return an empty string for supported types: fixed disks, and dynamically expanding VHDX files on
+    block storage. ``shares`` holds the case-folded names of the volumes that are SMB shares.
     """
     if disk.format == "pass_through" or disk.kind in (None, "fixed"):
         return ""
@@ -97,10 +98,11 @@ def _describe_unsupported_disk(disk: VmDisk, shares: set[str]) -> str:
     applies=has_applications,
 )
 def too_many_vcpus(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Report applications whose vCPU-per-core limit is exceeded after the planned node failures.
+    """Report each application whose supported ratio of vCPUs per core the cluster would exceed.
 
-    The vCPUs of all clustered VMs count. Other rules report open questions for missing processor
-    data.
+    The cluster's ratio is the vCPUs of all clustered VMs divided by the cores that remain after the
+    node failures that the plan must tolerate. Other rules report open questions for missing
+    processor data.
     """
     failures = plan.capacity.node_failures_to_tolerate
     cores = processors_with_nodes_down(plan, failures).cores_left
@@ -152,9 +154,10 @@ def copied_storage(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: has_applications(plan) and several_nodes(plan),
 )
 def members_together(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Report the VMs of a self-replicating application if they can all run on the same node.
+    """Report redundant VMs of one application if nothing keeps them on separate nodes.
 
-    Domain controllers have their own rule.
+    This applies to applications that replicate their own data between VMs. Domain controllers have
+    their own rule.
     """
     for key, vms in vms_by_application(plan).items():
         members = [vm for vm in vms if vm.highly_available]

@@ -42,9 +42,10 @@ def _owners(plan: Plan, vm: Vm) -> tuple[Node, ...]:
     applies=lambda plan: bool(vms_with_gpu(plan)),
 )
 def partition_not_supported(plan: Plan) -> Iterator[Problem | Unknown]:
-    """Report each VM with a GPU partition that its guest OS or a possible owner does not support.
+    """Report each VM that uses GPU partitioning where it is not supported.
 
-    Standard edition is sufficient for VMs that are not highly available.
+    Both the guest OS and every possible owner node must support it. Nodes with Standard edition
+    support it only for VMs that are not highly available.
     """
     for vm in vms_with_gpu(plan):
         if not uses_gpu_partition(vm):
