@@ -19,7 +19,7 @@ NAMED = {
     *("a", "button", "caption", "dt", "figcaption", "h1", "h2", "h3", "h4"),
     *("label", "legend", "option", "span", "strong", "summary", "th"),
 }
-MODULES = ("web/**/*.py", "core/*.py", "models/*.py", "analysis/failures/effects.py")
+MODULES = ("web/**/*.py", "core/*.py", "schema/*.py", "models/*.py", "analysis/failures/effects.py")
 
 
 # Labels that appear on several pages, mapped to the template that the guide refers to.
