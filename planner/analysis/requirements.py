@@ -292,7 +292,7 @@ def _growth(plan: Plan) -> Answer:
     """Check whether the VMs and their disks fit with growth after the tolerated node failures."""
     growth, down = plan.capacity.growth, plan.capacity.node_failures_to_tolerate
     if not any(growth):
-        return Answer(None, "The growth reserve is 0 %: enter it in the capacity policy.")
+        return Answer(None, "The growth reserve is 0%: enter it in the capacity policy.")
     tolerance = placement_tolerance(plan)
     if missing := tolerance.undecided or _space_gaps(plan):
         return Answer(None, _not_set(missing))

@@ -77,11 +77,11 @@ def traffic_classes_text(plan: Plan) -> str:
     smb, heartbeat = of_nodes[0][0].smb, of_nodes[0][0].heartbeat
     shares = by_key((classes.heartbeat.percent, name) for classes, name in of_nodes)
     share = " or ".join(
-        f"{percent} %" if len(shares) == 1 else f"{percent} % ({', '.join(name_ranges(names))})"
+        f"{percent}%" if len(shares) == 1 else f"{percent}% ({', '.join(name_ranges(names))})"
         for percent, names in shares.items()
     )
     return (
-        f"SMB has priority {smb.priority} and {smb.percent} % of the bandwidth, the cluster "
+        f"SMB has priority {smb.priority} and {smb.percent}% of the bandwidth, the cluster "
         f"heartbeat priority {heartbeat.priority} and {share}"
     )
 

@@ -27,7 +27,7 @@ USE_NOTE = (
     f"{MAX_PER_CORE} vCPUs; the peak counts as if all VMs had it at once. Memory counts as "
     "allocated on every basis: Hyper-V gives static memory in full, and a VM with Dynamic Memory "
     "needs its startup memory to restart."
-).replace("%", " %")
+)
 
 
 @dataclass(frozen=True, slots=True)

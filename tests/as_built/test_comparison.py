@@ -179,7 +179,7 @@ def test_manual_cluster_change_is_reported_as_deviation(change):
         (None, (4, 50), ["Priority of SMB (DCB) is 4. Planned: 3"]),
         (4, (4, 50), []),
         (4, (3, 50), ["Priority of SMB (DCB) is 3. Planned: 4"]),
-        (None, (3, 60), ["Bandwidth of SMB (DCB) is 60\u202f%. Planned: 50"]),
+        (None, (3, 60), ["Bandwidth of SMB (DCB) is 60%. Planned: 50"]),
     ],
 )
 def test_dcb_settings_are_compared_with_planned_or_default_values(planned, found, texts):

@@ -28,7 +28,7 @@ def test_units_are_separated_by_narrow_no_break_space():
     assert formatting.mbps(100) == "100\u202fMbit/s"
     assert formatting.ms(5) == "5\u202fms"
     assert formatting.watts(750) == "750\u202fW"
-    assert formatting.percent(15) == "15\u202f%"
+    assert formatting.percent(15) == "15%"
     assert formatting.gib(None) == "not set"
 
 

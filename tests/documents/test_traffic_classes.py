@@ -12,9 +12,9 @@ from planner.documents.prerequisites import prerequisites
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support.builders import example
 
-USUAL = "SMB has priority 3 and 50 % of the bandwidth, the cluster heartbeat priority 7 and 1 %"
+USUAL = "SMB has priority 3 and 50% of the bandwidth, the cluster heartbeat priority 7 and 1%"
 OWN = {"smb_priority": 4, "smb_bandwidth_percent": 60, "heartbeat_priority": 6}
-OWN_TEXT = "SMB has priority 4 and 60 % of the bandwidth, the cluster heartbeat priority 6 and 1 %"
+OWN_TEXT = "SMB has priority 4 and 60% of the bandwidth, the cluster heartbeat priority 6 and 1%"
 
 
 def planned(plan, **values):

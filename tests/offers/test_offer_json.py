@@ -73,7 +73,7 @@ def test_whole_numbers_are_written_without_a_fraction():
         ),
         (
             {"prices": [LINE], "payments": [{"percent": 40, "when": "now"}]},
-            "payments: do not make 100 % of hardware: ask for 60 % more",
+            "payments: do not make 100% of hardware: ask for 60% more",
         ),
         (
             {"payments": [{"percent": 100, "of": "cables", "when": "now"}]},

@@ -298,7 +298,7 @@ def test_servers_with_equal_total_cost_are_ranked_by_fewest_nodes_then_fewest_co
         (
             Workload({(400, 4): 1}),
             a_cluster(growth=20),
-            "the largest VM needs 480 GiB with 20 % growth, a node has 459.8 GiB for VMs",
+            "the largest VM needs 480 GiB with 20% growth, a node has 459.8 GiB for VMs",
         ),
         (
             Workload({(4, 65): 1}),

@@ -109,7 +109,7 @@ def _draw_bars(
             "name",
         )
         if growth_percent:
-            growth = f"with {format_rounded(growth_percent)} % growth"
+            growth = f"with {format_rounded(growth_percent)}% growth"
             chart.text(chart.size[0] - right_margin + 10, TOP + 30, growth, "note")
     down = "One node fails" if len(outcome.down) == 1 else f"{len(outcome.down)} nodes fail"
     vms = pluralize(len(outcome.restarted), "VM")

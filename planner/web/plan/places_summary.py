@@ -41,7 +41,7 @@ WITNESSES = {
 def requirements_text(plan: Plan) -> str:
     """Summarize the VM count, growth, tolerated failures and Windows Server version.
 
-    The text starts like this: ``17 VMs, 33 % growth. 1 node can fail.``
+    The text starts like this: ``17 VMs, 33% growth. 1 node can fail.``
     """
     vms = total_load(plan).vms
     policy = plan.capacity

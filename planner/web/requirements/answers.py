@@ -54,7 +54,7 @@ WORDS = {  # phrase for each changed answer; {} is the new value and {was} the o
     "storage": "{} instead of {was}",
     "capacity": "{} TB of usable space",
     "failures": "{} instead of {was} node failures to tolerate",
-    "growth": "{} % growth per year instead of {was} %",
+    "growth": "{}% growth per year instead of {was}%",
 }
 
 

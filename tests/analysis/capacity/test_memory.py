@@ -101,7 +101,7 @@ def test_failover_memory_calculation_assumes_largest_node_fails_and_adds_growth_
         SumLine("minus HV02, down", -120),
         SumLine("Remaining with 1 node down", 112, total=True),
         SumLine("VMs that must restart: 6", 90),
-        SumLine("Growth reserve of 10 %", 9),
+        SumLine("Growth reserve of 10%", 9),
         SumLine("Needed", 99, total=True),
         SumLine("Free", 13, total=True),
     )

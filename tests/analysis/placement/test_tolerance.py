@@ -212,7 +212,7 @@ def test_capacity_command_shows_its_calculation(capsys):
     lines = capsys.readouterr().out.splitlines()
     assert lines[0] == "With 1 node down, all VMs fit."
     assert "  HV02: 72 GiB less 8 for the host: 64" in lines
-    assert "  Needed: 52.8 GiB with 10 % growth" in lines
+    assert "  Needed: 52.8 GiB with 10% growth" in lines
 
 
 def test_capacity_command_lists_missing_values(capsys):

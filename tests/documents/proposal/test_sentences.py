@@ -205,7 +205,7 @@ def test_proposal_adds_caveat_to_no_interruption_claim_if_power_feeds_are_only_a
 def test_proposal_states_years_of_growth_and_shows_storage_in_tb_if_entered_in_tb(assumed):
     found = text(assumed)
 
-    assert "33 % in three years" in found
+    assert "33% in three years" in found
     assert "40 TB" in found
     assert "TiB" not in found
 
@@ -218,8 +218,8 @@ def test_proposal_omits_number_of_years_of_growth_when_yearly_growth_is_negligib
 
     found = text(replace(assumed, capacity=capacity))
 
-    assert "33 %" in found
-    assert "33 % in " not in found
+    assert "33%" in found
+    assert "33% in " not in found
 
 
 def test_proposal_lists_vms_that_cannot_be_migrated():

@@ -122,7 +122,7 @@ def test_anti_affinity_group_larger_than_node_count_is_reported(counts, expected
             [
                 Problem(
                     "cluster",
-                    "The CSV cache of 20.5 GiB is more than 20 % of the 100 GiB of memory in HV02.",
+                    "The CSV cache of 20.5 GiB is more than 20% of the 100 GiB of memory in HV02.",
                 )
             ],
         ),
@@ -133,7 +133,7 @@ def test_anti_affinity_group_larger_than_node_count_is_reported(counts, expected
             [
                 Problem(
                     "cluster",
-                    "The CSV cache of 80.5 GiB is more than 80 % of the 100 GiB of memory in HV02.",
+                    "The CSV cache of 80.5 GiB is more than 80% of the 100 GiB of memory in HV02.",
                 )
             ],
         ),

@@ -49,7 +49,7 @@ def test_rule_for_vm_with_more_vcpus_than_any_node_applies_only_if_cores_and_vms
             [
                 Problem(
                     "capacity",
-                    "With 1 node down, 4 cores are left for 24 vCPUs with 50 % growth; the plan "
+                    "With 1 node down, 4 cores are left for 24 vCPUs with 50% growth; the plan "
                     "allows 4 per core.",
                 )
             ],

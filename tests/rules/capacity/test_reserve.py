@@ -64,7 +64,7 @@ def with_memory(gib, *, disk=600, size=1000, nodes=3, growth=10, **vm):
 
 def test_idle_memory_rule_reports_nodes_with_far_more_memory_than_vms_need():
     message = (
-        "With 1 node down, 919.6 GiB of memory are left for VMs that need 88 GiB with 10 % growth."
+        "With 1 node down, 919.6 GiB of memory are left for VMs that need 88 GiB with 10% growth."
     )
 
     assert list(idle_memory(with_memory(512))) == [Problem("capacity", message)]

@@ -26,13 +26,13 @@ def a_drive(media, count, size_gib, role=None):
         (
             ("ssd", 2, 399),
             ("hdd", 10, 1000),
-            ["HV01 has 798 GiB of cache for 10,000 GiB of capacity; about 10 % is recommended."],
+            ["HV01 has 798 GiB of cache for 10,000 GiB of capacity; about 10% is recommended."],
         ),
         (("nvme", 2, 200), ("ssd", 10, 1000), []),
         (
             ("nvme", 2, 199),
             ("ssd", 10, 1000),
-            ["HV01 has 398 GiB of cache for 10,000 GiB of capacity; about 5 % is recommended."],
+            ["HV01 has 398 GiB of cache for 10,000 GiB of capacity; about 5% is recommended."],
         ),
         (("ssd", 2, 1), ("ssd", 10, 1000), []),
         (("ssd", None, 1), ("hdd", 10, 1000), []),

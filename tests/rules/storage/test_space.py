@@ -66,7 +66,7 @@ def test_fixed_disks_exceeding_volume_are_listed_with_sizes():
             [
                 Problem(
                     CSV01,
-                    "CSV01 can hold 119.2 GiB with 20 % free, but needs 120 GiB with 20 % growth.",
+                    "CSV01 can hold 119.2 GiB with 20% free, but needs 120 GiB with 20% growth.",
                 )
             ],
         ),

@@ -31,7 +31,7 @@ def test_capacity_summary_states_headroom_and_limiting_resource(page_of):
     )
     assert "1 node down (N\u22121)" in page.text
     assert page.context["processors"].note == (
-        "Cores available with 4 nodes down: 256. With a growth reserve of 20 %, each runs 3.06 "
+        "Cores available with 4 nodes down: 256. With a growth reserve of 20%, each runs 3.06 "
         "vCPUs. The plan allows 4 per core."
     )
 

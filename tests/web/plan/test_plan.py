@@ -109,7 +109,7 @@ def test_overview_summarizes_each_area_of_plan(hub):
     texts = {title: text.replace("\u202f", " ") for title, text, _ in answer.context["places"]}
 
     assert texts == {
-        "Requirements": ("60 VMs, 20 % growth. 1 node can fail. Windows Server 2022, production."),
+        "Requirements": ("60 VMs, 20% growth. 1 node can fail. Windows Server 2022, production."),
         "Design": (
             f"6 {TIMES} Dell PowerEdge R660, 4 {TIMES} 25 Gbit/s, 7 networks. "
             "Dell PowerStore 1200T, 4 CSVs, cloud witness."

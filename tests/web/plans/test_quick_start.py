@@ -107,7 +107,7 @@ def test_form_input_is_parsed_into_answers(send, answers):
         gateway="10.20.10.254",
         vlan="10",
         failures="0",
-        growth="12,5 %",
+        growth="12,5%",
     )
 
     (given,) = answers

@@ -65,7 +65,7 @@ def test_shared_proposal_shows_design_prices_payment_terms_and_dates(
     for key in "AB":
         cents = total(offer, key), vat(offer, key), total(offer, key) + vat(offer, key)
         assert [f"{each / 100:,.2f}" in page for each in cents] == [True] * 3
-    assert "You pay hardware and licences on delivery, 40 % of our work after" in page
+    assert "You pay hardware and licences on delivery, 40% of our work after" in page
     assert proposal.phases[-1].end.strftime("%-d %B %Y") in page
     assert client.get(f"{address}plan.pdf").content == b"%PDF-1.7"
 

@@ -56,7 +56,7 @@ def test_payment_schedule_must_total_100_percent(team, web):
     }
 
     wrong = send(web, "team-company", team, **filled)
-    assert "the payments do not come to 100 %: 10 % of services are missing." in wrong.text
+    assert "the payments do not come to 100%: 10% of services are missing." in wrong.text
 
     send(web, "team-company", team, **filled | {"payments-2-percent": "60"})
     offer = new_offer(team=team, plans={"A": a_plan(a_node("HV01"))})
