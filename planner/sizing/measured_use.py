@@ -11,9 +11,9 @@ from planner.sizing.vms import is_sized
 Basis = Literal["allocated", "average", "p95", "peak"]
 BASES: Mapping[Basis, str] = {
     "allocated": "Allocated size",
-    "average": "Average use",
+    "average": "Average utilization",
     "p95": "95th percentile",
-    "peak": "Peak use",
+    "peak": "Peak utilization",
 }
 FIGURES: Mapping[Basis, tuple[str, str]] = {  # ``SourceUse`` fields for CPU and memory
     "average": ("cpu_percent", "memory_gib"),
@@ -23,10 +23,10 @@ FIGURES: Mapping[Basis, tuple[str, str]] = {  # ``SourceUse`` fields for CPU and
 # Rules of thumb: the target load of the new cores, and the maximum vCPUs per core.
 TARGET_LOAD, MAX_PER_CORE = 0.7, 8
 USE_NOTE = (
-    f"By measured use, the new cores are at most {TARGET_LOAD:.0%} busy, and one runs at most "
-    f"{MAX_PER_CORE} vCPUs; the peak counts as if all VMs had it at once. Memory counts as "
-    "allocated on every basis: Hyper-V gives static memory in full, and a VM with Dynamic Memory "
-    "needs its startup memory to restart."
+    f"Sizing by measured utilization keeps the new cores at or below {TARGET_LOAD:.0%} "
+    f"utilization, with no more than {MAX_PER_CORE} vCPUs per core. Peak sizing assumes that all "
+    "VMs peak at the same time. Memory is always sized by allocation, because Hyper-V assigns "
+    "static memory in full and a VM with Dynamic Memory needs its startup memory to restart."
 )
 
 

@@ -35,23 +35,29 @@ def wave_steps(wave: ScheduledWave, method: MoveMethod) -> Iterator[MoveStep]:
     copied = wave.starts + _round_up_to_quarter_hour(sum(map(rules.last_copy_hours, groups)))
     back = wave.ends - datetime.timedelta(minutes=rules.fixed_minutes)
     before = wave.starts - datetime.timedelta(days=DAYS_OF_NOTICE)
-    yield MoveStep(before, "Agree on the downtime, and on a tester for each application", False)
+    yield MoveStep(before, "Agree on the downtime and assign a tester to each application", False)
     yield from (MoveStep(before, f"Before the wave: {each}", False) for each in wave.wave.remarks)
     if method.changes_only:
         duration = rules.copy_hours(wave.wave.data_gib)
         start = wave.starts - datetime.timedelta(days=1) - _round_up_to_quarter_hour(duration)
-        yield MoveStep(start, f"Copy the data while the VMs run: {hours(duration)}")
-    yield MoveStep(wave.starts, "Go or no-go: the last backup is good, and the testers are there")
+        yield MoveStep(start, f"Copy the data while the VMs are running ({hours(duration)})")
+    yield MoveStep(
+        wave.starts,
+        "Make the go/no-go decision: confirm that the latest backup is valid and the testers are "
+        "available",
+    )
     yield MoveStep(wave.starts, method.last_step)
-    yield MoveStep(copied, "Start the VMs on the cluster, and test the applications")
+    yield MoveStep(copied, "Start the VMs on the cluster and test the applications")
     yield MoveStep(
         max(back, copied),
-        "Last time to go back: shut the new VMs down, start the old ones, and install VMware Tools "
-        "there again",
+        "Rollback deadline: shut down the new VMs, start the source VMs and reinstall VMware "
+        "Tools on them",
         is_way_back=True,
     )
     end = datetime.datetime.combine(wave.kept_until, datetime.time())
-    yield MoveStep(end, "Delete the old VMs: until then they stay off and untouched", False)
+    yield MoveStep(
+        end, "Delete the source VMs (keep them powered off and unchanged until this date)", False
+    )
 
 
 def _round_up_to_quarter_hour(duration: float) -> datetime.timedelta:

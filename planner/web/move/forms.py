@@ -10,6 +10,7 @@ from django.core.files.uploadedfile import UploadedFile
 from django.http import QueryDict
 
 from planner.core.amounts import AmountReader
+from planner.core.formatting import pluralize
 from planner.core.labels import choices
 from planner.core.plan import Plan
 from planner.importers.hardware_list import FaultyListError
@@ -30,19 +31,20 @@ LABELS = {"name": "Name", "cores": "Cores", "memory": "Memory (GiB)", "price": "
 MAX_FAILURES = 62
 MAX_FAULTS = 5  # maximum number of price list errors shown
 MAX_MIB = 5  # maximum size of a price list
-WHERE = "Select a price list, or enter a server."
+WHERE = "Select a price list file, or enter at least one server."
 OWN_GROWTH = {  # resources with their own growth rate, and their plan fields
     "vCPUs": "vcpu_growth_percent",
     "memory": "memory_growth_percent",
     "disks": "disk_growth_percent",
 }
+GROWTH_LABELS = {"vCPUs": "vCPU", "memory": "Memory", "disks": "Disk"}
 STORAGE = ("fibre_channel", "iscsi", "sas", "smb", "storage_spaces_direct")
 
 
 def parse_positive_number(text: str, maximum: float = 1000) -> float:
     value = AmountReader(maximum=maximum).one(text)
     if not value:
-        raise ValueError("has to be more than 0")
+        raise ValueError("must be greater than 0")
     return value
 
 
@@ -67,10 +69,10 @@ class SizingForm(forms.Form):
         # True if nobody has changed the ratio in the plan since, even if VMs were added or removed.
         is_current = ratio in (pools.given, self._ratio(plan, pools))
         self.fields |= {
-            "growth": _growth_field("Growth in total, %", policy.growth_percent),
+            "growth": _growth_field("Total growth (%)", policy.growth_percent),
             **{
                 f"growth_{what.lower()}": _growth_field(
-                    f"Growth of {what}, %", getattr(policy, field), required=False
+                    f"{GROWTH_LABELS[what]} growth (%)", getattr(policy, field), required=False
                 )
                 for what, field in OWN_GROWTH.items()
             },
@@ -84,24 +86,24 @@ class SizingForm(forms.Form):
                 label="vCPUs per core",
             ),
             "database": forms.CharField(
-                label=f"Databases: {USUAL_RATIOS['database']} per core",
+                label=f"Database VMs ({USUAL_RATIOS['database']} vCPUs per core)",
                 required=False,
                 max_length=500,
                 initial=", ".join(pools.database),
-                help_text="Names such as *sql*, *db*",
+                help_text="Enter VM name patterns. Example: *sql*, *db*",
             ),
             "test": forms.CharField(
-                label=f"Tests: {USUAL_RATIOS['test']} per core",
+                label=f"Test VMs ({USUAL_RATIOS['test']} vCPUs per core)",
                 required=False,
                 max_length=500,
                 initial=", ".join(pools.test),
-                help_text="Names such as *test*, dev-*",
+                help_text="Enter VM name patterns. Example: *test*, dev-*",
             ),
         }
         uses = measured_uses(vms, ratio)
         if uses:
             self.fields["basis"] = forms.ChoiceField(
-                label="Processors sized by",
+                label="CPU sizing basis",
                 choices=[
                     ("allocated", BASES["allocated"]),
                     *((each.basis, each.title) for each in uses),
@@ -125,8 +127,8 @@ class SizingForm(forms.Form):
         """
         growth = [self[f"growth_{what.lower()}"] for what in OWN_GROWTH]
         for title, fields in (
-            ("Different growth", growth),
-            ("VMs with another ratio", [self["database"], self["test"]]),
+            ("Growth by resource", growth),
+            ("vCPU ratio overrides", [self["database"], self["test"]]),
         ):
             yield title, fields, any(field.value() or field.errors for field in fields)
 
@@ -199,13 +201,16 @@ class ServersForm(UploadForm):
         label="Price list",
         required=False,
         allow_empty_file=True,
-        help_text="CSV or Excel with the columns Name, Cores, Memory GB and Price of each server.",
+        help_text=(
+            "Upload a .csv or Excel file with one row per server and the columns Name, Cores, "
+            "Memory GB and Price."
+        ),
         widget=forms.FileInput(attrs={"accept": ".csv,.txt,.tsv,.xlsx"}),
     )
     rows = forms.CharField(
-        label="Rows of the price list",
+        label="Price list rows",
         required=False,
-        help_text="With the header row, as in a spreadsheet.",
+        help_text="Enter or paste spreadsheet rows, including the header row.",
         widget=forms.Textarea(attrs={"rows": 6, "spellcheck": "false"}),
     )
 
@@ -236,13 +241,15 @@ class ServersForm(UploadForm):
         for name, price in (("standard", STANDARD), ("datacenter", DATACENTER)):
             entered = settings.costs.prices.get(name)
             self.fields[name] = amount_field(
-                f"Windows Server {name.capitalize()}, 16 cores",
+                f"Windows Server {name.capitalize()} (16 cores)",
                 entered.amount if entered else None,
                 maximum=1_000_000,
                 required=False,
-                help_text=f"Empty: {price.currency} {price.amount:,.0f}, list price."
+                help_text=(
+                    f"Leave blank to use the list price of {price.currency} {price.amount:,.0f}."
+                )
                 if price.currency == currency
-                else "Empty: the one of your team\u2019s price list.",
+                else "Leave blank to use the price from your team's price list.",
             )
         for field in self.fields.values():
             field.widget.attrs.setdefault("autocomplete", "off")
@@ -268,9 +275,14 @@ class ServersForm(UploadForm):
         self.currency = next((each.currency for each in self.servers if each.currency), "")
         for number, server in typed.items():
             if server.name.casefold() in names:
-                self.add_error(f"name_{number}", "The price list has a server of this name too.")
+                self.add_error(
+                    f"name_{number}", "The price list already contains a server with this name."
+                )
             if server.currency not in ("", self.currency):
-                self.add_error(f"price_{number}", f"Other prices are in {self.currency}.")
+                self.add_error(
+                    f"price_{number}",
+                    f"Enter this price in {self.currency} to match the other prices.",
+                )
         self._check_licence_prices(given.get("standard"), given.get("datacenter"))
         return given
 
@@ -321,7 +333,7 @@ class ServersForm(UploadForm):
             for fault in error.faults[:MAX_FAULTS]:
                 self.add_error(field, str(fault))
             if (more := len(error.faults) - MAX_FAULTS) > 0:
-                self.add_error(field, f"{more:,} more cells need correction.")
+                self.add_error(field, f"{pluralize(more, 'more cell')} must also be corrected.")
             return ()
 
     def _read_typed_servers(self) -> dict[int, ServerOffer]:
@@ -352,7 +364,7 @@ class ServersForm(UploadForm):
             return
         missing = "standard" if standard is None else "datacenter"
         if missing not in self.errors:
-            self.add_error(missing, "Enter the prices of both editions, or none.")
+            self.add_error(missing, "Enter prices for both editions, or leave both blank.")
 
 
 def _as_rows(servers: Sequence[ServerOffer]) -> str:

@@ -43,7 +43,7 @@ FIELD_OF = {  # answers whose form field has a different name
     "usable_gib": "capacity",
     "growth_percent": "growth",
 }
-SIZED = "Empty: sized from your VMs"
+SIZED = "Leave blank to size from your VMs"
 MAX_KINDS = 12  # more VM types than this must be edited in the VM list
 SIZES = {"vcpus": "vCPUs", "memory_gib": "Memory", "disk_gib": "Disk space"}  # per VM
 WORDS = {  # phrase for each changed answer; {} is the new value and {was} the old one
@@ -52,9 +52,9 @@ WORDS = {  # phrase for each changed answer; {} is the new value and {was} the o
     "cores": "{} cores per processor",
     "memory": "{} GiB of memory per node",
     "storage": "{} instead of {was}",
-    "capacity": "{} TB of usable space",
-    "failures": "{} instead of {was} node failures to tolerate",
-    "growth": "{}% growth per year instead of {was}%",
+    "capacity": "{} TB of usable capacity",
+    "failures": "Node failure tolerance of {} instead of {was}",
+    "growth": "{}% annual growth instead of {was}%",
 }
 
 
@@ -64,7 +64,7 @@ class AnswersForm(forms.Form):
     Answers that are not submitted keep the plan's value.
     """
 
-    nodes = AmountField("Nodes", "New nodes match the others", limits=(2, 64), example=3)
+    nodes = AmountField("Nodes", "New nodes match the existing nodes", limits=(2, 64), example=3)
     nics = AmountField("NIC ports", "Per node", limits=(2, 16), example=4)
     cores = AmountField("Cores per processor", SIZED, limits=(1, 288), example=16, required=False)
     memory = AmountField(
@@ -87,11 +87,11 @@ class AnswersForm(forms.Form):
         required=False,
     )
     failures = AmountField(
-        "Node failures to tolerate", "All VMs keep running", limits=(0, 63), example=1
+        "Node failures to tolerate", "With capacity left for all VMs", limits=(0, 63), example=1
     )
     growth = AmountField(
-        "VM growth per year",
-        "Sized for three years",
+        "Annual VM growth",
+        "Sizing covers three years of growth",
         limits=(0, 100),
         example=10,
         typed_unit="%",
@@ -119,12 +119,12 @@ class AnswersForm(forms.Form):
         self.usual = {name: plain_text(value) for name, value in usual.items()}
         super().__init__({name: sent.get(name, text) for name, text in self.usual.items()})
         for index, kind in enumerate(self.kinds):
-            label = f"Quantity of {_name(kind, index)}"
+            label = f"Quantity for {_name(kind, index)}"
             self.fields[f"vms_{index}"] = AmountField(label, limits=(1, 5000), example=12)
             for size, value in _sizes(kind).items():
                 _, maximum, unit = COLUMNS[size]
                 self.fields[f"vms_{index}_{size}"] = AmountField(
-                    f"{SIZES[size]} of {_name(kind, index)}",
+                    f"{SIZES[size]} for {_name(kind, index)}",
                     limits=(min(value or 1, 1), maximum),
                     example=16,
                     unit=unit,
@@ -137,7 +137,7 @@ class AnswersForm(forms.Form):
             ("memory", node.memory_gib and gib(node.memory_gib)),
         ):
             if now and not self.usual[name]:
-                self.fields[name].help_text = f"Now {now}, sized from your VMs"
+                self.fields[name].help_text = f"Currently {now}, based on your VMs"
 
     @property
     def changed(self) -> list[str]:
@@ -179,7 +179,7 @@ class AnswersForm(forms.Form):
         """
         return [
             (
-                kind.name or f"Kind {index + 1}",
+                kind.name or f"Type {index + 1}",
                 [self[f"vms_{index}"], *(self[f"vms_{index}_{size}"] for size in _sizes(kind))],
                 None if "disk_gib" in _sizes(kind) else _disks_gib(kind),
             )
@@ -212,9 +212,11 @@ class AnswersForm(forms.Form):
                 if name == "storage":
                     now, was = (choices("Storage", "type")[each] for each in (now, was))
                 texts.append(
-                    WORDS[name].format(now, was=was) if now else f"{self[name].label} sized"
+                    WORDS[name].format(now, was=was)
+                    if now
+                    else f"{self[name].label} sized automatically"
                 )
-        return texts or ["Other VMs"]
+        return texts or ["VM changes"]
 
     def add_answer_error(self, error: AnswersError) -> None:
         field = FIELD_OF.get(error.field, error.field)
@@ -222,7 +224,7 @@ class AnswersForm(forms.Form):
 
 
 def _name(kind: VmKind | Vm, index: int) -> str:
-    return kind.name or f"VMs of kind {index + 1}"
+    return kind.name or f"VM type {index + 1}"
 
 
 def _sizes(kind: VmKind | Vm) -> dict[str, float | None]:
@@ -320,15 +322,23 @@ def _save_answers(
     wanted = [each for each in options if each.code in ticked and (as_option or not each.is_opened)]
     if refused := [each for each in wanted if each.plan is None]:
         name, why = refused[0].name, refused[0].refusal
-        messages.error(request, f"Nothing was saved: {name} cannot have these VMs. {why}")
+        messages.error(
+            request, f"Nothing was saved because the VM changes cannot be applied to {name}. {why}"
+        )
         return None
-    summary = f"Answers changed: {join_names(str(form[each].label) for each in form.changed)}"
+    summary = (
+        f"Quick start answers changed: {join_names(str(form[each].label) for each in form.changed)}"
+    )
     others = {each.row: each.plan for each in wanted if each.plan}
     save = partial(save_in_options, others=others, as_option=as_option)
     try:
         row = save_from_button(request, opened, plan, summary=summary, save=save)
     except TooManyOptionsError:
-        messages.error(request, "Nothing was saved: this plan has had 26 options.")
+        messages.error(
+            request,
+            "Nothing was saved because this plan has reached the limit of 26 options, including "
+            "deleted options.",
+        )
         return None
     if row is None:
         return redirect("plan-requirements-answers", opened.row.code)
@@ -337,6 +347,6 @@ def _save_answers(
     else:
         message_done(request, row, f"{summary}.")
     if wanted:
-        text = f"These VMs are in {and_list(each.name for each in wanted)} as well."
+        text = f"The VM changes were also applied to {and_list(each.name for each in wanted)}."
         messages.success(request, text)
     return redirect("plan", row.code)

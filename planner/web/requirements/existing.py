@@ -44,9 +44,9 @@ MAX_OWNER = 80
 ALL = "All"
 LEVELS = {  # finding level for the icon, and label
     ObstacleLevel.BLOCKED: ("blocker", "Blocked"),
-    ObstacleLevel.WORK_FIRST: ("risk", "Work first"),
-    ObstacleLevel.SPECIAL: ("advice", "Slow or special"),
-    ObstacleLevel.ASK: ("unknown", "To ask"),
+    ObstacleLevel.WORK_FIRST: ("risk", "Remediation required"),
+    ObstacleLevel.SPECIAL: ("advice", "Special handling"),
+    ObstacleLevel.ASK: ("unknown", "Needs clarification"),
 }
 READY, WORK, BLOCKED = "ready", "work", "blocked"
 STANDING = {  # a VM's readiness for each obstacle level
@@ -108,7 +108,7 @@ def enter_totals(request: PageRequest, code: UUID) -> HttpResponse:
     if opened.plan.vms or not form.is_valid():
         return _render_page(request, opened, form)
     vms = vms_of_totals(form.totals(), version_name(opened.plan.windows_server))
-    summary = f"{pluralize(sum(vm.count for vm in vms), 'VM')} entered as totals"
+    summary = f"{pluralize(sum(vm.count for vm in vms), 'VM')} added based on totals"
     row = save_from_button(request, opened, replace(opened.plan, vms=vms), summary=summary)
     if row is not None:
         message_done(request, row, f"{summary}.")
@@ -251,7 +251,7 @@ def _save_changes(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     row = save_from_button(request, opened, plan, save=save)
     if row is not None and row.version != version:
         vms = sum(vm.count for vm in load_stored_plan(row).vms)
-        message_done(request, row, f"{pluralize(vms, 'VM')} counted.")
+        message_done(request, row, f"The scope now includes {pluralize(vms, 'VM')}.")
     return redirect(request.path)
 
 

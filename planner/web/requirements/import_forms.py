@@ -38,8 +38,11 @@ class ImportForm(UploadForm):
         label="Files",
         required=False,
         allow_empty_file=True,
-        help_text="RVTools or Live Optics workbook (.xlsx), or a CSV list. Of the RVTools CSV "
-        "files, select vInfo, vDisk, vNetwork, vPort and dvPort together.",
+        help_text=(
+            "Select an RVTools or Live Optics workbook (.xlsx), or a VM list in a .csv file. For "
+            "an RVTools export in .csv format, select the vInfo, vDisk, vNetwork, vPort and "
+            "dvPort files together."
+        ),
         widget=FilesInput(attrs={"accept": ".xlsx,.csv,.txt,.tsv"}),
     )
     rows = forms.CharField(
@@ -72,14 +75,14 @@ class PhysicalServersForm(UploadForm):
     """Accepts physical servers as typed rows or a file. ``is_valid()`` sets ``servers``."""
 
     rows = forms.CharField(
-        label="One server in each line",
+        label="Servers (one per line)",
         required=False,
-        help_text="Use in percent is optional.",
+        help_text="The CPU utilization percentages are optional.",
         initial=f"{HEADERS}\n",
         widget=forms.Textarea(attrs={"rows": 5, "spellcheck": "false"}),
     )
     file = forms.FileField(
-        label="Or a file with these columns",
+        label="Or upload a file with the same columns",
         required=False,
         allow_empty_file=True,
         widget=forms.FileInput(attrs={"accept": ".csv,.txt,.tsv,.xlsx"}),
@@ -94,7 +97,9 @@ class PhysicalServersForm(UploadForm):
         if file and (file.size or 0) > MAX_BYTES:
             self.add_error(field, size_error())
         elif not file and len(rows.splitlines()) < len(("headers", "server")):
-            self.add_error(field, "Enter a server below the headers, or select a file.")
+            self.add_error(
+                field, "Enter at least one server below the header row, or select a file."
+            )
         elif not self.errors:
             try:
                 self.servers = as_physical(read_inventory(file.read() if file else rows.encode()))
@@ -117,15 +122,15 @@ class ImportChoicesForm(forms.Form):
         help_text="Each rule becomes an anti-affinity group.",
     )
     leave_out = forms.CharField(
-        label="Exclude names",
+        label="Exclude VMs by name",
         required=False,
         max_length=500,
         help_text="Separate names with commas. Use * as a wildcard.",
     )
     volume = forms.ChoiceField(
-        label="Volume for disks",
+        label="Volume for virtual disks",
         required=False,
-        help_text="Only for disks that have no volume in the plan.",
+        help_text="Applies only to disks that are not yet assigned to a volume in the plan.",
     )
     format = forms.ChoiceField(
         label="Disk format",
@@ -133,14 +138,14 @@ class ImportChoicesForm(forms.Form):
         choices=[("", "Not set"), ("vhdx", "VHDX"), ("vhd", "VHD")],
     )
     templates = forms.BooleanField(label="Include templates", required=False)
-    placeholders = forms.BooleanField(label="Include placeholders of another site", required=False)
+    placeholders = forms.BooleanField(
+        label="Include placeholder VMs from another site", required=False
+    )
     one_disk = forms.BooleanField(
-        label="Add one disk of the total size where single disks are unknown", required=False
+        label="If individual disks are not listed, add one disk with the total size", required=False
     )
     prefer_source = forms.BooleanField(label="Overwrite values edited in the plan", required=False)
-    again = forms.BooleanField(
-        label="Import VMs again that were removed from the plan", required=False
-    )
+    again = forms.BooleanField(label="Reimport VMs that were removed from the plan", required=False)
 
     def __init__(
         self, sent: QueryDict, *, inventory: Inventory, plan: Plan, again: bool = False
@@ -200,7 +205,7 @@ class ImportChoicesForm(forms.Form):
             self.datastores = []
         for index, name in enumerate(self.datastores):
             self.fields[f"on_{index}"] = forms.ChoiceField(
-                label=f"Volume for disks of {name} ({sizes[name]:,} GiB)",
+                label=f"Volume for disks on {name} ({sizes[name]:,} GiB)",
                 choices=[("", "Same as other disks"), *listed[1:]],
                 required=False,
             )
@@ -252,7 +257,7 @@ def _lists(inventory: Inventory) -> Lists:
     power = Counter(vm.power for vm in inventory.machines)
     tied = Counter(rule for vm in inventory.machines for rule in vm.rules)
     return {
-        "clusters": {each: f"{each or 'no cluster'} ({n:,})" for each, n in clusters.most_common()},
+        "clusters": {each: f"{each or 'No cluster'} ({n:,})" for each, n in clusters.most_common()},
         "power": {each: f"{POWER[each]} ({power[each]:,})" for each in POWER if power[each]},
         "apart": {each.name: f"{each.name} ({tied[each.name]:,})" for each in _rules(inventory)},
     }
@@ -291,5 +296,9 @@ def may_import(request: HttpRequest, form: forms.Form) -> bool:
     """
     allowed = bool(request.FILES) or within_limit(request, "import")
     if not allowed:
-        form.add_error(None, "You imported many files. Wait a few minutes, then try again.")
+        form.add_error(
+            None,
+            "You have imported too many files in a short time. Wait a few minutes, and then try "
+            "again.",
+        )
     return allowed

@@ -45,9 +45,9 @@ class PriceChange:
     @property
     def text(self) -> str:
         if self.cents is None:
-            return "price open"
+            return "price change not yet known"
         if not self.cents:
-            return "same price"
+            return "no price change"
         return f"{self.amount} {'more' if self.cents > 0 else 'less'}"
 
 
@@ -61,7 +61,7 @@ class DateChange:
     @property
     def text(self) -> str:
         days = (self.now - self.was).days
-        return f"finished {pluralize(abs(days), 'day')} {'later' if days > 0 else 'earlier'}"
+        return f"project ends {pluralize(abs(days), 'day')} {'later' if days > 0 else 'earlier'}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,9 +134,9 @@ def _grave(folds: Iterable[FoldedFindings]) -> list[FoldedFindings]:
 
 def _risks(new: Sequence[FoldedFindings], former: Sequence[FoldedFindings]) -> Iterator[str]:
     if new or not former:
-        yield f"{pluralize(len(new), 'new risk')}" if new else "no new risk"
+        yield f"{pluralize(len(new), 'new risk')}" if new else "no new risks"
     if former:
-        yield f"{pluralize(len(former), 'risk')} less"
+        yield f"{pluralize(len(former), 'risk')} resolved"
 
 
 def _format_quantities(counts: Counter[Piece], names: Mapping[Piece, str]) -> list[str]:

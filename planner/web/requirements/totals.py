@@ -31,16 +31,22 @@ class TotalsForm(forms.Form):
         self.fields |= {
             "vms": field("VMs", read_whole(vms, 1)),
             "windows_vms": field(
-                "VMs with Windows", read_whole(vms, 0), required=False, help_text="Empty: all"
+                "Windows VMs",
+                read_whole(vms, 0),
+                required=False,
+                help_text="Leave blank if all VMs run Windows",
             ),
-            "vcpus": field("vCPUs in total", read_whole(any_number, 1)),
-            "memory_gib": field("Memory in total, GiB", gib.one),
-            "disk_gib": field("Disk space in total, GiB", gib.one, required=False),
+            "vcpus": field("Total vCPUs", read_whole(any_number, 1)),
+            "memory_gib": field("Total memory (GiB)", gib.one),
+            "disk_gib": field("Total disk space (GiB)", gib.one, required=False),
             "largest_memory_gib": field(
-                "Largest VM: memory, GiB", gib.one, required=False, help_text="Decides the server"
+                "Largest VM memory (GiB)",
+                gib.one,
+                required=False,
+                help_text="Determines the minimum server size",
             ),
             "largest_vcpus": field(
-                "Largest VM: vCPUs",
+                "Largest VM vCPUs",
                 read_whole(largest, 1),
                 required=False,
             ),
@@ -57,10 +63,12 @@ class TotalsForm(forms.Form):
             ("largest_vcpus", "vcpus"),
         ):
             if given[part] > given[total]:
-                self.add_error(part, f"Enter {given[total]:,} or less: that is the total.")
+                self.add_error(
+                    part, f"Enter a value no greater than the total of {given[total]:,}."
+                )
         others = given["vms"] - bool(given["largest_memory_gib"])
         if given["vcpus"] - given["largest_vcpus"] < others:
-            self.add_error("vcpus", "Enter at least one vCPU for each VM.")
+            self.add_error("vcpus", "Enter a total that allows at least one vCPU per VM.")
         return given
 
     def totals(self) -> Totals:

@@ -86,9 +86,14 @@ def _with_vms(plan: Plan, before: Answers, after: Answers) -> Plan:
     """
     answers = answers_of(plan)
     if answers is None or has_own_vms(plan):
-        raise AnswersError("vms", "Its VMs were edited. Change them in its list.")
+        raise AnswersError(
+            "vms",
+            "The VMs in that option were edited manually. Change them in the option's VM list.",
+        )
     if answers.vms == after.vms:
         return plan
     if answers.vms != before.vms:
-        raise AnswersError("vms", "It has other VMs. Change them in its own answers.")
+        raise AnswersError(
+            "vms", "That option has different VMs. Change them in the option's quick start answers."
+        )
     return change_answers(plan, replace(answers, vms=after.vms))
