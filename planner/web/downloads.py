@@ -152,7 +152,7 @@ def status(request: PageRequest, code: UUID, export: UUID) -> HttpResponse:
             return HttpResponse(status=204)
         return render(request, "_download_status.html", {"download": download})
     if download is None:
-        raise Http404("There is no such document.")
+        raise Http404("This document does not exist.")
     return render(request, "download.html", {"row": opened.row, "download": download})
 
 
@@ -164,5 +164,5 @@ def file(request: PageRequest, code: UUID, export: UUID) -> HttpResponse:
     document = find_document(opened, export)
     response = document_response(opened.row, document) if document else None
     if response is None:
-        raise Http404("There is no such document.")
+        raise Http404("This document does not exist.")
     return response

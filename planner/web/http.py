@@ -67,7 +67,7 @@ def client_address(request: HttpRequest) -> str:
     """
     here = _address(request.META.get("REMOTE_ADDR") or "127.0.0.1")
     if here is None:
-        raise ValueError("the server gives no address of the client")
+        raise ValueError("the server did not provide the client's IP address")
     for hop in reversed(request.headers.get("X-Forwarded-For", "").split(",")):
         before = _address(hop)
         if before is None or not _is_proxy(here):

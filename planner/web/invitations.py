@@ -66,16 +66,16 @@ class InvitationForm(forms.Form):
     """Asks for the invitee's email address, a role from ``roles`` and whether to email the link."""
 
     email = forms.EmailField(
-        label="E-mail address",
+        label="Email address",
         max_length=254,
         widget=forms.EmailInput(attrs={"autocomplete": "off"}),
     )
     role = forms.ChoiceField(label="Role", widget=forms.RadioSelect)
     mailed = forms.BooleanField(
-        label="Send the link by e-mail",
+        label="Send the link by email",
         required=False,
         initial=True,
-        help_text="You also see the link, once only.",
+        help_text="The link will also be displayed to you, but only once.",
     )
 
     def __init__(self, *args: Any, roles: Iterable[Role] = Role, **kwargs: Any) -> None:

@@ -45,7 +45,7 @@ PLACES = (
     Place(
         "Plan",
         (
-            PlacePage("plan", "Plan"),
+            PlacePage("plan", "Overview"),
             PlacePage("history", "History"),
             PlacePage("access", "Access"),
         ),
@@ -64,7 +64,7 @@ PLACES = (
         "Analysis",
         (
             PlacePage("findings", "Findings"),
-            PlacePage("failures", "Failures"),
+            PlacePage("failures", "Failure analysis"),
             PlacePage("capacity", "Capacity"),
         ),
     ),
@@ -77,7 +77,7 @@ PLACES = (
         (
             PlacePage("questions", "Questions"),
             PlacePage("documents", "Documents"),
-            PlacePage("move", "Move"),
+            PlacePage("move", "Migration"),
             PlacePage("validation", "Validation"),
         ),
     ),

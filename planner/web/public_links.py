@@ -8,7 +8,9 @@ from planner.services import sharing
 from planner.web.http import PageRequest
 
 SHOWN = 100
-TOO_MANY = "This plan already has {most} active links. Revoke one first."
+TOO_MANY = (
+    "This plan already has the maximum of {most} active links. Revoke a link, then try again."
+)
 DAYS = 30
 MAX_DAYS = 365
 MIN_PASSWORD = 8
@@ -37,7 +39,7 @@ class PublicLinkForm(forms.Form):
         strip=False,
         min_length=MIN_PASSWORD,
         max_length=LONGEST_PASSWORD,
-        help_text="Optional. Send it separately from the link.",
+        help_text="Optional. Send the password separately from the link.",
         widget=forms.TextInput(attrs={"autocomplete": "off", "spellcheck": "false"}),
     )
 
@@ -50,7 +52,11 @@ def extend_any_link(request: PageRequest, link: ShareLink | QuestionLink) -> Non
         messages.error(request, TOO_MANY.format(most=sharing.MAX_OPEN))
         return
     if until:
-        message = f"Link \u201c{link}\u201d extended until {sharing.date_text(until)}."
+        message = f"The link “{link}” was extended until {sharing.date_text(until)}."
         messages.success(request, message)
     else:
-        messages.error(request, f"Link \u201c{link}\u201d was revoked. Create a new one.")
+        messages.error(
+            request,
+            f"The link “{link}” has been revoked and cannot be extended. Create a new link "
+            "instead.",
+        )

@@ -152,8 +152,8 @@
       connection.textContent = text;
     }
   };
-  const LOST = "The server cannot be reached. What you typed is still here; it is judged again when the connection returns.";
-  const NOT_SAVED = "Not saved: the server cannot be reached. What you typed is still here; save again when the connection returns.";
+  const LOST = "The server cannot be reached. Your input is still on this page and will be checked when the connection is restored.";
+  const NOT_SAVED = "Your changes were not saved because the server cannot be reached. They are still on this page, so save again when the connection is restored.";
   let lost = false;
   document.addEventListener("htmx:sendError", () => {
     lost = true;
@@ -164,7 +164,7 @@
   });
   document.addEventListener("htmx:responseError", (event) => {
     const { xhr } = event.detail;
-    say([401, 429, 503].includes(xhr.status) ? xhr.responseText : "The server could not answer. What you typed is still here; save the page to try again.");
+    say([401, 429, 503].includes(xhr.status) ? xhr.responseText : "The server could not process the request. Your input has not been lost. Save the page to try again.");
   });
   document.addEventListener("htmx:afterOnLoad", (event) => {
     if (event.detail.xhr.status < 400) {
@@ -260,7 +260,7 @@
     const [file] = Array.from(form.querySelectorAll("input[type=file]"), (each) => each.files[0]).filter(Boolean);
     const status = form.querySelector("[role=status]");
     status.dataset.before = status.textContent;
-    status.textContent = file ? `Reading ${file.name}. A large file takes up to a minute.` : form.dataset.busy;
+    status.textContent = file ? `Importing ${file.name}. Large files can take up to a minute.` : form.dataset.busy;
   });
   window.addEventListener("pageshow", () => {  // somebody went back to the page
     document.querySelectorAll("form[data-busy][aria-busy]").forEach((form) => {

@@ -78,7 +78,7 @@
       return null;
     }
     if (Number(count.value) >= Number(table.dataset.most)) {
-      say(`A page holds ${table.dataset.most} rows. Save, then add more.`);
+      say(`A page can hold up to ${table.dataset.most} rows. Save your changes before you add more.`);
       return null;
     }
     const rows = rowsOf(table);
@@ -137,10 +137,10 @@
     sent.set(`${name}-text`, text);
     const answer = await fetch(form.action, { method: "POST", body: sent });
     if (answer.redirected) {
-      throw new Error("you are signed out. Save to sign in; your input is kept.");
+      throw new Error("You have been signed out. Save the page to sign in again. Your changes will be kept.");
     }
     if (!answer.ok) {
-      throw new Error("the server could not answer. Your input is kept; save it, then paste again.");
+      throw new Error("The server could not process the request. Your changes are still on this page. Save them, then paste again.");
     }
     return new DOMParser().parseFromString(await answer.text(), "text/html");
   };
@@ -153,7 +153,7 @@
     try {
       page = await pastedPage(table, at, text);
     } catch (error) {
-      say(`Not pasted: ${error instanceof TypeError ? "no connection. Your input is kept; paste again once you are back online." : error.message}`);
+      say(`The rows were not pasted. ${error instanceof TypeError ? "The server cannot be reached. Your changes are still on this page. Paste again when you are back online." : error.message}`);
       return;
     } finally {
       table.inert = false;
@@ -214,7 +214,7 @@
       // What is searched for leaves rows out that a save of the whole list would reach.
       const source = (field.querySelector("input") ?? field).name;
       rest.hidden = !after || "found" in table.dataset || source.endsWith("-name");
-      rest.textContent = `Fill ${after === 1 ? "it" : "them"} too and save`;
+      rest.textContent = `Fill remaining ${after === 1 ? "row" : "rows"} and save`;
       rest.name = "fill";
       rest.value = source;
       changed(field);

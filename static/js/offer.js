@@ -16,7 +16,7 @@
       event.stopPropagation();
       const note = document.createElement("p");
       note.className = "build-plan-problem";
-      note.textContent = "Your changes are not saved yet. Select Save and preview, then download the file.";
+      note.textContent = "Your changes have not been saved yet. Select “Save and preview”, then download the file.";
       document.getElementById("files-status").replaceChildren(note);
     }
   }, true);

@@ -1,7 +1,7 @@
 // Passkeys: <form data-passkey="make"> or "use" hands the browser's answer to the server.
 // app.js fetches this module once such a form is sent.
-const CANCELLED = "No passkey was used. Try again, or go another way.";
-const FAILED = "The browser could not use a passkey here.";
+const CANCELLED = "No passkey was used. Try again, or use a different method.";
+const FAILED = "Your browser could not use a passkey on this site.";
 
 const bytes = (text) => {
   const plain = atob(text.replaceAll("-", "+").replaceAll("_", "/"));

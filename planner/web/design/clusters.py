@@ -21,9 +21,9 @@ from planner.web.plan_access import open_plan, plan_page, recoverable_form_page
 from planner.web.recovered_input import take_input
 
 SPLITS: dict[SplitBy, str] = {
-    "cluster": "Old cluster",
+    "cluster": "Source cluster",
     "site": "Datacenter",
-    "purpose": "Databases apart",
+    "purpose": "Separate database cluster",
 }
 MAX_GROUPS = 30  # groups that get a field; more than this are unlikely to be clusters
 MAX_CLUSTERS = 20  # limit on the plans created at once
@@ -94,10 +94,14 @@ def create(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code, for_team=True)
     overview, _ = overview_of(opened)
     if not 1 < len(overview.parts) <= MAX_CLUSTERS:
-        messages.error(request, "No plans created: the VMs are not split into several clusters.")
+        messages.error(
+            request, "No plans were created because the VMs are not split into multiple clusters."
+        )
         return redirect("plan-servers-clusters", code)
     rows = create_clusters(row=opened.row, plan=opened.plan, by=request.user)
     names = and_list(part.name for part in overview.parts)
-    message = f"{pluralize(len(rows), 'plan')} created, with one proposal: {names}."
-    messages.success(request, f"{message} The plan with all VMs is unchanged.")
+    message = f"Created {pluralize(len(rows), 'plan')} with a shared proposal: {names}."
+    messages.success(
+        request, f"{message} The original plan still contains all VMs and is unchanged."
+    )
     return redirect("plan", rows[0].code)

@@ -64,8 +64,9 @@ def failure_chart(
     result contains a wide and a narrow version of the chart.
     """
     label = (
-        f"{' and '.join(outcome.down)} fail: {pluralize(len(outcome.restarted), 'VM')} restart on "
-        f"the other nodes. The fullest has {format_rounded(outcome.min_free_gib)} GiB left."
+        f"A failure of {' and '.join(outcome.down)} causes "
+        f"{pluralize(len(outcome.restarted), 'VM')} to restart on the remaining nodes. The most "
+        f"heavily loaded node has {format_rounded(outcome.min_free_gib)} GiB free."
     )
     wide = _draw_bars(outcome, names, room_gib, growth_percent, Drawing(1006, 240, label))
     narrow = _draw_bars(outcome, names, room_gib, growth_percent, Drawing(326, 240, label))
@@ -113,7 +114,9 @@ def _draw_bars(
             chart.text(chart.size[0] - right_margin + 10, TOP + 30, growth, "note")
     down = "One node fails" if len(outcome.down) == 1 else f"{len(outcome.down)} nodes fail"
     vms = pluralize(len(outcome.restarted), "VM")
-    caption = f"{down}: {vms} restart on the others" if is_wide else f"{down}: {vms} restart"
+    caption = (
+        f"{down}: {vms} restarted on the remaining nodes" if is_wide else f"{down}: {vms} restarted"
+    )
     chart.text(left, 18, caption, "name")
     return chart
 

@@ -60,7 +60,7 @@ class HardwareLine:
         more = len(owners) - OWNERS_NAMED
         names = ", ".join(owners if more <= 1 else owners[:OWNERS_NAMED])
         names += f" and {more} more" if more > 1 else ""
-        return f"{self.like.port} of {names}" if self.like.port else names
+        return f"{self.like.port} on {names}" if self.like.port else names
 
 
 @plan_page
@@ -141,7 +141,7 @@ def save_template(request: PageRequest, code: UUID) -> HttpResponse:
         except library.LibraryError as error:
             form.add_error("name", str(error))
         else:
-            messages.success(request, f"“{name}” saved to the library of {opened.row.team}.")
+            messages.success(request, f"“{name}” was saved to the {opened.row.team} library.")
             return redirect("plan-servers-library", code)
     return _render_page(request, opened, keep_form=form)
 
@@ -166,7 +166,7 @@ def add_template(request: PageRequest, code: UUID) -> HttpResponse:
         request, opened, plan, f"{entry.get_kind_display()} added from the library"
     )
     if row is not None:
-        message_done(request, row, f"“{entry.name}” added to the plan.")
+        message_done(request, row, f"“{entry.name}” was added to the plan.")
     return redirect(BY_SLUG[STEPS[entry.kind]].url(code))
 
 
@@ -202,7 +202,7 @@ def _certification_text(kept: LibraryItem, version: str | None) -> str:
     if certification is None or certification.status is None:
         return "certification not checked"
     status = choices("Certification", "status")[certification.status].lower()
-    return f"{status}, check again" if version in kept.stale else status
+    return f"{status}, recheck due" if version in kept.stale else status
 
 
 def _save_to_library(request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine]) -> None:
@@ -211,7 +211,7 @@ def _save_to_library(request: PageRequest, opened: OpenedPlan, lines: list[Hardw
     if not models:
         raise Http404
     library.save_hardware_models(team=opened.row.team, models=models, by=request.user)
-    messages.success(request, f"{chosen[0].name} saved to the library of {opened.row.team}.")
+    messages.success(request, f"{chosen[0].name} was saved to the {opened.row.team} library.")
 
 
 def _apply_from_library(
@@ -233,7 +233,9 @@ def _apply_from_library(
     for name, known in {kept.entry.name: known for _, kept, known in chosen}.items():
         if known != "certified":
             messages.warning(request, f"{name}: {known}.")
-    message_done(request, row, f"Hardware applied to {len(chosen)} of {len(lines)} rows.")
+    message_done(
+        request, row, f"Library hardware was applied to {len(chosen)} of {len(lines)} rows."
+    )
 
 
 def _selected_entries(

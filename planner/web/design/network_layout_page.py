@@ -184,7 +184,7 @@ def _for_vms(plan: Plan, node: Node, column: Carrier) -> Iterable[str]:
     own = {name.casefold() for name in column.nics}
     alone = [vm for vm in plan.vms if vm.dedicated_nic and vm.dedicated_nic.casefold() in own]
     if alone:
-        return [f"{vm.name} alone" for vm in alone]
+        return [f"Dedicated to {vm.name}" for vm in alone]
     carries_vms = any(
         own & {nic.name.casefold() for nic in plan.nics_below(node, switch.name)[0]}
         for switch in plan.virtual_switches

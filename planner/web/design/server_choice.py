@@ -46,7 +46,7 @@ from planner.web.plan_access import (
 )
 from planner.web.recovered_input import take_input
 
-RANKS = ("Best", "Second", "Third")
+RANKS = ("Lowest cost", "Second lowest", "Third lowest")
 EDITIONS: tuple[Edition, ...] = ("standard", "datacenter")
 MAX_NAMED = 2000  # up to this many VMs, restart nodes are listed per VM
 LIMITS = {
@@ -89,11 +89,11 @@ class ShownChoice:
         """Return the status icon and summary text for the worst simulated failure."""
         outcomes = [each.found for each in self.failures]
         if not outcomes:
-            return "undecided", "Not tolerated"
+            return "undecided", "Exceeds failure tolerance"
         if off := max(len(each.left_off) for each in outcomes):
             return "fail", f"{pluralize(off, 'VM')} cannot restart"
         if moved := max(len(each.moved) for each in outcomes):
-            return "warn", f"{pluralize(moved, 'VM')} moved first"
+            return "warn", f"{pluralize(moved, 'VM')} must be live migrated first"
         return "pass", "All VMs restart"
 
 
@@ -184,7 +184,7 @@ def _current(overview: MoveOverview) -> ShownChoice | None:
         return None
     plan = replace(overview.plan, vms=tuple(filter(is_sized, overview.plan.vms)))
     return _with_failure_results(
-        "In the plan", overview.choice, plan, tuple(restarts(plan)), with_names=True
+        "Current plan", overview.choice, plan, tuple(restarts(plan)), with_names=True
     )
 
 
@@ -220,10 +220,10 @@ def _save_sizing(request: PageRequest, opened: OpenedPlan, form: SizingForm) -> 
     plan = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
     after = form.plan(plan)
     if after != plan:
-        summary = "Server sizing: growth, failures and vCPUs per core"
+        summary = "Updated server sizing assumptions (growth, node failures and vCPUs per core)"
         row = save_from_button(request, opened, after, summary=summary)
         if row is not None:
-            message_done(request, row, "Saved in the plan.")
+            message_done(request, row, "The assumptions were saved to the plan.")
     pools = replace(form.pools(), given=after.capacity.vcpus_per_core_limit)
     change_settings(opened.row, lambda now: replace(now, pools=pools))
     return redirect(request.path)
@@ -238,14 +238,17 @@ def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
     """
     opened = open_plan(request, code)
     if opened.plan.nodes:
-        messages.error(request, "No nodes created: the plan already has nodes.")
+        messages.error(request, "No nodes were created because the plan already has nodes.")
         return redirect("plan-servers", code)
     overview, _ = overview_of(opened)
     name = request.POST.get("server", "")
     choices = overview.found.choices if overview.found else ()
     choice = next((each for each in choices if each.server.name == name), None)
     if choice is None:
-        messages.error(request, "No nodes created: compare the servers again.")
+        messages.error(
+            request,
+            "No nodes were created. Compare the servers again, then select a configuration.",
+        )
         return redirect("plan-servers-choice", code)
     site = Site(
         domain=request.POST.get("domain", "").strip(), subnet=request.POST.get("subnet", "").strip()
@@ -255,9 +258,9 @@ def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
     try:
         after = with_whole_plan(plan, choice, site, other_clusters(opened.row, request.user))
     except AnswersError as error:
-        messages.error(request, f"No nodes created. {error.message}")
+        messages.error(request, f"No nodes were created. {error.message}")
         return redirect("plan-servers-choice", code)
-    summary = f"{pluralize(choice.nodes, 'node')} created: {name}"
+    summary = f"Created {pluralize(choice.nodes, 'node')} ({name})"
     save = save_derived_plan if is_whole else save_plan
     row = save_from_button(request, opened, after, summary=summary, save=save)
     if row is None:
@@ -265,5 +268,5 @@ def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
     if not is_whole:
         message_done(request, row, f"{summary}. Next, plan their networks.")
         return redirect("plan-networks-layout", code)
-    message_done(request, row, f"{summary}, with networks, storage and cluster settings.")
+    message_done(request, row, f"{summary}, along with networks, storage and cluster settings.")
     return redirect(f"{reverse('plan-proposal', args=[code])}#costs")

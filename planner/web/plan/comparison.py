@@ -44,7 +44,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         query = {"from": before, "to": after}
         context["annex_url"] = reverse("plan-history-make-annex", args=[code], query=query)
     one_save = before == max(first_revision(opened.row), after - 1)
-    heading = f"Revision {after}" if one_save else f"Revision {before} to {after}"
+    heading = f"Revision {after}" if one_save else f"Changes from revision {before} to {after}"
     first = first_revision(opened.row)
     context |= {"one_save": one_save, "heading": heading, "first": first}
     context["may_duplicate"] = Action.EDIT in opened.team_may
@@ -69,7 +69,9 @@ def make_annex(request: PageRequest, code: UUID) -> HttpResponse:
     row = open_plan(request, code, Action.READ).row
     before, after = _read_revision_range(request, row)
     if before >= after:
-        raise SuspiciousOperation("changes are told from an earlier revision to a later one")
+        raise SuspiciousOperation(
+            "the first revision in a comparison must be older than the second"
+        )
     options = ExportOptions(kind=exports.CHANGES, revision=after, since=before)
     export = exports.request_document(row=row, by=request.user, options=options)
     return start_download(request, row, export)

@@ -41,7 +41,7 @@ WITNESSES = {
 def requirements_text(plan: Plan) -> str:
     """Summarize the VM count, growth, tolerated failures and Windows Server version.
 
-    The text starts like this: ``17 VMs, 33% growth. 1 node can fail.``
+    The text starts like this: ``17 VMs, 33% growth. Tolerates 1 node failure.``
     """
     vms = total_load(plan).vms
     policy = plan.capacity
@@ -52,8 +52,8 @@ def requirements_text(plan: Plan) -> str:
         growth = f", {growth_text(policy.growth)} growth"
     environment = choice(plan.environment, "Plan.environment").lower()
     return (
-        f"{pluralize(vms, 'VM') if vms else 'No VMs yet'}{growth}. "
-        f"{pluralize(policy.node_failures_to_tolerate, 'node')} can fail. "
+        f"{pluralize(vms, 'VM') if vms else 'No VMs yet'}{growth}. Tolerates "
+        f"{pluralize(policy.node_failures_to_tolerate, 'node failure')}. "
         f"{version_name(plan.windows_server)}, {environment}."
     )
 
@@ -94,14 +94,14 @@ def proposal_text(deal: Deal) -> str:
     """Summarize the release sent to the client and its status, or return "" if there is none."""
     if not deal.release:
         return ""
-    state = f"valid until {date(deal.until)}" if deal.until else "sent"
+    state = f"is valid until {date(deal.until)}" if deal.until else "has been sent"
     if "accepted" in deal.dates:
-        state = "accepted. Changes need a new release"
+        state = "was accepted. To change it, publish a new version"
     elif deal.is_declined:
-        state = "declined"
+        state = "was declined"
     elif deal.is_over:
-        state = f"ended on {date(deal.until)}"
-    return f"Release {deal.release}, {state}."
+        state = f"expired on {date(deal.until)}"
+    return f"Version {deal.release} {state}."
 
 
 def questions_text(stages: Sequence[StageQuestions]) -> str:
@@ -112,7 +112,7 @@ def questions_text(stages: Sequence[StageQuestions]) -> str:
     if not stages:
         return ""
     number = pluralize(len(stages[0].questions), "open question")
-    return f"{number} before the {stages[0].title.lower()}. "
+    return f"{number} to answer before the {stages[0].title.lower()}. "
 
 
 def analysis_text(report: Report) -> str:
@@ -142,6 +142,6 @@ def _describe_failure_tolerance(plan: Plan) -> str:
         return ""
     vms = "all VMs" if worst.vms == total_load(plan).vms else "all highly available VMs"
     if worst.fits:
-        return f"With {pluralize(down, 'node')} down, {vms} run."
-    growth = " with the planned growth" if any(plan.capacity.growth) else ""
-    return f"With {pluralize(down, 'node')} down, not {vms} can run{growth}."
+        return f"With {pluralize(down, 'node')} down, {vms} can still run."
+    growth = " after the planned growth" if any(plan.capacity.growth) else ""
+    return f"With {pluralize(down, 'node')} down, the cluster cannot run {vms}{growth}."

@@ -79,7 +79,7 @@ def _load_signed_plan(sent: str) -> tuple[str, Plan]:
     try:
         name, document = signing.loads(sent, salt=HELD)
     except signing.BadSignature:
-        raise SuspiciousOperation("the plan in the form is not one that was shown") from None
+        raise SuspiciousOperation("the submitted plan does not match the previewed plan") from None
     return name, plan_json.loads(json.dumps(document))
 
 
@@ -116,7 +116,9 @@ def _restore_uploaded_plan(request: PageRequest, opened: OpenedPlan) -> HttpResp
             client_change=CHOICES.get(request.POST.get("client-change", "")),
         )
     except MovedOnError as error:
-        messages.error(request, f"Not restored. {error} Check the changes again.")
+        messages.error(
+            request, f"The plan was not restored. {error} Review the changes and try again."
+        )
         return _render_preview(request, reopen_plan(request, opened), held)
-    message_done(request, row, f"Restored from {name} as revision {row.version}.")
+    message_done(request, row, f"The plan was restored from {name} as revision {row.version}.")
     return redirect("plan-history", row.code)

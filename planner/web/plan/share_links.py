@@ -75,12 +75,12 @@ def settle_reply(request: PageRequest, code: UUID, clientreply: int) -> HttpResp
     reply = get_object_or_404(unread_replies(opened.row), pk=clientreply)
     answer = "" if "read" in request.POST else request.POST.get("answer", "").strip()[:LONGEST]
     if reply.kind == reply.Kind.QUESTION and not answer and "read" not in request.POST:
-        messages.error(request, "Enter an answer, or mark the question as read.")
+        messages.error(request, "Enter a reply, or mark the question as read.")
         return redirect("plan", code)
     client_replies.settle_reply(
         reply=reply, answer=answer, by=request.user, address=get_share_link_url(request, reply.link)
     )
-    messages.success(request, "Answer sent." if answer else "Marked as read.")
+    messages.success(request, "Reply sent." if answer else "Marked as read.")
     return redirect("plan", code)
 
 
@@ -110,7 +110,7 @@ def take_ownership(request: PageRequest, code: UUID, link: int) -> HttpResponse:
     """
     link_row = _get_link_to_manage(request, code, link)
     sharing.take_link_ownership(link=link_row, by=request.user)
-    messages.success(request, f"Link \u201c{link_row}\u201d reactivated. You are its owner.")
+    messages.success(request, f"The link “{link_row}” was reactivated, and you are now its owner.")
     return redirect("plan-access", code)
 
 

@@ -27,10 +27,10 @@ class ClusterForm(UploadForm):
 
     file = forms.FileField(
         label="Cluster report",
-        help_text="The .json file that Get-ClusterReport.ps1 writes.",
+        help_text="Upload the .json file created by Get-ClusterReport.ps1.",
         allow_empty_file=True,
         widget=forms.FileInput(attrs={"accept": ".json,application/json"}),
-        error_messages={"required": "Select the report first."},
+        error_messages={"required": "Select a cluster report to upload."},
     )
 
     def __init__(self, *args: Any, teams: QuerySet[Team], **kwargs: Any) -> None:
@@ -69,10 +69,10 @@ def from_cluster(request: PageRequest) -> HttpResponse:
         except RefusedReportError as error:
             form.add_error("file", str(error))
         else:
-            summary = "Read from the running cluster"
+            summary = "Imported from an existing cluster"
             row = create_plan(team=team, plan=plan, by=request.user, summary=summary)
             store_cluster_report(row=row, data=data, file_name=form.name, by=request.user)
-            messages.success(request, f'Plan "{row.title}" created from the running cluster.')
+            messages.success(request, f"Plan “{row.title}” was created from the cluster report.")
             return redirect("plan", row.code)
     context = {"form": form, "can_create": teams.exists(), "script": report_script()}
     return render(request, "plans/from_cluster.html", context)
