@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from itertools import combinations_with_replacement
 
-from planner.analysis.capacity.volume_space import unplaced_spaces, volume_spaces
+from planner.analysis.capacity.volume_space import TOGETHER, unplaced_spaces, volume_spaces
 from planner.analysis.failures import Component, FailureResult, simulate_failure
 from planner.analysis.failures.components import KINDS, components_text, powered_components
 from planner.analysis.failures.effects import OUTAGE, RANKS
@@ -77,12 +77,18 @@ def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) ->
     """
     measure, evidence = requirement.measure, requirement.evidence or ""
     if requirement.met is False:
-        return Answer(False, evidence or "Stated as not met.")
-    answer = Answer(None, evidence or "Only a test or a person can tell.")
+        return Answer(False, evidence or "This requirement was manually marked as not met.")
+    answer = Answer(
+        None, evidence or "This requirement must be verified by a test or a manual review."
+    )
     if measure:
         answer = support if measure == "supported" else _evaluate_measure(plan, measure)
     if requirement.met and answer.is_met is None:
-        return Answer(True, evidence) if evidence else Answer(None, "Evidence is not set.")
+        return (
+            Answer(True, evidence)
+            if evidence
+            else Answer(None, "No evidence has been entered for this requirement.")
+        )
     return answer
 
 
@@ -93,7 +99,7 @@ def _evaluate_measure(plan: Plan, measure: str) -> Answer:
             return Answer(None, _not_set(gaps))
         lost = initial_volumes(plan).lost
         if names := [each.name for each in plan.storage.volumes if each.name.casefold() in lost]:
-            return Answer(None, f"As planned, no node reaches {join_names(names)}.")
+            return Answer(None, f"As currently planned, no node can access {join_names(names)}.")
     return MEASURES[measure](plan)
 
 
@@ -115,16 +121,27 @@ def _of_failures(
         some = f"{stopped:,} of {count:,} VMs {'stops' if stopped == 1 else 'stop'}"
         if not worst.proven:
             return Answer(
-                None, f"{down}, no node was found for {stopped:,} of {count:,} VMs.", worst
+                None,
+                f"{down}, the analysis could not find a node for {stopped:,} of {count:,} VMs.",
+                worst,
             )
-        what = some if 0 < stopped < count else "no VM runs"
+        what = some if 0 < stopped < count else "no VMs can run"
         return Answer(False, f"{down}, {what}. {worst.why}", worst)
     if gaps:
         return Answer(None, _not_set(gaps))
     moved = len(worst.restarted) + len(worst.moved)
-    others = f", {moved:,} of {count:,} on other nodes" if moved else ""
+    others = (
+        (
+            f", and {moved:,} of {count:,} {'fails' if moved == 1 else 'fail'} over to "
+            f"{'another node' if moved == 1 else 'other nodes'}"
+        )
+        if moved
+        else ""
+    )
     return Answer(
-        True, f"{down}{', the worst case' * (len(results) > 1)}, all VMs run{others}.", worst
+        True,
+        f"{down}{' (the worst case)' * (len(results) > 1)}, all VMs can still run{others}.",
+        worst,
     )
 
 
@@ -183,7 +200,10 @@ def _maintenance_failure(plan: Plan) -> Answer:
     The two nodes go down one after the other, and the cluster recovers in between.
     """
     if len(plan.nodes) < 3:
-        return Answer(False, "During maintenance of one node, no other is left to take over.")
+        return Answer(
+            False,
+            "If a node fails while another is down for maintenance, no node is left to take over.",
+        )
     memory = SharedResults(plan)
     groups = [group for group in group_components(plan) if group.part.kind == "node"]
     pairs = (
@@ -214,7 +234,7 @@ def _redundancy(plan: Plan) -> Answer:
 @once_per_plan
 def _site_failure(plan: Plan) -> Answer:
     if sum(not site.witness_only for site in plan.sites) < 2:
-        return Answer(False, "The cluster is in one site.")
+        return Answer(False, "The cluster is located at a single site.")
     homeless = [(_subject(each), "site") for each in powered_components(plan) if not each.site]
     if plan.quorum.witness.type == "file_share" and not plan.quorum.witness.site:
         homeless.append(("quorum", "witness/site"))
@@ -275,7 +295,7 @@ def _subject(each: Node | Switch | StorageArray) -> str:
 
 
 def _not_set(places: tuple[Place, ...]) -> str:
-    """Return a ``Not set: …`` message that names one missing field and the objects that lack it.
+    """Return a message that names one missing field and the objects that lack it.
 
     ``places`` holds (object path, field) pairs, and the first pair determines the field.
     """
@@ -284,7 +304,7 @@ def _not_set(places: tuple[Place, ...]) -> str:
         subject_label(subject) for subject, other in places if other == field and "/" in subject
     ]
     name = lower_first(label(*field_at(first, field)))
-    return f"Not set: {name}{f' of {join_names(owners)}' if owners else ''}."
+    return f"A required value is not set: {name}{f' for {join_names(owners)}' if owners else ''}."
 
 
 @once_per_plan
@@ -292,7 +312,9 @@ def _growth(plan: Plan) -> Answer:
     """Check whether the VMs and their disks fit with growth after the tolerated node failures."""
     growth, down = plan.capacity.growth, plan.capacity.node_failures_to_tolerate
     if not any(growth):
-        return Answer(None, "The growth reserve is 0%: enter it in the capacity policy.")
+        return Answer(
+            None, "The growth reserve is 0%. Enter the expected growth in the capacity policy."
+        )
     tolerance = placement_tolerance(plan)
     if missing := tolerance.undecided or _space_gaps(plan):
         return Answer(None, _not_set(missing))
@@ -300,16 +322,19 @@ def _growth(plan: Plan) -> Answer:
     grown = f"{with_growth} and {pluralize(down, 'node')} down" if down else with_growth
     out = tolerance.placement.not_placed
     if not tolerance.placement.proven:
-        return Answer(None, f"{grown}, the search did not find out whether all VMs fit.")
+        return Answer(None, f"{grown}, the analysis could not determine whether all VMs fit.")
     if out:
         limit = LIMITS.get(tolerance.limiting or "", "capacity")
         fit = f"{pluralize(len(out), 'VM')} {'does' if len(out) == 1 else 'do'} not fit"
-        return Answer(False, f"{grown}, {fit}: not enough {limit}.")
+        return Answer(False, f"{grown}, {fit} because of insufficient {limit}.")
     if short := _volume_shortfall(plan):
         return Answer(False, f"{with_growth}, {short}.")
-    memory = f"{whole_gib(tolerance.needed_gib or 0)} of {whole_gib(tolerance.available_gib or 0)}"
+    memory = (
+        f"{whole_gib(tolerance.needed_gib or 0)} of the available "
+        f"{whole_gib(tolerance.available_gib or 0)}"
+    )
     return Answer(
-        True, f"{grown}, the VMs need {memory} of memory, and their disks fit on the volumes."
+        True, f"{grown}, the VMs require {memory} of memory, and their disks fit on the volumes."
     )
 
 
@@ -322,7 +347,12 @@ def _volume_shortfall(plan: Plan) -> str:
     min_spare_gib, name = min(
         ((each.spare_gib or 0) + (each.free_gib or 0), each.volume.name) for each in spaces
     )
-    return f"{name} is {whole_gib(-min_spare_gib)} too small" if round(min_spare_gib) < 0 else ""
+    where = lower_first(name) if name == TOGETHER else name
+    return (
+        f"there is a shortfall of {whole_gib(-min_spare_gib)} on {where}"
+        if round(min_spare_gib) < 0
+        else ""
+    )
 
 
 def _space_gaps(plan: Plan) -> tuple[Place, ...]:
@@ -346,7 +376,7 @@ def _recovery(plan: Plan) -> Answer:
     """
     groups = recovery_groups(plan)
     if not groups:
-        return Answer(None, "No recovery groups yet.")
+        return Answer(None, "No recovery groups have been defined yet.")
     answers = [_of_group(plan, each) for each in groups]
     return min(answers, key=lambda each: (each.is_met is not False, each.is_met is not None))
 
@@ -357,33 +387,44 @@ def _of_group(plan: Plan, each: GroupRecovery) -> Answer:
         if getattr(group, field) is None:
             return Answer(None, _not_set(((path("recovery", group.name), field),)))
     if method is None or each.minutes is None:
-        return Answer(None, f"No method is known for {group.name}.")
+        return Answer(None, f"No recovery method could be determined for {group.name}.")
     loss, down = group.lost_minutes or 0, group.down_hours or 0
     min_hours, max_hours = method.hours
     after = (
-        f"after {min_hours} to {max_hours} hours"
+        f"in {min_hours} to {max_hours} hours"
         if min_hours
         else f"within {pluralize(max_hours, 'hour')}"
     )
-    usual = f"{group.name} usually runs again {after}"
-    allowed = f"allowed: {duration(down * 60)}"
+    usual = f"{group.name} typically recovers {after}"
+    allowed = f"the RTO is {duration(down * 60)}"
     if each.key == "stretched_cluster" and len({node.site for node in plan.nodes if node.site}) < 2:
-        return Answer(False, f"{group.name} needs nodes in two sites.")
+        return Answer(False, f"The recovery method for {group.name} requires nodes at two sites.")
     if each.minutes > loss:
-        may = duration(loss) if loss else "nothing"
+        may = duration(loss) if loss else "zero"
         return Answer(
-            False, f"{group.name} may lose {may}; its method loses up to {duration(each.minutes)}."
+            False,
+            f"The RPO for {group.name} is {may}, but its recovery method can lose up to "
+            f"{duration(each.minutes)} of data.",
         )
     if min_hours > down:
-        return Answer(False, f"{usual}; {allowed}.")
+        return Answer(False, f"{usual}, but {allowed}.")
     if method.copies_disks and (each.needed_mbps is None or not each.line_mbps):
         field = "changed_gib_per_day" if each.needed_mbps is None else "line_mbps"
         return Answer(None, _not_set(((path("recovery", group.name), field),)))
     if (each.needed_mbps or 0) > (each.line_mbps or 0) and method.copies_disks:
-        return Answer(False, f"The line of {group.name} is too slow for its changes.")
+        return Answer(
+            False,
+            f"The replication bandwidth for {group.name} is too low for its data change rate.",
+        )
     if max_hours > down:
-        return Answer(None, f"{usual}; {allowed}. Only a test can tell.")
-    return Answer(True, f"{usual}; {allowed}. It loses up to {duration(each.minutes)}.")
+        return Answer(
+            None,
+            f"{usual}, and {allowed}. A recovery test is needed to confirm that the RTO can be "
+            "met.",
+        )
+    return Answer(
+        True, f"{usual}, and {allowed}. The maximum data loss is {duration(each.minutes)}."
+    )
 
 
 FAILURES: dict[str, Callable[[Plan], Answer]] = {

@@ -29,24 +29,27 @@ def conditions(plan: Plan) -> Iterator[Condition]:
     old = [node.name for node in plan.nodes if not at_least(plan.version_of(node), "2022")]
     yield Condition(
         "Windows Server 2022 or 2025 on every node",
-        f"Older versions run on {and_list(old)}." if old else "",
+        f"An earlier Windows Server version is planned for {and_list(old)}." if old else "",
     )
     domains = {(plan.domain_of(node) or "").casefold() for node in plan.nodes} - {""}
     workgroup = plan.directory.mode == "workgroup"
-    refusal = "The nodes are in several domains." if len(domains) > 1 else ""
+    refusal = "The nodes are in different domains." if len(domains) > 1 else ""
     yield Condition(
-        "All nodes in the domain of the tool's own server",
+        "All nodes in the same domain as the Windows Admin Center server",
         "The nodes are in a workgroup." if workgroup else refusal,
     )
     types = {kind for intent in intents(plan) for kind in intent.types}
     managed = uses_network_atc(plan) and {"Management", "Compute"} <= types
     yield Condition(
-        "Network ATC for management and VMs",
-        "" if managed else "Network ATC does not set up management and VMs.",
+        "Network ATC for management and VM traffic",
+        "" if managed else "Management and VM networking are not both configured by Network ATC.",
     )
     if plan.storage.type == "storage_spaces_direct":
-        note = "The tool cannot set up the pool; the build kit does."
+        note = "Virtualization mode cannot create the storage pool. Use the build kit to create it."
         yield Condition("Storage Spaces Direct", note=note)
     elif plan.has_storage("fibre_channel") and "Storage" not in types:
-        note = "Builds up to August 2026 asked for a storage intent. Try the current one."
+        note = (
+            "Builds released in August 2026 or earlier required a storage intent. Try the latest "
+            "build."
+        )
         yield Condition("Fibre Channel", note=note)

@@ -8,7 +8,7 @@ from planner.core.plan import Plan
 
 ADDED, REMOVED = "Added", "Removed"
 NOTHING = "\u2013"
-WHOLE_PLAN = "The plan"
+WHOLE_PLAN = "Entire plan"
 
 
 @dataclass(frozen=True, slots=True)

@@ -43,13 +43,13 @@ def apply_patch(document: Any, patch: Any, place: str = "") -> Any:
 def _patch_list(members: list[Any], patch: dict[str, Any], place: str) -> list[Any]:
     key = _key(place)
     if key is None or not all(isinstance(each, dict) for each in members):
-        raise PatchError(place, "has members without a name: send the whole list")
+        raise PatchError(place, "contains items that have no name. Send the entire list instead.")
     changed = list(members)
     for name, value in patch.items():
         there = [index for index, each in enumerate(changed) if _has_name(each, key, name)]
         inside = f"{place}.{name}"
         if len(there) > 1:
-            raise PatchError(inside, "is there more than once: send the whole list")
+            raise PatchError(inside, "appears more than once. Send the entire list instead.")
         if there and value is None:
             del changed[there[0]]
         elif there:
@@ -57,7 +57,9 @@ def _patch_list(members: list[Any], patch: dict[str, Any], place: str) -> list[A
         elif isinstance(value, dict) and _has_name(value, key, name):
             changed.append(apply_patch({}, value, inside))
         else:
-            raise PatchError(inside, f'is not there: to add it, send its "{key}" too')
+            raise PatchError(
+                inside, f'does not exist. To add the item, include its "{key}" property.'
+            )
     return changed
 
 

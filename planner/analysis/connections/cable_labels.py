@@ -45,12 +45,18 @@ def check_pattern(pattern: str) -> None:
     names = pieces[1::2]
     unknown = next((name for name in names if name not in PLACEHOLDERS), None)
     if unknown is not None:
-        raise InvalidPatternError(f"{{{unknown}}} is no placeholder. Use {KNOWN}.")
+        raise InvalidPatternError(
+            f"{{{unknown}}} is not a valid placeholder. Use one of the following: {KNOWN}."
+        )
     if any(brace in text for text in pieces[::2] for brace in "{}"):
-        raise InvalidPatternError("A brace has no partner. Write placeholders as {device}.")
+        raise InvalidPatternError(
+            "The pattern contains an unmatched brace. Enclose each placeholder in braces, such "
+            "as {device}."
+        )
     if PORTS.isdisjoint(names):
         raise InvalidPatternError(
-            "All cables of a device would have the same label. Add {port} or {other_port}."
+            "This pattern would give every cable on a device the same label. Add {port} or "
+            "{other_port}."
         )
 
 
