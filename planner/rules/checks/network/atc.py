@@ -29,25 +29,34 @@ def _is_atc_selected(plan: Plan) -> bool:
 
 @rule(
     until("2022", Level.BLOCKER),
-    title="Network ATC before Windows Server 2025",
-    why="Older versions do not have it, so nothing would create the virtual switches.",
-    remedy="Set “Network setup” to Build scripts, or plan Windows Server 2025.",
+    title="Network ATC requires Windows Server 2025",
+    why=(
+        "Network ATC is not available before Windows Server 2025, so the virtual switches would "
+        "not be created."
+    ),
+    remedy="Set “Network setup” to Build scripts, or use Windows Server 2025.",
     source=source("W-ATC"),
     facts=("ATC-01",),
 )
 def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
     if _is_atc_selected(plan) and not at_least(plan.oldest_version, "2025"):
         runs = version_name(plan.oldest_version)
-        message = f"Network ATC needs Windows Server 2025 on every node, not {runs}."
+        message = (
+            f"Network ATC requires Windows Server 2025 on every node, but the plan includes {runs}."
+        )
         yield Problem(SETUP, message, plan.oldest_version)
 
 
 @rule(
     since("2025", Level.RISK),
     title="Network ATC in an existing cluster",
-    why="It does not take over virtual switches that somebody else created: its intents fail, and "
-    "VMs cannot move between nodes whose switch names differ.",
-    remedy="Set “Network setup” to Build scripts, or build a new cluster beside it.",
+    why=(
+        "Network ATC cannot adopt existing virtual switches, so its intents fail and VMs cannot "
+        "migrate between nodes that use different switch names."
+    ),
+    remedy=(
+        "Set “Network setup” to Build scripts, or build a new cluster alongside the existing one."
+    ),
     source=source("W-ATC"),
     facts=("ATC-23",),
     applies=_is_atc_selected,
@@ -55,15 +64,21 @@ def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
 def existing_cluster(plan: Plan) -> Iterator[Problem | Unknown]:
     if plan.cluster.upgrade_from is not None:
         before = version_name(plan.cluster.upgrade_from)
-        yield Problem(SETUP, f"The nodes keep their virtual switches from {before}.")
+        yield Problem(
+            SETUP,
+            "Network ATC is selected, but the nodes will keep their existing virtual switches "
+            f"after the upgrade from {before}.",
+        )
 
 
 @rule(
     since("2025", Level.BLOCKER),
-    title="Traffic type in two intents",
-    why="Network ATC accepts management and storage in one intent each.",
-    remedy="Connect the networks of this type to the NICs of one virtual switch, or to NICs "
-    "without one.",
+    title="Traffic type in multiple Network ATC intents",
+    why="Network ATC allows only one management intent and only one storage intent.",
+    remedy=(
+        "Connect all networks of the same traffic type either to the NICs of a single virtual "
+        "switch or to NICs that are not bound to a virtual switch."
+    ),
     source=source("A-ATCO"),
     facts=("ATC-08",),
     applies=_is_atc_selected,
@@ -72,13 +87,20 @@ def type_twice(plan: Plan) -> Iterator[Problem | Unknown]:
     for kind in ("Management", "Storage"):
         found = [and_list(intent.nics) for intent in intents(plan) if kind in intent.types]
         if len(found) > 1:
-            yield Problem(SETUP, f"{kind} traffic uses {' as well as '.join(found)}.")
+            yield Problem(
+                SETUP,
+                f"{kind} traffic is split across multiple Network ATC intents: one on "
+                f"{', and another on '.join(found)}.",
+            )
 
 
 @rule(
     since("2025", Level.BLOCKER),
-    title="Different NICs for Network ATC",
-    why="A NIC that is missing, or differs in name, model or speed, stops the intent on all nodes.",
+    title="Mismatched NICs in a Network ATC intent",
+    why=(
+        "If one NIC is missing or has a different name, model or speed, the Network ATC intent "
+        "fails on all nodes."
+    ),
     remedy="Use identical NICs with the same names on every node, or set “Network setup” to Build "
     "scripts.",
     source=source("W-ATC"),
@@ -102,10 +124,14 @@ def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
             kinds = tuple(dict.fromkeys(filter(None, map(_describe_nic, own))))
             subject = path("nodes", node.name)
             if missing:
-                yield Problem(subject, f"{node.name} has no {and_list(missing)}.")
+                yield Problem(
+                    subject,
+                    f"{node.name} is missing {and_list(missing)}, which Network ATC requires on "
+                    "every node.",
+                )
             elif kinds and kinds != (wanted,):
-                message = f"{node.name} has {and_list(kinds)} as {and_list(intent.nics)}"
-                others = "" if wanted in kinds else f"; other nodes have {wanted}"
+                message = f"{node.name} uses {and_list(kinds)} for {and_list(intent.nics)}"
+                others = "" if wanted in kinds else f", but other nodes use {wanted}"
                 yield Problem(subject, f"{message}{others}.")
 
 
@@ -117,9 +143,12 @@ def _describe_nic(nic: Nic) -> str:
 
 @rule(
     since("2025", Level.ADVICE),
-    title="Host network that Network ATC does not set up",
-    why="On a virtual switch it creates one adapter for management and, on RDMA NICs, one per NIC "
-    "for storage. It does not watch over others, and leaves surplus ones without an address.",
+    title="Host network not configured by Network ATC",
+    why=(
+        "On a virtual switch, Network ATC creates one management adapter plus one storage adapter "
+        "per RDMA NIC, so it does not monitor any other adapters and leaves surplus storage "
+        "adapters without an IP address."
+    ),
     remedy="Plan one storage network for each RDMA NIC, or set “Network setup” to Build scripts.",
     source=source("A-ATCO"),
     facts=("ATC-04",),
@@ -135,22 +164,30 @@ def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
         if each.virtual_switch is not None and host_adapter(plan, each) is None:
             reported.setdefault(each.network.name, each.virtual_switch.name)
     for network, switch in reported.items():
-        message = f"{network} gets its adapter on {switch} from a script, not from Network ATC."
+        message = (
+            f"The adapter for the {network} network on {switch} will be created by a script "
+            "instead of by Network ATC."
+        )
         yield Problem(path("networks", network), message)
     for intent in intents(plan):
         lacking = len(intent.nics) - len(intent.storage)
         if intent.virtual_switch and intent.storage and lacking > 0:
             subject = path("virtual_switches", intent.virtual_switch.name)
             nics, networks = len(intent.nics), pluralize(len(intent.storage), "storage network")
-            message = f"{intent.virtual_switch.name} has {networks} for {nics} NICs."
+            message = (
+                f"Virtual switch {intent.virtual_switch.name} has {nics} NICs but only {networks}."
+            )
             yield Problem(subject, message)
 
 
 @rule(
     since("2025", Level.RISK),
-    title="Virtual switch that Network ATC creates differently",
-    why="VMs find no virtual switch of this name, or run with other settings than planned.",
-    remedy="Use the name and the settings of Network ATC.",
+    title="Virtual switch does not match Network ATC settings",
+    why=(
+        "If Network ATC creates the virtual switch differently, VMs either cannot find the switch "
+        "by its planned name or run with unplanned settings."
+    ),
+    remedy="Change the virtual switch's name and settings to match those that Network ATC uses.",
     source=source("A-ATCO"),
     facts=("ATC-13",),
     applies=lambda plan: _is_atc_selected(plan) and bool(plan.virtual_switches),
@@ -169,21 +206,36 @@ def virtual_switch(plan: Plan) -> Iterator[Problem | Unknown]:
         subject = path("virtual_switches", switch.name)
         if switch.name != intent.switch_name:
             yield Problem(
-                subject, f"Network ATC creates {intent.switch_name} instead of {switch.name}."
+                subject,
+                f"Network ATC will name the virtual switch {intent.switch_name} instead of "
+                f"{switch.name}.",
             )
         elif uses_weights(switch):
-            yield Problem(subject, f"{switch.name} uses bandwidth weights.")
+            yield Problem(
+                subject,
+                f"Virtual switch {switch.name} uses bandwidth weights, which Network ATC does not "
+                "configure.",
+            )
         if team is not None and team.kind in ("lbfo", "vendor"):
-            yield Problem(subject, f"{switch.name} is on {team.name}, which is no SET team.")
+            yield Problem(
+                subject,
+                f"Virtual switch {switch.name} is bound to {team.name}, which is not a SET team.",
+            )
 
 
 @rule(
     since("2025", Level.RISK),
-    title="iSCSI on NICs of Network ATC",
-    why="Its settings are for SMB, and it undoes changes that MPIO and the array need.",
-    remedy="Use other NICs for iSCSI.",
+    title="iSCSI on NICs managed by Network ATC",
+    why=(
+        "Network ATC configures storage NICs for SMB and reverts the changes that MPIO and the "
+        "storage array require."
+    ),
+    remedy="Move iSCSI traffic to NICs that Network ATC does not manage.",
     source=source("A-ATCO"),
-    source_note="One page of Microsoft names iSCSI beside SMB; the settings are those for SMB.",
+    source_note=(
+        "One Microsoft article mentions iSCSI alongside SMB, but the settings that Network ATC "
+        "applies are designed for SMB."
+    ),
     facts=("ATC-29",),
     applies=lambda plan: _is_atc_selected(plan) and "iscsi" in plan.storage_types,
 )
@@ -196,34 +248,56 @@ def iscsi_nic(plan: Plan) -> Iterator[Problem | Unknown]:
             nics.setdefault(each.network.name, {}).update(dict.fromkeys(here))
     for network, names in nics.items():
         if names:
-            message = f"{network} uses {join_names(names)}, which Network ATC sets up."
+            message = (
+                f"The {network} network carries iSCSI traffic over {join_names(names)}, which "
+                "Network ATC manages."
+            )
             yield Problem(path("networks", network), message)
 
 
 @rule(
     since("2025", Level.UNSUPPORTED),
-    title="Network ATC beside VMM",
-    why="Virtual Machine Manager configures the network of its hosts itself, and does not support "
-    "hosts that Network ATC configures.",
-    remedy="Set “Network setup” to Virtual Machine Manager, or select another “Management tool”.",
+    title="Network ATC used with VMM",
+    why=(
+        "Virtual Machine Manager configures host networking itself and does not support hosts "
+        "that are configured by Network ATC."
+    ),
+    remedy=(
+        "Set “Network setup” to Virtual Machine Manager, or select a different tool under "
+        "“Management tool”."
+    ),
     source=source("SC-AZL"),
-    source_note="Microsoft says so for Azure Local; no page allows it for Windows Server.",
+    source_note=(
+        "Microsoft documents this restriction for Azure Local. No Microsoft article states that "
+        "VMM supports Network ATC on Windows Server."
+    ),
     facts=("NET-11", "ATC-28"),
     applies=_is_atc_selected,
 )
 def beside_vmm(plan: Plan) -> Iterator[Problem | Unknown]:
     if plan.operations.management_tool == "vmm":
-        yield Problem(SETUP, "VMM manages the hosts, but Network ATC sets up their network.")
+        yield Problem(
+            SETUP,
+            "The hosts are managed by VMM, but their networking is configured by Network ATC.",
+        )
 
 
 @rule(
     since("2025", Level.ADVICE),
-    title="Network ATC with the Standard edition",
-    why="If the edition lacks it, the network has to be set up another way.",
-    remedy="Ask Microsoft or your reseller before you buy, or select Datacenter.",
+    title="Network ATC on Standard edition",
+    why=(
+        "If Standard edition does not include Network ATC, you will need to configure host "
+        "networking another way."
+    ),
+    remedy=(
+        "Before you buy licenses, ask Microsoft or your reseller whether Standard edition "
+        "includes Network ATC. Alternatively, select Datacenter edition."
+    ),
     source=source("W-EDITIONS"),
-    source_note="The table of editions lists it for Standard; the page about Network ATC asks for "
-    "Datacenter.",
+    source_note=(
+        "Microsoft's edition comparison lists Network ATC for Standard edition, but the Network "
+        "ATC overview says that Datacenter edition is required."
+    ),
     facts=("ATC-06",),
     applies=_is_atc_selected,
 )
@@ -231,14 +305,20 @@ def standard_edition(plan: Plan) -> Iterator[Problem | Unknown]:
     names = [node.name for node in plan.nodes if plan.edition_of(node) == "standard"]
     if names:
         runs = "runs" if len(names) == 1 else "run"
-        yield Problem(SETUP, f"{join_names(names)} {runs} the Standard edition.")
+        yield Problem(
+            SETUP,
+            f"{join_names(names)} {runs} Standard edition, which might not include Network ATC.",
+        )
 
 
 @rule(
     since("2025", Level.ADVICE),
-    title="Network ATC fits this cluster",
-    why="It sets VLANs, RDMA and quality of service the same on every node, and keeps them so.",
-    remedy="Set “Network setup” to Network ATC, or to Build scripts.",
+    title="Cluster is suitable for Network ATC",
+    why=(
+        "Network ATC applies the same VLAN, RDMA and quality of service settings to every node "
+        "and keeps them consistent."
+    ),
+    remedy="Set “Network setup” to either Network ATC or Build scripts.",
     source=source("W-ATC"),
     facts=("ATC-01", "ATC-02"),
     applies=lambda plan: plan.network_setup is None and bool(plan.nodes),
@@ -256,7 +336,11 @@ def fits(plan: Plan) -> Iterator[Problem | Unknown]:
     checks = (type_twice, unlike_nics, host_network, virtual_switch, iscsi_nic)
     if uses_network_atc(changed) and not any(chain.from_iterable(c(changed) for c in checks)):
         nics = and_list(name for intent in storage for name in intent.nics)
-        yield Problem(SETUP, f"Network ATC can set up this network, with {nics} for storage.")
+        yield Problem(
+            SETUP,
+            f"Network ATC can configure this cluster's networking, using {nics} for storage "
+            "traffic.",
+        )
 
 
 def _can_be_set_up(plan: Plan) -> bool:
