@@ -16,7 +16,7 @@ from planner.core.units import conversion_factor
 
 LARGEST = 2.0**53
 SMALLER = {"GiB": ("MiB", "bytes"), "Gbit/s": ("Mbit/s", "bit/s")}  # common in exports
-NO_AMOUNT = "has to be a number of 0 or more, such as 1024 or 1.5"
+NO_AMOUNT = "must be a number that is 0 or greater, such as 1024 or 1.5"
 
 # Spaces used only between thousands; a plain space may also separate two values.
 NARROW = "\u00a0\u2007\u2009\u202f"
@@ -66,7 +66,7 @@ class AmbiguousError(ValueError):
 
     def __init__(self, texts: Iterable[str], likely: Values | None = None) -> None:
         self.likely = likely
-        super().__init__(f"may be {' or '.join(texts)}: enter one of these")
+        super().__init__(f"could mean {' or '.join(texts)}. Enter the value that you intended")
 
 
 def unambiguous_text(value: float) -> str:
@@ -86,7 +86,7 @@ class AmountReader:
     which interpretation is likely.
 
     The methods raise ``ValueError`` with a message that is meant to follow the field's name, such
-    as "has to be a number …".
+    as "must be a number …".
     """
 
     unit: str = ""
@@ -148,7 +148,7 @@ class AmountReader:
             named = re.search(rf"[0-9]\s*({_UNIT})", amount)
             factors.add(conversion_factor(named[1], self.unit) if named else None)
         if None in factors and not self.said and factors - {None, 1}:
-            raise ValueError("has a unit beside some of its values only: write one beside each")
+            raise ValueError("includes a unit for only some values. Add a unit to each value")
         return self._resolve_readings(readings)
 
     def _resolve_readings(self, parts: Sequence[Readings]) -> Values:
@@ -180,7 +180,7 @@ class AmountReader:
         unit = match[2] or self.said or self.unit
         times = conversion_factor(unit, self.unit)
         if times is None:
-            raise ValueError(f"is in {unit}, not in {self.unit}" if self.unit else NO_AMOUNT)
+            raise ValueError(f"must be in {self.unit}, not {unit}" if self.unit else NO_AMOUNT)
         figures = match[1]
         single: list[Values] = [(value,) for value in possible_values(figures, self.decimal)]
         if len(single) > 1:
@@ -194,9 +194,9 @@ class AmountReader:
         if not (single or lists):
             raise ValueError(NO_AMOUNT)
         if not lists and single[0][0] * times > self.maximum:
-            raise ValueError(f"is more than {self.maximum:,.0f} {self.unit}".rstrip())
+            raise ValueError(f"must not exceed {self.maximum:,.0f} {self.unit}".rstrip())
         if not lists and self.integer and not self._is_possible(single[0][0] * times):
-            raise ValueError("has to be a whole number such as 12")
+            raise ValueError("must be a whole number, such as 12")
         unit = f" {match[2]}" if match[2] else ""
         return {
             _times(each, times): "; ".join(unambiguous_text(value) + unit for value in each)

@@ -55,7 +55,7 @@ APPLICATIONS: Mapping[str, Application] = {
         cold_boot=True,
         vcpus_per_core=2,
         copies_itself=True,
-        own_copy="a member of its database availability group",
+        own_copy="a database availability group member",
     ),
     "sql_server": Application(  # APP-04, APP-05
         name="SQL Server",
@@ -69,7 +69,7 @@ APPLICATIONS: Mapping[str, Application] = {
         dynamic_memory=True,
         replica=False,
         copies_itself=True,
-        own_copy="a member of its availability group",
+        own_copy="an availability group replica",
     ),
     "sharepoint": Application(  # APP-06 to APP-09
         name="SharePoint",
@@ -78,8 +78,10 @@ APPLICATIONS: Mapping[str, Application] = {
         replica=False,
         copied_storage=False,
         own_copy="a second farm",
-        backup="Shut down all servers of the farm for a backup of their VMs, or back up the farm "
-        "from inside",
+        backup=(
+            "Shut down all servers in the farm before backing up their VMs, or take an in-guest "
+            "farm backup"
+        ),
     ),
     "domain_controller": Application(  # APP-10 to APP-14
         name="a domain controller",
@@ -88,11 +90,11 @@ APPLICATIONS: Mapping[str, Application] = {
         host_time=False,
         copies_itself=True,
         own_copy="another domain controller",
-        backup="Back up the system state from inside",
+        backup="Take an in-guest system state backup",
     ),
     "remote_desktop": Application(
         name="Remote Desktop sessions",
-        own_copy="more session hosts",
+        own_copy="additional session hosts",
     ),
 }
 

@@ -57,4 +57,6 @@ class ArgumentError(InputError):
 def check_choice(argument: str, value: object, choices: Collection[str]) -> None:
     """Raise ``ArgumentError`` if ``value`` is not one of ``choices``."""
     if value not in choices:
-        raise ArgumentError(argument, f'there is no "{value}": use {" or ".join(choices)}')
+        raise ArgumentError(
+            argument, f"“{value}” is not a valid choice. Use {' or '.join(choices)}"
+        )

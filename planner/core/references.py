@@ -189,7 +189,7 @@ WORDS = {
     "virtual_sans": "virtual SAN",
     "nodes": "node",
     "nics": "NIC",
-    "own_nics": "NIC of this node",
+    "own_nics": "NIC on this node",
     "arrays": "storage array",
     "volumes": "volume",
     "vms": "VM",
@@ -228,7 +228,7 @@ def _dangling(
     for where, each in _each(value or (), place):
         if not any(each.casefold() in targets[to] for to in ref.to):
             kinds = " or ".join(WORDS[to] for to in ref.to)
-            message = f'refers to "{each}", but there is no {kinds} with this name'
+            message = f"refers to “{each}”, but there is no {kinds} with that name"
             yield ReferenceFault(where, message, names=each, kinds=ref.to)
 
 
@@ -249,9 +249,9 @@ def _duplicate_name_faults(
     for index, thing in enumerate(things):
         key = tuple(getattr(thing, each).casefold() for each in keys)
         if key in seen:
-            named = " and ".join(f'{each} "{getattr(thing, each)}"' for each in keys)
+            named = " and ".join(f"{each} “{getattr(thing, each)}”" for each in keys)
             yield ReferenceFault(
-                (*place, index), f"has the same {named} as item {seen[key] + 1} of this list"
+                (*place, index), f"has the same {named} as item {seen[key] + 1} in this list"
             )
         seen.setdefault(key, index)
 

@@ -81,8 +81,8 @@ def traffic_classes_text(plan: Plan) -> str:
         for percent, names in shares.items()
     )
     return (
-        f"SMB has priority {smb.priority} and {smb.percent}% of the bandwidth, the cluster "
-        f"heartbeat priority {heartbeat.priority} and {share}"
+        f"SMB uses priority {smb.priority} with {smb.percent}% of the bandwidth, and the cluster "
+        f"heartbeat uses priority {heartbeat.priority} with {share}"
     )
 
 

@@ -101,17 +101,17 @@ def without_fraction(value: object) -> object:
 def normalize_address(text: str) -> str:
     """Return an IPv4 or IPv6 address in dotted or RFC 5952 form."""
     if "%" in text:
-        raise ValueError("has a zone; enter it without the part after %")
+        raise ValueError("must not include a zone ID. Remove the % sign and the text after it")
     try:
         return str(ipaddress.ip_address(text))
     except ValueError:
-        raise ValueError("is not an IPv4 or IPv6 address") from None
+        raise ValueError("is not a valid IPv4 or IPv6 address") from None
 
 
 def normalize_subnet(text: str) -> str:
     """Return a subnet in CIDR notation. Raise ``ValueError`` if invalid or host bits are set."""
     if not re.fullmatch(r"[0-9A-Fa-f.:]+/[0-9]{1,3}", text):
-        raise ValueError("is not a subnet such as 192.168.10.0/24")
+        raise ValueError("must be in CIDR notation, such as 192.168.10.0/24")
     try:
         return str(ipaddress.ip_network(text))
     except ValueError:
@@ -119,14 +119,14 @@ def normalize_subnet(text: str) -> str:
     try:
         wanted = ipaddress.ip_network(text, strict=False)
     except ValueError:
-        raise ValueError("is not a subnet such as 192.168.10.0/24") from None
-    raise ValueError(f"has host bits set; enter {wanted}")
+        raise ValueError("must be in CIDR notation, such as 192.168.10.0/24") from None
+    raise ValueError(f"has host bits set. Enter {wanted} instead")
 
 
 def normalize_date(text: str) -> str:
     """Validate a date and return it in ISO 8601 form, such as 2026-01-31."""
     if not re.fullmatch(r"[0-9]{4}-[0-9]{2}-[0-9]{2}", text):
-        raise ValueError("is not a date such as 2026-01-31")
+        raise ValueError("must be a date in YYYY-MM-DD format, such as 2026-01-31")
     try:
         return datetime.date.fromisoformat(text).isoformat()
     except ValueError:
@@ -157,8 +157,10 @@ def normalize_text(text: str) -> str:
     """
     if wrong := _REFUSED.search(text):
         before = " ".join(text[: wrong.start()].split())[-20:]
-        place = f'after "{before}"' if before else "at its beginning"
-        raise ValueError(f"has a hidden control character {place}; enter it again without it")
+        place = f"after “{before}”" if before else "at the beginning"
+        raise ValueError(
+            f"contains a hidden control character {place}. Retype the text to remove the character"
+        )
     text = _ACCENTED.sub(lambda match: unicodedata.normalize("NFC", match[0]), text)
     text = _INVISIBLE.sub(lambda match: match[0] if _joins(match) else "", text)
     return _SPACE.sub(" ", _LINE_END.sub("\n", text))

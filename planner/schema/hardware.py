@@ -15,12 +15,12 @@ class Certification:
     """A product's status in the Windows Server Catalog, and the version that it applies to."""
 
     status: Literal["certified", "not_certified", "unknown"] | None = optional(
-        "Certification", "As listed in the Windows Server Catalog."
+        "Certification", "Select the status that is listed in the Windows Server Catalog."
     )
     windows_server: CertifiedVersion | None = optional(
-        "Certified for", "Each Windows Server version is certified separately."
+        "Certified for", "Hardware is certified separately for each Windows Server version."
     )
-    catalog_url: Text | None = optional("Catalog address", empty="", client_data=False)
+    catalog_url: Text | None = optional("Catalog URL", empty="", client_data=False)
     checked_on: Date | None = optional("Checked on", client_data=False)
     note: Text | None = optional("Certification note", empty="", client_data=False)
 
@@ -32,7 +32,11 @@ class Cable:
     ``analysis.connections.cables`` suggests values for the fields that are not set.
     """
 
-    colour: CableColour | None = optional("Cable colour", "Of the cable, or of its marker.")
+    colour: CableColour | None = optional(
+        "Cable color", "Select the color of the cable or its marker."
+    )
     length_metres: Number | None = optional("Cable length", unit="m")
-    label: Text | None = optional("Cable label", "On the end at this port.")
-    far_label: Text | None = optional("Label at the other end")
+    label: Text | None = optional(
+        "Cable label", "Enter the label on the end of the cable that plugs into this port."
+    )
+    far_label: Text | None = optional("Far-end label")

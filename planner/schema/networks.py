@@ -53,31 +53,37 @@ class Switch:
     rack: Text | None = optional("Rack", client_data=False, unique=False)
     model: Text | None = optional("Model", client_data=False, unique=False)
     fabric: Text | None = optional(
-        "SAN fabric", "For Fibre Channel: A or B.", client_data=False, unique=False
+        "SAN fabric", "For a Fibre Channel switch, enter A or B.", client_data=False, unique=False
     )
     max_mtu: Count | None = optional("Maximum MTU", unit="bytes")
-    dcb: bool | None = optional("Data Center Bridging (DCB)", "RDMA with RoCE needs it.")
+    dcb: bool | None = optional(
+        "Data Center Bridging (DCB)", "DCB is required for RDMA over Converged Ethernet (RoCE)."
+    )
     stacked_with: SwitchRef | None = optional(
         "Stacked with",
-        "Switches of one stack fail and restart together.",
+        "Switches in the same stack fail and restart together.",
         empty="None",
         unique=True,
     )
     connected_to: tuple[SwitchRef, ...] = optional(
         "Connected switches",
-        "Leave empty if all switches of its networks are connected.",
+        "Leave empty if all switches that carry the same networks are interconnected.",
         default=(),
         unique=True,
     )
     power_feeds: tuple[Text, ...] = optional(
         "Power feeds",
-        "One per line, or separated by commas.",
+        "Enter one power feed per line, or separate the feeds with commas.",
         default=(),
         client_data=False,
         unique=False,
     )
     rack_unit: Number | None = optional(
-        "Rack unit", "Counted from the bottom of the rack.", unit="U", unique=True, added=True
+        "Rack unit",
+        "Rack units are counted from the bottom of the rack.",
+        unit="U",
+        unique=True,
+        added=True,
     )
     height_units: Number | None = optional("Height", unit="U", added=True)
     power_watts: Number | None = optional("Power", unit="W", added=True)
@@ -89,42 +95,47 @@ class Network:
 
     name: Name = required("Network")
     purposes: tuple[Purpose, ...] = optional("Traffic types", default=())
-    vlan: VlanId | None = optional("VLAN", "0 for untagged.", unique=True)
+    vlan: VlanId | None = optional("VLAN", "Enter 0 for untagged traffic.", unique=True)
     subnet: Subnet | None = optional(
-        "Subnet", "Such as 192.168.10.0/24.", client_data=True, unique=True
+        "Subnet", "Example: 192.168.10.0/24.", client_data=True, unique=True
     )
     gateway: Address | None = optional(
         "Default gateway",
-        "Usually on the management network only.",
+        "Usually, only the management network has a default gateway.",
         empty="None",
         client_data=True,
         unique=True,
     )
     dns_servers: tuple[Address, ...] = optional(
         "DNS servers",
-        "One IP address per line, or separated by commas.",
+        "Enter one IP address per line, or separate the addresses with commas.",
         default=(),
         client_data=True,
         unique=False,
     )
     dns_registration: bool | None = optional(
-        "Register in DNS", "Usually on the management network only."
+        "Register in DNS", "Usually, only the management network is registered in DNS."
     )
     dhcp: bool | None = optional("Addresses from DHCP")
     metric: Count | None = optional(
-        "Interface metric", "Leave empty for automatic.", empty="Automatic"
+        "Interface metric", "Leave empty to use an automatic metric.", empty="Automatic"
     )
     mtu: Count | None = optional(
-        "MTU", "1500 is the default; jumbo frames use 9000 or more.", unit="bytes"
+        "MTU", "The default is 1500. Jumbo frames use 9000 or more.", unit="bytes"
     )
     cluster_use: Literal["none", "cluster_only", "cluster_and_client"] | None = optional(
-        "Cluster use", "As under Networks in Failover Cluster Manager."
+        "Cluster use",
+        "This is the same setting as on the Networks page in Failover Cluster Manager.",
     )
     site: SiteRef | None = optional(
-        "Site", "Only in a stretched cluster with a subnet per site.", empty="None"
+        "Site",
+        "Select a site only if the cluster is stretched and each site has its own subnet.",
+        empty="None",
     )
     bandwidth_weight: Weight | None = optional(
-        "Bandwidth weight", "0 to 100, for virtual NICs that share a virtual switch."
+        "Bandwidth weight",
+        "Enter a value from 0 to 100. The weight applies to virtual NICs that share a virtual "
+        "switch.",
     )
 
 
@@ -153,25 +164,29 @@ class NicTeam:
 class VirtualSwitch:
     """A Hyper-V virtual switch, the same on every node."""
 
-    name: Name = required("Virtual switch", "Same name on every node.")
+    name: Name = required("Virtual switch", "The virtual switch has the same name on every node.")
     via: UplinkRef | None = optional(
-        "Uplink", "Its team or NIC, the same on every node.", empty="None or not set"
+        "Uplink",
+        "Select the team or NIC that the virtual switch uses on every node.",
+        empty="None or not set",
     )
     uplink_vlan: VlanId | None = optional(
         "Uplink VLAN",
-        "Only if it uses a VLAN interface of a vendor team.",
-        empty="None: the uplink itself",
+        "Enter a VLAN ID only if the virtual switch uses a VLAN interface on a vendor team.",
+        empty="None (uses the uplink directly)",
     )
     type: Literal["external", "internal", "private"] | None = optional("Type")
     allow_management_os: bool | None = optional(
-        "Shared with the management OS", "Yes if the host itself uses this switch."
+        "Shared with the management OS", "Select Yes if the host also uses this virtual switch."
     )
     bandwidth_mode: Literal["none", "weight", "absolute", "default"] | None = optional(
-        "Bandwidth mode", "It cannot be changed after the switch is created."
+        "Bandwidth mode", "The mode cannot be changed after the virtual switch is created."
     )
-    sr_iov: bool | None = optional("SR-IOV", "It cannot be enabled after the switch is created.")
+    sr_iov: bool | None = optional(
+        "SR-IOV", "SR-IOV cannot be enabled after the virtual switch is created."
+    )
     load_balancing: Literal["dynamic", "hyper_v_port"] | None = optional(
-        "Load balancing", "For a SET or LBFO team."
+        "Load balancing", "This setting applies to SET and LBFO teams."
     )
 
 
@@ -179,4 +194,4 @@ class VirtualSwitch:
 class VirtualSan:
     """A Hyper-V virtual SAN that exists on every node. HBAs refer to it by name."""
 
-    name: Name = required("Virtual SAN", "Same name on every node.")
+    name: Name = required("Virtual SAN", "The virtual SAN has the same name on every node.")

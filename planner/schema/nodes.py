@@ -32,10 +32,12 @@ class Processor:
     threads_per_core: Count | None = optional("Threads per core")
     x64: bool | None = optional("64-bit (x64)")
     hardware_virtualization: bool | None = optional(
-        "Hardware virtualization enabled", "Intel VT or AMD-V, a firmware setting."
+        "Hardware virtualization enabled", "This is the Intel VT or AMD-V setting in the firmware."
     )
-    slat: bool | None = optional("SLAT", "Intel EPT or AMD RVI.")
-    dep: bool | None = optional("DEP enabled", "Intel XD or AMD NX, a firmware setting.")
+    slat: bool | None = optional("SLAT", "This feature is also known as Intel EPT or AMD RVI.")
+    dep: bool | None = optional(
+        "DEP enabled", "This is the Intel XD or AMD NX setting in the firmware."
+    )
 
     @property
     def cores(self) -> int | None:
@@ -62,7 +64,7 @@ class Nic:
 
     name: Name = required("NIC")
     card: Text | None = optional(
-        "Card", "All ports of a card fail together.", client_data=False, unique=False
+        "Card", "All ports on the same card fail together.", client_data=False, unique=False
     )
     port: Text | None = optional(
         "Card port",
@@ -75,17 +77,21 @@ class Nic:
     speed_gbps: Number | None = optional("Speed", unit="Gbit/s", in_library=True)
     sr_iov: bool | None = optional("SR-IOV", in_library=True)
     rdma: Literal["none", "roce", "roce_v2", "iwarp", "infiniband"] | None = optional(
-        "RDMA", "SMB Direct needs it. The data sheet names the protocol.", in_library=True
+        "RDMA",
+        "SMB Direct requires RDMA. Check the NIC's data sheet for the supported protocol.",
+        in_library=True,
     )
     certification: Certification | None = optional("Certification")
     switch: SwitchRef | None = optional("Switch")
     switch_port: Text | None = optional("Switch port", client_data=False, unique=True)
-    direct_cable: bool | None = optional("Direct cable", "Connected without a switch.")
+    direct_cable: bool | None = optional(
+        "Direct cable", "Select Yes if the port is connected directly, without a switch."
+    )
     team: TeamRef | None = optional("Team", empty="None")
     driver: Text | None = optional("Driver", client_data=False, unique=False)
     firmware: Text | None = optional("Firmware", client_data=False, unique=False)
     mtu: Count | None = optional(
-        "MTU of the NIC", "Its setting for jumbo frames, such as 9000.", unit="bytes", added=True
+        "NIC MTU", "Enter the NIC's jumbo frame setting. Example: 9000.", unit="bytes", added=True
     )
     cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
 
@@ -99,7 +105,7 @@ class Hba:
         "Type", in_library=True
     )
     card: Text | None = optional(
-        "Card", "All ports of a card fail together.", client_data=False, unique=False
+        "Card", "All ports on the same card fail together.", client_data=False, unique=False
     )
     port: Text | None = optional(
         "Card port",
@@ -112,18 +118,25 @@ class Hba:
     certification: Certification | None = optional("Certification")
     switch: SwitchRef | None = optional("Switch")
     switch_port: Text | None = optional("Switch port", client_data=False, unique=True)
-    direct_cable: bool | None = optional("Direct cable", "Connected without a switch.")
-    network: NetworkRef | None = optional("iSCSI network", "For an iSCSI HBA.")
+    direct_cable: bool | None = optional(
+        "Direct cable", "Select Yes if the port is connected directly, without a switch."
+    )
+    network: NetworkRef | None = optional(
+        "iSCSI network", "This setting applies only to iSCSI HBAs."
+    )
     address: Address | None = optional(
-        "iSCSI address", "For an iSCSI HBA.", client_data=True, unique=True
+        "iSCSI address", "This setting applies only to iSCSI HBAs.", client_data=True, unique=True
     )
     wwpn: Wwn | None = optional(
-        "WWPN", "16 hexadecimal digits, shown by Get-InitiatorPort.", client_data=True, unique=True
+        "WWPN",
+        "Enter 16 hexadecimal digits. To find the WWPN, run Get-InitiatorPort.",
+        client_data=True,
+        unique=True,
     )
     wwnn: Wwn | None = optional("WWNN", client_data=True, unique=True)
-    npiv: bool | None = optional("NPIV", "Virtual Fibre Channel needs it.", in_library=True)
+    npiv: bool | None = optional("NPIV", "Virtual Fibre Channel requires NPIV.", in_library=True)
     virtual_san: VirtualSanRef | None = optional(
-        "Virtual SAN", "For virtual Fibre Channel.", empty="None"
+        "Virtual SAN", "This setting applies only to virtual Fibre Channel.", empty="None"
     )
     driver: Text | None = optional("Driver", client_data=False, unique=False)
     firmware: Text | None = optional("Firmware", client_data=False, unique=False)
@@ -138,7 +151,7 @@ class Interface:
     """
 
     network: NetworkRef = required("Network", unique=True)
-    via: InterfaceRef = required("Adapter", "NIC, team or virtual switch of this node.")
+    via: InterfaceRef = required("Adapter", "Specify a NIC, team or virtual switch on this node.")
     address: Address | None = optional("IP address", client_data=True, unique=True)
 
 
@@ -149,7 +162,7 @@ class Drive:
     name: Name = required("Drives")
     model: Text | None = optional(
         "Model",
-        "As printed on the drive, such as PM9A3.",
+        "Enter the model as it is printed on the drive. Example: PM9A3.",
         client_data=False,
         unique=False,
         added=True,
@@ -157,7 +170,7 @@ class Drive:
     media: Literal["pmem", "nvme", "ssd", "hdd"] | None = optional("Media type")
     bus: Literal["nvme", "sas", "sata", "pmem", "raid", "usb"] | None = optional("Bus type")
     count: Count | None = optional("Quantity")
-    size_gib: Number | None = optional("Size each", unit="GiB")
+    size_gib: Number | None = optional("Drive size", unit="GiB")
     role: Literal["cache", "capacity"] | None = optional("Role", empty="Automatic")
     firmware: Text | None = optional("Firmware", client_data=False, unique=False, added=True)
 
@@ -170,31 +183,40 @@ class Node:
     values.
     """
 
-    name: Name = required("Node", "Computer name: up to 15 letters, digits and hyphens.")
+    name: Name = required(
+        "Node", "Enter the computer name, using up to 15 letters, digits and hyphens."
+    )
     site: SiteRef | None = optional("Site")
     rack: Text | None = optional("Rack", client_data=False, unique=False)
     vendor: Text | None = optional("Vendor", in_library=True)
     model: Text | None = optional("Model", in_library=True)
     certification: Certification | None = optional("Certification")
     windows_server: Version | None = optional(
-        "Windows Server version", "Only if different from the plan's.", empty="Same as plan"
+        "Windows Server version",
+        "Select a version only if this node uses a different version from the rest of the plan.",
+        empty="Same as plan",
     )
     edition: Edition | None = optional(
-        "Edition", "Only if different from the plan's.", empty="Same as plan"
+        "Edition",
+        "Select an edition only if this node uses a different edition from the rest of the plan.",
+        empty="Same as plan",
     )
     installation: Installation | None = optional(
-        "Installation option", "Only if different from the plan's.", empty="Same as plan"
+        "Installation option",
+        "Select an option only if this node uses a different option from the rest of the plan.",
+        empty="Same as plan",
     )
     domain: Text | None = optional(
         "Domain",
-        "Only if different from the plan's.",
+        "Enter a domain only if this node uses a different domain from the rest of the plan.",
         empty="Same as plan",
         client_data=True,
         unique=False,
     )
     update_level: Text | None = optional(
         "Update level",
-        "A cumulative update, or the build number that winver shows. Name older installation media too.",
+        "Enter a cumulative update or the build number shown by winver. If you install from "
+        "older media, include that as well.",
         client_data=False,
         unique=False,
     )
@@ -207,7 +229,7 @@ class Node:
     firmware: Text | None = optional("Firmware (BIOS or UEFI)", client_data=False, unique=False)
     serial: Text | None = optional("Serial or asset number", client_data=True, unique=True)
     rack_unit: Number | None = optional(
-        "Rack unit", "Counted from the bottom of the rack.", unit="U", unique=True
+        "Rack unit", "Rack units are counted from the bottom of the rack.", unit="U", unique=True
     )
     height_units: Number | None = optional("Height", unit="U", in_library=True)
     power_watts: Number | None = optional("Power", unit="W", in_library=True)
@@ -216,11 +238,11 @@ class Node:
     interfaces: tuple[Interface, ...] = optional("Host IP addresses", default=())
     drives: tuple[Drive, ...] = optional("Local drives", default=())
     controller_mode: Literal["pass_through", "raid"] | None = optional(
-        "Storage controller mode", "Storage Spaces Direct needs pass-through."
+        "Storage controller mode", "Storage Spaces Direct requires pass-through mode."
     )
     iscsi_initiator: Text | None = optional(
         "iSCSI initiator (IQN)",
-        "Shown in iSCSI Initiator, on the Configuration tab.",
+        "You can find the IQN on the Configuration tab in iSCSI Initiator.",
         client_data=True,
         unique=True,
     )
@@ -229,21 +251,26 @@ class Node:
     )
     power_feeds: tuple[Text, ...] = optional(
         "Power feeds",
-        "One per line, or separated by commas.",
+        "Enter one power feed per line, or separate the feeds with commas.",
         default=(),
         client_data=False,
         unique=False,
     )
     gpu_model: Text | None = optional(
-        "GPU model", "For VMs, such as NVIDIA L4.", client_data=False, unique=False, added=True
+        "GPU model",
+        "Enter the GPU model that VMs will use. Example: NVIDIA L4.",
+        client_data=False,
+        unique=False,
+        added=True,
     )
     gpu_count: Count | None = optional("GPUs for VMs", added=True)
     gpu_partitions: Count | None = optional(
-        "Partitions per GPU", "For GPU partitioning.", added=True
+        "Partitions per GPU", "This setting applies only to GPU partitioning.", added=True
     )
     chassis: Text | None = optional(
         "Chassis",
-        "Of blades or a multi-node server. Its nodes share power and backplane.",
+        "Enter the blade or multi-node chassis. Nodes in the same chassis share power and a "
+        "backplane.",
         client_data=False,
         unique=False,
         added=True,

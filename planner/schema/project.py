@@ -13,7 +13,7 @@ class Client:
     name: Text | None = optional("Client", empty="", client_data=True)
     contact: Text | None = optional("Contact", empty="", client_data=True)
     reference: Text | None = optional(
-        "Reference", "Order or project number.", empty="", client_data=True
+        "Reference", "Enter the order or project number.", empty="", client_data=True
     )
 
 
@@ -25,9 +25,11 @@ class Requirement:
     records the result in ``met`` and the proof, such as a test at handover, in ``evidence``.
     """
 
-    name: Name = required("Requirement", "One statement that can be met or missed.")
-    said_by: Text | None = optional("Required by", "Name and role.")
-    said_on: Date | None = optional("Required on")
+    name: Name = required(
+        "Requirement", "Enter a single statement that can be verified as met or not met."
+    )
+    said_by: Text | None = optional("Requested by", "Enter the person's name and role.")
+    said_on: Date | None = optional("Date requested")
     measure: (
         Literal[
             "node_failure",
@@ -40,9 +42,14 @@ class Requirement:
             "supported",
         ]
         | None
-    ) = optional("Proven by", "Leave empty if only a test or a person can tell.")
+    ) = optional(
+        "Verified by",
+        "Leave empty if the requirement can be verified only by a test or a manual review.",
+    )
     met: bool | None = optional("Met")
-    evidence: Text | None = optional("Evidence", "Such as the test and its date.")
+    evidence: Text | None = optional(
+        "Evidence", "For example, enter the name and date of the test."
+    )
 
 
 @plan_model

@@ -27,7 +27,7 @@ class Mpio:
     enabled: bool | None = optional("MPIO installed on all nodes")
     dsm: Literal["microsoft", "vendor"] | None = optional("Device-specific module (DSM)")
     policy: Text | None = optional(
-        "Load-balance policy", "As recommended by the array vendor.", client_data=False
+        "Load-balance policy", "Use the policy that the array vendor recommends.", client_data=False
     )
 
 
@@ -51,7 +51,9 @@ class StorageArray:
 
     name: Name = required("Array")
     type: Literal["iscsi", "fibre_channel", "sas", "smb"] | None = optional(
-        "Storage type", "Only if different from the plan's.", empty="Same as plan"
+        "Storage type",
+        "Select a type only if this array uses a different storage type from the rest of the plan.",
+        empty="Same as plan",
     )
     site: SiteRef | None = optional("Site")
     rack: Text | None = optional("Rack", client_data=False, unique=False)
@@ -59,7 +61,9 @@ class StorageArray:
     model: Text | None = optional("Model", in_library=True)
     certification: Certification | None = optional("Certification")
     persistent_reservations: bool | None = optional(
-        "SCSI-3 persistent reservations", "Shared cluster disks need them.", in_library=True
+        "SCSI-3 persistent reservations",
+        "Shared cluster disks require persistent reservations.",
+        in_library=True,
     )
     chap: Literal["none", "one_way", "mutual"] | None = optional("CHAP")
     target: Text | None = optional("iSCSI target (IQN)", client_data=True, unique=True)
@@ -68,22 +72,27 @@ class StorageArray:
     usable_gib: Number | None = optional("Usable capacity", unit="GiB")
     registration_limit: Count | None = optional(
         "Maximum SCSI-3 registrations",
-        "From the array vendor. Each node needs one per path and LUN.",
+        "Ask the array vendor for this limit. Each node needs one registration per path for each "
+        "LUN.",
         in_library=True,
     )
     replicates_to: ArrayRef | None = optional("Replicates to", empty="None")
     replicated_by: Literal["array", "storage_replica"] | None = optional(
-        "Replicated by", "Storage Replica of Windows Server works with any array.", added=True
+        "Replicated by", "Windows Server Storage Replica works with any array.", added=True
     )
     power_feeds: tuple[Text, ...] = optional(
         "Power feeds",
-        "One per line, or separated by commas.",
+        "Enter one power feed per line, or separate the feeds with commas.",
         default=(),
         client_data=False,
         unique=False,
     )
     rack_unit: Number | None = optional(
-        "Rack unit", "Counted from the bottom of the rack.", unit="U", unique=True, added=True
+        "Rack unit",
+        "Rack units are counted from the bottom of the rack.",
+        unit="U",
+        unique=True,
+        added=True,
     )
     height_units: Number | None = optional("Height", unit="U", added=True)
     power_watts: Number | None = optional("Power", unit="W", added=True)
@@ -102,9 +111,9 @@ class Volume:
     purpose: Literal["witness", "csv", "disk", "pass_through"] | None = optional("Purpose")
     file_system: Literal["ntfs", "refs"] | None = optional("File system")
     partition_style: Literal["gpt", "mbr"] | None = optional("Partition style")
-    dynamic_disk: bool | None = optional("Dynamic disk", "Clusters need basic disks.")
+    dynamic_disk: bool | None = optional("Dynamic disk", "Failover clusters require basic disks.")
     presented_to: tuple[NodeRef, ...] | None = optional(
-        "Presented to", "Leave empty for all nodes."
+        "Presented to", "Leave empty to present the volume to all nodes."
     )
     resiliency: (
         Literal[
@@ -119,7 +128,10 @@ class Volume:
         | None
     ) = optional("Resiliency")
     mirror_percent: PartPercent | None = optional(
-        "Mirror portion", "For mirror-accelerated parity, such as 20.", unit="%", added=True
+        "Mirror portion",
+        "This setting applies to mirror-accelerated parity. Example: 20.",
+        unit="%",
+        added=True,
     )
     bitlocker: bool | None = optional("BitLocker")
     lun_id: Count | None = optional("LUN ID", unique=True)
@@ -128,14 +140,18 @@ class Volume:
     snapshot_reserve_percent: Number | None = optional("Snapshot reserve", unit="%")
     mount_point: Text | None = optional(
         "Drive letter or folder",
-        "For a cluster disk, such as S: or S:\\Logs.",
+        "This setting applies to cluster disks. Example: S: or S:\\Logs.",
         empty="Automatic",
         client_data=False,
         unique=True,
     )
-    continuously_available: bool | None = optional("Continuously available", "For an SMB share.")
+    continuously_available: bool | None = optional(
+        "Continuously available", "This setting applies only to SMB shares."
+    )
     full_control: bool | None = optional(
-        "Full control for nodes", "For an SMB share: all nodes and the CNO, on share and folder."
+        "Full control for nodes",
+        "For an SMB share, all nodes and the CNO need Full Control on both the share and the "
+        "folder.",
     )
 
 

@@ -18,10 +18,10 @@ from planner.web.grid.sections import BY_SLUG, PLAN_SECTIONS, PlanSection
 GRAVE = (Level.BLOCKER, Level.UNSUPPORTED)
 
 BEFORE: dict[Stage, str] = {
-    "proposal": "Before the design is sent.",
-    "order": "Before hardware is ordered.",
-    "build": "Before the build plan is released.",
-    "handover": "Before operations take over.",
+    "proposal": "Answer these questions before you send the design.",
+    "order": "Answer these questions before you order the hardware.",
+    "build": "Answer these questions before you publish the build plan.",
+    "handover": "Answer these questions before the handover to the operations team.",
 }
 
 Key = tuple[str, str, str]

@@ -26,7 +26,7 @@ TITLES = {
     Owner.DIRECTORY: "Directory team",
     Owner.CLIENT: "Client",
     Owner.SITE: "On site",
-    Owner.OTHER: "Somebody else",
+    Owner.OTHER: "Other",
 }
 
 

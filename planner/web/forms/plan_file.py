@@ -9,7 +9,7 @@ from planner.plan_json import MAX_BYTES
 from planner.services.plans.wrong_file import wrong_file_message
 from planner.web.forms.upload_form import UploadForm
 
-TOO_LARGE = f"The file is larger than {MAX_BYTES // 1024 // 1024} MiB; no plan is."
+TOO_LARGE = f"The file is larger than the {MAX_BYTES // 1024 // 1024} MiB limit for plan files."
 
 
 class PlanFileForm(UploadForm):
@@ -17,7 +17,9 @@ class PlanFileForm(UploadForm):
 
     file = forms.FileField(
         label="Plan file",
-        help_text="A plan exported as JSON, or a build plan made here as PDF.",
+        help_text=(
+            "Select a plan that was exported as JSON, or a build plan PDF created by Clusterwright."
+        ),
         widget=forms.FileInput(attrs={"accept": ".json,.pdf,application/json,application/pdf"}),
     )
 

@@ -21,7 +21,7 @@ from planner.web.findings.fix_links import PlanLinks, section_of
 from planner.web.grid.sections import BY_SLUG, PlanSection
 
 THINGS_OFFERED = 60
-WHOLE_PLAN = "The whole plan"
+WHOLE_PLAN = "Entire plan"
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,11 +70,11 @@ class CommentTarget:
     def explain_if_missing(self, plan: Plan, report: Report) -> str:
         """Return a message if the target no longer exists, or else ""."""
         if self.subject and item_at(plan, self.subject) is None:
-            return "This is no longer in the plan."
+            return "This item is no longer in the plan."
         if self.rule and not any(
             self._is(each.rule.id, each.subject) for each in report.all_findings
         ):
-            return "This finding is gone."
+            return "This finding no longer applies."
         return ""
 
     def _is(self, rule: str, subject: str) -> bool:

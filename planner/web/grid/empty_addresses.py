@@ -66,7 +66,11 @@ def fill_empty_addresses(form: PageForm) -> FillAction:
             plan = replace_at(plan, place, address)
         names = join_names(found.values(), SHOWN)
         count = pluralize(len(found), "address", "addresses")
-        action.message = f"{count} filled in: {names}." if found else "No address is empty here."
+        action.message = (
+            f"Assigned {count}: {names}."
+            if found
+            else "There are no empty address fields on this page."
+        )
         return plan
 
     action = FillAction(act)

@@ -54,14 +54,18 @@ def _add_copies_action(spec: ListSpec, of: str, text: str) -> FillAction:
     def act(plan: Plan) -> Plan:
         number = int(text) if text.isascii() and text.isdigit() and len(text) < 4 else 0
         if not 1 <= number <= MAX_AT_ONCE:
-            raise ExtraActionError(f"Say how many to add: a number from 1 to {MAX_AT_ONCE}.")
+            raise ExtraActionError(f"Enter the number of copies to add, from 1 to {MAX_AT_ONCE}.")
         names = [item.name for item in spec.items(plan)]
         if of not in names:
-            raise ExtraActionError(f'There is no {spec.one} "{of}" any more to take as a pattern.')
+            raise ExtraActionError(
+                f"The {spec.one} “{of}” cannot be copied because it no longer exists."
+            )
         new = with_copies(plan, spec, names.index(of), number)
         added = [item.name for item in spec.items(new)[len(names) :]]
         span = added[0] if number == 1 else f"{added[0]} to {added[-1]}"
-        order.message = f"{span} {'was' if number == 1 else 'were'} added like {of}."
+        order.message = (
+            f"{span} {'was added as a copy' if number == 1 else 'were added as copies'} of {of}."
+        )
         return new
 
     order = FillAction(act)
@@ -74,10 +78,12 @@ def _fill_down_action(spec: ListSpec, owner: str, name: str, key: str) -> FillAc
         names = [(of.casefold(), item.name.casefold()) for of, item in spec.entries(plan)]
         here = (owner.casefold(), name.casefold())
         if column is None or here not in names:
-            raise ExtraActionError(f'There is no {spec.one} "{name}" any more to fill down from.')
+            raise ExtraActionError(
+                f"The value cannot be filled down because the {spec.one} “{name}” no longer exists."
+            )
         index = names.index(here)
         order.message = (
-            f"{spec.column_header(column)}: all {spec.title.lower()} after {name} have its value."
+            f"The “{spec.column_header(column)}” value for {name} was copied to all rows below it."
         )
         return fill_down(plan, spec, index, key)
 
@@ -89,8 +95,13 @@ def _copy_layout_action(of: str) -> FillAction:
     def act(plan: Plan) -> Plan:
         names = [node.name for node in plan.nodes]
         if of not in names:
-            raise ExtraActionError(f'There is no node "{of}" any more to take as a pattern.')
-        order.message = f"Every node is laid out like {of} now. What differs is marked."
+            raise ExtraActionError(
+                f"The network layout cannot be copied because the node “{of}” no longer exists."
+            )
+        order.message = (
+            f"The network layout of {of} was copied to all nodes. Any remaining differences are "
+            "highlighted."
+        )
         return copy_network_layout(plan, names.index(of))
 
     order = FillAction(act)

@@ -59,7 +59,7 @@ class GridRow:
     def title(self) -> str:
         """Return the row's name for use in labels, including its node or array if it has one."""
         name = self.name.partition("\n")[0]  # unnamed items go by their network
-        return f"{name} of {self.owner}" if name and self.owner else name or self.unnamed
+        return f"{name} on {self.owner}" if name and self.owner else name or self.unnamed
 
     @property
     def blank(self) -> bool:

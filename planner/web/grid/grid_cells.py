@@ -209,7 +209,7 @@ def row_cells(spec: ListSpec, row: GridRow, usual: UsualValues) -> list[GridCell
     title = row.title
     cells = []
     for column, header in zip(spec.columns, spec.headers, strict=True):
-        cell = _row_cell(row, column, f"{header} of {title}", usual)
+        cell = _row_cell(row, column, f"{header} for {title}", usual)
         cell.header = header
         cells.append(cell)
     return cells
@@ -251,7 +251,7 @@ class UsualValues:
         return item.name if self.inner else ""
 
     def of(self, item: Any, key: str) -> str:
-        """Return a "Most have …" note if the item's value differs from the most common value.
+        """Return a "Most common value: …" note if the item's value differs from that value.
 
         Return an empty string if the value matches or is not set.
         """
@@ -263,7 +263,7 @@ class UsualValues:
         return (
             ""
             if mine is None or mine == usual_value
-            else f"Most have {_format_value(leaf, usual_value)}"
+            else f"Most common value: {_format_value(leaf, usual_value)}"
         )
 
 

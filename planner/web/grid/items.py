@@ -100,10 +100,15 @@ def save_from_button(
     try:
         return save(row=opened.row, plan=plan, version=version, by=request.user, summary=summary)
     except StaleSaveError as error:
-        who = error.by or "Somebody"
+        who = error.by or "someone"
         messages.error(
-            request, f"{who} changed this meanwhile. Nothing was saved; please try again."
+            request,
+            f"Your change was not saved because {who} edited the same item in the meantime. Try "
+            "again.",
         )
     except InvalidPlanError:
-        messages.error(request, "The plan changed meanwhile. Nothing was saved; please try again.")
+        messages.error(
+            request,
+            "Your change was not saved because the plan was modified in the meantime. Try again.",
+        )
     return None

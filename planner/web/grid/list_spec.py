@@ -281,7 +281,10 @@ class ListSpec:
     def column_header(self, column: Column) -> str:
         leaf = self.leaf(column)
         unit = field_info(leaf.part, leaf.name).unit
-        return f"{self.label(column)}, {unit}" if unit else self.label(column)
+        text = self.label(column)
+        if not unit:
+            return text
+        return f"{text} in {unit}" if text.endswith(")") else f"{text} ({unit})"
 
     def value(self, column: Column, item: Any) -> LabelledValue:
         """Return the column's label and the display text of ``item``'s value in that column.

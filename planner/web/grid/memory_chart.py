@@ -54,7 +54,7 @@ def _missing(memory: MemorySum, links: PlanLinks) -> Iterator[QuestionPlace]:
     for subject, field in memory.undecided:
         field_label = label(*field_at(subject, field))
         field_label = field_label[:1].lower() + field_label[1:]
-        where = f"{field_label} of {subject_label(subject)}" if subject else field_label
+        where = f"{field_label} for {subject_label(subject)}" if subject else field_label
         yield QuestionPlace(where, subject, field, links)
 
 
@@ -74,11 +74,11 @@ def _bar(bar_label: str, supply: float, vms: float, demand: float, maximum: floa
 
     fits = demand <= supply
     rest = supply - demand
-    text = f"{gib(rest)} free" if fits else f"{gib(-rest)} short"
+    text = f"{gib(rest)} free" if fits else f"{gib(-rest)} shortfall"
     within = min(vms, supply)
     return MemoryBar(
         label=bar_label,
-        text=f"{gib(demand)} needed of {gib(supply)}: {text}",
+        text=f"{gib(demand)} of {gib(supply)} required ({text})",
         fits=fits,
         supply=str(length(supply)),
         used=str(length(within)),

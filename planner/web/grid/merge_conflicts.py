@@ -79,7 +79,7 @@ def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -
     if saved_at.date() != timezone.localdate():
         when = f"{formats.date_format(saved_at, 'j F Y')}, {when}"
     own = error.by is not None and error.by.pk == user.pk
-    who = "You" if own else str(error.by or "Somebody")
+    who = "You" if own else str(error.by or "Someone")
     whose = "Your other window" if own else f"{who}\u2019s"
     elsewhere = " in another window" if own else ""
     undecided = {each.key for each in error.open}
@@ -96,7 +96,7 @@ def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -
         for clash in error.clashes
     )
     return ConflictForm(
-        heading=f"{who} changed this{elsewhere} while you were writing",
+        heading=f"{who} changed this plan{elsewhere} while you were editing",
         whose=f"{whose}, {when}",
         version=error.version,
         questions=questions,
@@ -120,7 +120,7 @@ def _describe_changed_fields(base: Any, item: Any) -> Iterator[str]:
         was = before.get(leaf.key)
         if was is None or was.text != cell.text:
             old = was.text if was and was.text != NOT_DECIDED else UNDECIDED
-            yield f"{cell.label} {cell.text} (was {old})"
+            yield f"{cell.label} changed from {old} to {cell.text}"
     for name in field_annotations(type(item)):
         inner = part_of(type(item), name)
         if inner and inner[1] and getattr(base, name) != getattr(item, name):

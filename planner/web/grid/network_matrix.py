@@ -226,7 +226,7 @@ def _parse_cell(plan: Plan, cell: MatrixCell, via: Callable[[str], str]) -> None
             adapter = via(cell.via.strip())
         except UnknownNameError as error:
             cell.offers = create_offers(plan, error.name, _ADAPTERS)
-            text = f"adapter {error}" if error.name else "adapter is missing"
+            text = f"adapter {error}" if error.name else "adapter is required"
             cell.errors["via"] = sentence(text)
     if cell.address.strip():
         try:
@@ -265,7 +265,7 @@ def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
     except ValueError as error:
         return new, [f"The pasted text {error}."]
     if not rows or place is None:
-        return new, ["There was nothing to paste."]
+        return new, ["There is nothing to paste."]
     networks = _index_inputs_by_value(data, re.compile(r"meets-network-([0-9]+)"))
     nodes = _index_inputs_by_value(data, re.compile(r"meets-([0-9]+)-was"))
     first, column, part = int(place[1]), int(place[2]), place[3]
@@ -286,8 +286,19 @@ def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
                 taken += 1
             elif cell and not (with_names and cell is row[0]):
                 left += 1
-    messages = [f"{taken} cell{' was' if taken == 1 else 's were'} put in. Look, then save."]
-    return new, messages + ([f"{left} more had no place here."] if left else [])
+    messages = [
+        f"{taken} cell{' was' if taken == 1 else 's were'} pasted. Review the changes, then save."
+    ]
+    return new, messages + (
+        [
+            (
+                f"{left} cell{' was' if left == 1 else 's were'} skipped because the table has no "
+                "matching row or column."
+            )
+        ]
+        if left
+        else []
+    )
 
 
 def _index_inputs_by_value(data: QueryDict, names: re.Pattern[str]) -> dict[str, int]:

@@ -135,7 +135,10 @@ class PageForm:
             self.add_error(str(error))
             return (ReferenceFault((), str(error)),)
         if self.table is not None and self.table.in_the_way:
-            what = "What you remove is still in use. Confirm below that its references go too."
+            what = (
+                "The items that you are removing are still referenced. Confirm below that you "
+                "also want to remove the references."
+            )
             self.page_errors.append(PageError("in-the-way", what))
             return (ReferenceFault((), what),)
         faults = reference_faults(put, self.plan)

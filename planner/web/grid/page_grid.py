@@ -83,8 +83,10 @@ class PageGrid(PageTable):
         strays = self.grid.find_orphan_rows(plan)
         what = self.spec.owner.lower()
         for row in strays:
-            missing = f'There is no {what} "{row.owner}" in this plan.'
-            row.owner_error = missing if row.owner else f"Enter the {what} of this {self.spec.one}."
+            missing = f"There is no {what} named “{row.owner}” in this plan."
+            row.owner_error = (
+                missing if row.owner else f"Enter the {what} that this {self.spec.one} belongs to."
+            )
             row.owner_offers = create_offers(plan, row.owner, self.spec.place[-1:])
         return not strays
 

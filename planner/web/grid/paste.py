@@ -38,12 +38,15 @@ def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryD
         return new, [f"The pasted text {error}."]
     new[f"{spec.name}-text"] = ""
     if not pasted.rows:
-        return new, ["There was nothing to paste.", *pasted.said]
+        return new, ["There is nothing to paste.", *pasted.said]
     by_name = pasted.named and (pasted.has_headers or place is None)
     if not by_name and place is None:
         new[f"{spec.name}-text"] = data.get(f"{spec.name}-text", "")
         name = next(spec.column_header(each) for each in spec.columns if each.key == "name")
-        return new, [f"Not pasted: the first row has no column “{name}”.", *pasted.said]
+        return new, [
+            f"Nothing was pasted because the header row has no “{name}” column.",
+            *pasted.said,
+        ]
     start_index = int(place[1]) if place else 0
     count = 0
     for row in pasted.rows:
@@ -58,7 +61,11 @@ def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryD
 
 def _truncate_remarks(remarks: list[str]) -> list[str]:
     rest = len(remarks) - MAX_SAID
-    return [*remarks[:MAX_SAID], f"And {rest} more like these."] if rest > 0 else remarks
+    return (
+        [*remarks[:MAX_SAID], f"{rest} similar message{' is' if rest == 1 else 's are'} not shown."]
+        if rest > 0
+        else remarks
+    )
 
 
 class _Page:
@@ -145,23 +152,32 @@ class _Page:
         ``rows`` is the number of pasted rows, and ``count`` is how many of them were written to the
         grid.
         """
-        messages = [f"{count} row{' was' if count == 1 else 's were'} put in. Look, then save."]
+        messages = [
+            (
+                f"{count} row{' was' if count == 1 else 's were'} pasted. Review the changes, then "
+                "save."
+            )
+        ]
         if count < rows and self.total >= MAX_ROWS:
             messages = [
-                f"A page holds {MAX_ROWS} rows: {count} of {rows} were taken. "
-                "Save, then paste the rest."
+                (
+                    f"Only {count} of {rows} rows were pasted because a page is limited to "
+                    f"{MAX_ROWS} rows. Save your changes, then paste the remaining rows."
+                )
             ]
         elif count < rows:
             more = rows - count
             messages.append(
-                f"{more} more row{' has' if more == 1 else 's have'} no place on this page. Paste "
-                "them with the heads of their columns and their names to reach other pages."
+                f"{more} row{' was' if more == 1 else 's were'} skipped because this page has no "
+                "more rows. To update rows on other pages, include the column headers and the "
+                "name column when you paste."
             )
         if self.several:
             suffix = " and others" if len(self.several) > MAX_SAID else ""
             names = ", ".join(self.several[:MAX_SAID]) + suffix
             messages.append(
-                f"Not taken where there are several of a kind, on pages of their own: {names}."
+                "Some values were skipped for VMs that have more than one disk or NIC. Edit "
+                f"these VMs on their own pages: {names}."
             )
         return messages
 
@@ -214,7 +230,7 @@ class _Page:
         if isinstance(form_field, forms.ChoiceField):
             known = {str(value) for value, _ in cast(Iterable[Any], form_field.choices)} | {""}
             self.strange += [
-                f"“{each}” is none of the choices of {form_field.label}."
+                f"“{each}” is not a valid choice for “{form_field.label}”."
                 for each in values
                 if each not in known
             ]

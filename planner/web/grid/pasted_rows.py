@@ -80,7 +80,10 @@ def read_pasted(
         order = list(labels)
         keys = order[order.index(start) if start in order else 0 :]
         if width > len(keys):
-            pasted.said.append(f"Only the first {len(keys)} of {width} columns have a place here.")
+            pasted.said.append(
+                f"Only the first {len(keys)} of {width} columns were pasted because the table has "
+                "no more columns."
+            )
         headers = [ColumnHeader(labels[key], key) for key in keys[:width]]
     columns = [
         (
@@ -98,14 +101,14 @@ def read_pasted(
         name = next((text for text in texts_of_row if text), "")
         reason = reason_left_out(texts_of_row, first, names) if pasted.has_headers else ""
         if reason:
-            pasted.said.append(f"“{name}” was left out: it is a {reason.casefold()}.")
+            pasted.said.append(f"“{name}” was skipped because it is a {reason.casefold()}.")
             continue
         row: dict[str, str] = {}
         for key, texts in columns:
             row[key] = "; ".join(filter(None, [row.get(key, ""), texts[index]]))
         if pasted.has_headers and not row.get("name", name):
             row_text = "; ".join(filter(None, texts_of_row))
-            pasted.said.append(f"“{row_text}” was left out: it has no name.")
+            pasted.said.append(f"The row “{row_text}” was skipped because it has no name.")
             continue
         if pasted.rows and not row.get(OWNER, OWNER):  # cells of one owner may be merged
             row[OWNER] = pasted.rows[-1][OWNER]
@@ -237,14 +240,18 @@ def _validate_headers(
             strange.append(header.text)
         elif header.unit and reader and conversion_factor(header.unit, reader.unit) is None:
             remarks.append(
-                f"“{header.text}” was not taken: it is in {header.unit}, not {reader.unit}."
+                f"The “{header.text}” column was skipped because its unit is {header.unit} "
+                f"instead of {reader.unit}."
             )
         else:
             taken.append(header)
             continue
         taken.append(ColumnHeader(header.text))
     if strange:
-        remarks.append(f"No column of this grid is called: {', '.join(strange)}.")
+        remarks.append(
+            "The following columns were skipped because they do not match any column in this "
+            f"table: {', '.join(strange)}."
+        )
     return taken
 
 
@@ -268,7 +275,10 @@ def _convert_column(
     several = header.key == SIZES
     fitted = reader.fit_to_column(cells, said=header.unit, several=several)
     if not header.unit and fitted.said not in (reader.said, reader.unit):
-        remarks.append(f"“{header.text}” names no unit: its figures were read in {fitted.said}.")
+        remarks.append(
+            f"The “{header.text}” column does not specify a unit, so its values were interpreted "
+            f"as {fitted.said}."
+        )
     likely: dict[str, str] = {}
     for cell in cells:
         values: Values = ()
@@ -279,15 +289,15 @@ def _convert_column(
         except ValueError as error:
             values = _guess_integer_values(error)
             if not values:
-                remarks.append(f"“{cell}” under {header.text} {error}.")
+                remarks.append(f"“{cell}” in the “{header.text}” column {error}.")
                 yield f"{cell} {fitted.said}".strip() if cell[-1].isdigit() else cell
                 continue
             likely[cell] = _format_values(values)
         yield _format_values(values)
     if likely:
         cell, text = next(iter(likely.items()))
-        others = ", and others like it" if len(likely) > 1 else ""
-        remarks.append(f"“{cell}” under {header.text} was read as {text}{others}.")
+        others = ", and similar values were handled the same way" if len(likely) > 1 else ""
+        remarks.append(f"“{cell}” in the “{header.text}” column was interpreted as {text}{others}.")
 
 
 def _guess_integer_values(error: ValueError) -> Values:

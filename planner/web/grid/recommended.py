@@ -46,7 +46,11 @@ def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> FillActio
             ],
         )
         titles = join_names(each.fix.title for each in fixed.done)
-        action.message = f"Done: {titles}." if titles else "No recommended value is missing here."
+        action.message = (
+            f"Applied the recommended values: {titles}."
+            if titles
+            else "There are no recommended values to apply on this page."
+        )
         return fixed.plan
 
     action = FillAction(act)

@@ -242,6 +242,6 @@ def _propose_cables(grid: ShownGrid, team: Team) -> None:
                 continue
             if cell.kind == "select":
                 _, _, chosen = cell.options[0]
-                cell.options[0] = "", f"{choices('Cable', leaf.name)[value]} (proposed)", chosen
+                cell.options[0] = "", f"{choices('Cable', leaf.name)[value]} (suggested)", chosen
             else:
                 cell.hint = show_number(value) if isinstance(value, int | float) else value

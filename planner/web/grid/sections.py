@@ -216,7 +216,7 @@ PLAN_SECTIONS: tuple[PlanSection, ...] = (
     ),
     PlanSection(
         "operation",
-        "Operation",
+        "Operations",
         "cluster",
         blocks=(
             Block(("live_migration",), LiveMigration, "Live migration"),
@@ -233,7 +233,7 @@ PLAN_SECTIONS: tuple[PlanSection, ...] = (
                     "volume_free_percent",
                 ),
             ),
-            Block(("operations",), Operations, "Updating, backup, monitoring"),
+            Block(("operations",), Operations, "Updates, backup and monitoring"),
         ),
     ),
 )

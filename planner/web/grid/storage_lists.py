@@ -90,7 +90,10 @@ DRIVES = ListSpec(
         Column("firmware", "m", when=has("nodes/drives/model"), alike=True, more=True),
     ),
     when=SPACES,
-    lead="The drives that Storage Spaces Direct pools. One row per model and node.",
+    lead=(
+        "List the drives in the Storage Spaces Direct pool. Add one row for each drive model on "
+        "each node."
+    ),
 )
 NODE_STORAGE = ListSpec(
     "nodes",

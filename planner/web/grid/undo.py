@@ -31,18 +31,25 @@ PAGES = frozenset(
     }
 )
 CLIENT_CHANGED = {
-    ClientChange.RENAME: "The client is now called {client}. Everything else stays as it was.",
-    ClientChange.DIFFERENT: "This plan is now for {client}. Any proposal for the former client is "
-    "hidden, and their guests and share links have no access. Before you share the plan, "
-    "replace the former client\u2019s contact, notes and addresses.",
-    ClientChange.RETURN: "This plan is for {client} again, with their proposal, guests and links.",
+    ClientChange.RENAME: "The client was renamed to {client}. Nothing else was changed.",
+    ClientChange.DIFFERENT: (
+        "This plan is now for {client}. Any proposal for the former client is hidden, and that "
+        "client's guests and share links no longer have access. Before you share the plan, "
+        "replace the former client's contact, notes and addresses."
+    ),
+    ClientChange.RETURN: (
+        "This plan is for {client} again. Their proposal, guests and share links have been "
+        "restored."
+    ),
 }
 NAMED = 3  # maximum number of listed reasons why an undo failed
 
 
 def message_saved(request: PageRequest, saved: Saved) -> None:
     """Add a message that gives the time of a save and says whose changes were merged into it."""
-    message = f"Saved {timezone.localtime():%H:%M}{_describe_merged_changes(saved, request.user)}"
+    message = (
+        f"Saved at {timezone.localtime():%H:%M}{_describe_merged_changes(saved, request.user)}"
+    )
     if saved.made_revision:
         message_done(request, saved.row, message)
     else:
@@ -64,8 +71,8 @@ def message_done(request: PageRequest, row: PlanRow, message: str, undo: str = "
 def _describe_merged_changes(saved: Saved, user: User) -> str:
     if saved.others is None or not saved.others.titles:
         return ""
-    who = ["your own" if by == user else f"{by or 'Somebody'}\u2019s" for by in saved.others.by]
-    return f", together with {' and '.join(who)} changes to {', '.join(saved.others.titles)}"
+    who = ["your own" if by == user else f"{by or 'someone else'}'s" for by in saved.others.by]
+    return f" and merged with {' and '.join(who)} changes to {', '.join(saved.others.titles)}"
 
 
 @plan_page
@@ -76,19 +83,24 @@ def undo(request: PageRequest, code: UUID) -> HttpResponse:
     version = read_version(request, row)
     try:
         if not may_see_revision(row, version - 1):
-            raise CannotUndoError("There is nothing before it that could be brought back.")
+            raise CannotUndoError("There is no earlier revision to restore.")
         undone = undo_save(row=row, by=request.user, number=version)
     except (CannotUndoError, SharedChangeError) as error:
-        messages.error(request, f"Not undone. {error}")
+        messages.error(request, f"The change could not be undone. {error}")
     except StaleSaveError as error:
-        who = "You" if error.by == request.user else error.by or "Somebody"
+        who = "you" if error.by == request.user else error.by or "someone"
         same = _join_reasons([clash.description for clash in error.open])
-        messages.error(request, f"Not undone. {who} changed the same since: {same}.")
+        messages.error(
+            request,
+            f"The change could not be undone because {who} later edited the same values: {same}.",
+        )
     except FaultyPlanError as error:
         wrong = _join_reasons(
             [f"{position_text(error.plan, e.place)} {e.message}" for e in error.references]
         )
-        messages.error(request, f"Not undone. What was saved since needs it: {wrong}.")
+        messages.error(
+            request, f"The change could not be undone because later changes depend on it: {wrong}."
+        )
     else:
         row = undone.row
         message_done(request, row, undone.summary, "Undo" if undone.again else "Redo")
