@@ -13,4 +13,4 @@ def day_of(date: str | None) -> str:
     try:
         return normalize_date(date)
     except ValueError as error:
-        raise ArgumentError("date", f'"{date}" {error}') from None
+        raise ArgumentError("date", f"“{date}” {error}") from None

@@ -40,11 +40,17 @@ FAIL_ON = {  # worst first: each includes those before it
     "question": Level.UNKNOWN,
 }
 POLICY = {"refused": " (team policy: must be fixed)", "raised": " (raised by team policy)"}
-SERVER_POLICY = "the server has the policy of its team. Export the plan, or omit --policy"
+SERVER_POLICY = (
+    "--policy cannot be used with a plan on a server because the server applies the team policy. "
+    "Omit --policy, or export the plan first."
+)
 
 
 def run_check(options: argparse.Namespace) -> int:
-    """Check plans. Exit with 1 if a plan is not acceptable, or 2 if a plan cannot be read."""
+    """Check plans against the design rules and report the findings.
+
+    Exits with code 1 if a plan is not acceptable, or code 2 if a plan cannot be read.
+    """
     policy = policy_in(options)
     worst = OK
     checked: list[CheckedFile] = []
@@ -120,31 +126,49 @@ def policy_in(options: argparse.Namespace) -> TeamPolicy | None:
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Add the arguments of the ``check`` command to ``parser``."""
-    parser.add_argument("files", nargs="+", metavar="FILE", help="a plan, or - for standard input")
+    parser.add_argument(
+        "files",
+        nargs="+",
+        metavar="FILE",
+        help="plan files to check, or - to read from standard input",
+    )
     parser.add_argument(
         "--format",
         choices=("text", "json", "sarif"),
         default="text",
-        help="sarif: for code hosts and editors, with the line of each finding",
+        help=(
+            "output format; use sarif to show findings inline in editors and on code hosting "
+            "platforms (default: text)"
+        ),
     )
     parser.add_argument(
-        "--date", metavar="DATE", type=normalize_date, help="check as of this day, not today"
+        "--date",
+        metavar="DATE",
+        type=normalize_date,
+        help="date to use for rule checks, as YYYY-MM-DD (default: today)",
     )
     parser.add_argument(
-        "--stage", choices=STAGES, help="leave out questions that can be answered after this stage"
+        "--stage",
+        choices=STAGES,
+        help=(
+            "project stage to check for; open questions that can wait until a later stage are not "
+            "reported"
+        ),
     )
     parser.add_argument(
         "--fail-on",
         choices=tuple(FAIL_ON),
-        help="exit code 1 for findings of this level or worse that nobody accepted; by default for "
-        "a verdict that is not acceptable",
+        help=(
+            "exit with code 1 if there are unaccepted findings at this level or higher (default: "
+            "exit with code 1 if the verdict is not acceptable)"
+        ),
     )
     add_policy_option(parser)
 
 
 def add_policy_option(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
-        "--policy", metavar="POLICY.json", help="the requirements of your team, as a file"
+        "--policy", metavar="POLICY.json", help="team policy file to apply when checking plans"
     )
 
 
@@ -167,7 +191,7 @@ def report_lines(file: str, environment: str, report: dict[str, Any]) -> list[st
     lines = [f"{file}: {verdict}, {fits} for {environment} ({counts or 'no findings'})"]
     if report.get("later"):
         count = pluralize(report["later"], "question")
-        lines.append(f"  {count} for the stages after {report['stage']}")
+        lines.append(f"  {count} can wait until after the {report['stage']} stage.")
     identical = by_key((_grouping_key(finding), finding) for finding in report["findings"])
     return lines + [line for findings in identical.values() for line in finding_lines(findings)]
 
@@ -189,7 +213,7 @@ def finding_lines(findings: Sequence[dict[str, Any]]) -> list[str]:
         text = f"{rule.title}: {places}."
     else:  # the locations alone would be ambiguous
         more = len(messages) - PLACES_SHOWN
-        rest = [f"{more} more."] if more > 0 else []
+        rest = [f"({more} more not shown)"] if more > 0 else []
         place = f"{places}: " if places else ""  # plan-wide findings have no location
         text = f"{place}{' '.join([*messages[:PLACES_SHOWN], *rest])}"
     accepted = " (accepted)" if first["accepted"] else ""

@@ -34,8 +34,9 @@ from planner.validation.report_files.reader import NotAReportError, may_be_repor
 
 AS_PLANNED, LEFT_ITS_PLAN = 0, 1
 TOO_LITTLE = (
-    "This is a validation report. It can only start a new plan: run read without --plan. To "
-    "compare, run Get-ClusterReport.ps1 on a node and use the .json file that it writes."
+    "A Test-Cluster validation report can only be used to create a new plan. To create one, run "
+    "the read command without --plan. To compare a cluster with an existing plan, run "
+    "Get-ClusterReport.ps1 on a node and use the .json file that it creates."
 )
 
 
@@ -79,12 +80,15 @@ def run_read(options: argparse.Namespace) -> int:
         Path(options.output).write_text(text, encoding="utf-8")
     except OSError as error:
         options.file = options.output
-        raise UnusableError(f"cannot be written: {error.strerror or error}") from None
+        raise UnusableError(f"cannot write the file: {error.strerror or error}") from None
     return AS_PLANNED
 
 
 def run_drift(options: argparse.Namespace) -> int:
-    """List how a running cluster has drifted from its plan. Exit with 1 if there is drift."""
+    """Report configuration drift on a running cluster.
+
+    Exits with code 1 if drift is found.
+    """
     report = _report_in(_read_file(options))
     options.file = options.plan
     try:
@@ -101,16 +105,16 @@ def run_drift(options: argparse.Namespace) -> int:
 
 def _lines(result: AsBuilt) -> Iterator[str]:
     """Yield the comparison of a cluster with its plan as lines of terminal output."""
-    yield f"{result.cluster}, read on {result.read_at}: {summary(result)}"
+    yield f"{result.cluster} (report from {result.read_at}): {summary(result)}"
     yield from result.doubts
     for each in result.deviations:
         planned = f" Planned: {each.planned}." if each.planned else ""
         yield f"  {LEVEL_WORDS[each.level].lower()}: {each.text}{planned}"
         yield f"    {each.consequence}"
-    yield from _notes("Found on the cluster, where the plan has no value", result.found)
+    yield from _notes("Found on the cluster but not set in the plan", result.found)
     yield from _notes("Better than planned", result.better)
-    yield from _notes("Not read", result.not_read)
-    yield from _notes("Normal operation", result.normal)
+    yield from _notes("Could not be read from the cluster", result.not_read)
+    yield from _notes("Changes from normal operation", result.normal)
     yield NOT_VISIBLE
 
 
@@ -123,14 +127,29 @@ def _notes(title: str, notes: Iterable[Note]) -> Iterator[str]:
 
 def add_options(reading: argparse.ArgumentParser, comparing: argparse.ArgumentParser) -> None:
     """Add the arguments of the ``read`` and ``drift`` commands to their parsers."""
-    script = "what Get-ClusterReport.ps1 wrote"
+    script = "JSON report created by Get-ClusterReport.ps1"
     reading.add_argument(
-        "report", metavar="REPORT", help=f"{script}, or the report of Test-Cluster (.htm), or -"
+        "report",
+        metavar="REPORT",
+        help=f"{script}, a Test-Cluster report (.htm), or - to read from standard input",
     )
-    comparing.add_argument("report", metavar="REPORT.json", help=f"{script}, or -")
-    reading.add_argument("-o", "--output", metavar="PLAN.json", help="by default standard output")
+    comparing.add_argument(
+        "report", metavar="REPORT.json", help=f"{script}, or - to read from standard input"
+    )
     reading.add_argument(
-        "--plan", metavar="OLD.json", help="keep what this plan knows and Windows does not"
+        "-o",
+        "--output",
+        metavar="PLAN.json",
+        help="file to write the plan to (default: standard output)",
     )
-    comparing.add_argument("plan", metavar="PLAN.json", help="the plan that was built")
-    comparing.add_argument("--format", choices=("text", "json"), default="text")
+    reading.add_argument(
+        "--plan",
+        metavar="OLD.json",
+        help="keep values from this plan that cannot be read from the cluster",
+    )
+    comparing.add_argument(
+        "plan", metavar="PLAN.json", help="plan file to compare the cluster with"
+    )
+    comparing.add_argument(
+        "--format", choices=("text", "json"), default="text", help="output format (default: text)"
+    )

@@ -14,7 +14,7 @@ from planner.core.plan import Plan
 
 
 def run_diff(options: argparse.Namespace) -> int:
-    """Compare the values, findings and verdicts of two plans."""
+    """Compare two plans and show the changes in values, findings and verdict."""
     policy = policy_in(options)
     before, after = (_read(file, options) for file in (options.before, options.after))
     found = clusterwright.diff(before, after, policy=policy)
@@ -37,7 +37,7 @@ def _lines(found: PlanComparison) -> Iterator[str]:
     before, after = (VERDICT_WORDS[each.verdict] for each in (reports.before, reports.after))
     yield f"Verdict: {before}" if before == after else f"Verdict: {before} → {after}"
     if not found.lines:
-        yield "No value has changed."
+        yield "No values changed."
     for section, lines in lines_by_section(found.lines).items():
         yield section
         for line in lines:
@@ -61,7 +61,13 @@ def _findings(title: str, lines: Iterable[FindingLine]) -> Iterator[str]:
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Add the arguments of the ``diff`` command to ``parser``."""
-    parser.add_argument("before", metavar="BEFORE", help="a plan, or - for standard input")
-    parser.add_argument("after", metavar="AFTER", help="the changed plan, or -")
-    parser.add_argument("--format", choices=("text", "json"), default="text")
+    parser.add_argument(
+        "before", metavar="BEFORE", help="original plan file, or - to read from standard input"
+    )
+    parser.add_argument(
+        "after", metavar="AFTER", help="modified plan file, or - to read from standard input"
+    )
+    parser.add_argument(
+        "--format", choices=("text", "json"), default="text", help="output format (default: text)"
+    )
     add_policy_option(parser)

@@ -18,39 +18,59 @@ MAX_LINES, MAX_NAMES = 20, 4  # anything beyond these limits is only counted
 
 
 def add_netbox_options(adding: argparse.ArgumentParser) -> None:
-    adding.add_argument("file", metavar="FILE")
-    adding.add_argument("-o", "--output", metavar="OUT.zip", help="CSV files for NetBox's import")
+    adding.add_argument(
+        "file", metavar="FILE", help="plan file to export, or - to read from standard input"
+    )
+    adding.add_argument(
+        "-o",
+        "--output",
+        metavar="OUT.zip",
+        help="write a ZIP archive of .csv files that you can import into NetBox",
+    )
     adding.add_argument(
         "--all",
         action="store_true",
-        help="with -o: also tenants, racks, clusters and VMs, beside those of other clients",
+        help=(
+            "with -o, also export tenants, racks, clusters and VMs, for a NetBox instance that "
+            "holds data for multiple clients"
+        ),
     )
     adding.add_argument(
         "--url",
-        help="compare with this NetBox, and write there what you confirm; it takes the API token "
-        f"from {TOKEN}",
-    )
-    adding.add_argument("--apply", action="store_true", help="write without a question")
-    adding.add_argument(
-        "--delete", action="store_true", help="also delete what is no longer in the plan"
+        help=(
+            "URL of the NetBox instance to update. Changes are previewed and then applied after "
+            f"you confirm them. The API token is read from ${TOKEN}."
+        ),
     )
     adding.add_argument(
-        "--former-title", metavar="TITLE", help="the title that the plan had when it was written"
+        "--apply", action="store_true", help="apply the changes without asking for confirmation"
     )
-    adding.add_argument("--date", metavar="YYYY-MM-DD", help="has no effect")
+    adding.add_argument(
+        "--delete",
+        action="store_true",
+        help="also delete NetBox objects that are no longer in the plan",
+    )
+    adding.add_argument(
+        "--former-title",
+        metavar="TITLE",
+        help="previous title of the plan, if it has been renamed since the last export to NetBox",
+    )
+    adding.add_argument(
+        "--date", metavar="YYYY-MM-DD", help="this option is accepted but has no effect"
+    )
 
 
 def run_netbox(options: argparse.Namespace) -> int:
-    """Export devices, cables, VLANs, addresses and VMs to NetBox or to NetBox import files."""
+    """Export devices, cables, VLANs, IP addresses and VMs to NetBox, directly or as .csv files."""
     if not options.url and not options.output:
-        raise UnusableError("name a NetBox with --url, or a file with -o")
+        raise UnusableError("specify a NetBox URL with --url or an output file with -o")
     if options.output:
         from planner.documents.netbox.files import netbox_zip  # keeps startup fast
 
         try:
             Path(options.output).write_bytes(netbox_zip(read_plan(options.file), every=options.all))
         except OSError as error:
-            raise UnusableError(f"{options.output} cannot be written: {error.strerror}") from None
+            raise UnusableError(f"cannot write {options.output}: {error.strerror}") from None
     return _write_to_netbox(options) if options.url else 0
 
 
@@ -66,7 +86,9 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
 
     token = os.environ.get(TOKEN, "")
     if not token:
-        raise UnusableError(f"set {TOKEN} to an API token of NetBox")
+        raise UnusableError(
+            f"no NetBox API token was provided. Set the {TOKEN} environment variable."
+        )
     plan = read_plan(options.file)
     former = replace(plan, title=options.former_title) if options.former_title else plan
     try:
@@ -77,10 +99,12 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
         deletes = options.delete and any(result.gone.values())
         is_new = result.created or result.changed or result.shared
         if not (is_new or deletes or former is not plan):
-            _print(["Nothing to write."])
+            _print(["There are no changes to apply."])
             return int(bool(result.refused))
         if not options.apply and not _is_confirmed():
-            _print(["Nothing was written. To write, add --apply."])
+            _print(
+                ["No changes were made. To apply the changes, run the command again with --apply."]
+            )
             return int(bool(result.refused))
         if former is not plan:
             rename(netbox, netbox_objects(former), netbox_objects(plan))
@@ -96,14 +120,14 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
             result.refused += [f"not deleted: {each}" for each in kept]
     except NetBoxError as error:
         raise UnusableError(str(error)) from None
-    _print(["Written.", *_section("Not written", result.refused)])
+    _print(["Changes applied.", *_section("Not applied", result.refused)])
     return int(bool(result.refused))
 
 
 def _is_confirmed() -> bool:
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         return False
-    return input("Write this to NetBox? [y/N] ").strip().casefold() in ("y", "yes")
+    return input("Apply these changes to NetBox? [y/N] ").strip().casefold() in ("y", "yes")
 
 
 def _print_status(text: str) -> None:
@@ -125,20 +149,27 @@ def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
     new = [
         f"{format_object_count(kind, len(e))}: {_names(e)}" for kind, e in result.created.items()
     ]
-    yield from _section("Create", new)
-    yield from _section("Change", map(_change, result.changed))
-    others = "Different in NetBox; stays, as it is not of this plan alone"
+    yield from _section("To be created", new)
+    yield from _section("To be updated", map(_change, result.changed))
+    others = (
+        "Different in NetBox, but left unchanged because they do not belong exclusively to this "
+        "plan"
+    )
     yield from _section(others, map(_change, result.others))
-    yield from _section("Cannot be written", result.refused)
+    yield from _section("Cannot be applied", result.refused)
     gone = {kind: [row["display"] for row in rows] for kind, rows in result.gone.items() if rows}
-    what = "deleted if no other plan has it" if deletes else "stays; --delete deletes it"
+    what = (
+        "will be deleted unless another plan uses them"
+        if deletes
+        else "kept unless you specify --delete"
+    )
     old = [
         f"{format_object_count(kind, len(names))}: {_names(names)}" for kind, names in gone.items()
     ]
-    yield from _section(f"No longer in the plan, {what}", old)
+    yield from _section(f"Objects no longer in the plan ({what})", old)
     yield f"Unchanged: {result.same}"
     if result.shared:
-        yield f"Of other plans, and now of this one too: {result.shared}"
+        yield f"Objects from other plans that will be shared with this plan: {result.shared}"
 
 
 def _section(title: str, lines: Iterable[str]) -> Iterator[str]:
@@ -147,7 +178,7 @@ def _section(title: str, lines: Iterable[str]) -> Iterator[str]:
         yield f"{title}:"
         yield from (f"  {line}" for line in lines[:MAX_LINES])
         if len(lines) > MAX_LINES:
-            yield f"  {len(lines) - MAX_LINES} more"
+            yield f"  and {len(lines) - MAX_LINES} more"
 
 
 def _names(names: Iterable[str]) -> str:

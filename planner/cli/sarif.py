@@ -56,7 +56,7 @@ def sarif_log(files: Iterable[CheckedFile]) -> dict[str, Any]:
 def _rule(rule_id: str) -> dict[str, Any]:
     rule = RULES.get(rule_id)
     if rule is None:  # INVALID, or a rule that only another server version has
-        title = "Not a valid plan" if rule_id == INVALID else rule_id
+        title = "Invalid plan file" if rule_id == INVALID else rule_id
         return {"id": rule_id, "shortDescription": {"text": title}}
     source = f"\n\nSource: [{rule.source.title}]({rule.source.url})" if rule.source.url else ""
     described = {
@@ -65,7 +65,7 @@ def _rule(rule_id: str) -> dict[str, Any]:
         "fullDescription": {"text": rule.why},
         "help": {
             "text": f"{rule.why} {rule.remedy}",
-            "markdown": f"{rule.why}\n\n**Remedy:** {rule.remedy}{source}",
+            "markdown": f"{rule.why}\n\n**Remediation:** {rule.remedy}{source}",
         },
         "defaultConfiguration": {"level": LEVELS[rule.worst]},
         "properties": {"tags": [rule_id.partition(".")[0]]},

@@ -45,13 +45,15 @@ def clusters_text(apart: Sequence[ClusterOfGroup]) -> Iterator[str]:
     for each in apart:
         found = each.choice
         what = (
-            f"{found.nodes} x {found.server.name}: {found.total:,}" if found else "No server fits"
+            f"{found.nodes} x {found.server.name}: {found.total:,}"
+            if found
+            else "no suitable server"
         )
         yield f"  {each.name}, {pluralize(each.vms, 'VM')}: {what}"
     choices = [each.choice for each in apart if each.choice]
     if len(choices) == len(apart):
         nodes, total = sum(e.nodes for e in choices), sum(e.total for e in choices)
-        yield f"  Together {pluralize(nodes, 'node')} for {total:,}"
+        yield f"  Total: {pluralize(nodes, 'node')} at a cost of {total:,}"
 
 
 def clusters_json(apart: Sequence[ClusterOfGroup]) -> list[dict[str, Any]]:

@@ -33,7 +33,7 @@ REPORT: dict[str, Any] = {
 class ClusterReportState(Schema):
     """The processing status of an uploaded cluster report: waiting, running, done or failed.
 
-    ``counts`` gives the number of deviations from the plan for each severity.
+    ``counts`` contains the number of differences from the plan at each severity level.
     """
 
     code: uuid.UUID
@@ -53,7 +53,7 @@ class ClusterReportState(Schema):
 def list_cluster_reports(
     request: HttpRequest, response: HttpResponse, code: uuid.UUID, paging: Query[OptionalPaging]
 ) -> list[ClusterReportState]:
-    """List the reports of the running cluster, newest first."""
+    """List the cluster reports uploaded for a plan, newest first."""
     row = find_plan(request, code)
     rows = cluster_reports.reports_of(row)
     seen = rows if is_member(row) else since_client_change(rows, row)
@@ -73,7 +73,7 @@ def send_cluster_report(
     code: uuid.UUID,
     file_name: Annotated[str, Query(max_length=200)] = "report.json",
 ) -> Status[ClusterReportState]:
-    """Upload the output of Get-ClusterReport.ps1 to compare it with the released plan."""
+    """Upload the output of Get-ClusterReport.ps1 to compare it with the published plan."""
     check_limit(request, "import")
     row = find_plan(request, code, Action.EDIT)
     try:
@@ -93,14 +93,17 @@ def send_cluster_report(
 def get_cluster_comparison(
     request: HttpRequest, code: uuid.UUID, report: uuid.UUID
 ) -> dict[str, Any]:
-    """Get the configuration drift in a report, like `clusterwright drift --format json`."""
+    """Get the configuration drift found in a cluster report.
+
+    The response matches the output of `clusterwright drift --format json`.
+    """
     row = find_plan(request, code)
     rows = ClusterReport.objects.filter(plan=row)
     found = get_object_or_404(
         rows if is_member(row) else since_client_change(rows, row), code=report
     )
     if found.state != found.State.DONE:
-        raise Http404("The report is not compared yet.")
+        raise Http404("The report has not been compared with the plan yet.")
     log_api_download(request, found.file_name, row.team, row)
     return cluster_reports.result_of(found).as_json()
 
@@ -110,9 +113,9 @@ def get_cluster_comparison(
     openapi_extra={**GIVES_PLAN, **REPORT},
 )
 def create_plan_of_cluster(request: HttpRequest) -> HttpResponse:
-    """Generate a plan from the report of a running cluster.
+    """Generate a plan from a cluster report.
 
-    The plan is not stored. To store it, send it to `POST /api/plans/`.
+    The plan is not saved. To save it, send it to `POST /api/plans/`.
     """
     check_limit(request, "import")
     try:

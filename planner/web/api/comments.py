@@ -23,14 +23,23 @@ router = Router(tags=["Comments"])
 Text = Annotated[
     str, Field(min_length=1, max_length=MAX_CHARACTERS), AfterValidator(normalize_text)
 ]
-ForGuests = Annotated[bool, Field(description="Whether guests of the plan may read it.")]
+ForGuests = Annotated[
+    bool, Field(description="Whether the comment is visible to the plan's guests.")
+]
 NOT_NOW: dict[str, Any] = {
-    "responses": {409: {"description": "Not possible now: it is resolved, deleted or too old."}}
+    "responses": {
+        409: {
+            "description": (
+                "The comment cannot be changed because it has been resolved or deleted, or is too "
+                "old to edit."
+            )
+        }
+    }
 }
 
 
 class Reply(Schema):
-    """A comment or reply. ``text`` is empty if it was deleted or you may not read it."""
+    """A comment or reply. ``text`` is empty if it was deleted or you do not have access to it."""
 
     id: int
     text: str
@@ -43,8 +52,18 @@ class Reply(Schema):
 class Comment(Reply):
     """A comment with its location in the plan and its replies."""
 
-    section: str = Field(description="The section of the plan; empty for the whole plan.")
-    subject: str = Field(description="The object, as findings name it: `nodes/HV01`.")
+    section: str = Field(
+        description=(
+            "The plan section that the comment refers to. Empty if the comment applies to the "
+            "whole plan."
+        )
+    )
+    subject: str = Field(
+        description=(
+            "The path of the object that the comment refers to, in the same format as in "
+            "findings. Example: `nodes/HV01`."
+        )
+    )
     field: str
     rule: str
     resolved_at: datetime.datetime | None
@@ -53,7 +72,7 @@ class Comment(Reply):
 
 
 class CommentPage(Page):
-    """One page of a list of comments."""
+    """A page of comments."""
 
     items: list[Comment]
 
@@ -65,7 +84,11 @@ class CommentFilter(Paging):
 
 
 class NewReply(Schema):
-    """A reply to a comment. Write `@Name` or `@` and an email address to notify a plan reader."""
+    """A reply to a comment.
+
+    To notify someone who has access to the plan, mention them with `@` followed by their name or
+    email address.
+    """
 
     model_config = ConfigDict(extra="forbid")
 
@@ -87,9 +110,9 @@ class NewComment(NewReply):
 
 
 class CommentChange(Schema):
-    """A change to a comment: its text or its resolved state.
+    """An update to a comment's text or resolved status.
 
-    You can edit only your own text, and only for half an hour after posting it.
+    You can edit only your own comments, and only within 30 minutes of posting them.
     """
 
     model_config = ConfigDict(extra="forbid")
@@ -115,13 +138,13 @@ def list_comments(
 def create_comment(
     request: HttpRequest, response: HttpResponse, code: UUID, new: NewComment
 ) -> Status[Comment]:
-    """Comment on a plan or on a location in it, and notify the people involved."""
+    """Add a comment to a plan or to a specific part of it, and notify the people involved."""
     opened = open_plan(request, code, Action.COMMENT)
     about = QueryDict(mutable=True)
     about.update({"on": new.section, "subject": new.subject, "field": new.field, "rule": new.rule})
     target = parse_comment_target(about, opened.plan, opened.report)
     if target is None:
-        raise refuse("subject", "The plan has no such place.")
+        raise refuse("subject", "The specified location does not exist in the plan.")
     made = comments.start_thread(
         row=opened.row,
         text=new.text,
@@ -138,7 +161,7 @@ def create_comment(
 
 @router.get("plans/{uuid:code}/comments/{int:comment}/", response=Comment)
 def get_comment(request: HttpRequest, code: UUID, comment: int) -> Comment:
-    """Read a comment with its replies."""
+    """Get a comment and its replies."""
     row = find_plan(request, code)
     return _serialize_threads(row, [_thread(row, comment)])[0]
 
@@ -151,7 +174,7 @@ def get_comment(request: HttpRequest, code: UUID, comment: int) -> Comment:
 def reply_to_comment(
     request: HttpRequest, response: HttpResponse, code: UUID, comment: int, new: NewReply
 ) -> Status[Comment]:
-    """Reply to a comment, and notify everyone who has written in the thread."""
+    """Reply to a comment and notify everyone who has posted in the thread."""
     row = find_plan(request, code, Action.COMMENT)
     thread = _thread(row, comment)
     try:
@@ -170,7 +193,10 @@ def update_comment(
     row, user = find_plan(request, code, Action.COMMENT), user_of(request)
     found = _comment(row, comment)
     if found.thread_id and change.resolved is not None:
-        raise refuse("resolved", "Resolve the comment itself, not a reply.")
+        raise refuse(
+            "resolved",
+            "Replies cannot be resolved individually. Resolve the parent comment instead.",
+        )
     try:
         if change.text is not None:
             comments.edit_comment(comment=found, text=change.text, by=user)

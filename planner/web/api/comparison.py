@@ -19,9 +19,9 @@ router = Router(tags=["Plans"])
 
 
 class ValueChange(Schema):
-    """A plan value that differs between two revisions, with its old and new value as text.
+    """A plan value that differs between two revisions, with the old and new values as text.
 
-    ``places`` lists the plan objects in which it changed.
+    ``places`` lists the plan objects in which the value changed.
     """
 
     label: str
@@ -38,7 +38,7 @@ class ValueChange(Schema):
 
 
 class FindingChange(Schema):
-    """The findings of one rule that are new or resolved."""
+    """The new or resolved findings for a single rule."""
 
     rule: str
     level: str
@@ -47,7 +47,7 @@ class FindingChange(Schema):
 
 
 class RevisionComparison(Schema):
-    """The changes from one revision to another. Both are checked against the current rules."""
+    """The changes between two revisions. Both revisions are checked against the current rules."""
 
     before: int
     after: int
@@ -58,7 +58,7 @@ class RevisionComparison(Schema):
     new_findings: list[FindingChange]
     resolved_findings: list[FindingChange]
     patch: dict[str, Any] = Field(
-        description="JSON Merge Patch that makes the later revision of the earlier one."
+        description="A JSON Merge Patch that transforms the earlier revision into the later one."
     )
 
 
@@ -79,9 +79,13 @@ def compare_plan_revisions(
     earlier = nearest_revision(row, later - 1, or_earlier=True) if before is None else before
     for name, number in (("before", earlier), ("after", later)):
         if not first <= number <= row.version:
-            raise refuse(name, f"There are revisions {first} to {row.version}.")
+            raise refuse(name, f"Specify a revision from {first} to {row.version}.")
         if not may_see_revision(row, number):
-            raise refuse(name, "The plan was for another client then.")
+            raise refuse(
+                name,
+                "This revision is not available because the plan belonged to a different client "
+                "at the time.",
+            )
     found = compare_revisions(row, earlier, later)
     was, now = found.finding_changes.before, found.finding_changes.after
     log_api_download(request, f"revision-{earlier}-to-{later}.json", row.team, row)

@@ -13,7 +13,7 @@ from pydantic import Field
 from planner.web.http import public_url
 
 MAX_PAGE_SIZE = 100  # rows per response
-UNKNOWN = "There is no such filter. Remove it, or correct its name."
+UNKNOWN = "This filter is not recognized. Remove it or correct its name."
 
 
 class Paging(Schema):
@@ -23,26 +23,31 @@ class Paging(Schema):
     them all.
     """
 
-    offset: int = Field(0, ge=0, le=10**9, description="Rows to leave out at the beginning.")
+    offset: int = Field(0, ge=0, le=10**9, description="The number of items to skip.")
     limit: int = Field(
-        MAX_PAGE_SIZE, ge=1, le=MAX_PAGE_SIZE, description="Most rows in the answer."
+        MAX_PAGE_SIZE, ge=1, le=MAX_PAGE_SIZE, description="The maximum number of items to return."
     )
 
 
 class OptionalPaging(Schema):
     """Paging parameters for lists that are returned in full unless a limit is given."""
 
-    offset: int = Field(0, ge=0, le=10**9, description="Rows to leave out at the beginning.")
+    offset: int = Field(0, ge=0, le=10**9, description="The number of items to skip.")
     limit: int | None = Field(
-        None, ge=1, le=10**9, description="Most rows in the answer; all by default."
+        None,
+        ge=1,
+        le=10**9,
+        description="The maximum number of items to return. By default, all items are returned.",
     )
 
 
 class Page(Schema):
     """One page of a list."""
 
-    count: int = Field(description="Length of the whole list.")
-    next: str | None = Field(None, description="Address of the next part; null at the end.")
+    count: int = Field(description="The total number of items across all pages.")
+    next: str | None = Field(
+        None, description="The URL of the next page, or null if this is the last page."
+    )
 
 
 @dataclass(frozen=True, slots=True)

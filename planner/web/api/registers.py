@@ -21,7 +21,9 @@ from planner.web.build.registers import MAX_BYTES, TOO_LARGE, register_response
 
 router = Router(tags=["Registers"])
 GIVES_EXCEL = gives_file(CONTENT_TYPES["xlsx"])
-NOT_NOW: dict[str, Any] = {"responses": {409: {"description": "Somebody saved meanwhile."}}}
+NOT_NOW: dict[str, Any] = {
+    "responses": {409: {"description": "Someone else saved the plan during the import."}}
+}
 
 
 class CellNote(Schema):
@@ -33,20 +35,22 @@ class CellNote(Schema):
 
 
 class ImportedRegisters(Schema):
-    """The changes that importing a workbook makes. ``saved`` is false for a preview."""
+    """The changes made by importing a build workbook. ``saved`` is false for a preview."""
 
     saved: bool
-    version: int = Field(description="Number of the newest revision.")
+    version: int = Field(description="The number of the plan's latest revision.")
     changes: list[ValueChange]
-    notes: list[CellNote] = Field(description="Cells that were not read.")
+    notes: list[CellNote] = Field(description="The cells that were not imported.")
     warning: str = Field(
-        description="Empty unless the workbook was made for another plan or client."
+        description=(
+            "A warning if the workbook was created for a different plan or client. Otherwise empty."
+        )
     )
 
 
 @router.get("plans/{uuid:code}/registers.xlsx", openapi_extra=GIVES_EXCEL)
 def download_registers(request: HttpRequest, code: UUID) -> HttpResponse:
-    """Download the build workbook, to fill in serial numbers, ports and addresses on site."""
+    """Download the build workbook for recording serial numbers, ports and addresses on site."""
     opened = open_plan(request, code)
     log_api_download(request, "registers.xlsx", opened.row.team, opened.row)
     return register_response(opened.row, opened.plan)
@@ -58,13 +62,17 @@ def import_registers(
     code: UUID,
     file: File[UploadedFile],
     preview: Annotated[
-        bool, Query(description="Say what it would change, and save nothing.")
+        bool,
+        Query(description="Return the changes that the import would make without saving them."),
     ] = False,
     confirmed: Annotated[
-        bool, Query(description="Import it even if it was made for another plan or client.")
+        bool,
+        Query(
+            description="Import the workbook even if it was created for a different plan or client."
+        ),
     ] = False,
 ) -> ImportedRegisters:
-    """Import a workbook that was filled in on site, or preview the changes it would make."""
+    """Import a completed build workbook, or preview the changes that the import would make."""
     opened = open_plan(request, code, Action.EDIT)
     check_limit(request, "import")
     if (file.size or 0) > MAX_BYTES:
@@ -77,7 +85,7 @@ def import_registers(
         raise refuse("confirmed", f"{warning} To import it anyway, add ?confirmed=true.")
     row, plan = opened.row, put_values(opened.plan, filled.values)
     if not preview and filled.values:
-        summary = f"Registers imported from {file.name}"
+        summary = f"Build workbook imported from {file.name}"
         try:
             row = save_plan(
                 row=row, plan=plan, version=row.version, by=user_of(request), summary=summary

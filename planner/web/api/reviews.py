@@ -18,12 +18,15 @@ router = Router(tags=["Approval"])
 
 
 class Review(Schema):
-    """A request to approve a plan, and its result."""
+    """An approval request for a plan, and its outcome."""
 
     reviewer: str | None
     revision: int | None
     answer: Literal["", "approved", "returned"] = Field(
-        description="Empty while it is pending; `returned` requests changes."
+        description=(
+            "The reviewer's response. Empty while the request is pending, or `returned` if the "
+            "reviewer requested changes."
+        )
     )
     comment: str
     asked_at: datetime.datetime
@@ -42,12 +45,15 @@ class Review(Schema):
 
 
 class ReviewRequest(Schema):
-    """The reviewers to ask for approval of the latest revision."""
+    """A request for reviewers to approve the latest revision."""
 
     model_config = ConfigDict(extra="forbid")
 
     reviewers: list[str] = Field(
-        min_length=1, max_length=50, description="E-mail addresses.", examples=[["bob@example.com"]]
+        min_length=1,
+        max_length=50,
+        description="The email addresses of the reviewers.",
+        examples=[["bob@example.com"]],
     )
     wanted_by: datetime.date | None = None
     note: str = Field("", max_length=4000)
@@ -55,7 +61,7 @@ class ReviewRequest(Schema):
 
 @router.get("plans/{uuid:code}/reviews/", response=list[Review])
 def list_reviews(request: HttpRequest, code: UUID) -> list[Review]:
-    """List the pending approval requests, followed by the answered ones, newest first."""
+    """List pending approval requests, followed by completed requests, newest first."""
     opened = open_plan(request, code)
     pending = opened.filter_visible(opened.row.reviews.filter(answer=""))
     guest = user_of(request) if opened.is_guest else None
@@ -68,13 +74,13 @@ def list_reviews(request: HttpRequest, code: UUID) -> list[Review]:
 def request_reviews(
     request: HttpRequest, code: UUID, wanted: ReviewRequest
 ) -> Status[list[Review]]:
-    """Ask colleagues or guests by email to approve the latest revision."""
+    """Email colleagues or guests to request approval of the latest revision."""
     row, user = open_plan(request, code, Action.EDIT).row, user_of(request)
     able = approval.approvers(row).exclude(pk=user.pk)
     known = {each.email.casefold(): each.pk for each in able}
     for each in wanted.reviewers:
         if each.strip().casefold() not in known:
-            raise refuse("reviewers", f"{each} may not approve this plan.")
+            raise refuse("reviewers", f"{each} does not have permission to approve this plan.")
     asked = [known[each.strip().casefold()] for each in wanted.reviewers]
     form = ReviewRequestForm({**wanted.dict(), "reviewers": asked}, reviewers=able)
     check_form(form)

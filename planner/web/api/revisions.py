@@ -18,16 +18,28 @@ from planner.comparison.merge_patch import PatchError, apply_patch
 from planner.web.api.access import refuse
 
 ETAG = re.compile(r'(?:W/)?"(\d{1,9})"')
-TAG = {"ETag": {"description": "The revision.", "schema": {"type": "string"}}}
+TAG = {"ETag": {"description": "The revision number.", "schema": {"type": "string"}}}
 PATCH_TYPE = "application/merge-patch+json"
 
 IfMatch = Annotated[
     str | None,
-    Header(alias="If-Match", description="The ETag that you read. Without it: 428."),
+    Header(
+        alias="If-Match",
+        description=(
+            "The ETag of the revision that you last retrieved. If this header is missing, the API "
+            "returns 428."
+        ),
+    ),
 ]
 IfNoneMatch = Annotated[
     str | None,
-    Header(alias="If-None-Match", description="An ETag that you have. Still the newest: 304."),
+    Header(
+        alias="If-None-Match",
+        description=(
+            "The ETag of a revision that you already have. If it is still the latest revision, "
+            "the API returns 304."
+        ),
+    ),
 ]
 
 
@@ -37,7 +49,10 @@ def gives(what: str, content: dict[str, Any]) -> dict[str, Any]:
     ``what`` is the description text of the 200 response, and ``content`` maps its media types to
     schemas.
     """
-    unchanged = {"description": "You have it: If-None-Match names it.", "headers": TAG}
+    unchanged = {
+        "description": "Not modified. The ETag in `If-None-Match` matches the current revision.",
+        "headers": TAG,
+    }
     sent = {"description": what, "content": content, "headers": TAG}
     return {"responses": {200: sent, 304: unchanged}}
 
@@ -70,7 +85,11 @@ def parse_if_match(tag: str | None) -> int:
     """
     sent = ETAG.fullmatch((tag or "").strip())
     if sent is None:
-        raise HttpError(428, 'Send the ETag that you read as If-Match, such as "14".')
+        raise HttpError(
+            428,
+            "Set the If-Match header to the ETag of the revision that you last retrieved, such "
+            'as "14".',
+        )
     return int(sent[1])
 
 
@@ -89,9 +108,13 @@ def apply_merge_patch_body(document: Any, body: bytes) -> str:
     try:
         patch = json.loads(body)
     except (ValueError, RecursionError) as error:
-        raise refuse("", f"The body is not JSON: {error}.") from None
+        raise refuse("", f"The request body is not valid JSON: {error}.") from None
     if not isinstance(patch, dict):
-        raise refuse("", "Send a JSON Merge Patch: an object with what changes.")
+        raise refuse(
+            "",
+            "The request body must be a JSON Merge Patch object that contains the values to "
+            "change.",
+        )
     try:
         return json.dumps(apply_patch(document, patch))
     except PatchError as error:

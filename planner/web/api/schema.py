@@ -9,26 +9,36 @@ from planner.web.api.schemas import REF, Problem, QuickStartAnswers
 from planner.web.middleware import PROBLEM_TYPES
 
 REFUSALS = {
-    400: "The body is no JSON, or no upload of a form.",
-    401: "The token is missing, unknown or expired.",
-    403: "The token may only read or came unencrypted, or you may not make this change.",
-    404: "There is none that you may see.",
-    412: "Somebody saved meanwhile: read it again.",
+    400: "The request body is not valid JSON or a valid form upload.",
+    401: "The API token is missing, invalid or expired.",
+    403: (
+        "The token is read-only or was sent unencrypted, or you do not have permission to make "
+        "this change."
+    ),
+    404: "The resource does not exist, or you do not have access to it.",
+    412: "Someone else has saved a newer revision. Retrieve the latest revision and try again.",
     413: "The request is too large.",
-    422: "The request has wrong values: `faults` names each.",
-    428: "`If-Match` is missing.",
+    422: "The request contains invalid values, which are listed in `faults`.",
+    428: "The `If-Match` header is missing.",
     429: "Too many requests.",
-    503: "The database is not available, or the disk is full.",
+    503: "The database is unavailable, or the disk is full.",
 }
 ANYTHING = {"type": "object", "additionalProperties": True}
 PATCH = {
     **ANYTHING,
-    "description": "JSON Merge Patch (RFC 7396): only what changes; null removes a value. "
-    "An object in place of a list changes its members by name, and adds one that has its name "
-    "inside.",
+    "description": (
+        "A JSON Merge Patch (RFC 7396). Include only the values to change, and use null to remove "
+        "a value. To update list items by name, send an object keyed by name instead of the list. "
+        "To add an item this way, include its `name` field."
+    ),
 }
-CLUSTER_REPORT = {**ANYTHING, "description": "The file that Get-ClusterReport.ps1 wrote."}
-WAIT = {"Retry-After": {"description": "Seconds to wait.", "schema": {"type": "integer"}}}
+CLUSTER_REPORT = {**ANYTHING, "description": "The JSON report created by Get-ClusterReport.ps1."}
+WAIT = {
+    "Retry-After": {
+        "description": "The number of seconds to wait before retrying.",
+        "schema": {"type": "integer"},
+    }
+}
 PROBLEM = {kind: {"schema": {"$ref": f"{REF}Problem"}} for kind in PROBLEM_TYPES}
 
 
@@ -74,7 +84,7 @@ def describe_defaults(operation: dict[str, Any], components: dict[str, Any]) -> 
             default = field.pop("default", None)
             if default:
                 description = field.get("description", "").removesuffix(".")
-                field["description"] = f"{description}. By default {json.dumps(default)}.".lstrip(
+                field["description"] = f"{description}. Defaults to {json.dumps(default)}.".lstrip(
                     ". "
                 )
 

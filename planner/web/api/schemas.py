@@ -33,7 +33,7 @@ def gives_file(*types: str) -> dict[str, Any]:
 
 
 class Fault(Schema):
-    """One validation error, with its location in the document and a message."""
+    """A validation error, with its location in the document and a message."""
 
     place: str
     message: str
@@ -43,21 +43,21 @@ WRONG_VALUE: JsonDict = {
     "type": "about:blank",
     "title": "Unprocessable Entity",
     "status": 422,
-    "detail": "This plan has faults.",
-    "faults": [{"place": "nodes[0].memory_gib", "message": "has to be a number"}],
+    "detail": "The plan contains errors.",
+    "faults": [{"place": "nodes[0].memory_gib", "message": "must be a number"}],
 }
 
 
 class Problem(Schema):
-    """The reason why a request was rejected (RFC 9457). Nothing was changed."""
+    """Details of why a request was rejected (RFC 9457). A rejected request makes no changes."""
 
     model_config = ConfigDict(json_schema_extra={"examples": [WRONG_VALUE]})
 
     type: str = "about:blank"
-    title: str = Field(description="The status in words.")
+    title: str = Field(description="The reason phrase for the HTTP status code.")
     status: int
-    detail: str = Field(description="The reason, for people.")
-    faults: list[Fault] = Field([], description="Every wrong value of the request.")
+    detail: str = Field(description="A human-readable explanation of the error.")
+    faults: list[Fault] = Field([], description="A list of all invalid values in the request.")
 
 
 class TeamSummary(Schema):
@@ -75,17 +75,31 @@ class PlanSummary(Schema):
     title: str
     client: str | None
     team: str
-    version: int = Field(description="Number of the newest revision; the ETag of the plan.")
+    version: int = Field(
+        description="The number of the latest revision, which is also the plan's ETag."
+    )
     environment: str
     windows_server: str
     storage_type: str | None
     verdict: str
     acceptable: bool
     changed_at: datetime.datetime
-    letter: str = Field("", description="Key of this option in the proposal; empty for none.")
-    option_of: uuid.UUID | None = Field(None, description="The plan that this is an option of.")
-    accepted: uuid.UUID | None = Field(None, description="The option that the client accepted.")
-    cluster: str | None = Field(None, description="Its name, if a proposal has several clusters.")
+    letter: str = Field(
+        "",
+        description=(
+            "The letter that identifies this option in the proposal. Empty if the plan is not an "
+            "option."
+        ),
+    )
+    option_of: uuid.UUID | None = Field(
+        None, description="The code of the plan that this option belongs to."
+    )
+    accepted: uuid.UUID | None = Field(
+        None, description="The code of the option that the client accepted."
+    )
+    cluster: str | None = Field(
+        None, description="The name of this cluster, if the proposal includes multiple clusters."
+    )
 
     @classmethod
     def of_rows(cls, rows: Iterable[PlanRow], user: User) -> list[PlanSummary]:
@@ -117,7 +131,7 @@ class PlanSummary(Schema):
 
 
 class PlanPage(Page):
-    """One page of a list of plans."""
+    """A page of plans."""
 
     items: list[PlanSummary]
 
@@ -160,7 +174,7 @@ class Finding(Schema):
 
 
 class Findings(Schema):
-    """The findings for a plan, in the same form as ``clusterwright check --format json``."""
+    """The findings for a plan, in the same format as ``clusterwright check --format json``."""
 
     format: str
     stage: str | None = None
@@ -196,9 +210,9 @@ class SearchResults(Schema):
 
 
 class HardwareItem(Schema):
-    """A piece of hardware in a plan.
+    """A hardware item in a plan.
 
-    ``support_ends`` is the date on which support for its Windows Server version ends.
+    ``support_ends`` is the end-of-support date for the plan's Windows Server version.
     """
 
     plan: uuid.UUID
@@ -241,12 +255,13 @@ Answer = int | float | str
 
 
 class QuickStartAnswers(Schema):
-    """The quick start answers, each as text or a number, written as a person would type it.
+    """The answers to the quick start questions.
 
-    This schema is documentation only. ``read_answers`` parses the answers, as it does for the
-    command line.
+    Each answer is a number or free text, written as you would enter it in the quick start form.
     """
 
+    # This schema is documentation only. ``read_answers`` parses the answers, as it does for the
+    # command line.
     model_config = ConfigDict(extra="forbid")
 
     client: Answer = Field(examples=["Fabrikam: Hyper-V cluster"])
