@@ -10,10 +10,13 @@ from planner.rules.facts import source
 # The VMs that each tool needs, with their combined resources.
 NEEDED = {
     "virtualization_mode": "one VM with 4 vCPUs and 8 GiB of memory",
-    "vmm": "VMs for VMM and its SQL Server, advised with 32 vCPUs and 32 GiB of memory in all",
+    "vmm": (
+        "VMs for the management server and SQL Server (a total of 32 vCPUs and 32 GiB of memory "
+        "is recommended)"
+    ),
 }
 NAMES = {
-    "virtualization_mode": "Virtualization mode of Windows Admin Center",
+    "virtualization_mode": "Windows Admin Center virtualization mode",
     "vmm": "Virtual Machine Manager",
 }
 
@@ -24,38 +27,60 @@ def _in_virtualization_mode(plan: Plan) -> bool:
 
 @rule(
     Level.RISK,
-    title="Management tool refuses this cluster",
-    why="You then have only Failover Cluster Manager and Hyper-V Manager for everyday work.",
-    remedy="Meet the condition, or select another “Management tool”.",
+    title="Management tool does not support this cluster",
+    why=(
+        "If the selected tool cannot manage the cluster, you will have only Failover Cluster "
+        "Manager and Hyper-V Manager for day-to-day administration."
+    ),
+    remedy=(
+        "Change the design to meet the tool's prerequisites, or select a different tool in the "
+        "“Management tool” field."
+    ),
     source=source("V-ADD"),
     facts=("MGT-07", "MGT-08", "MGT-09"),
 )
 def refused(plan: Plan) -> Iterator[Problem | Unknown]:
     for each in conditions(plan) if _in_virtualization_mode(plan) else ():
         if each.refusal:
-            yield Problem("operations", f"Virtualization mode refuses the cluster: {each.refusal}")
+            yield Problem(
+                "operations",
+                "Windows Admin Center virtualization mode cannot manage this cluster. "
+                f"{each.refusal}",
+            )
 
 
 @rule(
     Level.RISK,
-    title="Preview as management tool",
-    why="Microsoft gives no support for production, and the final release may need a new start.",
-    remedy="Select a finished “Management tool”, and test virtualization mode beside it.",
+    title="Management tool is in preview",
+    why=(
+        "Microsoft does not support the preview in production, and you may need to redeploy when "
+        "the final version is released."
+    ),
+    remedy=(
+        "Set “Management tool” to a generally available product, and test virtualization mode "
+        "separately."
+    ),
     source=source("V-OVER"),
-    source_note="As of October 2026. Check whether it has been released since.",
+    source_note=(
+        "Virtualization mode was in preview as of October 2026. Check whether it has since become "
+        "generally available."
+    ),
     facts=("MGT-04",),
     applies=_in_virtualization_mode,
 )
 def preview(plan: Plan) -> Iterator[Problem | Unknown]:
     if plan.environment == "production":
-        yield Problem("operations", "Virtualization mode of Windows Admin Center is a preview.")
+        yield Problem("operations", "Windows Admin Center virtualization mode is still in preview.")
 
 
 @rule(
     Level.ADVICE,
     title="No VM for the management tool",
-    why="Its VMs need memory and processors too, also with a node down.",
-    remedy="Add its VMs with the role Management, or accept this if they run elsewhere.",
+    why="The management tool's VMs also need memory and CPU capacity, even when a node is down.",
+    remedy=(
+        "Add the management tool's VMs and assign them the Management role. If the VMs run "
+        "outside this cluster, accept this finding."
+    ),
     source=source("SC-REQ"),
     facts=("MGT-05", "MGT-21"),
     applies=lambda plan: plan.operations.management_tool in NEEDED and bool(plan.vms),
@@ -63,4 +88,8 @@ def preview(plan: Plan) -> Iterator[Problem | Unknown]:
 def no_vm(plan: Plan) -> Iterator[Problem | Unknown]:
     tool = plan.operations.management_tool or ""
     if not any("management" in vm.roles for vm in plan.vms):
-        yield Problem("vms", f"{NAMES[tool]} needs {NEEDED[tool]}; no VM has the role Management.")
+        yield Problem(
+            "vms",
+            f"{NAMES[tool]} requires {NEEDED[tool]}, but no VM in the plan has the Management "
+            "role.",
+        )

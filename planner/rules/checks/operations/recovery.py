@@ -37,9 +37,15 @@ def _by_method(plan: Plan, *keys: str) -> Iterator[GroupRecovery]:
 
 @rule(
     until("2012r2", Level.BLOCKER),
-    title="Recovery method needs a newer Windows Server",
-    why="This version does not have the method, so the VMs have no copy.",
-    remedy="Select another “Method”, or plan a newer Windows Server.",
+    title="Recovery method requires a later Windows Server version",
+    why=(
+        "The planned Windows Server version does not include the selected recovery method, so the "
+        "VMs will not be replicated."
+    ),
+    remedy=(
+        "Select a different recovery method in the “Method” field, or use a later Windows Server "
+        "version."
+    ),
     source=source("R-OVER"),
     facts=("REC-01", "REC-16", "REC-25"),
     applies=has_groups,
@@ -48,18 +54,26 @@ def method_too_early(plan: Plan) -> Iterator[Problem | Unknown]:
     version = plan.oldest_version
     for each in recovery_groups(plan):
         if each.method is not None and not at_least(version, each.method.since):
-            needs = f"needs {version_name(each.method.since)} or later"
-            message = f"{each.group.name} is copied by {_title(each)}, which {needs}."
+            needs = f"requires {version_name(each.method.since)} or later"
+            message = f"The recovery group “{each.group.name}” uses {_title(each)}, which {needs}."
             yield Problem(_subject(each), message, version)
 
 
 @rule(
     Level.RISK,
-    title="Recovery method does less than demanded",
-    why="If the whole cluster is lost, more data is gone than allowed, or the VMs are down longer.",
-    remedy="Select another “Method”, or agree on other values with the client.",
+    title="Recovery method misses the RPO or RTO",
+    why=(
+        "If the entire cluster is lost, the data loss or VM downtime will exceed the agreed limits."
+    ),
+    remedy=(
+        "Select a different recovery method in the “Method” field, or agree on a different RPO or "
+        "RTO with the client."
+    ),
     source=source("R-OVER"),
-    source_note="How long a method takes is an estimate for about 100 VMs; only a test shows it.",
+    source_note=(
+        "The recovery time for each method is an estimate for about 100 VMs. Only a test can "
+        "confirm the actual time."
+    ),
     facts=("REC-01", "REC-02", "REC-17"),
     applies=has_groups,
 )
@@ -76,25 +90,41 @@ def less_than_demanded(plan: Plan) -> Iterator[Problem | Unknown]:
             continue
         allowed = group.lost_minutes
         if each.key == "stretched_cluster" and len(node_sites(plan)) < 2:
-            message = f"{group.name} may lose nothing, which needs nodes in two sites"
-            yield Problem(_subject(each), f"{message} with a round trip of up to 5 ms.")
+            message = (
+                f"The recovery group “{group.name}” allows no data loss, which requires nodes in "
+                "two sites"
+            )
+            yield Problem(_subject(each), f"{message} with a round-trip time of 5 ms or less.")
             continue
         if allowed is not None and each.minutes > allowed:
-            loses = f"{_title(each)} may lose {duration(each.minutes)}"
-            allows = f"{group.name} allows {duration(allowed) if allowed else 'no loss'}"
-            yield Problem(_subject(each), f"{loses}; {allows}.")
+            loses = f"The “{_title(each)}” method can lose up to {duration(each.minutes)} of data"
+            allows = (
+                f"the recovery group “{group.name}” has an RPO of "
+                f"{duration(allowed) if allowed else 'zero'}"
+            )
+            yield Problem(_subject(each), f"{loses}, but {allows}.")
         elif group.down_hours is not None and group.down_hours < method.hours[0]:
-            takes = f"{_title(each)} takes at least {pluralize(method.hours[0], 'hour')}"
-            allows = f"{group.name} has to run again within {duration(group.down_hours * 60)}"
-            yield Problem(_subject(each), f"{takes}; {allows}.")
+            takes = (
+                f"Recovery with the “{_title(each)}” method takes at least "
+                f"{pluralize(method.hours[0], 'hour')}"
+            )
+            allows = (
+                f"the recovery group “{group.name}” has an RTO of {duration(group.down_hours * 60)}"
+            )
+            yield Problem(_subject(each), f"{takes}, but {allows}.")
 
 
 @rule(
     Level.UNSUPPORTED,
     title="Application does not support the recovery method",
-    why="The copies of its servers do not match each other, so it may not work at the other site.",
-    remedy="Put these VMs into a group of their own, with “Method” The application itself or Copy "
-    "of the backup.",
+    why=(
+        "The replicas of the application's servers are not consistent with each other, so the "
+        "application may not work at the recovery site."
+    ),
+    remedy=(
+        "Put the application's VMs in a separate recovery group, and set “Method” to "
+        "Application-level replication or Backup copy."
+    ),
     source=source("Q-VIRT"),
     facts=("APP-05", "APP-07", "APP-09"),
     applies=has_groups,
@@ -122,9 +152,15 @@ def _forbids(application: Application, key: str | None) -> bool:
 
 @rule(
     Level.BLOCKER,
-    title="Disk cannot be copied to the recovery site",
-    why="The method copies virtual disks alone, so the VM has no copy that starts.",
-    remedy="Use VHDX files instead, or select another “Method”.",
+    title="Disk cannot be replicated to the recovery site",
+    why=(
+        "The recovery method replicates only virtual disks, so the VM will not have a replica "
+        "that can start."
+    ),
+    remedy=(
+        "Replace the affected disks with VHDX files, or select a different recovery method in the "
+        "“Method” field."
+    ),
     source=source("A-ASR"),
     facts=("REC-08", "REC-26"),
     applies=has_groups,
@@ -133,7 +169,7 @@ def disk_not_copied(plan: Plan) -> Iterator[Problem | Unknown]:
     for each in _by_method(plan, "hyper_v_replica", "azure"):
         for vm in each.vms:
             if reason := _not_copied(vm, to_azure=each.key == "azure"):
-                message = f"{vm.name} has {reason}, which {_title(each)} does not copy."
+                message = f"{vm.name} uses {reason}, which {_title(each)} cannot replicate."
                 yield Problem(_subject(each), message)
 
 
@@ -141,17 +177,20 @@ def _not_copied(vm: Vm, *, to_azure: bool) -> str:
     if any(disk.format == "pass_through" for disk in vm.disks):
         return "a pass-through disk"
     if vm.has_virtual_hba:
-        return "virtual Fibre Channel"
+        return "virtual Fibre Channel storage"
     if to_azure and any((disk.size_gib or 0) > AZURE_DISK_GIB for disk in vm.disks):
-        return f"a disk above {AZURE_DISK_GIB:,} GiB"
+        return f"a disk larger than {AZURE_DISK_GIB:,} GiB"
     return f"more than {AZURE_DISKS} disks" if to_azure and len(vm.disks) > AZURE_DISKS else ""
 
 
 @rule(
     Level.UNSUPPORTED,
-    title="Storage Replica needs Datacenter for this group",
-    why="With Standard, Storage Replica copies one volume of up to 2 TB.",
-    remedy="Set “Edition” to Datacenter, or select Hyper-V Replica as “Method”.",
+    title="Storage Replica configuration requires Datacenter edition",
+    why=(
+        "In Windows Server Standard edition, Storage Replica can replicate only one volume of up "
+        "to 2 TB."
+    ),
+    remedy="Set “Edition” to Datacenter, or set “Method” to Hyper-V Replica.",
     source=source("SR-OVER"),
     facts=("OS-09",),
     applies=has_groups,
@@ -162,16 +201,22 @@ def more_than_one_volume(plan: Plan) -> Iterator[Problem | Unknown]:
         volumes = [plan.volume_by_name[name.casefold()] for name in names]
         gib = sum(volume.size_gib or 0 for volume in volumes)
         if len(volumes) > 1 or gib > STANDARD_GIB:
-            has = f"{pluralize(len(volumes), 'volume')} with {format_rounded(gib)} GiB"
-            message = f"{each.group.name} is on {has}, and the edition is Standard."
+            has = f"{format_rounded(gib)} GiB on {pluralize(len(volumes), 'volume')}"
+            message = (
+                f"The recovery group “{each.group.name}” uses {has}, which exceeds the Storage "
+                "Replica limit for Standard edition."
+            )
             yield Problem(_subject(each), message)
 
 
 @rule(
     Level.RISK,
-    title="Line too slow for the changes",
-    why="The copy falls behind during working hours, and more data is lost than planned.",
-    remedy="Order a faster line, or copy fewer VMs or less often.",
+    title="Not enough replication bandwidth",
+    why=(
+        "Replication falls behind during business hours, so a disaster would cause more data loss "
+        "than planned."
+    ),
+    remedy="Increase the replication bandwidth, replicate fewer VMs or replicate less often.",
     source=source("PRACTICE"),
     facts=("REC-15",),
     applies=has_groups,
@@ -189,16 +234,25 @@ def line_too_slow(plan: Plan) -> Iterator[Problem | Unknown]:
         needed = sum(each.needed_mbps or 0 for each in groups)
         line = max(each.line_mbps or 0 for each in groups)
         if needed > line:
-            names = join_names(each.group.name for each in groups)
-            message = f"The changes of {names} need {needed:,.0f} Mbit/s; the line has"
-            yield Problem(_subject(groups[0]), f"{message} {format_rounded(line)}.")
+            names = join_names(f"“{each.group.name}”" for each in groups)
+            noun = "group" if len(groups) == 1 else "groups"
+            message = (
+                f"Replicating changes for the recovery {noun} {names} requires {needed:,.0f} Mbit/s"
+            )
+            yield Problem(
+                _subject(groups[0]),
+                f"{message}, but the link provides only {format_rounded(line)} Mbit/s.",
+            )
 
 
 @rule(
     Level.ADVICE,
-    title="First copy takes more than a week",
-    why="Until it is complete, the VMs have no copy that can start.",
-    remedy="Send the first copy on a disk, or restore a backup at the other site first.",
+    title="Initial replication takes more than a week",
+    why="Until initial replication is complete, the VMs cannot be started at the recovery site.",
+    remedy=(
+        "Ship the initial copy on a disk, or seed the replica by restoring a backup at the "
+        "recovery site."
+    ),
     source=source("R-VM"),
     facts=("REC-12",),
     applies=has_groups,
@@ -207,7 +261,10 @@ def long_first_copy(plan: Plan) -> Iterator[Problem | Unknown]:
     for each in recovery_groups(plan):
         if (each.copy_hours or 0) > LONG_COPY_HOURS:
             takes = duration((each.copy_hours or 0) * 60)
-            message = f"The first copy of {each.group.name} takes {takes} over"
+            message = (
+                f"Initial replication of the recovery group “{each.group.name}” will take {takes} "
+                "at"
+            )
             yield Problem(
                 _subject(each), f"{message} {format_rounded(each.line_mbps or 0)} Mbit/s."
             )
@@ -215,9 +272,12 @@ def long_first_copy(plan: Plan) -> Iterator[Problem | Unknown]:
 
 @rule(
     Level.RISK,
-    title="Copy in the same site as the cluster",
-    why="A fire or a power failure there takes the VMs and their copy.",
-    remedy="Enter another site as “Copy at”.",
+    title="Replica in the same site as the cluster",
+    why=(
+        "A fire or power failure at the cluster's site would affect both the VMs and their "
+        "replicas."
+    ),
+    remedy="Set “Replication target” to a different site.",
     source=source("PRACTICE"),
     applies=has_groups,
 )
@@ -226,4 +286,8 @@ def copy_in_the_same_site(plan: Plan) -> Iterator[Problem | Unknown]:
     for each in recovery_groups(plan):
         target = each.group.target
         if target and len(sites) == 1 and same_name(sites[0], target):
-            yield Problem(_subject(each), f"{each.group.name} is copied to {target}, its own site.")
+            yield Problem(
+                _subject(each),
+                f"The recovery group “{each.group.name}” is replicated to {target}, which is the "
+                "same site as the cluster.",
+            )

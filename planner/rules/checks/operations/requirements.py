@@ -13,8 +13,11 @@ FOUND_ELSEWHERE = Answer(None, "")  # lack of support is reported by other rules
 @rule(
     Level.RISK,
     title="Client requirement not met",
-    why="The client expects it, and may refuse the handover without it.",
-    remedy="Remove the cause in the finding, or agree on another requirement with the client.",
+    why="The client may refuse to accept the handover if a requirement is not met.",
+    remedy=(
+        "Resolve the cause described in the finding, or agree on a revised requirement with the "
+        "client."
+    ),
     source=source("PRACTICE"),
     applies=lambda plan: bool(plan.requirements),
 )
@@ -26,5 +29,5 @@ def missed(plan: Plan) -> Iterator[Problem | Unknown]:
     for number, each in enumerate(plan.requirements, start=1):
         answer = answer_requirement(plan, each, FOUND_ELSEWHERE)
         if answer.is_met is False:
-            message = f"R{number} is not met. {answer.reason}"
+            message = f"Requirement R{number} is not met. {answer.reason}"
             yield Problem(path("requirements", each.name), message)
