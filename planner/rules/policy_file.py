@@ -37,9 +37,11 @@ def read_policy(data: bytes) -> TeamPolicy:
     try:
         content = json.loads(data)
     except ValueError as error:  # includes invalid UTF-8
-        raise InvalidPolicyError([FieldFault("", f"The file is not JSON: {error}.")]) from None
+        raise InvalidPolicyError(
+            [FieldFault("", f"The file is not valid JSON: {error}.")]
+        ) from None
     if not isinstance(content, dict):
-        raise InvalidPolicyError([FieldFault("", "The file is JSON, but not an object.")])
+        raise InvalidPolicyError([FieldFault("", "The file must contain a JSON object.")])
     content.pop(SCHEMA, None)
     if faults := [*_faults(content)]:
         raise InvalidPolicyError(faults)
@@ -53,9 +55,9 @@ def _faults(content: dict[str, Any]) -> Iterator[FieldFault]:
             yield from _figure_faults(key, value)
         elif key not in RULE_LISTS:
             allowed = and_list((*RULE_LISTS, *LIMITS))
-            yield FieldFault(key, f"is not part of a team policy. It has {allowed}")
+            yield FieldFault(key, f"is not a team policy setting. The valid settings are {allowed}")
         elif not isinstance(value, list):
-            yield FieldFault(key, "has to be a list of rule ids")
+            yield FieldFault(key, "must be a list of rule IDs")
         else:
             for index, rule_id in enumerate(value):
                 if fault := rule_fault(str(rule_id), key, chosen):
@@ -70,7 +72,7 @@ def _figure_faults(key: str, value: Any) -> Iterator[FieldFault]:
         return
     if isinstance(value, bool) or not isinstance(value, kinds) or not minimum <= value <= maximum:
         yield FieldFault(
-            key, f"has to be a {'whole ' * is_integer}number from {minimum} to {maximum}"
+            key, f"must be a {'whole ' * is_integer}number from {minimum} to {maximum}"
         )
 
 
@@ -83,11 +85,11 @@ def rule_fault(rule_id: str, choice: str, chosen: Collection[str]) -> str:
     rule = RULES.get(rule_id)
     if rule is None:
         near = get_close_matches(rule_id, RULES, n=1)
-        hint = f"Did you mean {near[0]}?" if near else "Choose one from the list of rules."
-        return f"No rule has the id “{rule_id}”. {hint}"
+        hint = f"Did you mean {near[0]}?" if near else "Select a rule from the list."
+        return f"There is no rule with the ID “{rule_id}”. {hint}"
     if rule_id in chosen:
-        return f"{rule_id} is listed twice. Remove one of the two."
+        return f"{rule_id} is listed twice. Remove one of the entries."
     if choice in ("raised", "silenced") and Level.ADVICE not in rule.levels.values():
         what = "ignored" if choice == "silenced" else "raised"
-        return f"Only recommendations can be {what}; {rule_id} has a higher level."
+        return f"{rule_id} cannot be {what} because its level is higher than Recommendation."
     return ""

@@ -42,9 +42,9 @@ def support_answer(report: Report) -> Answer:
         f.rule.id for f in report.all_findings if f.level is Level.UNKNOWN and f.rule.worst in GRAVE
     }
     if open_rules:
-        number = pluralize(len(open_rules), "check")
-        return Answer(
-            None, f"{number} of support cannot be made before open questions are answered."
-        )
+        number = pluralize(len(open_rules), "support check")
+        return Answer(None, f"{number} cannot be completed until the open questions are answered.")
     vendor_rules = sum(RULES[each].origin != "practice" for each in report.passed)
-    return Answer(True, f"The plan meets {vendor_rules:,} rules of Microsoft.")
+    return Answer(
+        True, f"The design passed {vendor_rules:,} checks based on Microsoft's documentation."
+    )

@@ -15,7 +15,7 @@ def use_network_atc(plan: Plan, subject: str) -> Plan | None:
 
 
 @fix(
-    title="Set up the network by script",
+    title="Configure networking with scripts",
     resolves=(
         "atc.fits",
         "atc.too-early",

@@ -27,57 +27,83 @@ def _describe_hardening(plan: Plan, *settings: str) -> str:
 
 @rule(
     since("2016", Level.BLOCKER),
-    title="Hardening stops the cluster service",
-    why="Windows refuses the security package that nodes authenticate with, so the cluster does "
-    "not start.",
-    remedy="Use version 2.0 or later of the CIS benchmark, or allow custom SSPs and APs in LSASS "
-    "on the nodes; then clear the value in “Hardening”.",
+    title="Security hardening blocks the Cluster service",
+    why=(
+        "Windows blocks the security package that the nodes use to authenticate, so the cluster "
+        "cannot start."
+    ),
+    remedy=(
+        "Use version 2.0 or later of the CIS benchmark, or allow custom SSPs and APs in LSASS on "
+        "the nodes. Then clear the corresponding option in “Hardening”."
+    ),
     source=source("S-CIS"),
     facts=("HAS-01",),
     applies=is_hardened,
 )
 def stops_the_cluster_service(plan: Plan) -> Iterator[Problem | Unknown]:
     if named := _describe_hardening(plan, *NO_CUSTOM_PACKAGES):
-        message = f"The hosts have a policy that the cluster service cannot start with: {named}."
+        message = (
+            f"A security policy on the hosts prevents the Cluster service from starting ({named})."
+        )
         yield Problem("host", message, plan.oldest_version)
 
 
 @rule(
     since("2012", Level.UNSUPPORTED),
     title="Network logon denied to local accounts",
-    why="Nodes sign in to each other with the local account CLIUSR, so a node cannot join the "
-    "cluster.",
-    remedy="Exempt the nodes from this policy, then clear the value in “Hardening”.",
+    why=(
+        "The nodes authenticate to each other with the local CLIUSR account, so they cannot join "
+        "the cluster if local accounts are denied network logon."
+    ),
+    remedy=(
+        "Exempt the nodes from the policy that denies network logon to local accounts, and then "
+        "clear the corresponding option in “Hardening”."
+    ),
     source=source("S-CLUSFAIL"),
     facts=("SEC-01",),
     applies=is_hardened,
 )
 def local_accounts_denied(plan: Plan) -> Iterator[Problem | Unknown]:
     if "no_local_network_logon" in plan.host.hardening:
-        message = "A policy denies local accounts access to the nodes from the network."
+        message = (
+            "A security policy prevents local accounts from accessing the nodes over the network."
+        )
         yield Problem("host", message, plan.oldest_version)
 
 
 @rule(
     {**until("2019", Level.UNSUPPORTED), "2022": Level.RISK},
-    title="TLS 1.3 enabled by registry",
-    why="The cluster then rejects a node that joins, with error 0x80090327.",
-    remedy="Leave TLS 1.3 at its default on the nodes, then clear the value in “Hardening”.",
+    title="TLS 1.3 enabled in the registry",
+    why=(
+        "If TLS 1.3 is enabled in the registry, the cluster rejects joining nodes with error "
+        "0x80090327."
+    ),
+    remedy=(
+        "Keep the default TLS 1.3 settings on the nodes, and then clear the corresponding option "
+        "in “Hardening”."
+    ),
     source=source("S-TLS13"),
     facts=("HAS-03",),
     applies=is_hardened,
 )
 def tls_1_3_forced(plan: Plan) -> Iterator[Problem | Unknown]:
     if "tls_1_3" in plan.host.hardening and not at_least(plan.oldest_version, "2025"):
-        yield Problem("host", "TLS 1.3 is enabled by registry.", plan.oldest_version)
+        yield Problem(
+            "host", "TLS 1.3 is enabled in the registry on the nodes.", plan.oldest_version
+        )
 
 
 @rule(
     {"2016": Level.RISK, "2019": Level.RISK},
     title="SMB signing or encryption over RDMA",
-    why="SMB then no longer places data directly, so Storage Spaces Direct, CSVs and live "
-    "migration slow down markedly.",
-    remedy="Do not require it on the nodes, or plan Windows Server 2022 or later.",
+    why=(
+        "SMB signing and encryption disable direct data placement, which significantly slows down "
+        "Storage Spaces Direct, CSVs and live migration."
+    ),
+    remedy=(
+        "Do not require SMB signing or encryption on the nodes, or use Windows Server 2022 or "
+        "later."
+    ),
     source=source("S-SMBSIGN"),
     facts=("HAS-04",),
     applies=is_hardened,
@@ -89,15 +115,20 @@ def slow_rdma(plan: Plan) -> Iterator[Problem | Unknown]:
     has_rdma = any(nic.rdma not in (None, "none") for node in plan.nodes for nic in node.nics)
     if named and has_rdma and at_least(version, "2016") and not at_least(version, "2022"):
         required = named.replace(" required", "")
-        yield Problem("host", f"The nodes use RDMA, but require {required}.", version)
+        yield Problem("host", f"The nodes use RDMA but also require {required}.", version)
 
 
 @rule(
     Level.RISK,
     title="IPsec between the nodes",
-    why="Each policy refresh drops all connections; if Active Directory answers slowly, heartbeats "
-    "are lost and nodes leave the cluster.",
-    remedy="Exempt the cluster networks from IPsec, then clear the value in “Hardening”.",
+    why=(
+        "Each IPsec policy refresh drops all connections, so a slow response from Active "
+        "Directory causes nodes to miss heartbeats and leave the cluster."
+    ),
+    remedy=(
+        "Exempt the cluster networks from IPsec, and then clear the corresponding option in "
+        "“Hardening”."
+    ),
     source=source("S-1135"),
     facts=("HAS-05",),
     applies=is_hardened,
@@ -110,8 +141,11 @@ def ipsec_between_nodes(plan: Plan) -> Iterator[Problem | Unknown]:
 @rule(
     Level.ADVICE,
     title="IPv6 disabled on the nodes",
-    why="Nodes prefer IPv6 for heartbeats, and parts of Windows may fail without it.",
-    remedy="Enable IPv6, and prefer IPv4 by policy if necessary.",
+    why=(
+        "The nodes prefer IPv6 for heartbeats, and some Windows components may fail if IPv6 is "
+        "disabled."
+    ),
+    remedy="Enable IPv6 on the nodes. If necessary, use a policy to prefer IPv4 over IPv6.",
     source=source("S-IPV6"),
     facts=("NET-35",),
     applies=is_hardened,

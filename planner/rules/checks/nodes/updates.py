@@ -82,11 +82,11 @@ class UpdateFault:
         )
 
 
-STALLS = "VMs can stall and nodes drop out when a drained node restarts"
-SLOW_VMS = "VMs slow down once host backups track their changes"
-DAMAGED_DISKS = "compacting a virtual disk can damage it"
-UNSTABLE_POOL = "the cluster service can fail with Storage Spaces Direct"
-FEWER_PROCESSORS = "Windows uses only 256 threads of each processor"
+STALLS = "VMs can stall and nodes can drop out of the cluster when a drained node restarts"
+SLOW_VMS = "VMs slow down after host-level backups enable change tracking"
+DAMAGED_DISKS = "compacting a virtual disk can corrupt the disk"
+UNSTABLE_POOL = "the Cluster service can fail with Storage Spaces Direct"
+FEWER_PROCESSORS = "Windows uses only 256 threads per processor"
 
 # Sources: the pages "Event ID 5120", "Storage issues in Hyper-V", "MPIO troubleshooting", "iSCSI
 # storage connectivity", "Storage, and cluster management" and "AMD EPYC 9004 and 9005". Build and
@@ -119,7 +119,7 @@ FAULTS = (
     UpdateFault("2022", "KB5070884", Update(2511, 5068787, 4297), SLOW_VMS, _backs_up_from_hosts),
     UpdateFault(
         *("2025", "KB5044284", Update(2410, 5044284, 2033)),
-        *("a host that crashes may write no memory dump", _large_epyc),
+        *("a host that crashes might not write a memory dump", _large_epyc),
     ),
     UpdateFault(
         *("2025", "KB5060842", Update(2506, 5060842, 4349), DAMAGED_DISKS, _always),
@@ -127,18 +127,23 @@ FAULTS = (
     ),
     UpdateFault(
         *("2025", "KB5072033", Update(2512, 5072033, 7462)),
-        *("backups of ReFS volumes hang", _has_refs),
+        *("backups of ReFS volumes stop responding", _has_refs),
     ),
 )
 
 
 @rule(
     since("2016", Level.RISK),
-    title="Update level with a known fault",
-    why="VMs, disks or backups fail for a reason that Microsoft has already cured.",
-    remedy="Set “Update level” to the current cumulative update, and install it before VMs run.",
+    title="Update level with a known issue",
+    why="VMs, disks or backups can fail because of a bug that Microsoft has already fixed.",
+    remedy=(
+        "Set “Update level” to the latest cumulative update, and install that update before you "
+        "run any VMs."
+    ),
     source=source("S-5120"),
-    source_note="Each update has its own page: support.microsoft.com/help/ and its number.",
+    source_note=(
+        "To read about an update, go to support.microsoft.com/help/ followed by the KB number."
+    ),
     facts=("HAS-11", "HAS-12", "HAS-13", "HVS-27", "HVS-29", "CPU-20"),
 )
 def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
@@ -149,19 +154,24 @@ def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
     for level, nodes in by_key((node.update_level, node) for node in plan.nodes).items():
         faults = [fault for fault in FAULTS if any(fault.is_in(plan, node) for node in nodes)]
         if level and faults:
-            effects = and_list(f"{fault.effect} (cured by {fault.cured_by})" for fault in faults)
+            effects = and_list(f"{fault.effect} (fixed in {fault.cured_by})" for fault in faults)
             have = "have" if len(nodes) > 1 else "has"
             names = join_names(node.name for node in nodes)
-            message = f"{names} {have} update level {level}: {effects}."
+            message = f"{names} {have} update level “{level}”. At this level, {effects}."
             yield Problem("nodes", message, faults[0].version)
 
 
 @rule(
     {"2019": Level.BLOCKER, "2022": Level.BLOCKER},
     title="Installation media too old",
-    why="Windows setup stops on these servers, or the storage pool cannot be created.",
-    remedy="Install from current media, or add the current cumulative update to boot.wim and "
-    "install.wim.",
+    why=(
+        "With outdated installation media, Windows Setup fails on the affected servers or the "
+        "storage pool cannot be created."
+    ),
+    remedy=(
+        "Install from the latest media, or add the latest cumulative update to boot.wim and "
+        "install.wim."
+    ),
     source=source("S-EPYC"),
     facts=("CPU-19", "HVS-26"),
 )
@@ -174,7 +184,7 @@ def old_media(plan: Plan) -> Iterator[Problem | Unknown]:
         level = parse_update_level(node.update_level, media.version)
         if level.names_one_before(media.oldest):
             message = (
-                f"{node.name} has {node.update_level}; {reason} needs media of build "
-                f"{media.build} ({media.month}) or later."
+                f"The update level of {node.name} is “{node.update_level}”, but {reason} requires "
+                f"installation media with build {media.build} ({media.month}) or later."
             )
             yield Problem(path("nodes", node.name), message, media.version)

@@ -22,10 +22,15 @@ def has_applications(plan: Plan) -> bool:
 
 @rule(
     Level.UNSUPPORTED,
-    title="Dynamic Memory where it is not supported",
-    why="Exchange Server and SharePoint slow down or fail when Hyper-V takes memory away, and a VM "
-    "with a device of its host does not start.",
-    remedy="Disable “Dynamic Memory” for the VM, and set “Memory” to all that it needs.",
+    title="Unsupported use of Dynamic Memory",
+    why=(
+        "Exchange Server and SharePoint slow down or fail when Hyper-V reclaims memory, and a VM "
+        "with an assigned host device cannot start with Dynamic Memory enabled."
+    ),
+    remedy=(
+        "Disable “Dynamic Memory” for the VM, and set “Memory” to the full amount that the VM "
+        "needs."
+    ),
     source=source("E-VIRT"),
     facts=("APP-01", "APP-06", "GPU-03"),
     applies=lambda plan: bool(vms_with_dynamic_memory(plan)),
@@ -34,20 +39,25 @@ def dynamic_memory(plan: Plan) -> Iterator[Problem | Unknown]:
     for application, vms in applications(plan):
         for vm in vms:
             if vm.dynamic_memory is not None and application.dynamic_memory is False:
-                message = f"{vm.name} runs {application.name} with Dynamic Memory."
+                message = f"{vm.name} runs {application.name} with Dynamic Memory enabled."
                 yield Problem(vm_subject(vm), message)
     for vm in vms_with_dynamic_memory(plan):
         if has_assigned_device(vm) and not uses_gpu_partition(vm):
-            message = f"{vm.name} has Dynamic Memory and a device of its host: {vm.local_device}."
+            message = (
+                f"{vm.name} uses both Dynamic Memory and an assigned host device "
+                f"({vm.local_device})."
+            )
             yield Problem(vm_subject(vm), message)
 
 
 @rule(
     Level.UNSUPPORTED,
     title="Disk type not supported for Exchange Server",
-    why="Exchange Server needs fixed disks on an SMB share; elsewhere, a dynamically expanding "
-    "VHDX is supported too.",
-    remedy="Set “Type” of the disk to Fixed size.",
+    why=(
+        "Exchange Server requires fixed-size disks on SMB shares and supports dynamically "
+        "expanding VHDX files only on other types of storage."
+    ),
+    remedy="Set the virtual disk's “Type” to Fixed size.",
     source=source("E-VIRT"),
     facts=("APP-03",),
     applies=has_applications,
@@ -68,8 +78,8 @@ def disk_type(plan: Plan) -> Iterator[Problem | Unknown]:
                 if (kind := _describe_unsupported_disk(disk, shares))
             }
             if wrong:
-                message = f"{vm.name} runs {application.name} with {next(iter(wrong.values()))}"
-                yield Problem(vm_subject(vm), f"{message}: {join_names(wrong)}.")
+                message = f"{vm.name} runs {application.name} on {next(iter(wrong.values()))}"
+                yield Problem(vm_subject(vm), f"{message} ({join_names(wrong)}).")
 
 
 def _describe_unsupported_disk(disk: VmDisk, shares: set[str]) -> str:
@@ -83,16 +93,21 @@ def _describe_unsupported_disk(disk: VmDisk, shares: set[str]) -> str:
     if disk.kind == "differencing":
         return "a differencing disk"
     if (disk.volume or "").casefold() in shares:
-        return "a dynamically expanding disk on an SMB share"
+        return "a dynamically expanding disk that is stored on an SMB share"
     return "a dynamically expanding VHD" if disk.format == "vhd" else ""
 
 
 @rule(
     Level.RISK,
     title="Too many vCPUs per core for Exchange Server",
-    why="Microsoft supports Exchange Server on hosts with at most two vCPUs per core, those of all "
-    "other VMs included.",
-    remedy="Add cores or a node, reduce vCPUs, or keep the VM on nodes with fewer VMs.",
+    why=(
+        "Microsoft supports Exchange Server only on hosts that run no more than two vCPUs per "
+        "core across all VMs."
+    ),
+    remedy=(
+        "Add cores or a node, reduce the number of vCPUs, or restrict the Exchange Server VM to "
+        "nodes that run fewer VMs."
+    ),
     source=source("E-VIRT"),
     facts=("APP-03",),
     applies=has_applications,
@@ -114,17 +129,23 @@ def too_many_vcpus(plan: Plan) -> Iterator[Problem | Unknown]:
             down = pluralize(failures, "node")
             message = f"With {down} down, {vcpus:,} vCPUs share {pluralize(cores, 'core')}"
             yield Problem(
-                "vms", f"{message}; {application.name} on {names} allows {max_per_core} per core."
+                "vms",
+                f"{message}, but {application.name} on {names} supports no more than "
+                f"{max_per_core} vCPUs per core.",
             )
 
 
 @rule(
     Level.UNSUPPORTED,
     title="SharePoint on replicated storage",
-    why="The copy of a farm does not match its databases and search index, so it may not work "
-    "after a failover.",
-    remedy="Move its disks to volumes on an array that does not replicate, and protect the farm by "
-    "backup or a second farm.",
+    why=(
+        "A replicated SharePoint farm is not consistent with its databases and search index, so "
+        "it might not work after a failover."
+    ),
+    remedy=(
+        "Move the SharePoint VM's disks to volumes on an array that is not replicated, and "
+        "protect the farm with backups or a second farm."
+    ),
     source=source("S-VIRT"),
     facts=("APP-07", "APP-09"),
     applies=lambda plan: any(array.replicates_to for array in plan.storage.arrays),
@@ -147,9 +168,12 @@ def copied_storage(plan: Plan) -> Iterator[Problem | Unknown]:
 
 @rule(
     Level.ADVICE,
-    title="All members of an application can share one node",
-    why="If that node fails, the application stops, though it has another member.",
-    remedy="Set the same “Anti-affinity group” for these VMs.",
+    title="Redundant application VMs can share one node",
+    why=(
+        "If all of an application's VMs run on the same node and that node fails, the application "
+        "stops despite its redundancy."
+    ),
+    remedy="Assign all of the application's VMs to the same “Anti-affinity group”.",
     source=source("PRACTICE"),
     applies=lambda plan: has_applications(plan) and several_nodes(plan),
 )
@@ -164,5 +188,8 @@ def members_together(plan: Plan) -> Iterator[Problem | Unknown]:
         is_group = APPLICATIONS[key].copies_itself and key != "domain_controller"
         if is_group and sum(vm.count for vm in members) > 1 and not are_kept_apart(members):
             names = join_names(vm.name for vm in members)
-            message = f"VMs with {APPLICATIONS[key].name} can run on the same node: {names}."
+            message = (
+                f"The VMs that run {APPLICATIONS[key].name} ({names}) can all be placed on the "
+                "same node."
+            )
             yield Problem("vms", message)

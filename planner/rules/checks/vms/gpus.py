@@ -32,11 +32,16 @@ def _owners(plan: Plan, vm: Vm) -> tuple[Node, ...]:
 
 @rule(
     Level.UNSUPPORTED,
-    title="GPU partition not supported",
-    why="Partitions need Windows Server 2025 and a newer guest OS. Only Datacenter restarts their "
-    "VMs on another node; Standard is for single hosts.",
-    remedy="Plan Windows Server 2025 Datacenter and a guest OS from Windows 10 or Windows Server "
-    "2019 on, or set “Highly available” of the VM to No.",
+    title="GPU partitioning not supported",
+    why=(
+        "GPU partitioning requires Windows Server 2025 and a recent guest OS, and VMs can fail "
+        "over only with Datacenter edition because Standard edition is limited to standalone "
+        "hosts."
+    ),
+    remedy=(
+        "Use Windows Server 2025 Datacenter on the nodes and Windows 10, Windows Server 2019 or "
+        "later as the guest OS. Alternatively, set “Highly available” to No for the VM."
+    ),
     source=source("G-P"),
     facts=("GPU-04", "GPU-09", "LIC-12", "CPU-18"),
     applies=lambda plan: bool(vms_with_gpu(plan)),
@@ -67,10 +72,15 @@ def partition_not_supported(plan: Plan) -> Iterator[Problem | Unknown]:
 
 @rule(
     since("2025", Level.UNSUPPORTED),
-    title="Different GPUs in the nodes",
-    why="A VM with a GPU restarts only on nodes with the same model, divided in the same way.",
-    remedy="Install the same GPUs in all nodes with the same number of partitions, or limit "
-    "“Possible owners” of the VM.",
+    title="GPUs differ between nodes",
+    why=(
+        "A VM with a GPU can restart only on nodes that have the same GPU model and the same "
+        "partition configuration."
+    ),
+    remedy=(
+        "Install the same GPU model with the same number of partitions in all nodes, or restrict "
+        "the VM's “Possible owners”."
+    ),
     source=source("G-P"),
     facts=("GPU-02", "GPU-06"),
     applies=lambda plan: bool(_clustered_gpu_vms(plan)),
@@ -82,19 +92,25 @@ def unlike_gpus(plan: Plan) -> Iterator[Problem | Unknown]:
         models = {node.gpu_model.casefold(): node.gpu_model for node in owners if node.gpu_model}
         parts = {node.gpu_partitions for node in owners if node.gpu_partitions}
         if len(models) > 1:
-            message = f"Possible owners of {vm.name} have different GPUs"
+            message = f"The possible owners of {vm.name} have different GPUs"
             yield Problem(vm_subject(vm), f"{message}: {join_names(models.values())}.")
         elif uses_gpu_partition(vm) and len(parts) > 1:
             counts = join_names(map(str, sorted(parts)))
-            message = f"Possible owners of {vm.name} divide their GPUs differently"
-            yield Problem(vm_subject(vm), f"{message}: {counts} partitions.")
+            message = f"The possible owners of {vm.name} have different GPU partition counts"
+            yield Problem(vm_subject(vm), f"{message} ({counts}).")
 
 
 @rule(
     since("2025", Level.RISK),
     title="Too few GPUs after a node failure",
-    why="Each VM needs a free GPU or partition to restart; the others stay off until the repair.",
-    remedy="Add GPUs or partitions, or set “Highly available” to No for VMs that may stay off.",
+    why=(
+        "Each GPU VM needs a free GPU or partition to restart, so some VMs stay off until the "
+        "failed node is repaired."
+    ),
+    remedy=(
+        "Add GPUs or GPU partitions, or set “Highly available” to No for VMs that can stay off "
+        "after a failure."
+    ),
     source=source("G-DDA"),
     facts=("GPU-02",),
     applies=lambda plan: bool(_clustered_gpu_vms(plan)),
@@ -131,15 +147,21 @@ def _number(node: Node, *, shared: bool) -> int | None:
 @rule(
     since("2025", Level.ADVICE),
     title="GPU not on Microsoft's list for partitioning",
-    why="Windows divides a GPU only where its driver supports that.",
+    why="Windows can partition a GPU only if the GPU driver supports partitioning.",
     remedy="Ask the GPU vendor whether the model supports GPU partitioning in Windows Server 2025.",
     source=source("G-P"),
-    source_note="The list was read in December 2026; newer models may support it too.",
+    source_note=(
+        "Microsoft's list of supported GPUs was checked in December 2026. Newer models might also "
+        "support GPU partitioning."
+    ),
     facts=("GPU-05",),
     applies=lambda plan: any(map(uses_gpu_partition, vms_with_gpu(plan))),
 )
 def model_not_listed(plan: Plan) -> Iterator[Problem | Unknown]:
     for node in plan.nodes:
         if node.gpu_model and node.gpu_count != 0 and not PARTITIONABLE.search(node.gpu_model):
-            message = f"The GPU of {node.name}, {node.gpu_model}, is not on the list."
+            message = (
+                f"The {node.gpu_model} in {node.name} is not on Microsoft's list of GPUs that "
+                "support partitioning."
+            )
             yield Problem(path("nodes", node.name), message)
