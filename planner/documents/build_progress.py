@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from planner.core.formatting import pluralize
@@ -11,6 +11,7 @@ from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.build_steps import Phase, steps
 from planner.documents.build_steps.model import Moves
 from planner.documents.content.document_info import Attempt
+from planner.documents.released_titles import key_of_released_title
 
 DONE, SKIPPED = "done", "skipped"
 ONCE = ""  # used in place of a node name for a task that is done once
@@ -26,6 +27,7 @@ class Task:
     """
 
     number: str
+    key: str
     title: str
     script: str
     nodes: tuple[str, ...]
@@ -95,7 +97,7 @@ def step_progress(
     groups = [
         (
             phase_title(phase),
-            [Task(step.number, step.title, step.script, step.nodes) for step in phase.steps],
+            [Task(e.number, e.key, e.title, e.script, e.nodes) for e in phase.steps],
         )
         for phase in steps(plan, moves=moves)
     ]
@@ -106,7 +108,7 @@ def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGr
     """Return the acceptance tests by group, each with its latest attempts."""
     names = tuple(node.name for node in plan.nodes)
     groups = [
-        (title, [Task(e.number, e.do, "", names if e.each_node else ()) for e in tests])
+        (title, [Task(e.number, e.key, e.do, "", names if e.each_node else ()) for e in tests])
         for title, tests in numbered_tests(plan)
     ]
     return _with_attempts(groups, attempts)
@@ -146,7 +148,9 @@ def _with_attempts(
     names = {task.number: {name.casefold(): name for name in task.nodes} for task in tasks}
     known = TaskIndex(tasks)
     for attempt in sorted(attempts, key=lambda each: each.started):
-        task = known.task_of(step=attempt.step, title=attempt.title, script=attempt.script)
+        task = known.task_of(
+            step=attempt.step, key=attempt.key, title=attempt.title, script=attempt.script
+        )
         if task is None:
             continue
         place = names[task.number].get(attempt.node.casefold()) if task.nodes else attempt.node
@@ -154,10 +158,7 @@ def _with_attempts(
             last[task.number][place] = attempt
     return tuple(
         TaskGroup(
-            title,
-            tuple(
-                Task(e.number, e.title, e.script, e.nodes, _last(e, last[e.number])) for e in group
-            ),
+            title, tuple(replace(task, last=_last(task, last[task.number])) for task in group)
         )
         for title, group in found
     )
@@ -176,21 +177,24 @@ def _last(task: Task, attempts: Mapping[str, Attempt]) -> Mapping[str, Attempt]:
 
 
 class TaskIndex:
-    """Finds the task that a recorded attempt belongs to, by title or else by script name.
+    """Finds the task that a recorded attempt belongs to, by key, title or script name.
 
+    Build logs have no keys, so their titles may be current ones or those of an earlier version.
     Step numbers may have changed along with the plan, so they are only used to choose between tasks
-    with the same title.
+    that match equally well.
     """
 
     def __init__(self, tasks: Iterable[Task]) -> None:
         self._tasks: dict[tuple[bool, str], list[Task]] = {}
         for task in tasks:
-            for key in {plain_title(task.title), _script(task.script)} - {""}:
-                self._tasks.setdefault((_is_test(task.number), key), []).append(task)
+            for name in {plain_title(task.key), plain_title(task.title), _script(task.script)} - {
+                ""
+            }:
+                self._tasks.setdefault((_is_test(task.number), name), []).append(task)
 
-    def task_of(self, *, step: str, title: str, script: str) -> Task | None:
-        keys = (plain_title(title), _script(script))
-        lists = (self._tasks.get((_is_test(step), key), []) for key in keys)
+    def task_of(self, *, step: str, title: str, script: str, key: str = "") -> Task | None:
+        names = (*map(plain_title, (key, title, key_of_released_title(title))), _script(script))
+        lists = (self._tasks.get((_is_test(step), name), []) for name in names)
         position = _position(script) or _position(step)
         found = next(filter(None, lists), [])
         return min(

@@ -135,9 +135,9 @@ def test_recorded_step_is_matched_by_title_or_script_name_after_steps_are_renumb
     recorded, number
 ):
     tasks = [
-        Task("5.3", "Compare the nodes", "05.3-Compare-nodes.ps1", ()),
-        Task("8.2", "Compare the nodes", "08.2-Compare-nodes.ps1", ()),
-        Task("A7", "Compare the nodes", "", ()),
+        Task("5.3", "compare-nodes", "Compare the nodes", "05.3-Compare-nodes.ps1", ()),
+        Task("8.2", "compare-nodes", "Compare the nodes", "08.2-Compare-nodes.ps1", ()),
+        Task("A7", "compare-nodes", "Compare the nodes", "", ()),
     ]
     step, title, script = recorded
 

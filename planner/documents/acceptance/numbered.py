@@ -15,6 +15,7 @@ class AcceptanceTest:
     """A numbered acceptance test. With ``each_node``, it has a checkbox for each node."""
 
     number: str
+    key: str
     do: str
     expect: str
     each_node: bool
@@ -27,14 +28,16 @@ def numbered_tests(plan: Plan) -> tuple[tuple[str, tuple[AcceptanceTest, ...]], 
     for group in checklist(plan):
         tests = []
         if any(line.tries for line in group.lines):
-            failover_tests = ((_do(test), " ".join(test.expect)) for test in tried.tests)
             tests += [
-                AcceptanceTest(next(numbers), do, expect, each_node=False)
-                for do, expect in failover_tests
+                AcceptanceTest(
+                    next(numbers), test.key, _do(test), " ".join(test.expect), each_node=False
+                )
+                for test in tried.tests
             ]
         lines = (line for line in group.lines if tried.decided.isdisjoint(line.tries))
         tests += [
-            AcceptanceTest(next(numbers), line.do, line.expect, line.each_node) for line in lines
+            AcceptanceTest(next(numbers), line.key, line.do, line.expect, line.each_node)
+            for line in lines
         ]
         groups.append((group.title, tuple(tests)))
     return tuple(groups)

@@ -66,6 +66,7 @@ def intent_steps(plan: Plan) -> Iterator[Step]:
     switches = [each.switch_name for each in intents(plan) if each.virtual_switch]
     yield once(
         "Set up the network with Network ATC",
+        key="set-up-network-atc",
         script="Add-network-intents.ps1",
         how="Work at the console or through the BMC. First check that all NICs have a link and the "
         "driver of their vendor, and that the switch ports have their VLANs, MTU and DCB.",
@@ -78,6 +79,7 @@ def intent_steps(plan: Plan) -> Iterator[Step]:
         yield each_node(
             plan,
             "Set the IP addresses of the host adapters",
+            key="assign-host-addresses",
             script="Create-virtual-switches.ps1" if own else "Set-IP-addresses.ps1",
             how=f"The script also creates {and_list(own)}, which no intent covers." if own else "",
             expected="The node answers on all its addresses.",

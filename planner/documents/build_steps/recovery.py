@@ -70,6 +70,7 @@ def _steps(plan: Plan) -> Iterator[Step]:
         yield once(
             "Test the recovery",
             OTHER_SITE,
+            key="test-recovery",
             how="Start one VM of each group there, in a network without a way out: domain "
             "controllers first, then databases, then applications. Connect their NICs. Note how "
             "long it takes, and repeat the test twice a year.",
@@ -85,6 +86,7 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
     yield once(
         "Prepare both sites for Hyper-V Replica",
         OTHER_SITE,
+        key="prepare-replica",
         how="In each cluster, add the role Hyper-V Replica Broker, with a name of up to 15 "
         "characters and an IP address. Let it accept replicas, and enable the firewall rule "
         f"Hyper-V Replica {rule} Listener on every node. The sites need a trusted domain, or "
@@ -95,6 +97,7 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
     takes = f" The first copy takes about {duration(slow * 60)}." if slow else ""
     yield once(
         "Copy the VMs by Hyper-V Replica",
+        key="replicate-vms",
         script="Copy-VMs-to-other-site.ps1",
         how=f"Start it in the evening.{takes}",
         expected="The replication health of every VM is Normal.",
@@ -113,12 +116,14 @@ def _step(plan: Plan, each: GroupRecovery) -> Step:
         return once(
             f"Let the applications of {group} copy themselves",
             OTHER_SITE,
+            key=f"replicate-applications:{group}",
             how=f"Install {join_names(filter(None, members)) or 'another member'} there.",
             expected="It runs, and its copy is current.",
         )
     if each.key == "storage_replica":
         return once(
             f"Replicate the volumes of {group}",
+            key=f"replicate-volumes:{group}",
             how="Run Test-SRTopology for 30 minutes under load, then New-SRPartnership. Each "
             "volume needs a log volume on flash at both sites.",
             expected="Get-SRGroup shows continuous replication.",
@@ -127,12 +132,14 @@ def _step(plan: Plan, each: GroupRecovery) -> Step:
         return once(
             f"Replicate the volumes of {group}",
             ARRAY,
+            key=f"replicate-volumes:{group}",
             how="Follow the vendor's procedure.",
             expected="The copy is current.",
         )
     if each.key == "azure":
         return once(
             f"Copy {group} to Azure",
+            key=f"replicate-to-azure:{group}",
             how=f"Register the hosts with Azure Site Recovery, and enable replication for {names}. "
             "The hosts must not have the agent of Azure Backup.",
             expected="The replication health of every VM is Healthy.",
@@ -140,6 +147,7 @@ def _step(plan: Plan, each: GroupRecovery) -> Step:
     return once(
         f"Keep a copy of the backup of {group}",
         OTHER_SITE,
+        key=f"copy-backup:{group}",
         how="Let the backup product copy it there, to a place where nobody can overwrite it.",
         expected="The copy is as new as the backup.",
     )

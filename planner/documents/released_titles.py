@@ -1,0 +1,53 @@
+"""Maps the titles of build steps and acceptance tests in version 1.0.0 to their stable keys.
+
+Build logs identify a step by its title, and stored progress did so before it had keys. When you
+reword a title that has been released, add the old title here. Never change or remove an entry.
+"""
+
+import json
+import re
+from functools import cache
+from pathlib import Path
+
+# Titles that contain values from the plan. The first pattern that matches wins.
+PATTERNS = {
+    r"install (.+)": r"install:\1",
+    r"move (.+)": r"migrate:\1",
+    r"create the virtual switch.+": "create-virtual-switches",
+    r"create the team (.+)": r"create-team:\1",
+    r"create the virtual network (.+)": r"create-virtual-network:\1",
+    r"create the shares .+": "create-shares",
+    r"create .+ in vmm": "create-vmm-switches",
+    r"select another type for the team (.+)": r"select-team-type:\1",
+    r"set the storage controllers to .+": "set-controller-mode",
+    r"let the applications of (.+) copy themselves": r"replicate-applications:\1",
+    r"replicate the volumes of (.+)": r"replicate-volumes:\1",
+    r"copy (.+) to azure": r"replicate-to-azure:\1",
+    r"keep a copy of the backup of (.+)": r"copy-backup:\1",
+    r"unplug the cable of (.+) of (\S+)(?: \(.+\))?\.": r"fail-port:\2/\1",
+    r"unplug all power cables of (.+) while it runs vms\.": r"fail-node:\1",
+    r"remove or stop (?:controller )?(.+?) of (.+)\.": r"fail-controller:\2/\1",
+    r"disconnect (?:site link )?(.+)\.": r"fail-link:\1",
+    r"switch off (?:power feed )?(.+)\.": r"power-off:\1",
+}
+
+
+def key_of_released_title(title: str) -> str:
+    """Return the key of the task that had this title in version 1.0.0, or "" if none had."""
+    text = _normalize(title).partition(" repeat this ")[0]
+    if key := _fixed_titles().get(text):
+        return key
+    for pattern, template in PATTERNS.items():
+        if match := re.fullmatch(pattern, text):
+            return match.expand(template)
+    return ""
+
+
+@cache
+def _fixed_titles() -> dict[str, str]:
+    keys = json.loads(Path(__file__).with_suffix(".json").read_text(encoding="utf-8"))
+    return {_normalize(title): key for title, key in keys.items()}
+
+
+def _normalize(title: str) -> str:
+    return " ".join(title.split()).casefold()
