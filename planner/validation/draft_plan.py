@@ -30,17 +30,20 @@ V = TypeVar("V")
 Subnet = ipaddress.IPv4Network | ipaddress.IPv6Network
 
 MISSING = (
-    "This plan is a draft: a validation report has no VMs, processor cores, NICs below virtual "
-    "switches or volume sizes. Import the VMs, then answer the open questions."
+    "This plan is a draft because validation reports do not include VMs, processor cores, volume "
+    "sizes or the NICs bound to virtual switches. Import the VMs, and then answer the open "
+    "questions."
 )
-NO_NODES = f"The file does not name the tested nodes, so it cannot start a plan. {CURE}"
+NO_NODES = (
+    f"The file cannot be used to create a plan because it does not list the tested nodes. {CURE}"
+)
 NO_VERSION = (
-    "The report names no version of Windows Server from 2008 R2 on. Run Test-Cluster again with "
-    "the System Configuration tests, and upload that report."
+    "The report does not show that the nodes run Windows Server 2008 R2 or later. Run "
+    "Test-Cluster again with the System Configuration tests included, and upload the new report."
 )
 MAX_NODES = 64
 MAX_FOUND = 5000  # adapters, interfaces or shared disks per cluster
-TOO_MANY_NODES = f"The report has {{}} nodes; a cluster has up to {MAX_NODES}."
+TOO_MANY_NODES = f"The report lists {{}} nodes, but a cluster can have no more than {MAX_NODES}."
 
 NETWORKS = "Validate Cluster Network Configuration"
 SWITCHES = "Validate Hyper-V Network Resource Pool And Virtual Switch Compatibility"
@@ -394,8 +397,8 @@ class _Draft:
 
 def _title(report: ValidationReport, names: list[str]) -> str:
     days = {time.date() for time in possible_times(report.completed or report.started)}
-    day = f" of {days.pop()}" if len(days) == 1 else ""  # 4/5/2025 may be April or May
-    return f"{join_names(names, max_names=3)[:150]}: draft from the validation report{day}"
+    day = f" dated {days.pop()}" if len(days) == 1 else ""  # 4/5/2025 may be April or May
+    return f"{join_names(names, max_names=3)[:150]}: draft from validation report{day}"
 
 
 def _version(machine: ReportedNode, system: str) -> Version | None:

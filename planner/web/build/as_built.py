@@ -40,10 +40,10 @@ class ClusterReportForm(UploadForm):
 
     file = forms.FileField(
         label="Cluster report",
-        help_text="The .json file that Get-ClusterReport.ps1 writes.",
+        help_text="Select the .json file created by Get-ClusterReport.ps1.",
         allow_empty_file=True,
         widget=forms.FileInput(attrs={"accept": ".json,application/json"}),
-        error_messages={"required": "Select the report first."},
+        error_messages={"required": "Select a report to upload."},
     )
 
     def clean_file(self) -> Any:
@@ -91,7 +91,7 @@ def page(request: PageRequest, code: UUID, cluster_report: UUID | None = None) -
     files = list(opened.filter_visible(cluster_reports.reports_of(opened.row)))
     shown = next((each for each in files if cluster_report in (None, each.code)), None)
     if cluster_report and shown is None:
-        raise Http404("There is no such report.")
+        raise Http404("The report was not found.")
     if shown and shown == files[0] and cluster_reports.is_outdated(shown, opened.row):
         cluster_reports.compare_again(shown)
     context = {
@@ -121,7 +121,7 @@ def _store_upload(
         form.add_error("file", str(error))
         return None
     if not is_new:
-        messages.info(request, "This report was already uploaded.")
+        messages.info(request, "This report has already been uploaded.")
     return stored
 
 
@@ -165,8 +165,8 @@ def _groups(opened: OpenedPlan, result: AsBuilt, built: Plan) -> Iterator[Deviat
         for number, each in enumerate(result.deviations[:MAX_SHOWN])
     ]
     for key, title, meaning in (
-        ("action", "Needs action", ""),
-        ("differs", "Differs from the plan", "Take these over, so that the plan stays true."),
+        ("action", "Action required", ""),
+        ("differs", "Differs from the plan", "Copy these values to the plan to keep it accurate."),
     ):
         needs_action = key == "action"
         found = tuple(each for each in shown if each.deviation.needs_action == needs_action)
@@ -204,16 +204,19 @@ def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpRes
     chosen = request.POST.get("deviation", "")
     number = int(chosen) if chosen.isascii() and chosen.isdigit() and len(chosen) < 6 else -1
     if not (chosen == "all" or 0 <= number < len(result.deviations)):
-        messages.error(request, "Not taken over: the report has no such deviation.")
+        messages.error(
+            request,
+            "The plan was not updated because the selected difference is not in the report.",
+        )
         return redirect("plan-validation-as-built-report", code, cluster_report)
     values = None if chosen == "all" else result.deviations[number].values
     try:
         plan = cluster_reports.plan_after(opened.plan, shown, values)
     except RefusedReportError as error:
-        messages.error(request, f"Not taken over: {error}")
+        messages.error(request, f"The plan was not updated. {error}")
         return redirect("plan-validation-as-built-report", code, cluster_report)
-    what = "All values" if values is None else "1 deviation"
-    description = f"{what} taken over from the cluster {result.cluster}"
+    what = "all values" if values is None else "1 difference"
+    description = f"Updated the plan with {what} from cluster {result.cluster}"
     row = save_from_button(request, opened, plan, summary=description)
     if row is not None:
         message_done(request, row, f"{description}.")

@@ -32,9 +32,9 @@ def topic_groups(plan: Plan, links: PlanLinks) -> list[dict[str, Any]]:
     which it must be confirmed. Empty groups are omitted.
     """
     titles: dict[Sort, str] = {
-        "client": f"{plan.client.name or 'The client'} confirms",
-        "order": "The hardware quote confirms",
-        "design": "You confirm",
+        "client": f"For {plan.client.name or 'the client'} to confirm",
+        "order": "To confirm against the hardware quote",
+        "design": "For you to confirm",
     }
     topics: dict[Sort, list[dict[str, Any]]] = {sort: [] for sort in titles}
     for each in assumed_topics(plan):
@@ -73,11 +73,21 @@ def confirm_assumptions(request: PageRequest, code: UUID) -> HttpResponse:
                 summary=f"Assumptions confirmed: {join_names(each.topic.title for each in chosen)}",
             )
     except StaleSaveError as error:
-        who = error.by or "A colleague"
-        messages.warning(request, f"Not confirmed: {who} has since changed them. Check them again.")
+        who = error.by or "a colleague"
+        messages.warning(
+            request,
+            f"The assumptions were not confirmed because {who} has changed them since you opened "
+            "this page. Review them again.",
+        )
     except InvalidPlanError:
-        messages.warning(request, "Not confirmed: the plan has since changed. Try again.")
+        messages.warning(
+            request,
+            "The assumptions were not confirmed because the plan has changed since you opened "
+            "this page. Try again.",
+        )
     else:
         done = f"{pluralize(len(chosen), 'assumption')} confirmed."
-        messages.success(request, done if chosen else "These values are no longer assumed.")
+        messages.success(
+            request, done if chosen else "These values are no longer marked as assumptions."
+        )
     return redirect(f"{reverse('plan-questions', args=[code])}#assumptions")

@@ -83,9 +83,9 @@ class HardwareForm(QuestionForm):
         if values.get("known") in self.models or not self.is_looked_up:
             return values
         if (day := values.get("checked_on")) and day > timezone.localdate().isoformat():
-            self.add_error("checked_on", "Enter today or an earlier date.")
+            self.add_error("checked_on", "Enter today's date or an earlier date.")
         if not values.get("status") and (day or values.get("catalog_url")):
-            self.add_error("status", "Choose a result, or clear date and address.")
+            self.add_error("status", "Select a certification result, or clear the date and URL.")
         model = next(key for key, each in self.values.items() if each.field == "model")
         if values.get("status") and values.get(model, "") is None:
             self.add_error(model, "Enter the model that you looked up.")

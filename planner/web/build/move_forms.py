@@ -25,12 +25,17 @@ class WaveForm(forms.Form):
     """Form for the dates, limits and method of the migration waves."""
 
     first_day = DayField(
-        label="First evening",
+        label="First cutover date",
         required=False,
-        help_text="Empty: a Thursday in four weeks. Never before the tests in the proposal.",
+        help_text=(
+            "Defaults to the first Thursday that is at least four weeks away. The first cutover "
+            "is never scheduled before the testing phase in the proposal."
+        ),
     )
     vmware_ends = DayField(
-        label="VMware ends on", required=False, help_text="Later waves are marked."
+        label="VMware subscription end date",
+        required=False,
+        help_text="Waves scheduled after this date are flagged.",
     )
     method = forms.ChoiceField(choices=[(key, each.title) for key, each in METHODS.items()])
 
@@ -44,21 +49,21 @@ class WaveForm(forms.Form):
         super().__init__(sent, initial=initial)
         self.usual = None if settings.rules.most_vms else rules.most_vms
         self.fields |= {
-            "start_hour": integer_field("Start, hour of the day", settings.start_hour, maximum=23),
+            "start_hour": integer_field("Window start time", settings.start_hour, maximum=23),
             "window_hours": ParsedField(
-                label="Window, hours",
+                label="Window length (hours)",
                 read=parse_positive_number,
                 show=show_number,
                 original=rules.window_hours,
             ),
             "days_between": integer_field("Days between waves", settings.days_between, 1, 10_000),
-            "most_vms": integer_field("Most VMs in a wave", rules.most_vms, 1, 10_000),
+            "most_vms": integer_field("Maximum VMs per wave", rules.most_vms, 1, 10_000),
             "mib_per_second": ParsedField(
-                label="Copying, MiB/s",
+                label="Transfer rate (MiB/s)",
                 read=partial(parse_positive_number, maximum=100_000),
                 show="{:.4g}".format,
                 original=rules.mib_per_second,
-                help_text="Assumed until the pilot has measured it.",
+                help_text="This rate is an estimate until you measure it during the pilot.",
             ),
         }
 
@@ -79,13 +84,19 @@ class ApplicationForm(forms.Form):
 
     name = forms.CharField(label="Application", max_length=100)
     vms = forms.CharField(
-        label="VMs", max_length=2000, help_text="Names with commas; * stands for any text."
+        label="VMs",
+        max_length=2000,
+        help_text="Separate VM names with commas. Use * as a wildcard.",
     )
     criticality = forms.ChoiceField(
-        choices=[("low", "Low: moves first"), ("medium", "Medium"), ("high", "High: moves last")],
+        choices=[
+            ("low", "Low (migrated first)"),
+            ("medium", "Medium"),
+            ("high", "High (migrated last)"),
+        ],
         initial="medium",
     )
-    is_pilot = forms.BooleanField(label="Part of the pilot", required=False)
+    is_pilot = forms.BooleanField(label="Include in the pilot", required=False)
 
     def settings(self, now: WaveSettings) -> WaveSettings:
         """Return the current wave settings ``now`` with the entered application added.
@@ -108,11 +119,13 @@ class ListForm(UploadForm):
     """
 
     file = forms.FileField(
-        label="List",
+        label="Application list",
         required=False,
         allow_empty_file=True,
-        help_text="Excel or CSV with the columns VM and Application, such as the workbook of the "
-        "waves after you changed it.",
+        help_text=(
+            "Select an Excel or .csv file with VM and Application columns, such as an edited copy "
+            "of the migration workbook."
+        ),
         widget=forms.FileInput(attrs={"accept": ".csv,.txt,.tsv,.xlsx"}),
     )
     rows = forms.CharField(
@@ -136,7 +149,7 @@ class ListForm(UploadForm):
                 for fault in error.faults[:MAX_FAULTS]:
                     self.add_error("file" if file else "rows", str(fault))
         elif not self.errors:
-            self.add_error("file", "Select a list, or paste rows below.")
+            self.add_error("file", "Select a file, or paste rows below.")
         return self.cleaned_data
 
 

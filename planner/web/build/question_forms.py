@@ -213,13 +213,13 @@ class QuestionLinkForm(PublicLinkForm):
     label = forms.CharField(
         label="Recipient",
         max_length=100,
-        help_text="Shown above the questions.",
+        help_text="This name is shown above the questions.",
         widget=forms.TextInput(attrs={"autocomplete": "off"}),
     )
     own = forms.CharField(
-        label="Your own questions",
+        label="Custom questions",
         required=False,
-        help_text="One question per line. The answers go to the notes of the plan.",
+        help_text="Enter one question per line. The answers are added to the plan's notes.",
         widget=forms.Textarea(attrs={"rows": 3}),
     )
     picked = forms.MultipleChoiceField(
@@ -227,8 +227,10 @@ class QuestionLinkForm(PublicLinkForm):
         required=False,
         widget=forms.CheckboxSelectMultiple,
         error_messages={
-            "invalid_choice": "The plan has changed, and a selected question is no longer open. "
-            "Check your selection."
+            "invalid_choice": (
+                "The plan has changed, and one of the selected questions is no longer open. "
+                "Review your selection."
+            )
         },
     )
 
@@ -262,8 +264,8 @@ class QuestionLinkForm(PublicLinkForm):
         long = next((each for each in questions if len(each) > LONGEST_QUESTION), None)
         if long:
             raise forms.ValidationError(
-                f"Shorten this question to {LONGEST_QUESTION} characters; it has {len(long)}: "
-                f"\u201c{long[:60]}\u2026\u201d."
+                f"The question “{long[:60]}…” is {len(long)} characters long. Shorten it to "
+                f"{LONGEST_QUESTION} characters or fewer."
             )
         return questions
 
@@ -273,10 +275,13 @@ class QuestionLinkForm(PublicLinkForm):
         if {"own", "picked"} <= set(values):
             count = len(self.chosen)
             if not count:
-                raise forms.ValidationError("Select a question, or write your own.")
+                raise forms.ValidationError(
+                    "Select at least one question, or enter a custom question."
+                )
             if count > MAX_VALUES:
                 raise forms.ValidationError(
-                    f"These questions have {count} fields. A link can have up to {MAX_VALUES}."
+                    f"These questions contain {count} fields, but a link is limited to "
+                    f"{MAX_VALUES}. Select fewer questions."
                 )
         return values
 

@@ -41,25 +41,28 @@ from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 GROUPS: dict[str, tuple[str, str]] = {
     ForecastMatch.WORSE: (
         "Worse than expected",
-        "The cluster differs from the plan, or a component is faulty.",
+        "Either the cluster differs from the plan or a component is faulty.",
     ),
     ForecastMatch.FOUND: (
-        "Not predictable",
-        "Only a test on the real hardware can find these.",
+        "No forecast",
+        "These problems can be detected only by testing the actual hardware.",
     ),
     ForecastMatch.MISSING: (
         "Not run",
-        "Microsoft supports a cluster only after all tests have run.",
+        "Microsoft supports a cluster only if all validation tests have been run.",
     ),
     ForecastMatch.UNKNOWN: (
         "Not in the forecast",
-        "The forecast does not know these tests or their results. They are shown as reported.",
+        (
+            "Clusterwright does not recognize these tests or their results, so they are shown as "
+            "reported."
+        ),
     ),
     ForecastMatch.BETTER: (
         "Better than expected",
-        "The forecast expected a problem that the test did not report.",
+        "The forecast predicted a problem, but the test did not report one.",
     ),
-    ForecastMatch.KNOWN: ("Passed, not predictable", ""),
+    ForecastMatch.KNOWN: ("Passed (no forecast)", ""),
     ForecastMatch.FORESEEN: ("As expected", ""),
     **{each: (words.capitalize(), "") for each, words in OUTCOME_WORDS.items()},
 }
@@ -124,7 +127,7 @@ class ShownTest:
         return [
             (
                 self.links.url_of(missing[0].subject, missing[0].field),
-                f"{name} of {subjects_label(each.subject for each in missing)}"
+                f"{name} for {subjects_label(each.subject for each in missing)}"
                 if "/" in missing[0].subject
                 else name,
             )
@@ -145,7 +148,10 @@ class TestGroup:
 
 
 ENDINGS = ("htm", "html", "mht", "mhtml", "xml")
-WRONG_ENDING = "A report ends in .htm, .mht or .xml. Upload the file as the cluster wrote it."
+WRONG_ENDING = (
+    "The report must be an .htm, .mht or .xml file. Upload the original file created by "
+    "Test-Cluster."
+)
 
 
 class ValidationForm(UploadForm):
@@ -156,12 +162,14 @@ class ValidationForm(UploadForm):
 
     file = forms.FileField(
         label="Test-Cluster report",
-        help_text='The .htm file "Validation Report…" in '
-        r"C:\Windows\Cluster\Reports on a node. You can also upload .mht and .xml reports.",
+        help_text=(
+            r"Select the “Validation Report…” .htm file from C:\Windows\Cluster\Reports on one of "
+            "the nodes. You can also upload .mht and .xml reports."
+        ),
         allow_empty_file=True,
         validators=[FileExtensionValidator(ENDINGS, WRONG_ENDING)],
         widget=forms.FileInput(attrs={"accept": ",".join(f".{each}" for each in ENDINGS)}),
-        error_messages={"required": "Select the report first."},
+        error_messages={"required": "Select a report to upload."},
     )
 
     name = ""
@@ -196,7 +204,7 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
     files = list(opened.filter_visible(validation.files_of(opened.row)))
     shown = next((each for each in files if report in (None, each.code)), None)
     if report and shown is None:
-        raise Http404("There is no such report.")
+        raise Http404("The report was not found.")
     results = validation.load_validation_report(shown) if shown else None
     expected = forecast(opened.plan, opened.report)
     groups = _groups(opened, expected, results)
@@ -260,5 +268,7 @@ def _store_upload(
     except (validation.NoRoomError, validation.HiddenReportError) as error:
         form.add_error("file", str(error))
         return None
-    messages.success(request, "Report uploaded." if is_new else "This report was already uploaded.")
+    messages.success(
+        request, "Report uploaded." if is_new else "This report has already been uploaded."
+    )
     return stored
