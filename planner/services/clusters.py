@@ -45,7 +45,7 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
             team=row.team,
             plan=plan_of_cluster(plan, part),
             by=by,
-            summary=f"Created for a part of the VMs of {row.title}",
+            summary=f"Created by splitting {row.title} into multiple clusters",
         )
         names = {vm.name.casefold() for vm in part.vms}
         own = [each for each in given if each.name.casefold() in names]

@@ -45,9 +45,9 @@ class KnownModel:
             status = value_text(Certification, "status", found.status) if found else "Not checked"
             facts.append(f"{status} for {version_name(self.version)}.")
         if self.item and self.version in self.item.stale:
-            facts.append("Look it up again.")
+            facts.append("Check the certification again.")
         if self.plans:
-            facts.append(f"In {pluralize(self.plans, 'other plan')}.")
+            facts.append(f"Used in {pluralize(self.plans, 'other plan')}.")
         return " ".join(facts)
 
     def read(self) -> tuple[HardwareModel | None, list[HardwareModel]]:

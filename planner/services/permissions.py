@@ -12,7 +12,7 @@ class NotAllowedError(Exception):
 
     def __init__(self, *, is_guest: bool) -> None:
         self.is_guest = is_guest
-        super().__init__("Your role does not allow this.")
+        super().__init__("Your role does not allow this action.")
 
 
 def authorize(

@@ -85,7 +85,7 @@ def _warning(origin: Origin) -> str:
     revision = "" if origin.revision is None else f"revision {origin.revision} of "
     client = f" for {origin.client.removesuffix('.')}" if origin.client else ""
     return (
-        "This workbook was made for another plan or client. "
-        f"It names {revision}\u201c{origin.title}\u201d{client}. "
-        "Its serial numbers and addresses may belong to other hardware."
+        "This workbook was created for a different plan or client. It refers to "
+        f"{revision}“{origin.title}”{client}. The serial numbers and addresses in it may belong to "
+        "other hardware."
     )

@@ -47,10 +47,11 @@ class CannotReturnError(Exception):
 
     def __init__(self) -> None:
         super().__init__(
-            "Work has been added for the new client since, such as an edit, a proposal, a comment "
-            "or a link, and the former client must not see it. Undo any later edits first. "
-            "Alternatively, an owner can split off the former client\u2019s part as a separate "
-            "plan on the Access page, or confirm there that both are the same client."
+            "The plan cannot be returned to the former client because it now contains work for "
+            "the new client that the former client must not see, such as an edit, a proposal, a "
+            "comment or a link. Undo any later edits first. Alternatively, an owner can use the "
+            "Access page to split the former client's history into a separate plan or to confirm "
+            "that both are the same client."
         )
 
 

@@ -19,8 +19,9 @@ class SharedChangeError(Exception):
 
     def __init__(self, subject: str) -> None:
         super().__init__(
-            f"The {subject} apply to the whole project, and you may edit only part of it. "
-            "Leave them as they were, or ask an editor in the team to change them."
+            f"The {subject} apply to the whole project, but you have permission to edit only part "
+            "of it. Revert your changes to them, or ask an editor on the team to make the "
+            "changes."
         )
 
 
