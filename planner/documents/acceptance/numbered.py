@@ -44,4 +44,4 @@ def numbered_tests(plan: Plan) -> tuple[tuple[str, tuple[AcceptanceTest, ...]], 
 
 
 def _do(test: FailoverTest) -> str:
-    return f"{test.do}\nRepeat this {test.also}." if test.also else test.do
+    return f"{test.do}\nRepeat this test {test.also}." if test.also else test.do

@@ -65,24 +65,39 @@ def intent_steps(plan: Plan) -> Iterator[Step]:
         return
     switches = [each.switch_name for each in intents(plan) if each.virtual_switch]
     yield once(
-        "Set up the network with Network ATC",
+        "Configure networking with Network ATC",
         key="set-up-network-atc",
         script="Add-network-intents.ps1",
-        how="Work at the console or through the BMC. First check that all NICs have a link and the "
-        "driver of their vendor, and that the switch ports have their VLANs, MTU and DCB.",
-        expected="Every intent is Completed on every node"
-        + (f", and the nodes have {and_list(switches)}." if switches else "."),
+        how=(
+            "Perform this step at the console or through the BMC. First, verify that every NIC is "
+            "connected and uses the vendor's driver, and that VLANs, MTU and DCB are configured "
+            "on the switch ports."
+        ),
+        expected="Every intent has the status Completed on every node"
+        + (
+            (
+                f", and {and_list(switches)} {'exists' if len(switches) == 1 else 'exist'} on each "
+                "node."
+            )
+            if switches
+            else "."
+        ),
     )
     adapters = dict.fromkeys(each.network.name for each in own_adapters(plan, plan.connections))
     own = [*(each.name for each in own_switches(plan)), *adapters]
     if own or any(map(behind_switch_or_team, plan.connections)):
         yield each_node(
             plan,
-            "Set the IP addresses of the host adapters",
+            "Assign IP addresses to the host adapters",
             key="assign-host-addresses",
             script="Create-virtual-switches.ps1" if own else "Set-IP-addresses.ps1",
-            how=f"The script also creates {and_list(own)}, which no intent covers." if own else "",
-            expected="The node answers on all its addresses.",
+            how=(
+                f"The script also creates {and_list(own)}, which "
+                f"{'is' if len(own) == 1 else 'are'} not covered by an intent."
+            )
+            if own
+            else "",
+            expected="The node responds on all of its IP addresses.",
             shows="host_addresses",
         )
     yield from after_switches(plan)

@@ -11,14 +11,17 @@ from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.psd1 import Data, is_usable, omit_empty
 from planner.documents.build_steps.vm_data import vm_names
 
-OTHER_SITE = "the other site"
+OTHER_SITE = "the recovery site"
 
 
 def other_site(plan: Plan) -> Phase:
     return Phase(
         id="B-23",
-        title="Copy VMs to the other site",
-        about="Copies do not replace the backup: they also copy deletions and encrypted files.",
+        title="Replicate VMs to the recovery site",
+        about=(
+            "Replication is not a substitute for backups, because deletions and maliciously "
+            "encrypted files are replicated too."
+        ),
         steps=tuple(_steps(plan)),
         facts=("REC-03", "REC-05", "REC-10", "REC-12", "REC-15"),
     )
@@ -68,15 +71,21 @@ def _steps(plan: Plan) -> Iterator[Step]:
             if each.group.down_hours
         ]
         yield once(
-            "Test the recovery",
+            "Test disaster recovery",
             OTHER_SITE,
             key="test-recovery",
-            how="Start one VM of each group there, in a network without a way out: domain "
-            "controllers first, then databases, then applications. Connect their NICs. Note how "
-            "long it takes, and repeat the test twice a year.",
-            expected=f"They run: {join_names(demands, len(demands))}."
+            how=(
+                "At the recovery site, start one VM from each group on an isolated network. Start "
+                "domain controllers first, then databases and then applications. Connect the VMs' "
+                "virtual NICs. Record how long the recovery takes, and repeat the test twice a "
+                "year."
+            ),
+            expected=(
+                "The VMs are running within each group's recovery time objective: "
+                f"{join_names(demands, len(demands))}."
+            )
             if demands
-            else "They run, and the time is noted.",
+            else "The VMs are running at the recovery site, and the recovery time is recorded.",
         )
 
 
@@ -87,20 +96,22 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
         "Prepare both sites for Hyper-V Replica",
         OTHER_SITE,
         key="prepare-replica",
-        how="In each cluster, add the role Hyper-V Replica Broker, with a name of up to 15 "
-        "characters and an IP address. Let it accept replicas, and enable the firewall rule "
-        f"Hyper-V Replica {rule} Listener on every node. The sites need a trusted domain, or "
-        "certificates.",
-        expected="Test-VMReplicationConnection finds the other site from every node.",
+        how=(
+            "In each cluster, add the Hyper-V Replica Broker role, and assign it an IP address "
+            "and a name of up to 15 characters. Configure the broker to accept replication, and "
+            f"enable the Hyper-V Replica {rule} Listener firewall rule on every node. The sites "
+            "must either use a trusted domain or authenticate with certificates."
+        ),
+        expected="Test-VMReplicationConnection can reach the other site from every node.",
     )
     slow = max((each.copy_hours or 0 for each in _by_replica(plan)), default=0)
-    takes = f" The first copy takes about {duration(slow * 60)}." if slow else ""
+    takes = f" The initial replication takes about {duration(slow * 60)}." if slow else ""
     yield once(
-        "Copy the VMs by Hyper-V Replica",
+        "Replicate the VMs with Hyper-V Replica",
         key="replicate-vms",
         script="Copy-VMs-to-other-site.ps1",
-        how=f"Start it in the evening.{takes}",
-        expected="The replication health of every VM is Normal.",
+        how=f"Run the script in the evening.{takes}",
+        expected="Every VM reports a replication health of Normal.",
     )
 
 
@@ -114,40 +125,50 @@ def _step(plan: Plan, each: GroupRecovery) -> Step:
     if each.key == "application":
         members = dict.fromkeys(a.own_copy for vm in each.vms for a in applications_of(plan, vm))
         return once(
-            f"Let the applications of {group} copy themselves",
+            f"Configure application-level replication for {group}",
             OTHER_SITE,
             key=f"replicate-applications:{group}",
-            how=f"Install {join_names(filter(None, members)) or 'another member'} there.",
-            expected="It runs, and its copy is current.",
+            how=(
+                f"Set up {join_names(filter(None, members)) or 'another application instance'} at "
+                "the recovery site."
+            ),
+            expected="The application is running at the recovery site, and its data is up to date.",
         )
     if each.key == "storage_replica":
         return once(
-            f"Replicate the volumes of {group}",
+            f"Replicate the volumes for {group}",
             key=f"replicate-volumes:{group}",
-            how="Run Test-SRTopology for 30 minutes under load, then New-SRPartnership. Each "
-            "volume needs a log volume on flash at both sites.",
-            expected="Get-SRGroup shows continuous replication.",
+            how=(
+                "Run Test-SRTopology under load for 30 minutes, and then run New-SRPartnership. "
+                "Each volume requires a log volume on flash storage at both sites."
+            ),
+            expected="Get-SRGroup reports that the volumes are replicating continuously.",
         )
     if each.key == "array":
         return once(
-            f"Replicate the volumes of {group}",
+            f"Replicate the volumes for {group}",
             ARRAY,
             key=f"replicate-volumes:{group}",
-            how="Follow the vendor's procedure.",
-            expected="The copy is current.",
+            how="Follow the array vendor's replication procedure.",
+            expected="The replica is up to date.",
         )
     if each.key == "azure":
         return once(
-            f"Copy {group} to Azure",
+            f"Replicate {group} to Azure",
             key=f"replicate-to-azure:{group}",
-            how=f"Register the hosts with Azure Site Recovery, and enable replication for {names}. "
-            "The hosts must not have the agent of Azure Backup.",
-            expected="The replication health of every VM is Healthy.",
+            how=(
+                f"Register the hosts with Azure Site Recovery, and enable replication for {names}. "
+                "The Azure Backup agent must not be installed on the hosts."
+            ),
+            expected="Every VM reports a replication health of Healthy.",
         )
     return once(
-        f"Keep a copy of the backup of {group}",
+        f"Configure a backup copy for {group}",
         OTHER_SITE,
         key=f"copy-backup:{group}",
-        how="Let the backup product copy it there, to a place where nobody can overwrite it.",
-        expected="The copy is as new as the backup.",
+        how=(
+            "Configure the backup software to copy the backups to storage at the recovery site "
+            "that cannot be overwritten."
+        ),
+        expected="The copy at the recovery site includes the latest backup.",
     )

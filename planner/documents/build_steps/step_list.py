@@ -11,7 +11,8 @@ from planner.documents.build_steps.script_files import BUILD_NODE
 
 NAME = "steps.psd1"
 HEAD = f"""\
-# The steps of the build plan in their order, for {BUILD_NODE}. Values are in cluster.psd1.
+# This file lists the build steps in the order that {BUILD_NODE} runs them.
+# The plan values are in cluster.psd1.
 """
 ON_ANOTHER_NODE = "Remove-node.ps1"
 REJOIN = "Add-node.ps1"
