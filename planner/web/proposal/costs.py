@@ -58,21 +58,29 @@ class CostForm(forms.Form):
         widget=forms.RadioSelect,
     )
     term = forms.TypedChoiceField(
-        label="Term of VMware",
+        label="VMware subscription term",
         choices=[("", "All"), *((each, pluralize(each, "year")) for each in TERMS)],
         coerce=int,
         empty_value=None,
         required=False,
         widget=forms.RadioSelect,
-        help_text="One year is renewed at today\u2019s price for three and five years.",
+        help_text=(
+            "In the three-year and five-year comparisons, a one-year term is renewed at today's "
+            "price."
+        ),
     )
     least_order = forms.BooleanField(
-        label=f"VMware bills at least {MIN_CORES_PER_ORDER} cores for an order",
+        label=f"VMware requires a minimum order of {MIN_CORES_PER_ORDER} cores",
         required=False,
-        help_text="Not confirmed by VMware: reported by an adviser "
-        f"({MIN_ORDER_PAGE.partition('/')[0]}), and as withdrawn for Europe. Ask your reseller.",
+        help_text=(
+            "VMware has not confirmed this minimum. It was reported by a licensing advisor "
+            f"({MIN_ORDER_PAGE.partition('/')[0]}) and has reportedly been withdrawn in Europe. "
+            "Check with your reseller."
+        ),
     )
-    replaces_hosts = forms.BooleanField(label="Old hosts are replaced anyway", required=False)
+    replaces_hosts = forms.BooleanField(
+        label="Existing hosts need replacing either way", required=False
+    )
 
     def __init__(self, sent: QueryDict | None, overview: MoveOverview, costs: RunningCosts) -> None:
         settings, cores = costs.settings, cores_billed(overview.hosts)
@@ -81,47 +89,58 @@ class CostForm(forms.Form):
         self.costs = costs
         self.fields |= {
             "vmware_cores": integer_field(
-                "Cores that VMware bills",
+                "VMware licensed cores",
                 settings.vmware_cores,
                 minimum=1,
                 required=False,
-                help_text=f"Empty: {cores:,}, from the old hosts."
+                help_text=(
+                    f"Leave blank to use {cores:,}, the number calculated from the existing hosts."
+                )
                 if cores
-                else "The export does not have them. "
-                f"Count at least {MIN_CORES_PER_PROCESSOR} for each processor.",
+                else (
+                    "The inventory file does not include core counts. Count at least "
+                    f"{MIN_CORES_PER_PROCESSOR} cores per processor."
+                ),
             ),
             "months_until_moved": amount_field(
-                "Months to renew VMware for if you move",
+                "VMware renewal needed during migration (months)",
                 settings.months_until_moved,
                 maximum=120,
                 required=False,
-                help_text="VMware sells whole years. "
-                f"Empty: {costs.facts.months_until_moved:g}, from the end of its term to the last "
-                "wave.",
+                help_text=(
+                    "VMware subscriptions are sold in whole years. Leave blank to use "
+                    f"{costs.facts.months_until_moved:g}, the number of months from the end of the "
+                    "subscription to the last migration wave."
+                ),
             ),
             "old_watts": amount_field(
-                "Old hosts, watts in all", settings.old_watts, maximum=MAX_WATTS, required=False
+                "Total power of existing hosts (W)",
+                settings.old_watts,
+                maximum=MAX_WATTS,
+                required=False,
             ),
             "new_watts": amount_field(
-                "New hosts, watts in all",
+                "Total power of new hosts (W)",
                 settings.new_watts,
                 maximum=MAX_WATTS,
                 required=False,
-                help_text=f"Empty: {costs.facts.watts:,g}, from the nodes."
+                help_text=(
+                    f"Leave blank to use {costs.facts.watts:,g} W, the total for the planned nodes."
+                )
                 if costs.facts.watts
-                else "The nodes of the plan do not have them all.",
+                else "The plan does not specify the power consumption of every node.",
             ),
         }
         for key in self.items:
             price = settings.prices.get(key)
             self.fields[key] = amount_field(
-                f"Price of {ITEMS[key].title}",
+                f"Price for {ITEMS[key].title}",
                 price.amount if price and price.currency == settings.currency else None,
                 maximum=1_000_000_000,
                 required=False,
             )
             self.fields[f"{key}_source"] = forms.CharField(
-                label=f"Source of {ITEMS[key].title}",
+                label=f"Price source for {ITEMS[key].title}",
                 initial=price.source if price else "",
                 required=False,
                 max_length=200,
@@ -151,13 +170,13 @@ class CostForm(forms.Form):
             is_open = not is_final and key not in OPTIONAL
             state = "Missing" if is_open else ""
             if price and not is_final:
-                state = f"{price.amount_text}, an adviser\u2019s figure"
+                state = f"{price.amount_text} (advisor's estimate)"
             elif price:
                 state = price.origin if price.kind == "list" else price.day
                 if price.kind == "list":
                     state = f"{price.amount_text}, {state}"
                 if why := price.why_old(today):
-                    is_open, state = True, f"{state}: {why}, check it"
+                    is_open, state = True, f"{state}. Check this price because it is {why}."
             yield ShownPrice(
                 ITEMS[key].title, ITEMS[key].unit, self[key], self[f"{key}_source"], state, is_open
             )
@@ -275,7 +294,7 @@ class Comparison:
         for change, changed in costs.others() if self.last.saved is not None else ():
             other = _periods(move_costs(self.offer, running_costs(changed)), changed.years)[-1]
             if other.saved is not None:
-                figure = ", at an adviser\u2019s figure" * changed.has_estimates
+                figure = " (based on an advisor's estimate)" * changed.has_estimates
                 self.others.append((f"{change}{figure}", other))
 
     @property
@@ -304,7 +323,10 @@ def _warn_about_work_days(offer: Offer, overview: MoveOverview) -> str:
     if not days or 8 * days >= vms:
         return ""
     needed = math.ceil(vms / 8)
-    return f"{days:g} days: to check each of {vms:,} VMs for an hour takes {needed:,}"
+    return (
+        f"Checking {vms:,} VMs at one hour each takes {pluralize(needed, 'day')}, but the proposal "
+        f"includes only {days:g}."
+    )
 
 
 def _periods(rows: Sequence[MoveCost], years: Sequence[int]) -> list[Period]:

@@ -21,12 +21,12 @@ class ReviewRequestForm(forms.Form):
     )
     wanted_by = forms.DateField(
         label="Due date (optional)",
-        help_text="The reviewers see it with the request.",
+        help_text="Reviewers will see this date in the request.",
         required=False,
         widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
     )
     note = forms.CharField(
-        label="Message to the reviewers (optional)",
+        label="Message to reviewers (optional)",
         max_length=4000,
         required=False,
         widget=TEXT,
@@ -50,7 +50,7 @@ class ReviewForm(forms.Form):
         """Require a comment if the reviewer requests changes."""
         found = super().clean() or self.cleaned_data
         if found.get("answer") == Review.Answer.RETURNED and not found.get("comment"):
-            self.add_error("comment", "Enter what has to be changed.")
+            self.add_error("comment", "Describe the changes that are needed.")
         return found
 
 
@@ -59,7 +59,10 @@ class WithdrawReleaseForm(forms.Form):
 
     because = forms.CharField(
         label="Reason",
-        help_text="Only your team sees it. The PDF verifies as withdrawn.",
+        help_text=(
+            "Only your team can see the reason. Anyone who verifies the PDF will see that it has "
+            "been withdrawn."
+        ),
         max_length=1000,
         widget=TEXT,
     )

@@ -80,11 +80,17 @@ class PriceForm(RowForm):
             if named and name not in self.errors and "currency" not in self.errors:
                 given["currency"] = given.get("currency") or named
                 if named != given["currency"]:
-                    message = f"This amount is in {named}, the row in {given['currency']}."
-                    self.add_error(name, f"{message} Use one currency.")
+                    message = (
+                        f"This amount is in {named}, but the row's currency is {given['currency']}."
+                    )
+                    self.add_error(name, f"{message} Use the same currency for the whole row.")
         for name in ("cores", "memory_gib"):
             if given.get(name) and given.get("kind") not in (None, "server"):
-                self.add_error(name, "Only a server has this. Select the type Server, or clear it.")
+                self.add_error(
+                    name,
+                    "This value applies only to servers. Set “Type” to “Server”, or clear the "
+                    "value.",
+                )
         return given
 
 
@@ -104,10 +110,15 @@ def _texts(price: ListedPrice) -> dict[str, str]:
 
 def _marks(price: ListedPrice, today: date) -> dict[str, str]:
     if price.is_old(today):
-        return {"valid_until": f"Old price: valid until {written_date(price.valid_until)}"}
+        return {"valid_until": f"This price expired on {written_date(price.valid_until)}."}
     if price.valid_until or not price.priced_on or (today - price.priced_on).days <= DAYS_CURRENT:
         return {}
-    return {"cents": f"Check it: entered on {written_date(price.priced_on)}"}
+    return {
+        "cents": (
+            f"This price was entered on {written_date(price.priced_on)}. Check that it is still "
+            "current."
+        )
+    }
 
 
 @plan_page

@@ -28,12 +28,12 @@ def _text(label: str, *, required: bool = True) -> forms.CharField:
         max_length=LONGEST,
         required=required,
         widget=forms.Textarea,
-        error_messages={"required": "Enter a text."},
+        error_messages={"required": "Enter the text."},
     )
 
 
 def _make_chosen_field() -> forms.BooleanField:
-    return forms.BooleanField(label="In new proposals", required=False, initial=True)
+    return forms.BooleanField(label="Use by default", required=False, initial=True)
 
 
 class TextForm(RowForm):
@@ -55,8 +55,8 @@ class TextForm(RowForm):
 class GoalForm(TextForm):
     """A grid row for a client goal and how to prove that it was met."""
 
-    title = forms.CharField(label="Goal", max_length=200, widget=forms.Textarea)
-    text = _text("How we prove it", required=False)
+    title = forms.CharField(label="Objective", max_length=200, widget=forms.Textarea)
+    text = _text("Success criteria", required=False)
     chosen = _make_chosen_field()
     field_order = ("title", "text", "chosen")
 
@@ -69,11 +69,11 @@ class TermForm(TextForm):
 
 
 GRIDS: tuple[tuple[str, str, str, type[TextForm]], ...] = (
-    (Kind.GOAL, "Goals", "goal", GoalForm),
-    (Kind.OUR_DUTY, "What we do", "duty", TextForm),
-    (Kind.CLIENT_DUTY, "What the client does", "duty", TextForm),
+    (Kind.GOAL, "Objectives", "objective", GoalForm),
+    (Kind.OUR_DUTY, "Our responsibilities", "responsibility", TextForm),
+    (Kind.CLIENT_DUTY, "Client responsibilities", "responsibility", TextForm),
     (Kind.ASSUMPTION, "Assumptions", "assumption", TextForm),
-    (Kind.EXCLUSION, "Not included", "exclusion", TextForm),
+    (Kind.EXCLUSION, "Exclusions", "exclusion", TextForm),
     (Kind.TERM, "Terms", "term", TermForm),
 )
 
@@ -98,12 +98,13 @@ def page(request: PageRequest, pk: int) -> HttpResponse:
             standard_texts.save_texts(team=team, texts=texts, seen=seen, by=request.user)
         except standard_texts.StaleTextsError:
             fault = (
-                "Not saved: a colleague has changed the texts. Your input is kept; save again to "
-                "replace their changes."
+                "Your changes were not saved because a colleague changed the standard texts while "
+                "you were editing. Your entries are still in the form. Save again to overwrite "
+                "your colleague's changes."
             )
             seen = standard_texts.texts_digest(stored)
         else:
-            messages.success(request, f"{pluralize(len(texts), 'text')} saved.")
+            messages.success(request, f"{pluralize(len(texts), 'standard text')} saved.")
             return redirect("team-texts", pk)
     context = {
         "team": team,
