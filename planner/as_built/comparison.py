@@ -141,15 +141,19 @@ def _doubts(plan: Plan, report: ClusterReport) -> tuple[str, ...]:
     planned = {node.name.casefold(): node.name for node in plan.nodes}
     seen = {name.casefold(): name for name in report.node_names}
     if not planned:
-        raise OtherClusterError("The plan has no nodes yet, so there is nothing to compare with.")
+        raise OtherClusterError(
+            "The cluster cannot be compared with the plan because the plan has no nodes yet."
+        )
     same_cluster = report.name.casefold() == (plan.cluster.name or "").casefold()
     if planned.keys().isdisjoint(seen) and not same_cluster:
         raise OtherClusterError(
-            f"The report is about {report.name} with {join_names(seen.values())}, the plan about "
-            f"{plan.cluster.name or 'a cluster'} with {join_names(planned.values())}."
+            f"The report is for {report.name} ({join_names(seen.values())}), but the plan is for "
+            f"{plan.cluster.name or 'a different cluster'} ({join_names(planned.values())})."
         )
     if planned.keys().isdisjoint(seen):
-        return (f"{report.name} has other nodes than the plan: {join_names(seen.values())}.",)
+        return (
+            f"None of the nodes in {report.name} ({join_names(seen.values())}) are in the plan.",
+        )
     return ()
 
 
@@ -173,13 +177,19 @@ def _equal_updates(differing: Sequence[Change]) -> dict[int, Change]:
 
 
 def _update_notes(updated: Iterable[Change]) -> list[Note]:
-    labels = {"Node.update_level": "updates", "Node.firmware": "firmware"}
+    labels = {"Node.update_level": "update level", "Node.firmware": "firmware"}
     texts: dict[str, None] = {}
     for change in updated:
         what = labels.get(
-            name_of(change), f"drivers of {getattr(change.location.items[-1], 'model', 'NICs')}"
+            name_of(change),
+            f"{getattr(change.location.items[-1], 'model', None) or 'adapter'} driver",
         )
-        texts[f"All nodes have the same {what}: {change.after}, planned {change.before}."] = None
+        texts[
+            (
+                f"All nodes have the same {what} ({change.after}), but the plan specifies "
+                f"{change.before}."
+            )
+        ] = None
     return [Note("updates", text) for text in texts]
 
 
@@ -259,7 +269,7 @@ def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
 
 
 def summary(result: AsBuilt) -> str:
-    """Summarize a comparison: ``8 deviations: 2 unsupported, 5 risks, 1 recommendation``."""
+    """Summarize a comparison: ``8 differences: 2 unsupported, 5 risks, 1 recommendation``."""
     labels = {
         "blocker": "blocker",
         "unsupported": "unsupported",
@@ -268,9 +278,9 @@ def summary(result: AsBuilt) -> str:
     }
     count = len(result.deviations)
     if not count:
-        return "No deviation"
+        return "No differences"
     parts = [
         f"{n} unsupported" if level == "unsupported" else pluralize(n, labels[level])
         for level, n in result.counts.items()
     ]
-    return f"{pluralize(count, 'deviation')}: {', '.join(parts)}"
+    return f"{pluralize(count, 'difference')}: {', '.join(parts)}"

@@ -17,18 +17,18 @@ from planner.importers.cluster_report import Remark, RemarkKind, UnevenValue
 from planner.rules import Level
 from planner.schema import Interface, Nic, Node, Vm
 
-MISSING = "The planned redundancy or capacity is not there."
-UNEVEN = "VMs behave differently there, or cannot move there."
-UNPROTECTED = "The plan protects against this failure; the cluster does not any more."
-NEW = "It is not in the plan: capacity and recovery were not checked with it."
-RESIZED = "Capacity was checked again with this size."
-REPLACED = "Update the documentation of the hardware."
+MISSING = "The cluster has less redundancy or capacity than planned."
+UNEVEN = "VMs behave differently on the affected nodes or cannot be migrated to them."
+UNPROTECTED = "The cluster no longer has the protection that the plan specifies."
+NEW = "The plan's capacity and recovery checks did not account for this addition."
+RESIZED = "Capacity was rechecked using the actual size."
+REPLACED = "Update the hardware documentation."
 CHANGED = "The cluster does not behave as planned."
 
 HINTS = {
-    "Node.memory_gib": "Look for a failed module.",
-    "Drive.count": "Look for a failed drive.",
-    "Nic.speed_gbps": "Look at the cable, the module and the switch port.",
+    "Node.memory_gib": "Check for a failed memory module.",
+    "Drive.count": "Check for a failed drive.",
+    "Nic.speed_gbps": "Check the cable, the transceiver and the switch port.",
 }
 MANY = 20  # objects reported individually; more are combined into one line
 
@@ -195,7 +195,8 @@ def _draft(group: Sequence[Change]) -> Draft:
     draft = _local_disks(group) or _many_vms(group) or _item(first)
     if draft is None and name in UPDATES and len({change.after for change in group}) > 1:
         found = dict.fromkeys(str(change.after) for change in group)
-        what = {"Node.update_level": "updates", "Node.firmware": "firmware"}.get(name, "drivers")
+        labels = {"Node.update_level": "update levels", "Node.firmware": "firmware versions"}
+        what = labels.get(name, "driver versions")
         of = f" for {inner[-1]}" if inner else ""
         text = f"{join_names(tops)} have different {what}{of}: {join_names(found)}."
         draft = Draft(
@@ -224,8 +225,11 @@ def _draft(group: Sequence[Change]) -> Draft:
 
 def _hardware(group: Sequence[Change], tops: list[str], inner: list[str]) -> str:
     found = [value_text(change.part, change.field, change.after) for change in group]
-    be = "are" if len(tops) > 1 else "is"
-    return f"{place_text(tops, inner)} {be} another model, or was replaced: {join_names(found)}."
+    have, do = ("have", "do") if len(tops) > 1 else ("has", "does")
+    return (
+        f"{place_text(tops, inner)} {have} been replaced or {do} not match the planned model. The "
+        f"cluster reports {join_names(found)}."
+    )
 
 
 def _classify_change(change: Change) -> tuple[Level, str]:
@@ -243,7 +247,7 @@ def _classify_change(change: Change) -> tuple[Level, str]:
     if name in HARDWARE:
         return Level.ADVICE, REPLACED
     if change.field == "name":
-        return Level.ADVICE, "Rename it in the plan."
+        return Level.ADVICE, "Update the name in the plan."
     is_risky = name in TRAFFIC_CLASSES or section_of_change(change) in RISKY_SECTIONS
     return (Level.RISK if is_risky else Level.ADVICE), CHANGED
 
@@ -278,8 +282,8 @@ def _local_disks(group: Sequence[Change]) -> Draft | None:
         each.before for each in group if name_of(each) == "VmDisk.volume" and each.before
     )
     place = str(own.after).removeprefix("disk on ")
-    text = f"{vm.name} has disks on drive {place}."
-    consequence = "It stops with this node, and cannot move to another one."
+    text = f"{vm.name} stores virtual disks on local drive {place}."
+    consequence = "The VM cannot be migrated to another node and will stop if this node fails."
     draft = Draft("", Level.RISK, text, join_names(volumes), consequence, path("vms", vm.name))
     if volumes:
         folder = f"C:\\ClusterStorage\\{next(iter(volumes))}\\{vm.name}"
@@ -303,9 +307,18 @@ def _many_vms(group: Sequence[Change]) -> Draft | None:
     names = join_names(item_name(change.after or change.before) for change in group)
     count = f"{len(group):,} {item_kind(first.part, len(group))}"
     if first.came:
-        return Draft("", Level.ADVICE, f"{count} are not in the plan: {names}.", "", NEW, "")
+        return Draft(
+            "",
+            Level.ADVICE,
+            f"The cluster has {count} that are not in the plan: {names}.",
+            "",
+            NEW,
+            "",
+        )
     level = Level.ADVICE if first.part is Vm else Level.RISK
-    return Draft("", level, f"The cluster does not have {count}: {names}.", "", MISSING, "")
+    return Draft(
+        "", level, f"{count} in the plan were not found on the cluster: {names}.", "", MISSING, ""
+    )
 
 
 def _item(change: Change) -> Draft | None:
@@ -314,24 +327,28 @@ def _item(change: Change) -> Draft | None:
         return None
     item = change.after if change.came else change.before
     kind, name, subject = item_kind(change.part), item_name(item), subject_of(change)
-    owner = f" of {item_name(change.location.items[0])}" if len(change.location.items) > 1 else ""
+    owner = f" on {item_name(change.location.items[0])}" if len(change.location.items) > 1 else ""
     if change.came:
-        text = f"{name}{owner} is not in the plan: {_values(item)}."
+        text = f"{name}{owner} was found on the cluster but is not in the plan ({_values(item)})."
         is_part_of_node = (
             isinstance(change.location.items[0], Node) and len(change.location.items) > 1
         )
         return Draft("", Level.ADVICE, text, "", CHANGED if is_part_of_node else NEW, subject)
     if change.part is Vm:
-        text = f"The cluster has no VM {name}."
+        text = f"The VM {name} was not found on the cluster."
         return Draft(
             "",
             Level.ADVICE,
             text,
             _values(item),
-            "Remove it from the plan, or restore it.",
+            "Restore the VM or remove it from the plan.",
             subject,
         )
-    text = f"{name}{owner} is missing." if owner else f"The cluster has no {kind} {name}."
+    text = (
+        f"{name}{owner} is missing."
+        if owner
+        else f"The {kind} {name} was not found on the cluster."
+    )
     return Draft("", Level.RISK, text, _values(item), MISSING, subject)
 
 
@@ -343,16 +360,16 @@ def _values(item: Any) -> str:
         texts = [
             pluralize(item.vcpus, "vCPU") if item.vcpus else "",
             value_text(Vm, "memory_gib", item.memory_gib) if item.memory_gib else "",
-            f"{size:,.0f} GiB of disks{f' on {join_names(volumes)}' if volumes else ''}"
+            f"{size:,.0f} GiB of storage{f' on {join_names(volumes)}' if volumes else ''}"
             if size
             else "",
             "" if item.highly_available else "not highly available",
         ]
-        return ", ".join(filter(None, texts)) or "no values"
+        return ", ".join(filter(None, texts)) or "no details available"
     cells = [
         cell for leaf, cell in labelled_values(item, omit=("name", "certification")) if cell.decided
     ]
-    return ", ".join(f"{cell.label} {cell.text}" for cell in cells[:4]) or "no values"
+    return ", ".join(f"{cell.label}: {cell.text}" for cell in cells[:4]) or "no details available"
 
 
 def _quote_powershell(text: str) -> str:
@@ -397,7 +414,7 @@ def draft_of_remark(remark: Remark) -> Draft:
     is_fault = remark.kind is RemarkKind.FAULT
     level = Level.RISK if is_fault else Level.ADVICE
     consequence = remark.advice or (
-        MISSING if is_fault else "Rename it in the plan, or on the node."
+        MISSING if is_fault else "Change the name in the plan or on the node so that they match."
     )
     key = f"{remark.subject}:{remark.topic}".casefold()
     script = "Connect-iSCSI.ps1" if "session" in remark.topic else ""
@@ -423,7 +440,7 @@ def draft_of_uneven(values: Sequence[UnevenValue], part: type) -> Draft:
         for found, nodes in others
     ]
     if as_planned and planned:
-        planned = f"{planned}, as on {join_names(as_planned)}"
+        planned = f"{planned}, as configured on {join_names(as_planned)}"
     key = f"{name}:{','.join(each.subject for each in values)}:uneven".casefold()
     script = SCRIPTS.get(name) or SCRIPTS.get(part.__name__, "")
     text = " ".join(sentences)

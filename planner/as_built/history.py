@@ -30,7 +30,7 @@ def with_history(result: AsBuilt, before: AsBuilt | None) -> AsBuilt:
         solved=tuple(Note(each.key, each.text) for each in gone if each not in hidden),
         not_read=(
             *result.not_read,
-            *(Note(each.key, f"Not read again: {each.text}") for each in hidden),
+            *(Note(each.key, f"Could not be rechecked: {each.text}") for each in hidden),
         ),
     )
 

@@ -12,8 +12,8 @@ from planner.rules import Level
 
 FORMAT = "cluster-deviations/1"
 NOT_VISIBLE = (
-    "Windows does not show cables, switch ports, racks, power, the inside of storage arrays, "
-    "firmware of NICs and certification. Check them with the acceptance checklist."
+    "Windows does not report cabling, switch ports, racks, power, storage array internals, NIC "
+    "firmware or certification status. Use the acceptance checklist to verify these items."
 )
 
 

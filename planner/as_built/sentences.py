@@ -11,126 +11,138 @@ from planner.core.labels import label, lower_first
 SENTENCES: dict[str, dict[str, str]] = {
     "Plan.windows_server": {"": "The cluster runs {value}."},
     "Node.windows_server": {"": "{where} {run} {value}."},
-    "Cluster.name": {"": "The cluster is called {value}."},
-    "Cluster.upgrade_from": {"": "The upgrade from {value} is not finished."},
+    "Cluster.name": {"": "The cluster is named {value}."},
+    "Cluster.upgrade_from": {"": "The upgrade from {value} has not been completed."},
     "Network.mtu": {"": "{where} {have} an MTU of {value}."},
     "Network.vlan": {"": "{where} {use} VLAN {value}."},
     "Network.dhcp": {
-        "on": "{where} {have} addresses from DHCP.",
-        "off": "{where} {have} static addresses.",
+        "on": "{where} {use} DHCP addresses.",
+        "off": "{where} {use} static IP addresses.",
     },
     "Network.dns_registration": {
         "on": "{where} {be} registered in DNS.",
         "off": "{where} {be} not registered in DNS.",
     },
     "Network.gateway": {"none": "{where} {have} no default gateway."},
-    "Network.metric": {"none": "{where} {have} an automatic interface metric."},
+    "Network.metric": {"none": "{where} {use} an automatic interface metric."},
     "VirtualSwitch.allow_management_os": {
         "on": "{where} {be} shared with the management OS.",
         "off": "{where} {be} not shared with the management OS.",
     },
     "Node.memory_gib": {"": "{where} {have} {value} of memory."},
-    "Node.serial": {"": "{where} {be} another server: serial number {value}."},
+    "Node.serial": {"": "{where} {be} a different server than planned (serial number {value})."},
     "Node.tpm": {"": "{where} {have} TPM {value}."},
-    "Node.ecc_memory": {"off": "{where} {have} memory without ECC."},
-    "Processor.sockets": {"": "{where} {have} {value} processors."},
-    "Processor.cores_per_socket": {"": "{where} {have} {value} cores per socket."},
+    "Node.ecc_memory": {"off": "{where} {have} non-ECC memory."},
+    "Processor.sockets": {"": "{where} {have} {value} processor{s}."},
+    "Processor.cores_per_socket": {"": "{where} {have} {value} core{s} per socket."},
     "Nic.speed_gbps": {"": "{where} {be} connected at {value}."},
-    "Nic.team": {"": "{where} {be} in the team {value}.", "none": "{where} {be} in no team."},
+    "Nic.team": {
+        "": "{where} {be} a member of the {value} team.",
+        "none": "{where} {be} not a member of any team.",
+    },
     "Hba.wwpn": {"": "{where} {have} the WWPN {value}."},
-    "Interface.address": {"": "{where} {have} the address {value}."},
-    "Drive.count": {"": "{owner} {owner_have} {value} {drives} drives."},
+    "Interface.address": {"": "{where} {have} the IP address {value}."},
+    "Drive.count": {"": "{owner} {owner_have} {value} {drives} drive{s}."},
     "Storage.type": {"": "The cluster uses {value} storage."},
     "Mpio.enabled": {
         "on": "MPIO is installed.",
         "off": "MPIO is not installed.",
     },
     "Witness.type": {
-        "disk": "The quorum witness is a disk.",
-        "disk_only": "Only the witness disk has a vote.",
-        "file_share": "The quorum witness is a file share.",
-        "cloud": "The quorum witness is a cloud witness.",
-        "usb": "The quorum witness is a share on a router or NAS.",
+        "disk": "The cluster uses a disk witness.",
+        "disk_only": "Only the witness disk has a quorum vote.",
+        "file_share": "The cluster uses a file share witness.",
+        "cloud": "The cluster uses a cloud witness.",
+        "usb": "The cluster uses a file share witness on a router or NAS device.",
         "none": "The cluster has no quorum witness.",
     },
-    "Quorum.no_vote": {"": "{value} {value_have} no vote.", "none": "Every node has a vote."},
-    "Quorum.dynamic_quorum": {"on": "Dynamic quorum is on.", "off": "Dynamic quorum is off."},
+    "Quorum.no_vote": {
+        "": "{value} {value_have} no quorum vote.",
+        "none": "Every node has a quorum vote.",
+    },
+    "Quorum.dynamic_quorum": {
+        "on": "Dynamic quorum is enabled.",
+        "off": "Dynamic quorum is disabled.",
+    },
     "LiveMigration.networks": {"": "Live migration uses {value}."},
-    "LiveMigration.simultaneous": {"": "A node runs {value} live migrations at a time."},
+    "LiveMigration.simultaneous": {"": "Hyper-V allows {value} live migration{s} at a time."},
     "LiveMigration.processor_compatibility": {
         "on": "VMs run in processor compatibility mode.",
         "off": "VMs do not run in processor compatibility mode.",
     },
-    "Vm.count": {"": "The cluster has {value} VMs of {where}."},
-    "Vm.vcpus": {"": "{where} {have} {value} vCPUs."},
+    "Vm.count": {"": "The cluster has {value} instance{s} of {where}."},
+    "Vm.vcpus": {"": "{where} {have} {value} vCPU{s}."},
     "Vm.memory_gib": {"": "{where} {have} {value} of memory."},
     "Vm.dynamic_memory": {
-        "": "{where} {have} Dynamic Memory.",
-        "none": "{where} {have} fixed memory.",
+        "": "{where} {use} Dynamic Memory.",
+        "none": "{where} {use} static memory.",
     },
     "Vm.highly_available": {
         "on": "{where} {be} highly available.",
         "off": "{where} {be} not highly available.",
     },
-    "Vm.owners": {"": "{where} may run only on {value}.", "none": "{where} may run on every node."},
+    "Vm.owners": {"": "{where} can run only on {value}.", "none": "{where} can run on any node."},
     "Vm.depends_on": {
         "": "{where} {start} after {value}.",
-        "none": "{where} {start} without waiting.",
+        "none": "{where} {start} without waiting for other VMs.",
     },
     "Vm.anti_affinity": {
-        "": "{where} {be} kept apart from others ({value}).",
-        "none": "{where} may run on the same node.",
+        "": "{where} {be} in the anti-affinity group “{value}”.",
+        "none": "{where} {be} not in an anti-affinity group.",
     },
-    "Vm.priority": {"": "{where} {have} startup priority {value}."},
+    "Vm.priority": {"": "The startup priority of {where} is set to “{value}”."},
     "Vm.guest_os": {"": "{where} {run} {value}."},
     "Vm.virtual_tpm": {
         "on": "{where} {have} a virtual TPM.",
         "off": "{where} {have} no virtual TPM.",
     },
-    "VmDisk.size_gib": {"": "{where} {have} {value}."},
-    "VmDisk.volume": {"": "{where} {be} on {value}."},
+    "VmDisk.size_gib": {"": "{where} {be} {value} in size."},
+    "VmDisk.volume": {"": "{where} {be} stored on {value}."},
     "VmNic.vlan": {"": "{where} {use} VLAN {value}."},
     "VmNic.virtual_switch": {
         "": "{where} {be} connected to {value}.",
-        "none": "{where} {be} not connected.",
+        "none": "{where} {be} not connected to a virtual switch.",
     },
-    "Volume.size_gib": {"": "{where} {have} {value}."},
+    "Volume.size_gib": {"": "{where} {be} {value} in size."},
     "Volume.bitlocker": {
         "on": "{where} {be} encrypted with BitLocker.",
         "off": "{where} {be} not encrypted with BitLocker.",
     },
     "Host.domain_controller_role": {
-        "on": "The nodes are domain controllers.",
-        "off": "The nodes are no domain controllers.",
+        "on": "The domain controller role is installed.",
+        "off": "The domain controller role is not installed.",
     },
     "Host.other_roles": {
-        "": "The nodes have other roles: {value}.",
-        "none": "The nodes have no other roles.",
+        "": "Additional server roles ({value}) are installed.",
+        "none": "No additional server roles are installed.",
     },
     "Host.remote_registry": {
-        "on": "The Remote Registry service can start.",
+        "on": "The Remote Registry service is enabled.",
         "off": "The Remote Registry service is disabled.",
     },
     "Host.ntlm_blocked": {"on": "NTLM is blocked.", "off": "NTLM is not blocked."},
-    "Host.automount": {"on": "Automount is on.", "off": "Automount is off."},
+    "Host.automount": {"on": "Automount is enabled.", "off": "Automount is disabled."},
     "Host.smb_bindings": {
-        "on": "Cluster networks have client and server of SMB.",
-        "off": "Cluster networks lack client or server of SMB.",
+        "on": "The SMB client and server are enabled for all cluster networks.",
+        "off": "The SMB client or server is disabled for at least one cluster network.",
     },
 }
 # Texts for a planned value of true and of false, where "on" and "off" would not fit the sentence.
 PLANNED = {
-    "Host.domain_controller_role": ("domain controllers", "no domain controllers"),
+    "Host.domain_controller_role": (
+        "domain controller role installed",
+        "no domain controller role",
+    ),
     "Host.ntlm_blocked": ("blocked", "not blocked"),
-    "Host.remote_registry": ("it can start", "disabled"),
-    "Host.smb_bindings": ("client and server of SMB", "without client or server of SMB"),
+    "Host.remote_registry": ("enabled", "disabled"),
+    "Host.smb_bindings": ("SMB client and server enabled", "SMB client or server disabled"),
     "Mpio.enabled": ("installed", "not installed"),
-    "Network.dhcp": ("addresses from DHCP", "static addresses"),
+    "Network.dhcp": ("DHCP addresses", "static IP addresses"),
     "Network.dns_registration": ("registered", "not registered"),
-    "Node.ecc_memory": ("ECC memory", "memory without ECC"),
+    "Node.ecc_memory": ("ECC memory", "non-ECC memory"),
     "VirtualSwitch.allow_management_os": ("shared", "not shared"),
     "Vm.highly_available": ("highly available", "not highly available"),
-    "Vm.virtual_tpm": ("with a virtual TPM", "without a virtual TPM"),
+    "Vm.virtual_tpm": ("virtual TPM enabled", "no virtual TPM"),
     "Volume.bitlocker": ("encrypted", "not encrypted"),
 }
 # Singular and plural forms: {have} is "has" after "HV01" and "have" after "HV01 and HV02".
@@ -145,13 +157,15 @@ NAMES = 4
 
 
 def place_text(tops: list[str], inner: list[str]) -> str:
-    """Format object names for a sentence, such as ``HV01 and HV02`` or ``SET-1 of HV01``.
+    """Format object names for a sentence, such as ``HV01 and HV02`` or ``SET-1 on HV01``.
 
     ``tops`` names top-level objects, such as nodes. ``inner`` is the path to an object inside them,
     and may be empty.
     """
     owners = join_names(tops, NAMES)
-    return f"{inner[-1]} of {owners}" if inner else owners
+    if inner and " on " in inner[-1]:  # an IP interface, such as "Management on SET-1"
+        return f"{inner[-1]} ({owners})"
+    return f"{inner[-1]} on {owners}" if inner else owners
 
 
 def value_sentence(
@@ -165,7 +179,7 @@ def value_sentence(
     inner = inner or []
     where, text = place_text(tops, inner), value_text(part, field, value)
     if field == "name" and tops:
-        return f"{where} is now called {value}."
+        return f"{where} has been renamed to {value}."
     forms = SENTENCES.get(f"{part.__name__}.{field}", {})
     if isinstance(value, bool):
         key = "on" if value else "off"
@@ -181,6 +195,7 @@ def value_sentence(
     return form.format(
         where=where,
         value=text,
+        s="" if value == 1 else "s",
         owner=join_names(tops, NAMES),
         owner_have=VERBS["have"][len(tops) > 1],
         value_have=VERBS["have"][isinstance(value, tuple) and len(value) > 1],
@@ -193,9 +208,9 @@ def _by_label(part: type, field: str, value: Any, text: str, where: str) -> str:
     name = label(part.__name__, field)
     if isinstance(value, bool):
         state = "on" if value else "off"
-        return f"{name} is {state}{f' for {where}' if where else ''}."
-    of = f" of {where}" if where else ""
-    return f"{name}{of} is not set." if value in (None, ()) else f"{name}{of} is {text}."
+        return f"“{name}” is turned {state}{f' for {where}' if where else ''}."
+    of = f" for {where}" if where else ""
+    return f"“{name}” is not set{of}." if value in (None, ()) else f"“{name}” is set to {text}{of}."
 
 
 def planned_text(part: type, field: str, value: Any) -> str:
@@ -214,7 +229,7 @@ def planned_text(part: type, field: str, value: Any) -> str:
             "file_share": "file share witness",
         }.get(value, text)
     if (part.__name__, field) == ("Quorum", "no_vote"):
-        return f"no vote for {text}" if value else "a vote for every node"
+        return f"no quorum vote for {text}" if value else "a quorum vote for every node"
     if (part.__name__, field) == ("Vm", "anti_affinity"):
-        return "kept apart" if value else "may run together"
+        return "kept on separate nodes" if value else "no anti-affinity group"
     return text

@@ -39,11 +39,20 @@ def read_applications(data: bytes) -> tuple[ListedVm, ...]:
     table = max(lists, key=lambda each: (_count_known_headers(each.headers), len(each.rows)))
     places = {header.key: index for index, header in enumerate(_parse_vm_headers(table.headers))}
     if missing := [header for key, header in COLUMNS.items() if key not in places]:
-        are = "is" if len(missing) == 1 else "are"
-        fault = f"{and_list(missing)} {are} missing. Name the columns VM and Application."
+        are = "column is" if len(missing) == 1 else "columns are"
+        fault = (
+            f"the {and_list(missing)} {are} missing. The list needs columns named “VM” and "
+            "“Application”."
+        )
         raise FaultyListError([ListFault(table.first - 1, "", fault)])
     if len(table.rows) > MAX_ROWS:
-        raise FaultyListError([ListFault(MAX_ROWS, "", f"a list has at most {MAX_ROWS:,} rows.")])
+        raise FaultyListError(
+            [
+                ListFault(
+                    MAX_ROWS, "", f"the list has more than {MAX_ROWS:,} rows, which is the maximum."
+                )
+            ]
+        )
     headers = [plain_header(each) for each in table.headers]
     level_index = (
         headers.index(plain_header(CRITICALITY)) if plain_header(CRITICALITY) in headers else None
@@ -55,12 +64,18 @@ def read_applications(data: bytes) -> tuple[ListedVm, ...]:
         ]
         vm, application, level = cells
         if level.casefold() not in ("", *LEVELS):
-            hint = f"is no criticality: write {', '.join(LEVELS[:-1])} or {LEVELS[-1]}."
-            faults.append(ListFault(number, CRITICALITY, f'"{level}" {hint}'))
+            hint = f"is not a valid criticality. Enter {', '.join(LEVELS[:-1])} or {LEVELS[-1]}."
+            faults.append(ListFault(number, CRITICALITY, f"“{level}” {hint}"))
         elif vm and application:
             listed.append(ListedVm(vm, application[:100], level.casefold()))
     if not (listed or faults):
-        faults.append(ListFault(table.first, "", "no VM has an application. Enter them."))
+        faults.append(
+            ListFault(
+                table.first,
+                "",
+                "none of the VMs is assigned to an application. Fill in the “Application” column.",
+            )
+        )
     if faults:
         raise FaultyListError(faults)
     return tuple(listed)

@@ -30,12 +30,17 @@ OPTIONAL = frozenset({"Script", "Message", "Account"})
 RESULTS = ("done", "failed", "restart", "skipped")
 
 TOO_LARGE = (
-    f"it is larger than {MAX_BYTES // 1024 // 1024} MiB, and no record is. Upload record-NODE.csv "
-    "as Build-node.ps1 wrote it."
+    f"this file is larger than {MAX_BYTES // 1024 // 1024} MiB, which is too large for a build "
+    "log. Upload the original record-NODE.csv file that Build-node.ps1 created."
 )
-OTHER_FILE = "it is not a record of Build-node.ps1, whose name is record-NODE.csv."
-TOO_LONG = f"it has more than {MAX_LINES:,} lines. Keep only the lines since the last upload."
-UNCHANGED = "Upload the file as Build-node.ps1 wrote it."
+OTHER_FILE = (
+    "this file is not a build log. Upload the record-NODE.csv file that Build-node.ps1 created."
+)
+TOO_LONG = (
+    f"this file has more than {MAX_LINES:,} lines. Keep only the lines that were added since the "
+    "last upload."
+)
+UNCHANGED = "Upload the original file that Build-node.ps1 created."
 TIME = re.compile(
     r"(?P<day>.*?)[T ,]+(?P<hour>\d{1,2})[:.](?P<minute>\d{2})(?:[:.](?P<second>\d{2}))?[.\d]*"
     r"(?:\s*(?P<half>[ap])\.?m\.?)?",
@@ -105,7 +110,7 @@ def read_record(data: bytes) -> BuildRecord:
     if len(missing) > len(COLUMNS) // 2:
         raise OtherFileError(OTHER_FILE)
     if missing:
-        columns = "the column {} is" if len(missing) == 1 else "the columns {} are"
+        columns = "the {} column is" if len(missing) == 1 else "the {} columns are"
         raise NoRecordError(f"line 1: {columns.format(and_list(missing))} missing. {UNCHANGED}")
     if len(rows) > MAX_LINES + 1:
         raise NoRecordError(TOO_LONG)
@@ -151,26 +156,26 @@ def _read_lines(lines: Sequence[_Line]) -> BuildRecord:
 
 
 def lines_text(numbers: Sequence[int]) -> str:
-    """Format line numbers for a message: ``line 7`` or ``7 lines from line 12 on``."""
+    """Format line numbers for a message: ``line 7`` or ``7 lines starting at line 12``."""
     if len(numbers) == 1:
         return f"line {numbers[0]}"
-    return f"{pluralize(len(numbers), 'line')} from line {numbers[0]} on"
+    return f"{pluralize(len(numbers), 'line')} starting at line {numbers[0]}"
 
 
 def _step_line(line: _Line, *, day_first: bool | None) -> StepLine:
     """Parse one line of a build record, or raise ``ValueError`` that says how to fix it."""
     empty = [e for e in ("Plan", "Node", "Title", "Started", "Ended") if not line.text(e)]
     if empty:
-        are = "is" if len(empty) == 1 else "are"
+        are = "field is" if len(empty) == 1 else "fields are"
         raise ValueError(
-            f"{and_list(empty)} {are} empty. Fill in what is missing, or delete the line; "
-            "the other lines were read."
+            f"the {and_list(empty)} {are} empty. Enter the missing information or delete the "
+            "line. The other lines were imported."
         )
     result = line.text("Result").casefold()
     if result not in RESULTS:
         known = ", ".join(RESULTS[:-1])
         raise ValueError(
-            f'the result is "{line.text("Result")[:40]}". Write {known} or {RESULTS[-1]}.'
+            f"“{line.text('Result')[:40]}” is not a valid result. Enter {known} or {RESULTS[-1]}."
         )
     return StepLine(
         line=line.number,
@@ -187,6 +192,12 @@ def _step_line(line: _Line, *, day_first: bool | None) -> StepLine:
     )
 
 
+def _is_time_of_day(match: re.Match[str]) -> bool:
+    """Return whether the hour, minute and second in a match of ``TIME`` are in range."""
+    hour_fits = bool(match["half"]) or int(match["hour"]) < 24
+    return hour_fits and int(match["minute"]) < 60 and int(match["second"] or 0) < 60
+
+
 def _time(line: _Line, name: str, *, day_first: bool | None) -> datetime.datetime:
     text = line.text(name)
     try:
@@ -194,8 +205,11 @@ def _time(line: _Line, name: str, *, day_first: bool | None) -> datetime.datetim
     except ValueError:
         pass  # a spreadsheet application may have changed the format
     match = TIME.fullmatch(text)
-    if match is None:
-        raise ValueError(f'{name} is "{text[:40]}". Write a time such as 2026-11-30T14:05:00.')
+    if match is None or not _is_time_of_day(match):
+        raise ValueError(
+            f"“{text[:40]}” in the {name} column is not a valid time. Enter a date and time such "
+            "as 2026-11-30T14:05:00."
+        )
     try:
         day = read_date(match["day"], day_first=day_first)
         hour = int(match["hour"])
@@ -203,5 +217,5 @@ def _time(line: _Line, name: str, *, day_first: bool | None) -> datetime.datetim
             hour = hour % 12 + (12 if match["half"].casefold() == "p" else 0)
         time = datetime.time(hour, int(match["minute"]), int(match["second"] or 0))
     except ValueError as error:
-        raise ValueError(f'{name} is "{text[:40]}": it {error}.') from None
+        raise ValueError(f"“{text[:40]}” in the {name} column {error}.") from None
     return datetime.datetime.combine(datetime.date.fromisoformat(day), time)

@@ -14,7 +14,7 @@ TOTALS = re.compile(
 )
 IS_TOTAL = "Row of totals"
 IS_HEADS = "Repeated header row"
-IS_ONLY_A_NAME = "Only a name and no values, like a note or heading"
+IS_ONLY_A_NAME = "Name without values (possibly a note or heading)"
 MIN_HEADS = 2  # cells that must equal their header, since a VM may be called "Name"
 
 
@@ -55,8 +55,8 @@ def hidden_rows_note(sheet: str, hidden: int) -> str:
 
     The importer cannot know whether the user meant to exclude them.
     """
-    rows = "1 row is" if hidden == 1 else f"{hidden:,} rows are"
+    rows = "1 hidden row" if hidden == 1 else f"{hidden:,} hidden rows"
     return (
-        f"{rows} hidden in the sheet {sheet}, as by a filter, and read too. To leave them out, "
-        "copy the visible rows to a new workbook."
+        f"The import includes {rows} from the “{sheet}” sheet, possibly hidden by a filter. To "
+        "exclude hidden rows, copy the visible rows to a new workbook."
     )

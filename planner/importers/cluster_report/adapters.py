@@ -131,22 +131,22 @@ def _read_nic(reading: Reading, node: Part, nic: Part, port: Values, answers: An
     name, owner = port.text("Name") or "", node["name"]
     subject = f"nodes/{owner}/nics/{nic['name']}"
     if name.casefold() != nic["name"].casefold():
-        text = f'{owner} calls the NIC {nic["name"]} "{name}".'
+        text = f"The NIC planned as {nic['name']} is named “{name}” on {owner}."
         reading.remark(RemarkKind.RENAMED, subject, "name", text)
     status = (port.text("Status") or "").casefold()
     speed = port.number("Speed")
     if status == "up":
         reading.put(nic, "speed_gbps", speed / 10**9 if speed else None)
     elif status and not reading.is_new:
-        state = "is disabled" if status == "disabled" else "has no link"
-        text = f"{nic['name']} of {owner} {state}."
+        state = "is disabled" if status == "disabled" else "is disconnected"
+        text = f"{nic['name']} on {owner} {state}."
         reading.remark(
             RemarkKind.FAULT,
             subject,
             "link",
             text,
             "",
-            "Check the cable, the switch port and the module.",
+            "Check the cable, the switch port and the transceiver.",
         )
     reading.put(nic, "driver", port.text("DriverVersionString"))
     if not same_model(nic.get("model"), port.text("InterfaceDescription")):
@@ -395,6 +395,6 @@ def _read_ports(reading: Reading, node: Part, answers: Answers, ports: list[Valu
                 reading.plan["virtual_sans"].append({"name": san})
             reading.put(hba, "virtual_san", san)
     for hba in replaced:
-        name = f"{hba['name']} of {node['name']}"
+        name = f"{hba['name']} on {node['name']}"
         subject = f"nodes/{node['name']}/hbas/{hba['name']}"
         reading.remark(RemarkKind.FAULT, subject, "missing", f"{name} is missing.", hba["wwpn"])

@@ -45,16 +45,16 @@ REPAIRS = 9
 NAMING = ("network", "via")  # reference fields that identify list items without a name
 # Display names for commands whose names do not make clear what they read.
 READINGS = {
-    "Win32_Tpm": "TPM",
-    "Confirm-SecureBootUEFI": "Secure Boot",
-    "Win32_PhysicalMemory": "memory",
-    "Win32_Processor": "processors",
-    "Get-NetAdapter": "NICs",
-    "Get-NetIPAddress": "IP addresses",
-    "Get-VM": "VMs",
-    "Get-VMSwitch": "virtual switches",
-    "Get-PhysicalDisk": "drives",
-    "Get-IscsiSession": "iSCSI sessions",
+    "Win32_Tpm": "the TPM status",
+    "Confirm-SecureBootUEFI": "the Secure Boot status",
+    "Win32_PhysicalMemory": "the memory details",
+    "Win32_Processor": "the processor details",
+    "Get-NetAdapter": "the NICs",
+    "Get-NetIPAddress": "the IP addresses",
+    "Get-VM": "the VMs",
+    "Get-VMSwitch": "the virtual switches",
+    "Get-PhysicalDisk": "the drives",
+    "Get-IscsiSession": "the iSCSI sessions",
 }
 
 
@@ -129,14 +129,14 @@ def _copy_dns_servers(reading: Reading) -> None:
 
 def _note_unread(reading: Reading) -> None:
     for name, message in reading.report.unreachable.items():
-        text = f"{name} did not answer: {message}"
+        text = f"{name} did not respond: {message}"
         advice = f"Start {name}, then run the script again."
         reading.remark(RemarkKind.UNREAD, f"nodes/{name}", "node", text, "", advice)
     for answers in (reading.cluster, *reading.report.nodes):
         subject = f"nodes/{answers.name}" if answers.name else "cluster"
         for command, message in dict(answers.problems).items():
-            what = READINGS.get(command, command)
-            text = f"{what[:1].upper()}{what[1:]} of {answers.name or 'the cluster'}: {message}"
+            what = READINGS.get(command, f"the {command} output")
+            text = f"Could not read {what} on {answers.name or 'the cluster'}: {message}"
             reading.remark(RemarkKind.UNREAD, subject, command, text)
 
 
@@ -169,7 +169,9 @@ def _valid_plan(document: Part) -> Plan:
             places = dict.fromkeys(tuple(_steps(each.place)) for each in error.errors)
         for place in sorted(places, key=str, reverse=True):
             _remove(document, place)
-    raise NotAClusterReportError(f"The report has values that Windows does not write. {CHANGED}")
+    raise NotAClusterReportError(
+        f"The report contains values that Windows would not have generated. {CHANGED}"
+    )
 
 
 def _steps(place: str) -> Iterator[str | int]:

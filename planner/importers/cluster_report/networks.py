@@ -69,7 +69,7 @@ def read_networks(reading: Reading) -> None:
                 network = {"name": free_name(name, networks), "subnet": str(subnet), "purposes": []}
                 networks.append(network)
         elif network["name"].casefold() != name.casefold():
-            text = f'The cluster calls the network {network["name"]} "{name}".'
+            text = f"The network planned as {network['name']} is named “{name}” on the cluster."
             reading.remark(RemarkKind.NORMAL, f"networks/{network['name']}", "name", text)
         reading.put(network, "cluster_use", seen.choice("Role", USES))
         reading.networks[identifier(seen.text("Id"))] = network["name"]
@@ -132,7 +132,9 @@ def _find_renamed_switch(
             if switch.get("via") in (nic["name"], nic.get("team"))
         }
         if below == members:
-            text = f'The virtual switch {switch["name"]} is called "{name}".'
+            text = (
+                f"The virtual switch planned as {switch['name']} is named “{name}” on the cluster."
+            )
             subject = f"virtual_switches/{switch['name']}"
             reading.remark(RemarkKind.RENAMED, subject, "name", text)
             found: Part = switch
@@ -158,9 +160,9 @@ def _read_switch(reading: Reading, switch: Part, answered: Iterable[Answers]) ->
         f"virtual_switches/{switch['name']}",
         _switch_values_by_node(reading, switch, "Get-VMSwitch"),
     )
-    advice = "VMs that use it cannot run there, or move there."
+    advice = "VMs that use this virtual switch cannot run on the node or be migrated to it."
     for name in [answers.name for answers in answered if answers.name not in own]:
-        text = f"{name} has no virtual switch {switch['name']}."
+        text = f"The virtual switch {switch['name']} is missing on {name}."
         reading.remark(RemarkKind.FAULT, subject, f"missing on {name}", text, "", advice)
 
     def put(field: str, values: dict[str, Any]) -> None:

@@ -155,9 +155,11 @@ def read_drives(reading: Reading) -> None:
             state = (disk.text("HealthStatus") or "healthy").casefold()
             if state not in HEALTHY:
                 name = disk.text("SerialNumber") or disk.text("FriendlyName") or "A drive"
-                text = f"Drive {name} of {node['name']} is not healthy: {state}."
+                text = f"Drive {name} in {node['name']} is not healthy (status: {state})."
                 subject = f"nodes/{node['name']}"
-                reading.remark(RemarkKind.FAULT, subject, f"drive {name}", text, "", "Replace it.")
+                reading.remark(
+                    RemarkKind.FAULT, subject, f"drive {name}", text, "", "Replace the drive."
+                )
         _update_drives(reading, node, kinds)
 
 

@@ -22,16 +22,21 @@ MAX_NODES = 64
 LONGEST_TEXT = 1000
 LARGEST = 1 << 62
 OLDEST_BUILD = 9600  # Windows Server 2012 R2
-TOO_LARGE = f"The file is larger than {MAX_BYTES // 1024 // 1024} MiB; no cluster report is."
+TOO_LARGE = (
+    f"The file is larger than {MAX_BYTES // 1024 // 1024} MiB, which is too large for a cluster "
+    "report."
+)
 OTHER_FILE = (
-    "This is not a cluster report. Run Get-ClusterReport.ps1 on a node of the cluster, and upload "
-    "the .json file that it writes."
+    "This file is not a cluster report. Run Get-ClusterReport.ps1 on a cluster node and upload "
+    "the .json file that the script creates."
 )
 OTHER_FORMATS = {
-    "cluster-plan/1": "This is a plan, not a cluster report. Import it under New plan.",
-    "cluster-offer/1": "This is a client proposal, not a cluster report.",
+    "cluster-plan/1": (
+        "This file is a plan, not a cluster report. Import it from the New plan page."
+    ),
+    "cluster-offer/1": "This file is a client proposal, not a cluster report.",
 }
-CHANGED = "Upload the file as Get-ClusterReport.ps1 wrote it."
+CHANGED = "Upload the original file that Get-ClusterReport.ps1 created."
 
 
 class NotAClusterReportError(ValueError):
@@ -172,16 +177,19 @@ def read_cluster_report(data: bytes) -> ClusterReport:
         },
     )
     if not report.name or not report.node_names:
-        raise NotAClusterReportError(f"The report names no cluster, or no nodes. {CHANGED}")
+        raise NotAClusterReportError(
+            f"The report is missing the cluster name or the list of nodes. {CHANGED}"
+        )
     if len(report.node_names) > MAX_NODES:
         raise NotAClusterReportError(
-            f"The report has {len(report.node_names)} nodes; a cluster has up to {MAX_NODES}."
+            f"The report lists {len(report.node_names)} nodes, but a cluster can have no more "
+            f"than {MAX_NODES}."
         )
     builds = [each.integer("BuildNumber") for each in cluster.rows("Get-ClusterNode") or ()]
     if any(build and build < OLDEST_BUILD for build in builds):
         raise NotAClusterReportError(
-            f"{report.name} runs a version of Windows Server before 2012 R2, whose clusters cannot "
-            "be read. Enter the plan manually, or start from the report of Test-Cluster."
+            f"{report.name} cannot be imported because it runs a version earlier than Windows "
+            "Server 2012 R2. Enter the plan manually, or import a Test-Cluster report instead."
         )
     return report
 
@@ -220,19 +228,22 @@ def _content(data: bytes) -> dict[str, Any]:
         if not looks_like_report(data):
             raise NotAClusterReportError(OTHER_FILE) from None
         raise NotAClusterReportError(
-            f"The report is incomplete or was changed: {error.msg} at line {error.lineno}. "
+            f"The report is incomplete or has been modified ({error.msg} at line {error.lineno}). "
             f"{CHANGED}"
         ) from None
     except ValueError:  # a number with more digits than Python reads
         raise NotAClusterReportError(
-            f"The report has a number that is too long. {CHANGED}"
+            f"The report contains a number with too many digits. {CHANGED}"
         ) from None
     form = content.get("format") if isinstance(content, dict) else None
     if form != FORMAT:
         newer = isinstance(form, str) and form.startswith("cluster-report/")
         text = OTHER_FORMATS.get(form, OTHER_FILE) if isinstance(form, str) else OTHER_FILE
         raise NotAClusterReportError(
-            f"The report has the format {one_line(str(form))[:40]}. This version reads {FORMAT}."
+            (
+                f"The report uses the {one_line(str(form))[:40]} format, but this version of "
+                f"Clusterwright supports only {FORMAT}."
+            )
             if newer
             else text
         )
@@ -252,7 +263,7 @@ def _moment(text: str | None) -> datetime.datetime:
         moment = datetime.datetime.fromisoformat(text or "")
     except ValueError:
         raise NotAClusterReportError(
-            f"The report does not say when it was made. {CHANGED}"
+            f"The report does not include a valid creation date. {CHANGED}"
         ) from None
     return moment.replace(tzinfo=moment.tzinfo or datetime.UTC).astimezone(datetime.UTC)
 

@@ -164,7 +164,9 @@ def _read_sessions(reading: Reading) -> None:
         for name, found in by_node.items():
             _check_ports(reading, array, name, {address for _, address, _ in found})
             if own[name] and not any(each.flag("IsPersistent") is not False for each in own[name]):
-                text = f"{name} does not connect to {array['name']} by itself after a restart."
+                text = (
+                    f"{name} will not reconnect to {array['name']} automatically after a restart."
+                )
                 advice = "Make the iSCSI sessions persistent."
                 reading.remark(RemarkKind.FAULT, subject, f"persistent on {name}", text, "", advice)
 
@@ -180,9 +182,16 @@ def _check_ports(reading: Reading, array: Part, name: str, connected: set[str]) 
     for port in ports:
         if port in there:
             continue
-        end = f"{port['name']} of {array['name']} ({port['address']})"
+        end = f"{port['name']} ({port['address']}) on {array['name']}"
         text = f"{name} has no iSCSI session with {end}."
-        advice = f"{len(there)} of {len(ports)} paths are left." if there else "No path is left."
+        advice = (
+            (
+                f"Only {len(there)} of {len(ports)} storage paths "
+                f"{'is' if len(there) == 1 else 'are'} still available."
+            )
+            if there
+            else "No storage paths are available."
+        )
         subject = f"storage/arrays/{array['name']}/ports/{port['name']}"
         reading.remark(RemarkKind.FAULT, subject, f"session of {name}", text, "", advice)
 
@@ -229,8 +238,11 @@ def _read_paths(reading: Reading) -> None:
             if count < max_paths:
                 fewer[name] = min((count, max_paths), fewer.get(name, (count, max_paths)))
     for name, (count, max_paths) in fewer.items():
-        text = f"{name} reaches its disks over {count} of {max_paths} paths."
-        advice = "Look for a failed cable, port or zone."
+        text = (
+            f"Only {count} of {max_paths} storage paths {'is' if count == 1 else 'are'} available "
+            f"on {name}."
+        )
+        advice = "Check for a faulty cable, port or zone."
         reading.remark(RemarkKind.FAULT, f"nodes/{name}", "paths", text, "", advice)
 
 
@@ -330,8 +342,8 @@ def _check_redirection(reading: Reading, name: str, folder: str) -> None:
         and (state.text("StateInfo") or "").casefold() in BLOCK_REDIRECTED
     ]
     for node in nodes:
-        text = f"{node} reaches {folder} only over another node."
-        advice = "It has lost its own paths to the storage."
+        text = f"{node} can access {folder} only through another node (redirected I/O)."
+        advice = "The node has lost its direct paths to the storage."
         reading.remark(
             RemarkKind.FAULT, f"storage/volumes/{folder}", f"redirected on {node}", text, "", advice
         )
@@ -390,7 +402,7 @@ def _pair_volumes(reading: Reading, found: list[Part]) -> dict[int, str]:
         ]
         if len(same) == len(rivals) == 1 and same[0].get("purpose") in (None, seen["purpose"]):
             pairs[index] = planned.pop(same[0]["name"].casefold())["name"]
-            text = f'The cluster calls the volume {pairs[index]} "{seen["name"]}".'
+            text = f"The volume planned as {pairs[index]} is named “{seen['name']}” on the cluster."
             reading.remark(RemarkKind.NORMAL, f"storage/volumes/{pairs[index]}", "name", text)
     return pairs
 

@@ -43,7 +43,7 @@ KINDS: dict[str | int, str] = {
     4: "differencing",
     **{each: each for each in ("fixed", "dynamic", "differencing")},
 }
-NO_NAMES = "The names of VMs were left out of the report, so VMs were not compared."
+NO_NAMES = "VMs were not compared because the report does not include VM names."
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +61,7 @@ class SeenVm:
 def read_vms(reading: Reading) -> None:
     reading.section = "vms"
     if not reading.report.has_vm_names and not reading.is_new:
-        advice = "Run the script without -NoVMNames."
+        advice = "Run the script again without the -NoVMNames parameter."
         reading.remark(RemarkKind.UNREAD, "vms", "names", NO_NAMES, "", advice)
         return
     seen: dict[str, SeenVm] = {}

@@ -129,10 +129,15 @@ def open_fields(vm: SourceVm, around: PlanContext) -> Iterator[str]:
     ):
         for name in sorted(names):
             if name.casefold() not in known:
-                yield f"{what.capitalize()} not set: {name} is not in the plan"
+                yield f"The {what} was not set because “{name}” is not in the plan"
     apart = [each for each in vm.rules if each in around.choices.apart]
     if len(apart) > 1 and not vm.anti_affinity:
-        yield f"Only one anti-affinity group is set: {apart[0]}, not {', '.join(apart[1:])}"
+        yield (
+            f"A VM can be in only one anti-affinity group, so it was added to {apart[0]} but not "
+            f"to {', '.join(apart[1:])}"
+        )
     if vm.together_gib:
-        disks = "One disk" if around.choices.one_disk else "Disks not set"
-        yield f"{disks}: only the total size is known, {number(vm.together_gib)} GiB"
+        disks = (
+            "The disk layout was estimated" if around.choices.one_disk else "No disks were added"
+        )
+        yield f"{disks} because only the total size ({number(vm.together_gib)} GiB) is known"

@@ -11,10 +11,10 @@ RVTOOLS = "RVTools"
 # For each trait: the RVTools sheet, the column ("" if every row counts), and a description.
 TRAITS: dict[Trait, tuple[str, str, str]] = {
     "snapshots": ("vSnapshot", "", "snapshots"),
-    "tools_not_running": ("vTools", "", "VMware Tools that do not run"),
-    "large_partition": ("vPartition", "", "partitions above 2 TiB"),
+    "tools_not_running": ("vTools", "", "VMware Tools status"),
+    "large_partition": ("vPartition", "", "partitions larger than 2 TiB"),
     "vsan": ("vDatastore", "", "disks on vSAN"),
-    "host_device": ("vUSB", "", "devices of the host"),
+    "host_device": ("vUSB", "", "attached host devices"),
     "static_mac": ("vNetwork", "Type", "static MAC addresses"),
     "physical_raw_disk": ("vDisk", "Raw Comp. Mode", "raw disks"),
     "virtual_raw_disk": ("vDisk", "Raw Comp. Mode", "raw disks"),
@@ -22,16 +22,16 @@ TRAITS: dict[Trait, tuple[str, str, str]] = {
     "independent_disk": ("vDisk", "Disk Mode", "independent disks"),
     "ide_disk": ("vDisk", "Controller", "IDE disks"),
     "secure_boot": ("vInfo", "EFI Secure boot", "Secure Boot"),
-    "consolidation_needed": ("vInfo", "Consolidation Needed", "disks to consolidate"),
+    "consolidation_needed": ("vInfo", "Consolidation Needed", "disks that need consolidation"),
     "no_change_tracking": ("vInfo", "CBT", "changed block tracking"),
     "fault_tolerance": ("vInfo", "FT State", "Fault Tolerance"),
-    "not_connected": ("vInfo", "Connection state", "VMs that are not connected"),
+    "not_connected": ("vInfo", "Connection state", "disconnected VMs"),
 }
 GUEST_OS = ("vInfo", "OS according to the VMware Tools", "guest OS")
-GENERATION = ("vInfo", "Firmware", "BIOS or UEFI")
-DISKS = ("vDisk", "Capacity MiB", "single disks")
+GENERATION = ("vInfo", "Firmware", "firmware type (BIOS or UEFI)")
+DISKS = ("vDisk", "Capacity MiB", "individual disks")
 VLANS = ("vPort and dvPort", "", "VLANs")
-HOSTS = ("vHost", "", "old hosts and the cores that VMware bills")
+HOSTS = ("vHost", "", "existing hosts and their billable VMware cores")
 EVERY = (*TRAITS.values(), GUEST_OS, GENERATION, DISKS, VLANS, HOSTS)
 
 
@@ -43,7 +43,7 @@ class NotChecked:
     needs: str
 
     def __str__(self) -> str:
-        return f"{self.what}: needs {self.needs}"
+        return f"{self.what}: requires {self.needs}"
 
 
 def not_checked(inventory: Inventory) -> tuple[NotChecked, ...]:
@@ -92,9 +92,9 @@ def _of_sheets(missing: Sequence[tuple[str, str, str]]) -> Iterator[NotChecked]:
 
 def _of_list(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotChecked]:
     if not any(vm.guest_os for vm in vms):
-        yield NotChecked("guest OS", "Guest OS in a list")
+        yield NotChecked("guest OS", "“Guest OS” column")
     if inventory.source != "HyperVToolsX":
-        hosts = "" if inventory.hosts else ", old hosts"
+        hosts = "" if inventory.hosts else ", existing hosts"
         yield NotChecked(f"snapshots, raw disks, VLANs{hosts}", RVTOOLS)
 
 
@@ -105,5 +105,9 @@ def _use(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotChecked]:
     """
     if not any(vm.use for vm in vms):
         is_live_optics = inventory.source == "Live Optics"
-        needs = "VM Performance" if is_live_optics else "Live Optics, or a CSV for Azure Migrate"
-        yield NotChecked("use over time", needs)
+        needs = (
+            "VM Performance sheet"
+            if is_live_optics
+            else "Live Optics export or Azure Migrate .csv file"
+        )
+        yield NotChecked("utilization history", needs)
