@@ -129,8 +129,8 @@ class BuildState:
     next: Task | None
 
     def __str__(self) -> str:
-        found = f"{self.done} of {pluralize(self.total, 'step')} done."
-        return f"{found} Next: {self.next.number} {self.next.title}." if self.next else found
+        found = f"{self.done} of {pluralize(self.total, 'step')} completed."
+        return f"{found} Next step: {self.next.number} {self.next.title}." if self.next else found
 
 
 def build_state(phases: Iterable[TaskGroup]) -> BuildState:

@@ -26,6 +26,6 @@ def report_script() -> ReportScript:
     text = script_text(NAME, "2025")
     found = re.search(r"^\$version = '([\d.]+)'$", text, re.MULTILINE)
     if found is None:
-        raise ValueError(f"{NAME} has no version")
+        raise ValueError(f"{NAME} does not contain a version number")
     data = as_file(text)
     return ReportScript(NAME, data, found[1], sha256(data).hexdigest())

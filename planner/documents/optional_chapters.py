@@ -6,6 +6,6 @@ CHAPTERS = {
     "storage": "Storage",
     "settings": "Cluster and host settings",
     "vms": "VMs and capacity",
-    "failures": "Two failures at once",
+    "failures": "Double failures",
     "steps": "Build steps",
 }

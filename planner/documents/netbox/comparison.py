@@ -117,7 +117,7 @@ class Comparison:
             if not known and not made:
                 break
         for item in (*found, *new):
-            self._refuse(item, "an object that it needs is missing")
+            self._refuse(item, "depends on an object that is missing from NetBox")
 
     def _check_dependencies(self, item: Item) -> bool:
         """Return whether all objects that a planned item refers to exist in NetBox.
@@ -128,7 +128,11 @@ class Comparison:
         missing = [e for e in _references(item) if e.kind != item.kind and e not in self.ids]
         if missing:
             self.unread.add(item.kind)
-            self._refuse(item, f"needs {KINDS[missing[0].kind].one} {missing[0].name}")
+            self._refuse(
+                item,
+                f"depends on {KINDS[missing[0].kind].one} {missing[0].name}, which is missing "
+                "from NetBox",
+            )
         return not missing
 
     def _can_refer(self, item: Item) -> bool:
@@ -196,10 +200,15 @@ class Comparison:
                 continue
             if kind == "cables":
                 self.blocked.add(item)
-                self._refuse(item, f"its port has another cable in NetBox, {row['display']}")
+                self._refuse(
+                    item,
+                    f"the port is already connected to another cable in NetBox ({row['display']})",
+                )
             elif kind == "devices":
-                unit = f"rack unit {item.values.pop('position'):g} of {item.name}"
-                self.result.refused.append(f"{unit}: {row['display']} is there in NetBox")
+                unit = f"rack unit {item.values.pop('position'):g} for {item.name}"
+                self.result.refused.append(
+                    f"{unit}: already occupied by {row['display']} in NetBox"
+                )
                 del item.values["face"]
             else:  # two plans may use the same VLAN name, so append the VLAN ID
                 item.values["name"] = truncate_with_hash(
@@ -222,7 +231,7 @@ class Comparison:
                 self.result.changed.append(_describe_change(item, row, new))
             elif "assigned_object_id" in new:
                 self.elsewhere.add(item)
-                self._refuse(item, f"in NetBox, {_owner(row)} has it")
+                self._refuse(item, f"already exists in NetBox and is assigned to {_owner(row)}")
                 continue
             else:
                 self.result.others.append(_describe_change(item, row, new))

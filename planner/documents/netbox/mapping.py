@@ -181,8 +181,12 @@ class _Mapping:
                     units[shelf[0].device.name.casefold()] = shelf[0].bottom
                 elif not any(getattr(each.device, "chassis", None) for each in shelf):
                     names = ", ".join(each.device.name for each in shelf)
-                    reason = "several devices there" if len(shelf) > 1 else "not a unit of a rack"
-                    self.made.left_out.append(f"rack unit of {names} in {rack.name}: {reason}")
+                    reason = (
+                        "several devices share this position"
+                        if len(shelf) > 1
+                        else "the position is not a valid rack unit"
+                    )
+                    self.made.left_out.append(f"rack unit for {names} in {rack.name}: {reason}")
         return units
 
     def _add_device(self, device: Device, role: str, vendor: str, serial: str | None = "") -> None:
@@ -303,7 +307,9 @@ class _Mapping:
         made = self.made.add("ip-addresses", (str(host),), values, first)
         if made.values["assigned_object"] is not port:
             owner = port.name if port else self.cluster.name
-            self.made.left_out.append(f"IP address {host} of {owner}: used twice in the plan")
+            self.made.left_out.append(
+                f"IP address {host} for {owner}: used more than once in the plan"
+            )
             return None
         return made
 
@@ -325,7 +331,9 @@ class _Mapping:
             return
         if other in self.sockets:
             if self.sockets[other] != port.socket:  # devices on one socket share a cable
-                self.made.left_out.append(f"cable of {end.name}: {other.name} has another cable")
+                self.made.left_out.append(
+                    f"cable for {end.name}: {other.name} is already connected to another cable"
+                )
             return
         self.sockets[other] = port.socket
         values: Values = {"a_terminations": (end,), "b_terminations": (other,)}

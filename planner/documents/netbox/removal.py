@@ -50,7 +50,9 @@ def remove(netbox: NetBox, tag: str, gone: Mapping[str, Sequence[Row]]) -> list[
             if row["id"] in kept:
                 said.append(f"{model.one} {row['display']}: {kept[row['id']]}")
                 if row.get("device"):
-                    devices[row["device"]["id"]] = f"{row['display']} stays"
+                    devices[row["device"]["id"]] = (
+                        f"its component {row['display']} could not be deleted"
+                    )
     return said
 
 
@@ -83,15 +85,17 @@ def _uses(netbox: NetBox, kind: str, rows: Sequence[Row]) -> Iterator[tuple[int,
     ids = [row["id"] for row in rows]
     for path, name, field in USES.get(kind, ()):
         found = netbox.read(path, name, ids, ("id", "display", field))
-        yield from ((current(each[field]), f"{each['display']} uses it") for each in found)
+        yield from ((current(each[field]), f"still in use by {each['display']}") for each in found)
     if kind == "interfaces":
         rows = list(netbox.read("dcim/interfaces", "id", ids, ("id", "cable")))
-        yield from ((e["id"], f"cable {e['cable']['display']} uses it") for e in rows if e["cable"])
+        yield from (
+            (e["id"], f"still in use by cable {e['cable']['display']}") for e in rows if e["cable"]
+        )
     if kind == "vlans":
         for path in ("dcim/interfaces", "virtualization/interfaces"):
             for number in ids:  # this filter accepts only one ID
                 for each in netbox.read(path, "vlan_id", [number], ("id", "display")):
-                    yield number, f"{each['display']} uses it"
+                    yield number, f"still in use by {each['display']}"
     if kind == "devices":
         yield from _later_parts(netbox, ids)
 
@@ -111,7 +115,7 @@ def _later_parts(netbox: NetBox, ids: Sequence[int]) -> Iterator[tuple[int, str]
         for each in netbox.read(f"dcim/{component}", "device_id", having, fields):
             device = devices[each["device"]["id"]]
             if _time(each) - _time(device) > AT_ONCE:
-                yield device["id"], f"somebody added {each['display']}"
+                yield device["id"], f"someone added {each['display']} to this device in NetBox"
 
 
 def _time(row: Row) -> datetime:

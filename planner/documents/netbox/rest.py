@@ -37,7 +37,7 @@ class NetBox:
     def __init__(self, url: str, token: str) -> None:
         parts = urlsplit(url)
         if parts.scheme != "https" and not (parts.scheme == "http" and parts.hostname in LOCAL):
-            raise NetBoxError(f"{url} has to begin with https://, as the token is secret")
+            raise NetBoxError(f"the URL {url} must start with https:// to protect the API token")
         self.url = url.rstrip("/").removesuffix("/api")
         scheme = "Bearer" if token.startswith("nbt_") else "Token"  # v2 or v1 token
         self._opener = build_opener(_NoRedirects)
@@ -53,7 +53,10 @@ class NetBox:
         version = str(answer.get("netbox-version", "")) if isinstance(answer, dict) else ""
         numbers = tuple(int(part) for part in version.split(".")[:2] if part.isdecimal())
         if len(numbers) < len(OLDEST) or numbers < OLDEST:
-            raise NetBoxError(f"{self.url} is no NetBox 4.3 or newer: {version or 'no version'}")
+            raise NetBoxError(
+                f"NetBox 4.3 or later is required, but {self.url} reported "
+                f"{f'version {version}' if version else 'no version'}"
+            )
         return version
 
     def read(
@@ -111,23 +114,27 @@ class NetBox:
             raise self._error(error, writes=method != "GET") from None
         except (URLError, TimeoutError, HTTPException, ConnectionError) as error:
             cause = error.reason if isinstance(error, URLError) else error or type(error).__name__
-            raise NetBoxError(f"{self.url} does not answer: {cause}") from None
+            raise NetBoxError(f"{self.url} did not respond: {cause}") from None
         try:
             return json.loads(body) if body else None
         except ValueError:
-            raise NetBoxError(f"{self.url}/api/ does not answer as NetBox does") from None
+            raise NetBoxError(
+                f"{self.url}/api/ did not return a valid NetBox API response"
+            ) from None
 
     def _error(self, error: HTTPError, *, writes: bool) -> NetBoxError:
         if 300 <= error.code < 400:
-            place = error.headers.get("Location", "another address")
-            return NetBoxError(f"{self.url} redirects to {place}: use the address of NetBox itself")
+            place = error.headers.get("Location", "another URL")
+            return NetBoxError(
+                f"{self.url} redirects to {place}. Specify the direct URL of your NetBox instance."
+            )
         try:
             message = " ".join(_extract_messages(json.loads(error.read())))
         except (ValueError, HTTPException, OSError):
             message = str(error.reason)
         if writes and error.code in REFUSED:
             return RefusedError(message)
-        return NetBoxError(f"{self.url} answers {error.code}: {message}")
+        return NetBoxError(f"{self.url} returned HTTP status {error.code}: {message}")
 
 
 def _extract_messages(answer: object, field: str = "") -> Iterator[str]:

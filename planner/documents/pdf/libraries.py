@@ -4,8 +4,8 @@ from ctypes import CDLL
 
 PACKAGES = "libpango-1.0-0 libpangoft2-1.0-0 libharfbuzz-subset0 fonts-dejavu-core"
 PANGO_MISSING = (
-    "PDF and Word files need Pango, which is not installed. On Debian or Ubuntu, install it with "
-    f"'sudo apt-get install {PACKAGES}'."
+    "PDF and Word output requires Pango, which is not installed. On Debian or Ubuntu, install it "
+    f"with 'sudo apt-get install {PACKAGES}'."
 )
 
 

@@ -25,8 +25,9 @@ def describe_missing(characters: str, *, on_server: bool = False) -> str:
     if len(characters) > MAX_LISTED:
         listed += f" and {len(characters) - MAX_LISTED} more"
     problem = (
-        f"Some characters print as boxes because no installed font has them: {listed}. "
-        "A PDF with such boxes does not conform to the PDF/UA accessibility standard."
+        "The following characters print as boxes because no installed font supports them: "
+        f"{listed}. A PDF with missing characters does not conform to the PDF/UA accessibility "
+        "standard."
     )
     packages = " and ".join(sorted({font for each in characters if (font := _package(each))}))
     if not packages:

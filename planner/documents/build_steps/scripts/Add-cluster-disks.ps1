@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Adds the shared disks to the cluster, and names each after its volume.
+Adds the shared disks to the cluster and names each disk after its volume.
 .DESCRIPTION
-Run it once, on any node. -Undo removes those that are no Cluster Shared Volumes; their data stays.
+Run this script once, on any node. -Undo removes the disks that are not Cluster Shared Volumes from the cluster without deleting their data.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -24,4 +24,4 @@ Get-WmiObject -Namespace 'root\MSCluster' -Class MSCluster_Resource -Filter "Typ
 }
 $there = @(Get-ClusterResource | ForEach-Object { $_.Name }) + @(Get-ClusterSharedVolume | ForEach-Object { $_.Name })
 $missing = @($names | Where-Object { $there -notcontains $_ })
-if ($missing) { Write-Warning "Not in the cluster: $($missing -join ', ')" } else { "All $($names.Count) disks are in the cluster." }
+if ($missing) { Write-Warning "These disks are not in the cluster: $($missing -join ', ')" } else { "All $($names.Count) disks are in the cluster." }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Sets up the network of all nodes with Network ATC: virtual switches, host adapters, VLANs for storage, and quality of service.
+Uses Network ATC to configure virtual switches, host adapters, storage VLANs and quality of service on all nodes.
 .DESCRIPTION
-Run it once the cluster exists, on any node, at its console or through the BMC: the network connection stops meanwhile. To take an intent back, use Remove-NetIntent, then remove its virtual switch on every node.
+Run this script on any node after you create the cluster. Use the console or the BMC, because the network connection will be interrupted. To undo an intent, run Remove-NetIntent and then remove the intent's virtual switch on every node.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param()
@@ -11,10 +11,10 @@ $folder = Split-Path -Path $MyInvocation.MyCommand.Path
 
 $there = @(Get-NetIntent | ForEach-Object { $_.IntentName })
 foreach ($intent in $plan.NetworkIntents) {
-    if ($there -contains $intent.Name) { "The intent $($intent.Name) is there."; continue }
+    if ($there -contains $intent.Name) { "The intent $($intent.Name) already exists."; continue }
     Assert-Value $intent 'the network intent'
-    if (-not $PSCmdlet.ShouldProcess($intent.Name, "network intent for $($intent.Adapters -join ', ')")) { continue }
-    if ($intent.Management) { Confirm-Outage "all nodes while their management address moves to a virtual switch on $($intent.Adapters -join ', ')" }
+    if (-not $PSCmdlet.ShouldProcess($intent.Name, "add a network intent for $($intent.Adapters -join ', ')")) { continue }
+    if ($intent.Management) { Confirm-Outage "all nodes while their management addresses move to a virtual switch on $($intent.Adapters -join ', ')" }
     $new = @{ Name = $intent.Name; AdapterName = $intent.Adapters; Management = [bool] $intent.Management; Compute = [bool] $intent.Compute; Storage = [bool] $intent.Storage }
     if ($intent.ManagementVlan) { $new.ManagementVlan = $intent.ManagementVlan }
     if ($intent.JumboPacket) { $new.AdapterPropertyOverrides = New-NetIntentAdapterPropertyOverrides -JumboPacket $intent.JumboPacket }
@@ -33,7 +33,7 @@ foreach ($intent in $plan.NetworkIntents) {
     if ($own.Count) { $new.SwitchPropertyOverrides = New-NetIntentSwitchConfigurationOverrides @own }
     Add-NetIntent @new
 }
-if ($PSCmdlet.ShouldProcess((Get-Cluster).Name, "names of cluster networks as planned, $($plan.HyperV.Simultaneous) live migrations at a time")) {
+if ($PSCmdlet.ShouldProcess((Get-Cluster).Name, "keep the planned cluster network names and allow $($plan.HyperV.Simultaneous) simultaneous live migrations")) {
     # Otherwise Network ATC undoes later steps: it names networks, selects those for live migration, and allows one at a time.
     $ofCluster = @{ EnableNetworkNaming = $false; EnableLiveMigrationNetworkSelection = -not $plan.LiveMigrationNetworks; EnableVirtualMachineMigrationPerformanceSelection = $false }
     $ofCluster.VirtualMachineMigrationPerformanceOption = $plan.HyperV.Performance
@@ -54,5 +54,5 @@ do {
 } until ($failed -or $ready.Count -ge $wanted -or $left -le 0)
 $states | Format-Table -Property 'IntentName', 'Host', 'ConfigurationStatus', 'ProvisioningStatus', 'Error' | Out-Host
 if ($failed) { throw "Network ATC failed: $(@($failed | ForEach-Object { "$($_.IntentName) on $($_.Host) ($($_.Error))" }) -join ', ')" }
-if ($ready.Count -lt $wanted) { throw "After 30 minutes, $($ready.Count) of $wanted intents are ready. Run the script again." }
+if ($ready.Count -lt $wanted) { throw "Only $($ready.Count) of $wanted intents were ready after 30 minutes. Run the script again." }
 "All $wanted intents are ready."

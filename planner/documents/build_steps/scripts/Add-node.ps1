@@ -2,7 +2,7 @@
 .SYNOPSIS
 Adds this node to the cluster.
 .DESCRIPTION
-Run it on the node with its new version. First compare the names of its virtual switches with those of the other nodes. -Undo removes it again.
+Run this script on the node after you install the new Windows Server version. First, check that its virtual switch names match those on the other nodes. -Undo removes the node from the cluster.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([string] $Cluster, [switch] $Undo)

@@ -1,10 +1,10 @@
 <#
 .SYNOPSIS
-Goes through the steps of the build plan on this node, in their order, and keeps a record.
+Runs the build plan steps on this node in order and records the results in a build log.
 .DESCRIPTION
-Start it on each node in turn, the first node of the plan first. Whenever it stops, it says why and what is next; start it again then, also after a restart. It asks about steps that people do.
--WhatIf shows what the next step would change, and lists the others. -Skip 5.2 goes on without a step. -Again 5.2 repeats a script, and -Again * all that have run, such as after a correction in cluster.psd1.
-The record is record-NODE.csv beside the scripts. Upload it under Build progress.
+Run this script on each node in turn, starting with the first node in the plan. Whenever the script stops, it explains why and what to do next. Run it again to continue, including after a restart. It prompts you to confirm manual steps.
+-WhatIf shows what the next step would change and lists the remaining steps. -Skip 5.2 skips step 5.2. -Again 5.2 reruns the script for step 5.2, and -Again * reruns all completed scripts, for example after you correct cluster.psd1.
+The build log is saved as record-NODE.csv in the script folder. Upload it on the Build progress page.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([string] $Skip, [string] $Again)
@@ -42,7 +42,7 @@ function Add-Text([string] $Text) {
     $file = $null
     while (-not $file) {
         try { $file = New-Object -TypeName IO.FileStream -ArgumentList $how }
-        catch { Read-Host -Prompt "The record cannot be written: $_ Close it in other programs, then press Enter" | Out-Null }
+        catch { Read-Host -Prompt "Cannot write to the build log. $_ Close the file in any other program, then press Enter" | Out-Null }
     }
     $file.Write($bytes, 0, $bytes.Length)
     $file.Close()
@@ -92,7 +92,7 @@ function Find-NodeToWaitFor($Step) {
         }
         $missing = Find-Missing $Step $other
         if ($missing -and -not $WhatIfPreference) {
-            $answer = Read-Host -Prompt "Before $($Step.Number), $other has to finish $($missing.Number) $($missing.Title). At which step is Build-node.ps1 there? Its number, or all if it has finished (Enter: stop here)"
+            $answer = Read-Host -Prompt "$other must finish step $($missing.Number) $($missing.Title) before step $($Step.Number) can start. Enter the number of the step that Build-node.ps1 has reached on $other, or 'all' if it has finished (leave blank to stop)"
             if ($answer -eq 'all' -or @($build.Steps | Where-Object { $_.Number -eq $answer })) {
                 foreach ($each in $build.Steps) {
                     if ($each.Number -eq $answer) { break }
@@ -101,7 +101,7 @@ function Find-NodeToWaitFor($Step) {
             }
             $missing = Find-Missing $Step $other
         }
-        if ($missing) { return "$other has to finish $($missing.Number) $($missing.Title) first" }
+        if ($missing) { return "$other must finish step $($missing.Number) $($missing.Title) first" }
     }
 }
 
@@ -127,7 +127,7 @@ $titles = @{}
 foreach ($step in $build.Steps) { $titles[$step.Title] = @($titles[$step.Title] | Where-Object { $_ }) + $step }
 if (-not $WhatIfPreference) { $mark = Open-Record }
 Read-Record $own $record
-if ($Skip -and -not ($build.Steps | Where-Object { $_.Number -eq $Skip })) { throw "The build plan has no step $Skip." }
+if ($Skip -and -not ($build.Steps | Where-Object { $_.Number -eq $Skip })) { throw "Step $Skip is not in the build plan." }
 
 $isNext = $true
 foreach ($step in $build.Steps) {
@@ -136,12 +136,12 @@ foreach ($step in $build.Steps) {
     $repeats = $Again -and -not $step.ByHand -and $finished[$own][$step.Number] -and $step.Number -like $Again
     if (-not $isDue -and -not $repeats) { continue }
     if ($isDue -and $step.Number -eq $Skip) {
-        if ($WhatIfPreference) { "$words is left out."; continue }
-        Write-Record $step (Get-Date) 'skipped' (Read-Host -Prompt "Why does $own go on without ${words}?")
+        if ($WhatIfPreference) { "Step $words would be skipped."; continue }
+        Write-Record $step (Get-Date) 'skipped' (Read-Host -Prompt "Reason for skipping step $words on $own")
         continue
     }
     if ($isDue -and ($waits = Find-NodeToWaitFor $step)) {
-        "$own stops before ${words}: $waits. Start Build-node.ps1 there, then here again."
+        "$own stopped before step $words because $waits. Run Build-node.ps1 on that node, then run it here again."
         return
     }
     $words
@@ -153,7 +153,7 @@ foreach ($step in $build.Steps) {
         continue
     }
     if ($step.Where) { "    Where: $($step.Where)" }
-    if ($step.ByHand -and $step.Script) { "    Start $($step.Script) yourself." }
+    if ($step.ByHand -and $step.Script) { "    Run $($step.Script) manually." }
     if ($step.How) { "    $($step.How)" }
     "    Expected: $($step.Expected)"
     $started = Get-Date
@@ -162,11 +162,11 @@ foreach ($step in $build.Steps) {
         try { Start-Script $step } catch { $problem = $_ }
         if ($problem) {
             Write-Record $step $started 'failed' $problem
-            throw "$words failed: $problem`nStart Build-node.ps1 again when the cause is corrected. -Skip $($step.Number) goes on without this step."
+            throw "Step $words failed: $problem`nFix the problem and run Build-node.ps1 again, or use -Skip $($step.Number) to skip this step."
         }
         if ($run.Restart) {
             Write-Record $step $started 'restart' $run.Said
-            "$own restarts in 10 seconds. Sign in and start Build-node.ps1 again: it goes on with $words."
+            "$own will restart in 10 seconds. After the restart, sign in and run Build-node.ps1 again to continue with step $words."
             Start-Sleep -Seconds 10
             Restart-Computer
             return
@@ -174,8 +174,8 @@ foreach ($step in $build.Steps) {
     }
     if ($isDue -and ($step.How -or $step.ByHand -or $run.Warned)) {
         # The script, if there is one, does not do all of this step, or could not.
-        if ((Read-Host -Prompt "Is $($step.Number) done, with the expected result? y, or y and a note (Enter: not yet)") -notmatch '^\s*y(es)?\b[\s,.:]*(.*)$') {
-            "$own stops at $words. Start Build-node.ps1 again when it is done; -Skip $($step.Number) goes on without it."
+        if ((Read-Host -Prompt "Did step $($step.Number) finish with the expected result? Enter y, optionally followed by a note (leave blank if not)") -notmatch '^\s*y(es)?\b[\s,.:]*(.*)$') {
+            "$own stopped at step $words. Complete the step and run Build-node.ps1 again, or use -Skip $($step.Number) to skip it."
             return
         }
         if ($Matches[2]) { $run.Said = $Matches[2] }
@@ -183,4 +183,4 @@ foreach ($step in $build.Steps) {
     Write-Record $step $started 'done' $run.Said
 }
 if ($WhatIfPreference -and -not $isNext) { return }
-"$own has finished all its steps. Upload $record under Build progress."
+"All steps on $own are complete. Upload $record on the Build progress page."

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Checks that the nodes talk SMB to each other over RDMA.
+Checks that SMB traffic between the nodes uses RDMA.
 .DESCRIPTION
-Run it on every node while you copy a large file from another node. It changes nothing.
+Run this script on every node while you copy a large file from another node. It makes no changes.
 #>
 [CmdletBinding()]
 param()
@@ -14,7 +14,7 @@ Get-SmbClientNetworkInterface | Format-Table -Property 'FriendlyName', 'RdmaCapa
 $nodes = @($plan.Nodes | ForEach-Object { $_.Name; $_.Addresses | ForEach-Object { $_.IPAddress } })
 $connections = @(Get-SmbMultichannelConnection | Where-Object { ($_.ClientRdmaCapable -and $_.ServerRdmaCapable) -or $nodes -contains $_.ServerName -or $nodes -contains "$($_.ServerName)".Split('.')[0] })
 $slow = @($connections | Where-Object { -not ($_.ClientRdmaCapable -and $_.ServerRdmaCapable) })
-if (-not $connections) { throw 'There is no SMB connection: copy a large file from another node meanwhile.' }
+if (-not $connections) { throw 'No SMB connections were found. Run the script again while you copy a large file from another node.' }
 $connections | Format-Table -Property 'ServerName', 'ClientIpAddress', 'ServerIpAddress', 'ClientRdmaCapable', 'ServerRdmaCapable' | Out-Host
 if ($slow) { throw "$($slow.Count) of $($connections.Count) connections do not use RDMA." }
 "All $($connections.Count) connections use RDMA."

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Compares the WWPNs of this node with those of the plan.
+Compares this node's WWPNs with the WWPNs in the plan.
 .DESCRIPTION
-Run it on every node. It changes nothing. Enter missing ones in registers.xlsx, and import that into the plan.
+Run this script on every node. It makes no changes. Enter any missing WWPNs in the build workbook (registers.xlsx), then import the workbook into the plan.
 #>
 [CmdletBinding()]
 param()
@@ -20,9 +20,9 @@ $planned = @($node.Hbas | Where-Object { $_.Wwpn } | ForEach-Object { $_.Wwpn })
 $present = @($present | ForEach-Object { $_.Replace(':', '').ToLower() })
 $wrong = 0
 foreach ($hba in $node.Hbas) {
-    if (-not $hba.Wwpn) { Write-Warning "The plan has no WWPN for $($hba.Name)." }
-    elseif ($present -contains $hba.Wwpn) { "$($hba.Name) $($hba.Wwpn) as planned" }
-    else { Write-Warning "$($hba.Name) $($hba.Wwpn) is not on this node."; $wrong++ }
+    if (-not $hba.Wwpn) { Write-Warning "The plan does not specify a WWPN for $($hba.Name)." }
+    elseif ($present -contains $hba.Wwpn) { "$($hba.Name) $($hba.Wwpn) matches the plan." }
+    else { Write-Warning "$($hba.Name) $($hba.Wwpn) was not found on this node."; $wrong++ }
 }
-$present | Where-Object { $planned -notcontains $_ } | ForEach-Object { "$_ is not in the plan" }
-if ($wrong) { throw "$wrong WWPNs of the plan are not on this node. Correct the plan, the zones and the array." }
+$present | Where-Object { $planned -notcontains $_ } | ForEach-Object { "$_ is not in the plan." }
+if ($wrong) { throw "This node is missing $wrong of its planned WWPNs. Correct the WWPNs in the plan, in the zones and on the array." }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Checks that this node reaches the others, in every network and with full frames.
+Checks that this node can reach the other nodes on every network with full-size frames.
 .DESCRIPTION
-Run it on every node. It changes nothing. Allow ICMP echo requests in the firewall for this test.
+Run this script on every node. It makes no changes. For this test, allow ICMP echo requests through the firewall.
 #>
 [CmdletBinding()]
 param()
@@ -28,7 +28,7 @@ foreach ($entry in @($node.Addresses | Where-Object { $mine -contains $_.IPAddre
         $answer = $ping.Send($target, 2000, [byte[]] (New-Object -TypeName 'byte[]' -ArgumentList $size), $whole)
         if ($answer.Status -eq 'Success') { $answered++ }
         else {
-            Write-Warning "$($entry.Network): $target does not answer $size bytes ($($answer.Status))."
+            Write-Warning "$($entry.Network): $target did not respond to a ping of $size bytes ($($answer.Status))."
             $silent++
         }
     }
@@ -40,12 +40,12 @@ if ((Get-WmiObject -Class Win32_ComputerSystem).PartOfDomain) {
         catch [Net.Sockets.SocketException] { $resolved = @('none') }
         $wrong = @($resolved | Where-Object { $managed -notcontains $_ })
         if ($managed -and $wrong) {
-            Write-Warning "DNS has other addresses than that for management for $($other.Name): $($wrong -join ', ')"
+            Write-Warning "$($other.Name) does not resolve to its management address only. Unexpected DNS results: $($wrong -join ', ')"
             $silent++
         }
     }
 }
-if (-not ($silent + $answered)) { throw 'This node has no address of the plan yet, or is the only one in its networks.' }
-if ($silent -and -not $answered) { throw 'No address answers. On every node, allow echo requests: netsh advfirewall firewall add rule name=Ping dir=in action=allow protocol=icmpv4:8,any' }
-if ($silent) { throw "$silent checks failed." }
-"All $answered addresses answer."
+if (-not ($silent + $answered)) { throw 'There is nothing to test because this node has no planned IP address yet or is the only node on its networks.' }
+if ($silent -and -not $answered) { throw 'None of the addresses responded. Run this command on every node to allow echo requests: netsh advfirewall firewall add rule name=Ping dir=in action=allow protocol=icmpv4:8,any' }
+if ($silent) { throw "$silent of the checks failed." }
+"All $answered addresses responded."

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Checks that this node sees every LUN once, and lists the paths.
+Checks that each LUN appears exactly once on this node and lists the storage paths.
 .DESCRIPTION
-Run it on every node, again with one path disconnected, and after a restart. It changes nothing.
+Run this script on every node. Repeat it with one path disconnected and again after a restart. It makes no changes.
 #>
 [CmdletBinding()]
 param()
@@ -16,11 +16,11 @@ Update-HostStorageCache
 $disks = @(Get-Disk | Where-Object { 'iSCSI', 'Fibre Channel', 'SAS' -contains $_.BusType -and -not $_.IsBoot })
 $disks | Sort-Object -Property 'Number' | Format-Table -Property 'Number', 'FriendlyName', 'SerialNumber', 'Size', 'OperationalStatus' | Out-Host
 $twice = @($disks | Group-Object -Property 'UniqueId' | Where-Object { $_.Count -gt 1 })
-if ($twice) { throw "$($twice.Count) disks appear more than once: MPIO does not claim them." }
-if ($disks.Count -lt $luns) { Write-Warning "This node sees $($disks.Count) shared disks. The plan has $luns LUNs for it." }
-"Disks: $($disks.Count). The plan has $luns LUNs, each with $($plan.Paths) paths."
+if ($twice) { throw "$($twice.Count) disks appear more than once because MPIO has not claimed them." }
+if ($disks.Count -lt $luns) { Write-Warning "Only $($disks.Count) shared disks are visible on this node, but the plan specifies $luns LUNs." }
+"Disks found: $($disks.Count). The plan specifies $luns LUNs, each with $($plan.Paths) paths."
 #end
 #before 2012
 Get-WmiObject -Class Win32_DiskDrive | Sort-Object -Property 'Index' | Format-Table -Property 'Index', 'Model', 'SCSILogicalUnit', 'Size' | Out-Host
-"The plan has $luns LUNs, each with $($plan.Paths) paths. Each may appear once."
+"The plan specifies $luns LUNs, each with $($plan.Paths) paths. Each LUN must appear only once."
 #end

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Checks that no other computer has the names and addresses of the plan.
+Checks that no other computer is using the planned names and IP addresses.
 .DESCRIPTION
-Run it once on a computer in the management network, before the build. DNS records with the planned addresses may exist. It changes nothing.
+Run this script once before the build, from a computer on the management network. Existing DNS records are allowed if they point to the planned addresses. The script makes no changes.
 #>
 [CmdletBinding()]
 param()
@@ -16,17 +16,17 @@ foreach ($name in $names) {
     try {
         $wrong = @([Net.Dns]::GetHostAddresses($name) | Where-Object { $addresses -notcontains "$_" })
         if ($wrong) {
-            Write-Warning "$name resolves to another address than planned: $($wrong -join ', ')"
+            Write-Warning "$name resolves to an address that is not in the plan: $($wrong -join ', ')"
             $taken++
         }
     }
-    catch [Net.Sockets.SocketException] { Write-Verbose "$name has no record yet." }
+    catch [Net.Sockets.SocketException] { Write-Verbose "$name has no DNS record yet." }
 }
 foreach ($address in @($addresses | Sort-Object -Unique)) {
     if (Test-Connection -ComputerName $address -Count 2 -Quiet) {
-        Write-Warning "$address answers already."
+        Write-Warning "$address already responds to ping."
         $taken++
     }
 }
-if ($taken) { throw "$taken names or addresses are in use." }
-'No address answers from here, and no name leads elsewhere.'
+if ($taken) { throw "$taken of the planned names and addresses are already in use." }
+'None of the planned addresses responded to this computer, and none of the names resolve to other addresses.'

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Lets MPIO claim the disks of the array, sets its policy, and restarts this node.
+Configures MPIO to claim the array's disks, sets the MPIO policy and restarts this node.
 .DESCRIPTION
-Run it on every node. -Undo removes the claim.
+Run this script on every node. -Undo removes the MPIO claim.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -12,7 +12,7 @@ $folder = Split-Path -Path $MyInvocation.MyCommand.Path
 $mpio = $plan.Mpio
 #since 2012
 if ($Undo) {
-    if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'remove the claim of MPIO and restart')) { return }
+    if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'remove the MPIO claim and restart')) { return }
     foreach ($bus in $mpio.BusTypes) { Disable-MSDSMAutomaticClaim -BusType $bus -Confirm:$false }
     if ($mpio.FibreChannel) {
         foreach ($array in @(Get-MSDSMSupportedHW | Where-Object { $_.VendorId -ne 'Vendor 8' })) {
@@ -29,9 +29,9 @@ if ($mpio.FibreChannel) {
     $known = @(Get-MSDSMSupportedHW | ForEach-Object { "$($_.VendorId) $($_.ProductId)" })
     $arrays = @(Get-MPIOAvailableHW -BusType FibreChannel | Sort-Object -Property 'VendorId', 'ProductId' -Unique | Where-Object { $known -notcontains "$($_.VendorId) $($_.ProductId)" })
 }
-if (-not ($buses + $arrays) -and -not (Test-Restart)) { 'MPIO claims all disks of the plan already.'; return }
+if (-not ($buses + $arrays) -and -not (Test-Restart)) { 'MPIO has already claimed all disks in the plan.'; return }
 $words = ($buses + @($arrays | ForEach-Object { "$($_.VendorId) $($_.ProductId)" })) -join ', '
-if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, "let MPIO claim $words, and restart")) { return }
+if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, "enable MPIO for $words and restart")) { return }
 # The policy is for disks that are claimed from now on.
 if ($mpio.Policy) { Set-MSDSMGlobalDefaultLoadBalancePolicy -Policy $mpio.Policy }
 elseif ($mpio.PolicyNumber) { Invoke-Program { mpclaim -L -M $mpio.PolicyNumber } }
@@ -43,7 +43,7 @@ if ($arrays) { Update-MPIOClaimedHW -Confirm:$false | Out-Null }
 #end
 #before 2012
 if ($Undo) {
-    if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'remove the claim of MPIO and restart')) { return }
+    if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'remove the MPIO claim and restart')) { return }
     if ($mpio.BusTypes -contains 'iSCSI') { Invoke-Program { mpclaim -n -u -d 'MSFT2005iSCSIBusType_0x9' } }
     if ($mpio.FibreChannel -or $mpio.BusTypes -contains 'SAS') { Invoke-Program { mpclaim -n -u -a '""' } }
     Restart-Computer
@@ -54,8 +54,8 @@ $claimed = @((Get-ItemProperty -Path 'HKLM:\SYSTEM\CurrentControlSet\Control\MPD
 $ownBus = $mpio.BusTypes -contains 'iSCSI' -and $claimed -notcontains $iscsi
 # Windows lists "Vendor 8" as an example from the start.
 $others = ($mpio.FibreChannel -or $mpio.BusTypes -contains 'SAS') -and -not ($claimed | Where-Object { $_ -and $_ -ne $iscsi -and $_ -notlike 'Vendor 8*' })
-if (-not $ownBus -and -not $others -and -not (Test-Restart)) { 'MPIO claims all disks of the plan already.'; return }
-if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'claim the disks for MPIO, and restart')) { return }
+if (-not $ownBus -and -not $others -and -not (Test-Restart)) { 'MPIO has already claimed all disks in the plan.'; return }
+if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'enable MPIO for the disks and restart')) { return }
 if ($mpio.PolicyNumber) { Invoke-Program { mpclaim -L -M $mpio.PolicyNumber } }
 Set-RestartNote
 if ($ownBus) { Invoke-Program { mpclaim -n -i -d $iscsi } }

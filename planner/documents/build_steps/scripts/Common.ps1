@@ -4,10 +4,10 @@ $ErrorActionPreference = 'Stop'
 # The modules for network, storage and iSCSI do not read that preference.
 $PSDefaultParameterValues = @{ '*:ErrorAction' = 'Stop' }
 #end
-if ($IsWindows) { throw 'Start Windows PowerShell (powershell.exe): PowerShell 7 (pwsh.exe) lacks some of the commands.' }
+if ($IsWindows) { throw 'Some required cmdlets are not available in PowerShell 7 (pwsh.exe). Use Windows PowerShell (powershell.exe) instead.' }
 $account = New-Object -TypeName Security.Principal.WindowsPrincipal -ArgumentList ([Security.Principal.WindowsIdentity]::GetCurrent())
 if (-not $account.IsInRole([Security.Principal.WindowsBuiltInRole]::Administrator)) {
-    throw 'Start Windows PowerShell as administrator.'
+    throw 'Run Windows PowerShell as an administrator.'
 }
 # Not Import-PowerShellDataFile: it is missing before PowerShell 5.0, and refuses the data of a large plan.
 Import-LocalizedData -BindingVariable 'plan' -BaseDirectory $folder -FileName 'cluster.psd1'
@@ -19,7 +19,7 @@ Import-Module -Name 'ServerManager', 'FailoverClusters' -ErrorAction SilentlyCon
 function Get-OwnNode {
     $found = $plan.Nodes | Where-Object { $_.Name -eq $env:COMPUTERNAME }
     if (-not $found) {
-        throw "The plan has no node $env:COMPUTERNAME. Its nodes: $(($plan.Nodes | ForEach-Object { $_.Name }) -join ', ')"
+        throw "$env:COMPUTERNAME is not a node in the plan. The planned nodes are: $(($plan.Nodes | ForEach-Object { $_.Name }) -join ', ')"
     }
     $found
 }
@@ -33,13 +33,13 @@ function Find-OwnName([string] $Name) {
     }
     if (-not $Name -and $names -contains $env:COMPUTERNAME) { $Name = $env:COMPUTERNAME }
     if (-not $Name) { $Name = Read-Host -Prompt "Name of this node ($($names -join ', '))" }
-    if ($names -notcontains $Name) { throw "The plan has no node $Name." }
+    if ($names -notcontains $Name) { throw "$Name is not a node in the plan." }
     $names | Where-Object { $_ -eq $Name }
 }
 
 function Assert-Value($Value, [string] $Name) {
     # Stops at a value that the plan does not have: cluster.psd1 holds $null there.
-    if ($null -eq $Value) { throw "The plan has no value for ${Name}: replace its `$null in cluster.psd1." }
+    if ($null -eq $Value) { throw "The plan has no value for $Name. In cluster.psd1, replace `$null with the value." }
     if ($Value -is [Collections.IDictionary]) {
         foreach ($key in @($Value.Keys)) { Assert-Value $Value[$key] "$Name, $key" }
     }
@@ -58,7 +58,7 @@ function Get-Network($Entry) {
 function Invoke-Program([scriptblock] $Command) {
     # Runs a program of Windows. A failure shows in its exit code alone; 3010 means that a restart is needed.
     $answer = & $Command
-    if ($LASTEXITCODE -and $LASTEXITCODE -ne 3010) { throw "$("$Command".Trim()) failed with code ${LASTEXITCODE}: $answer" }
+    if ($LASTEXITCODE -and $LASTEXITCODE -ne 3010) { throw "$("$Command".Trim()) failed with exit code ${LASTEXITCODE}: $answer" }
     $answer
 }
 
@@ -71,11 +71,11 @@ function Read-Secret([string] $Prompt) {
 function Confirm-Outage([string[]] $What) {
     # Names what is cut off before it is. A session over the network may end half way through the script, so it asks there.
     if (-not $What) { return }
-    $words = "This cuts off $($What -join ', ')."
+    $words = "This change will disconnect $($What -join ', ')."
     Write-Warning $words
     $isRemote = $PSSenderInfo -or $env:SESSIONNAME -like 'RDP-*'
-    if ($isRemote -and -not $PSCmdlet.ShouldContinue("$words You work over the network: if this session ends, finish at the console. Continue?", 'Change the network')) {
-        throw 'Start the script at the console or through the BMC.'
+    if ($isRemote -and -not $PSCmdlet.ShouldContinue("$words You are connected remotely. If this session is disconnected, finish the step at the console. Continue?", 'Confirm network change')) {
+        throw 'The change was canceled. Run the script at the console or through the BMC.'
     }
 }
 
@@ -107,11 +107,11 @@ function Set-Address($Entry) {
     $nic = $Entry.Adapter
     $network = Get-Network $Entry
     if (-not (Get-NetAdapter -Name $nic -ErrorAction SilentlyContinue)) {
-        if (-not $Entry.Over) { throw "There is no adapter $nic." }
-        Write-Warning "$nic does not exist yet: it is created with $($Entry.Over)."
+        if (-not $Entry.Over) { throw "The network adapter $nic was not found." }
+        Write-Warning "$nic does not exist yet. It will be created together with $($Entry.Over)."
         return
     }
-    Assert-Value $Entry "the address in $($Entry.Network)"
+    Assert-Value $Entry "the IP address on $($Entry.Network)"
     if (-not $network.Dhcp) { Assert-Value $network.PrefixLength "the subnet of $($Entry.Network)" }
     $planned = @((Get-OwnNode).Addresses | Where-Object { $_.Adapter -eq $nic }) + $Entry
     $addresses = @($planned | ForEach-Object { $_.IPAddress })
@@ -119,7 +119,7 @@ function Set-Address($Entry) {
     # What was corrected in the plan goes. The persistent store leaves out the addresses that a cluster adds.
     $old = @(Get-NetIPAddress -InterfaceAlias $nic -PolicyStore PersistentStore -ErrorAction SilentlyContinue | Where-Object { $addresses -notcontains $_.IPAddress } | ForEach-Object { $_.IPAddress })
     $oldRoutes = @(Get-NetRoute -InterfaceAlias $nic -PolicyStore PersistentStore -ErrorAction SilentlyContinue | Where-Object { '0.0.0.0/0', '::/0' -contains $_.DestinationPrefix -and $gateways -notcontains $_.NextHop })
-    $wanted = if ($network.Dhcp) { 'address from DHCP' } else { "address $($Entry.IPAddress)/$($network.PrefixLength)" }
+    $wanted = if ($network.Dhcp) { 'use an address from DHCP' } else { "use address $($Entry.IPAddress)/$($network.PrefixLength)" }
     $lost = $old
     # Nobody works over the address that a new adapter has just leased.
     if (-not $network.Dhcp -and ($Entry.Temporary -or -not $Entry.Over)) {
@@ -194,11 +194,11 @@ function Set-Address($Entry) {
     $network = Get-Network $Entry
     $present = Get-StaticAddress $nic
     if (-not $present) {
-        if (-not $Entry.Over) { throw "There is no adapter $nic." }
-        Write-Warning "$nic does not exist yet: it is created with $($Entry.Over)."
+        if (-not $Entry.Over) { throw "The network adapter $nic was not found." }
+        Write-Warning "$nic does not exist yet. It will be created together with $($Entry.Over)."
         return
     }
-    Assert-Value $Entry "the address in $($Entry.Network)"
+    Assert-Value $Entry "the IP address on $($Entry.Network)"
     if (-not $network.Dhcp) { Assert-Value $network.PrefixLength "the subnet of $($Entry.Network)" }
     # An adapter may have several addresses. What was corrected in the plan goes.
     $planned = @((Get-OwnNode).Addresses | Where-Object { $_.Adapter -eq $nic }) + $Entry
@@ -208,7 +208,7 @@ function Set-Address($Entry) {
     $lost = $old
     if ($present.EnableDHCP -and -not $network.Dhcp) { $lost = @($present.DhcpIPAddress | Where-Object { $_ -and $_ -ne '0.0.0.0' -and $addresses -notcontains $_ }) }
     $oldGateways = @($present.DefaultGateway | Where-Object { $_ -and $gateways -notcontains $_ })
-    $wanted = "address $($Entry.IPAddress)"
+    $wanted = "use address $($Entry.IPAddress)"
     if ($lost) { $wanted += " instead of $($lost -join ', ')" }
     if (-not $PSCmdlet.ShouldProcess($nic, $wanted)) { return }
     Confirm-Outage @($lost | ForEach-Object { "$_ on $nic" })

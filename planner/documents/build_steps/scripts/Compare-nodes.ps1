@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Compares updates, drivers, features, virtual switches and shared disks of all nodes.
+Compares updates, drivers, features, virtual switches and shared disks across all nodes.
 .DESCRIPTION
-Run it once, on any node. It changes nothing.
+Run this script once, on any node. It makes no changes.
 #>
 [CmdletBinding()]
 param()
@@ -13,18 +13,18 @@ $names = @($plan.Nodes | ForEach-Object { $_.Name })
 $seen = Invoke-Command -ComputerName $names -ScriptBlock {
     Get-HotFix | ForEach-Object { "update $($_.HotFixID)" }
     # Windows numbers adapters of one model as it finds them.
-    Get-NetAdapter -Physical | ForEach-Object { "driver $($_.DriverVersion) of $($_.InterfaceDescription -replace ' #\d+$')" }
+    Get-NetAdapter -Physical | ForEach-Object { "driver $($_.DriverVersion) for $($_.InterfaceDescription -replace ' #\d+$')" }
     Get-WindowsFeature | Where-Object { $_.Installed } | ForEach-Object { "feature $($_.Name)" }
     if (Get-Command -Name 'Get-VMSwitch' -ErrorAction SilentlyContinue) { Get-VMSwitch | ForEach-Object { "$($_.SwitchType) virtual switch $($_.Name)" } }
-    Get-Disk | Where-Object { 'iSCSI', 'Fibre Channel' -contains $_.BusType } | ForEach-Object { "disk $($_.SerialNumber) with $($_.Size) bytes" }
+    Get-Disk | Where-Object { 'iSCSI', 'Fibre Channel' -contains $_.BusType } | ForEach-Object { "disk $($_.SerialNumber) ($($_.Size) bytes)" }
 }
 $different = 0
 foreach ($group in ($seen | Group-Object -Property { "$_" })) {
     $missing = @($names | Where-Object { @($group.Group | ForEach-Object { $_.PSComputerName }) -notcontains $_ })
     if ($missing) {
-        Write-Warning "$($group.Name): not on $($missing -join ', ')"
+        Write-Warning "Missing on $($missing -join ', '): $($group.Name)"
         $different++
     }
 }
-if ($different) { throw "The nodes differ in $different points." }
-"$($names.Count) nodes are identical"
+if ($different) { throw "The nodes are not identical. Differences found: $different." }
+"All $($names.Count) nodes are identical."

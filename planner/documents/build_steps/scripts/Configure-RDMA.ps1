@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Enables RDMA, for RoCE with a lossless priority for SMB.
+Enables RDMA and, for RoCE, configures a lossless priority for SMB traffic.
 .DESCRIPTION
-Run it on every node. Configure the same priorities and bandwidth shares on the switch ports too. -Undo disables RDMA and removes the priorities.
+Run this script on every node. Configure the same priorities and bandwidth shares on the switch ports. -Undo disables RDMA and removes the priorities.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -10,7 +10,7 @@ $folder = Split-Path -Path $MyInvocation.MyCommand.Path
 . (Join-Path -Path $folder -ChildPath 'Common.ps1')
 
 $rdma = (Get-OwnNode).Rdma
-if (-not $rdma.Nics) { 'This node has no RDMA NIC.'; return }
+if (-not $rdma.Nics) { 'This node has no RDMA NICs.'; return }
 $virtual = @($rdma.Mappings | ForEach-Object { "vEthernet ($($_.Name))" })
 if ($Undo) {
     if (-not $PSCmdlet.ShouldProcess($rdma.Nics -join ', ', 'disable RDMA')) { return }
@@ -25,7 +25,7 @@ if ($Undo) {
     }
     return
 }
-if ($rdma.RoceNics -and $PSCmdlet.ShouldProcess($rdma.RoceNics -join ', ', "lossless priority $($rdma.SmbPriority) for SMB")) {
+if ($rdma.RoceNics -and $PSCmdlet.ShouldProcess($rdma.RoceNics -join ', ', "set lossless priority $($rdma.SmbPriority) for SMB")) {
     # Otherwise the NICs take these settings from the switch alone.
     Set-NetQosDcbxSetting -Willing $false -Confirm:$false
     # An earlier run may have set other values. They go first, as a priority can be in one class only.

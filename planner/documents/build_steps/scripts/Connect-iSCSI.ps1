@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Creates one persistent iSCSI session for each path of this node.
+Creates one persistent iSCSI session for each storage path on this node.
 .DESCRIPTION
-Run it on every node. It asks for the CHAP secret where the array needs one, and for its target name if the plan has none and the array offers several. -Undo disconnects the sessions.
+Run this script on every node. It prompts for the CHAP secret if the array requires one, and for the target name if the plan does not specify one and the array has several targets. -Undo disconnects the sessions.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -21,7 +21,7 @@ if ($Undo) {
     }
     return
 }
-if (-not $node.Sessions) { throw "The plan has no iSCSI session for $($node.Name): its ports or those of the array lack an address." }
+if (-not $node.Sessions) { throw "The plan has no iSCSI sessions for $($node.Name) because the node or array ports have no IP addresses." }
 Assert-Value $node.Sessions 'the iSCSI session'
 $secrets = @{}
 $targets = @{}
@@ -34,15 +34,15 @@ foreach ($session in $node.Sessions) {
     elseif (-not $targets[$session.Array]) {
         $offered = @(Get-IscsiTarget -IscsiTargetPortal $portal | ForEach-Object { $_.NodeAddress })
         $answer = $offered | Select-Object -First 1
-        if ($offered.Count -gt 1) { $answer = Read-Host -Prompt "Target of $($session.Array) for this cluster ($($offered -join ', '))" }
-        if ($offered -notcontains $answer) { throw "$($session.Array) offers no target '$answer' at $($session.Portal)." }
+        if ($offered.Count -gt 1) { $answer = Read-Host -Prompt "iSCSI target on $($session.Array) for this cluster ($($offered -join ', '))" }
+        if ($offered -notcontains $answer) { throw "The target '$answer' was not found on $($session.Array) at $($session.Portal)." }
         $targets[$session.Array] = $answer
     }
     $new = @{ NodeAddress = $targets[$session.Array]; TargetPortalAddress = $session.Portal; InitiatorPortalAddress = $session.Initiator; IsMultipathEnabled = $session.Multipath; IsPersistent = $true }
     if ($session.Chap) {
         if (-not $secrets[$session.Array]) {
-            if ($session.Chap -eq 'MUTUALCHAP') { Set-IscsiChapSecret -ChapSecret (Read-Secret 'Secret that this node checks the array with') }
-            $secrets[$session.Array] = (Get-Credential -Message "CHAP name and secret for $($session.Array), 12 to 16 characters").GetNetworkCredential()
+            if ($session.Chap -eq 'MUTUALCHAP') { Set-IscsiChapSecret -ChapSecret (Read-Secret 'Mutual CHAP secret that this node uses to authenticate the array') }
+            $secrets[$session.Array] = (Get-Credential -Message "Enter the CHAP name and secret (12 to 16 characters) for $($session.Array).").GetNetworkCredential()
         }
         $new.AuthenticationType = $session.Chap
         $new.ChapUsername = $secrets[$session.Array].UserName
@@ -51,20 +51,20 @@ foreach ($session in $node.Sessions) {
     Connect-IscsiTarget @new | Out-Null
 }
 $persistent = @(Get-IscsiSession | Where-Object { $_.IsPersistent })
-$words = "Persistent sessions: $($persistent.Count). The plan has $(@($node.Sessions).Count)."
-if (-not $WhatIfPreference -and $persistent.Count -lt @($node.Sessions).Count) { throw "$words Disconnect the others, and run the script again." }
+$words = "Persistent sessions: $($persistent.Count). The plan specifies $(@($node.Sessions).Count)."
+if (-not $WhatIfPreference -and $persistent.Count -lt @($node.Sessions).Count) { throw "$words Disconnect any nonpersistent sessions and run the script again." }
 $words
 #end
 #before 2012
-if (-not $node.Sessions) { throw "The plan has no iSCSI session for $($node.Name): its ports or those of the array lack an address." }
+if (-not $node.Sessions) { throw "The plan has no iSCSI sessions for $($node.Name) because the node or array ports have no IP addresses." }
 foreach ($portal in @($node.Sessions | ForEach-Object { $_.Portal } | Where-Object { $_ } | Sort-Object -Unique)) {
     if ($Undo) { if ($PSCmdlet.ShouldProcess($portal, 'remove the portal')) { Invoke-Program { iscsicli RemoveTargetPortal $portal 3260 } } }
     elseif ($PSCmdlet.ShouldProcess($portal, 'add the portal')) { Invoke-Program { iscsicli QAddTargetPortal $portal } }
 }
-'Create these sessions in iSCSI Initiator, Targets, Connect: as favorite targets, with multi-path, and both addresses under Advanced.'
+'Create the following sessions in iSCSI Initiator > Targets > Connect. Add each as a favorite target, enable multi-path and select both IP addresses under Advanced.'
 foreach ($session in $node.Sessions) {
     $target = $session.Target
-    if (-not $target) { $target = "of $($session.Array)" }
+    if (-not $target) { $target = "on $($session.Array)" }
     "$($session.Initiator) to $($session.Portal), target $target"
 }
 Invoke-Program { iscsicli SessionList }

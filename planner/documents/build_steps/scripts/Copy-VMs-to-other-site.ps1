@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Copies VMs to another site by Hyper-V Replica.
+Replicates VMs to another site with Hyper-V Replica.
 .DESCRIPTION
-Run it on any node when the other site accepts replicas, and again for VMs that come later. -Server is the full name of the Hyper-V Replica Broker there. -Undo ends the replication; the copies stay.
+Run this script on any node once the other site accepts replicas, and again after you add VMs. -Server specifies the full name of that site's Hyper-V Replica Broker. -Undo stops replication but keeps the replicas.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([string] $Server, [switch] $Undo)
@@ -19,16 +19,16 @@ $how = @{ ReplicaServerName = $Server; ReplicaServerPort = 80; AuthenticationTyp
 if ($plan.Cluster.Workgroup -and $Server) {
     $how.ReplicaServerPort = 443
     $how.AuthenticationType = 'Certificate'
-    $how.CertificateThumbprint = Read-Host -Prompt 'Thumbprint of the certificate for replication'
+    $how.CertificateThumbprint = Read-Host -Prompt 'Thumbprint of the replication certificate'
 }
 foreach ($group in $plan.Replicas) {
     foreach ($role in @($roles | Where-Object { $group.Names -contains $_.Name })) {
         $own = $role.Name
         if ($Undo) {
-            if ($copied -contains $own -and $PSCmdlet.ShouldProcess($own, 'end the replication')) { Remove-VMReplication -VMName $own -ComputerName "$($role.OwnerNode)" }
+            if ($copied -contains $own -and $PSCmdlet.ShouldProcess($own, 'remove replication')) { Remove-VMReplication -VMName $own -ComputerName "$($role.OwnerNode)" }
             continue
         }
-        if ($copied -contains $own -or -not $PSCmdlet.ShouldProcess($own, "copy to $Server every $($group.Seconds) seconds")) { continue }
+        if ($copied -contains $own -or -not $PSCmdlet.ShouldProcess($own, "replicate to $Server every $($group.Seconds) seconds")) { continue }
         $how.EnableWriteOrderPreservationAcrossDisks = @($group.KeepWriteOrder) -contains $own
 #since 2012r2
         $how.ReplicationFrequencySec = $group.Seconds

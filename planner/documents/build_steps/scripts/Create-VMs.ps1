@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Creates the VMs of the plan and makes them highly available.
+Creates the planned VMs and makes them highly available.
 .DESCRIPTION
-Run it once, on any node. -Name creates only these, such as VMs that are not highly available, on their own node. Start them to install the guest OS. -Undo removes VMs that are off; their disks stay.
+Run this script once, on any node. Then start the VMs to install the guest OS. -Name creates only the specified VMs. For a VM that is not highly available, use -Name on the node that will host it. -Undo removes VMs that are powered off but keeps their disks.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([string[]] $Name, [switch] $Undo)
@@ -17,7 +17,7 @@ function New-PlannedVM($Vm, [string] $Own, [string[]] $Files, $Present) {
         $file = $Files[$at]
         New-Item -ItemType Directory -Force -Path (Split-Path -Path $file) | Out-Null
         if (Test-Path -Path $file) { continue }
-        if ($disk.Kind -eq 'Differencing') { New-VHD -Path $file -ParentPath (Read-Host -Prompt "Parent disk of $file") -Differencing | Out-Null }
+        if ($disk.Kind -eq 'Differencing') { New-VHD -Path $file -ParentPath (Read-Host -Prompt "Parent disk for $file") -Differencing | Out-Null }
         elseif ($disk.Kind -eq 'Fixed') { New-VHD -Path $file -SizeBytes ($disk.SizeGB * 1GB) -Fixed | Out-Null }
         else { New-VHD -Path $file -SizeBytes ($disk.SizeGB * 1GB) -Dynamic | Out-Null }
     }
@@ -95,14 +95,14 @@ $roles = @(Get-ClusterGroup)
 $machines = @(Get-ClusterNode | Where-Object { "$($_.State)" -ne 'Down' } | ForEach-Object { Get-VM -ComputerName $_.Name })
 $nodes = @($plan.Nodes | ForEach-Object { $_.Name })
 $unknown = @($Name | Where-Object { $_ -and @($plan.VirtualMachines | ForEach-Object { $_.Names }) -notcontains $_ })
-if ($unknown) { throw "The plan has no VM $($unknown -join ', ')." }
+if ($unknown) { throw "These VMs are not in the plan: $($unknown -join ', ')" }
 $wanted = @($plan.VirtualMachines | Where-Object { $vm = $_; $vm.Names | Where-Object { if ($Name) { $Name -contains $_ } else { $vm.HighlyAvailable } } })
 $finished = @($roles | ForEach-Object { $_.Name })
 $images = @{}
 if (-not $Undo -and -not $WhatIfPreference) {
     # All questions come before the first VM.
     foreach ($guest in @($wanted | Where-Object { $_.Names | Where-Object { $finished -notcontains $_ } } | ForEach-Object { $_.GuestOS } | Sort-Object -Unique)) {
-        $images[$guest] = Read-Host -Prompt "ISO file of $guest on cluster storage (Enter: none)"
+        $images[$guest] = Read-Host -Prompt "Path to the $guest ISO file on cluster storage (leave blank for none)"
     }
 }
 $turn = 0
@@ -113,12 +113,12 @@ foreach ($vm in $plan.VirtualMachines) {
         $target = $owners[$turn % $owners.Count]
         if ($vm.HighlyAvailable) { $turn++ }
         if ($Name) { if ($Name -notcontains $own) { continue } }
-        elseif (-not $vm.HighlyAvailable) { Write-Warning "$own is not highly available: create it on its node, with -Name."; continue }
+        elseif (-not $vm.HighlyAvailable) { Write-Warning "$own was skipped because it is not highly available. Run the script with -Name on the VM's node."; continue }
         if ($Undo) {
             $present = Get-VM -Name $own -ErrorAction SilentlyContinue
             if (-not $present) { continue }
-            if ($present.State -ne 'Off') { Write-Warning "$own runs and stays."; continue }
-            if (-not $PSCmdlet.ShouldContinue("Remove ${own}? Its disks stay.", 'Remove the VM')) { continue }
+            if ($present.State -ne 'Off') { Write-Warning "$own was not removed because it is not powered off."; continue }
+            if (-not $PSCmdlet.ShouldContinue("Remove ${own}? Its virtual disks will be kept.", 'Remove VM')) { continue }
             if ($vm.HighlyAvailable) { Get-ClusterGroup | Where-Object { $_.Name -eq $own } | Remove-ClusterGroup -RemoveResources -Force }
             Remove-VM -Name $own -Force
             continue
@@ -129,12 +129,12 @@ foreach ($vm in $plan.VirtualMachines) {
         $present = $machines | Where-Object { $_.Name -eq $own }
         $files = @($vm.Disks | ForEach-Object { Join-Path -Path (Join-Path -Path $_.Folder -ChildPath $own) -ChildPath $_.File })
         if ($present -and -not $role) {
-            if ("$($present.State)" -ne 'Off') { Write-Warning "$own runs, so it stays as it is."; continue }
-            if ("$($present.ComputerName)" -ne $env:COMPUTERNAME) { throw "$own is not finished. Run the script on $($present.ComputerName), where it is." }
-            if (Get-VMHardDiskDrive -VMName $own | Where-Object { $files -notcontains $_.Path }) { Write-Warning "$own has other disks than the plan, so it stays as it is."; continue }
+            if ("$($present.State)" -ne 'Off') { Write-Warning "$own was not changed because it is not powered off."; continue }
+            if ("$($present.ComputerName)" -ne $env:COMPUTERNAME) { throw "$own is only partly configured. Run the script on $($present.ComputerName), which hosts this VM." }
+            if (Get-VMHardDiskDrive -VMName $own | Where-Object { $files -notcontains $_.Path }) { Write-Warning "$own was not changed because it has disks that are not in the plan."; continue }
         }
         Assert-Value $vm 'the VM'
-        if (-not $PSCmdlet.ShouldProcess($own, "VM with $($vm.Processors) processors and $($vm.MemoryGB) GB on $target")) { continue }
+        if (-not $PSCmdlet.ShouldProcess($own, "create a VM with $($vm.Processors) vCPUs and $($vm.MemoryGB) GB of memory on $target")) { continue }
         if (-not $role) {
             New-PlannedVM $vm $own $files $present
             if (-not $vm.HighlyAvailable) { continue }
@@ -151,5 +151,5 @@ foreach ($vm in $plan.VirtualMachines) {
         if ("$((Get-ClusterGroup -Name $own).OwnerNode)" -ne $target) { Move-ClusterGroup -Name $own -Node $target | Out-Null }
     }
 }
-if ($plan.ByHand) { Write-Warning "Create these manually, as PowerShell takes their names for patterns: $($plan.ByHand -join ', ')" }
+if ($plan.ByHand) { Write-Warning "Create these VMs manually because PowerShell treats their names as wildcard patterns: $($plan.ByHand -join ', ')" }
 Get-ClusterGroup | Where-Object { "$($_.GroupType)" -eq 'VirtualMachine' } | Format-Table -Property 'Name', 'OwnerNode', 'State'

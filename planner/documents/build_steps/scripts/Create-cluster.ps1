@@ -2,7 +2,7 @@
 .SYNOPSIS
 Creates the cluster.
 .DESCRIPTION
-Run it once, on any node, with an account that is administrator on all nodes and may create the cluster. -Undo removes the cluster and its computer object.
+Run this script once, on any node, with an account that is an administrator on all nodes and has permission to create the cluster. -Undo removes the cluster and its computer object.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -14,10 +14,10 @@ Assert-Value $wanted.Name 'the cluster name'
 $names = @($plan.Nodes | ForEach-Object { $_.Name })
 $there = Get-Cluster -ErrorAction SilentlyContinue
 if ($Undo) {
-    if ($there -and $PSCmdlet.ShouldContinue("Remove the cluster $($there.Name)? Its VMs lose their roles.", 'Remove the cluster')) {
+    if ($there -and $PSCmdlet.ShouldContinue("Remove the cluster $($there.Name)? The clustered roles for its VMs will also be removed.", 'Remove cluster')) {
 #since 2025
         if ($wanted.Workgroup) {
-            $account = Get-Credential -Message 'The local administrator that all nodes share'
+            $account = Get-Credential -Message 'Enter the credentials of the local administrator account shared by all nodes.'
             Remove-WorkgroupCluster -Node $names -Credentials @($names | ForEach-Object { $account }) -Force
             return
         }
@@ -26,9 +26,9 @@ if ($Undo) {
     }
     return
 }
-if ($there) { "The cluster $($there.Name) exists."; Get-ClusterNode; return }
-Assert-Value $wanted.Addresses 'the IP address of the cluster'
-if (-not $PSCmdlet.ShouldProcess($wanted.Name, "create a cluster of $($names -join ', ')")) { return }
+if ($there) { "The cluster $($there.Name) already exists."; Get-ClusterNode; return }
+Assert-Value $wanted.Addresses 'the cluster IP address'
+if (-not $PSCmdlet.ShouldProcess($wanted.Name, "create a cluster with nodes $($names -join ', ')")) { return }
 $new = @{ Name = $wanted.Name; Node = $names }
 if ($wanted.Addresses) { $new.StaticAddress = $wanted.Addresses }
 if ($wanted.IgnoreNetworks) { $new.IgnoreNetwork = $wanted.IgnoreNetworks }
@@ -41,7 +41,7 @@ if ($wanted.Distributed) { $new.ManagementPointNetworkType = 'Distributed' }
 #end
 #since 2025
 if ($wanted.Workgroup) {
-    $account = Get-Credential -Message 'The local administrator that all nodes share'
+    $account = Get-Credential -Message 'Enter the credentials of the local administrator account shared by all nodes.'
     New-WorkgroupCluster @new -Credentials @($names | ForEach-Object { $account })
     Get-ClusterNode
     return

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Creates the virtual SANs of this node from its HBA ports.
+Creates virtual SANs on this node's HBA ports.
 .DESCRIPTION
-Run it on every node. The ports need NPIV, on the HBA and on the switch. -Undo removes them.
+Run this script on every node. NPIV must be enabled on both the HBA ports and the switch ports. -Undo removes the virtual SANs.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)

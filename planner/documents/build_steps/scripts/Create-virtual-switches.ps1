@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Creates teams, virtual switches and the virtual NICs of the host, and sets their IP addresses.
+Creates the teams, virtual switches and host virtual NICs, and assigns their IP addresses.
 .DESCRIPTION
-Run it on every node, at its console or through the BMC: the network connection stops meanwhile. -Undo removes them.
+Run this script on every node. Use the console or the BMC, because the network connection will be interrupted. -Undo removes the teams, virtual switches and virtual NICs.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -35,7 +35,7 @@ if ($Undo) {
 foreach ($team in $node.Teams) {
     Assert-Value $team 'the team'
     $there = Get-NetLbfoTeam -Name $team.Name -ErrorAction SilentlyContinue
-    if (-not $there -and $PSCmdlet.ShouldProcess($team.Name, "create a team of $($team.Members -join ', ')")) {
+    if (-not $there -and $PSCmdlet.ShouldProcess($team.Name, "create a team from $($team.Members -join ', ')")) {
         if ($node.Temporary -and $team.Members -contains $node.Temporary.Adapter) { Remove-Address $node.Temporary }
         Confirm-Outage @(Get-AddressInUse $team.Members)
         if ($team.Mtu) { foreach ($nic in $team.Members) { Set-FrameSize $nic $team.Mtu } }
@@ -43,7 +43,7 @@ foreach ($team in $node.Teams) {
     }
     # The host uses several VLANs of this team: each has an adapter.
     foreach ($adapter in $team.Adapters) {
-        if ((Get-NetAdapter -Name $adapter.Name -ErrorAction SilentlyContinue) -or -not $PSCmdlet.ShouldProcess($adapter.Name, "adapter for VLAN $($adapter.VlanId)")) { continue }
+        if ((Get-NetAdapter -Name $adapter.Name -ErrorAction SilentlyContinue) -or -not $PSCmdlet.ShouldProcess($adapter.Name, "create an adapter for VLAN $($adapter.VlanId)")) { continue }
         Add-NetLbfoTeamNic -Team $team.Name -Name $adapter.Name -VlanID $adapter.VlanId -Confirm:$false | Out-Null
     }
 }
@@ -51,10 +51,10 @@ foreach ($vswitch in $node.VirtualSwitches) {
     $there = Get-VMSwitch -Name $vswitch.Name -ErrorAction SilentlyContinue
     Assert-Value $vswitch 'the virtual switch'
     if ($vswitch.Type -ne 'External') {
-        if (-not $there -and $PSCmdlet.ShouldProcess($vswitch.Name, "create it ($($vswitch.Type))")) { New-VMSwitch -Name $vswitch.Name -SwitchType $vswitch.Type | Out-Null }
+        if (-not $there -and $PSCmdlet.ShouldProcess($vswitch.Name, "create a virtual switch ($($vswitch.Type))")) { New-VMSwitch -Name $vswitch.Name -SwitchType $vswitch.Type | Out-Null }
         continue
     }
-    if (-not $PSCmdlet.ShouldProcess($vswitch.Name, "virtual switch on $($vswitch.Uplinks -join ', ')")) { continue }
+    if (-not $PSCmdlet.ShouldProcess($vswitch.Name, "create a virtual switch on $($vswitch.Uplinks -join ', ')")) { continue }
     if (-not $there) {
         if ($node.Temporary -and $vswitch.Uplinks -contains $node.Temporary.Adapter) { Remove-Address $node.Temporary }
         Confirm-Outage @(Get-AddressInUse $vswitch.Uplinks)
@@ -72,7 +72,7 @@ foreach ($vswitch in $node.VirtualSwitches) {
 }
 foreach ($adapter in $node.HostAdapters) {
     Assert-Value $adapter 'the virtual NIC'
-    if (-not $PSCmdlet.ShouldProcess($adapter.Name, "virtual NIC on $($adapter.Switch), VLAN $($adapter.VlanId)")) { continue }
+    if (-not $PSCmdlet.ShouldProcess($adapter.Name, "create a virtual NIC on $($adapter.Switch), VLAN $($adapter.VlanId)")) { continue }
     if (-not (Get-VMNetworkAdapter -ManagementOS -Name $adapter.Name -ErrorAction SilentlyContinue)) {
         Add-VMNetworkAdapter -ManagementOS -Name $adapter.Name -SwitchName $adapter.Switch
     }
@@ -85,7 +85,7 @@ if (-not $WhatIfPreference) { Start-Sleep -Seconds 10 }
 foreach ($entry in @($node.Addresses | Where-Object { $_.Over })) {
     $left = 60
     while (-not $WhatIfPreference -and -not (Get-NetAdapter -Name $entry.Adapter -ErrorAction SilentlyContinue)) {
-        if (-not $left) { throw "$($entry.Adapter) does not appear, so it has no address yet. Run the script again." }
+        if (-not $left) { throw "$($entry.Adapter) has not appeared yet, so its IP address could not be set. Run the script again." }
         Start-Sleep -Seconds 5
         $left -= 5
     }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Creates the Cluster Shared Volumes, with the folder names that the VMs use.
+Creates the Cluster Shared Volumes with the folder names that the VMs use.
 .DESCRIPTION
-Run it once, on any node. -Undo turns those on an array back into cluster disks; volumes of a pool stay.
+Run this script once, on any node. -Undo converts volumes on a storage array back to cluster disks. Volumes in a storage pool are not changed.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -12,13 +12,13 @@ $folder = Split-Path -Path $MyInvocation.MyCommand.Path
 $there = @(Get-ClusterSharedVolume | ForEach-Object { $_.Name })
 if ($Undo) {
     foreach ($volume in @($plan.Volumes | Where-Object { -not $_.Pooled -and $there -contains $_.Resource })) {
-        if ($PSCmdlet.ShouldProcess($volume.Name, 'turn back into a cluster disk')) { Remove-ClusterSharedVolume -Name $volume.Resource | Out-Null }
+        if ($PSCmdlet.ShouldProcess($volume.Name, 'convert back to a cluster disk')) { Remove-ClusterSharedVolume -Name $volume.Resource | Out-Null }
     }
     return
 }
 #before 2012
 $cluster = Get-Cluster
-if ("$($cluster.EnableSharedVolumes)" -notlike 'Enabled*' -and $PSCmdlet.ShouldProcess($cluster.Name, 'enable Cluster Shared Volumes, for VMs only')) { $cluster.EnableSharedVolumes = 'Enabled/NoticeRead' }
+if ("$($cluster.EnableSharedVolumes)" -notlike 'Enabled*' -and $PSCmdlet.ShouldProcess($cluster.Name, 'enable Cluster Shared Volumes for VMs only')) { $cluster.EnableSharedVolumes = 'Enabled/NoticeRead' }
 #end
 #since 2016
 foreach ($tier in $plan.StorageTiers) {
@@ -67,7 +67,7 @@ foreach ($volume in @($plan.Volumes | Where-Object { $_.Folder })) {
         Rename-Item -Path $shared.FriendlyVolumeName -NewName $volume.Folder
     }
 }
-if ($plan.Cluster.CacheMB -and $PSCmdlet.ShouldProcess('CSV read cache', "$($plan.Cluster.CacheMB) MB on every node")) {
+if ($plan.Cluster.CacheMB -and $PSCmdlet.ShouldProcess('CSV read cache', "set to $($plan.Cluster.CacheMB) MB on every node")) {
 #since 2012r2
     (Get-Cluster).BlockCacheSize = $plan.Cluster.CacheMB
 #end

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Ejects the installation media from all VMs, so that they can live migrate.
+Ejects the installation media from all VMs so that they can be live migrated.
 .DESCRIPTION
-Run it once, on any node, after the guest OS installations.
+Run this script once, on any node, after you install the guest operating systems.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param()

@@ -1,6 +1,6 @@
 @echo off
-rem Server Core of Windows Server 2008 R2 comes without PowerShell, which all other scripts need.
-rem Run it on every node, as administrator. Repeat it at any time. "Enable-PowerShell.cmd /undo" disables PowerShell again.
+rem PowerShell is not enabled by default on Windows Server 2008 R2 Server Core, but all the other scripts require it.
+rem Run this script as an administrator on every node. You can rerun it at any time. To disable PowerShell, run "Enable-PowerShell.cmd /undo".
 if /i "%~1"=="/undo" goto undo
 dism /online /enable-feature /featurename:NetFx2-ServerCore /norestart
 dism /online /enable-feature /featurename:MicrosoftWindowsPowerShell /norestart

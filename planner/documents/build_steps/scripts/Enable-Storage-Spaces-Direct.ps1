@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Enables Storage Spaces Direct with one pool of all empty drives.
+Enables Storage Spaces Direct and adds all empty drives to a single pool.
 .DESCRIPTION
-Run it once, on any node. -Undo disables it, once the pool is empty.
+Run this script once, on any node. -Undo disables Storage Spaces Direct, which requires the pool to be empty.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -16,7 +16,7 @@ if ($Undo) {
 }
 $cache = @{}
 if ($plan.Cluster.ContainsKey('CacheModels')) {
-    Assert-Value $plan.Cluster.CacheModels 'the model of the cache drives'
+    Assert-Value $plan.Cluster.CacheModels 'the cache drive model'
     $cache['CacheDeviceModel'] = $plan.Cluster.CacheModels
 }
 $pools = @(Get-StoragePool | Where-Object { $_.IsClustered })

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Raises the functional level of the cluster, after which no node with the old version can join.
+Raises the cluster functional level. Afterward, nodes that run the earlier Windows Server version cannot join the cluster.
 .DESCRIPTION
-Run it once, on any node, when all nodes run the new version. This cannot be undone.
+Run this script once, on any node, after all nodes are running the new Windows Server version. This change cannot be undone.
 #>
 [CmdletBinding(SupportsShouldProcess = $true, ConfirmImpact = 'High')]
 param()

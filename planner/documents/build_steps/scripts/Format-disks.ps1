@@ -2,7 +2,7 @@
 .SYNOPSIS
 Initializes and formats the shared disks.
 .DESCRIPTION
-Run it on the node of this step alone. It asks for the number of each disk, and offers none that has a file system. This cannot be undone.
+Run this script only on the node specified in the build step. It prompts for each disk number and lists only disks that have no file system. Formatting cannot be undone.
 #>
 [CmdletBinding(SupportsShouldProcess = $true, ConfirmImpact = 'High')]
 param()
@@ -10,7 +10,7 @@ $folder = Split-Path -Path $MyInvocation.MyCommand.Path
 . (Join-Path -Path $folder -ChildPath 'Common.ps1')
 
 $own = @($plan.Disks | Where-Object { $_.Node -eq $env:COMPUTERNAME })
-if (-not $own) { throw "The plan has no disk for $env:COMPUTERNAME to format." }
+if (-not $own) { throw "The plan has no disks for $env:COMPUTERNAME to format." }
 #since 2012
 function Test-Unused($Disk) {
     # An interrupted run leaves a disk initialized, or with a partition that is not formatted yet.
@@ -26,18 +26,18 @@ function Test-Unused($Disk) {
 
 foreach ($volume in $own) {
     Assert-Value $volume 'the disk'
-    if (Get-Volume | Where-Object { $_.FileSystemLabel -eq $volume.Name }) { "$($volume.Name) is there."; continue }
+    if (Get-Volume | Where-Object { $_.FileSystemLabel -eq $volume.Name }) { "$($volume.Name) already exists."; continue }
     $free = @(Get-Disk | Where-Object { -not $_.IsBoot -and (Test-Unused $_) } | Sort-Object -Property 'Number')
     # Several LUNs may have the same size: only the number tells them apart.
     $luns = @{}
     Get-WmiObject -Class Win32_DiskDrive | ForEach-Object { $luns["$($_.Index)"] = $_.SCSILogicalUnit }
     $free | Format-Table -Property 'Number', @{ Label = 'LUN'; Expression = { $luns["$($_.Number)"] } }, @{ Label = 'GB'; Expression = { [int64] ($_.Size / 1GB) } }, 'BusType', 'FriendlyName', 'SerialNumber' | Out-Host
-    $number = Read-Host -Prompt "Number of the disk for $($volume.About) (Enter: none)"
-    if (-not $number) { Write-Warning "$($volume.Name) is not formatted yet."; continue }
+    $number = Read-Host -Prompt "Disk number for $($volume.About) (leave blank to skip)"
+    if (-not $number) { Write-Warning "$($volume.Name) was skipped and is not formatted yet."; continue }
     $disk = $free | Where-Object { "$($_.Number)" -eq $number }
     if (-not $disk) { throw "Disk $number is not in the list of empty disks." }
     $size = [int64] ($disk.Size / 1GB)
-    if ([math]::Abs($size - $volume.SizeGB) -gt 0.1 * $volume.SizeGB) { throw "Disk $number has $size GB; the plan has $($volume.SizeGB) GB for $($volume.Name)." }
+    if ([math]::Abs($size - $volume.SizeGB) -gt 0.1 * $volume.SizeGB) { throw "Disk $number is $size GB, but the plan specifies $($volume.SizeGB) GB for $($volume.Name)." }
     $words = "LUN $($luns[$number]), $(Get-DiskName $disk)"
     if (-not $PSCmdlet.ShouldProcess($words, "format for $($volume.About)")) { continue }
     "Formatting $words"
@@ -64,17 +64,17 @@ foreach ($volume in $own) {
 #before 2012
 foreach ($volume in $own) {
     Assert-Value $volume 'the disk'
-    if (Get-WmiObject -Class Win32_Volume | Where-Object { $_.Label -eq $volume.Name }) { "$($volume.Name) is there."; continue }
+    if (Get-WmiObject -Class Win32_Volume | Where-Object { $_.Label -eq $volume.Name }) { "$($volume.Name) already exists."; continue }
     $free = @(Get-WmiObject -Class Win32_DiskDrive | Where-Object { $_.Partitions -eq 0 } | Sort-Object -Property 'Index')
     $free | Format-Table -Property 'Index', 'Model', 'SerialNumber', 'SCSILogicalUnit', @{ Label = 'GB'; Expression = { [int64] ($_.Size / 1GB) } } | Out-Host
-    $number = Read-Host -Prompt "Number of the disk for $($volume.About) (Enter: none)"
-    if (-not $number) { Write-Warning "$($volume.Name) is not formatted yet."; continue }
+    $number = Read-Host -Prompt "Disk number for $($volume.About) (leave blank to skip)"
+    if (-not $number) { Write-Warning "$($volume.Name) was skipped and is not formatted yet."; continue }
     $disk = $free | Where-Object { "$($_.Index)" -eq $number }
     if (-not $disk) { throw "Disk $number is not in the list of empty disks." }
     $size = [int64] ($disk.Size / 1GB)
-    if ([math]::Abs($size - $volume.SizeGB) -gt 0.1 * $volume.SizeGB) { throw "Disk $number has $size GB; the plan has $($volume.SizeGB) GB for $($volume.Name)." }
+    if ([math]::Abs($size - $volume.SizeGB) -gt 0.1 * $volume.SizeGB) { throw "Disk $number is $size GB, but the plan specifies $($volume.SizeGB) GB for $($volume.Name)." }
     $words = "LUN $($disk.SCSILogicalUnit), disk ${number}: $($disk.Model), $size GB"
-    if (-not $PSCmdlet.ShouldProcess($words, "delete all data, and format for $($volume.About)")) { continue }
+    if (-not $PSCmdlet.ShouldProcess($words, "delete all data and format for $($volume.About)")) { continue }
     "Formatting $words"
     $lines = @("select disk $number", 'online disk noerr', 'attributes disk clear readonly', 'clean', "convert $($volume.PartitionStyle)")
     if ($volume.PassThrough) { $lines += 'offline disk' }

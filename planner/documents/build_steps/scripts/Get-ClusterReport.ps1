@@ -1,20 +1,20 @@
 <#
 .SYNOPSIS
-Writes the configuration of a Hyper-V failover cluster to one text file. It changes nothing.
+Writes the configuration of a Hyper-V failover cluster to a single text file. The script makes no changes to the cluster.
 .DESCRIPTION
-Run it as administrator on a node, or on any Windows computer with -Cluster. You need administrator rights on all nodes, and Windows Remote Management between them, which is on by default. The nodes need Windows Server 2012 R2 or later, and nothing else.
+Run this script as an administrator on a node, or use -Cluster to run it from any Windows computer. You need administrator rights on all nodes, and Windows Remote Management must be enabled between them (the default). The nodes must run Windows Server 2012 R2 or later. No other software is required.
 
-Read the file before you send it. Each section has the name of the command or class that gave it, so you can check every value yourself. "problems" says what could not be read, and why.
+Review the file before you send it. Each section is named after the command or class that returned the data, so you can verify every value. The "problems" section lists anything that could not be read and explains why.
 
-The file names servers, networks, VMs and folders, with IP addresses and serial numbers. It has no passwords, keys or CHAP secrets. From inside the VMs it has only the name of the operating system and the IP addresses.
+The file contains the names of servers, networks, VMs and folders, as well as IP addresses and serial numbers. It does not contain passwords, keys or CHAP secrets. The only data collected from inside the VMs is the operating system name and IP addresses.
 .PARAMETER Cluster
-The cluster or one of its nodes. Use the full name if it is in another domain. On a node you can leave it out.
+The name of the cluster or one of its nodes. Use the fully qualified name if the cluster is in another domain. You can omit this parameter when you run the script on a node.
 .PARAMETER Path
-The file to write, or a folder for it. By default, the file is beside this script and has the name of the cluster and the date.
+The output file or folder. By default, the file is saved in the same folder as this script, and its name consists of the cluster name and the date.
 .PARAMETER Credential
-An account that is administrator of all nodes, if yours is not.
+An account with administrator rights on all nodes. Use this parameter if your own account does not have these rights.
 .PARAMETER NoVMNames
-Leaves out the names, files and IP addresses of VMs, and the names of groups that VMs are in. VMs are then called VM-1a2b3c4d, in every report alike. Volumes, disks and networks keep their names.
+Omits VM names, files and IP addresses, and the names of groups that contain VMs. Each VM gets an alias such as VM-1a2b3c4d, which is the same in every report. Volumes, disks and networks keep their names.
 .EXAMPLE
 .\Get-ClusterReport.ps1
 .EXAMPLE
@@ -366,15 +366,15 @@ $read = {
 $begun = Get-Date
 $remote = @{ ScriptBlock = $read; SessionOption = New-PSSessionOption -OpenTimeout 30000 }
 if ($Credential) { $remote.Credential = $Credential }
-Write-Progress -Activity 'Reading the cluster' -Status 'Settings of the cluster' -PercentComplete 1
+Write-Progress -Activity 'Reading the cluster' -Status 'Cluster settings' -PercentComplete 1
 if ($Cluster) { $whole = Invoke-Command @remote -ComputerName $Cluster -ArgumentList 'cluster', $NoVMNames.IsPresent -ErrorAction Stop }
 else {
     $me = New-Object -TypeName Security.Principal.WindowsPrincipal -ArgumentList ([Security.Principal.WindowsIdentity]::GetCurrent())
-    if (-not $me.IsInRole([Security.Principal.WindowsBuiltInRole]::Administrator)) { throw 'Start PowerShell as administrator, or name the cluster with -Cluster.' }
+    if (-not $me.IsInRole([Security.Principal.WindowsBuiltInRole]::Administrator)) { throw 'Run PowerShell as an administrator, or specify the cluster with -Cluster.' }
     $whole = & $read 'cluster' $NoVMNames.IsPresent
 }
-if (-not $whole.Members) { throw "$($whole.Node) is in no cluster that you can read. Name the cluster with -Cluster. $($whole.Reason)".Trim() }
-if ($whole.Build -and $whole.Build -lt 9600) { throw "$($whole.Cluster) is too old to be read: its nodes need Windows Server 2012 R2 or later." }
+if (-not $whole.Members) { throw "$($whole.Node) is not a member of a cluster that you can access. Specify the cluster with -Cluster. $($whole.Reason)".Trim() }
+if ($whole.Build -and $whole.Build -lt 9600) { throw "$($whole.Cluster) cannot be read because the script requires nodes that run Windows Server 2012 R2 or later." }
 
 $day = $begun.ToString('yyyy-MM-dd', [Globalization.CultureInfo]::InvariantCulture)
 if (-not $Path) { $Path = if ($PSScriptRoot) { $PSScriptRoot } else { '.' } }
@@ -410,7 +410,7 @@ function Add-Answer($Answer) {
     $answers[$Answer.Node] = $Answer
     Write-Report
     $missing = @($members | Where-Object { -not $answers[$_] })
-    if ($missing) { Write-Progress -Activity 'Reading the cluster' -Status "Waiting for $($missing -join ', '). Ctrl+C ends the script; the file then has the other nodes." -PercentComplete (100 - 90 * $missing.Count / $members.Count) }
+    if ($missing) { Write-Progress -Activity 'Reading the cluster' -Status "Waiting for $($missing -join ', '). Press Ctrl+C to stop and keep the data from the other nodes." -PercentComplete (100 - 90 * $missing.Count / $members.Count) }
 }
 
 # If the file cannot be written, that shows now and not after the last node.
@@ -420,7 +420,7 @@ $own = if (-not $Cluster) { $env:COMPUTERNAME }
 $domain = if ($Cluster -match '^(?!\d+\.\d+\.)[^.:]+(\..+)$') { $Matches[1] }
 $others = @($members | Where-Object { $_ -ne $own } | ForEach-Object { "$_$domain" })
 if ($others) {
-    Write-Progress -Activity 'Reading the cluster' -Status "$($others.Count) nodes at the same time" -PercentComplete 10
+    Write-Progress -Activity 'Reading the cluster' -Status "Querying $($others.Count) nodes in parallel" -PercentComplete 10
     Invoke-Command @remote -ComputerName $others -ArgumentList 'node', $NoVMNames.IsPresent -ErrorAction SilentlyContinue -ErrorVariable failures | ForEach-Object { Add-Answer $_ }
     foreach ($failure in $failures) {
         $from = @($failure.OriginInfo.PSComputerName, $failure.TargetObject) | Where-Object { $_ -is [string] -and $_ } | Select-Object -First 1
@@ -432,8 +432,8 @@ if ($own) { Add-Answer (& $read 'node' $NoVMNames.IsPresent) }
 Write-Report
 Write-Progress -Activity 'Reading the cluster' -Completed
 
-"$($whole.Cluster): $($answers.Count) of $($members.Count) nodes read in $([int] ((Get-Date) - $begun).TotalSeconds) seconds."
+"Collected data from $($answers.Count) of $($members.Count) nodes in $($whole.Cluster) in $([int] ((Get-Date) - $begun).TotalSeconds) seconds."
 $unread = $whole.Problems + ($answers.Values | Measure-Object -Property Problems -Sum).Sum
-if ($unread) { "Could not be read: $unread values. The file says why under `"problems`"." }
-foreach ($name in $members | Where-Object { -not $answers[$_] }) { Write-Warning "$name was not read: $($reasons[$name])" }
-"Read the file before you send it: $file"
+if ($unread) { "$unread of the values could not be read. For details, see `"problems`" in the file." }
+foreach ($name in $members | Where-Object { -not $answers[$_] }) { Write-Warning "$name could not be read: $($reasons[$name])" }
+"Review the file before you send it: $file"

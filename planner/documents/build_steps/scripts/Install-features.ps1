@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Installs the roles and features of the plan, and restarts this node if needed.
+Installs the planned roles and features, and restarts this node if necessary.
 .DESCRIPTION
-Run it on one node after the other. -Undo removes them.
+Run this script on one node at a time. -Undo removes the roles and features.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -24,8 +24,8 @@ if ($Undo) {
 }
 $missing = @($plan.Features | Where-Object { $there -notcontains $_ })
 if (-not $missing) {
-    if (-not (Test-Restart)) { "All are installed: $($plan.Features -join ', ')" }
-    elseif ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'restart, to finish the installation')) { Restart-Computer }
+    if (-not (Test-Restart)) { "All planned roles and features are installed: $($plan.Features -join ', ')" }
+    elseif ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'restart to finish the installation')) { Restart-Computer }
     return
 }
 if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, "install $($missing -join ', ')")) { return }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Joins this node to the domain, and restarts it.
+Joins this node to the domain and restarts it.
 .DESCRIPTION
-Run it on every node, and once more after the restart: it then checks the connection to the domain. -Undo leaves the domain.
+Run this script on every node. After the restart, run it again to check the connection to the domain. -Undo removes the node from the domain.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -14,7 +14,7 @@ $system = Get-WmiObject -Class Win32_ComputerSystem
 if ($Undo) {
     if ($system.PartOfDomain -and $PSCmdlet.ShouldProcess($env:COMPUTERNAME, "leave $($system.Domain) and restart")) {
 #since 2012
-        Remove-Computer -UnjoinDomainCredential (Get-Credential -Message "Account that may remove computers from $($system.Domain)") -Force
+        Remove-Computer -UnjoinDomainCredential (Get-Credential -Message "Enter an account that has permission to remove computers from $($system.Domain).") -Force
 #end
 #before 2012
         Remove-Computer -Credential (Get-Credential) -Force
@@ -26,17 +26,17 @@ if ($Undo) {
 Assert-Value $domain 'the domain'
 if ($system.PartOfDomain -and $system.Domain -eq $domain) {
     if (Test-Restart) {
-        if ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, "restart, to finish joining $domain")) { Restart-Computer }
+        if ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, "restart to finish joining $domain")) { Restart-Computer }
         return
     }
-    if (-not (Test-ComputerSecureChannel)) { throw "The secure channel to $domain does not work." }
-    "$env:COMPUTERNAME is a member of $domain. Its time comes from: $(w32tm /query /source)"
+    if (-not (Test-ComputerSecureChannel)) { throw "The secure channel to $domain is not working." }
+    "$env:COMPUTERNAME is a member of $domain. Time source: $(w32tm /query /source)"
     return
 }
 if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, "join $domain and restart")) { return }
 Set-RestartNote
 #since 2012
-$join = @{ DomainName = $domain; Credential = (Get-Credential -Message "Account that may join computers to $domain") }
+$join = @{ DomainName = $domain; Credential = (Get-Credential -Message "Enter an account that has permission to join computers to $domain.") }
 if ($plan.Cluster.OrganizationalUnit) { $join.OUPath = $plan.Cluster.OrganizationalUnit }
 Add-Computer @join
 #end

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Makes the VMs of the plan highly available, and sets their possible owners.
+Makes the planned VMs highly available and sets their possible owners.
 .DESCRIPTION
-Run it on the node where you created the VMs. -Undo removes the roles; the VMs stay.
+Run this script on the node where you created the VMs. -Undo removes the clustered roles but keeps the VMs.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)

@@ -2,7 +2,7 @@
 .SYNOPSIS
 Pauses Cluster-Aware Updating during the upgrade.
 .DESCRIPTION
-Run it once, on any node. -Undo enables it again.
+Run this script once, on any node. -Undo re-enables Cluster-Aware Updating.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Prepares this node for a cluster without a domain, and restarts it.
+Prepares this node for a workgroup cluster and restarts it.
 .DESCRIPTION
-Run it on every node. First create a local administrator with the same name and password on all of them. -Undo removes the settings.
+First, create a local administrator account with the same name and password on all nodes. Then run this script on every node. -Undo removes the workgroup cluster settings.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -15,7 +15,7 @@ $trusted = 'WSMan:\localhost\Client\TrustedHosts'
 $nodes = @($plan.Nodes | ForEach-Object { $_.Name })
 $present = @((Get-Item -Path $trusted).Value -split ',' | Where-Object { $_ })
 if ($Undo) {
-    if ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'remove the settings of workgroup clusters')) {
+    if ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'remove the workgroup cluster settings')) {
         Set-ItemProperty -Path $tcpip -Name 'NV Domain' -Value ''
         Remove-ItemProperty -Path $policies -Name 'LocalAccountTokenFilterPolicy' -ErrorAction SilentlyContinue
         Set-Item -Path $trusted -Value (@($present | Where-Object { $nodes -notcontains $_ }) -join ',') -Force
@@ -27,7 +27,7 @@ Assert-Value $suffix 'the primary DNS suffix'
 # Other computers that this node trusts stay.
 $missing = @($nodes | Where-Object { $present -notcontains $_ -and $present -notcontains '*' })
 $settings = Get-ItemProperty -Path $tcpip
-if (-not $missing -and $settings.Domain -eq $suffix -and (Get-ItemProperty -Path $policies).LocalAccountTokenFilterPolicy -eq 1) { 'This node is ready for a cluster without a domain.'; return }
+if (-not $missing -and $settings.Domain -eq $suffix -and (Get-ItemProperty -Path $policies).LocalAccountTokenFilterPolicy -eq 1) { 'This node is ready for a workgroup cluster.'; return }
 if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, "set the DNS suffix $suffix, trust $($missing -join ', ') and restart")) { return }
 New-ItemProperty -Path $policies -Name 'LocalAccountTokenFilterPolicy' -PropertyType DWord -Value 1 -Force | Out-Null
 if ($missing) { Set-Item -Path $trusted -Value (($present + $missing) -join ',') -Force }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Creates the computer object of the cluster, disabled.
+Prestages the cluster's computer object as a disabled account.
 .DESCRIPTION
-Run it once on a domain controller. -Undo deletes the object while it is disabled.
+Run this script once, on a domain controller. -Undo deletes the computer object if it is still disabled.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -14,11 +14,11 @@ $name = $plan.Cluster.Name
 Assert-Value $name 'the cluster name'
 $there = Get-ADComputer -Filter { Name -eq $name }
 if ($Undo) {
-    if ($there -and $there.Enabled) { throw "$name is enabled: a cluster uses it." }
+    if ($there -and $there.Enabled) { throw "The computer object $name was not deleted because it is enabled, which indicates that a cluster uses it." }
     if ($there -and $PSCmdlet.ShouldProcess($name, 'delete the computer object')) { Remove-ADComputer -Identity $there -Confirm:$false }
     return
 }
-if (-not $there -and $PSCmdlet.ShouldProcess($name, 'create the computer object, disabled')) {
+if (-not $there -and $PSCmdlet.ShouldProcess($name, 'create a disabled computer object')) {
     $new = @{ Name = $name; Enabled = $false }
     if ($plan.Cluster.OrganizationalUnit) { $new.Path = $plan.Cluster.OrganizationalUnit }
     New-ADComputer @new

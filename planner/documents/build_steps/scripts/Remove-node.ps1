@@ -2,7 +2,7 @@
 .SYNOPSIS
 Drains a node and removes it from the cluster.
 .DESCRIPTION
-Run it on another node, with -Node. -Undo adds the node again.
+Run this script on a different node, and use -Node to specify the node to remove. -Undo adds the node back to the cluster.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([string] $Node, [switch] $Undo)

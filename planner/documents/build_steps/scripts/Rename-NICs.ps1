@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Gives the NICs of this node the names of the plan.
+Renames this node's NICs to match the plan.
 .DESCRIPTION
-Run it on every node. It lists the ports and asks for the present name of each; Enter leaves one out.
+Run this script on every node. It lists the ports and prompts for the current name of each NIC. Press Enter to skip a NIC.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param()
@@ -17,15 +17,15 @@ Get-NetAdapterHardwareInfo | Sort-Object -Property 'Name' | Format-Table -Proper
 Get-WmiObject -Class Win32_NetworkAdapter -Filter 'PhysicalAdapter=true' | Format-Table -Property 'NetConnectionID', 'Name', 'MACAddress', @{ Label = 'Link'; Expression = { $_.NetConnectionStatus -eq 2 } } | Out-Host
 #end
 foreach ($nic in (Get-OwnNode).Nics) {
-    Assert-Value $nic.Name 'the name of a NIC'
+    Assert-Value $nic.Name 'a NIC name'
 #since 2012
     $there = Get-NetAdapter -Name $nic.Name -ErrorAction SilentlyContinue
 #end
 #before 2012
     $there = Get-WmiObject -Class Win32_NetworkAdapter | Where-Object { $_.NetConnectionID -eq $nic.Name }
 #end
-    if ($there) { "$($nic.Name) is there."; continue }
-    $present = Read-Host -Prompt "Present name of the port for $($nic.Place)"
+    if ($there) { "$($nic.Name) already exists."; continue }
+    $present = Read-Host -Prompt "Current name of the port for $($nic.Place)"
     if (-not $present -or -not $PSCmdlet.ShouldProcess($present, "rename to $($nic.Name)")) { continue }
 #since 2012
     Rename-NetAdapter -Name $present -NewName $nic.Name

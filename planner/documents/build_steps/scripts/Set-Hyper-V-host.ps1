@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Sets the folders of Hyper-V and live migration on this host.
+Configures the default Hyper-V folders and live migration settings on this host.
 .DESCRIPTION
-Run it on every node. -Undo sets the defaults of Windows.
+Run this script on every node. -Undo restores the Windows defaults.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -15,7 +15,7 @@ if ($Undo) {
 }
 Assert-Value $wanted 'Hyper-V'
 $with = if ($wanted.Authentication) { " with $($wanted.Authentication)" }
-if ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, "VMs in $($wanted.MachineFolder), $($wanted.Simultaneous) live migrations$with")) {
+if ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, "store VMs in $($wanted.MachineFolder) and allow $($wanted.Simultaneous) simultaneous live migrations$with")) {
     foreach ($path in $wanted.MachineFolder, $wanted.DiskFolder) { New-Item -ItemType Directory -Force -Path $path | Out-Null }
     $settings = @{ VirtualMachinePath = $wanted.MachineFolder; VirtualHardDiskPath = $wanted.DiskFolder; MaximumVirtualMachineMigrations = $wanted.Simultaneous }
     if ($wanted.Authentication) { $settings.VirtualMachineMigrationAuthenticationType = $wanted.Authentication }
@@ -28,14 +28,14 @@ if ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, "VMs in $($wanted.MachineFolder),
 #end
 }
 #since 2012r2
-if ($wanted.SmbBytesPerSecond -and $PSCmdlet.ShouldProcess('live migration over SMB', "at most $($wanted.SmbBytesPerSecond) bytes per second")) {
+if ($wanted.SmbBytesPerSecond -and $PSCmdlet.ShouldProcess('live migration over SMB', "limit to $($wanted.SmbBytesPerSecond) bytes per second")) {
     Set-SmbBandwidthLimit -Category LiveMigration -BytesPerSecond $wanted.SmbBytesPerSecond
 }
 if ($Undo -and (Get-Command -Name 'Remove-SmbBandwidthLimit' -ErrorAction SilentlyContinue)) { Get-SmbBandwidthLimit -Category LiveMigration -ErrorAction SilentlyContinue | Remove-SmbBandwidthLimit }
 #end
 #since 2022
 # From the update of September 2022 on, this property of the cluster overrides the setting of its hosts.
-if ($wanted.Parallel -and $PSCmdlet.ShouldProcess((Get-Cluster).Name, "$($wanted.Parallel) live migrations at a time")) { (Get-Cluster).MaximumParallelMigrations = $wanted.Parallel }
+if ($wanted.Parallel -and $PSCmdlet.ShouldProcess((Get-Cluster).Name, "allow $($wanted.Parallel) simultaneous live migrations")) { (Get-Cluster).MaximumParallelMigrations = $wanted.Parallel }
 #end
 # The range of MAC addresses has to differ from that of every other host.
 Get-VMHost | Format-List -Property 'VirtualMachinePath', 'VirtualHardDiskPath', 'MaximumVirtualMachineMigrations', 'MacAddressMinimum', 'MacAddressMaximum'

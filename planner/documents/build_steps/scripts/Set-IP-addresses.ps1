@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Sets the IP addresses of this node, with gateway, DNS, frame size and bindings.
+Configures this node's IP addresses, gateway, DNS settings, frame size and adapter bindings.
 .DESCRIPTION
-Run it on every node, as often as you like. -Undo removes the addresses.
+Run this script on every node. You can rerun it at any time. -Undo removes the IP addresses.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)

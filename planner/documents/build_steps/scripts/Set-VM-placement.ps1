@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Keeps VMs apart from each other, and sets which start after which.
+Configures anti-affinity and the startup order for VMs.
 .DESCRIPTION
-Run it on any node, and again whenever VMs have come to the cluster: it leaves out those that are not there yet. -Undo removes both.
+Run this script on any node. It skips VMs that are not in the cluster yet, so run it again whenever you add VMs. -Undo removes the anti-affinity and startup order settings.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -11,7 +11,7 @@ $folder = Split-Path -Path $MyInvocation.MyCommand.Path
 
 $roles = @(Get-ClusterGroup | ForEach-Object { $_.Name })
 $missing = @(@($plan.KeepApart) + @($plan.StartOrder) | ForEach-Object { $_.Members } | Where-Object { $_ -and $roles -notcontains $_ } | Sort-Object -Unique)
-if ($missing -and -not $Undo) { Write-Warning "Run this script again when these VMs are in the cluster: $($missing -join ', ')" }
+if ($missing -and -not $Undo) { Write-Warning "Run this script again after you add these VMs to the cluster: $($missing -join ', ')" }
 foreach ($group in $plan.KeepApart) {
     $members = @($group.Members | Where-Object { $roles -contains $_ })
     if (-not $members -or -not $PSCmdlet.ShouldProcess($members -join ', ', 'keep on different nodes')) { continue }
@@ -45,7 +45,7 @@ if ($Undo) {
 foreach ($set in @($plan.StartOrder | Where-Object { $present -contains $_.Name })) {
     $old = @(Get-ClusterGroupSet | Where-Object { $_.Name -eq $set.Name } | ForEach-Object { $_.GroupNames })
     $new = @($set.Members | Where-Object { $roles -contains $_ -and $old -notcontains $_ })
-    if (-not $new -or -not $PSCmdlet.ShouldProcess($set.Name, "group set with $($new -join ', ')")) { continue }
+    if (-not $new -or -not $PSCmdlet.ShouldProcess($set.Name, "add $($new -join ', ') to the group set")) { continue }
     if ($there -contains $set.Name) { Add-ClusterGroupToSet -Name $set.Name -Group $new | Out-Null }
     else { New-ClusterGroupSet -Name $set.Name -Group $new | Out-Null }
 }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Sets names and roles of the cluster networks, the live migration networks and the heartbeat.
+Configures the cluster network names and roles, the live migration networks and the heartbeat settings.
 .DESCRIPTION
-Run it once, on any node, as often as you like. Role 0: not used by the cluster, 1: cluster only, 3: cluster and client.
+Run this script on any one node. You can rerun it at any time. The network roles are 0 (not used by the cluster), 1 (cluster only) and 3 (cluster and client).
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param()
@@ -11,26 +11,26 @@ $folder = Split-Path -Path $MyInvocation.MyCommand.Path
 
 foreach ($network in @($plan.Networks | Where-Object { $_.Contains('Role') })) {
     Assert-Value $network.Start "the subnet of $($network.Name)"
-    Assert-Value $network.Role "the cluster use of $($network.Name)"
+    Assert-Value $network.Role "the cluster network role of $($network.Name)"
     $there = Get-ClusterNetwork | Where-Object { $_.Address -eq $network.Start -or $_.IPv6Addresses -contains $network.Start }
-    if (-not $there) { Write-Warning "The cluster has no network $($network.Start)."; continue }
-    if (-not $PSCmdlet.ShouldProcess($there.Name, "name $($network.Name), role $($network.Role)")) { continue }
+    if (-not $there) { Write-Warning "No cluster network was found for subnet $($network.Start)."; continue }
+    if (-not $PSCmdlet.ShouldProcess($there.Name, "set the name to $($network.Name) and the role to $($network.Role)")) { continue }
     if ($there.Name -ne $network.Name) { $there.Name = $network.Name }
     if ($there.Role -ne $network.Role) { $there.Role = $network.Role }
 }
 #since 2012
-if ($plan.LiveMigrationNetworks -and $PSCmdlet.ShouldProcess('live migration', "only over $($plan.LiveMigrationNetworks -join ', ')")) {
+if ($plan.LiveMigrationNetworks -and $PSCmdlet.ShouldProcess('live migration', "restrict to $($plan.LiveMigrationNetworks -join ', ')")) {
     $others = @(Get-ClusterNetwork | Where-Object { $plan.LiveMigrationNetworks -notcontains $_.Name } | ForEach-Object { $_.Id })
-    if ($others.Count -eq @(Get-ClusterNetwork).Count) { throw "The cluster has none of the networks for live migration: $($plan.LiveMigrationNetworks -join ', ')" }
+    if ($others.Count -eq @(Get-ClusterNetwork).Count) { throw "None of the planned live migration networks were found in the cluster: $($plan.LiveMigrationNetworks -join ', ')" }
     Get-ClusterResourceType -Name 'Virtual Machine' | Set-ClusterParameter -Name 'MigrationExcludeNetworks' -Value ($others -join ';')
 }
 #end
 $cluster = Get-Cluster
 foreach ($name in @($plan.Heartbeat.Keys)) {
-    if ($cluster.$name -ne $plan.Heartbeat[$name] -and $PSCmdlet.ShouldProcess($name, "$($cluster.$name) to $($plan.Heartbeat[$name])")) { $cluster.$name = $plan.Heartbeat[$name] }
+    if ($cluster.$name -ne $plan.Heartbeat[$name] -and $PSCmdlet.ShouldProcess($name, "change from $($cluster.$name) to $($plan.Heartbeat[$name])")) { $cluster.$name = $plan.Heartbeat[$name] }
 }
 Get-ClusterNetwork | Format-Table -Property 'Name', 'Address', 'Role', 'State' | Out-Host
 foreach ($network in Get-ClusterNetwork) {
     $count = @(Get-ClusterNetworkInterface | Where-Object { "$($_.Network)" -eq $network.Name }).Count
-    "$($network.Name): $count of $(@($plan.Nodes).Count) nodes"
+    "$($network.Name): $count of $(@($plan.Nodes).Count) nodes connected"
 }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Tells the cluster which node is in which site, rack or chassis.
+Assigns each node to its site, rack or chassis fault domain.
 .DESCRIPTION
-Run it once, on any node, before you enable Storage Spaces Direct. -Undo removes them.
+Run this script once, on any node, before you enable Storage Spaces Direct. -Undo removes the fault domains.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -18,7 +18,7 @@ foreach ($domain in $plan.FaultDomains) {
         continue
     }
     Assert-Value $domain 'the site, rack or chassis'
-    if (-not $PSCmdlet.ShouldProcess($domain.Name, "$($domain.Type) of $($domain.Nodes -join ', ')")) { continue }
+    if (-not $PSCmdlet.ShouldProcess($domain.Name, "assign $($domain.Nodes -join ', ') to this $($domain.Type)")) { continue }
     if ($there -notcontains $domain.Name) { New-ClusterFaultDomain -Name $domain.Name -FaultDomainType $domain.Type | Out-Null }
     foreach ($node in $domain.Nodes) { Set-ClusterFaultDomain -Name $node -FaultDomain $domain.Name }
 }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Sets time zone, power plan, memory dump and other settings of the host.
+Configures the time zone, power plan, memory dump and other host settings.
 .DESCRIPTION
-Run it on every node. -Undo sets the defaults of Windows; the time zone stays.
+Run this script on every node. -Undo restores the Windows defaults but does not change the time zone.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -19,7 +19,7 @@ if ($Undo) { $wanted = @{ PowerPlan = 'SCHEME_BALANCED'; MemoryDump = 2; RemoteR
 #end
 if ($wanted.TimeZone -and $PSCmdlet.ShouldProcess('time zone', $wanted.TimeZone)) { Invoke-Program { tzutil /s $wanted.TimeZone } }
 if ($wanted.PowerPlan -and $PSCmdlet.ShouldProcess('power plan', $wanted.PowerPlan)) { Invoke-Program { powercfg /setactive $wanted.PowerPlan } }
-if ($wanted.MemoryDump -and $PSCmdlet.ShouldProcess('memory dump', "type $($wanted.MemoryDump)")) {
+if ($wanted.MemoryDump -and $PSCmdlet.ShouldProcess('memory dump', "set the dump type to $($wanted.MemoryDump)")) {
     Set-ItemProperty -Path $crash -Name 'CrashDumpEnabled' -Value $wanted.MemoryDump
     # With this value a complete dump leaves out the memory of VMs.
     if ($wanted.ActiveDump) { Set-ItemProperty -Path $crash -Name 'FilterPages' -Value 1 }
@@ -28,7 +28,7 @@ if ($wanted.MemoryDump -and $PSCmdlet.ShouldProcess('memory dump', "type $($want
 if ($wanted.RemoteRegistry -and $PSCmdlet.ShouldProcess('Remote Registry', $wanted.RemoteRegistry)) {
     Set-Service -Name 'RemoteRegistry' -StartupType $wanted.RemoteRegistry
 }
-if ($wanted.Contains('AutoMount') -and $PSCmdlet.ShouldProcess('new volumes', "mount them: $($wanted.AutoMount)")) {
+if ($wanted.Contains('AutoMount') -and $PSCmdlet.ShouldProcess('new volumes', "set automount to $($wanted.AutoMount)")) {
     if ($wanted.AutoMount) { Invoke-Program { mountvol /E } } else { Invoke-Program { mountvol /N } }
 }
 Invoke-Program { tzutil /g }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Sets the quorum witness and the votes.
+Configures the quorum witness and node votes.
 .DESCRIPTION
-Run it once, on any node. It asks for keys and accounts. -Undo removes the witness and gives every node its vote.
+Run this script once, on any node. It prompts for any required keys and accounts. -Undo removes the witness and restores every node's vote.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -12,7 +12,7 @@ $folder = Split-Path -Path $MyInvocation.MyCommand.Path
 $quorum = $plan.Quorum
 if ($Undo) { $quorum = @{ Witness = 'none'; NoVote = @(); Dynamic = $true } }
 Assert-Value $quorum 'the quorum witness'
-if ($PSCmdlet.ShouldProcess((Get-Cluster).Name, "quorum witness: $($quorum.Witness) $($quorum.Place)")) {
+if ($PSCmdlet.ShouldProcess((Get-Cluster).Name, "set the quorum witness to $($quorum.Witness) $($quorum.Place)")) {
 #since 2012r2
     switch ($quorum.Witness) {
         'none' { Set-ClusterQuorum -NoWitness }
@@ -21,10 +21,10 @@ if ($PSCmdlet.ShouldProcess((Get-Cluster).Name, "quorum witness: $($quorum.Witne
         'file_share' { Set-ClusterQuorum -FileShareWitness $quorum.Place }
 #since 2019
         # Microsoft describes -Credential, but its reference does not list it: see Get-Help Set-ClusterQuorum.
-        'file_share_with_account' { Set-ClusterQuorum -FileShareWitness $quorum.Place -Credential (Get-Credential -Message 'Account of the file server or router') }
+        'file_share_with_account' { Set-ClusterQuorum -FileShareWitness $quorum.Place -Credential (Get-Credential -Message 'Enter an account on the file server or router that hosts the witness share.') }
 #end
 #since 2016
-        'cloud' { Set-ClusterQuorum -CloudWitness -AccountName (Read-Host -Prompt 'Name of the storage account') -AccessKey (Read-Secret 'Access key') }
+        'cloud' { Set-ClusterQuorum -CloudWitness -AccountName (Read-Host -Prompt 'Storage account name') -AccessKey (Read-Secret 'Access key') }
 #end
     }
 #end
@@ -44,10 +44,10 @@ foreach ($node in Get-ClusterNode) {
     # Without KB2494036 nodes have no weight.
     if ($weight -and $null -eq $node.NodeWeight) { continue }
 #end
-    if ($node.NodeWeight -ne $weight -and $PSCmdlet.ShouldProcess($node.Name, "votes: $weight")) { $node.NodeWeight = $weight }
+    if ($node.NodeWeight -ne $weight -and $PSCmdlet.ShouldProcess($node.Name, "set the node weight to $weight")) { $node.NodeWeight = $weight }
 }
 #since 2012
-if ($quorum.Contains('Dynamic') -and $PSCmdlet.ShouldProcess('dynamic quorum', "$($quorum.Dynamic)")) { (Get-Cluster).DynamicQuorum = [int] $quorum.Dynamic }
+if ($quorum.Contains('Dynamic') -and $PSCmdlet.ShouldProcess('dynamic quorum', "set to $($quorum.Dynamic)")) { (Get-Cluster).DynamicQuorum = [int] $quorum.Dynamic }
 Get-ClusterNode | Format-Table -Property 'Name', 'State', 'NodeWeight', 'DynamicWeight' | Out-Host
 #end
 Get-ClusterQuorum | Format-List -Property 'QuorumResource', 'QuorumType'

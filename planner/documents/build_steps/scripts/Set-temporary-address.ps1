@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Gives a NIC the management address until the virtual switch exists.
+Temporarily assigns the management IP address to a physical NIC until the virtual switch is created.
 .DESCRIPTION
-Run it on every node. -Undo removes the address; creating the virtual switch does that too.
+Run this script on every node. -Undo removes the address from the NIC. Creating the virtual switch also removes it.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -14,11 +14,11 @@ $entry = $node.Temporary
 $final = $node.Addresses | Where-Object { $_.Network -eq $entry.Network } | ForEach-Object { $_.Adapter }
 #since 2012
 if ($Undo) { Remove-Address $entry }
-elseif (Get-NetAdapter -Name $final -ErrorAction SilentlyContinue) { "$final exists already and has the address." }
+elseif (Get-NetAdapter -Name $final -ErrorAction SilentlyContinue) { "$final already exists and has the management IP address." }
 else { Set-Address $entry }
 #end
 #before 2012
 if ($Undo) { Remove-Address $entry }
-elseif (Get-WmiObject -Class Win32_NetworkAdapter | Where-Object { $_.NetConnectionID -eq $final }) { "$final exists already and has the address." }
+elseif (Get-WmiObject -Class Win32_NetworkAdapter | Where-Object { $_.NetConnectionID -eq $final }) { "$final already exists and has the management IP address." }
 else { Set-Address $entry }
 #end

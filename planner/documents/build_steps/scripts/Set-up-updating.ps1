@@ -2,7 +2,7 @@
 .SYNOPSIS
 Sets up Cluster-Aware Updating.
 .DESCRIPTION
-Run it once, on any node. Set the schedule with Set-CauClusterRole, and disable automatic updates on the nodes. -Undo removes the role.
+Run this script once, on any node. Then set the schedule with Set-CauClusterRole and disable automatic updates on the nodes. -Undo removes the Cluster-Aware Updating role.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)

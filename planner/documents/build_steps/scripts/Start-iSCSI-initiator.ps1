@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Starts the iSCSI initiator and checks the IQN of this node.
+Starts the iSCSI initiator service and checks this node's IQN.
 .DESCRIPTION
-Run it on every node. The array knows the node by its IQN. -Undo stops the service.
+Run this script on every node. The storage array identifies each node by its IQN. -Undo stops the service.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -10,13 +10,13 @@ $folder = Split-Path -Path $MyInvocation.MyCommand.Path
 . (Join-Path -Path $folder -ChildPath 'Common.ps1')
 
 if ($Undo) {
-    if ($PSCmdlet.ShouldProcess('MSiSCSI', 'stop the service, and start it manually only')) {
+    if ($PSCmdlet.ShouldProcess('MSiSCSI', 'stop the service and set its startup type to Manual')) {
         Stop-Service -Name 'MSiSCSI'
         Set-Service -Name 'MSiSCSI' -StartupType Manual
     }
     return
 }
-if ($PSCmdlet.ShouldProcess('MSiSCSI', 'start the service, now and with Windows')) {
+if ($PSCmdlet.ShouldProcess('MSiSCSI', 'start the service and set its startup type to Automatic')) {
     Set-Service -Name 'MSiSCSI' -StartupType Automatic
     Start-Service -Name 'MSiSCSI'
 }

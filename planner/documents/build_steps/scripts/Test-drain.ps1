@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Drains a node and brings its VMs back.
+Drains a node, then resumes it and moves its VMs back.
 .DESCRIPTION
-Run it on another node. -Node chooses the node to drain; it is the last one of the plan by default.
+Run this script on a node other than the one you want to drain. -Node specifies the node to drain (default: the last node in the plan).
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([string] $Node)
@@ -31,13 +31,13 @@ Suspend-ClusterNode -Name $Node | Out-Null
 $left = @(Get-ClusterGroup | Where-Object { "$($_.OwnerNode)" -eq $Node -and "$($_.State)" -eq 'Online' })
 Resume-ClusterNode -Name $Node | Out-Null
 #end
-if ($left) { throw "These stayed on ${Node}: $(($left | ForEach-Object { $_.Name }) -join ', ')" }
+if ($left) { throw "These roles are still running on ${Node}: $(($left | ForEach-Object { $_.Name }) -join ', ')" }
 #since 2016
 if ($plan.Cluster.Pooled) {
     while (Get-StorageJob | Where-Object { "$($_.JobState)" -ne 'Completed' }) {
-        'Waiting for the storage jobs. Drain no other node until they are finished.'
+        'Waiting for storage jobs to finish. Do not drain another node until they are complete.'
         Start-Sleep -Seconds 30
     }
 }
 #end
-"$Node was empty, and is back."
+"$Node was fully drained and is back in service."

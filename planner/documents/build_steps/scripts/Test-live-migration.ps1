@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Moves a VM to every node and back, and shows how long each move takes.
+Live migrates a VM to every node and back, and reports how long each migration takes.
 .DESCRIPTION
-Run it on any node, while a client pings the VM. -Name chooses the VM, also one that is not in the plan.
+Run this script on any node while a client computer pings the VM. Use -Name to specify the VM, which does not have to be in the plan.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([string] $Name)
@@ -13,7 +13,7 @@ if (-not $Name) {
     $planned = @($plan.VirtualMachines | ForEach-Object { $_.Names })
     $Name = Get-ClusterGroup | Where-Object { $planned -contains $_.Name } | Sort-Object -Property @{ Expression = { "$($_.State)" -ne 'Online' } }, 'Name' | Select-Object -First 1 | ForEach-Object { $_.Name }
 }
-if (-not $Name) { throw 'No VM of the plan is in the cluster yet. Choose another one with -Name.' }
+if (-not $Name) { throw 'None of the planned VMs are in the cluster yet. Use -Name to specify another VM.' }
 $vm = $plan.VirtualMachines | Where-Object { $_.Names -contains $Name }
 $role = Get-ClusterGroup -Name $Name
 $owner = "$($role.OwnerNode)"
@@ -22,7 +22,7 @@ if ("$($role.State)" -ne 'Online' -and $PSCmdlet.ShouldProcess($Name, 'start')) 
 $nodes = @($plan.Nodes | ForEach-Object { $_.Name })
 if ($vm.Owners) { $nodes = $vm.Owners }
 foreach ($node in @($nodes | Where-Object { $_ -ne $owner }) + $owner) {
-    if (-not $PSCmdlet.ShouldProcess($Name, "move to $node")) { continue }
+    if (-not $PSCmdlet.ShouldProcess($Name, "live migrate to $node")) { continue }
     $start = Get-Date
 #since 2012
     Move-ClusterVirtualMachineRole -Name $Name -Node $node -MigrationType $plan.HyperV.MigrationType | Out-Null
@@ -30,5 +30,5 @@ foreach ($node in @($nodes | Where-Object { $_ -ne $owner }) + $owner) {
 #before 2012
     Move-ClusterVirtualMachineRole -Name $Name -Node $node | Out-Null
 #end
-    "$Name moved to $node in $([math]::Round(((Get-Date) - $start).TotalSeconds)) s."
+    "$Name was live migrated to $node in $([math]::Round(((Get-Date) - $start).TotalSeconds)) seconds."
 }

@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Moves every Cluster Shared Volume to each node and back, and writes to it there.
+Moves every Cluster Shared Volume to each node in turn, tests write access and then moves the volume back.
 .DESCRIPTION
-Run it once, on any node, while no VM runs.
+Run this script once, on any node, while no VMs are running.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param()

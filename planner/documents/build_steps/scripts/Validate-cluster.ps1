@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Runs the cluster validation that Microsoft Support asks for.
+Runs the cluster validation tests that Microsoft Support requires.
 .DESCRIPTION
-Run it once, on any node. Explain every warning in writing, and keep the report. It changes nothing.
+Run this script once, on any node. It makes no changes. Document the reason for every warning, and keep the report.
 #>
 [CmdletBinding()]
 param()
@@ -16,7 +16,7 @@ if ($plan.Validation.Ignore) { $test.Ignore = $plan.Validation.Ignore }
 #end
 #since 2025
 if ($plan.Cluster.Workgroup) {
-    $account = Get-Credential -Message 'The local administrator that all nodes share'
+    $account = Get-Credential -Message 'Enter the credentials of the local administrator account shared by all nodes.'
     Test-WorkgroupCluster @test -Credentials @($test.Node | ForEach-Object { $account }) -Destination "$env:SystemRoot\Cluster\Reports"
     return
 }
