@@ -72,7 +72,7 @@ def _cents(name: str, amount: float | str) -> int:
     except (ArithmeticError, ValueError):
         cents = -1
     if not 0 <= cents <= MAX_CENTS:
-        message = f'"{amount}" is no price. Write it as 14000 or 14000.50'
+        message = f"“{amount}” is not a valid price. Enter a number such as 14000 or 14000.50"
         raise ArgumentError(f"prices[{name}]", message)
     return cents
 

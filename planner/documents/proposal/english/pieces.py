@@ -7,21 +7,29 @@ from planner.core.formatting import format_rounded, join_names, number
 from planner.core.grouping import by_key
 from planner.core.labels import choices
 from planner.documents.proposal.english.words import BYTES_IN_A_GIB, GIB_IN_A_TIB, storage_size
-from planner.offers.licences import is_pack
+from planner.offers.licences import DESKTOPS, is_pack
 from planner.offers.open_prices import OpenPrice
 from planner.offers.schema import Offer, Piece
 
 SIZES = re.compile(r"([\d,.]+) (cores|GiB|TiB|TB)")
-OPEN_TOTAL = "The total is open"
+DESKTOP_LICENSES = "Windows desktop licenses"  # shown for the stored model ``DESKTOPS``
+NO_QUANTITY = "quantity not set"
+# Maps wording that earlier versions wrote into price names to the current wording.
+FORMER_WORDING = {
+    "Storage system": "Storage array",
+    DESKTOPS: DESKTOP_LICENSES,
+    "number open": NO_QUANTITY,
+}
+OPEN_TOTAL = "Pricing is incomplete"
 SWITCHES = {"ethernet": "Ethernet switch", "fibre_channel": "Fibre Channel switch"}
 LACKS = {  # what a plan needs before a quantity is known
     "nodes": "nodes",
-    "drives": "the drives of each node",
-    "number": "their number",
-    "storage": "a storage system",
-    "switches": "the switches that its NICs and HBAs connect to",
-    "cores": "the processors and cores of each node",
-    "edition": "an edition of Windows Server for clusters",
+    "drives": "the drives in each node",
+    "number": "the quantity",
+    "storage": "a storage array",
+    "switches": "the switches that the NICs and HBAs connect to",
+    "cores": "the processor and core counts for each node",
+    "edition": "a Windows Server edition that supports clustering",
     "guest_os": "the guest OS of each VM",
 }
 
@@ -40,7 +48,7 @@ def price_names(pieces: Collection[Piece]) -> dict[Piece, str]:
         for piece in group:
             own = [each for each in _details(piece) if each not in common]
             if piece.lacks and len(group) > 1:
-                own.append("number open")
+                own.append(NO_QUANTITY)
             names[piece] = ", ".join((name, *own))
     return names
 
@@ -58,12 +66,15 @@ def _name(piece: Piece) -> Iterator[str]:
         if size:  # decimal TB, as drives are sold
             yield f"{number(size * BYTES_IN_A_GIB / 10**12)} TB"
     elif piece.kind == "storage":
-        yield f"Storage system {piece.model}".rstrip()
+        yield f"Storage array {piece.model}".rstrip()
         if size:
             yield f"{storage_size(size)} usable"
     elif piece.kind == "switch":
         kind = "Switch" if piece.model else SWITCHES.get(piece.type, "Switch")
         yield f"{kind} {piece.model}".rstrip()
+        yield from piece.inside
+    elif piece.model == DESKTOPS:
+        yield DESKTOP_LICENSES
         yield from piece.inside
     else:
         version = choices("Plan", "windows_server").get(piece.type, "Windows Server")
@@ -76,8 +87,11 @@ def is_name_of(text: str, piece: Piece) -> bool:
 
     The text may continue after a comma, but all sizes in it must equal those in the item's name.
     The names that older proposals used also match. Those omitted the switch type and the Windows
-    Server version, and gave all storage in TiB.
+    Server version, gave all storage in TiB, or used the wording in ``FORMER_WORDING``.
     """
+    current = _with_current_wording(text)
+    if text != current and f"{current},".casefold().startswith(f"{price_name(piece)},".casefold()):
+        return _details_match(current, piece)
     storage = f"Storage system {piece.model}".rstrip()
     former = {
         "switch": f"Switch {piece.model}".rstrip(),
@@ -89,6 +103,32 @@ def is_name_of(text: str, piece: Piece) -> bool:
         and SIZES.findall(text) == SIZES.findall(name)
         for name in {price_name(piece), former}
         if name and not piece.lacks
+    )
+
+
+def _with_current_wording(text: str) -> str:
+    """Replace the former wording wherever it starts a price name or one of the name's details."""
+    for former, current in FORMER_WORDING.items():
+        text = re.sub(rf"(^|[:,] ){re.escape(former)}", rf"\1{current}", text, flags=re.IGNORECASE)
+    return text
+
+
+def _details_match(text: str, piece: Piece) -> bool:
+    """Return whether the details that follow the item's name in an older price name fit ``piece``.
+
+    Older names no longer equal the results of ``price_names``, so the details that it adds to tell
+    similar items apart are compared here.
+    """
+    name = price_name(piece)
+    added = text[len(name) :]
+    if piece.lacks:
+        return not added or added.endswith(NO_QUANTITY)
+    types = choices("StorageArray", "type")
+    other_types = {f", {label}" for value, label in types.items() if value != piece.type}
+    return (
+        SIZES.findall(text) == SIZES.findall(name)
+        and added not in other_types
+        and not added.endswith(NO_QUANTITY)
     )
 
 
@@ -120,24 +160,24 @@ def price_unit(piece: Piece) -> str:
 def open_price(offer: Offer, price: OpenPrice) -> str:
     """Describe which price is missing and why.
 
-    For example: "Option A: Server X: 6 in the offer, 5 in the plan".
+    For example: "Option A: Server X: 6 in the proposal but 5 in the plan".
     """
     return f"Option {price.key}: {_reason(price)}" if len(offer.keys) > 1 else _reason(price)
 
 
 def _reason(price: OpenPrice) -> str:
     piece, was = price.piece, price.was
-    name = price_name(piece) if piece else price.name or "A day of work"
+    name = price_name(piece) if piece else price.name or "Day rate"
     if piece and piece.lacks:
-        return f"{name}: the plan lacks {LACKS.get(piece.lacks, piece.lacks)}"
+        return f"{name}: the plan does not specify {LACKS.get(piece.lacks, piece.lacks)}"
     if piece and was:
         return f"{name}: {_change(was, piece)}"
     if price.reason == "configuration":
-        start = f"{price.name}: the price may be for another configuration"
-        return f"{start}; the plan has {name}"
+        start = f"{price.name}: the price may be for a different configuration"
+        return f"{start}. The plan specifies {name}"
     if price.reason == "quantity":
         in_offer, in_plan = (number(n) if n else "none" for n in (price.in_offer, price.in_plan))
-        return f"{price.name or name}: {in_offer} in the offer, {in_plan} in the plan"
+        return f"{price.name or name}: {in_offer} in the proposal but {in_plan} in the plan"
     return f"{price.name or name}: no price"
 
 
@@ -154,4 +194,4 @@ def _change(old: Piece, new: Piece) -> str:
         return f"the price is for {gone}{unnamed and f', not {unnamed}'}"
     if gone:
         return f"the price includes {gone}"
-    return f"the price is without {join_names(added)}" if added else "no price"
+    return f"the price does not include {join_names(added)}" if added else "no price"
