@@ -9,7 +9,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.groups import make_grouped_table
 from planner.importers.cluster_report.hardware import HardwareItem
 
-NOT_COMPARED = "This release was not compared with the running cluster."
+NOT_COMPARED = "This version of the plan was not compared with the running cluster."
 AS_BUILT = "As built"
 
 
@@ -25,12 +25,13 @@ def as_built(info: DocumentInfo) -> tuple[Block, ...]:
     result = plan_json.part_from_document(AsBuilt, info.as_built)
     equal = sum(result.equal.values())
     lead = (
-        f"{result.cluster} was read on {day(result.read_at[:10])} and compared with its plan. "
-        f"{equal:,} values are as planned. {summary(result)}."
+        f"The configuration of {result.cluster} was collected on {day(result.read_at[:10])} and "
+        f"compared with the plan. {equal:,} {'value matches' if equal == 1 else 'values match'} "
+        f"the plan. {summary(result)}."
     )
     deviations: tuple[Column[Deviation], ...] = (
         Column("Level", 16, lambda each: LEVEL_WORDS[each.level]),
-        Column("On the cluster", 44, lambda each: each.text),
+        Column("Actual", 44, lambda each: each.text),
         Column("Planned", 40, lambda each: each.planned or "\u2013"),
     )
     hardware: tuple[Column[HardwareItem], ...] = (
@@ -41,10 +42,15 @@ def as_built(info: DocumentInfo) -> tuple[Block, ...]:
     )
     blocks: list[Block] = [Text(lead)]
     if result.deviations:
-        blocks.append(table("What left the plan", result.deviations, deviations))
+        blocks.append(table("Configuration drift", result.deviations, deviations))
     if result.not_read:
-        blocks.append(Bullets("Not read:", tuple(each.text for each in result.not_read)))
+        blocks.append(
+            Bullets(
+                "The following information could not be collected:",
+                tuple(each.text for each in result.not_read),
+            )
+        )
     nodes = by_key((each.node, each) for each in result.hardware)
     if nodes:
-        blocks.append(make_grouped_table("Hardware register", nodes.items(), hardware))
+        blocks.append(make_grouped_table("Hardware inventory", nodes.items(), hardware))
     return (*blocks, Text(NOT_VISIBLE, "small"))

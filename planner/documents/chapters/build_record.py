@@ -12,10 +12,13 @@ from planner.documents.content.groups import make_grouped_table
 RESULTS = {
     "done": "Done",
     "failed": "Failed",
-    "restart": "Restarted, not finished",
+    "restart": "Restarted (incomplete)",
     "skipped": "Skipped",
 }
-ABOUT = "What was done when, by whom, and with which result. Failed attempts are listed, too."
+ABOUT = (
+    "This log shows when each step was performed, who performed it and the result. It includes "
+    "failed attempts."
+)
 
 
 @dataclass(slots=True)
@@ -46,7 +49,7 @@ def build_record(plan: Plan, info: DocumentInfo) -> tuple[Block, ...]:
         Column("Step", 34, lambda line: f"{line.first.step}\u2002{line.first.title}"),
         Column("Nodes", 17, lambda line: _nodes(plan, line.nodes)),
         Column("Result", 22, _result),
-        Column("By", 14, lambda line: line.first.account),
+        Column("Performed by", 14, lambda line: line.first.account),
     )
     groups = [(day(each), tuple(lines.values())) for each, lines in days.items()]
     return (
@@ -64,13 +67,13 @@ def _time(line: _Line) -> str:
 
 
 def _nodes(plan: Plan, counts: Counter[str]) -> str:
-    """Return the node names for a build record row, such as "HV01, HV02 (3 times)".
+    """Return the node names for a build record row, such as "HV01, HV02 (3 attempts)".
 
     ``counts`` maps each node's name to its number of attempts at the step.
     """
     if len(counts) > 2 and counts == Counter(node.name for node in plan.nodes):
-        return f"all {len(counts)}"
-    return ", ".join(f"{name} ({n} times)" if n > 1 else name for name, n in counts.items())
+        return f"all {len(counts)} nodes"
+    return ", ".join(f"{name} ({n} attempts)" if n > 1 else name for name, n in counts.items())
 
 
 def _result(line: _Line) -> str:

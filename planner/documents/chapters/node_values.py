@@ -57,7 +57,7 @@ def values_without_steps(plan: Plan, *, steps_are_printed: bool) -> Iterator[Tab
         for each in plan.connections
         if ("host_addresses" if behind_switch_or_team(each) else "nic_addresses") not in shown
     ]
-    yield from _addresses("Addresses", plan.nodes, left, lambda each: "")
+    yield from _addresses("IP addresses", plan.nodes, left, lambda each: "")
     if "cables" not in shown:
         yield from _cables(plan, plan.nodes)
 
@@ -180,7 +180,7 @@ def _address_in(
     def text(node: Node) -> str | None:
         mine = [each.interface.address for each in connections if each.node is node]
         known = [f"{address}{slash}{length}" for address in mine if address]
-        return comma_list(known) or ("from DHCP" if mine and network.dhcp else None)
+        return comma_list(known) or ("assigned by DHCP" if mine and network.dhcp else None)
 
     return text
 
@@ -203,7 +203,7 @@ def _split_columns(
     parts = -(-len(columns) // max_columns)
     size = -(-len(columns) // parts) if parts else 1
     for start in range(0, len(columns), size):
-        more = ", continued" if start and caption else ""
+        more = " (continued)" if start and caption else ""
         made = table(f"{caption}{more}", nodes, (*first, *columns[start : start + size]))
         yield _wrap_rows(lean(made, len(first)), max_columns + 1)
 

@@ -20,13 +20,13 @@ def recovery_table(plan: Plan) -> Table:
     columns: tuple[Column[GroupRecovery], ...] = (
         Column("Group", 20, _group),
         Column("Method", 22, _method),
-        Column("Data lost", 13, _format_data_loss),
-        Column("Running again", 19, _running),
-        Column("Line needed", 12, _line),
-        Column("First copy", 14, _first_copy),
+        Column("Data loss (RPO)", 13, _format_data_loss),
+        Column("Recovery time (RTO)", 19, _running),
+        Column("Required bandwidth", 12, _line),
+        Column("Initial replication", 14, _first_copy),
     )
     return table(
-        "If the whole cluster is lost",
+        "Disaster recovery",
         recovery_groups(plan),
         columns,
         note=" ".join(_notes(plan)),
@@ -44,22 +44,25 @@ def recovery_lines(plan: Plan, failure: FailureResult) -> Iterator[str]:
     for each in recovery_groups(plan):
         down = any(name in stopped for vm in each.vms for name in instance_names(vm))
         if down and each.key != "stretched_cluster":
-            lost = f"data lost: {lower_first(_format_data_loss(each))}"
-            running = f"running again: {lower_first(_running(each))}"
+            lost = f"data loss: {lower_first(_format_data_loss(each))}"
+            running = f"recovery time: {lower_first(_running(each))}"
             yield f"{_group(each)}: {_method(each)}; {lost}; {running}"
 
 
 def _notes(plan: Plan) -> Iterator[str]:
     if rest := vms_without_group(plan):
-        yield f"In no group, so only a backup brings them back: {join_names(v.name for v in rest)}."
+        yield (
+            "The following VMs are not in a recovery group and can be recovered only from a "
+            f"backup: {join_names(v.name for v in rest)}."
+        )
     yield (
-        "Times are estimates until a test has shown them. Deletions and encrypted files are copied "
-        "too: keep a backup that cannot be overwritten."
+        "All times are estimates until they are confirmed by a test. Deletions and encrypted "
+        "files are also replicated, so keep a backup that cannot be overwritten."
     )
 
 
 def _group(each: GroupRecovery) -> str:
-    return f"{each.group.name}, {pluralize(each.quantity, 'VM')}"
+    return f"{each.group.name} ({pluralize(each.quantity, 'VM')})"
 
 
 def _method(each: GroupRecovery) -> str:
@@ -74,7 +77,7 @@ def _format_data_loss(each: GroupRecovery) -> str:
     if each.minutes is None:
         return OPEN
     if each.key == "application":
-        return "Seconds at most"
+        return "A few seconds at most"
     return f"Up to {duration(each.minutes)}" if each.minutes else "None"
 
 
@@ -83,7 +86,7 @@ def _running(each: GroupRecovery) -> str:
         return OPEN
     min_hours, max_hours = each.method.hours
     after = f"{min_hours} to {max_hours} hours" if min_hours else "Minutes"
-    return f"{after}, {'by itself' if each.method.by_itself else 'started by a person'}"
+    return f"{after} ({'automatic' if each.method.by_itself else 'manual'} failover)"
 
 
 def _line(each: GroupRecovery) -> str:

@@ -43,7 +43,7 @@ def openings(plan: Plan) -> Iterator[Opening]:
             target=EVERY_NODE,
             target_addresses=node_addresses(plan, "management"),
             ports="2179",
-            reason="console of the VMs",
+            reason="VM console access",
         )
 
 
@@ -64,9 +64,9 @@ def _between_nodes(plan: Plan) -> Iterator[Opening]:
         return
     own = node_addresses(plan, "management", "cluster", "live_migration", "smb")
     found = [
-        ("TCP and UDP", "3343", "cluster service", "PORT-01"),
+        ("TCP and UDP", "3343", "Cluster service", "PORT-01"),
         ("TCP", f"135 and {DYNAMIC}", "RPC", "PORT-03"),
-        ("TCP", "445", "SMB, Cluster Shared Volumes", "PORT-04"),
+        ("TCP", "445", "SMB and Cluster Shared Volumes", "PORT-04"),
         ("TCP", "6600", "live migration", "PORT-06"),
     ]
     if uses_storage_replica(plan):
@@ -89,7 +89,7 @@ def _directory(plan: Plan) -> Iterator[Opening]:
     if plan.directory.mode == "workgroup" or not plan.nodes:
         return
     for protocol, ports, reason in (
-        ("TCP and UDP", "53, 88, 389 and 464", "DNS, Kerberos, LDAP, password changes"),
+        ("TCP and UDP", "53, 88, 389 and 464", "DNS, Kerberos, LDAP and password changes"),
         ("TCP", f"135, 445 and {DYNAMIC}", "SMB and RPC"),
     ):
         yield Opening(
@@ -123,16 +123,16 @@ def _witness(plan: Plan) -> Iterator[Opening]:
         yield Opening(
             source=EVERY_NODE,
             source_addresses=own,
-            target="the storage account of the witness",
+            target="the cloud witness storage account",
             ports="443",
-            reason="HTTPS; proxy also set for WinHTTP",
+            reason="HTTPS (also configure any proxy for WinHTTP)",
             facts=("PORT-08", "QRM-22"),
         )
     if witness.type == "file_share":
         yield Opening(
             source=EVERY_NODE,
             source_addresses=own,
-            target=witness.path or "the file share of the witness",
+            target=witness.path or "the witness file share",
             ports="445",
             reason="quorum witness",
             facts=("PORT-04",),
