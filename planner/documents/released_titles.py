@@ -43,10 +43,20 @@ def key_of_released_title(title: str) -> str:
     return ""
 
 
+def released_titles(key: str) -> tuple[str, ...]:
+    """Return the titles that a task had in version 1.0.0, except those with values in them."""
+    return tuple(title for title, each in _keys_by_title().items() if each == key)
+
+
+@cache
+def _keys_by_title() -> dict[str, str]:
+    keys: dict[str, str] = json.loads(Path(__file__).with_suffix(".json").read_bytes())
+    return keys
+
+
 @cache
 def _fixed_titles() -> dict[str, str]:
-    keys = json.loads(Path(__file__).with_suffix(".json").read_text(encoding="utf-8"))
-    return {_normalize(title): key for title, key in keys.items()}
+    return {_normalize(title): key for title, key in _keys_by_title().items()}
 
 
 def _normalize(title: str) -> str:

@@ -102,7 +102,7 @@
   const retitle = (row) => {
     const name = row.querySelector("input[name$='-name']")?.value.trim();
     const owner = row.querySelector("input[name$='-owner']")?.value.trim();
-    const title = name ? name + (owner ? ` of ${owner}` : "") : row.dataset.new;
+    const title = name ? name + (owner ? ` on ${owner}` : "") : row.dataset.new;
     row.querySelectorAll("[aria-label], .visually-hidden").forEach((each) => {
       const named = each.hasAttribute("aria-label");
       if (!labels.has(each)) {

@@ -56,7 +56,7 @@ def a_document():
         accent="#0e5a60",
         logo="",
         made_on="2026-12-22",
-        language="en-GB",
+        language="en-US",
     )
 
 

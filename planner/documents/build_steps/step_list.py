@@ -8,6 +8,7 @@ from planner.documents.build_steps import Step, steps
 from planner.documents.build_steps.model import EVERY_NODE, MOVE, ONE_NODE
 from planner.documents.build_steps.psd1 import Data, Shown, omit_empty, write
 from planner.documents.build_steps.script_files import BUILD_NODE
+from planner.documents.released_titles import released_titles
 
 NAME = "steps.psd1"
 HEAD = f"""\
@@ -48,7 +49,7 @@ def _step(step: Step, *, by_hand: bool, alone: bool) -> dict[str, Data]:
     In the entry, ``Where`` is set if the engineer performs the step somewhere other than this node,
     and a step without ``Nodes`` is done once. ``Together`` means that the other nodes must have
     reached the same step. ``ByHand`` means that the engineer performs the step or starts its
-    script.
+    script. ``FormerTitles`` lets a build continue from the log of an earlier build kit.
 
     ``by_hand`` forces ``ByHand``. ``alone`` suppresses ``Together``, for the steps of a rolling
     upgrade that nodes go through one at a time.
@@ -60,6 +61,7 @@ def _step(step: Step, *, by_hand: bool, alone: bool) -> dict[str, Data]:
         "Number": step.number,
         "Title": Shown(step.title),
         **omit_empty(
+            FormerTitles=tuple(each for each in released_titles(step.key) if each != step.title),
             Script=step.script,
             Nodes=step.nodes,
             Where=where if beside else None,

@@ -354,9 +354,7 @@ class ServersForm(UploadForm):
             for fault in error.faults:
                 number = filled[min(max(fault.row - 2, 0), len(filled) - 1)]
                 name = fields.get(fault.column, "name")
-                colon = ":" if fault.message.startswith('"') else ""
-                message = f"{LABELS[name]}{colon} {fault.message}"
-                self.add_error(f"{name}_{number}", message)
+                self.add_error(f"{name}_{number}", f"{LABELS[name]} {fault.message}")
             return {}
 
     def _check_licence_prices(self, standard: float | None, datacenter: float | None) -> None:

@@ -124,7 +124,11 @@ $record = Join-Path -Path $folder -ChildPath "record-$own.csv"
 $finished = @{}
 foreach ($name in $names) { $finished[$name] = @{} }
 $titles = @{}
-foreach ($step in $build.Steps) { $titles[$step.Title] = @($titles[$step.Title] | Where-Object { $_ }) + $step }
+foreach ($step in $build.Steps) {
+    foreach ($title in @($step.Title) + @($step.FormerTitles | Where-Object { $_ })) {
+        $titles[$title] = @($titles[$title] | Where-Object { $_ }) + $step
+    }
+}
 if (-not $WhatIfPreference) { $mark = Open-Record }
 Read-Record $own $record
 if ($Skip -and -not ($build.Steps | Where-Object { $_.Number -eq $Skip })) { throw "Step $Skip is not in the build plan." }
