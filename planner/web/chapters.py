@@ -27,7 +27,11 @@ class ChapterChoice:
 
     @property
     def summary(self) -> str:
-        return f"Chapters: {len(self.left_out)} excluded" if self.left_out else "Chapters: all"
+        return (
+            f"Chapters: {len(self.left_out)} excluded"
+            if self.left_out
+            else "Chapters: all included"
+        )
 
     def take(self, sent: QueryDict) -> bool:
         """Save the chapter selection in the POST data ``sent``, and return whether it changed.

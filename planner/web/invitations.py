@@ -75,7 +75,7 @@ class InvitationForm(forms.Form):
         label="Send the link by email",
         required=False,
         initial=True,
-        help_text="The link will also be displayed to you, but only once.",
+        help_text="You will also see the link once, right after you create the invitation.",
     )
 
     def __init__(self, *args: Any, roles: Iterable[Role] = Role, **kwargs: Any) -> None:

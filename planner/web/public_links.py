@@ -23,7 +23,7 @@ class PublicLinkForm(forms.Form):
     label = forms.CharField(
         label="Recipient",
         max_length=100,
-        help_text="Visible only to your team.",
+        help_text="This name is visible only to your team.",
         widget=forms.TextInput(attrs={"autocomplete": "off"}),
     )
     days = forms.IntegerField(

@@ -205,7 +205,7 @@
     });
     const after = Number(table.dataset.after ?? 0);
     if (changes.length || after) {
-      const more = after ? ` ${after} more row${after === 1 ? " is" : "s are"} on later pages.` : "";
+      const more = after ? ` ${after} more row${after === 1 ? " is on a later page" : "s are on later pages"}.` : "";
       say(`Filled ${changes.length} cell${changes.length === 1 ? "" : "s"} below.${more}`, changes.length && (() => {
         changes.forEach(([target, old]) => write(target, old));
         entry(changes[0][0]).focus();

@@ -128,7 +128,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     about = QueryDict(request.POST.get("about", "")[:2000])
     topic_now = parse_comment_target(about, opened.plan, opened.report)
     if topic_now is None:
-        form.add_error(None, "The selected item has changed. Select it again.")
+        form.add_error(None, "The topic that you selected has changed. Select a topic again.")
     if topic_now is None or not form.is_valid():
         return _render_comments(request, opened, topic_now or CommentTarget(), form)
     made = comments.start_thread(

@@ -75,7 +75,7 @@ def _servers(plan: Plan) -> Iterator[str]:
         yield pluralize(len(plan.nodes), "node") if plan.nodes else "No nodes yet"
     ports = {tuple(nic.speed_gbps for nic in node.nics) for node in plan.nodes}
     if len(ports) == 1 and len(set(speeds := ports.pop())) == 1 and speeds[0]:
-        yield f"{len(speeds)} {TIMES} {gbps(speeds[0])}"
+        yield f"{len(speeds)} {TIMES} {gbps(speeds[0])} {'NIC' if len(speeds) == 1 else 'NICs'}"
     if plan.networks:
         yield pluralize(len(plan.networks), "network")
 
@@ -112,7 +112,7 @@ def questions_text(stages: Sequence[StageQuestions]) -> str:
     if not stages:
         return ""
     number = pluralize(len(stages[0].questions), "open question")
-    return f"{number} to answer before the {stages[0].title.lower()}. "
+    return f"{number} must be answered before the {stages[0].title.lower()} stage. "
 
 
 def analysis_text(report: Report) -> str:

@@ -43,7 +43,7 @@ FIELD_OF = {  # answers whose form field has a different name
     "usable_gib": "capacity",
     "growth_percent": "growth",
 }
-SIZED = "Leave blank to size from your VMs"
+SIZED = "Leave blank to size automatically for your VMs"
 MAX_KINDS = 12  # more VM types than this must be edited in the VM list
 SIZES = {"vcpus": "vCPUs", "memory_gib": "Memory", "disk_gib": "Disk space"}  # per VM
 WORDS = {  # phrase for each changed answer; {} is the new value and {was} the old one
@@ -64,8 +64,10 @@ class AnswersForm(forms.Form):
     Answers that are not submitted keep the plan's value.
     """
 
-    nodes = AmountField("Nodes", "New nodes match the existing nodes", limits=(2, 64), example=3)
-    nics = AmountField("NIC ports", "Per node", limits=(2, 16), example=4)
+    nodes = AmountField(
+        "Nodes", "New nodes will match the existing nodes", limits=(2, 64), example=3
+    )
+    nics = AmountField("NIC ports", "Number of ports per node", limits=(2, 16), example=4)
     cores = AmountField("Cores per processor", SIZED, limits=(1, 288), example=16, required=False)
     memory = AmountField(
         "Memory per node",
@@ -87,7 +89,10 @@ class AnswersForm(forms.Form):
         required=False,
     )
     failures = AmountField(
-        "Node failures to tolerate", "With capacity left for all VMs", limits=(0, 63), example=1
+        "Node failures to tolerate",
+        "Number of nodes that can fail while leaving enough capacity for all VMs",
+        limits=(0, 63),
+        example=1,
     )
     growth = AmountField(
         "Annual VM growth",

@@ -298,7 +298,6 @@ def may_import(request: HttpRequest, form: forms.Form) -> bool:
     if not allowed:
         form.add_error(
             None,
-            "You have imported too many files in a short time. Wait a few minutes, and then try "
-            "again.",
+            "You have imported too many files in a short time. Wait a few minutes, then try again.",
         )
     return allowed
