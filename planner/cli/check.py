@@ -151,16 +151,16 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         "--stage",
         choices=STAGES,
         help=(
-            "project stage to check for; open questions that can wait until a later stage are not "
-            "reported"
+            "project stage to check the plan against; open questions that can wait until a later "
+            "stage are not reported"
         ),
     )
     parser.add_argument(
         "--fail-on",
         choices=tuple(FAIL_ON),
         help=(
-            "exit with code 1 if there are unaccepted findings at this level or higher (default: "
-            "exit with code 1 if the verdict is not acceptable)"
+            "exit with code 1 if any finding at this level or higher has not been accepted "
+            "(default: exit with code 1 if the plan's verdict is not acceptable)"
         ),
     )
     add_policy_option(parser)

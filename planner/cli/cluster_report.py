@@ -64,7 +64,7 @@ def _draft_from(data: bytes) -> Plan:
 
 
 def run_read(options: argparse.Namespace) -> int:
-    """Create a plan from a cluster report, or a draft plan from a Test-Cluster report."""
+    """Create a plan from Get-ClusterReport.ps1 output, or a draft from a Test-Cluster report."""
     data = _read_file(options)
     if options.plan:
         report = _report_in(data)
@@ -145,7 +145,9 @@ def add_options(reading: argparse.ArgumentParser, comparing: argparse.ArgumentPa
     reading.add_argument(
         "--plan",
         metavar="OLD.json",
-        help="keep values from this plan that cannot be read from the cluster",
+        help=(
+            "existing plan file from which to copy any values that cannot be read from the cluster"
+        ),
     )
     comparing.add_argument(
         "plan", metavar="PLAN.json", help="plan file to compare the cluster with"

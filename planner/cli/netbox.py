@@ -31,8 +31,8 @@ def add_netbox_options(adding: argparse.ArgumentParser) -> None:
         "--all",
         action="store_true",
         help=(
-            "with -o, also export tenants, racks, clusters and VMs, for a NetBox instance that "
-            "holds data for multiple clients"
+            "with -o, also export tenants, racks, clusters and VMs (useful if your NetBox "
+            "instance holds data for multiple clients)"
         ),
     )
     adding.add_argument(
@@ -56,7 +56,9 @@ def add_netbox_options(adding: argparse.ArgumentParser) -> None:
         help="previous title of the plan, if it has been renamed since the last export to NetBox",
     )
     adding.add_argument(
-        "--date", metavar="YYYY-MM-DD", help="this option is accepted but has no effect"
+        "--date",
+        metavar="YYYY-MM-DD",
+        help="ignored because the export does not depend on the date",
     )
 
 
@@ -152,8 +154,8 @@ def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
     yield from _section("To be created", new)
     yield from _section("To be updated", map(_change, result.changed))
     others = (
-        "Different in NetBox, but left unchanged because they do not belong exclusively to this "
-        "plan"
+        "Objects that differ in NetBox but will not be changed because they do not belong "
+        "exclusively to this plan"
     )
     yield from _section(others, map(_change, result.others))
     yield from _section("Cannot be applied", result.refused)

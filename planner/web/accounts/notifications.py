@@ -23,6 +23,6 @@ def page(request: PageRequest) -> HttpResponse:
             user=request.user, choice=form.cleaned_data["choice"]
         )
         chosen = request.user.get_comment_emails_display()
-        messages.success(request, f"Email notifications are now set to “{chosen}”.")
+        messages.success(request, f"Your email notification frequency is now set to “{chosen}”.")
         return redirect("account")
     return render(request, "account/comment_emails.html", {"form": form})

@@ -43,7 +43,8 @@ class ImportedRegisters(Schema):
     notes: list[CellNote] = Field(description="The cells that were not imported.")
     warning: str = Field(
         description=(
-            "A warning if the workbook was created for a different plan or client. Otherwise empty."
+            "A warning that the workbook was created for a different plan or client. Empty if "
+            "there is no mismatch."
         )
     )
 

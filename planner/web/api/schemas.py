@@ -92,7 +92,8 @@ class PlanSummary(Schema):
         ),
     )
     option_of: uuid.UUID | None = Field(
-        None, description="The code of the plan that this option belongs to."
+        None,
+        description="If this plan is an option, the code of the plan that it is an alternative to.",
     )
     accepted: uuid.UUID | None = Field(
         None, description="The code of the option that the client accepted."
