@@ -29,8 +29,8 @@ def _describe_hardening(plan: Plan, *settings: str) -> str:
     since("2016", Level.BLOCKER),
     title="Security hardening blocks the Cluster service",
     why=(
-        "Windows blocks the security package that the nodes use to authenticate, so the cluster "
-        "cannot start."
+        "The security policy blocks the package that the nodes use to authenticate to each "
+        "other, so the cluster cannot start."
     ),
     remedy=(
         "Use version 2.0 or later of the CIS benchmark, or allow custom SSPs and APs in LSASS on "
@@ -75,7 +75,7 @@ def local_accounts_denied(plan: Plan) -> Iterator[Problem | Unknown]:
     {**until("2019", Level.UNSUPPORTED), "2022": Level.RISK},
     title="TLS 1.3 enabled in the registry",
     why=(
-        "If TLS 1.3 is enabled in the registry, the cluster rejects joining nodes with error "
+        "If TLS 1.3 is enabled in the registry, nodes fail to join the cluster with error "
         "0x80090327."
     ),
     remedy=(

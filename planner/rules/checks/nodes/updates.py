@@ -155,9 +155,9 @@ def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
         faults = [fault for fault in FAULTS if any(fault.is_in(plan, node) for node in nodes)]
         if level and faults:
             effects = and_list(f"{fault.effect} (fixed in {fault.cured_by})" for fault in faults)
-            have = "have" if len(nodes) > 1 else "has"
+            verb = "are" if len(nodes) > 1 else "is"
             names = join_names(node.name for node in nodes)
-            message = f"{names} {have} update level “{level}”. At this level, {effects}."
+            message = f"{names} {verb} at update level “{level}”. At this level, {effects}."
             yield Problem("nodes", message, faults[0].version)
 
 

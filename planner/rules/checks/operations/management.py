@@ -53,8 +53,8 @@ def refused(plan: Plan) -> Iterator[Problem | Unknown]:
     Level.RISK,
     title="Management tool is in preview",
     why=(
-        "Microsoft does not support the preview in production, and you may need to redeploy when "
-        "the final version is released."
+        "Microsoft does not support the preview version of the management tool in production, "
+        "and you may need to redeploy the tool when the final version is released."
     ),
     remedy=(
         "Set “Management tool” to a generally available product, and test virtualization mode "

@@ -61,9 +61,10 @@ def method_too_early(plan: Plan) -> Iterator[Problem | Unknown]:
 
 @rule(
     Level.RISK,
-    title="Recovery method misses the RPO or RTO",
+    title="Recovery method cannot meet the RPO or RTO",
     why=(
-        "If the entire cluster is lost, the data loss or VM downtime will exceed the agreed limits."
+        "If the entire cluster is lost, the selected recovery method will result in more data "
+        "loss or VM downtime than agreed."
     ),
     remedy=(
         "Select a different recovery method in the “Method” field, or agree on a different RPO or "
@@ -118,8 +119,8 @@ def less_than_demanded(plan: Plan) -> Iterator[Problem | Unknown]:
     Level.UNSUPPORTED,
     title="Application does not support the recovery method",
     why=(
-        "The replicas of the application's servers are not consistent with each other, so the "
-        "application may not work at the recovery site."
+        "The selected recovery method does not keep the replicas of the application's servers "
+        "consistent with each other, so the application may not work at the recovery site."
     ),
     remedy=(
         "Put the application's VMs in a separate recovery group, and set “Method” to "
@@ -154,8 +155,8 @@ def _forbids(application: Application, key: str | None) -> bool:
     Level.BLOCKER,
     title="Disk cannot be replicated to the recovery site",
     why=(
-        "The recovery method replicates only virtual disks, so the VM will not have a replica "
-        "that can start."
+        "The recovery method replicates only virtual disks, so a VM that uses other storage will "
+        "not have a bootable replica."
     ),
     remedy=(
         "Replace the affected disks with VHDX files, or select a different recovery method in the "
@@ -213,8 +214,8 @@ def more_than_one_volume(plan: Plan) -> Iterator[Problem | Unknown]:
     Level.RISK,
     title="Not enough replication bandwidth",
     why=(
-        "Replication falls behind during business hours, so a disaster would cause more data loss "
-        "than planned."
+        "Without enough bandwidth, replication falls behind during business hours, so a disaster "
+        "would cause more data loss than planned."
     ),
     remedy="Increase the replication bandwidth, replicate fewer VMs or replicate less often.",
     source=source("PRACTICE"),

@@ -168,7 +168,7 @@ def copied_storage(plan: Plan) -> Iterator[Problem | Unknown]:
 
 @rule(
     Level.ADVICE,
-    title="Redundant application VMs can share one node",
+    title="Redundant application VMs not kept on separate nodes",
     why=(
         "If all of an application's VMs run on the same node and that node fails, the application "
         "stops despite its redundancy."

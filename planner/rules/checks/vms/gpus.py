@@ -34,13 +34,14 @@ def _owners(plan: Plan, vm: Vm) -> tuple[Node, ...]:
     Level.UNSUPPORTED,
     title="GPU partitioning not supported",
     why=(
-        "GPU partitioning requires Windows Server 2025 and a recent guest OS, and VMs can fail "
-        "over only with Datacenter edition because Standard edition is limited to standalone "
-        "hosts."
+        "GPU partitioning requires Windows Server 2025 and a recent guest OS. VMs can fail over "
+        "only with Datacenter edition because Standard edition supports partitioning only on "
+        "standalone hosts."
     ),
     remedy=(
-        "Use Windows Server 2025 Datacenter on the nodes and Windows 10, Windows Server 2019 or "
-        "later as the guest OS. Alternatively, set “Highly available” to No for the VM."
+        "Use Windows Server 2025 Datacenter on the nodes, and use Windows 10 or later or Windows "
+        "Server 2019 or later as the guest OS. Alternatively, set “Highly available” to No for "
+        "the VM."
     ),
     source=source("G-P"),
     facts=("GPU-04", "GPU-09", "LIC-12", "CPU-18"),
@@ -104,8 +105,8 @@ def unlike_gpus(plan: Plan) -> Iterator[Problem | Unknown]:
     since("2025", Level.RISK),
     title="Too few GPUs after a node failure",
     why=(
-        "Each GPU VM needs a free GPU or partition to restart, so some VMs stay off until the "
-        "failed node is repaired."
+        "A VM that uses a GPU needs a free GPU or GPU partition to restart, so some VMs will "
+        "stay off until the failed node is repaired."
     ),
     remedy=(
         "Add GPUs or GPU partitions, or set “Highly available” to No for VMs that can stay off "
@@ -161,7 +162,7 @@ def model_not_listed(plan: Plan) -> Iterator[Problem | Unknown]:
     for node in plan.nodes:
         if node.gpu_model and node.gpu_count != 0 and not PARTITIONABLE.search(node.gpu_model):
             message = (
-                f"The {node.gpu_model} in {node.name} is not on Microsoft's list of GPUs that "
-                "support partitioning."
+                f"The GPU in {node.name} ({node.gpu_model}) is not on Microsoft's list of GPUs "
+                "that support partitioning."
             )
             yield Problem(path("nodes", node.name), message)
