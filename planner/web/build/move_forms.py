@@ -141,7 +141,9 @@ class ListForm(UploadForm):
         file: UploadedFile[Any] | None = self.cleaned_data.get("file")
         rows = self.cleaned_data.get("rows", "").strip()
         if file and (file.size or 0) > MAX_MIB * 2**20:
-            self.add_error("file", f"The file is larger than {MAX_MIB} MiB.")
+            self.add_error(
+                "file", f"The file is larger than the {MAX_MIB} MiB limit. Select a smaller file."
+            )
         elif file or rows:
             try:
                 self.listed = read_applications(file.read() if file else rows.encode())

@@ -176,7 +176,8 @@ class CostForm(forms.Form):
                 if price.kind == "list":
                     state = f"{price.amount_text}, {state}"
                 if why := price.why_old(today):
-                    is_open, state = True, f"{state}. Check this price because it is {why}."
+                    advice = f"Check this price because it is {why}."
+                    is_open, state = True, f"{state}. {advice}" if state else advice
             yield ShownPrice(
                 ITEMS[key].title, ITEMS[key].unit, self[key], self[f"{key}_source"], state, is_open
             )
