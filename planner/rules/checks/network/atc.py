@@ -76,8 +76,8 @@ def existing_cluster(plan: Plan) -> Iterator[Problem | Unknown]:
     title="Traffic type in multiple Network ATC intents",
     why="Network ATC allows only one management intent and only one storage intent.",
     remedy=(
-        "Connect all networks of the same traffic type either to the NICs of a single virtual "
-        "switch or to NICs that are not bound to a virtual switch."
+        "Connect all networks of the same traffic type through a single virtual switch, or "
+        "connect them all through NICs that are not bound to a virtual switch."
     ),
     source=source("A-ATCO"),
     facts=("ATC-08",),
@@ -145,9 +145,9 @@ def _describe_nic(nic: Nic) -> str:
     since("2025", Level.ADVICE),
     title="Host network not configured by Network ATC",
     why=(
-        "On a virtual switch, Network ATC creates one management adapter plus one storage adapter "
-        "per RDMA NIC, so it does not monitor any other adapters and leaves surplus storage "
-        "adapters without an IP address."
+        "On a virtual switch, Network ATC creates and monitors only one management adapter plus "
+        "one storage adapter per RDMA NIC, and any surplus storage adapters are left without an "
+        "IP address."
     ),
     remedy="Plan one storage network for each RDMA NIC, or set “Network setup” to Build scripts.",
     source=source("A-ATCO"),
@@ -184,8 +184,8 @@ def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
     since("2025", Level.RISK),
     title="Virtual switch does not match Network ATC settings",
     why=(
-        "If Network ATC creates the virtual switch differently, VMs either cannot find the switch "
-        "by its planned name or run with unplanned settings."
+        "If Network ATC's virtual switch differs from the plan, VMs will either fail to find the "
+        "switch by name or run with unintended settings."
     ),
     remedy="Change the virtual switch's name and settings to match those that Network ATC uses.",
     source=source("A-ATCO"),
@@ -263,7 +263,7 @@ def iscsi_nic(plan: Plan) -> Iterator[Problem | Unknown]:
         "that are configured by Network ATC."
     ),
     remedy=(
-        "Set “Network setup” to Virtual Machine Manager, or select a different tool under "
+        "Set “Network setup” to Virtual Machine Manager (VMM), or select a different tool under "
         "“Management tool”."
     ),
     source=source("SC-AZL"),
