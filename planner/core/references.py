@@ -227,7 +227,8 @@ def _dangling(
 ) -> Iterator[ReferenceFault]:
     for where, each in _each(value or (), place):
         if not any(each.casefold() in targets[to] for to in ref.to):
-            kinds = " or ".join(WORDS[to] for to in ref.to)
+            *others, last = (WORDS[to] for to in ref.to)
+            kinds = f"{', '.join(others)} or {last}" if others else last
             message = f"refers to “{each}”, but there is no {kinds} with that name"
             yield ReferenceFault(where, message, names=each, kinds=ref.to)
 
@@ -249,7 +250,7 @@ def _duplicate_name_faults(
     for index, thing in enumerate(things):
         key = tuple(getattr(thing, each).casefold() for each in keys)
         if key in seen:
-            named = " and ".join(f"{each} “{getattr(thing, each)}”" for each in keys)
+            named = " and ".join(f"{each} (“{getattr(thing, each)}”)" for each in keys)
             yield ReferenceFault(
                 (*place, index), f"has the same {named} as item {seen[key] + 1} in this list"
             )

@@ -215,8 +215,8 @@ class Node:
     )
     update_level: Text | None = optional(
         "Update level",
-        "Enter a cumulative update or the build number shown by winver. If you install from "
-        "older media, include that as well.",
+        "Enter a cumulative update or the build number shown by winver. If the installation "
+        "media is older, enter its update level as well.",
         client_data=False,
         unique=False,
     )

@@ -35,7 +35,7 @@ def copy_item(request: PageRequest, code: UUID, page: str, kind: str, number: in
     if row is None:
         return redirect(current.list_url(code, spec))
     name = spec.items(plan)[-1].name
-    message_done(request, row, f"{items[index].name} was copied to {name}.")
+    message_done(request, row, f"{name} was added as a copy of {items[index].name}.")
     return redirect("plan-item", code, current.page, spec.slug, len(items) + 1)
 
 

@@ -6,7 +6,6 @@ from typing import Any
 
 from django.http import QueryDict
 
-from planner.core.labels import lower_first
 from planner.core.plan import Plan
 from planner.web.grid.list_spec import ListSpec
 
@@ -56,7 +55,7 @@ def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
     entries = spec.entries(plan)
     find = query.get(f"find-{spec.name}", "").strip()[:200]
     fitting = _find_matching_indexes(entries, find)
-    pager = _pager(spec, query, fitting, spec.page_size, lower_first(spec.title))
+    pager = _pager(spec, query, fitting, spec.page_size, spec.many)
     return replace(pager, find=find, finds=len(entries) > spec.page_size)
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from planner.core.field_paths import Leaf, leaves
 from planner.core.formatting import LabelledValue, leaf_value
-from planner.core.labels import field_info
+from planner.core.labels import field_info, lower_first
 from planner.core.plan import Plan, path
 from planner.core.positions import part_at, replace_at
 from planner.core.references import WORDS, part_of
@@ -174,6 +174,14 @@ class ListSpec:
         nothing in a plan can refer to its items.
         """
         return self.name if not self.inner and self.name in WORDS else ""
+
+    @property
+    def many(self) -> str:
+        """Return the plural noun for the list's items, for use in the middle of a sentence.
+
+        A title such as "Node storage" is not a plural, so ``one`` is used instead.
+        """
+        return lower_first(self.title) if self.title.endswith("s") else f"{self.one}s"
 
     @property
     def owner(self) -> str:

@@ -78,7 +78,7 @@ def _bar(bar_label: str, supply: float, vms: float, demand: float, maximum: floa
     within = min(vms, supply)
     return MemoryBar(
         label=bar_label,
-        text=f"{gib(demand)} of {gib(supply)} required ({text})",
+        text=f"{gib(demand)} required, {gib(supply)} usable ({text})",
         fits=fits,
         supply=str(length(supply)),
         used=str(length(within)),

@@ -80,7 +80,7 @@ def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -
         when = f"{formats.date_format(saved_at, 'j F Y')}, {when}"
     own = error.by is not None and error.by.pk == user.pk
     who = "You" if own else str(error.by or "Someone")
-    whose = "Your other window" if own else f"{who}\u2019s"
+    whose = "Value from your other window" if own else f"{who}'s value"
     elsewhere = " in another window" if own else ""
     undecided = {each.key for each in error.open}
     questions = tuple(
@@ -97,7 +97,7 @@ def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -
     )
     return ConflictForm(
         heading=f"{who} changed this plan{elsewhere} while you were editing",
-        whose=f"{whose}, {when}",
+        whose=f"{whose} ({when})",
         version=error.version,
         questions=questions,
     )

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from django.http import QueryDict
 
+from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.core.references import WORDS
 from planner.web.forms.field_factory import LONGEST_NAME
@@ -34,7 +35,7 @@ class CreateOffer:
     @property
     def label(self) -> str:
         everywhere = " on every node" if self.kind == "nics" else ""
-        return f"Create {OBJECTS[self.kind]} {self.name}{everywhere}"
+        return f"Create {OBJECTS[self.kind]} “{self.name}”{everywhere}"
 
 
 def create_offers(plan: Plan, name: str, kinds: Iterable[str]) -> list[CreateOffer]:
@@ -116,5 +117,5 @@ def tokens(names: Mapping[str, Sequence[str]]) -> list[str]:
 
 
 def format_created_message(created: Sequence[tuple[str, str]]) -> str:
-    named = ", ".join(f"{OBJECTS[kind]} {name}" for kind, name in created)
-    return f"Created: {named}."
+    named = and_list(f"{OBJECTS[kind]} “{name}”" for kind, name in created)
+    return f"Created {named}."

@@ -247,7 +247,12 @@ def _validate_headers(
             taken.append(header)
             continue
         taken.append(ColumnHeader(header.text))
-    if strange:
+    if len(strange) == 1:
+        remarks.append(
+            f"The “{strange[0]}” column was skipped because it does not match any column in this "
+            "table."
+        )
+    elif strange:
         remarks.append(
             "The following columns were skipped because they do not match any column in this "
             f"table: {', '.join(strange)}."
