@@ -16,8 +16,8 @@ RESULTS = {
     "skipped": "Skipped",
 }
 ABOUT = (
-    "This log shows when each step was performed, who performed it and the result. It includes "
-    "failed attempts."
+    "This log shows when each step was performed, who performed it and what the result was. It "
+    "includes failed attempts."
 )
 
 

@@ -32,6 +32,7 @@ from planner.schema import Hba, Network, Nic, Node
 CABLES_BESIDE, ADDRESSES_BESIDE = 7, 6  # columns that fit on a page
 FEW_NODES = 3  # with more nodes, narrow tables wrap into side-by-side blocks
 
+DIRECT_CABLE = "direct cable"
 Port = Nic | Hba
 
 
@@ -111,7 +112,8 @@ def _of_port(nodes: Sequence[Node], name: str) -> Column[Node]:
     ends = {_end(port) for port in found.values()}
     slot = slots.pop() if len(slots) == 1 else None
     end = ends.pop() if len(ends) == 1 else None
-    label = "\n".join(filter(None, (name, slot, end and f"to {end}")))
+    target = f"to {end}" if end and end != DIRECT_CABLE else end
+    label = "\n".join(filter(None, (name, slot, target)))
 
     def text(node: Node) -> str | None:
         port = found.get(node.name)
@@ -128,7 +130,7 @@ def _slot(port: Port) -> str | None:
 
 
 def _end(port: Port) -> str | None:
-    return "direct cable" if is_direct(port) else port.switch
+    return DIRECT_CABLE if is_direct(port) else port.switch
 
 
 def _nic_addresses(plan: Plan, nodes: Sequence[Node]) -> Iterator[Table]:

@@ -56,8 +56,8 @@ def _notes(plan: Plan) -> Iterator[str]:
             f"backup: {join_names(v.name for v in rest)}."
         )
     yield (
-        "All times are estimates until they are confirmed by a test. Deletions and encrypted "
-        "files are also replicated, so keep a backup that cannot be overwritten."
+        "All times are estimates until they are confirmed by a test. Deletions and maliciously "
+        "encrypted files are also replicated, so keep a backup that cannot be overwritten."
     )
 
 

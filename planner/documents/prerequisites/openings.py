@@ -112,7 +112,7 @@ def _storage(plan: Plan) -> Iterator[Opening]:
             target="every iSCSI portal",
             target_addresses=_in_order(ports),
             ports="3260",
-            reason="storage",
+            reason="storage traffic",
             facts=("PORT-07",),
         )
 
