@@ -20,6 +20,7 @@ from planner.importers.registers import (
     read_workbook,
 )
 from planner.schema import Cable
+from tests.designs import DESIGNS
 from tests.designs.windows_2022 import switchless_2022
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
 
@@ -399,3 +400,15 @@ def test_file_that_is_not_build_workbook_is_rejected_with_hint():
     with pytest.raises(NoRegisterError) as refused:
         filled(plan, read_workbook(data.getvalue()))
     assert str(refused.value) == NO_REGISTER
+
+
+def test_suggested_cable_color_in_its_former_spelling_is_not_imported_as_a_change():
+    plan = DESIGNS["three_nodes_2008r2"]()
+
+    def spell_as_before(book):
+        gray = [each for row in book["Cables"].iter_rows() for each in row if each.value == "Gray"]
+        assert gray
+        for each in gray:
+            each.value = "Grey"
+
+    assert filled(plan, edited(plan, spell_as_before)) == (plan, ())
