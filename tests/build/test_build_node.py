@@ -2,7 +2,9 @@
 
 import pytest
 
+from planner.documents.build_progress import all_tasks
 from planner.documents.build_steps.script_files import BUILD_NODE
+from planner.documents.released_titles import released_titles
 from planner.importers.build_record import read_record
 from tests.build.kits import KITS
 
@@ -141,6 +143,22 @@ def test_build_resumes_from_record_file_that_was_resaved_by_spreadsheet_program(
     last_words(cluster, FIRST)
     path = cluster.folder / f"record-{FIRST}.csv"
     path.write_text(path.read_text("utf-8-sig").replace('"', "").replace(",", ";"), "utf-8")
+
+    answer(cluster, {"Is 1.3": ""})
+    last_words(cluster, FIRST)
+
+    assert [line.step for line in record(cluster).lines] == ["1.1", "1.2"]
+
+
+@pytest.mark.slow
+def test_build_resumes_from_log_with_former_step_titles(cluster):
+    answer(cluster, {"Is 1.2": ""})
+    last_words(cluster, FIRST)
+    path = cluster.folder / f"record-{FIRST}.csv"
+    (done,) = record(cluster).lines
+    (step,) = (each for each in all_tasks(KITS["smb"]()) if each.number == done.step)
+    (former,) = set(released_titles(step.key)) - {step.title}
+    path.write_text(path.read_text("utf-8-sig").replace(done.title, former), "utf-8")
 
     answer(cluster, {"Is 1.3": ""})
     last_words(cluster, FIRST)

@@ -1,0 +1,94 @@
+"""Tests that prices and standard texts saved with the wording of version 1.0.0 still apply."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.core.price_list import ListedPrice
+from planner.documents.proposal.english.pieces import is_name_of
+from planner.documents.proposal.english.standard_texts import TEXTS
+from planner.documents.proposal.english.words import quantity
+from planner.documents.proposal.preparation import prepare
+from planner.offers.licences import DESKTOPS
+from planner.offers.placeholders import map_standard_texts
+from planner.offers.schema import Goal, Offer, Phase, Piece
+from planner.services.offer_defaults import find_list_price, new_offer
+from planner.services.offers.storing import create_offer
+from planner.services.plans.saving import create_plan
+from planner.sizing.costs import ITEMS
+from planner.sizing.team_prices import find_listed_cost
+from tests.compatibility.former_wording import former
+from tests.documents.conftest import INFO
+from tests.support.builders import example
+from tests.support.offers import offer_for
+
+PLANS = {"A": example("iscsi-2node-2025")}
+SECTIONS = ("goals", "phases", "payments", "duties", "assumptions", "exclusions", "terms")
+
+
+def with_former_texts(offer):
+    texts = former("standard-texts")
+    return map_standard_texts(offer, lambda place, _: texts[place])
+
+
+def test_every_former_standard_text_is_printed_in_its_current_wording():
+    current = Offer(**{name: getattr(TEXTS, name) for name in SECTIONS})
+
+    stored = with_former_texts(current)
+
+    assert stored != current
+    assert TEXTS.with_current_wording(stored) == current
+
+
+def test_former_objective_is_omitted_if_the_plan_does_not_meet_it():
+    goals = (Goal(goal="Every server is up to date"), Goal(goal="The client's own objective"))
+    plans = {"A": example("article-3nic-iscsi")}  # its Windows Server version gets no updates
+
+    proposal = prepare(offer_for(plans, goals=goals), plans, INFO).proposal
+
+    assert proposal.offer.goals == goals[1:]
+
+
+@pytest.mark.django_db
+def test_new_proposal_takes_days_from_phase_with_former_name(team, alice):
+    row = create_plan(team=team, plan=PLANS["A"], by=alice)
+    earlier = replace(offer_for(PLANS), phases=(Phase(name="Move", days={"A": 7}),))
+    create_offer(row=row, offer=earlier, by=alice)
+
+    phases = new_offer(team=team, plans=PLANS).phases
+
+    assert {each.name: each.days for each in phases if each.days} == {"Migration": {"A": 7}}
+
+
+@pytest.mark.parametrize(
+    ("name", "piece"),
+    [
+        ("Storage system ME5, 2 TiB usable", Piece(kind="storage", model="ME5", size_gib=2048)),
+        (
+            "Licences for desktop Windows, 3 VMs",
+            Piece(kind="licences", model=DESKTOPS, inside=("3 VMs",)),
+        ),
+    ],
+)
+def test_price_line_with_former_name_belongs_to_its_item(name, piece):
+    assert is_name_of(name, piece)
+
+
+@pytest.mark.parametrize(
+    ("name", "key"),
+    [("Client access licences", "cals"), ("Support for the old servers", "old_support")],
+)
+def test_price_list_entry_with_former_name_prices_its_cost_item(name, key):
+    prices = [ListedPrice(kind="yearly", name=name, cents=1200)]
+
+    assert find_listed_cost(prices, ITEMS[key].title, ITEMS[key].unit, "EUR").amount == 12
+
+
+def test_price_list_entry_with_former_name_prices_desktop_licenses():
+    listed = ListedPrice(kind="licences", name="Licences for desktop Windows", cents=1200)
+
+    assert find_list_price([listed], Piece(kind="licences", model=DESKTOPS)) == listed
+
+
+def test_stored_units_are_printed_in_current_wording():
+    assert (quantity(3, "piece"), quantity(3, "licence")) == ("3", "3 licenses")
