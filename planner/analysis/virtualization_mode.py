@@ -42,7 +42,7 @@ def conditions(plan: Plan) -> Iterator[Condition]:
     managed = uses_network_atc(plan) and {"Management", "Compute"} <= types
     yield Condition(
         "Network ATC for management and VM traffic",
-        "" if managed else "Management and VM networking are not both configured by Network ATC.",
+        "" if managed else "Network ATC must configure both management and VM networking.",
     )
     if plan.storage.type == "storage_spaces_direct":
         note = "Virtualization mode cannot create the storage pool. Use the build kit to create it."

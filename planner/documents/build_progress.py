@@ -129,7 +129,7 @@ class BuildState:
     next: Task | None
 
     def __str__(self) -> str:
-        found = f"{self.done} of {pluralize(self.total, 'step')} completed."
+        found = f"{self.done} of {pluralize(self.total, 'build step')} completed."
         return f"{found} Next step: {self.next.number} {self.next.title}." if self.next else found
 
 

@@ -67,7 +67,7 @@ class Switch:
     )
     connected_to: tuple[SwitchRef, ...] = optional(
         "Connected switches",
-        "Leave empty if all switches that carry the same networks are interconnected.",
+        "Leave blank if all switches that carry the same networks are interconnected.",
         default=(),
         unique=True,
     )
@@ -118,7 +118,7 @@ class Network:
     )
     dhcp: bool | None = optional("Addresses from DHCP")
     metric: Count | None = optional(
-        "Interface metric", "Leave empty to use an automatic metric.", empty="Automatic"
+        "Interface metric", "Leave blank to use an automatic metric.", empty="Automatic"
     )
     mtu: Count | None = optional(
         "MTU", "The default is 1500. Jumbo frames use 9000 or more.", unit="bytes"

@@ -44,7 +44,7 @@ class Requirement:
         | None
     ) = optional(
         "Verified by",
-        "Leave empty if the requirement can be verified only by a test or a manual review.",
+        "Leave blank if the requirement can be verified only by a test or a manual review.",
     )
     met: bool | None = optional("Met")
     evidence: Text | None = optional(

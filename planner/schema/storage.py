@@ -113,7 +113,7 @@ class Volume:
     partition_style: Literal["gpt", "mbr"] | None = optional("Partition style")
     dynamic_disk: bool | None = optional("Dynamic disk", "Failover clusters require basic disks.")
     presented_to: tuple[NodeRef, ...] | None = optional(
-        "Presented to", "Leave empty to present the volume to all nodes."
+        "Presented to", "Leave blank to present the volume to all nodes."
     )
     resiliency: (
         Literal[

@@ -1,4 +1,4 @@
-"""Tests that user-facing text uses the terms of Failover Cluster Manager and Hyper-V."""
+"""Tests that user-facing text uses the terms of the glossary and US spelling."""
 
 import ast
 import re
@@ -14,7 +14,7 @@ REPLACED = {
     r"(?<!virtual )(?<!other )\bmachines?\b(?! account| certificate)": "VM, node or server",
     r"\bhost bus adapters?\b": "HBA",
     r"\bbaseboard controllers?\b": "BMC",
-    r"\bmakers?\b": "vendor",
+    r"(?<!decision-)\bmakers?\b": "vendor",
     r"\bhouse rules?\b": "team policy",
     r"\bmade beforehand\b": "prestaged",
     r"\bmend(s|ed|ing)?\b": "fix",
@@ -30,15 +30,54 @@ REPLACED = {
     r"\bquestions to others\b": "client questions",
     r"\bbr(ing|ings|inging|ought) in\b": "import",
     r"\bwhoever\b": "anyone who, or the role",
-    r"\bletters about\b|\bsend(s)? (a|somebody a) letter\b": "e-mail notification",
+    r"\bletters about\b|\bsend(s)? (a|somebody a) letter\b": "email notification",
     r"\bgone for good\b|\bfor good\b": "permanently",
     r"\bput back\b": "restore",
     r"\bhow many alike\b|\balike\b": "identical, quantity or the same",
     r"\bby hand\b": "manually",
     r"\bvery (cluster|nodes?)\b": "this cluster",
     r"\bsomebody who has? left\b": "former member",
-    r"\bissued? (revision|plan|document|version)s?\b|\b(newest|last|no|first) issues?\b": "release",
+    r"\bissued? (revision|plan|document|version)s?\b|\b(newest|last|no|first) issues?\b": "version",
     r"\bto spare\b": "free",
+    r"\b(your|all|each|every|{?\d+}?|…) systems?\b(?! (drive|state|disk|volume|center))": "VM",
+    r"\bstorage systems?\b": "storage array",
+    r"\b(the|a|after|before|during) move\b|\bvms? to move\b": "migration",
+    r"\bevenings?\b": "cutover",
+    r"\bgoing back\b": "rollback",
+    r"\bobstacles?\b": "migration issue",
+    r"\bremed(y|ies)\b|\bwork before\b": "remediation",
+    r"\bwhat you have\b": "current environment",
+    r"\bold (hosts?|platform|servers?|vms?)\b": "existing hosts, existing platform or source VM",
+    r"(?<!“)\breleases?\b(?! of ONTAP|$)|\b(un|not )released\b": "publish, or version",
+    r"\b(the|import|download|hardware) registers?\b(?!\.xlsx)": "build workbook",
+    r"\bbuild records?\b": "build log",
+    r"\bwhat others have ready\b": "prerequisites",
+    r"(?<!server )(?<!same )(?<!one )\broom (left|for|that)\b|\bno room\b": "headroom",
+    r"\bwithstands?\b": "resilience, or tolerate",
+    r"\btighte(r|st) resource\b": "limiting resource",
+    r"\bwhat left the plan\b|\bdeviations?\b": "configuration drift, or difference",
+    r"\btake (these |them |it )?over (all|into)\b": "update the plan from the cluster",
+    r"\brecovery elsewhere\b|\bdata lost\b|\brunning again within\b": "disaster recovery, RPO, RTO",
+    r"\bstandstills?\b": "outage",
+    r"\bwho (answers|knows)\b": "owner",
+    r"(['\u2019]s|your) turn\b": "waiting on",
+    r"\bopen (prices?|total)\b": "not priced",
+    r"\bopen points?\b": "open items",
+    r"\bour work\b(?! free)|\bprice of a day\b": "services, or day rate",
+    r"\bprice each\b|\bpieces\b": "unit price, or the quantity alone",
+    r"\bwith(out)? vat\b": "including VAT, or excluding VAT",
+    r"\byearly\b|\bevery year\b": "annual",
+    r"\bannex\b(?!\.pdf)": "appendix",
+    r"\b(web|catalog) address\b": "URL",
+    r"\b(un)?tick(s|ed|ing)?\b": "select, or mark as complete",
+    r"\b(does|did|do) not answer\b": "respond",
+    r"\bstart priority\b": "startup priority",
+    r"\bsecond factor\b": "two-factor authentication",
+    r"\b(some|any|every|no)body\b": "someone, anyone, everyone or no one",
+    r"\bfrom (windows server )?20\d\d( r2)? on\b": "Windows Server 2016 or later",
+    r"(?<=[\d…])[ \u00a0\u202f]%": "a percent sign without a space",
+    r"(?<!--)\b(licence|colour|catalogue|cancell(ed|ing)|grey|e-mail|centre|behaviour|metre"
+    r"|(analy|organi|recogni|virtuali|optimi|synchroni)s(e|ed|ing|ation))s?\b": "US spelling",
 }
 PATTERNS = [(re.compile(old, re.IGNORECASE), now) for old, now in REPLACED.items()]
 SPOKEN = {"alt", "aria-description", "aria-label", "placeholder", "title"}
@@ -68,7 +107,7 @@ def texts_of_template(source):
 def texts_of_module(source):
     """Yield the line number and text of each user-facing string in a module's source.
 
-    Docstrings and constants without a space are skipped. Interpolated values are replaced with an
+    Docstrings and strings without a space are skipped. Interpolated values are replaced with an
     ellipsis.
     """
     tree = ast.parse(source)
@@ -81,7 +120,8 @@ def texts_of_module(source):
         if isinstance(part, ast.JoinedStr):
             silent.update(id(each) for each in part.values)
             texts = [each.value if isinstance(each, ast.Constant) else "…" for each in part.values]
-            yield part.lineno, "".join(map(str, texts))
+            if " " in (text := "".join(map(str, texts))):
+                yield part.lineno, text
         elif isinstance(part, ast.Constant) and id(part) not in silent and " " in str(part.value):
             yield part.lineno, str(part.value)
 
@@ -90,6 +130,26 @@ NOT_OURS = {  # third-party wording: headers and rows of imported lists, Microso
     "planner/importers/known_headers.py",
     "planner/importers/left_out.py",
     "planner/validation/forecast/inventory_tests.py",
+}
+KEPT = {  # exact strings with a retired term, which must not change
+    # Exported column headers
+    *(
+        "Catalog address",
+        "Cost…, without VAT",
+        "Old VMs kept until",
+        "Room left GiB",
+        "Work before",
+    ),
+    # Stored values, and names that stored data may contain
+    *("hardware and licences", "licences and services", "release …"),
+    *("Licences for desktop Windows", "licences for desktop windows", "Windows Server licences"),
+    *("Our work", "Yearly prices of this proposal", "Storage system", "Storage system …"),
+    *("client access licences", "support for the old servers"),
+    # Spellings that are accepted in input
+    "1 % percent prozent",
+    "arrays, storage, storage array, storage system, san, speichersystem, baie",
+    # Names of Word styles
+    *("List Tick", "Tick Box"),
 }
 READERS = {".html": texts_of_template, ".txt": texts_of_template, ".py": texts_of_module}
 
@@ -106,7 +166,7 @@ def places():
 def replaced_words(path):
     for line, text in READERS[path.suffix](path.read_text()):
         for pattern, now in PATTERNS:
-            if found := pattern.search(text):
+            if text not in KEPT and (found := pattern.search(text)):
                 yield f"{path.relative_to(ROOT)}:{line}: “{found[0]}” → {now}: {text.strip()[:90]}"
 
 

@@ -110,7 +110,7 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
         "Replicate the VMs with Hyper-V Replica",
         key="replicate-vms",
         script="Copy-VMs-to-other-site.ps1",
-        how=f"Run the script in the evening.{takes}",
+        how=f"Run the script outside business hours.{takes}",
         expected="Every VM reports a replication health of Normal.",
     )
 

@@ -79,7 +79,7 @@ class CostForm(forms.Form):
         ),
     )
     replaces_hosts = forms.BooleanField(
-        label="Existing hosts need replacing either way", required=False
+        label="Existing hosts must be replaced in both scenarios", required=False
     )
 
     def __init__(self, sent: QueryDict | None, overview: MoveOverview, costs: RunningCosts) -> None:
@@ -179,7 +179,7 @@ class CostForm(forms.Form):
                     advice = f"Check this price because it is {why}."
                     is_open, state = True, f"{state}. {advice}" if state else advice
             yield ShownPrice(
-                ITEMS[key].title, ITEMS[key].unit, self[key], self[f"{key}_source"], state, is_open
+                ITEMS[key].title, ITEMS[key].per, self[key], self[f"{key}_source"], state, is_open
             )
 
     def settings(self, now: MoveSettings) -> MoveSettings:

@@ -13,6 +13,7 @@ from planner.offers.schema import Offer, Piece
 
 SIZES = re.compile(r"([\d,.]+) (cores|GiB|TiB|TB)")
 DESKTOP_LICENSES = "Windows desktop licenses"  # shown for the stored model ``DESKTOPS``
+NOT_PRICED = "not priced"
 NO_QUANTITY = "quantity not set"
 # Maps wording that earlier versions wrote into price names to the current wording.
 FORMER_WORDING = {
@@ -178,7 +179,7 @@ def _reason(price: OpenPrice) -> str:
     if price.reason == "quantity":
         in_offer, in_plan = (number(n) if n else "none" for n in (price.in_offer, price.in_plan))
         return f"{price.name or name}: {in_offer} in the proposal but {in_plan} in the plan"
-    return f"{price.name or name}: no price"
+    return f"{price.name or name}: {NOT_PRICED}"
 
 
 def _change(old: Piece, new: Piece) -> str:
@@ -194,4 +195,4 @@ def _change(old: Piece, new: Piece) -> str:
         return f"the price is for {gone}{unnamed and f', not {unnamed}'}"
     if gone:
         return f"the price includes {gone}"
-    return f"the price does not include {join_names(added)}" if added else "no price"
+    return f"the price does not include {join_names(added)}" if added else NOT_PRICED
