@@ -76,7 +76,10 @@ def preview(plan: Plan) -> Iterator[Problem | Unknown]:
 @rule(
     Level.ADVICE,
     title="No VM for the management tool",
-    why="The management tool's VMs also need memory and CPU capacity, even when a node is down.",
+    why=(
+        "The cluster needs enough memory and CPU capacity to run the management tool's VMs, even "
+        "when a node is down."
+    ),
     remedy=(
         "Add the management tool's VMs and assign them the Management role. If the VMs run "
         "outside this cluster, accept this finding."

@@ -98,7 +98,10 @@ def less_than_demanded(plan: Plan) -> Iterator[Problem | Unknown]:
             yield Problem(_subject(each), f"{message} with a round-trip time of 5 ms or less.")
             continue
         if allowed is not None and each.minutes > allowed:
-            loses = f"The “{_title(each)}” method can lose up to {duration(each.minutes)} of data"
+            loses = (
+                f"With the “{_title(each)}” method, up to {duration(each.minutes)} of data can "
+                "be lost"
+            )
             allows = (
                 f"the recovery group “{group.name}” has an RPO of "
                 f"{duration(allowed) if allowed else 'zero'}"
@@ -290,5 +293,5 @@ def copy_in_the_same_site(plan: Plan) -> Iterator[Problem | Unknown]:
             yield Problem(
                 _subject(each),
                 f"The recovery group “{each.group.name}” is replicated to {target}, which is the "
-                "same site as the cluster.",
+                "site where the cluster runs.",
             )

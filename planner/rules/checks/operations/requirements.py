@@ -13,7 +13,7 @@ FOUND_ELSEWHERE = Answer(None, "")  # lack of support is reported by other rules
 @rule(
     Level.RISK,
     title="Client requirement not met",
-    why="The client may refuse to accept the handover if a requirement is not met.",
+    why="The client may refuse to sign off on the cluster if a requirement is not met.",
     remedy=(
         "Resolve the cause described in the finding, or agree on a revised requirement with the "
         "client."

@@ -24,8 +24,9 @@ def has_applications(plan: Plan) -> bool:
     Level.UNSUPPORTED,
     title="Unsupported use of Dynamic Memory",
     why=(
-        "Exchange Server and SharePoint slow down or fail when Hyper-V reclaims memory, and a VM "
-        "with an assigned host device cannot start with Dynamic Memory enabled."
+        "Some workloads require static memory. Exchange Server and SharePoint slow down or fail "
+        "when Hyper-V reclaims memory. VMs that use Discrete Device Assignment (DDA) cannot start "
+        "with Dynamic Memory enabled."
     ),
     remedy=(
         "Disable “Dynamic Memory” for the VM, and set “Memory” to the full amount that the VM "
@@ -44,8 +45,8 @@ def dynamic_memory(plan: Plan) -> Iterator[Problem | Unknown]:
     for vm in vms_with_dynamic_memory(plan):
         if has_assigned_device(vm) and not uses_gpu_partition(vm):
             message = (
-                f"{vm.name} uses both Dynamic Memory and an assigned host device "
-                f"({vm.local_device})."
+                f"{vm.name} has Dynamic Memory enabled but uses Discrete Device Assignment for "
+                f"“{vm.local_device}”."
             )
             yield Problem(vm_subject(vm), message)
 
@@ -139,8 +140,8 @@ def too_many_vcpus(plan: Plan) -> Iterator[Problem | Unknown]:
     Level.UNSUPPORTED,
     title="SharePoint on replicated storage",
     why=(
-        "A replicated SharePoint farm is not consistent with its databases and search index, so "
-        "it might not work after a failover."
+        "Storage replication does not keep a SharePoint farm consistent with its databases and "
+        "search index, so the farm might not work after a failover."
     ),
     remedy=(
         "Move the SharePoint VM's disks to volumes on an array that is not replicated, and "

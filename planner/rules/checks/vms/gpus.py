@@ -34,14 +34,13 @@ def _owners(plan: Plan, vm: Vm) -> tuple[Node, ...]:
     Level.UNSUPPORTED,
     title="GPU partitioning not supported",
     why=(
-        "GPU partitioning requires Windows Server 2025 and a recent guest OS. VMs can fail over "
-        "only with Datacenter edition because Standard edition supports partitioning only on "
+        "GPU partitioning requires Windows Server 2025 and a recent guest OS. Failover also "
+        "requires Datacenter edition because Standard edition supports GPU partitioning only on "
         "standalone hosts."
     ),
     remedy=(
-        "Use Windows Server 2025 Datacenter on the nodes, and use Windows 10 or later or Windows "
-        "Server 2019 or later as the guest OS. Alternatively, set “Highly available” to No for "
-        "the VM."
+        "Use Windows Server 2025 Datacenter on the nodes, and run at least Windows 10 or Windows "
+        "Server 2019 in the VM. Alternatively, set “Highly available” to No for the VM."
     ),
     source=source("G-P"),
     facts=("GPU-04", "GPU-09", "LIC-12", "CPU-18"),
