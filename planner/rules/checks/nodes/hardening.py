@@ -29,8 +29,8 @@ def _describe_hardening(plan: Plan, *settings: str) -> str:
     since("2016", Level.BLOCKER),
     title="Security hardening blocks the Cluster service",
     why=(
-        "The security policy blocks the package that the nodes use to authenticate to each "
-        "other, so the cluster cannot start."
+        "The security policy blocks the authentication package that the nodes use to verify each "
+        "other's identity, so the cluster cannot start."
     ),
     remedy=(
         "Use version 2.0 or later of the CIS benchmark, or allow custom SSPs and APs in LSASS on "
@@ -122,8 +122,8 @@ def slow_rdma(plan: Plan) -> Iterator[Problem | Unknown]:
     Level.RISK,
     title="IPsec between the nodes",
     why=(
-        "Each IPsec policy refresh drops all connections, so a slow response from Active "
-        "Directory causes nodes to miss heartbeats and leave the cluster."
+        "Each IPsec policy refresh drops all connections. If Active Directory is slow to respond "
+        "during a refresh, nodes miss heartbeats and are removed from the cluster."
     ),
     remedy=(
         "Exempt the cluster networks from IPsec, and then clear the corresponding option in "

@@ -142,7 +142,8 @@ FAULTS = (
     ),
     source=source("S-5120"),
     source_note=(
-        "To read about an update, go to support.microsoft.com/help/ followed by the KB number."
+        "For details about an update, go to support.microsoft.com/help/ and add the KB number to "
+        "the end of the URL."
     ),
     facts=("HAS-11", "HAS-12", "HAS-13", "HVS-27", "HVS-29", "CPU-20"),
 )
@@ -165,8 +166,8 @@ def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
     {"2019": Level.BLOCKER, "2022": Level.BLOCKER},
     title="Installation media too old",
     why=(
-        "With outdated installation media, Windows Setup fails on the affected servers or the "
-        "storage pool cannot be created."
+        "If the installation media is outdated, either Windows Setup fails on the affected "
+        "servers or you cannot create the storage pool."
     ),
     remedy=(
         "Install from the latest media, or add the latest cumulative update to boot.wim and "
