@@ -49,7 +49,7 @@ SERVER_POLICY = (
 def run_check(options: argparse.Namespace) -> int:
     """Check plans against the design rules and report the findings.
 
-    Exits with code 1 if a plan is not acceptable, or code 2 if a plan cannot be read.
+    Exits with code 1 if a plan fails the check, or with code 2 if a plan cannot be read.
     """
     policy = policy_in(options)
     worst = OK
@@ -151,16 +151,17 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         "--stage",
         choices=STAGES,
         help=(
-            "project stage to check the plan against; open questions that can wait until a later "
-            "stage are not reported"
+            "current project stage; open questions that can wait until a later stage are not "
+            "reported"
         ),
     )
     parser.add_argument(
         "--fail-on",
         choices=tuple(FAIL_ON),
         help=(
-            "exit with code 1 if any finding at this level or higher has not been accepted "
-            "(default: exit with code 1 if the plan's verdict is not acceptable)"
+            "minimum severity at which a finding fails the check (exit code 1). Accepted "
+            "findings are ignored. Without this option, a plan passes only if its verdict is "
+            "Supported, although lab plans can also pass with an Unsupported verdict."
         ),
     )
     add_policy_option(parser)

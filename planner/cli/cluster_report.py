@@ -145,9 +145,7 @@ def add_options(reading: argparse.ArgumentParser, comparing: argparse.ArgumentPa
     reading.add_argument(
         "--plan",
         metavar="OLD.json",
-        help=(
-            "existing plan file from which to copy any values that cannot be read from the cluster"
-        ),
+        help="existing plan file used to fill in values that cannot be read from the cluster",
     )
     comparing.add_argument(
         "plan", metavar="PLAN.json", help="plan file to compare the cluster with"

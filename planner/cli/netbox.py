@@ -58,7 +58,7 @@ def add_netbox_options(adding: argparse.ArgumentParser) -> None:
     adding.add_argument(
         "--date",
         metavar="YYYY-MM-DD",
-        help="ignored because the export does not depend on the date",
+        help="has no effect on NetBox exports",
     )
 
 

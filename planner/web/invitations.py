@@ -75,7 +75,7 @@ class InvitationForm(forms.Form):
         label="Send the link by email",
         required=False,
         initial=True,
-        help_text="You will also see the link once, right after you create the invitation.",
+        help_text="The link will also be displayed after you create the invitation, but only once.",
     )
 
     def __init__(self, *args: Any, roles: Iterable[Role] = Role, **kwargs: Any) -> None:

@@ -93,7 +93,7 @@ class PlanSummary(Schema):
     )
     option_of: uuid.UUID | None = Field(
         None,
-        description="If this plan is an option, the code of the plan that it is an alternative to.",
+        description="The code of the original plan, if this plan is an alternative option.",
     )
     accepted: uuid.UUID | None = Field(
         None, description="The code of the option that the client accepted."

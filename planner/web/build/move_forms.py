@@ -29,7 +29,7 @@ class WaveForm(forms.Form):
         required=False,
         help_text=(
             "Defaults to the first Thursday that is at least four weeks away. The first cutover "
-            "is never scheduled before the testing phase in the proposal."
+            "is never scheduled before the proposal's testing phase."
         ),
     )
     vmware_ends = DayField(

@@ -280,8 +280,8 @@ class QuestionLinkForm(PublicLinkForm):
                 )
             if count > MAX_VALUES:
                 raise forms.ValidationError(
-                    f"These questions contain {count} fields, but a link is limited to "
-                    f"{MAX_VALUES}. Select fewer questions."
+                    f"The selected questions have {count} answer fields, which exceeds the limit "
+                    f"of {MAX_VALUES} per link. Select fewer questions."
                 )
         return values
 

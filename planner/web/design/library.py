@@ -226,7 +226,7 @@ def _apply_from_library(
         request,
         opened,
         replace_models(opened.plan, models, only),
-        "Hardware applied from the library",
+        "Applied hardware models from the library",
     )
     if row is None:
         return

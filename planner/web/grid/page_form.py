@@ -136,8 +136,8 @@ class PageForm:
             return (ReferenceFault((), str(error)),)
         if self.table is not None and self.table.in_the_way:
             what = (
-                "The items that you are removing are still referenced. Confirm below that you "
-                "also want to remove the references."
+                "The items that you are removing are referenced elsewhere in the plan. Confirm "
+                "below that you also want to remove the references."
             )
             self.page_errors.append(PageError("in-the-way", what))
             return (ReferenceFault((), what),)

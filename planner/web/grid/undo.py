@@ -38,8 +38,8 @@ CLIENT_CHANGED = {
         "replace the former client's contact, notes and addresses."
     ),
     ClientChange.RETURN: (
-        "This plan is for {client} again. The client's proposal, guests and share links have "
-        "been restored."
+        "This plan has been reassigned to {client}. The client's proposal, guests and share "
+        "links have been restored."
     ),
 }
 NAMED = 3  # maximum number of listed reasons why an undo failed

@@ -65,8 +65,8 @@ class CostForm(forms.Form):
         required=False,
         widget=forms.RadioSelect,
         help_text=(
-            "In the three-year and five-year comparisons, a one-year term is renewed at today's "
-            "price."
+            "The three-year and five-year comparisons assume that a one-year subscription is "
+            "renewed at today's price."
         ),
     )
     least_order = forms.BooleanField(
@@ -98,8 +98,8 @@ class CostForm(forms.Form):
                 )
                 if cores
                 else (
-                    "The inventory file does not include core counts. Count at least "
-                    f"{MIN_CORES_PER_PROCESSOR} cores per processor."
+                    "The inventory file does not include core counts. Enter the total, using a "
+                    f"minimum of {MIN_CORES_PER_PROCESSOR} cores per processor."
                 ),
             ),
             "months_until_moved": amount_field(
@@ -325,8 +325,8 @@ def _warn_about_work_days(offer: Offer, overview: MoveOverview) -> str:
         return ""
     needed = math.ceil(vms / 8)
     return (
-        f"Checking {vms:,} VMs at one hour each takes {pluralize(needed, 'day')}, but the proposal "
-        f"includes only {days:g}."
+        f"At one hour per VM, checking {vms:,} VMs will take {pluralize(needed, 'day')}, but the "
+        f"proposal allows for only {days:g}."
     )
 
 

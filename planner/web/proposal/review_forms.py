@@ -60,8 +60,8 @@ class WithdrawReleaseForm(forms.Form):
     because = forms.CharField(
         label="Reason",
         help_text=(
-            "Only your team can see the reason. Anyone who verifies the PDF will see that it has "
-            "been withdrawn."
+            "Only your team can see the reason. Anyone who verifies the PDF will see that this "
+            "version has been withdrawn."
         ),
         max_length=1000,
         widget=TEXT,

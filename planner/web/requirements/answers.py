@@ -43,7 +43,7 @@ FIELD_OF = {  # answers whose form field has a different name
     "usable_gib": "capacity",
     "growth_percent": "growth",
 }
-SIZED = "Leave blank to size automatically for your VMs"
+SIZED = "Leave blank to calculate this value from your VMs"
 MAX_KINDS = 12  # more VM types than this must be edited in the VM list
 SIZES = {"vcpus": "vCPUs", "memory_gib": "Memory", "disk_gib": "Disk space"}  # per VM
 WORDS = {  # phrase for each changed answer; {} is the new value and {was} the old one
@@ -90,13 +90,13 @@ class AnswersForm(forms.Form):
     )
     failures = AmountField(
         "Node failures to tolerate",
-        "Number of nodes that can fail while leaving enough capacity for all VMs",
+        "Number of nodes that the cluster can lose and still run all VMs",
         limits=(0, 63),
         example=1,
     )
     growth = AmountField(
         "Annual VM growth",
-        "Sizing covers three years of growth",
+        "The cluster is sized for three years of growth",
         limits=(0, 100),
         example=10,
         typed_unit="%",

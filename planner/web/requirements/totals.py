@@ -64,11 +64,11 @@ class TotalsForm(forms.Form):
         ):
             if given[part] > given[total]:
                 self.add_error(
-                    part, f"Enter a value no greater than the total of {given[total]:,}."
+                    part, f"This value cannot exceed the total for all VMs ({given[total]:,})."
                 )
         others = given["vms"] - bool(given["largest_memory_gib"])
         if given["vcpus"] - given["largest_vcpus"] < others:
-            self.add_error("vcpus", "Enter a total that allows at least one vCPU per VM.")
+            self.add_error("vcpus", "Increase the total so that each VM has at least one vCPU.")
         return given
 
     def totals(self) -> Totals:

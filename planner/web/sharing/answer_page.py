@@ -18,7 +18,7 @@ from planner.web.http import PublicRequest, public_url
 from planner.web.link_password import is_unlocked, password_page
 from planner.web.public_pages import PAGE, CountedResponse, not_found_page, public_page
 
-TOO_OFTEN = "You have saved too many times in a short period. Try again in 15 minutes."
+TOO_OFTEN = "You have saved your answers too many times in a short period. Try again in 15 minutes."
 
 
 @public_page(client_questions.link_by_token)
