@@ -49,10 +49,10 @@ def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
 
 @rule(
     since("2025", Level.RISK),
-    title="Network ATC in an existing cluster",
+    title="Network ATC with existing virtual switches",
     why=(
-        "Network ATC cannot adopt existing virtual switches, so its intents fail and VMs cannot "
-        "migrate between nodes that use different switch names."
+        "Network ATC cannot adopt existing virtual switches, so its intents fail, and mismatched "
+        "switch names prevent VMs from migrating between nodes."
     ),
     remedy=(
         "Set “Network setup” to Build scripts, or build a new cluster alongside the existing one."
@@ -146,8 +146,8 @@ def _describe_nic(nic: Nic) -> str:
     title="Host network not configured by Network ATC",
     why=(
         "On a virtual switch, Network ATC creates and monitors only one management adapter plus "
-        "one storage adapter per RDMA NIC, and any surplus storage adapters are left without an "
-        "IP address."
+        "one storage adapter per RDMA NIC. A storage adapter that has no matching storage "
+        "network does not get an IP address."
     ),
     remedy="Plan one storage network for each RDMA NIC, or set “Network setup” to Build scripts.",
     source=source("A-ATCO"),
@@ -165,8 +165,8 @@ def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
             reported.setdefault(each.network.name, each.virtual_switch.name)
     for network, switch in reported.items():
         message = (
-            f"The adapter for the {network} network on {switch} will be created by a script "
-            "instead of by Network ATC."
+            f"Network ATC will not create the host virtual NIC for the {network} network on "
+            f"virtual switch {switch}, so a script will create it instead."
         )
         yield Problem(path("networks", network), message)
     for intent in intents(plan):
@@ -318,7 +318,10 @@ def standard_edition(plan: Plan) -> Iterator[Problem | Unknown]:
         "Network ATC applies the same VLAN, RDMA and quality of service settings to every node "
         "and keeps them consistent."
     ),
-    remedy="Set “Network setup” to either Network ATC or Build scripts.",
+    remedy=(
+        "Set “Network setup” to Network ATC, or select Build scripts if you prefer not to use "
+        "Network ATC."
+    ),
     source=source("W-ATC"),
     facts=("ATC-01", "ATC-02"),
     applies=lambda plan: plan.network_setup is None and bool(plan.nodes),
