@@ -73,7 +73,7 @@ def test_rule_accepts_passing_example_and_flags_failing_one_in_each_listed_windo
 @pytest.mark.parametrize("module", MODULES)
 def test_failing_rule_examples_produce_their_documented_messages(module):
     def wrong(rule, example):
-        if not example.fails:
+        if example.fails is None:
             return []
         found = rule.check(example.plan(example.fails, example.versions[-1]))
         told = [f"{each.subject}: {each.message}" for each in found if isinstance(each, Problem)]
