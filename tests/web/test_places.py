@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.web.guide.views import user_guide
+from planner.web.guide.views import FORMER_ANCHORS, user_guide
 from planner.web.places import PLACES
 from tests.project.test_repository import ROOT
 
@@ -27,4 +27,8 @@ def test_each_page_uses_same_name_for_its_url_view_template_test_file_and_guide_
     assert (ROOT / "templates" / folder / f"{name}.html").is_file()
     assert (ROOT / "tests/web" / folder / f"test_{name}.py").is_file()
     headings = [each for chapter in chapters for each in (chapter, *chapter.sections)]
-    assert [each.title for each in headings if each.anchor == page.word] == [page.title]
+    assert [
+        each.title
+        for each in headings
+        if page.word in (each.anchor, *FORMER_ANCHORS.get(each.anchor, ()))
+    ] == [page.title]

@@ -19,6 +19,10 @@ MARKDOWN = """# Guide
 | --- | --- |
 | HV01 | <b>1</b> |
 """
+# Anchors that people may have bookmarked. Never remove an entry.
+PUBLISHED_ANCHORS = """
+
+"""
 
 
 def anchors():
@@ -45,6 +49,27 @@ def test_guide_anchors_are_unique_and_all_links_resolve():
     ids = re.findall(r' id="([^"]+)"', html)
     assert sorted(ids) == sorted(set(ids))
     assert {each for each in re.findall(r'href="([^"]+)"', html) if each[1:] not in ids} == set()
+
+
+def test_served_guide_keeps_every_published_anchor(client, db):
+    ids = re.findall(r' id="([^"]+)"', client.get("/guide/").content.decode())
+
+    assert [each for each in PUBLISHED_ANCHORS.split() if ids.count(each) != 1] == []
+
+
+@pytest.mark.parametrize(
+    ("anchor", "title"),
+    [
+        ("first-plan", "Get started"),
+        ("the-plan", "Working with a plan"),
+        ("plan", "Overview"),
+        ("failures", "Failure analysis"),
+        ("move", "Migration"),
+        ("outside-a-plan", "Teams, accounts and integrations"),
+    ],
+)
+def test_former_anchor_points_to_renamed_heading(anchor, title):
+    assert f'<span id="{anchor}"></span>{title}</h' in user_guide().html
 
 
 def test_guide_tables_have_two_columns():
