@@ -43,8 +43,8 @@ def test_concurrently_removed_item_can_be_restored_with_users_edits(row, alice, 
 
     page = answer.content.decode()
     assert answer.status_code == 200
-    assert "Bob changed this while you were writing" in page
-    assert "Kept, with changes: Model Typed just now (was not set)" in page
+    assert "Bob changed this plan while you were editing" in page
+    assert "Kept, with changes: Model changed from not set to Typed just now" in page
     assert 'value="Typed just now"' in page
     assert [each.name for each in snapshot(row).switches] == ["SW2"]
     choice = {"seen": "2", "choice:switches/sw1": "mine"}
@@ -148,7 +148,7 @@ def test_htmx_comment_posted_while_signed_out_is_redisplayed(row, client):
     )
 
     assert answer.status_code == 200
-    assert "You are signed out, so this was not sent." in answer.text
+    assert "You have been signed out, so your input was not submitted." in answer.text
     assert ">\nAsk &lt;Bob&gt;</textarea>" in answer.text
 
 
@@ -168,7 +168,7 @@ def test_recovered_team_form_is_prefilled_but_not_saved(team, alice, client, sig
 
     shown = sign_in(alice).get(unquote(away["Location"].partition("next=")[2])).text
 
-    assert "Not saved yet:" in shown
+    assert "has not been saved yet" in shown
     for word in (*sent.values(), "then"):
         assert f'value="{word}"' in shown or f">\n{word}</textarea>" in shown
     team.refresh_from_db()

@@ -25,14 +25,14 @@ def test_capacity_summary_states_headroom_and_limiting_resource(page_of):
     page = page_of("fc-8node-2025")
 
     assert page.context["answers"][0] == (
-        "With 4 nodes down, there is enough memory for all VMs that must restart; "
-        "323.2\u202fGiB remains free. Each core then runs 3.06 vCPUs; the planned "
-        "maximum is 4. Memory is the tighter resource."
+        "With 4 nodes down, all VMs that must restart fit in memory, and 323.2\u202fGiB remains "
+        "free. The vCPU-to-core ratio is 3.06:1, which is within the planned maximum of 4:1. "
+        "Memory is the limiting resource."
     )
     assert "1 node down (N\u22121)" in page.text
     assert page.context["processors"].note == (
-        "Cores available with 4 nodes down: 256. With a growth reserve of 20%, each runs 3.06 "
-        "vCPUs. The plan allows 4 per core."
+        "Cores available with 4 nodes down: 256. Including the 20% growth reserve, the "
+        "vCPU-to-core ratio is 3.06:1. The plan allows a vCPU-to-core ratio of up to 4:1."
     )
 
 
@@ -55,10 +55,10 @@ def test_s2d_pool_row_includes_mirror_copies_and_repair_reserve(page_of):
 def test_capacity_page_reports_incomplete_result_and_links_to_missing_values(page_of):
     page = page_of("half-done-2019")
 
-    assert "is incomplete" in page.context["answers"][0]
+    assert "capacity cannot be calculated" in page.context["answers"][0]
     asked = [(each.label, each.first.label) for each in page.context["open_fields"]]
     assert ("Memory", "HV03") in asked
-    assert "Not set, but needed here: <a href=" in page.text
+    assert "not set yet: <a href=" in page.text
 
 
 def test_what_if_scenario_is_compared_with_plan_and_not_saved(page_of):
@@ -75,14 +75,14 @@ def test_comparison_shows_only_license_prices_that_user_entered(page_of):
     page = page_of("fc-8node-2025", price_datacenter=10)
 
     texts = [row[0].text for row in page.context["compared"].rows]
-    assert "Price, Datacenter" in texts
-    assert "Price, Standard" not in texts
+    assert "License cost, Datacenter" in texts
+    assert "License cost, Standard" not in texts
 
 
 def test_adding_vms_in_what_if_scenario_requires_their_memory_and_vcpus(page_of):
     page = page_of("fc-8node-2025", more_vms=2)
 
-    assert "Enter the memory and vCPUs of each VM." in page.text
+    assert "Enter both the memory and the number of vCPUs per VM." in page.text
 
 
 def test_what_if_adds_nodes_to_plan_without_nodes(page_of):
@@ -99,13 +99,19 @@ def test_what_if_adds_nodes_to_plan_without_nodes(page_of):
 def test_what_if_scenario_for_plan_without_nodes_requires_node_count_and_memory(page_of, asked):
     page = page_of(a_plan(vms=(a_vm("APP"),)), **asked)
 
-    assert "The plan has no nodes yet: enter their number and the memory of each." in page.text
+    assert (
+        "The plan has no nodes yet. Enter both the number of nodes and the memory per node."
+        in page.text
+    )
 
 
 def test_ambiguous_memory_amount_shows_error_naming_both_possible_values(page_of):
     page = page_of("article-fc", node_memory_gib="1.500")
 
-    assert "Memory of each node, GiB may be 1500 or 1.5: enter one of these." in page.text
+    assert (
+        "Memory per node (GiB) could mean 1500 or 1.5. Enter the value that you intended."
+        in page.text
+    )
 
 
 @pytest.mark.parametrize(

@@ -66,8 +66,8 @@ def selected(page):
 def test_failure_summary_names_components_that_stop_all_vms(show):
     page = show(example("article-3nic-iscsi"))
 
-    assert "Each of these alone stops all VMs: Switch SW-STO" in page.text
-    assert "The cluster stops, or no VM runs." in page.text
+    assert "Any one of these failures stops all VMs: Switch SW-STO" in page.text
+    assert "The cluster stops, or all VMs are offline." in page.text
 
 
 def test_failures_without_impact_are_listed_only_on_request(show):
@@ -91,7 +91,10 @@ def test_clicking_switch_shows_effect_of_its_failure_on_vms_and_quorum(show):
 
     assert "<strong>Failure of SW-LAN-A:</strong>" in page.text
     assert facts(page)["Not affected"] == ["60 VMs"]
-    assert facts(page)["Quorum"][0] == "7 of 7 votes present, 4 needed: the cluster keeps running."
+    assert (
+        facts(page)["Quorum"][0]
+        == "7 of 7 votes are available (4 required), so the cluster keeps running."
+    )
     assert "after the failure of SW-LAN-A</title>" in page.text
 
 
@@ -107,7 +110,7 @@ def test_node_failure_shows_vm_restart_and_drain_targets(show):
     (restarted,) = facts(page)["VMs restart on"]
     assert restarted.startswith("HV02: ")
     assert len(restarted.split(", ")) == 6
-    (drained,) = facts(page)["If drained instead"]
+    (drained,) = facts(page)["With a planned drain"]
     assert drained.startswith("HV01 can be drained. 6 VMs live migrate to HV02 in about ")
 
 
@@ -122,7 +125,7 @@ def test_four_of_six_nodes_failing_in_sequence_keep_quorum_but_failing_at_once_l
     in_turn = show(example("iscsi-6node-2022"), f"{lost}&how=in-order")
 
     assert facts(at_once)["Quorum"][0].endswith(
-        "3 of 7 votes present, 4 needed: the cluster stops."
+        "3 of 7 votes are available (4 required), so the cluster stops."
     )
     assert len(facts(in_turn)["Quorum"]) == 4 + 1
     assert facts(in_turn)["Running nodes"] == ["CHV-N05, CHV-N06"]
@@ -131,14 +134,17 @@ def test_four_of_six_nodes_failing_in_sequence_keep_quorum_but_failing_at_once_l
 def test_failure_of_both_lan_switches_loses_quorum(show):
     page = show(example("iscsi-6node-2022"), "lose=switch:SW-LAN-A&lose=switch:SW-LAN-B")
 
-    assert facts(page)["Quorum"] == ["lost (7 votes, 4 needed)"]
+    assert facts(page)["Quorum"] == ["Lost (7 votes, 4 required)"]
 
 
 def test_site_link_is_assumed_when_plan_has_none_so_its_failure_can_be_simulated(show):
     page = show(two_sites("cloud"), "lose=link:A \u2013 B")
 
     assert facts(page)["Running nodes"] == ["HV1, HV2"]
-    assert "The plan has no site link A \u2013 B; one is assumed." in page.text
+    assert (
+        "The site link A \u2013 B is not in the plan, so the analysis assumes that it exists."
+        in page.text
+    )
 
 
 def test_unknown_component_shows_field_error_and_keeps_selection(show):
@@ -147,7 +153,7 @@ def test_unknown_component_shows_field_error_and_keeps_selection(show):
     (marked,) = re.findall(r"<input[^>]* aria-invalid[^>]*>", page.text)
     assert 'value="node:HV9"' in marked
     assert "<title>Error:" in page.text
-    assert "Component &quot;node:HV9&quot; not found" in page.text
+    assert "Component “node:HV9” was not found" in page.text
     assert selected(page) == ["node:HV01"]
 
 
@@ -157,7 +163,7 @@ def test_selection_is_limited_to_16_components_with_message(show):
     page = show(a_plan(*[a_node(f"HV{number:02}") for number in range(1, 18)]), query)
 
     assert len(selected(page)) == 16
-    assert "At most 16 components can be selected." in page.text
+    assert "You can select up to 16 components." in page.text
 
 
 @pytest.mark.parametrize(
@@ -188,11 +194,11 @@ def test_quorum_simulator_and_drain_query_parameters_select_components_and_failu
 
 
 def test_plan_without_nodes_shows_empty_state(show):
-    assert "No nodes yet" in show(a_plan()).text
+    assert "no nodes yet" in show(a_plan()).text
 
 
 def test_missing_witness_shows_link_to_set_witness(show):
-    assert ">Set witness</a>" in show(example("half-done-2019")).text
+    assert ">Configure witness</a>" in show(example("half-done-2019")).text
 
 
 def test_failures_page_for_64_nodes_stays_under_size_limit(show):
@@ -207,9 +213,9 @@ def test_failures_page_for_64_nodes_stays_under_size_limit(show):
 def test_drain_without_selection_reports_result_for_every_node(show):
     page = show(cluster(a_vm("WEB", count=4, memory_gib=8)), "how=drain")
 
-    assert page.context["outcome"]["answer"].startswith("Each of 2 nodes can be drained.")
+    assert page.context["outcome"]["answer"].startswith("Each of the 2 nodes can be drained.")
     assert [row[1].text for row in page.context["outcome"]["drains"].rows] == ["yes", "yes"]
-    assert "While one node is drained, the other runs all VMs" in page.text
+    assert "While one node is drained, the other node runs all VMs" in page.text
 
 
 @pytest.mark.parametrize(("version", "helps"), [("2012", False), ("2012r2", True)])
@@ -218,15 +224,15 @@ def test_drain_result_mentions_live_migration_compression_for_2012_r2_but_not_20
 ):
     page = show(cluster(a_vm("WEB", memory_gib=8), version=version), "node=HV01")
 
-    assert "VMs with many memory writes take longer." in page.text
-    assert ("Compression shortens the time" in page.text) is helps
+    assert "VMs that write heavily to memory take longer to live migrate." in page.text
+    assert ("Compression reduces the duration" in page.text) is helps
 
 
 def test_overcommitted_cluster_reports_that_no_node_can_be_drained(show):
     plan = cluster(a_vm("WEB", count=2, memory_gib=60), a_vm("SQL", memory_gib=60))
 
     assert show(plan, "how=drain").context["outcome"]["answer"] == (
-        "No node can be drained: 1 VM does not fit even with all nodes up."
+        "No node can be drained because 1 VM does not fit even with all nodes up."
     )
 
 
@@ -234,7 +240,8 @@ def test_drain_names_vms_that_do_not_fit_on_other_nodes(show):
     page = show(cluster(a_vm("WEB", count=2, memory_gib=40)), "how=drain&lose=node:HV01")
 
     assert page.context["outcome"]["answer"] == (
-        "HV01 cannot be drained while all VMs run. These VMs do not fit on the other nodes: WEB-1."
+        "HV01 cannot be drained while keeping all VMs running. The following VMs do not fit on "
+        "the other nodes: WEB-1."
     )
 
 
@@ -242,13 +249,13 @@ def test_drain_time_is_omitted_when_nic_speed_is_not_set(show):
     page = show(cluster(a_vm("WEB", count=2, memory_gib=8), speed_gbps=None), "node=HV01")
 
     assert page.context["outcome"]["answer"] == "HV01 can be drained. 1 VM live migrates to HV02."
-    assert "Not set, but needed here: " in page.text
+    assert "This analysis requires values that are not set yet: " in page.text
 
 
 def test_vm_list_of_drained_node_is_paginated(show):
     page = show(cluster(a_vm("WEB", count=120, memory_gib=0.5)), "node=HV01&page=1")
 
-    assert '<a href="?lose=node:HV01&amp;how=drain&amp;page=2">Later</a>' in page.text
+    assert '<a href="?lose=node:HV01&amp;how=drain&amp;page=2">Next</a>' in page.text
     assert "1 to 50 of 60" in page.text
 
 
@@ -260,13 +267,15 @@ def test_disaster_recovery_row_appears_when_all_nodes_fail_but_not_when_one_fail
     outage = show(plan, "lose=node:HV01&lose=node:HV02")
     failover = show(plan, "lose=node:HV01")
 
-    assert facts(outage)["Recovery elsewhere"] == [
-        "Orders, 1 VM: Hyper-V Replica to Harbour (suggested); data lost: up to 15 minutes; "
-        "running again: 1 to 4 hours, started by a person"
+    assert facts(outage)["Disaster recovery"] == [
+        (
+            "Orders (1 VM): Hyper-V Replica to Harbour (suggested); data loss: up to 15 minutes; "
+            "recovery time: 1 to 4 hours (manual failover)"
+        )
     ]
-    assert "Recovery elsewhere" not in facts(failover)
-    assert "If the whole cluster is lost" in failover.text
+    assert "Disaster recovery" not in facts(failover)
+    assert "Disaster recovery" in failover.text
 
 
 def test_disaster_recovery_is_hidden_without_recovery_groups(show):
-    assert "Recovery elsewhere" not in show(cluster(a_vm("SQL", memory_gib=8))).text
+    assert "Disaster recovery" not in show(cluster(a_vm("SQL", memory_gib=8))).text

@@ -70,7 +70,7 @@ def test_missing_or_invalid_level_filter_shows_all_findings(web, stored, query):
 def test_level_filter_without_matches_shows_empty_state(web, stored):
     answer = web.get(url("plan-findings", stored("fc-8node-2025"), "?level=blocker"))
 
-    assert "No findings of this level." in answer.content.decode()
+    assert "There are no findings at this level." in answer.content.decode()
 
 
 @pytest.mark.slow

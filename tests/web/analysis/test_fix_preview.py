@@ -78,7 +78,10 @@ def test_previewed_fixes_are_applied_and_can_be_undone(web, row, faulty):
     assert now(row).host.power_plan == "high_performance"
     assert [n.dns_registration for n in now(row).networks_for("cluster", "iscsi")] == [False, False]
     said = web.get(answer["Location"])
-    assert "Done: Set the power plan to High performance; Disable DNS registration." in text(said)
+    assert (
+        "Applied fixes: Set the power plan to High performance; Disable DNS registration."
+        in text(said)
+    )
     assert PlanRow.objects.get().revisions.first().summary.startswith("Set the power plan")
     web.post(reverse("plan-undo", args=[row.code]), {"version": "2"})
     assert now(row) == faulty
@@ -92,7 +95,7 @@ def test_fix_does_not_change_networks_that_user_excluded_in_preview(web, row):
     none = web.get(url(row), {"fix": DNS, "exclude": [first.key, second.key]})
 
     assert changes(one) == [("Register in DNS", "Yes", "No", ("Heartbeat",))]
-    assert "No place is left to fix" in text(none)
+    assert "no locations left to fix" in text(none)
     apply(web, one)
     assert [n.dns_registration for n in now(row).networks_for("cluster", "iscsi")] == [False, True]
 
@@ -106,7 +109,7 @@ def test_unknown_or_inapplicable_fix_changes_nothing(web, row, fix):
     answer = web.post(f"{url(row)}?fix={fix}", {"version": "1"}, follow=True)
 
     assert 'id="apply"' not in text(page)
-    assert "Nothing to fix" in text(answer)
+    assert "No fixes were applied" in text(answer)
     assert PlanRow.objects.get().version == 1
 
 

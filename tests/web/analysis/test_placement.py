@@ -28,9 +28,7 @@ def cluster(*vms, nodes=3, memory_gib=72):
 def test_vms_of_failed_node_are_listed_first(page_of):
     page = page_of(cluster(a_vm("WEB", count=6, memory_gib=8, vcpus=2)), down="hv01")
 
-    assert page.context["placement_answer"] == (
-        "With HV01 down, 2 VMs lose their node. All VMs fit."
-    )
+    assert page.context["placement_answer"] == ("With HV01 down, 2 VMs are affected. All VMs fit.")
     first, second, *others = page.context["vms"]
     assert {before for *_, before in (first, second)} == {"HV01"}
     assert {before == host for *_, host, before in others} == {True}
@@ -48,14 +46,14 @@ def test_vms_that_do_not_fit_are_listed_by_name(page_of):
 def test_placement_with_all_nodes_down_reports_that_no_vm_runs(page_of):
     page = page_of(cluster(a_vm("WEB", memory_gib=8)), down=["HV01", "HV02", "HV03"])
 
-    assert page.context["placement_answer"] == "All nodes are down: no VM runs."
+    assert page.context["placement_answer"] == "All nodes are down, so no VMs are running."
 
 
 def test_placement_is_incomplete_when_vm_memory_is_not_set(page_of):
     page = page_of(cluster(a_vm("WEB")), down="HV01")
 
-    assert "VM placement is incomplete: values are not set." in page.text
-    assert "Memory</a> of WEB" in page.text
+    assert "VM placement is incomplete because some values are not set." in page.text
+    assert "Memory</a> for WEB" in page.text
 
 
 def test_node_links_toggle_node_failure_and_page_title_names_the_failed_node(page_of):
@@ -78,4 +76,4 @@ def test_capacity_page_for_8000_vms_stays_under_size_limit(page_of):
 def test_next_page_link_keeps_failed_node_selection(page_of):
     page = page_of(cluster(a_vm("WEB", count=120, memory_gib=0.5)), down="HV01")
 
-    assert "down=HV01&amp;page=2" in page.text.split(">Later</a>")[0].rpartition("<a href=")[2]
+    assert "down=HV01&amp;page=2" in page.text.split(">Next</a>")[0].rpartition("<a href=")[2]

@@ -56,13 +56,13 @@ def address(row, name="plan-servers-clusters"):
 def test_vm_groups_with_same_cluster_name_share_one_cluster(sign_in, alice, row):
     web = sign_in(alice)
     page = web.get(address(row))
-    assert "2 clusters take 4 servers, one takes 2" in page.text
+    assert "2 clusters need 4 servers; a single cluster needs 2" in page.text
 
     page = web.post(address(row), {"by": "cluster", "name_0": "All", "name_1": "All"}, follow=True)
 
     assert "All VMs are in one cluster" in page.text
     page = web.post(address(row, "plan-servers-clusters-create"), follow=True)
-    assert "No plans created" in page.text
+    assert "No plans were created" in page.text
     assert PlanRow.objects.count() == 1
 
 

@@ -66,8 +66,9 @@ def test_choosing_network_atc_renames_virtual_switch(sign_in, alice, team):
     (switch,) = now.virtual_switches
     assert switch.name == "ConvergedSwitch(VM_switch)"
     assert {nic.virtual_switch for vm in now.vms for nic in vm.nics} == {switch.name}
-    assert "ConvergedSwitch(VM_switch) (was VM switch)" in answer.text
-    assert ("would refuse" in page.text, "would accept" in answer.text) == (True, True)
+    assert "ConvergedSwitch(VM_switch) (previously VM switch)" in answer.text
+    assert "this cluster does not meet its requirements" in page.text
+    assert "this cluster meets its requirements" in answer.text
 
 
 def test_network_setup_tab_is_hidden_for_windows_server_2019(sign_in, alice, row):

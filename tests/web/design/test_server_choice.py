@@ -54,7 +54,7 @@ def test_best_server_choice_shows_cost_limiting_resource_and_failover(web, row):
     assert best.outcome[0] == "pass"
     assert [each.down for each in best.failures] == ["HV01", "HV02", "HV03", "HV04", "HV05"]
     assert sum(len(each.found.restarted) for each in best.failures) == 40
-    assert "5 servers run all 40 VMs, even if one fails" in page.text
+    assert "5 servers can run all 40 VMs with one server down" in page.text
     assert "not set: Unsized" in page.text
     assert PlanRow.objects.get(pk=row.pk).version == 1
 
@@ -77,7 +77,7 @@ def test_skipped_price_list_rows_are_reported(web, row):
 
     assert [each.choice.server.name for each in page.context["choices"]] == ["Large"]
     assert "Row 4, column Price: " in page.text
-    assert "is a row of totals. The row is left out." in page.text
+    assert "is a row of totals. This row was skipped." in page.text
 
 
 def test_team_price_list_provides_server_choices_automatically(web, row, team):
@@ -124,8 +124,8 @@ def test_sizing_assumptions_are_loaded_from_and_saved_to_plan(web, row):
 def test_license_cost_is_left_out_when_no_license_price_is_in_currency_of_server_price(web, row):
     page = web.post(address(row), {**SMALL, "price_1": "EUR 10000"}, follow=True)
 
-    assert "without Windows Server licences: enter their price below" in page.text
-    assert "Open: no price in EUR" in page.text
+    assert "excluding Windows Server licenses. Enter the license price below" in page.text
+    assert "Not priced in EUR" in page.text
 
 
 def test_windows_server_edition_without_price_is_marked_as_not_compared(web, row, team):
@@ -135,18 +135,26 @@ def test_windows_server_edition_without_price_is_marked_as_not_compared(web, row
 
     page = web.post(address(row), {**SMALL, "price_1": "EUR 10000"}, follow=True)
 
-    assert "Not compared: no price in EUR" in page.text
+    assert "Not compared (no price in EUR" in page.text
 
 
 @pytest.mark.parametrize(
     ("typed", "field", "message"),
     [
-        ({"cores_1": ""}, "cores_1", "Cores is empty. Enter a number."),
-        ({"memory_1": "much"}, "memory_1", "much&quot; has to be a number"),
-        ({"rows": "Name,Cores\nA,1"}, "rows", "Memory GB and Price are missing"),
-        ({"rows": "Name,Cores,Memory GB,Price\nsmall,8,64,9000"}, "name_1", "of this name too"),
+        ({"cores_1": ""}, "cores_1", "Cores cannot be empty. Enter a number."),
+        ({"memory_1": "much"}, "memory_1", "“much” must be a number"),
+        ({"rows": "Name,Cores\nA,1"}, "rows", "Memory GB and Price columns are missing"),
+        (
+            {"rows": "Name,Cores,Memory GB,Price\nsmall,8,64,9000"},
+            "name_1",
+            "already contains a server with this name",
+        ),
         ({"standard": "1000"}, "datacenter", "both editions"),
-        (dict.fromkeys(SMALL, ""), "file", "Select a price list, or enter a server."),
+        (
+            dict.fromkeys(SMALL, ""),
+            "file",
+            "Select a price list file, or enter at least one server.",
+        ),
     ],
 )
 def test_invalid_server_input_shows_field_error_and_stays_in_form(web, row, typed, field, message):
@@ -165,9 +173,9 @@ def test_invalid_server_input_shows_field_error_and_stays_in_form(web, row, type
 @pytest.mark.parametrize(
     ("typed", "message"),
     [
-        ({"growth": "-5"}, "Growth in total, % has to be"),
+        ({"growth": "-5"}, "Total growth (%) must be"),
         ({"failures": "1.5"}, "whole number"),
-        ({"ratio": "0"}, "has to be more than 0"),
+        ({"ratio": "0"}, "must be greater than 0"),
     ],
 )
 def test_invalid_sizing_assumptions_are_rejected(web, row, typed, message):
@@ -210,7 +218,7 @@ def test_second_cluster_of_deal_numbers_its_names_and_ip_addresses_after_first_c
 
     assert [node.name for node in plan.nodes] == ["HV06", "HV07", "HV08", "HV09", "HV10"]
     assert (plan.cluster.name, plan.cluster.addresses[0].address) == ("HV-CL02", "10.0.0.16")
-    assert "Used twice" not in web.get(reverse("plan", args=[row.code])).text
+    assert "Duplicates found" not in web.get(reverse("plan", args=[row.code])).text
 
 
 def test_choosing_server_adds_only_nodes_when_plan_has_networks(web, team, alice):
@@ -292,7 +300,7 @@ def test_cpu_can_be_sized_by_measured_peak_use(web, team, alice):
     assert by_peak.context["sizing"]["basis"].value() == "peak"
     assert by_peak.context["sizing"]["ratio"].value() == "4"
     rows = [(each.title, each.choice.nodes) for each in by_peak.context["by_use"]]
-    assert rows == [("Allocated size", 4), ("Peak use", 5)]
+    assert rows == [("Allocated size", 4), ("Peak utilization", 5)]
     assert "20 of 30" in by_peak.text
     assert by_peak.context["overview"].work.memory_gib == 640
 

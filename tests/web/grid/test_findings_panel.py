@@ -119,7 +119,7 @@ def test_memory_meter_reflects_unsaved_input_without_saving(web, sized):
     answer = web.post(url, {**data, "item-memory_gib": "101"}, headers=LIVE)
 
     page = answer.content.decode().replace("\u202f", " ")
-    assert "101 GiB needed of 100 GiB: 1 GiB short" in page
+    assert "101 GiB required, 100 GiB usable (1 GiB shortfall)" in page
     assert 'class="memory-over"' in page
     assert now().vms[0].memory_gib == 50
 
@@ -141,7 +141,7 @@ def test_finding_counts_are_announced_to_screen_readers_only_in_htmx_response(we
 
     answer = web.post(url, form_data(first), headers=LIVE)
 
-    said = '<p id="findings-said" hx-swap-oob="innerHTML">Findings here: blocker '
+    said = '<p id="findings-said" hx-swap-oob="innerHTML">Findings: 3 blockers'
     assert said in answer.content.decode()
     assert first.content.decode().count('id="findings-said"') == 1
     assert "hx-swap-oob" not in first.content.decode()
@@ -201,7 +201,7 @@ def test_accepting_from_panel_saves_acceptance_and_triggers_recheck(web, stored)
     assert {(each.rule, each.by) for each in now().accepted} == {(fold.rule.id, "Eve")}
     page = web.get(step_url(row, "platform")).content.decode()
     assert "Accepted by Eve on" in page
-    assert "Accepted.</p>" not in page
+    assert "Finding accepted." not in page
 
 
 @pytest.mark.parametrize("missing", ["reason", "by"])
@@ -226,7 +226,10 @@ def test_finding_about_unsaved_changes_cannot_be_accepted(web, stored):
 
     answer = web.post(reverse("plan-findings-accept", args=[row.code]), data, headers=LIVE)
 
-    message = "Not accepted: the finding is about unsaved changes. Save the page first."
+    message = (
+        "The finding was not accepted because it relates to unsaved changes. Save the page, then "
+        "try again."
+    )
     assert answer.content.decode() == message
     assert now().accepted == ()
 
@@ -250,7 +253,9 @@ def test_accepting_finding_just_accepted_by_colleague_shows_error_and_keeps_firs
         reverse("plan-findings-accept", args=[row.code]), acceptance(row, fold), headers=LIVE
     )
 
-    assert "Bob has since changed accepted findings." in answer.content.decode()
+    assert (
+        "Bob updated the accepted findings after you opened this page." in answer.content.decode()
+    )
     assert now().accepted == (theirs,)
 
 
@@ -298,5 +303,5 @@ def test_viewer_sees_panel_without_accept_form(stored, bob, sign_in):
 
     page = sign_in(bob).get(step_url(row, "platform")).content.decode()
 
-    assert "Findings here" in page
+    assert "<h2>Findings</h2>" in page
     assert reverse("plan-findings-accept", args=[row.code]) not in page

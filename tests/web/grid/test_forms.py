@@ -159,47 +159,50 @@ def test_form_input_is_parsed_into_normalized_plan_value(kind, typed, field, exp
 @pytest.mark.parametrize(
     ("kind", "typed", "field", "message"),
     [
-        (Network, {"name": ""}, "name", "Network needs a name."),
-        (Network, {"name": "\u200b"}, "name", "Network needs a name."),
+        (Network, {"name": ""}, "name", "Network name is required."),
+        (Network, {"name": "\u200b"}, "name", "Network name is required."),
         (
             Network,
             {"name": "LAN\u202e1"},
             "name",
-            'Network has a hidden control character after "LAN"; enter it again without it.',
+            (
+                "Network contains a hidden control character after “LAN”. Retype the text to "
+                "remove the character."
+            ),
         ),
-        (Network, {"vlan": "4095"}, "vlan", "VLAN has to be 4094 or less."),
-        (Network, {"vlan": "-1"}, "vlan", "VLAN has to be a whole number such as 12."),
+        (Network, {"vlan": "4095"}, "vlan", "VLAN must not exceed 4094."),
+        (Network, {"vlan": "-1"}, "vlan", "VLAN must be a whole number, such as 12."),
         (
             Network,
             {"gateway": "10.0.0"},
             "gateway",
-            "Default gateway is not an IPv4 or IPv6 address.",
+            "Default gateway is not a valid IPv4 or IPv6 address.",
         ),
         (
             Network,
             {"subnet": "10.0.0.1/24"},
             "subnet",
-            "Subnet has host bits set; enter 10.0.0.0/24.",
+            "Subnet has host bits set. Enter 10.0.0.0/24 instead.",
         ),
         (
             Network,
             {"dns_servers": "10.0.0.1, x"},
             "dns_servers",
-            'DNS servers holds "x", which is not an IPv4 or IPv6 address.',
+            "DNS servers contains “x”, which is not a valid IPv4 or IPv6 address.",
         ),
         (
             Nic,
             {"speed_gbps": "1,024"},
             "speed_gbps",
-            "Speed may be 1024 or 1.0240: enter one of these.",
+            "Speed could mean 1024 or 1.0240. Enter the value that you intended.",
         ),
         (
             Nic,
             {"speed_gbps": "1,x"},
             "speed_gbps",
-            "Speed has to be a number of 0 or more, such as 1024 or 1.5.",
+            "Speed must be a number that is 0 or greater, such as 1024 or 1.5.",
         ),
-        (Vm, {"count": "0"}, "count", "Quantity has to be 1 or more."),
+        (Vm, {"count": "0"}, "count", "Quantity must be at least 1."),
         (
             Nic,
             {"certification_checked_on": "2026-02-30"},
@@ -325,13 +328,15 @@ def test_prefix_or_netmask_is_stripped_from_ip_address(text, address):
 
 @pytest.mark.parametrize("text", ["10.0.0.0 255.0.255.0", "10.0.0.0/33", "10.0.0.1/24", "x/8"])
 def test_invalid_subnet_raises_value_error(text):
-    with pytest.raises(ValueError, match=r"^(is not a subnet|has )"):
+    with pytest.raises(
+        ValueError, match=r"^(must be in CIDR notation|has host bits|contains .* subnet mask)"
+    ):
         read_subnet(normalize_subnet)(text)
 
 
 @pytest.mark.parametrize("text", ["", "1.5", "-1", "0x10", "\u0663", "nan", "1" * 19])
 def test_integer_parser_accepts_only_plain_digits(text):
-    with pytest.raises(ValueError, match="has to be a whole number"):
+    with pytest.raises(ValueError, match="must be a whole number"):
         read_whole(AmountReader(integer=True), 0)(text)
 
 
@@ -339,9 +344,9 @@ def test_integer_parser_enforces_minimum_and_maximum():
     read = read_whole(AmountReader(integer=True, maximum=4), 1)
 
     assert [read("1"), read("4"), read("4.0")] == [1, 4, 4]
-    with pytest.raises(ValueError, match="1 or more"):
+    with pytest.raises(ValueError, match="at least 1"):
         read("0")
-    with pytest.raises(ValueError, match="4 or less"):
+    with pytest.raises(ValueError, match="must not exceed 4"):
         read("5")
 
 
@@ -364,12 +369,12 @@ def test_amount_with_unit_is_converted_to_field_unit(kind, key, text, value):
 @pytest.mark.parametrize(
     ("kind", "key", "text", "message"),
     [
-        (Vm, "memory_gib", "1,500", "may be 1500 or 1.5"),
-        (Vm, "memory_gib", "1.500 GB", "may be 1500 GB or 1.5 GB"),
-        (Volume, "size_gib", "2,125", "may be 2125 or 2.1250"),
-        (Volume, "size_gib", "10 Gbit/s", "is in Gbit/s, not in GiB"),
-        (VmDisk, "size_gib", "60 100", "may be 60100 or 60; 100"),
-        (VmDisk, "size_gib", "60 GB + 100 GB", "holds several sizes"),
+        (Vm, "memory_gib", "1,500", "could mean 1500 or 1.5"),
+        (Vm, "memory_gib", "1.500 GB", "could mean 1500 GB or 1.5 GB"),
+        (Volume, "size_gib", "2,125", "could mean 2125 or 2.1250"),
+        (Volume, "size_gib", "10 Gbit/s", "must be in GiB, not Gbit/s"),
+        (VmDisk, "size_gib", "60 100", "could mean 60100 or 60; 100"),
+        (VmDisk, "size_gib", "60 GB + 100 GB", "contains more than one value"),
     ],
 )
 def test_ambiguous_amount_or_wrong_unit_is_rejected(kind, key, text, message):
@@ -390,7 +395,7 @@ def test_list_parsers_split_entries_and_reject_unknown_names():
         "10.0.0.2",
     )
     assert read_names(["A"])("a\nA") == ("A",)
-    with pytest.raises(ValueError, match='"B" is not in this plan'):
+    with pytest.raises(ValueError, match="“B” does not exist in this plan"):
         read_names(["A"])("B")
 
 

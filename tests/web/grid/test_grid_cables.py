@@ -43,7 +43,7 @@ def test_suggested_cable_values_are_shown_but_not_saved(web, row):
     shown = with_all_columns(web, row)
 
     assert 'placeholder="HV01 SET-1 &gt; SW-LAN-A 1/1/1"' in shown.text
-    assert '<option value="" selected>Blue (proposed)</option>' in shown.text
+    assert '<option value="" selected>Blue (suggested)</option>' in shown.text
     web.post(page, {**form_data(shown), "stay": "1"})
     assert dumps(now(row)) == before
 

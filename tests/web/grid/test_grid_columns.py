@@ -59,7 +59,10 @@ def test_invalid_value_in_field_shared_by_all_rows_shows_error_at_that_field(web
 
     page = web.post(nodes_page(row), {**data, "all-nodes-memory_gib": "lots", "stay": "1"}).text
 
-    assert '<a href="#div_id_all-nodes-memory_gib">Memory has to be a number of 0 or more' in page
+    assert (
+        '<a href="#div_id_all-nodes-memory_gib">Memory must be a number that is 0 or greater'
+        in page
+    )
     assert re.search('name="all-nodes-memory_gib"[^>]* aria-invalid="true"', page)
     assert re.search('<details class="common"[^>]* open>', page)
 

@@ -269,7 +269,7 @@ def test_copying_layout_is_rejected_if_vm_would_lose_dedicated_nic(web, stored):
 
     assert answer.status_code == 200
     errors = [error.message for error in answer.context["errors"]]
-    assert errors == ['VM1, dedicated NIC, refers to "B", but there is no NIC with this name.']
+    assert errors == ["VM1, dedicated NIC, refers to “B”, but there is no NIC with that name."]
     assert now(row) == before
 
 

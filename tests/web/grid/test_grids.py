@@ -87,7 +87,7 @@ def test_new_row_without_name_is_rejected_and_input_is_kept(web, stored):
     answer = sent(web, url(row, "networks"), networks__0__vlan="12")
 
     assert answer.status_code == 200
-    assert "Network needs a name." in answer.content.decode()
+    assert "Network name is required." in answer.content.decode()
     assert form_data(answer)["networks-0-vlan"] == ["12"]
     assert now(row).networks == ()
 
@@ -107,8 +107,8 @@ def test_names_differing_only_in_invisible_characters_are_duplicates(web, stored
 @pytest.mark.parametrize(
     ("cell", "text", "message"),
     [
-        ("nodes-0-site", "Attic", "CHV-N01: Site &quot;Attic&quot; is not in this"),
-        ("nodes-3-management_address", "10.20.10.999", "is not an IPv4 or IPv6 address"),
+        ("nodes-0-site", "Attic", "CHV-N01: Site “Attic” does not exist in this"),
+        ("nodes-3-management_address", "10.20.10.999", "is not a valid IPv4 or IPv6 address"),
     ],
 )
 def test_invalid_cell_shows_error_at_cell_and_in_summary(web, stored, cell, text, message):
@@ -169,7 +169,10 @@ def test_new_nic_is_added_to_node_named_in_row(web, stored):
 
 @pytest.mark.parametrize(
     ("owner", "message"),
-    [("", "Enter the node of this NIC."), ("HV09", "There is no node")],
+    [
+        ("", "Enter the node that this NIC belongs to."),
+        ("HV09", "There is no node"),
+    ],
 )
 def test_new_nic_with_missing_or_unknown_node_is_rejected(web, stored, owner, message):
     row = stored(a_plan(a_node("HV01")))
@@ -198,9 +201,9 @@ def test_clearing_adapter_and_address_removes_node_from_network(web, stored):
 @pytest.mark.parametrize(
     ("via", "address", "message"),
     [
-        ("", "10.0.0.1", "HV01, LAN: Adapter is missing."),
-        ("NIC7", "", "HV01, LAN: Adapter &quot;NIC7&quot; is not in this plan."),
-        ("NIC1", "10.0.0", "HV01, LAN: Address is not an IPv4 or IPv6 address."),
+        ("", "10.0.0.1", "HV01, LAN: Adapter is required."),
+        ("NIC7", "", "HV01, LAN: Adapter “NIC7” does not exist in this plan."),
+        ("NIC1", "10.0.0", "HV01, LAN: Address is not a valid IPv4 or IPv6 address."),
     ],
 )
 def test_invalid_interface_shows_error_naming_node_and_network(web, stored, via, address, message):
@@ -238,7 +241,7 @@ def test_removing_referenced_volume_requires_confirmation(web, stored):
     asked = sent(web, url(row, "storage/volumes"), volumes__0__gone="1")
 
     assert asked.status_code == 200
-    assert "Still in use in" in asked.content.decode()
+    assert "Still referenced in" in asked.content.decode()
     assert now(row).storage.volumes[0].name == volume
     data = form_data(asked)
     assert data["volumes-0-gone"] == ["1"]
@@ -255,8 +258,8 @@ def test_findings_panel_warns_that_object_in_removed_row_is_still_referenced(web
 
     page = web.post(address, data, headers={"HX-Request": "true"}).content.decode()
 
-    assert "What you remove is still in use in 1 place." in page
-    assert "Some fields need correction." not in page
+    assert "The items that you are removing are still referenced in 1 place," in page
+    assert "Some fields contain errors" not in page
 
 
 def test_saving_second_page_of_grid_changes_only_edited_vm(web, stored):
@@ -312,7 +315,7 @@ def test_copying_node_saves_pending_edits_and_gives_copies_next_names_and_ip_add
     assert nodes[3].iscsi_initiator == "iqn.1991-05.com.microsoft:hv04.corp.example"
     assert nodes[1].nics[0].switch_port is None
     page = web.get(address).content.decode()
-    assert "HV02 to HV04 were added like HV01." in page
+    assert "HV02 to HV04 were added as copies of HV01." in page
 
 
 @pytest.mark.sampled(3)
@@ -324,7 +327,7 @@ def test_copying_node_rejects_invalid_count(web, stored, count):
         web, url(row, "nodes"), like="nodes", **{"like-nodes-of": "HV01", "like-nodes-count": count}
     )
 
-    assert "Say how many to add: a number from 1 to 63." in answer.content.decode()
+    assert "Enter the number of copies to add, from 1 to 63." in answer.content.decode()
     assert len(now(row).nodes) == 1
 
 
@@ -381,7 +384,7 @@ def test_cell_that_differs_from_most_other_values_in_its_column_is_marked(web, s
     page = web.get(url(row, "nodes")).content.decode()
 
     assert page.count("data-differs") == 1
-    assert 'title="Most have 256" data-differs' in page
+    assert 'title="Most common value: 256" data-differs' in page
 
 
 @pytest.mark.parametrize(
@@ -421,7 +424,7 @@ def test_pasted_rows_are_mapped_by_header_and_stored_only_on_save(web, stored):
 
     shown = sent(web, address, "paste-nodes", **{"nodes-text": text})
 
-    assert "2 rows were put in." in shown.content.decode()
+    assert "2 rows were pasted." in shown.content.decode()
     assert len(now(row).nodes) == 1
     data = form_data(shown)
     assert data["nodes-0-model"] == ["R650"]
@@ -471,7 +474,7 @@ def test_pasting_more_rows_than_limit_reports_how_many_rows_were_added(web, stor
 
     shown = sent(web, url(row, "vms"), "paste-vms", **{"vms-text": text})
 
-    assert f"{MAX_ROWS} of {MAX_ROWS + 5} were taken" in shown.content.decode()
+    assert f"Only {MAX_ROWS} of {MAX_ROWS + 5} rows were pasted" in shown.content.decode()
 
 
 @pytest.mark.slow
@@ -686,7 +689,7 @@ def test_vm_with_disks_on_different_volumes_has_no_volume_input(web, stored):
     )
 
     assert "vms-0-disks-volume" not in data
-    assert "on pages of their own: SQL." in answer.content.decode()
+    assert "on their own pages: SQL." in answer.content.decode()
     assert form_data(answer)["vms-0-vcpus"] == ["8"]
 
 

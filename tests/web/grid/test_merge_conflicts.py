@@ -63,15 +63,15 @@ def test_conflict_chooser_shows_both_values_and_original_value(web, row, network
 
     text = plain(answer)
     saved = PlanRow.objects.get().revisions.first().made_at
-    assert "Bob changed this while you were writing" in text
+    assert "Bob changed this plan while you were editing" in text
     assert (
-        "Network LAN: VLAN Yours: 12 "
-        f"Bob\u2019s, {timezone.localtime(saved):%H:%M}: 11 Before: 10" in text
+        "Network LAN: VLAN Your value: 12 "
+        f"Bob's value ({timezone.localtime(saved):%H:%M}): 11 Original value: 10" in text
     )
     page = answer.content.decode()
     assert page.count('class="choice"') == 1
     assert "checked" not in page.partition('id="conflict"')[2].partition("</section>")[0]
-    assert "Choose which of the two is to stay." not in page
+    assert "Select which value to keep." not in page
     kept = form_data(answer)
     assert (kept["item-vlan"], kept["item-mtu"], kept["version"]) == (["12"], ["9000"], ["1"])
     assert stored() == lan(vlan=11, purposes=("vm",))
@@ -99,8 +99,8 @@ def test_unresolved_conflict_shows_error_and_keeps_other_choices(web, row, netwo
     answer = web.post(network, {**mine, **choices, "stay": "1"})
 
     page = answer.content.decode()
-    assert page.count("Choose which of the two is to stay.") == 1
-    assert '<a href="#choice-1">Choose for Network LAN: VLAN</a>' in page
+    assert page.count("Select which value to keep.") == 1
+    assert '<a href="#choice-1">Select a value for Network LAN: VLAN</a>' in page
     assert 'value="mine" id="choice-2-mine" checked' in page
     assert stored() == lan(vlan=11, mtu=1400)
 
@@ -115,7 +115,7 @@ def test_conflict_is_shown_again_when_colleague_changes_value_again(web, row, ne
     page = answer.content.decode()
     assert 'name="seen" value="3"' in page
     assert 'value="mine" id="choice-1-mine" checked' in page
-    assert ": 13 Before: 10" in plain(answer)
+    assert ": 13 Original value: 10" in plain(answer)
     assert stored() == lan(vlan=13)
 
 
@@ -144,8 +144,8 @@ def test_conflict_with_same_users_other_save_says_it_was_made_in_another_window(
 
     text = plain(web.post(network, {**mine, "stay": "1"}))
 
-    assert "You changed this in another window while you were writing" in text
-    assert "Your other window, " in text
+    assert "You changed this plan in another window while you were editing" in text
+    assert "Value from your other window (" in text
 
 
 def test_conflict_chooser_escapes_html_in_values(web, row, bob):
@@ -165,7 +165,7 @@ def test_changes_to_different_fields_are_merged_with_notice(web, row, network, b
 
     answer = web.post(network, {**mine, "stay": "1"}, follow=True)
 
-    said = f"Saved {minutes()}, together with Bob\u2019s changes to Networks and switches"
+    said = f"Saved at {minutes()} and merged with Bob's changes to Networks and switches"
     assert said in plain(answer)
     assert stored() == lan(vlan=11, mtu=9000)
 
@@ -198,9 +198,7 @@ def test_reference_to_concurrently_removed_network_shows_error(web, row, bob):
 
     answer = web.post(page, {**mine, "stay": "1"})
 
-    said = (
-        "Live migration networks refers to &quot;SAN&quot;, but there is no network with this name."
-    )
+    said = "Live migration networks refers to “SAN”, but there is no network with that name."
     assert said in plain(answer)
     assert form_data(answer)["live_migration-networks_0"] == ["SAN"]
 
@@ -214,7 +212,7 @@ def test_htmx_check_of_form_for_outdated_revision_shows_no_conflict_and_saves_no
     answer = web.post(network, mine, headers={"HX-Request": "true"})
 
     assert answer.status_code == 200
-    assert "while you were writing" not in answer.content.decode()
+    assert "while you were editing" not in answer.content.decode()
     assert stored() == lan(vlan=11)
 
 
@@ -228,7 +226,7 @@ def test_grid_edits_merge_per_cell_and_conflict_only_on_same_cell(web, row, bob)
 
     answer = web.post(page, {**mine, "stay": "1"})
 
-    assert "Network LAN: VLAN Yours: 12" in plain(answer)
+    assert "Network LAN: VLAN Your value: 12" in plain(answer)
     kept = form_data(answer)
     assert (kept["networks-0-vlan"], kept["networks-1-mtu"]) == (["12"], ["9000"])
     web.post(page, {**kept, VLAN: "mine", "seen": "2", "stay": "1"})
@@ -257,7 +255,7 @@ def test_undo_button_appears_after_save_and_redo_button_after_undo(web, row, net
     saved = web.post(network, {**form_data(web.get(network)), "item-vlan": "12", "stay": "1"})
     page = web.get(saved["Location"])
     address, fields, word = undo_form(page)
-    assert (word, fields["version"], f"Saved {minutes()} · Undo" in plain(page)) == (
+    assert (word, fields["version"], f"Saved at {minutes()} · Undo" in plain(page)) == (
         "Undo",
         "2",
         True,
@@ -269,16 +267,16 @@ def test_undo_button_appears_after_save_and_redo_button_after_undo(web, row, net
     assert stored() == BASE
     address, fields, word = undo_form(undone)
     assert word == "Redo"
-    assert "Undone: VLAN of network LAN: 10 → 12 · Redo" in plain(undone)
+    assert "Undone: VLAN for network LAN: 10 → 12 · Redo" in plain(undone)
     again = web.post(address, fields, follow=True)
     assert stored() == lan(vlan=12)
-    assert "Redone: VLAN of network LAN: 10 → 12 · Undo" in plain(again)
+    assert "Redone: VLAN for network LAN: 10 → 12 · Undo" in plain(again)
 
 
 def test_save_without_changes_offers_no_undo(web, network):
     answer = web.post(network, {**form_data(web.get(network)), "stay": "1"}, follow=True)
 
-    assert f"Saved {minutes()}" in plain(answer)
+    assert f"Saved at {minutes()}" in plain(answer)
     assert undo_form(answer) is None
 
 
@@ -309,7 +307,9 @@ def test_undo_is_rejected_when_colleague_changed_same_field(web, row, network, b
 
     answer = web.post(address, fields, follow=True)
 
-    assert "Not undone. Bob changed the same since: Network LAN: VLAN." in plain(answer)
+    assert "not be undone because Bob later edited the same values: Network LAN: VLAN." in plain(
+        answer
+    )
     assert stored() == lan(vlan=13)
 
 

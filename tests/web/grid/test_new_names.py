@@ -61,11 +61,11 @@ def create(web, address, typed, label):
 @pytest.mark.parametrize(
     ("slug", "field", "label"),
     [
-        ("adapters", "nics-0-switch", "Create switch New 1"),
-        ("adapters/interfaces", "meets-0-0-via", "Create NIC New 1"),
-        ("adapters/interfaces", "meets-0-0-via", "Create virtual switch New 1"),
-        ("vms", "vms-0-nics-virtual_switch", "Create virtual switch New 1"),
-        ("vms", "vms-0-disks-volume", "Create volume New 1"),
+        ("adapters", "nics-0-switch", "Create switch “New 1”"),
+        ("adapters/interfaces", "meets-0-0-via", "Create NIC “New 1”"),
+        ("adapters/interfaces", "meets-0-0-via", "Create virtual switch “New 1”"),
+        ("vms", "vms-0-nics-virtual_switch", "Create virtual switch “New 1”"),
+        ("vms", "vms-0-disks-volume", "Create volume “New 1”"),
     ],
 )
 def test_create_button_adds_missing_object_named_in_cell_and_saves_the_cell(
@@ -84,7 +84,7 @@ def test_unknown_node_of_new_nic_can_be_created_on_save(web, row):
     data = form_data(web.post(address, {**form_data(web.get(address)), "add-nics": "1"}))
     typed = {**data, "nics-2-name": "NIC1", "nics-2-owner": "HV09"}
 
-    create(web, address, typed, "Create node HV09")
+    create(web, address, typed, "Create node “HV09”")
 
     assert now(row).nodes[2] == a_node("HV09", nics=(a_nic("NIC1"),))
 
@@ -96,7 +96,7 @@ def test_two_missing_switches_can_be_created_by_clicking_their_create_buttons_in
     """
     address = section(row, "adapters")
     data, offers = refused(web, address, {"nics-0-switch": "SW-A", "nics-1-switch": "SW-B"})
-    assert list(offers) == ["Create switch SW-A", "Create switch SW-B", "Create all 2"]
+    assert list(offers) == ["Create switch “SW-A”", "Create switch “SW-B”", "Create all 2"]
 
     again = web.post(address, {**data, "create": "switches:SW-A"})
     answer = web.post(address, {**form_data(again), "create": "switches:SW-B"})
@@ -110,14 +110,14 @@ def test_create_all_button_creates_every_unknown_object(web, row):
 
     answer = create(web, section(row, "adapters"), typed, "Create all 2")
 
-    created = re.search("Created: [^<]+", web.get(answer.url).text)[0]
-    assert created == "Created: switch SW-A, team SET-1, switch SW-B."
+    created = re.search("Created [^<]+", web.get(answer.url).text)[0]
+    assert created == "Created switch “SW-A”, team “SET-1” and switch “SW-B”."
 
 
 def test_name_with_ambiguous_type_gets_one_create_button_per_type(web, row):
     _, offers = refused(web, section(row, "adapters/interfaces"), {"meets-0-0-via": "X"})
 
-    assert set(offers) == {"Create virtual switch X", "Create team X", "Create NIC X"}
+    assert set(offers) == {"Create virtual switch “X”", "Create team “X”", "Create NIC “X”"}
 
 
 @pytest.mark.slow
@@ -127,7 +127,7 @@ def test_findings_panel_offers_create_button_before_saving(web, row):
 
     panel = web.post(address, data, headers={"HX-Request": "true"}).text
 
-    assert OFFER.findall(panel) == [("switches:SW-A", "Create switch SW-A")]
+    assert OFFER.findall(panel) == [("switches:SW-A", "Create switch “SW-A”")]
     assert now(row).switches == ()
 
 
@@ -145,7 +145,7 @@ def test_typing_new_name_for_reference_on_item_page_creates_that_object_and_sele
         data = form_data(web.get(address))
         assert data[field] == [""]
         answer = web.post(address, {**data, field: "New", "stay": "1"}, follow=True)
-        assert "Created: " in answer.text
+        assert re.search("Created [A-Za-z]+ “New”", answer.text)
 
     plan = now(row)
     assert (plan.sites, plan.nodes[0].site) == ((Site(name="New"),), "New")

@@ -16,7 +16,7 @@ from planner.web.grid.paste import paste_into_grid
 from tests.support.builders import a_node, a_plan, a_vm
 from tests.support.pages import form_data, tab_url
 
-ROWS = "Look, then save."
+ROWS = "Review the changes, then save."
 
 
 def put(text, spec=lists.VMS, plan=None, **posted):
@@ -56,7 +56,7 @@ def test_pasted_values_are_converted_using_unit_in_header_or_cell(spec, text, fi
     values, said = put(text, spec)
 
     assert values.get(field) == value
-    assert said == [f"1 row was put in. {ROWS}"]
+    assert said == [f"1 row was pasted. {ROWS}"]
 
 
 def test_column_with_incompatible_unit_is_skipped_and_reported():
@@ -64,7 +64,9 @@ def test_column_with_incompatible_unit_is_skipped_and_reported():
 
     assert "0-memory_gib" not in values
     assert values["0-vcpus"] == "2"
-    assert "“RAM (Mbit/s)” was not taken: it is in Mbit/s, not GiB." in said
+    assert (
+        "The “RAM (Mbit/s)” column was skipped because its unit is Mbit/s instead of GiB." in said
+    )
 
 
 @pytest.mark.parametrize(
@@ -82,7 +84,7 @@ def test_english_german_and_french_headers_map_to_correct_columns(line):
 
     fields = ("0-name", "0-count", "0-vcpus", "0-memory_gib", "0-disks-size_gib")
     assert [values[each] for each in fields] == ["SQL01", "1", "8", "32", "200"]
-    assert said == [f"1 row was put in. {ROWS}"]
+    assert said == [f"1 row was pasted. {ROWS}"]
 
 
 def test_column_with_unknown_header_is_skipped_and_reported():
@@ -90,7 +92,10 @@ def test_column_with_unknown_header_is_skipped_and_reported():
 
     assert (values["0-name"], values["0-vcpus"]) == ("SQL01", "8")
     assert "4711" not in values.values()
-    assert "No column of this grid is called: Cost centre." in said
+    assert (
+        "The “Cost centre” column was skipped because it does not match any column in this table."
+        in said
+    )
 
 
 def test_paste_is_rejected_when_no_header_is_recognized():
@@ -99,15 +104,15 @@ def test_paste_is_rejected_when_no_header_is_recognized():
     values, said = put(text)
 
     assert values == {"total": "0", "text": text}
-    assert said[0] == "Not pasted: the first row has no column “VM”."
+    assert said[0] == "Nothing was pasted because the header row has no “VM” column."
 
 
 def test_pasted_sockets_and_cores_are_multiplied_into_vcpus():
     values, said = put("Name\tSockets\tCores\tRAM\nA\t2\t4\t8")
 
     assert values["0-vcpus"] == "8"
-    assert any("2 x 4 are 8 vCPUs" in each for each in said)
-    assert not any("No column" in each for each in said)
+    assert any("2 sockets x 4 = 8 vCPUs" in each for each in said)
+    assert not any("not match any column" in each for each in said)
 
 
 def test_totals_row_and_disk_count_column_are_ignored():
@@ -117,7 +122,7 @@ def test_totals_row_and_disk_count_column_are_ignored():
 
     assert [values[f"{index}-disks-size_gib"] for index in (0, 1)] == ["160", "300"]
     assert "2-name" not in values
-    assert "“Summe” was left out: it is a row of totals." in said
+    assert "“Summe” was skipped because it is a row of totals." in said
 
 
 @pytest.mark.parametrize(
@@ -135,7 +140,7 @@ def test_totals_row_and_disk_count_column_are_ignored():
         (lists.TEAMS, "Kind", "Maker's own tool", "kind", "vendor"),
         (lists.TEAMS, "Mode", "LACP", "mode", "lacp"),
         (lists.VMS, "How many alike", "3", "count", "3"),
-        (lists.VMS, "Start priority", "No automatic start", "priority", "no_auto_start"),
+        (lists.VMS, "Startup priority", "No automatic start", "priority", "no_auto_start"),
         (lists.VMS, "Guest operating system", "Windows 11", "guest_os", "Windows 11"),
         (storage_lists.VOLUMES, "LUN number", "4", "lun_id", "4"),
         (storage_lists.VOLUMES, "Share of the mirror, %", "20", "mirror_percent", "20"),
@@ -148,7 +153,7 @@ def test_legacy_headers_and_values_are_still_accepted(spec, header, value, field
     values, said = put(f"Name\t{header}\nA\t{value}", spec, plan)
 
     assert values[f"0-{field}"] == posted
-    assert said == [f"1 row was put in. {ROWS}"]
+    assert said == [f"1 row was pasted. {ROWS}"]
 
 
 def test_rows_pasted_without_headers_are_mapped_to_columns_in_grid_order():
@@ -170,14 +175,19 @@ def test_ambiguous_pasted_amount_is_reported_and_left_unconverted():
     values, said = put("Name\tRAM (GB)\nA\t2,048\nB\t8")
 
     assert values["0-memory_gib"] == "2,048 GB"
-    assert "“2,048” under RAM (GB) may be 2048 or 2.0480: enter one of these." in said
+    assert (
+        "“2,048” in the “RAM (GB)” column could mean 2048 or 2.0480. Enter the value that you "
+        "intended."
+    ) in said
 
 
 def test_large_memory_values_without_unit_are_read_as_mib():
     values, said = put("Name\tRAM\nA\t8192\nB\t1024")
 
     assert [values["0-memory_gib"], values["1-memory_gib"]] == ["8", "1"]
-    assert "“RAM” names no unit: its figures were read in MiB." in said
+    assert (
+        "The “RAM” column does not specify a unit, so its values were interpreted as MiB." in said
+    )
 
 
 @pytest.mark.parametrize(
@@ -194,21 +204,21 @@ def test_implausibly_large_pasted_number_without_unit_is_read_as_mib_mbit_or_byt
     values, said = put(text, spec)
 
     assert values[f"0-{field}"] == value
-    assert said[1].endswith(f"names no unit: its figures were read in {unit}.")
+    assert said[1].endswith(f"does not specify a unit, so its values were interpreted as {unit}.")
 
 
 def test_dot_in_volume_size_is_read_as_thousands_separator():
     values, said = put("Volume\tSize (GB)\nV1\t1.500", storage_lists.VOLUMES)
 
     assert values["0-size_gib"] == "1500"
-    assert "“1.500” under Size (GB) was read as 1500." in said
+    assert "“1.500” in the “Size (GB)” column was interpreted as 1500." in said
 
 
 def test_row_without_name_is_skipped_and_reported():
     values, said = put("Name\tRAM\nA\t8\nB\t8\n\t16")
 
     assert "2-memory_gib" not in values
-    assert "“16” was left out: it has no name." in said
+    assert "The row “16” was skipped because it has no name." in said
 
 
 def test_node_name_in_merged_spreadsheet_cell_applies_to_pasted_rows_below_it():
@@ -274,7 +284,7 @@ def test_fixed_size_grid_reports_pasted_rows_that_do_not_fit():
     )
 
     assert [values[f"{index}-iscsi_initiator"] for index in (0, 1)] == ["iqn.a", "iqn.b"]
-    assert said[1].startswith("1 more row has no place on this page.")
+    assert said[1].startswith("1 row was skipped because this page has no more rows.")
 
 
 @pytest.mark.parametrize(

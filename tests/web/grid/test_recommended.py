@@ -35,7 +35,7 @@ def test_recommended_values_button_fills_empty_fields_and_keeps_typed_values(web
     host = snapshot(PlanRow.objects.get(pk=row.pk)).host
     assert (host.system_drive, host.firewall) == ("C:", "windows")
     assert host.power_plan == "balanced"
-    assert "Done: " in answer.content.decode()
+    assert "Applied the recommended values:" in answer.content.decode()
 
 
 def test_recommended_values_button_is_hidden_when_there_is_nothing_to_recommend(web, row):

@@ -121,8 +121,8 @@ def test_invalid_values_show_error_summary_and_stay_in_form(web, stored):
     page = answer.content.decode()
     assert answer.status_code == 200
     assert "<title>Error: HV01" in page
-    assert 'href="#div_id_item-memory_gib">Memory has to be a number' in page
-    assert "BMC address (iDRAC, iLO) is not an IPv4 or IPv6 address." in page
+    assert 'href="#div_id_item-memory_gib">Memory must be a number' in page
+    assert "BMC address (iDRAC, iLO) is not a valid IPv4 or IPv6 address." in page
     assert form_data(answer)["item-memory_gib"] == ["a lot"]
     assert PlanRow.objects.get(pk=row.pk).version == 1
 
@@ -224,7 +224,7 @@ def test_nic_used_by_interface_cannot_be_removed(web, stored):
 
     answer = web.post(url, {**form_data(web.get(url)), "nics-1-gone": "1", "stay": "1"})
 
-    assert "Adapter refers to &quot;NIC2&quot;, but there is no" in answer.content.decode()
+    assert "Adapter refers to “NIC2”, but there is no" in answer.content.decode()
     assert [nic.name for nic in now(row).nodes[0].nics] == ["NIC1", "NIC2"]
 
 
@@ -273,7 +273,10 @@ def test_removing_referenced_item_asks_for_confirmation(web, stored):
     answer = table_post(web, row, "networks", "networks", 1, "remove")
 
     assert answer.status_code == 200
-    assert f"{before.networks[0].name} is named in" in answer.content.decode()
+    assert (
+        f"{before.networks[0].name} was not removed because it is referenced in"
+        in answer.content.decode()
+    )
     assert now(row) == before
 
 
@@ -318,7 +321,7 @@ def test_edit_conflict_keeps_users_input_and_saves_it_once_user_chooses_their_va
 
     page = answer.content.decode()
     assert "<title>Error: Quorum" in page
-    assert "Bob changed this while you were writing" in page
+    assert "Bob changed this plan while you were editing" in page
     assert form_data(answer)["quorum-witness_type"] == ["cloud"]
     assert now(row).quorum.witness.type == "disk"
     choice = {"seen": "2", "choice:quorum/witness/type": "mine"}
@@ -357,7 +360,7 @@ def test_htmx_request_checks_input_without_saving(web, stored):
 
     page = answer.content.decode()
     assert "<html" not in page
-    assert "A_NAME_FAR_TOO_LONG_FOR_NETBIOS has 31 characters" in page
+    assert "A_NAME_FAR_TOO_LONG_FOR_NETBIOS is 31 characters" in page
     assert now(row) == before
 
 
@@ -368,7 +371,7 @@ def test_htmx_request_reports_invalid_fields(web, stored):
 
     answer = web.post(url, data, headers={"HX-Request": "true"})
 
-    assert "Some fields need correction." in answer.content.decode()
+    assert "Some fields contain errors" in answer.content.decode()
 
 
 def test_input_posted_after_session_ends_is_restored_after_sign_in(client, web, stored, alice):
@@ -385,7 +388,7 @@ def test_input_posted_after_session_ends_is_restored_after_sign_in(client, web, 
     client.post(answer.url, {"login": alice.email, "password": PASSWORD})
     page = client.get(target)
     assert form_data(page)["quorum-witness_path"] == ["typed in vain"]
-    assert "Not saved yet: this is your input" in page.content.decode()
+    assert "Your input has been recovered but has not been saved yet." in page.content.decode()
     assert now(row).quorum.witness.path is None
     assert form_data(client.get(target))["quorum-witness_path"] == ["typed in vain"]
     assert form_data(client.get(url))["quorum-witness_path"] == [""]
@@ -547,4 +550,4 @@ def test_cluster_address_with_new_network_name_creates_network(web, team, alice)
 
     assert now(row).networks == (Network(name="LAN", cluster_use="cluster_and_client"),)
     assert now(row).cluster.addresses == (ClusterAddress(network="LAN", address="10.0.0.50"),)
-    assert "Created: network LAN." in answer.text
+    assert "Created network “LAN”." in answer.text

@@ -51,7 +51,7 @@ def change(user, comment, do, text=""):
 @pytest.mark.parametrize(
     ("query", "label"),
     [
-        ({}, "The whole plan"),
+        ({}, "Entire plan"),
         ({"on": "networks"}, "Networks"),
         ({"subject": "networks/LAN"}, "LAN"),
         ({"subject": "networks/LAN", "field": "vlan"}, "LAN: VLAN"),
@@ -63,11 +63,11 @@ def change(user, comment, do, text=""):
         ({"on": "platform", "at": "directory-domain"}, "Directory: Domain"),
         ({"on": "platform", "at": "item-edition"}, "Edition"),
         ({"on": "nodes", "subject": "nodes/HV01", "at": "item-memory_gib"}, "HV01: Memory"),
-        ({"on": "networks", "at": "networks-9-vlan", "was": "Other"}, "The whole plan"),
-        ({"subject": "networks/Gone"}, "The whole plan"),
-        ({"subject": "networks/LAN", "field": "nonsense"}, "The whole plan"),
-        ({"on": "nonsense"}, "The whole plan"),
-        ({"rule": "nonsense"}, "The whole plan"),
+        ({"on": "networks", "at": "networks-9-vlan", "was": "Other"}, "Entire plan"),
+        ({"subject": "networks/Gone"}, "Entire plan"),
+        ({"subject": "networks/LAN", "field": "nonsense"}, "Entire plan"),
+        ({"on": "nonsense"}, "Entire plan"),
+        ({"rule": "nonsense"}, "Entire plan"),
     ],
     ids=lambda each: each if isinstance(each, str) else "",
 )
@@ -103,7 +103,7 @@ def test_comment_on_finding_shows_note_when_finding_is_gone(row, alice):
     assert (made.section != "", made.subject) == (True, finding.subject)
     made.save()
 
-    assert "This finding is gone." in web_of(alice).get(address(row)).text
+    assert "This finding no longer applies." in web_of(alice).get(address(row)).text
 
 
 def test_comment_stays_attached_to_renamed_network_and_shows_note_once_network_is_removed(
@@ -116,7 +116,7 @@ def test_comment_stays_attached_to_renamed_network_and_shows_note_once_network_i
     assert Comment.objects.get().subject == "networks/Office"
     save_plan(row=row, plan=replace(renamed, networks=()), version=2, by=alice)
 
-    assert "This is no longer in the plan." in web_of(alice).get(address(row)).text
+    assert "This item is no longer in the plan." in web_of(alice).get(address(row)).text
 
 
 @pytest.mark.parametrize(("role", "status"), [("reviewer", 302), ("viewer", 404)])
@@ -177,7 +177,7 @@ def test_deleted_comment_loses_text_and_leaves_placeholder(row, alice, bob):
     change(bob, mine.answers.get(), "delete")
 
     assert PlanRow.objects.get().open_comments == {}
-    assert "Deleted." in web_of(bob).get(address(row)).text
+    assert "This comment was deleted." in web_of(bob).get(address(row)).text
     assert set(Comment.objects.values_list("text", flat=True)) == {""}
 
 
@@ -231,7 +231,7 @@ def test_comment_email_names_section_but_omits_comment_text(
 
     (email,) = mailoutbox
     assert email.to == ["alice@example.org"]
-    assert email.subject == "2 new comments: A plan"
+    assert email.subject == "2 new comments on A plan"
     assert email.body.count("Bob commented on Networks and switches") == 2
     assert address(row) in email.body
     assert reverse("account-notifications") in email.body

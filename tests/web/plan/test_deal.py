@@ -70,7 +70,9 @@ def state(web, row):
     step = page.context["next"].title
     ((group, number, (line,)),) = web.get(reverse("plans")).context["groups"]
     assert (number, line.deal.title, line.step) == (1, stage, step)
-    assert group == (whose if whose in ("Your turn", "Nothing to do") else "Others\u2019 turn")
+    assert group == (
+        whose if whose in ("Action required", "No action required") else "Waiting on others"
+    )
     return whose, stage, step
 
 
@@ -95,50 +97,56 @@ def test_deal_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_oper
 ):
     web.post(reverse("plan-quick-start"), {**SENT, "team": team.pk})
     row = PlanRow.objects.get()
-    assert state(web, row) == ("Your turn", "Draft", "Send the proposal to Contoso")
+    assert state(web, row) == ("Action required", "Draft", "Send the proposal to Contoso")
 
     url = reverse("plan-proposal", args=[row.code])
     sent = form_data(web.post(url, follow=True)) | {"currency": "EUR", "day_rate": "1000"}
     web.post(url, sent)
-    assert state(web, row) == ("Your turn", "Draft", "Enter 4 prices, then send the proposal")
-    assert price(web) == ("Price without VAT", "open")
+    assert state(web, row) == ("Action required", "Draft", "Enter 4 prices, then send the proposal")
+    assert price(web) == ("Price excluding VAT", "not priced")
     sent = form_data(web.get(url))
     prices = dict.fromkeys(price_names(sent), "1000")
     web.post(url, sent | prices)
-    assert state(web, row) == ("Your turn", "Draft", "Send the proposal to Contoso")
+    assert state(web, row) == ("Action required", "Draft", "Send the proposal to Contoso")
 
     (total,) = (each.total for each in web.get(url).context["table"].totals)
-    assert price(web) == ("EUR without VAT", total)
+    assert price(web) == ("EUR excluding VAT", total)
 
     until = release(row).valid_until
-    assert price(web) == ("EUR without VAT", total)
-    waits = ("Contoso\u2019s turn", "Sent", f"Contoso decides by {until:%-d %B %Y}")
+    assert price(web) == ("EUR excluding VAT", total)
+    waits = ("Waiting on Contoso", "Sent", f"Decision from Contoso due by {until:%-d %B %Y}")
     assert state(web, row) == waits
 
     _, token = sharing.create_link(row=row, by=alice, label="Client", days=30, shows="proposal")
     question = {"reply": "question", "text": "Do you take our old servers away?", **KAREN}
     client.post(f"/s/{token}/", question)
-    assert state(web, row) == ("Your turn", "Asked", "Answer Karen Alder (CFO)")
+    assert state(web, row) == ("Action required", "In discussion", "Reply to Karen Alder (CFO)")
     reply = reverse("plan-client-reply", args=[row.code, ClientReply.objects.get().pk])
     web.post(reply, {"answer": "Yes."})
     assert state(web, row) == waits
 
     client.post(f"/s/{token}/", {"reply": "accepted", "is_order": "on", **KAREN})
-    to_order = ("Your turn", "Accepted", "Answer 7 questions, then order the hardware")
+    to_order = ("Action required", "Accepted", "Answer 7 questions, then order the hardware")
     assert state(web, row) == to_order
     page = web.get(reverse("plan", args=[row.code]))
-    assert "Karen Alder (CFO) accepted release 1" in page.text
+    assert "Karen Alder (CFO) accepted version 1" in page.text
     dates = released_calendar(row)
     arrives = f"{dates.delivery.end:%-d %B %Y}"
-    order = f"Order by {dates.order_by:%-d %B %Y}, so that everything arrives by {arrives}. "
+    order = (
+        f"Place the order by {dates.order_by:%-d %B %Y} so that everything arrives by {arrives}. "
+    )
     assert page.context["next"].text.startswith(order)
     assert f"By {arrives}" in client.get(f"/s/{token}/").text  # the client reads the same date
 
     mark(web, row, stage="ordered")
-    delivery = ("Vendor\u2019s turn", "Ordered", "Wait for the delivery, then answer 11 questions")
+    delivery = (
+        "Waiting on the vendor",
+        "Ordered",
+        "Answer 11 questions once the hardware arrives",
+    )
     assert state(web, row) == delivery
     page = web.get(reverse("plan", args=[row.code]))
-    assert page.context["next"].text.startswith(f"The vendor delivers by {arrives}. ")
+    assert page.context["next"].text.startswith(f"Delivery is expected by {arrives}. ")
     mark(web, row, undo="ordered")
     assert state(web, row) == to_order
     mark(web, row, stage="ordered")
@@ -147,23 +155,23 @@ def test_deal_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_oper
     store_validation_report(
         row=row, data=b"x", file_name="a", report=report_of(ReportedOutcome.SUCCESS), by=alice
     )
-    assert state(web, row)[:2] == ("Your turn", "Built")
+    assert state(web, row)[:2] == ("Action required", "Built")
     mark(web, row, stage="operation")
-    end = "Windows Server 2022: support ends on 14 October 2031"
-    assert state(web, row) == ("Nothing to do", "In operation", end)
+    end = "Support for Windows Server 2022 ends on 14 October 2031"
+    assert state(web, row) == ("No action required", "In operation", end)
 
 
 @pytest.mark.slow
 def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, alice):
     assert state(web, complete)[2].startswith("Send the proposal to ")
     release_plan(row=complete, by=alice, status="approval")
-    assert state(web, complete)[1:] == ("Sent", f"{complete.client_name} decides")
+    assert state(web, complete)[1:] == ("Sent", f"Awaiting a decision from {complete.client_name}")
 
     mark(web, complete, stage="accepted")
-    assert state(web, complete) == ("Your turn", "Accepted", "Order the hardware")
+    assert state(web, complete) == ("Action required", "Accepted", "Order the hardware")
     mark(web, complete, stage="ordered")
     build = (
-        "Engineer\u2019s turn",
+        "Waiting on the engineer",
         "Ordered",
         "Build the cluster, then import its validation report",
     )
@@ -175,19 +183,19 @@ def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, al
     mark_tasks_complete(row=complete, done=[(first, ONCE)], by=alice)
     assert state(web, complete) == build
     step = web.get(reverse("plan", args=[complete.code])).context["next"]
-    assert step.text.endswith(f" steps done. Next: {second.number} {second.title}.")
+    assert step.text.endswith(f" steps completed. Next step: {second.number} {second.title}.")
     assert step.text.startswith("1 of ")
     assert web.get(step.url).status_code == 200
 
     for outcome, step in {
-        ReportedOutcome.FAILED: "Resolve 1 failed test, then validate again",
-        ReportedOutcome.SUCCESS: "Release the plan as built",
+        ReportedOutcome.FAILED: "Resolve 1 failed test, then run validation again",
+        ReportedOutcome.SUCCESS: "Publish the as-built documentation",
     }.items():
         data, report = outcome.encode(), report_of(outcome)
         store_validation_report(row=complete, data=data, file_name="a", report=report, by=alice)
-        assert state(web, complete) == ("Your turn", "Built", step)
+        assert state(web, complete) == ("Action required", "Built", step)
     release_plan(row=complete, by=alice, status="as_built")
-    assert state(web, complete) == ("Your turn", "Built", "Hand over to operations")
+    assert state(web, complete) == ("Action required", "Built", "Hand over to operations")
 
 
 @pytest.mark.slow
@@ -197,16 +205,20 @@ def test_deal_status_changes_to_your_turn_when_offer_expires_or_is_declined(
     today = timezone.localdate()
     release_plan(row=complete, by=alice, status="approval", valid_until=today)
     _, token = sharing.create_link(row=complete, by=alice, label="C", days=9, follows_releases=True)
-    assert state(web, complete)[0] == f"{complete.client_name}\u2019s turn"
+    assert state(web, complete)[0] == f"Waiting on {complete.client_name}"
 
     with monkeypatch.context() as later:
         later.setattr(timezone, "localdate", lambda *_: today + datetime.timedelta(days=1))
-        assert state(web, complete) == ("Your turn", "Sent", f"Remind {complete.client_name}")
+        assert state(web, complete) == (
+            "Action required",
+            "Sent",
+            f"Follow up with {complete.client_name}",
+        )
 
     deal_changed(complete)
     client.post(f"/s/{token}/", {"reply": "declined", "text": "Too dear", **KAREN})
-    change = "Change the proposal, then send it again"
-    assert state(web, complete) == ("Your turn", "Sent", change)
+    change = "Revise and resend the proposal"
+    assert state(web, complete) == ("Action required", "Sent", change)
     assert "Too dear" in web.get(reverse("plan", args=[complete.code])).text
 
 
@@ -239,6 +251,9 @@ def test_changing_client_resets_deal_to_draft(web, complete, alice):
 @pytest.mark.slow
 def test_deal_stages_cannot_be_skipped(web, complete):
     for sent in ({"stage": "ordered"}, {"stage": "operation"}, {"undo": "ordered"}):
-        assert "Not changed: the plan is at another stage now." in mark(web, complete, **sent).text
+        assert (
+            "Your change was not applied because the plan has already moved to a different stage."
+            in mark(web, complete, **sent).text
+        )
     assert mark(web, complete, stage="built").status_code == 404
     assert state(web, complete)[1] == "Draft"

@@ -140,7 +140,7 @@ def test_history_links_to_changes_since_last_release(row, sign_in, alice):
     page = sign_in(alice).get(address("plan-history", row)).text
 
     assert (
-        f'{reverse("plan-history-comparison", args=[row.code])}?from=2">Changes since release 1</a>'
+        f'{reverse("plan-history-comparison", args=[row.code])}?from=2">Changes since version 1</a>'
         in page
     )
 
@@ -164,7 +164,7 @@ def test_restore_does_not_overwrite_concurrent_save(row, sign_in, alice, bob):
 
     page = sign_in(alice).post(address("plan-history-restore", row, 2), {"version": 4})
 
-    assert "Bob has since saved revision 5." in page.text
+    assert "Bob saved revision 5 after you opened this page." in page.text
     assert PlanRow.objects.get().title == "Fifth"
     assert page.context["found"].before.number == 5
 
@@ -186,7 +186,7 @@ def test_old_revision_can_be_duplicated_as_new_plan(row, sign_in, alice):
 def test_revision_comparison_can_be_exported_as_pdf(row, sign_in, alice):
     web = sign_in(alice)
     here = address("plan-history-comparison", row, **{"from": 2, "to": 4})
-    assert "Download PDF of these changes" in web.get(here).text
+    assert "Download changes as PDF" in web.get(here).text
 
     asked = web.post(address("plan-history-make-annex", row, **{"from": 2, "to": 4}))
     export = Export.objects.get()
@@ -204,7 +204,10 @@ def test_comparison_pdf_is_refused_for_reversed_revision_order(row, sign_in, ali
     web = sign_in(alice)
     back = {"from": 4, "to": 2}
 
-    assert "Download PDF" not in web.get(address("plan-history-comparison", row, **back)).text
+    assert (
+        "Download changes as PDF"
+        not in web.get(address("plan-history-comparison", row, **back)).text
+    )
     assert web.post(address("plan-history-make-annex", row, **back)).status_code == 400
     assert not Export.objects.exists()
 
@@ -214,5 +217,5 @@ def test_documents_page_links_to_changes_since_previous_release(row, sign_in, al
 
     page = sign_in(alice).get(address("plan-documents", row)).text
 
-    assert "Compare the plan with release 1," in page
+    assert "Compare the plan with version 1," in page
     assert address("plan-history-comparison", row, **{"from": 2}) in page

@@ -45,7 +45,7 @@ def test_plan_page_lists_options_and_their_differences(sign_in, alice, deal):
 
     options = page.context["options"]
     assert [each.row for each in options] == [deal["A"], deal["B"]]
-    assert {each.price for each in options} == {"open"}
+    assert {each.price for each in options} == {"not priced"}
     assert "64 GiB" in options[1].differs
     assert "64 GiB" not in options[0].differs
     assert [each.name for each in options] == ["With one server", "With two servers"]
@@ -82,7 +82,7 @@ def test_adding_deal_option_creates_plan_with_next_letter_and_opens_it(sign_in, 
     answer = sign_in(alice).post(reverse("plan-option-add", args=[deal["B"].code]), follow=True)
 
     assert answer.context["row"] == plans_of(deal["A"])["C"]
-    assert "Option C added" in answer.text
+    assert "Option C was added" in answer.text
 
 
 @pytest.mark.slow
@@ -120,7 +120,7 @@ def test_option_that_client_did_not_choose_links_to_accepted_option_except_for_g
     Guest.objects.create(plan=deal["A"], user=mallory, role="editor")
 
     step = sign_in(alice).get(page_of(deal["A"])).context["next"]
-    assert (step.title, step.url) == ("This plan goes on with option B", page_of(deal["B"]))
+    assert (step.title, step.url) == ("Continue working in option B", page_of(deal["B"]))
     theirs = sign_in(mallory).get(page_of(deal["A"])).context["next"]
     assert (theirs.title, theirs.url) == ("The client accepted another option", "")
 
@@ -148,7 +148,7 @@ def test_marking_deal_accepted_requires_selecting_option(sign_in, alice, deal):
 
     assert web.get(page_of(deal["A"])).text.count('name="option"') == 2
     refused = web.post(mark, {"stage": "accepted"}, follow=True)
-    assert "Not changed: select the option that the client accepted." in refused.text
+    assert "The stage was not changed. Select the option that the client accepted." in refused.text
     assert (deal_of(deal["A"]).stage, plans_of(deal["A"])["A"].accepted) == ("sent", None)
 
     page = web.post(mark, {"stage": "accepted", "option": "B"}, follow=True)
@@ -188,7 +188,7 @@ def test_accepted_option_can_be_selected_later_for_deal_marked_accepted_without_
     PlanRow.objects.filter(pk=deal["A"].pk).update(accepted_at=accepted_at, turn=None)
 
     step = web.get(page_of(deal["A"])).context["next"]
-    assert step.title == "Tell which option the client accepted"
+    assert step.title == "Record which option the client accepted"
     web.post(mark, {"stage": "accepted", "option": "B"})
 
     first = plans_of(deal["A"])["A"]

@@ -88,18 +88,23 @@ def test_verdict_ignores_open_questions_that_are_due_only_at_later_project_stage
     assert rules.check(replace(plan, nodes=nodes)).verdict == "incomplete"
     assert answer.context["verdict"] == "supported"
     assert answer.context["sentence"] == (
-        "Can be built as planned, "
-        "subject to certification of all hardware in the Windows Server Catalog."
+        "The cluster can be built as planned, provided that all hardware is certified in the "
+        "Windows Server Catalog."
     )
     assert answer.context["next"].title.startswith("Send the proposal to ")
-    assert text_of(answer, "Build").startswith("1 open question before the order. ")
+    assert text_of(answer, "Build").startswith(
+        "1 open question must be answered before the order stage."
+    )
 
 
 def test_verdict_and_build_summary_show_same_question_count(hub):
     answer = hub(an_example("half-done-2019"))
 
-    assert "Not enough information yet: 68 open questions." in answer.text
-    assert text_of(answer, "Build").startswith("68 open questions before the proposal. ")
+    verdict = "The plan has 68 open questions, so there is not enough information for a verdict"
+    assert verdict in answer.text
+    assert text_of(answer, "Build").startswith(
+        "68 open questions must be answered before the proposal stage."
+    )
     assert answer.context["next"].title == "Answer 31 questions"
 
 
@@ -109,13 +114,15 @@ def test_overview_summarizes_each_area_of_plan(hub):
     texts = {title: text.replace("\u202f", " ") for title, text, _ in answer.context["places"]}
 
     assert texts == {
-        "Requirements": ("60 VMs, 20% growth. 1 node can fail. Windows Server 2022, production."),
+        "Requirements": (
+            "60 VMs, 20% growth. Tolerates 1 node failure. Windows Server 2022, production."
+        ),
         "Design": (
-            f"6 {TIMES} Dell PowerEdge R660, 4 {TIMES} 25 Gbit/s, 7 networks. "
+            f"6 {TIMES} Dell PowerEdge R660, 4 {TIMES} 25 Gbit/s NICs, 7 networks. "
             "Dell PowerStore 1200T, 4 CSVs, cloud witness."
         ),
-        "Analysis": "1 recommendation. With 1 node down, all VMs run.",
-        "Proposal": "No releases yet.",
+        "Analysis": "1 recommendation. With 1 node down, all VMs can still run.",
+        "Proposal": "Not published yet.",
         "Build": "No PDF yet. Validation: no report yet.",
     }
 
@@ -128,8 +135,8 @@ def test_analysis_summary_omits_node_failure_when_sizes_are_missing(hub, plan):
 def test_analysis_summary_says_whether_vms_fit_with_one_node_down(hub):
     fits, short = (text_of(hub(a_sized_plan(gib)), "Analysis") for gib in (100, 101))
 
-    assert fits.endswith("With 1 node down, all VMs run.")
-    assert short.endswith("With 1 node down, not all VMs can run.")
+    assert fits.endswith("With 1 node down, all VMs can still run.")
+    assert short.endswith("With 1 node down, the cluster cannot run all VMs.")
 
 
 def next_title(web, row):
@@ -187,7 +194,7 @@ def test_only_quick_start_plans_link_to_answers_and_assumptions(hub):
 def test_next_step_of_empty_plan_is_to_add_vms(hub):
     answer = hub(a_plan())
 
-    assert answer.context["next"].title == "Add the virtual machines"
+    assert answer.context["next"].title == "Add virtual machines"
     assert 'class="pic ' not in answer.text
 
 
@@ -237,7 +244,7 @@ def test_overview_offers_every_diagram_as_svg_file(web, hub):
         "Volumes",
         "Memory after node failures",
         "Quorum votes",
-        "Host networking of FHV01 and FHV02",
+        "Host networking: FHV01 and FHV02",
         "Rack R4",
     ]
     for url, _ in files:
@@ -256,7 +263,7 @@ def test_activity_lists_revisions_releases_and_visible_comments(sign_in, team, a
         page = sign_in(visitor).get(reverse("plan", args=[row.code]))
         return [(each.title, each.text) for each in page.context["events"]]
 
-    release, revision = ("Release 1", "For approval"), ("Revision 1", "Created")
+    release, revision = ("Version 1", "For approval"), ("Revision 1", "Created")
     which, who = ("Comment on Nodes", "Which rack?"), ("Comment on Nodes", "Who orders?")
     assert events(alice) == [release, which, who, revision]
     assert events(mallory) == [release, which, revision]
@@ -323,22 +330,22 @@ def test_memory_chart_shows_bars_for_all_nodes_up_and_one_down():
     up, down = bars(a_sized_plan(50))
 
     assert (up.label, down.label) == ("All nodes up", "1 node down")
-    assert plain(up.text) == "50 GiB needed of 200 GiB: 150 GiB free"
-    assert plain(down.text) == "50 GiB needed of 100 GiB: 50 GiB free"
+    assert plain(up.text) == "50 GiB required, 200 GiB usable (150 GiB free)"
+    assert plain(down.text) == "50 GiB required, 100 GiB usable (50 GiB free)"
     assert (up.supply, up.used, up.growth, up.over) == ("200.0", "50.0", "0.0", "0.0")
     assert (down.supply, down.used, down.over) == ("100.0", "50.0", "0.0")
 
 
 @pytest.mark.parametrize(
     ("vm_gib", "fits", "label"),
-    [(100, True, "0 GiB free"), (101, False, "1 GiB short")],
+    [(100, True, "(0 GiB free)"), (101, False, "(1 GiB shortfall)")],
 )
 def test_memory_bar_shows_shortfall_only_when_vms_need_more_memory_than_is_available(
     vm_gib, fits, label
 ):
     _, down = bars(a_sized_plan(vm_gib))
 
-    assert (down.fits, plain(down.text).partition(": ")[2]) == (fits, label)
+    assert (down.fits, plain(down.text).partition(" usable ")[2]) == (fits, label)
     assert (down.over == "0.0") is fits
 
 
@@ -376,9 +383,12 @@ def test_frequent_tasks_are_within_two_clicks_of_overview(web, team, alice):
         return urljoin(address, html.unescape(links[0]))
 
     networks, failures, servers, questions = (
-        follow(start, each) for each in ("Networks", "Failures", "Servers", "Questions")
+        follow(start, each) for each in ("Networks", "Failure analysis", "Servers", "Questions")
     )
     assert 'name="networks-0-vlan"' in web.get(networks).text
     assert "Failure of SW-LAN-A" in web.get(follow(failures, "SW-LAN-A")).text
     assert 'name="nodes-0-serial"' in web.get(servers).text
-    assert "Create question link" in web.get(follow(questions, "(?:Send link|Ask .*?)")).text
+    assert (
+        "Create question link"
+        in web.get(follow(questions, "(?:Send link|Ask someone else|Add a custom question)")).text
+    )

@@ -82,7 +82,7 @@ def test_restore_from_file_does_not_overwrite_concurrent_save(row, alice, bob, w
 
     answer = web.post(address(row), {"version": 1, "held": shown.context["held"]})
 
-    assert "Bob has since saved revision 2." in answer.text
+    assert "Bob saved revision 2 after you opened this page." in answer.text
     assert "Meanwhile" in answer.text
     row.refresh_from_db()
     assert row.version == 2
@@ -97,8 +97,8 @@ def test_restore_with_forged_preview_data_returns_400(row, web):
     ("data", "message"),
     [
         (b"%PDF-1.7\nnothing", "The PDF is damaged and cannot be read."),
-        (b'{"format": "cluster-plan/1", "nodes": 3}', "in the file"),
-        (b"\xff\xfe\x00", "This is not a plan."),
+        (b'{"format": "cluster-plan/1", "nodes": 3}', "not restored because the file contains"),
+        (b"\xff\xfe\x00", "This file is not a plan."),
         (b"", "The submitted file is empty."),
     ],
     ids=["damaged", "faulty", "garbage", "empty"],

@@ -106,7 +106,7 @@ def test_inactive_share_links_all_show_same_404_page_that_names_link_creator(
     old = answers["ended"]
     assert {why: each == old for why, each in answers.items()} == dict.fromkeys(answers, True)
     assert (old[0], alive) == (404, 200)
-    assert b"Ask Alice for a new one" in old[2]
+    assert b"Ask Alice for a new link" in old[2]
     assert b"Harbour" not in old[2]
     assert dead(client, at_left) == unknown  # the plan is gone
     assert b"Alice" not in unknown[2]
@@ -158,7 +158,7 @@ def test_link_to_superseded_release_shows_notice(client, share, row, alice):
     release_plan(row=row, by=alice, status="construction")
     after = client.get(address).text
 
-    assert "Release 1, for implementation" in before
+    assert "Version 1, for implementation" in before
     assert ("was superseded" in before, "was superseded" in after) == (False, True)
     delete_plans(rows=[row])
     assert client.get(address).status_code == 404
@@ -173,7 +173,7 @@ def test_shared_release_shows_notice_when_rule_pack_was_updated_after_release(
     monkeypatch.setattr(rules, "pack_version", lambda: "newer")
     after = client.get(address).text
 
-    assert ["use newer rules" in each for each in (before, after)] == [False, True]
+    assert ["are based on newer rules" in each for each in (before, after)] == [False, True]
 
 
 @pytest.mark.parametrize("shows", ["design", "findings", "all"])
@@ -187,7 +187,7 @@ def test_share_link_content_setting_controls_whether_visitor_gets_findings_and_p
     page = client.get(f"/s/{token}/").text
     client.post(f"/s/{token}/make")
 
-    assert ("What to do:" in page) is (shows != "design")
+    assert ("Remediation:" in page) is (shows != "design")
     assert ("Create PDF" in page) is (shows == "all")
     assert Export.objects.count() == (1 if shows == "all" else 0)
 
@@ -241,7 +241,7 @@ def test_too_many_wrong_passwords_lock_link_temporarily(client, share, caplog):
     answer = client.post(address, {"password": PASSWORD})
 
     assert "Try again in 15 minutes" in answer.text
-    refused = f"Password of link {link.pk} refused from 127.0.0.1"
+    refused = f"Password for link {link.pk} refused from 127.0.0.1"
     assert caplog.messages.count(refused) == sharing.WRONG_TRIES + 1
     ShareLink.objects.update(tried_at=timezone.now() - sharing.WAIT)
     assert client.post(address, {"password": PASSWORD}).status_code == 302
@@ -377,7 +377,7 @@ def test_share_link_of_former_member_is_suspended_until_another_member_takes_it_
 
     assert client.get(address).status_code == 404
     web = sign_in(bob)
-    assert "Suspended:" in web.get(f"/plans/{row.code}/access/").text
+    assert "Suspended." in web.get(f"/plans/{row.code}/access/").text
     web.post(f"/plans/{row.code}/access/links/{link.pk}/keep/")
 
     assert client.get(address).status_code == 200
@@ -408,7 +408,7 @@ def test_revoked_link_cannot_be_extended(client, sign_in, share, row, alice):
 
     page = sign_in(alice).post(f"/plans/{row.code}/access/links/{link.pk}/extend/", follow=True)
 
-    assert "was revoked. Create a new one." in page.text
+    assert "has been revoked and cannot be extended. Create a new link instead." in page.text
     assert client.get(address).status_code == 404
 
 
@@ -433,7 +433,7 @@ def test_expired_link_cannot_be_extended_when_maximum_number_of_links_is_active(
 
     page = sign_in(alice).post(f"/plans/{row.code}/access/links/{link.pk}/extend/", follow=True)
 
-    assert "Revoke one first" in page.text
+    assert "Revoke a link, then try again" in page.text
     assert ShareLink.objects.open().count() == 1
 
 
@@ -512,7 +512,7 @@ def test_shared_page_headline_names_capacity_risk_even_though_verdict_is_support
     headline = client.get(f"/s/{token}/").text.partition("</ul>")[0]
 
     assert report.verdict == "supported"
-    assert "can be built, but has" in headline
+    assert "can be built, but the design has" in headline
     assert headline.partition("<li>")[2].startswith(f"{short.rule.title}: {short.message}</li>")
     assert 'data-verdict="supported"' not in headline
 
@@ -530,7 +530,7 @@ def test_share_link_form_preselects_released_revision_and_shared_drafts_are_labe
     _, released = share(revision=1)
 
     assert form["shown"].value() == "released"
-    assert "Draft: revision" in draft
-    assert "Draft: revision" in client.get(before).text
-    assert "Draft: revision" not in client.get(released).text
-    assert "Release 1, for implementation" in client.get(released).text
+    assert "is an unpublished draft" in draft
+    assert "is an unpublished draft" in client.get(before).text
+    assert "is an unpublished draft" not in client.get(released).text
+    assert "Version 1, for implementation" in client.get(released).text

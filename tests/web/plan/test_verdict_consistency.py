@@ -64,7 +64,7 @@ def test_share_link_shows_supported_verdict_with_certification_caveat(row, alice
     page = client.get(f"/s/{token}/").text
 
     assert 'data-verdict="supported"' in page
-    assert "subject to certification of all hardware in the Windows Server Catalog." in page
+    assert "provided that all hardware is certified in the Windows Server Catalog." in page
 
 
 @pytest.mark.slow

@@ -68,7 +68,7 @@ def test_plan_list_shows_deal_stage_and_next_step_and_shows_verdict_only_if_it_i
     page = web.get(reverse("plans"))
 
     ((group, number, lines),) = page.context["groups"]
-    assert (group, number) == ("Your turn", 2)
+    assert (group, number) == ("Action required", 2)
     steps = [(each.row.title, each.deal.title, each.step) for each in lines]
     assert steps == [
         (broken.title, "Draft", "Resolve 16 findings"),
@@ -86,8 +86,8 @@ def test_guest_sees_neither_deal_stage_nor_price(web, sign_in, stored, mallory, 
     page = sign_in(mallory).get(reverse("plans"))
 
     ((group, _, (line,)),) = page.context["groups"]
-    assert (group, line.deal, line.price) == ("Others\u2019 turn", None, "")
-    assert "without VAT" not in page.text
+    assert (group, line.deal, line.price) == ("Waiting on others", None, "")
+    assert "excluding VAT" not in page.text
     assert 'class="track"' not in sign_in(mallory).get(url("plan", row)).text
 
 
@@ -211,10 +211,14 @@ def test_json_download_and_upload_round_trips_plan(web, team, stored, name):
     ("data", "name", "said"),
     [
         (b"", "plan.json", "empty"),
-        (b"not json", "plan.json", "This is not a plan."),
-        (b"\xff\xfe", "plan.json", "The file is not UTF-8 text"),
+        (b"not json", "plan.json", "This file is not a plan."),
+        (b"\xff\xfe", "plan.json", "The file is not valid UTF-8 text"),
         (b"%PDF-1.7 broken", "plan.pdf", "damaged"),
-        (b'{"format": "cluster-plan/2"}', "plan.json", "a plan says &quot;cluster-plan/1&quot;"),
+        (
+            b'{"format": "cluster-plan/2"}',
+            "plan.json",
+            "“cluster-plan/1” for a plan, but is “cluster-plan/2”",
+        ),
         (b"[" * 50 + b"]" * 50, "plan.json", "levels deep"),
     ],
 )
@@ -234,7 +238,7 @@ def test_plan_file_errors_are_listed_with_json_paths(web, team):
 
     page = text(upload(web, team, json.dumps(document).encode()))
 
-    assert "3 errors in the file" in page
+    assert "the file contains 3 errors" in page
     for place in ("nodes[0].memory_gib", "networks[1].vlan", "colour"):
         assert f"<code>{place}</code>" in page
     assert not PlanRow.objects.exists()
@@ -244,13 +248,13 @@ def test_oversized_plan_file_is_rejected_before_parsing(web, team, monkeypatch):
     monkeypatch.setattr(plan_file, "MAX_BYTES", 10)
 
     assert "larger than" in text(upload(web, team, b"x" * 11))
-    assert "The file is not JSON" in text(upload(web, team, b"{" * 10))
+    assert "The file is not valid JSON" in text(upload(web, team, b"{" * 10))
 
 
 def test_vm_list_uploaded_as_plan_is_recognized_and_rejected(web, team):
     page = text(upload(web, team, b"Name,vCPUs,Memory GB\nWEB01,2,8\n", "vms.csv"))
 
-    assert "This is a list of 1 VM, not a plan." in page
+    assert "This file is a list of 1 VM, not a plan." in page
     assert not PlanRow.objects.exists()
 
 
@@ -261,7 +265,7 @@ def test_uploading_validation_report_creates_draft_plan_with_notice_about_missin
     row = PlanRow.objects.get()
     assert made.url == url("plan", row)
     assert row.title == (
-        "Compute1, Compute2 and 2 more: draft from the validation report of 2017-11-19"
+        "Compute1, Compute2 and 2 more: draft from validation report dated 2017-11-19"
     )
     assert [node.name for node in snapshot(row).nodes] == [f"Compute{n}" for n in range(1, 5)]
     assert MISSING in web.get(made.url).text
@@ -475,7 +479,7 @@ def test_removing_vm_changed_by_colleague_reports_conflict(web, stored, bob):
 
     answer = web.post(url("plan-item-remove", row, "requirements", "vms", 2), data, follow=True)
 
-    assert "Bob changed this meanwhile." in text(answer)
+    assert "Bob edited the same item in the meantime." in text(answer)
     assert snapshot(PlanRow.objects.get()).vms == theirs.vms
 
 
@@ -500,7 +504,7 @@ def test_findings_page_shows_at_most_100_findings_per_rule(web, team, alice, cou
     answer = web.get(url("plan-findings", row))
 
     (fold,) = [each for each in answer.context["folds"] if each.rule.id == "identity.name-too-long"]
-    assert f"({count} places)" in text(answer)
+    assert f"({count} locations)" in text(answer)
     assert sum(f'id="f-{each.key}"' in text(answer) for each in fold.findings) == shown
 
 
@@ -520,5 +524,5 @@ def test_new_plan_page_lists_typical_examples_first_and_2008_r2_article_examples
 def test_overview_warns_when_windows_server_support_has_ended(web, stored):
     old, new = stored("article-3nic-iscsi"), stored("iscsi-2node-2025")
 
-    assert "support of Windows Server 2008 R2 has ended" in text(web.get(url("plan", old)))
+    assert "support for Windows Server 2008 R2 has ended" in text(web.get(url("plan", old)))
     assert "All components are vendor-supported." in text(web.get(url("plan", new)))

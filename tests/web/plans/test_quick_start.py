@@ -51,7 +51,7 @@ SQL01,8,64,1000,on
 WEB01,2,8,80,on
 OLD01,2,8,80,off
 """
-PREFIX = "Enter a prefix from /8 to /30, such as 10.20.10.0/24"
+PREFIX = "Enter a subnet with a prefix length from /8 to /30, such as 10.20.10.0/24"
 
 
 @pytest.fixture
@@ -169,33 +169,37 @@ def test_values_in_hidden_fields_are_ignored(send, answers):
     ("changes", "field", "said"),
     [
         ({"client": " "}, "client", "Enter a name, such as Contoso"),
-        ({"windows_server": ""}, "windows_server", "Select one, such as Windows Server 2025"),
+        ({"windows_server": ""}, "windows_server", "Select an option, such as Windows Server 2025"),
         ({"environment": None}, "environment", "Select “Production” or “Lab”"),
-        ({"nodes": "three"}, "nodes", "Enter 2 to 64, such as 3"),
-        ({"nodes": "1"}, "nodes", "Enter 2 to 64, such as 3"),
-        ({"nics": ""}, "nics", "Enter 1 to 16, such as 4"),
-        ({"nics": "1"}, "nics", "Enter 2 to 16 ports for each node."),
-        ({"nics_2": "2"}, "speed_2", "Select one, such as 1 Gbit/s"),
-        ({"speed_2": "25"}, "nics_2", "Enter 1 to 16, such as 4"),
-        ({"servers": "known"}, "server", "Enter the model, or select “Choose for me”"),
+        ({"nodes": "three"}, "nodes", "Enter a value from 2 to 64, such as 3"),
+        ({"nodes": "1"}, "nodes", "Enter a value from 2 to 64, such as 3"),
+        ({"nics": ""}, "nics", "Enter a value from 1 to 16, such as 4"),
+        ({"nics": "1"}, "nics", "Enter 2 to 16 NIC ports per node."),
+        ({"nics_2": "2"}, "speed_2", "Select an option, such as 1 Gbit/s"),
+        ({"speed_2": "25"}, "nics_2", "Enter a value from 1 to 16, such as 4"),
+        ({"servers": "known"}, "server", "Enter the server model, or select “Recommend servers”"),
         (
             {"servers": "known", "processors": "Xeon"},
             "processors",
-            "Enter processors and cores, such as 2 \u00d7 16 cores, Xeon Gold 6526Y",
+            "Enter the number of processors and cores, such as 2 \u00d7 16 cores, Xeon Gold 6526Y",
         ),
-        ({"capacity": "0"}, "capacity", "Enter 0.1 to 10,000 TB, such as 40"),
-        ({"capacity": "1,500"}, "capacity", "1,500 may be 1500 or 1.5: enter one of these"),
-        ({"small_memory_gib": ""}, "small_memory_gib", "Enter 1 to 245,760 GiB, such as 8"),
-        ({"large_count": "2"}, "large_vcpus", "Enter 1 to 2,048, such as 8"),
-        (ROW, "small_count", "Enter at least one row, or import a file"),
+        ({"capacity": "0"}, "capacity", "Enter a value from 0.1 to 10,000 TB, such as 40"),
+        ({"capacity": "1,500"}, "capacity", (
+"1,500 could mean 1500 or 1.5. Enter the value that you intended"
+)),
+        ({"small_memory_gib": ""}, "small_memory_gib", (
+"Enter a value from 1 to 245,760 GiB, such as 8"
+)),
+        ({"large_count": "2"}, "large_vcpus", "Enter a value from 1 to 2,048, such as 8"),
+        (ROW, "small_count", "Fill in at least one row, or import an inventory file"),
         ({"subnet": "10.20.10.0/33"}, "subnet", PREFIX),
         ({"gateway": "fw01"}, "gateway", "Enter an IP address, such as 10.20.10.1"),
-        ({"vlan": "4095"}, "vlan", "Enter 0 to 4,094, such as 10"),
+        ({"vlan": "4095"}, "vlan", "Enter a value from 0 to 4,094, such as 10"),
         ({"domain": "CONTOSO"}, "domain", "Enter the full DNS name, such as corp.contoso.com"),
         (
             {"dns_servers": "dc01"},
             "dns_servers",
-            "Enter IP addresses with commas between, such as 10.20.4.11, 10.20.4.12",
+            "Enter IP addresses separated by commas, such as 10.20.4.11, 10.20.4.12",
         ),
     ],
 )  # fmt: skip
@@ -254,7 +258,9 @@ def test_quick_start_imports_powered_on_vms_from_file(send, web):
     plan = snapshot(PlanRow.objects.get())
     assert {vm.name for vm in plan.vms} == {"SQL01", "WEB01"}
     told = web.get(page.url).text
-    assert "2 VMs imported from vms.csv. 1 row left out: powered off, or no VM." in told
+    assert (
+        "2 VMs from vms.csv. Skipped 1 row for powered-off VMs or items that are not VMs." in told
+    )
 
 
 @pytest.mark.slow
@@ -263,13 +269,13 @@ def test_unreadable_vm_memory_is_imported_as_unset_and_reported(send, web):
 
     vms = {vm.name: vm.memory_gib for vm in snapshot(PlanRow.objects.get()).vms}
     assert vms == {"SQL01": None, "WEB01": 8}
-    assert "memory of SQL01 (&quot;lots&quot; in the file)" in web.get(page.url).text
+    assert "memory for SQL01 (&quot;lots&quot; in the file)" in web.get(page.url).text
 
 
 @pytest.mark.slow
 def test_uploaded_vm_file_survives_errors_in_other_fields(send):
     page = send(**ROW, export=a_file(), nodes="")
-    assert "Use the 2 VMs from vms.csv" in page.text
+    assert "Use 2 VMs from vms.csv" in page.text
 
     send(**ROW, held=page.context["form"].imported.as_text(), use_held="on")
 
@@ -290,9 +296,12 @@ def test_previously_uploaded_vm_file_is_ignored_when_unchecked(send, answers):
     ("changes", "said"),
     [
         ({"export": a_file(b"")}, "empty"),
-        ({"export": a_file(b"no list of anything")}, "No VM table found"),
-        ({"export": a_file(EXPORT.replace(b",on", b",off"))}, "no VM that is powered on"),
-        ({"held": "made up", "use_held": "on"}, "Choose the file again"),
+        ({"export": a_file(b"no list of anything")}, "No list of VMs was found"),
+        (
+            {"export": a_file(EXPORT.replace(b",on", b",off"))},
+            "does not contain any powered-on VMs",
+        ),
+        ({"held": "made up", "use_held": "on"}, "Select the file again"),
     ],
 )
 def test_invalid_vm_file_shows_field_error(send, changes, said):
@@ -305,7 +314,7 @@ def test_invalid_vm_file_shows_field_error(send, changes, said):
 def test_vm_rows_combined_with_vm_file_are_rejected(send):
     (told,) = errors(send(export=a_file()))["export"]
 
-    assert "clear the rows, or untick the file" in told
+    assert "Remove the table entries, or clear the checkbox next to the file" in told
 
 
 @pytest.mark.slow
@@ -351,7 +360,7 @@ def test_viewer_sees_read_only_notice_instead_of_quick_start_form(web, alice):
     page = web.get(reverse("plan-quick-start"))
 
     assert '<form class="ask"' not in page.text
-    assert "You have read-only access in your teams." in page.text
+    assert "You have read-only access in all of your teams." in page.text
 
 
 def test_plan_list_redirects_to_quick_start_when_user_has_no_plans(web, team, alice):

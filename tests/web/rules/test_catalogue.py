@@ -144,7 +144,7 @@ def test_rule_page_example_shows_failing_value_and_finding(client, db):
 
     (difference,) = example.differences
     assert (difference.before, difference.after, difference.places) == ("No", "Yes", ("iSCSI",))
-    assert example.messages == ("Hosts register their private addresses on iSCSI in DNS.",)
+    assert example.messages == ("DNS registration is enabled for the private iSCSI network.",)
 
 
 def test_catalog_filters_rules_by_origin(client, db):
