@@ -92,7 +92,7 @@ def test_switches_and_arrays_appear_at_their_rack_units():
     found = [(units_text(place), place.device.name) for (place,) in rack.shelves]
     assert found == [("U42", "SW1"), ("U10", "HV01"), ("U1 to U4", "SAN01")]
     (picture,) = rack_diagrams(furnished())
-    assert "no unit" not in [label.text for label in picture.labels]
+    assert "no position" not in [label.text for label in picture.labels]
 
 
 def test_each_power_feed_carries_full_load_of_its_devices():
@@ -111,8 +111,8 @@ def test_unset_power_draw_is_reported_as_unknown():
     (picture,) = rack_diagrams(plan)
     assert [label.text for label in picture.labels][1:4] == [
         "Power: 500 W + 1 device unknown",
-        "500 W + 1 unknown on feed A alone",
-        "400 W + 1 unknown on feed B alone",
+        "Single-feed load: 500 W + 1 unknown on feed A",
+        "Single-feed load: 400 W + 1 unknown on feed B",
     ]
 
 
@@ -204,7 +204,7 @@ def test_empty_rack_units_are_collapsed_and_labeled():
     far = picture_of(node("A", 40), node("B", 9))
 
     texts = [label.text for label in far.labels]
-    assert texts == ["Rack R1", "A", "U40", "no node of this plan", "B", "U9"]
+    assert texts == ["Rack R1", "A", "U40", "not used by this plan", "B", "U9"]
     assert far.height == near.height + 18
 
 
@@ -244,5 +244,5 @@ def test_rack_description_lists_each_rack_from_top():
     picture = picture_of(node("A", 4, 2, site="North"), node("B", 8))
 
     assert picture.description == (
-        "Rack R1, North, from the top: U4 to U5 A. Rack R1, from the top: U8 B."
+        "Rack R1, North, from top to bottom: U4 to U5 A. Rack R1, from top to bottom: U8 B."
     )

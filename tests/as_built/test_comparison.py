@@ -137,25 +137,25 @@ def evicted(report):
 
 CHANGES = {
     without_witness: ("no quorum witness", None),
-    without_vote: ("no vote", "risk"),
+    without_vote: ("no quorum vote", "risk"),
     half_of_the_memory: ("of memory", "risk"),
     without_mpio: ("MPIO", None),
     small_frames: ("MTU", "risk"),
     lost_session: ("no iSCSI session", "risk"),
-    no_link: ("no link", "risk"),
+    no_link: ("is disconnected", "risk"),
     missing_nic: ("is missing", None),
-    missing_switch: ("no virtual switch", "risk"),
+    missing_switch: ("virtual switch VM switch is missing", "risk"),
     more_processors: ("vCPUs", "advice"),
     local_disk: ("drive D:", "unsupported"),
     not_clustered: ("not highly available", "risk"),
     other_vlan: ("VLAN 999", None),
     closed_network: ("Cluster use", None),
-    new_vm: ("TEST01 is not in the plan", "advice"),
-    new_volume: ("CSV99 is not in the plan", "advice"),
-    other_server: ("another server: serial number ANOTHER", "advice"),
-    unlike_updates: ("different updates", "risk"),
+    new_vm: ("TEST01 was found on the cluster but is not in the plan", "advice"),
+    new_volume: ("CSV99 was found on the cluster but is not in the plan", "advice"),
+    other_server: ("a different server than planned (serial number ANOTHER)", "advice"),
+    unlike_updates: ("different update levels", "risk"),
     balanced: ("Balanced", None),
-    evicted: ("no node", "risk"),
+    evicted: ("node HAM-HV04 was not found", "risk"),
 }
 
 
@@ -176,10 +176,10 @@ def test_manual_cluster_change_is_reported_as_deviation(change):
     ("planned", "found", "texts"),
     [
         (None, (3, 50), []),
-        (None, (4, 50), ["Priority of SMB (DCB) is 4. Planned: 3"]),
+        (None, (4, 50), ["“SMB priority (DCB)” is set to 4. Planned: 3"]),
         (4, (4, 50), []),
-        (4, (3, 50), ["Priority of SMB (DCB) is 3. Planned: 4"]),
-        (None, (3, 60), ["Bandwidth of SMB (DCB) is 60%. Planned: 50"]),
+        (4, (3, 50), ["“SMB priority (DCB)” is set to 3. Planned: 4"]),
+        (None, (3, 60), ["“SMB bandwidth (DCB)” is set to 60%. Planned: 50"]),
     ],
 )
 def test_dcb_settings_are_compared_with_planned_or_default_values(planned, found, texts):
@@ -255,7 +255,7 @@ def test_unreachable_node_is_reported_as_not_responding_instead_of_as_deviation(
     result = compare(plan, report)
     assert result.deviations == ()
     assert [each.text for each in result.not_read] == [
-        f"{name} did not answer: The client cannot connect."
+        f"{name} did not respond: The client cannot connect."
     ]
 
 
@@ -294,7 +294,7 @@ def test_renamed_vm_is_reported_as_single_rename():
     text = report_bytes(plan).decode().replace(f'"{name}"', '"RENAMED"')
     read = read_cluster_report(text.encode())
     found = compare_with_cluster(plan, read).deviations
-    assert [each.text for each in found] == [f"{name} is now called RENAMED."]
+    assert [each.text for each in found] == [f"{name} has been renamed to RENAMED."]
     taken = take_over(plan, read, found[0].values)
     assert taken.vms[0].name == "RENAMED"
 
@@ -309,7 +309,7 @@ def test_second_cluster_report_marks_deviations_as_new_or_resolved_since_first_r
     before = with_history(compare(plan, first), None)
     after = with_history(compare(plan, second), before)
     assert {each.text: after.is_new(each) for each in after.deviations} == {
-        f"{plan.nodes[0].nics[0].name} of {plan.nodes[0].name} has no link.": True,
+        f"{plan.nodes[0].nics[0].name} on {plan.nodes[0].name} is disconnected.": True,
         next(each.text for each in after.deviations if "vCPUs" in each.text): False,
     }
     assert [each.text for each in after.solved] == ["The cluster has no quorum witness."]

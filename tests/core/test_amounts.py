@@ -76,7 +76,10 @@ def test_single_separator_before_three_digits_is_ambiguous(text):
 
 
 def test_ambiguity_error_suggests_unambiguous_alternatives():
-    with pytest.raises(AmbiguousError, match=r"^may be 2125 GB or 2\.1250 GB: enter one of these$"):
+    with pytest.raises(
+        AmbiguousError,
+        match=r"^could mean 2125 GB or 2\.1250 GB\. Enter the value that you intended$",
+    ):
         MEMORY.one("2,125 GB")
 
 
@@ -120,11 +123,11 @@ def test_amount_parser_converts_units_and_uses_field_limits_to_resolve_ambiguity
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("lots", "has to be a number of 0 or more, such as 1024 or 1.5"),
-        ("-8", "has to be a number of 0 or more, such as 1024 or 1.5"),
-        ("1.2.3", "has to be a number of 0 or more, such as 1024 or 1.5"),
-        ("8 GHz", "is in GHz, not in GiB"),
-        ("100000", "is more than 65,536 GiB"),
+        ("lots", "must be a number that is 0 or greater, such as 1024 or 1.5"),
+        ("-8", "must be a number that is 0 or greater, such as 1024 or 1.5"),
+        ("1.2.3", "must be a number that is 0 or greater, such as 1024 or 1.5"),
+        ("8 GHz", "must be in GiB, not GHz"),
+        ("100000", "must not exceed 65,536 GiB"),
     ],
 )
 def test_invalid_disk_size_is_rejected_with_reason(text, message):
@@ -172,12 +175,12 @@ def test_error_for_ambiguous_disk_sizes_names_likely_interpretation_if_there_is_
 
 @pytest.mark.parametrize("text", ["2 disks: 60, 100", "TB 2", "160 (60+100)", "60-100"])
 def test_disk_text_with_numbers_that_may_not_be_sizes_is_rejected(text):
-    with pytest.raises(ValueError, match=r"has to be a number|is in "):
+    with pytest.raises(ValueError, match=r"must be a number|must be in "):
         DISKS.several(text)
 
 
 def test_disk_cell_100_comma_200_is_ambiguous_in_column_that_uses_decimal_commas():
-    with pytest.raises(AmbiguousError, match=r"may be 100\.2 or 100; 200"):
+    with pytest.raises(AmbiguousError, match=r"could mean 100\.2 or 100; 200"):
         DISKS.fit_to_column(["80,5"], several=True).several("100,200")
 
 
@@ -209,7 +212,7 @@ def test_large_unitless_speeds_are_read_as_mbit_or_bit():
 
 
 def test_mixing_sizes_with_and_without_unit_is_rejected():
-    with pytest.raises(ValueError, match="write one beside each"):
+    with pytest.raises(ValueError, match="Add a unit to each"):
         DISKS.several("1 + 2 TB")
 
 

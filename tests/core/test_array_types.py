@@ -85,7 +85,7 @@ def test_single_array_uses_storage_type_of_plan():
 
     assert plan.type_of(plan.storage.arrays[0]) == "iscsi"
     assert [each.message for each in wrong_kind_of_switch(plan)] == [
-        "P1 of SAN01 is an iSCSI port but is connected to FC, a Fibre Channel switch."
+        "P1 on SAN01 is an iSCSI port, but it is connected to FC, which is a Fibre Channel switch."
     ]
 
 

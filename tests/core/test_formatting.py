@@ -8,7 +8,7 @@ from planner.core.formatting import gib_to_tb, sum_text
     [
         ((), ""),
         ((4000, 500, 4000), "2 x 4,000 + 500"),
-        ((6, 5, 4, 3, 2, 1), "6 + 5 + 4 + 3 + 3 of others"),
+        ((6, 5, 4, 3, 2, 1), "6 + 5 + 4 + 3 + 3 for the rest"),
     ],
 )
 def test_formatted_sum_shows_repeated_values_as_multiplication(values, expected):

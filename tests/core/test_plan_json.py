@@ -66,56 +66,64 @@ def test_minimal_document_gets_every_default():
 @pytest.mark.parametrize(
     ("document", "expected"),
     [
-        (b"\xff\xfe", ["The file is not UTF-8 text (byte 1)."]),
-        ("nope", ["The file is not JSON: Expecting value at line 1, column 1."]),
-        ("[1]", ["The file is JSON, but not an object; a plan is one object."]),
-        ("[" * 10_000, ["The file nests 10000 levels deep; a plan nests fewer than 40."]),
-        ("{}", ['format: is missing or not text; a plan says "cluster-plan/1".']),
+        (b"\xff\xfe", ["The file is not valid UTF-8 text (error at byte 1)."]),
+        ("nope", ["The file is not valid JSON: Expecting value at line 1, column 1."]),
+        ("[1]", ["The file is valid JSON, but a plan must be a single JSON object."]),
+        (
+            "[" * 10_000,
+            [
+                (
+                    "The JSON in this file is nested 10000 levels deep, but the limit for a plan "
+                    "is 40 levels."
+                )
+            ],
+        ),
+        ("{}", ["format: must be “cluster-plan/1” for a plan, but is missing or is not a string."]),
         (
             {**MINIMAL, "format": "cluster-plan/9"},
-            ['format: says "cluster-plan/9"; a plan says "cluster-plan/1".'],
+            ["format: must be “cluster-plan/1” for a plan, but is “cluster-plan/9”."],
         ),
-        ('{"title": NaN}', ["The file holds NaN, which is not a number of JSON."]),
+        ('{"title": NaN}', ["The file contains NaN, which is not a valid JSON number."]),
         (
             '{"format": "cluster-plan/1", "format": "cluster-plan/1"}',
-            ['format: The key "format" stands twice in one object.'],
+            ["format: The key “format” appears more than once in the same object."],
         ),
-        ({**MINIMAL, "colour": 1}, ["colour: is not a key of the format"]),
-        ({**MINIMAL, "node": []}, ["node: is not a key of the format: did you mean nodes?"]),
-        ({**MINIMAL, "title": "x" * 201}, ["title: has to be at most 200 characters"]),
-        ({**MINIMAL, "title": 5}, ["title: has to be text"]),
-        ({**MINIMAL, "title": "a\x00b"}, ["title: holds a NUL character"]),
+        ({**MINIMAL, "colour": 1}, ["colour: is not a recognized key"]),
+        ({**MINIMAL, "node": []}, ["node: is not a recognized key (did you mean “nodes”?)"]),
+        ({**MINIMAL, "title": "x" * 201}, ["title: must be no longer than 200 characters"]),
+        ({**MINIMAL, "title": 5}, ["title: must be a string"]),
+        ({**MINIMAL, "title": "a\x00b"}, ["title: must not contain a NUL character"]),
         (
             {**MINIMAL, "nodes": [{"name": "A", "memory_gib": 2**53 + 2}]},
-            ["nodes[0].memory_gib: is a number larger than any plan needs"],
+            ["nodes[0].memory_gib: contains a number that is too large"],
         ),
         (
             {**MINIMAL, "nodes": [{"name": "A", "memory_gib": -1, "numa_nodes": 1.5}]},
             [
-                "nodes[0].memory_gib: has to be 0 or more",
-                "nodes[0].numa_nodes: has to be a whole number",
+                "nodes[0].memory_gib: must be at least 0",
+                "nodes[0].numa_nodes: must be a whole number",
             ],
         ),
         (
             {**MINIMAL, "nodes": [{"x64": True}]},
-            ["nodes[0].name: is required and missing", "nodes[0].x64: is not a key of the format"],
+            ["nodes[0].name: is required", "nodes[0].x64: is not a recognized key"],
         ),
-        ({**MINIMAL, "processor": None}, ["processor: is not a key of the format"]),
-        ({**MINIMAL, "host": None}, ["host: has to be an object"]),
+        ({**MINIMAL, "processor": None}, ["processor: is not a recognized key"]),
+        ({**MINIMAL, "host": None}, ["host: must be an object"]),
         (
             {**MINIMAL, "networks": [{"name": "A", "subnet": "10.0.0.1/24", "gateway": "10.0.0"}]},
             [
-                "networks[0].subnet: has host bits set; enter 10.0.0.0/24",
-                "networks[0].gateway: is not an IPv4 or IPv6 address",
+                "networks[0].subnet: has host bits set. Enter 10.0.0.0/24 instead",
+                "networks[0].gateway: is not a valid IPv4 or IPv6 address",
             ],
         ),
         (
             {**MINIMAL, "sites": [{"name": "Berlin"}, {"name": "BERLIN"}]},
-            ['sites[1]: has the same name "BERLIN" as item 1 of this list'],
+            ["sites[1]: has the same name (“BERLIN”) as item 1 in this list"],
         ),
         (
             {**MINIMAL, "nodes": [{"name": "A", "site": "Nowhere"}]},
-            ['nodes[0].site: refers to "Nowhere", but there is no site with this name'],
+            ["nodes[0].site: refers to “Nowhere”, but there is no site with that name"],
         ),
         (
             {**MINIMAL, "accepted": [{"rule": "a", "subject": "b", "on": "2026-02-30"}]},
@@ -130,7 +138,7 @@ def test_invalid_document_reports_errors_with_field_paths(document, expected):
 
 def test_oversized_document_is_rejected_before_parsing():
     assert errors_of(b" " * (plan_json.MAX_BYTES + 1)) == [
-        "The file is larger than 20 MiB; no plan is."
+        "The file exceeds the 20 MiB size limit for a plan."
     ]
 
 
@@ -269,5 +277,5 @@ def test_top_level_schema_key_is_accepted_and_dropped():
 
 def test_schema_key_in_nested_object_is_rejected():
     assert errors_of({**MINIMAL, "client": {"$schema": "x"}}) == [
-        "client.$schema: is not a key of the format"
+        "client.$schema: is not a recognized key"
     ]

@@ -48,7 +48,7 @@ def test_normalization_preserves_visible_differences(text):
 
 @pytest.mark.parametrize("sign", ["\0", "\x07", "\x1b", "\x92", "\u202e", "\u202d"], ids=ascii)
 def test_control_characters_are_rejected_with_their_position(sign):
-    with pytest.raises(ValueError, match='character after "Fabri"; enter it again without it'):
+    with pytest.raises(ValueError, match=r"character after “Fabri”\. Retype the text to remove"):
         normalize_text(f"Fabri{sign}kam")
 
     assert one_line(f"Fabri{sign}kam") == "Fabri kam"

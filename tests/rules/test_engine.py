@@ -382,12 +382,23 @@ def test_version_dependent_finding_names_node_with_older_windows():
 @pytest.mark.parametrize("name", ["half-done-2019", "s2d-4node-2022"])
 def test_unknown_project_stage_raises_error_listing_valid_stages(name):
     """The stage is validated even if the plan has no open questions."""
-    with pytest.raises(ValueError, match='"propsal": use proposal or order or build or handover'):
+    message = (
+        r"“propsal” is not a valid choice\. "
+        "Use one of the following: proposal, order, build, handover"
+    )
+    with pytest.raises(ValueError, match=message):
         check(example(name), stage="propsal")
 
 
-@pytest.mark.parametrize("day", ["1.2.2026", "20260201", "2026-02-30"])
-def test_check_rejects_invalid_or_non_iso_date(day):
+@pytest.mark.parametrize(
+    ("day", "reason"),
+    [
+        ("1.2.2026", "must be a date in YYYY-MM-DD format"),
+        ("20260201", "must be a date in YYYY-MM-DD format"),
+        ("2026-02-30", "is not a valid date"),
+    ],
+)
+def test_check_rejects_invalid_or_non_iso_date(day, reason):
     """Dates are compared as strings, so only the form YYYY-MM-DD is safe."""
-    with pytest.raises(ValueError, match=f'today: "{day}" is not a'):
+    with pytest.raises(ValueError, match=f'today: "{day}" {reason}'):
         check(example("half-done-2019"), today=day)

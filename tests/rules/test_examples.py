@@ -154,15 +154,17 @@ COMPLETE = {"fails": {"teams/VMs/kind": "set"}, "finds": ["teams/VMs: Wrong."], 
 def test_example_with_a_missing_key_gets_an_error_that_names_it(missing):
     content = {key: value for key, value in COMPLETE.items() if key != missing}
 
-    with pytest.raises(InvalidExampleError, match=f'in teams.json lacks the key "{missing}"'):
+    with pytest.raises(InvalidExampleError, match=f'in teams.json is missing the key "{missing}"'):
         read_example("teams.set-before-2016", content)
 
 
 def test_example_with_a_misspelled_key_gets_an_error_that_names_it():
-    with pytest.raises(InvalidExampleError, match='has the key "form"'):
+    with pytest.raises(InvalidExampleError, match='contains the unknown key "form"'):
         read_example("teams.set-before-2016", {"form": "shared-sas-2012", **COMPLETE})
 
 
 def test_example_of_an_unknown_rule_gets_an_error_that_names_the_rule():
-    with pytest.raises(InvalidExampleError, match=r"teams\.nope in teams\.json belongs to no rule"):
+    with pytest.raises(
+        InvalidExampleError, match=r"teams\.nope in teams\.json does not match any rule"
+    ):
         read_example("teams.nope", COMPLETE)

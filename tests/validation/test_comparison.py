@@ -112,20 +112,33 @@ PLAN = a_plan(a_node("HV01"), a_node("HV02"))
     [
         (machines("HV01", "hv02"), ()),
         (machines("HV01", "HV02", build="17784"), ()),
-        ((), ("The report does not name the tested nodes.",)),
+        ((), ("The report does not list the tested nodes.",)),
         (
             machines("X1", "X2"),
-            ("The report is for other nodes: it has X1 and X2, the plan has HV01 and HV02.",),
+            (
+                (
+                    "The report is for different nodes. It lists X1 and X2, but the plan contains "
+                    "HV01 and HV02."
+                ),
+            ),
         ),
-        (machines("HV01"), ("Not tested: HV02. Validate all nodes together.",)),
-        (machines("HV01", "HV02", "HV03"), ("Tested, but not in the plan: HV03.",)),
+        (machines("HV01"), ("The report does not include HV02. Validate all nodes together.",)),
+        (
+            machines("HV01", "HV02", "HV03"),
+            ("The report includes HV03, which is not in the plan.",),
+        ),
         (
             machines("HV01", "HV02", build="20348"),
-            ("Windows Server 2022 runs on HV01 and HV02; the plan says Windows Server 2019.",),
+            (
+                (
+                    "The report shows Windows Server 2022 on HV01 and HV02, but the plan "
+                    "specifies Windows Server 2019."
+                ),
+            ),
         ),
         (
             [*machines("HV01"), *machines("HV02", state="Unreachable")],
-            ("Not every node is validated in this report: HV02.",),
+            ("The report does not show HV02 as validated.",),
         ),
     ],
     ids=["ours", "unknown build", "none", "others", "one missing", "one more", "newer", "state"],

@@ -106,7 +106,7 @@ def adapter(name, description="Intel(R) Ethernet 10G X710", dns="", **more):
 def test_report_with_only_node_names_yields_valid_draft():
     plan = plan_from_validation_report(report())
 
-    assert plan.title == "HV01 and HV02: draft from the validation report of 2024-11-19"
+    assert plan.title == "HV01 and HV02: draft from validation report dated 2024-11-19"
     assert [node.name for node in plan.nodes] == ["HV01", "HV02"]
     assert (plan.windows_server, plan.edition, plan.installation) == ("2022", "datacenter", None)
     assert plan.networks == plan.vms == plan.storage.volumes == ()
@@ -323,7 +323,7 @@ def test_unusable_report_is_refused_with_specific_message(data, message):
 
 
 def test_not_a_report_error_with_reason_is_raised_when_parser_subprocess_rejects_file():
-    with pytest.raises(NotAReportError, match="does not name the tested nodes"):
+    with pytest.raises(NotAReportError, match="does not list the tested nodes"):
         plan_from_validation_report(XML.encode())
 
 

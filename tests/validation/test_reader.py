@@ -285,7 +285,7 @@ def test_deeply_nested_mime_archive_is_refused():
         f"Content-Type: multipart/mixed; boundary=b{n}\r\n\r\n--b{n}\r\n" for n in range(1500)
     )
 
-    with pytest.raises(sandbox.Refusal, match="is not a validation report"):
+    with pytest.raises(sandbox.Refusal, match="is not a Test-Cluster validation report"):
         read(f"MIME-Version: 1.0\r\n{parts}")
 
 
@@ -326,7 +326,9 @@ def test_empty_oversized_or_pdf_file_raises_not_a_report_error(data, message):
 
 
 def test_report_parsing_is_stopped_at_time_limit():
-    with pytest.raises(NotAReportError, match=r"could not be read\. It was stopped after 0\.01 s"):
+    with pytest.raises(
+        NotAReportError, match=r"could not be read\. Processing timed out after 0\.01 seconds"
+    ):
         report_from_file(DATA, limits=sandbox.Limits(seconds=0.01))
 
 

@@ -97,12 +97,12 @@ def test_failover_memory_calculation_assumes_largest_node_fails_and_adds_growth_
         SumLine("HV01: 64, minus 8 for the host", 56),
         SumLine("HV02: 128, minus 8 for the host", 120),
         SumLine("HV03: 64, minus 8 for the host", 56),
-        SumLine("Usable memory of all nodes", 232, total=True),
-        SumLine("minus HV02, down", -120),
+        SumLine("Total usable memory", 232, total=True),
+        SumLine("Minus failed node HV02", -120),
         SumLine("Remaining with 1 node down", 112, total=True),
-        SumLine("VMs that must restart: 6", 90),
-        SumLine("Growth reserve of 10%", 9),
-        SumLine("Needed", 99, total=True),
+        SumLine("VMs that must restart (6)", 90),
+        SumLine("Growth reserve (10%)", 9),
+        SumLine("Required", 99, total=True),
         SumLine("Free", 13, total=True),
     )
     assert found.lost_nodes == ("HV02",)
@@ -170,7 +170,7 @@ def test_memory_calculation_reports_every_missing_value():
     )
     assert (found.supply_all_gib, found.supply_left_gib, found.demand_gib) == (None, None, None)
     assert found.lines[0].label == (
-        "HV01: 64, minus 6.4 for the host, 1 for the CSV cache, an unknown share for the cache "
+        "HV01: 64, minus 6.4 for the host, 1 for the CSV cache, an unknown amount for the cache "
         "drives"
     )
     assert found.lines[1].label == "HV02: memory not set"

@@ -49,10 +49,16 @@ def test_cable_label_drops_separators_of_missing_values(pattern, end, other, exp
 @pytest.mark.parametrize(
     ("pattern", "message"),
     [
-        ("{device} {switch}", r"\{switch\} is no placeholder. Use \{device\}, \{port\}"),
-        ("{device}-{port", "A brace has no partner"),
-        ("{device} > {other}", "would have the same label"),
-        ("", "would have the same label"),
+        (
+            "{device} {switch}",
+            (
+                r"\{switch\} is not a valid placeholder\. "
+                r"Use one of the following: \{device\}, \{port\}"
+            ),
+        ),
+        ("{device}-{port", "The pattern contains an unmatched brace"),
+        ("{device} > {other}", "would give every cable on a device the same label"),
+        ("", "would give every cable on a device the same label"),
     ],
 )
 def test_invalid_label_pattern_raises_explanatory_error(pattern, message):

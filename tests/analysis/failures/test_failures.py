@@ -99,7 +99,7 @@ def test_nodes_in_same_chassis_fail_together(plan, chassis, effect_, left):
 def test_storage_switch_failure_lists_lost_volumes_and_vms():
     failure = simulate_failure(ARTICLE, parse_components(ARTICLE, "switch:sw-sto"))
 
-    assert failure.why == "HV01 and HV02 reach SAN01 only through SW-STO."
+    assert failure.why == "HV01 and HV02 can reach SAN01 only through SW-STO."
     assert failure.volumes_lost == ("Witness", "CSV01", "Validation")
     assert failure.keeps_quorum
     assert len(failure.vms_not_placed) == 12
@@ -109,7 +109,7 @@ def test_storage_switch_failure_lists_lost_volumes_and_vms():
     ("by", "effect", "why"),
     [
         ("storage_replica", "failover", "Storage Replica brings"),
-        ("array", "degraded", "its replica on DX-West does not take over automatically"),
+        ("array", "degraded", "failover to the replica on DX-West is not automatic"),
     ],
 )
 def test_array_loss_fails_over_with_storage_replica_but_not_with_array_replication(by, effect, why):
@@ -158,7 +158,7 @@ def test_port_with_unset_switch_is_assumed_to_fail_when_any_switch_fails():
     failure = simulate_failure(plan, parse_components(plan, "switch:SW1"))
 
     assert failure.effect == "outage"
-    assert failure.why.startswith("The switches of HV01 and HV02 are not set")
+    assert failure.why.startswith("The switch connections for HV01 and HV02 are not set")
     assert failure.rests_on[:2] == (("nodes/HV01", "nics"), ("nodes/HV02", "nics"))
 
 
@@ -171,7 +171,10 @@ def test_vm_too_large_for_any_node_is_reported_but_does_not_worsen_failure_resul
     assert failure.effect == "failover"
 
     assert failure.vms_not_placed == ("TALL",)
-    assert "TALL cannot run even without a failure; the result leaves this out." in failure.assumed
+    assert (
+        "The results exclude TALL, which cannot run even when nothing has failed."
+        in failure.assumed
+    )
 
 
 def test_failure_is_outage_when_no_vm_can_run_at_all():
@@ -180,16 +183,22 @@ def test_failure_is_outage_when_no_vm_can_run_at_all():
     failure = simulate_failure(plan, parse_components(plan, "nic:HV01/Heartbeat"))
 
     assert failure.effect == "outage"
-    assert failure.why == "No VM can run, even without a failure: not enough memory."
+    assert (
+        failure.why
+        == "Even when nothing has failed, no VMs can run because of insufficient memory."
+    )
     assert failure.vms_not_placed == ("TALL",)
 
 
 def test_failure_matrix_gives_reason_for_each_result_even_if_plan_is_incomplete():
     rows = {row.title: row.why for row in failure_matrix(HALF_DONE).rows}
 
-    assert rows["Any node"].startswith("Cannot check whether all VMs fit")
-    assert rows["HV01 or HV02 and one more node"] == "1 of 3 votes remains, and 2 are needed."
-    assert rows["Array SAN"] == "Data is only on SAN."
+    assert rows["Any node"].startswith("The analysis cannot determine whether all VMs fit")
+    assert (
+        rows["HV01 or HV02 and one additional node"]
+        == "Only 1 of 3 votes remains, but quorum requires 2."
+    )
+    assert rows["Array SAN"] == "Data is stored only on SAN."
 
 
 def with_volumes(plan, **values):
@@ -204,7 +213,7 @@ def test_two_way_mirror_volumes_are_lost_with_two_nodes():
 
     assert (failure.effect, len(failure.volumes_lost)) == ("outage", 4)
     assert failure.why.startswith(
-        "Volume01 to Volume04 survive the failure of 1 node at most, and 2"
+        "Volume01 to Volume04 can tolerate the failure of at most 1 node, but 2"
     )
 
 
@@ -224,7 +233,7 @@ def test_node_failure_is_degraded_when_vm_memory_is_not_set():
     failure = simulate_failure(plan, parse_components(plan, "node:HV01"))
 
     assert failure.effect == "degraded"
-    assert "the memory of FS01 is not set" in failure.why
+    assert "the memory value for FS01 is not set" in failure.why
 
 
 def test_hbas_outside_array_fabrics_are_assumed_to_reach_array():
@@ -275,7 +284,10 @@ def test_excessive_vm_count_is_reported_instead_of_simulated():
     failure = simulate_failure(plan, parse_components(plan, "node:HV01"))
 
     assert failure.effect == "degraded"
-    assert failure.why == "The quantity of FS01 is more than any cluster can run."
+    assert (
+        failure.why
+        == "The quantity entered for FS01 exceeds the number of VMs that any cluster can run."
+    )
     assert failure_matrix(plan).singles
 
 
@@ -318,9 +330,15 @@ def test_every_component_round_trips_through_its_string_form():
 @pytest.mark.parametrize(
     ("typed", "said"),
     [
-        ("node:HV9", 'Component "node:HV9" not found. Components of type node: HV01, HV02.'),
-        ("site:East", 'Component "site:East" not found: the plan has no site.'),
-        ("disk:1", 'Unknown component "disk:1"'),
+        (
+            "node:HV9",
+            "Component “node:HV9” was not found. Available components of type “node”: HV01, HV02.",
+        ),
+        (
+            "site:East",
+            "Component “site:East” was not found. The plan has no components of type “site”.",
+        ),
+        ("disk:1", "Unknown component “disk:1”"),
     ],
 )
 def test_unknown_component_raises_descriptive_error(typed, said):
@@ -335,12 +353,12 @@ def test_failure_matrix_groups_alike_failures_and_lists_pairs_worse_than_either_
 
     assert [(row.title, row.loss.effect) for row in found.singles[:2]] == [
         ("Any node", "failover"),
-        ("NIC LAN1, LAN2, SMB1 or SMB2 of any node", "unnoticed"),
+        ("NIC LAN1, LAN2, SMB1 or SMB2 on any node", "unnoticed"),
     ]
     assert [(row.title, row.loss.effect) for row in found.pairs] == [
         ("Switch TOR-1 and switch TOR-2", "outage"),
-        ("NIC LAN1 and NIC LAN2 of any node", "degraded"),
-        ("Card Slot 1 and card Slot 3 of any node", "failover"),
+        ("NIC LAN1 and NIC LAN2 on any node", "degraded"),
+        ("Card Slot 1 and card Slot 3 on any node", "failover"),
     ]
 
 

@@ -151,8 +151,11 @@ def test_capacity_command_itemizes_reserved_node_memory(capsys, tmp_path):
     cli.main(["capacity", str(file), "--format", "json"])
     answer = json.loads(capsys.readouterr().out)
 
-    kept = "768 GiB less 32 for the host, 2 for the CSV cache, 12.8 for the cache drives: 721.2"
-    assert f"  EHV-S02 to EHV-S04: {kept} each" in lines
+    kept = "32 for the host, 2 for the CSV cache, 12.8 for the cache drives"
+    assert (
+        f"  EHV-S02 to EHV-S04: 768 GiB installed (reserved: {kept}), leaving 721.2 GiB each"
+        in lines
+    )
     assert answer["nodes"][0] == {
         "name": "EHV-S01",
         "down": True,
@@ -179,13 +182,13 @@ def test_capacity_command_reports_storage_shortfall(capsys, tmp_path):
 
     lines = capsys.readouterr().out.splitlines()
     index = lines.index("Storage pool")
-    assert lines[0] == "With 1 node down, all VMs fit, but storage is too small."
+    assert lines[0] == "With 1 node down, all VMs fit, but there is not enough storage capacity."
     assert lines[index + 1 : index + 6] == [
         "  Capacity drives: 114,432 GiB",
         "  Repair reserve: 14,304 GiB",
-        "  Volumes with all copies: 112,300 GiB",
+        "  Volumes, including all data copies: 112,300 GiB",
         "  Shortfall: 12,172 GiB",
-        "Too small: Volume02 has 100 GiB, needs 1,895 GiB",
+        "Not enough storage: Volume02 has 100 GiB but needs 1,895 GiB",
     ]
 
 
@@ -201,8 +204,10 @@ def test_capacity_command_reports_loss_of_pool_quorum(capsys, tmp_path):
 
     assert answers == [
         "With 1 node down, all VMs fit.",
-        "With 2 nodes down, all VMs fit, but the storage pool is offline: it has lost the majority "
-        "of its drives.",
+        (
+            "With 2 nodes down, all VMs fit, but the storage pool is offline because it has lost "
+            "the majority of its drives."
+        ),
     ]
 
 
@@ -211,8 +216,8 @@ def test_capacity_command_shows_its_calculation(capsys):
 
     lines = capsys.readouterr().out.splitlines()
     assert lines[0] == "With 1 node down, all VMs fit."
-    assert "  HV02: 72 GiB less 8 for the host: 64" in lines
-    assert "  Needed: 52.8 GiB with 10% growth" in lines
+    assert "  HV02: 72 GiB installed (reserved: 8 for the host), leaving 64 GiB" in lines
+    assert "  Required: 52.8 GiB, including 10% growth" in lines
 
 
 def test_capacity_command_lists_missing_values(capsys):

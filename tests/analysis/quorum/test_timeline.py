@@ -43,8 +43,9 @@ def last_words(plan, *events):
 
 def test_step_text_explains_vote_removal_after_node_failure():
     assert last_words(a_cluster(4, "disk"), fails(3)) == (
-        "HV03 fails. 4 of 5 votes present, 3 needed: the cluster keeps running. The cluster "
-        "removes the vote of HV03 and sets the witness vote to 0: 3 votes, 2 needed."
+        "HV03 fails. 4 of 5 votes are available (3 required), so the cluster keeps running. The "
+        "cluster removes the vote of HV03 and removes the witness vote. Quorum now requires 2 of "
+        "3 votes."
     )
 
 
@@ -52,12 +53,12 @@ def test_quorum_simulator_explains_that_last_node_stops_if_witness_fails():
     plan = a_cluster(3, "cloud")
 
     assert last_words(plan, fails(1), fails(2)) == (
-        "HV02 fails. 2 of 3 votes present, 2 needed: the cluster keeps running. With a witness, "
-        "the total never drops below 3 votes. 2 are still needed, so the last node stops if the "
-        "witness fails."
+        "HV02 fails. 2 of 3 votes are available (2 required), so the cluster keeps running. With "
+        "a witness, the total never drops below 3 votes. Quorum still requires 2 votes, so the "
+        "last node stops if the witness fails."
     )
     assert last_words(plan, fails(1), fails(2), (WITNESS,)) == (
-        "The witness fails. 1 of 3 votes present, 2 needed: the cluster stops."
+        "The witness fails. 1 of 3 votes is available (2 required), so the cluster stops."
     )
 
 
@@ -65,15 +66,15 @@ def test_static_quorum_stops_without_majority_and_restarts_with_it():
     plan = a_cluster(3, "none", "2008r2")
 
     assert last_words(plan, fails(1)) == (
-        "HV01 fails. 2 of 3 votes present, 2 needed: the cluster keeps running. Votes are not "
-        "recalculated: 2 are still needed."
+        "HV01 fails. 2 of 3 votes are available (2 required), so the cluster keeps running. "
+        "Votes are not recalculated, so quorum still requires 2 votes."
     )
     assert last_words(plan, fails(1), fails(2)) == (
-        "HV02 fails. 1 of 3 votes present, 2 needed: the cluster stops."
+        "HV02 fails. 1 of 3 votes is available (2 required), so the cluster stops."
     )
     assert last_words(plan, fails(1), fails(2), fails(1)) == (
-        "HV01 is back online. 2 of 3 votes present, 2 needed: the cluster starts again. Votes "
-        "are not recalculated: 2 are still needed."
+        "HV01 is back online. 2 of 3 votes are available (2 required), so the cluster restarts. "
+        "Votes are not recalculated, so quorum still requires 2 votes."
     )
 
 
@@ -82,8 +83,8 @@ def test_two_nodes_without_witness_are_assumed_to_stop_on_failure():
 
     assert story.now.running == frozenset()
     assert step_text(story, 1) == (
-        "HV01 fails. Dynamic quorum had removed the vote of one node. If that node is among "
-        "the remaining ones, they have no majority. Worst case: the cluster stops."
+        "HV01 fails. Dynamic quorum had already removed one node's vote. If that node is one of "
+        "the remaining nodes, they do not have a majority. In the worst case, the cluster stops."
     )
 
 
@@ -96,8 +97,9 @@ def test_higher_priority_site_survives_site_link_failure():
 
 def test_one_site_is_assumed_to_win_when_both_reach_cloud_witness():
     assert last_words(two_rooms(), LINE) == (
-        "Site link A \u2013 B fails. Either side may keep running. Assumed here: the cluster keeps "
-        "running on HV1 and HV2. The cluster removes the votes of HV3 and HV4: 3 votes, 2 needed."
+        "Site link A \u2013 B fails. Either partition could survive. This simulation assumes "
+        "that the cluster keeps running on HV1 and HV2. The cluster removes the votes of HV3 and "
+        "HV4. Quorum now requires 2 of 3 votes."
     )
 
 
@@ -105,12 +107,13 @@ def test_nodes_with_stale_cluster_database_do_not_restart_cluster():
     plan = two_rooms("cloud", windows_server="2008r2")
 
     assert last_words(plan, LINE, fails(1, 2)) == (
-        "HV1 and HV2 fail at the same time. None of the remaining nodes was in the "
-        "cluster: it stops."
+        "HV1 and HV2 fail at the same time. The cluster stops because none of the remaining "
+        "nodes was an active cluster member."
     )
     assert last_words(plan, LINE, fails(1, 2), LINE) == (
-        "Site link A \u2013 B is back online. HV1 and HV2 ran last and have the latest cluster "
-        "database. The cluster is assumed to stay down until they return."
+        "Site link A \u2013 B is back online. HV1 and HV2 were the last nodes running and have "
+        "the latest copy of the cluster database. The cluster is assumed to remain offline until "
+        "those nodes are back online."
     )
 
 
@@ -192,11 +195,14 @@ def test_site_topology_states_its_assumptions_when_site_links_or_witness_site_ar
     links = (SiteLink(name="Dark fibre", a="A", b="B"),)
 
     assert site_topology(two_rooms("file_share", "C", site_links=links)).assumed == (
-        "The plan has no site link A \u2013 C; one is assumed.",
-        "The plan has no site link B \u2013 C; one is assumed.",
+        "The site link A \u2013 C is not in the plan, so the analysis assumes that it exists.",
+        "The site link B \u2013 C is not in the plan, so the analysis assumes that it exists.",
     )
     assert site_topology(two_rooms("file_share", site_links=links)).assumed == (
-        "The site of the witness is not set; every site is assumed to reach it.",
+        (
+            "The witness site is not set, so the analysis assumes that every site can reach the "
+            "witness."
+        ),
     )
 
 
@@ -205,7 +211,7 @@ def test_all_nodes_are_treated_as_one_site_if_any_node_has_no_site_set():
 
     assert [place.name for place in site_topology(plan).places] == [""]
     assert site_topology(plan).assumed == (
-        "Set the site of every node to simulate failures of site links.",
+        "To simulate site link failures, assign every node to a site.",
     )
 
 

@@ -71,8 +71,8 @@ def test_vote_totals_are_unknown_when_witness_is_not_set():
 
 
 RECOUNT = (
-    "Dynamic quorum recalculates votes when nodes fail one at a time. It does not help when "
-    "the majority fails at once."
+    "Dynamic quorum recalculates votes when nodes fail one at a time. It does not protect against "
+    "losing a majority of the votes at once."
 )
 
 
@@ -82,63 +82,77 @@ RECOUNT = (
         (
             a_cluster(4, "cloud"),
             (
-                "4 node votes and 1 witness vote: 5 in total, 3 needed.",
-                "2 votes may be lost at the same time.",
+                "The cluster has 4 node votes and 1 witness vote. Quorum requires 3 of 5 votes.",
+                "The cluster can lose 2 votes at the same time and still maintain quorum.",
                 RECOUNT,
-                "The last node stops if the witness fails.",
+                "If only one node remains, the cluster stops when the witness fails.",
             ),
         ),
         (
             a_cluster(3, "disk"),
             (
-                "3 node votes and 0 witness votes: 3 in total, 2 needed.",
-                "1 vote may be lost at the same time.",
-                "Dynamic witness: while the number of node votes is odd, the witness has no "
-                "vote. It gets one when a node leaves.",
+                "The cluster has 3 node votes and 0 witness votes. Quorum requires 2 of 3 votes.",
+                "The cluster can lose 1 vote and still maintain quorum.",
+                (
+                    "With dynamic witness, the witness has no vote while the number of node votes "
+                    "is odd. It gets a vote when a node leaves the cluster."
+                ),
                 RECOUNT,
-                "The last node stops if the witness fails.",
+                "If only one node remains, the cluster stops when the witness fails.",
             ),
         ),
         (
             a_cluster(2, "none"),
             (
-                "2 node votes, minus 1 that the cluster removes to keep the total odd: 1 in "
-                "total, 1 needed.",
-                "No vote may be lost.",
+                (
+                    "The cluster has 2 node votes, minus 1 that is removed to keep the total odd. "
+                    "Quorum requires 1 of 1 vote."
+                ),
+                "The cluster cannot lose any votes without losing quorum.",
                 RECOUNT,
-                "With two votes and no witness, the cluster removes one. It survives the "
-                "failure of that node, but not of the other.",
+                (
+                    "With two node votes and no witness, the cluster removes one node's vote. The "
+                    "cluster survives if that node fails, but not if the other node fails."
+                ),
             ),
         ),
         (
             a_cluster(4, "none", dynamic_quorum=False),
             (
-                "4 node votes: 4 in total, 3 needed.",
-                "1 vote may be lost at the same time.",
-                "Dynamic quorum is disabled: a node that is down keeps its vote.",
+                "The cluster has 4 node votes. Quorum requires 3 of 4 votes.",
+                "The cluster can lose 1 vote and still maintain quorum.",
+                (
+                    "Dynamic quorum is disabled, so a failed node still counts toward the total "
+                    "number of votes."
+                ),
             ),
         ),
         (
             a_cluster(2, "disk", "2008r2"),
             (
-                "2 node votes and 1 witness vote: 3 in total, 2 needed.",
-                "1 vote may be lost at the same time.",
+                "The cluster has 2 node votes and 1 witness vote. Quorum requires 2 of 3 votes.",
+                "The cluster can lose 1 vote and still maintain quorum.",
                 (
-                    "Windows Server 2008 R2 does not recalculate votes: a node that is down "
-                    "keeps its vote."
+                    "Windows Server 2008 R2 does not recalculate votes, so a failed node still "
+                    "counts toward the total."
                 ),
             ),
         ),
         (
             a_cluster(2, "disk_only", "2008r2"),
             (
-                "Only the witness disk has a vote. The cluster runs while one node reaches the "
-                "disk, and stops when the disk fails.",
+                (
+                    "Only the witness disk has a vote. The cluster keeps running as long as at "
+                    "least one node can access the disk, and it stops if the disk fails."
+                ),
             ),
         ),
         (
             a_cluster(2, None),
-            ("The quorum witness is not set; with one, the votes change.", RECOUNT),
+            (
+                "The quorum witness is not set. Adding a witness will change the vote count.",
+                RECOUNT,
+            ),
         ),
     ],
     ids=["even", "odd", "two alone", "static", "2008 R2", "disk only", "open"],
@@ -151,6 +165,6 @@ def test_vote_table_explains_tiebreaker_for_even_nodes_without_witness():
     last = vote_table(a_cluster(4, "none")).sentences[-1]
 
     assert last == (
-        "With an even number of votes and no witness, the cluster removes one, so that one "
-        "half keeps running after a 50/50 split."
+        "With an even number of votes and no witness, the cluster removes one vote so that half "
+        "of the nodes keep running after a 50/50 split."
     )

@@ -47,20 +47,22 @@ def test_no_witness_is_recommended_for_pre_2016_workgroup_cluster_without_shared
     workgroup = Directory(mode="workgroup")
 
     assert witness_advice(a_cluster(4, "2012r2", "smb", directory=workgroup)).what.startswith(
-        "No witness type"
+        "This Windows Server version does not support any witness type"
     )
-    assert witness_advice(a_cluster(4, "2012r2", None)).what.startswith("No recommendation")
+    assert witness_advice(a_cluster(4, "2012r2", None)).what.startswith(
+        "To get a witness recommendation"
+    )
 
 
 def test_advice_compares_planned_witness_with_recommendation():
     assert (
         witness_advice(a_cluster(4, witness="disk")).planned
-        == "The plan has a disk witness, as recommended."
+        == "The plan specifies a disk witness, which matches the recommendation."
     )
     assert witness_advice(a_cluster(4, witness="cloud")).planned == (
-        "The plan has a cloud witness, which also works."
+        "The plan specifies a cloud witness, which is also suitable."
     )
-    assert witness_advice(a_cluster(4)).planned == "The plan has no witness."
+    assert witness_advice(a_cluster(4)).planned == "The plan specifies no witness."
 
 
 @pytest.mark.parametrize("name", ["fc-8node-2025", "s2d-4node-2022", "article-3nic-iscsi"])

@@ -82,7 +82,7 @@ def test_maximum_dynamic_memory_rule_skips_static_vms_and_cluster_already_short_
 
 @pytest.mark.parametrize(
     ("count", "messages"),
-    [(384, []), (385, ["The plan has 385 VMs; 1 remaining node can run 384."])],
+    [(384, []), (385, ["The plan includes 385 VMs, but 1 remaining node can run at most 384."])],
 )
 def test_vm_count_above_host_limit_after_failures_is_reported(count, messages):
     plan = a_cluster(64, 64, vms=(a_vm(count=count, vcpus=1),), version="2008r2")
@@ -99,7 +99,15 @@ def test_vm_count_above_host_limit_after_failures_is_reported(count, messages):
     ("counts", "expected"),
     [
         ((1, 1), []),
-        ((1, 2), [Problem("vms/A", "Anti-affinity group web has 3 VMs; the cluster has 2 nodes.")]),
+        (
+            (1, 2),
+            [
+                Problem(
+                    "vms/A",
+                    "Anti-affinity group web contains 3 VMs, but the cluster has only 2 nodes.",
+                )
+            ],
+        ),
     ],
 )
 def test_anti_affinity_group_larger_than_node_count_is_reported(counts, expected):
@@ -122,7 +130,7 @@ def test_anti_affinity_group_larger_than_node_count_is_reported(counts, expected
             [
                 Problem(
                     "cluster",
-                    "The CSV cache of 20.5 GiB is more than 20% of the 100 GiB of memory in HV02.",
+                    "The 20.5 GiB CSV cache exceeds 20% of the memory installed in HV02 (100 GiB).",
                 )
             ],
         ),
@@ -133,7 +141,7 @@ def test_anti_affinity_group_larger_than_node_count_is_reported(counts, expected
             [
                 Problem(
                     "cluster",
-                    "The CSV cache of 80.5 GiB is more than 80% of the 100 GiB of memory in HV02.",
+                    "The 80.5 GiB CSV cache exceeds 80% of the memory installed in HV02 (100 GiB).",
                 )
             ],
         ),

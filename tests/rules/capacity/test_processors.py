@@ -39,7 +39,8 @@ def test_rule_for_vm_with_more_vcpus_than_any_node_applies_only_if_cores_and_vms
             [
                 Problem(
                     "capacity",
-                    "With 1 node down, 4 cores are left for 17 vCPUs; the plan allows 4 per core.",
+                    "With 1 node down, 17 vCPUs must share 4 cores, which exceeds the plan's "
+                    "vCPU-to-core limit of 4:1.",
                 )
             ],
         ),
@@ -49,8 +50,8 @@ def test_rule_for_vm_with_more_vcpus_than_any_node_applies_only_if_cores_and_vms
             [
                 Problem(
                     "capacity",
-                    "With 1 node down, 4 cores are left for 24 vCPUs with 50% growth; the plan "
-                    "allows 4 per core.",
+                    "With 1 node down, 24 vCPUs (including 50% growth) must share 4 cores, which "
+                    "exceeds the plan's vCPU-to-core limit of 4:1.",
                 )
             ],
         ),
@@ -89,8 +90,8 @@ def test_vcpus_after_failures_rule_reports_open_question_if_vcpu_limit_or_cores_
 def test_vcpus_per_logical_processor_above_2008r2_limit_are_reported(vcpus, guest, limit):
     vms = (a_vm(count=vcpus, vcpus=1, guest_os=guest),)
     message = (
-        f"With 1 node down, {vcpus} vCPUs share 8 logical processors; Windows Server 2008 R2 "
-        f"supports {limit} each."
+        f"With 1 node down, {vcpus} vCPUs must share 8 logical processors, but "
+        f"Windows Server 2008 R2 supports only {limit} vCPUs per logical processor."
     )
     plan = a_cluster(4, 4, vms=vms, version="2008r2")
 

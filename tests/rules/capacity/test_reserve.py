@@ -27,7 +27,7 @@ def over_two_sites(memory_gib, failures=1, sites=("A", "A", "B", "B"), **values)
     )
 
 
-WITHOUT = "Without {}, 192 GiB of memory are left for VMs that need 196 GiB."
+WITHOUT = "If site {} fails, only 192 GiB of memory is available, but the VMs need 196 GiB."
 SHORT = [Problem(f"sites/{site}", WITHOUT.format(site)) for site in "AB"]
 
 
@@ -64,7 +64,8 @@ def with_memory(gib, *, disk=600, size=1000, nodes=3, growth=10, **vm):
 
 def test_idle_memory_rule_reports_nodes_with_far_more_memory_than_vms_need():
     message = (
-        "With 1 node down, 919.6 GiB of memory are left for VMs that need 88 GiB with 10% growth."
+        "Even with 1 node down, 919.6 GiB of memory is available, but the VMs need only 88 GiB, "
+        "including 10% growth."
     )
 
     assert list(idle_memory(with_memory(512))) == [Problem("capacity", message)]

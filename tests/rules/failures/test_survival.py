@@ -47,8 +47,8 @@ def fed(*feeds):
             [
                 Problem(
                     "switches",
-                    "SW-LAN-A, SW-SAN-A and SW-SAN-B have only power feed A. CHV-N01 to "
-                    "CHV-N06 reach PST01 only through SW-SAN-A and SW-SAN-B.",
+                    "SW-LAN-A, SW-SAN-A and SW-SAN-B are connected only to power feed A. CHV-N01 "
+                    "to CHV-N06 can reach PST01 only through SW-SAN-A and SW-SAN-B.",
                 )
             ],
         ),
@@ -68,8 +68,8 @@ def test_redundant_switches_on_same_power_feed_are_reported(plan, expected):
             [
                 Problem(
                     "switches",
-                    "SW1 and SW2 have only power feed A. Without it, EDGE-N1 and EDGE-N2 have "
-                    "no management or VM traffic.",
+                    "SW1 and SW2 are connected only to power feed A. If that feed fails, EDGE-N1 "
+                    "and EDGE-N2 will lose management and VM connectivity.",
                 )
             ],
         ),

@@ -62,7 +62,7 @@ def with_object(mode="domain", **cluster):
 
 
 def test_prestaged_cno_in_ad_detached_cluster_is_reported():
-    message = "The plan prestages a CNO, but the cluster does not use one."
+    message = "The plan specifies a prestaged CNO, but this type of cluster does not use a CNO."
     rule = RULES["directory.prestaged-without-domain"]
     plan = with_object("ad_detached", prestaged=True)
 
@@ -85,7 +85,7 @@ def test_unclustered_dns_vm_is_reported_only_if_stored_on_csv(values, is_silent)
     ("level", "exists"), [("2016", True), ("2019", False), ("2022", False), ("2025", True)]
 )
 def test_nonexistent_domain_functional_level_is_reported(level, exists):
-    message = f"Active Directory has no domain functional level {level}."
+    message = f"Active Directory does not have a {level} domain functional level."
     expected = [] if exists else [Problem("directory", message)]
 
     assert list(no_such_functional_level(a_domain(functional_level=level))) == expected

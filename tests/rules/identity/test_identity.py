@@ -17,7 +17,7 @@ def named(cluster, *nodes, **values):
 
 def test_node_name_with_slash_is_reported_and_slash_is_url_encoded_in_path_of_finding():
     assert list(name_refused(named("CL1", "HV/1"))) == [
-        Problem("nodes/HV%2F1", "The node name HV/1 contains /, which Windows rejects.")
+        Problem("nodes/HV%2F1", "Windows will reject the node name HV/1 because it contains “/”.")
     ]
 
 
@@ -90,7 +90,10 @@ def test_client_network_needs_cluster_address_unless_it_uses_dhcp(
     assert [problem.subject for problem in found] == expected
 
 
-NO_DHCP = "The cluster gets its address by DHCP, but no node uses DHCP on LAN."
+NO_DHCP = (
+    "The cluster is set to obtain its IP address through DHCP, but the nodes do not use DHCP on "
+    "any client network (LAN)."
+)
 
 
 @pytest.mark.parametrize(
@@ -127,11 +130,11 @@ def in_domain(domain, node_domain=None, mode="domain"):
         (in_domain(None), []),
         (
             in_domain("CONTOSO"),
-            [Problem("directory", "The domain name CONTOSO has no dot.")],
+            [Problem("directory", "CONTOSO is a single-label domain name (it contains no dot).")],
         ),
         (
             in_domain("contoso.com", "FABRIKAM"),
-            [Problem("nodes/HV01", "The domain name FABRIKAM of HV01 has no dot.")],
+            [Problem("nodes/HV01", "HV01 uses the single-label domain name FABRIKAM.")],
         ),
     ],
     ids=["full name", "not decided", "of the plan", "of a node"],

@@ -30,7 +30,10 @@ def with_switch(*nics, **values):
     ("plan", "expected"),
     [
         (with_switch(a_nic("NIC1")), []),
-        (with_switch(a_nic("NIC2")), [Problem(HV01, "V1 has no NIC on HV01.", "2019")]),
+        (
+            with_switch(a_nic("NIC2")),
+            [Problem(HV01, "No physical NIC is assigned to V1 on HV01.", "2019")],
+        ),
         (with_switch(a_nic("NIC1"), via=None), [Unknown(V1, "via")]),
         (with_switch(a_nic("NIC1"), type=None), [Unknown(V1, "type")]),
         (with_switch(a_nic("NIC1"), type="internal", via=None), []),
@@ -52,10 +55,10 @@ def over_team(team_of_nic, via="T1", *switches):
     ("plan", "expected"),
     [
         (over_team("T1"), []),
-        (over_team(None), [Problem(HV01, "T1 has no NIC on HV01.", "2019")]),
+        (over_team(None), [Problem(HV01, "No physical NIC is assigned to T1 on HV01.", "2019")]),
         (
             over_team(None, "V1", a_virtual_switch(via="T1")),
-            [Problem(HV01, "V1 has no NIC on HV01.", "2019")],
+            [Problem(HV01, "No physical NIC is assigned to V1 on HV01.", "2019")],
         ),
     ],
     ids=["member", "no member", "no member below the switch: said once"],
@@ -72,7 +75,13 @@ def linked(speed_gbps, *purposes, listed=()):
     return replace(plan, live_migration=LiveMigration(networks=listed))
 
 
-SLOW = [Problem(NIC1, "HV01 connects to N at only 0.1 Gbit/s, through NIC1.", "2019")]
+SLOW = [
+    Problem(
+        NIC1,
+        "HV01 connects to the N network through NIC “NIC1”, which runs at only 0.1 Gbit/s.",
+        "2019",
+    )
+]
 
 
 @pytest.mark.parametrize(
@@ -118,14 +127,22 @@ def two_nodes(first, second):
         (
             (10,),
             (25,),
-            [Problem("networks/N", "N has different links: 10 Gbit/s on HV01, 25 Gbit/s on HV02.")],
+            [
+                Problem(
+                    "networks/N",
+                    "The nodes connect to the N network with different link speeds or NIC "
+                    "counts: 10 Gbit/s on HV01; 25 Gbit/s on HV02.",
+                )
+            ],
         ),
         (
             (10, 10),
             (10,),
             [
                 Problem(
-                    "networks/N", "N has different links: 2 x 10 Gbit/s on HV01, 10 Gbit/s on HV02."
+                    "networks/N",
+                    "The nodes connect to the N network with different link speeds or NIC "
+                    "counts: 2 x 10 Gbit/s on HV01; 10 Gbit/s on HV02.",
                 )
             ],
         ),
@@ -135,7 +152,8 @@ def two_nodes(first, second):
             [
                 Problem(
                     "networks/N",
-                    "N has different links: 10 + 1 Gbit/s on HV01, 2 x 10 Gbit/s on HV02.",
+                    "The nodes connect to the N network with different link speeds or NIC "
+                    "counts: 10 + 1 Gbit/s on HV01; 2 x 10 Gbit/s on HV02.",
                 )
             ],
         ),
@@ -187,7 +205,14 @@ def meets_at(speed_gbps, purpose="cluster"):
         (meets_at(1), []),
         (
             meets_at(0.9),
-            [Problem(NIC1, "HV01 connects to N at only 0.9 Gbit/s, through NIC1.", "2019")],
+            [
+                Problem(
+                    NIC1,
+                    "HV01 connects to the N network through NIC “NIC1”, which runs at only 0.9 "
+                    "Gbit/s.",
+                    "2019",
+                )
+            ],
         ),
         (meets_at(None), [Unknown(NIC1, "speed_gbps")]),
         (meets_at(0.1, "management"), []),

@@ -36,10 +36,10 @@ ENDS = "its members on HV01 connect to SW1 and SW2, which are not stacked."
         (teamed(SW1, SW2, stacked="SW2"), []),
         (teamed(SW1, SW2, mode="switch_independent"), []),
         (teamed(SW1, SW2, kind="set"), []),
-        (teamed(SW1, SW2), [Problem(T1, f"T1 is an LACP team, but {ENDS}")]),
+        (teamed(SW1, SW2), [Problem(T1, f"Team “T1” uses LACP mode, but {ENDS}")]),
         (
             teamed(SW1, SW2, kind="vendor", mode="static"),
-            [Problem(T1, f"T1 is a static team, but {ENDS}")],
+            [Problem(T1, f"Team “T1” uses static mode, but {ENDS}")],
         ),
         (teamed(SW1, SW2, mode=None), [Unknown(T1, "mode")]),
         (teamed(SW1, OPEN), [Unknown(NIC2, "switch")]),
@@ -62,7 +62,7 @@ def test_lacp_or_static_team_across_unstacked_switches_is_reported(plan, expecte
 
 
 CARD1, CARD2, NO_CARD = {"card": "Slot 1"}, {"card": "Slot 2"}, {"card": None}
-ALONE = Problem(T1, "All members of T1 are on one card: HV01 (Slot 1).")
+ALONE = Problem(T1, "All members of NIC team “T1” share one network card on HV01 (Slot 1).")
 
 
 @pytest.mark.parametrize(

@@ -31,7 +31,7 @@ def test_single_storage_nic_is_reported_unless_cluster_has_one_node():
     one = a_server(a_nic("S1"), name="HV02")
 
     assert list(single_nic(on_pool(two, one))) == [
-        Problem("nodes/HV02", "HV02 has a single NIC for storage traffic: S1.")
+        Problem("nodes/HV02", "HV02 has only one NIC for storage traffic (S1).")
     ]
     assert list(single_nic(on_pool(one))) == []
 
@@ -40,10 +40,23 @@ def test_single_storage_nic_is_reported_unless_cluster_has_one_node():
     ("rdma", "expected"),
     [
         (("roce_v2", "iwarp"), []),
-        (("roce_v2", "none"), [Problem("nodes", "S1 of HV01 has no RDMA for storage traffic.")]),
+        (
+            ("roce_v2", "none"),
+            [
+                Problem(
+                    "nodes", "Storage traffic does not use RDMA on the following NIC: S1 on HV01."
+                )
+            ],
+        ),
         (
             ("none", "none"),
-            [Problem("nodes", "S0 of HV01 and S1 of HV01 have no RDMA for storage traffic.")],
+            [
+                Problem(
+                    "nodes",
+                    "Storage traffic does not use RDMA on the following NICs: S0 on HV01 and S1 "
+                    "on HV01.",
+                )
+            ],
         ),
         (("roce_v2", None), [Unknown("nodes/HV01/nics/S1", "rdma")]),
     ],
@@ -72,5 +85,5 @@ def test_storage_nic_below_25_gbps_is_reported_with_four_nodes_or_nvme(nodes, me
     fast = [a_server(a_nic("S1", speed_gbps=100), name=name, media=media) for name in names[1:]]
     slow = a_server(a_nic("S1", speed_gbps=speed), name=names[0], media=media)
 
-    expected = [Problem("nodes", "S1 of HV00 carries storage traffic at less than 25 Gbit/s.")]
+    expected = [Problem("nodes", "The following storage NIC is slower than 25 Gbit/s: S1 on HV00.")]
     assert list(slow_for_its_servers(on_pool(slow, *fast))) == (expected if found else [])

@@ -34,7 +34,8 @@ def cabled(first, second):
             [
                 Problem(
                     "switches/SW1",
-                    "Port Gi0/1 of SW1 is assigned to NIC1 of HV01 and HBA1 of HV02.",
+                    "Port Gi0/1 on switch SW1 is assigned to more than one connection: NIC1 on "
+                    "HV01 and HBA1 on HV02.",
                 )
             ],
         ),
@@ -66,10 +67,10 @@ def with_bmc(name="HV01", **values):
 @pytest.mark.parametrize(
     ("plan", "names"),
     [
-        (on_port_7((with_bmc(),), P1=("A", None)), "P1 of SAN01 and BMC of HV01"),
-        (on_port_7((with_bmc(), with_bmc("HV02"))), "BMC of HV01 and BMC of HV02"),
-        (on_port_7(P1=("A", "iSCSI-1"), P2=("A", "iSCSI-1")), "P1 of SAN01 and P2 of SAN01"),
-        (on_port_7(P1=("A", "iSCSI-1"), P2=("B", "iSCSI-2")), "P1 of SAN01 and P2 of SAN01"),
+        (on_port_7((with_bmc(),), P1=("A", None)), "P1 on SAN01 and BMC on HV01"),
+        (on_port_7((with_bmc(), with_bmc("HV02"))), "BMC on HV01 and BMC on HV02"),
+        (on_port_7(P1=("A", "iSCSI-1"), P2=("A", "iSCSI-1")), "P1 on SAN01 and P2 on SAN01"),
+        (on_port_7(P1=("A", "iSCSI-1"), P2=("B", "iSCSI-2")), "P1 on SAN01 and P2 on SAN01"),
         (on_port_7(P1=("A", "iSCSI-1"), P2=("A", "iSCSI-2")), ""),
         (on_port_7((with_bmc(chassis="C1"), with_bmc("HV02", chassis="c1"))), ""),
         (on_port_7((with_bmc(nics=(a_nic(switch="SW1", switch_port="7"),)),)), ""),
@@ -79,7 +80,8 @@ def with_bmc(name="HV01", **values):
 def test_switch_port_conflicts_include_array_ports_and_bmcs(plan, names):
     found = [each.message for each in port_taken_twice(plan)]
 
-    assert found == ([f"Port 7 of SW1 is assigned to {names}."] if names else [])
+    message = f"Port 7 on switch SW1 is assigned to more than one connection: {names}."
+    assert found == ([message] if names else [])
 
 
 def test_nic_with_unset_switch_is_open_question_not_direct_cable_if_other_nodes_use_switch():

@@ -39,7 +39,8 @@ def cabled(kind, dcb, switch="SW1", port=None):
             [
                 Problem(
                     "switches/SW1",
-                    "SW1 carries RoCE without Data Center Bridging (DCB): NIC1 of HV01.",
+                    "Data Center Bridging (DCB) is not enabled on switch SW1, which carries RoCE "
+                    "traffic for NIC1 on HV01.",
                 )
             ],
         ),
@@ -64,7 +65,10 @@ def on_host_adapter(vlan, via="V1", kind="roce_v2", purpose="smb"):
     ("plan", "expected"),
     [
         (on_host_adapter(1), []),
-        (on_host_adapter(0), [Problem("networks/N", "N carries untagged RoCE traffic over V1.")]),
+        (
+            on_host_adapter(0),
+            [Problem("networks/N", "The N network carries untagged RoCE traffic over V1.")],
+        ),
         (on_host_adapter(None), [Unknown("networks/N", "vlan")]),
         (on_host_adapter(0, via="NIC1"), []),
         (on_host_adapter(0, kind="iwarp"), []),
@@ -108,11 +112,23 @@ def with_rdma(rdma, version="2012r2", team=None, via="NIC1"):
         (with_rdma("none"), []),
         (
             with_rdma("roce"),
-            [Problem(NIC1, "NIC1 of HV01 uses RDMA, but belongs to V1.", "2012r2")],
+            [
+                Problem(
+                    NIC1,
+                    "NIC1 on HV01 cannot use RDMA because the NIC is used by virtual switch “V1”.",
+                    "2012r2",
+                )
+            ],
         ),
         (
             with_rdma("iwarp", team="T1", via=None),
-            [Problem(NIC1, "NIC1 of HV01 uses RDMA, but belongs to T1.", "2012r2")],
+            [
+                Problem(
+                    NIC1,
+                    "NIC1 on HV01 cannot use RDMA because the NIC is used by team “T1”.",
+                    "2012r2",
+                )
+            ],
         ),
         (with_rdma("roce", via="NIC2"), []),
         (with_rdma(None), [Unknown(NIC1, "rdma")]),
@@ -134,7 +150,7 @@ def in_team(kind, rdma="iwarp", purpose="smb"):
     )
 
 
-LOST = [Problem("teams/T1", "T1 is not a SET team, but has RDMA NICs: NIC1 of HV01.")]
+LOST = [Problem("teams/T1", "Team “T1” contains RDMA NICs (NIC1 on HV01) but is not a SET team.")]
 
 
 @pytest.mark.parametrize(

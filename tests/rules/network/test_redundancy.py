@@ -21,7 +21,8 @@ def two_nics(*nics, vias=("NIC1", "NIC2"), switches=()):
             [
                 Problem(
                     "nodes/HV01",
-                    "Management and heartbeat of HV01 share card Slot 1: NIC1 and NIC2.",
+                    "The management and heartbeat NICs on HV01 (NIC1 and NIC2) are on the same "
+                    "network card (Slot 1).",
                 )
             ],
         ),
@@ -31,7 +32,12 @@ def two_nics(*nics, vias=("NIC1", "NIC2"), switches=()):
         ),
         (
             two_nics(a_nic("NIC1"), a_nic("NIC2"), vias=("NIC1", "NIC1")),
-            [Problem("nodes/HV01", "Management and heartbeat of HV01 share a single NIC, NIC1.")],
+            [
+                Problem(
+                    "nodes/HV01",
+                    "Management and heartbeat traffic on HV01 share a single NIC (NIC1).",
+                )
+            ],
         ),
         (two_nics(a_nic("NIC1"), vias=("NIC1", "NIC1")), []),
     ],
@@ -41,15 +47,22 @@ def test_management_and_heartbeat_on_same_card_are_reported(plan, expected):
     assert list(shared_card(plan)) == expected
 
 
+SAME_NIC = "Management and heartbeat traffic on HV01 share a single NIC (NIC1)."
+SAME_CARD = (
+    "The management and heartbeat NICs on HV01 (NIC1 and NIC2) are on the same network card "
+    "(Slot 1)."
+)
+
+
 @pytest.mark.parametrize(
     ("purpose", "cluster_use", "card", "expected"),
     [
         ("live_migration", "cluster_only", "Slot 2", []),
         ("smb", "cluster_only", "Slot 2", []),
         ("live_migration", None, "Slot 2", []),
-        ("live_migration", "none", "Slot 2", ["share a single NIC, NIC1."]),
-        ("live_migration", "cluster_only", "Slot 1", ["share card Slot 1: NIC1 and NIC2."]),
-        ("iscsi", None, "Slot 2", ["share a single NIC, NIC1."]),
+        ("live_migration", "none", "Slot 2", [SAME_NIC]),
+        ("live_migration", "cluster_only", "Slot 1", [SAME_CARD]),
+        ("iscsi", None, "Slot 2", [SAME_NIC]),
     ],
 )
 def test_any_heartbeat_network_on_separate_card_prevents_shared_nic_card_finding(
@@ -65,7 +78,7 @@ def test_any_heartbeat_network_on_separate_card_prevents_shared_nic_card_finding
     )
 
     assert list(shared_card(a_plan(node, networks=networks))) == [
-        Problem("nodes/HV01", f"Management and heartbeat of HV01 {each}") for each in expected
+        Problem("nodes/HV01", each) for each in expected
     ]
 
 
@@ -79,13 +92,15 @@ def on_switches(one, other, *switches):
         (on_switches("SW1", "SW2", a_switch("SW1"), a_switch("SW2")), []),
         (
             on_switches("SW1", "SW1", a_switch("SW1")),
-            [Problem("switches/SW1", "All networks of HV01 depend on SW1.")],
+            [Problem("switches/SW1", "All network connections on HV01 depend on SW1.")],
         ),
         (
             on_switches("SW1", "SW2", a_switch("SW1"), a_switch("SW2", stacked_with="SW1")),
             [
                 Problem(
-                    "switches", "All networks of HV01 depend on SW1 and SW2, which form one stack."
+                    "switches",
+                    "All network connections on HV01 depend on SW1 and SW2, which are in the "
+                    "same stack.",
                 )
             ],
         ),

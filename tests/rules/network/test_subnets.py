@@ -31,25 +31,33 @@ def with_subnets(*subnets, purposes=("cluster",)):
         (("10.0.0.0/32", "10.0.0.1/32"), []),
         (("10.0.0.0/24", None), []),
         (("0.0.0.0/0", "::/0"), []),
-        (("10.0.0.0/24", "10.0.0.0/24"), ["Subnet 10.0.0.0/24 of A overlaps 10.0.0.0/24 of B."]),
+        (
+            ("10.0.0.0/24", "10.0.0.0/24"),
+            ["The A subnet (10.0.0.0/24) overlaps the B subnet (10.0.0.0/24)."],
+        ),
         (
             ("10.0.1.0/24", "10.0.0.0/16", "10.0.2.0/24", "10.1.0.0/16"),
-            ["Subnet 10.0.0.0/16 of B overlaps 10.0.1.0/24 of A and 10.0.2.0/24 of C."],
+            [
+                (
+                    "The B subnet (10.0.0.0/16) overlaps the A subnet (10.0.1.0/24) and the C "
+                    "subnet (10.0.2.0/24)."
+                )
+            ],
         ),
         (
             ("10.0.0.0/24", "10.0.0.128/25", "10.1.0.0/24", "10.1.0.0/31"),
             [
-                "Subnet 10.0.0.0/24 of A overlaps 10.0.0.128/25 of B.",
-                "Subnet 10.1.0.0/24 of C overlaps 10.1.0.0/31 of D.",
+                "The A subnet (10.0.0.0/24) overlaps the B subnet (10.0.0.128/25).",
+                "The C subnet (10.1.0.0/24) overlaps the D subnet (10.1.0.0/31).",
             ],
         ),
         (
             ("2001:db8::/32", "2001:db8:1::/64"),
-            ["Subnet 2001:db8::/32 of A overlaps 2001:db8:1::/64 of B."],
+            ["The A subnet (2001:db8::/32) overlaps the B subnet (2001:db8:1::/64)."],
         ),
         (
             ("2001:db8::/127", "2001:db8::1/128"),
-            ["Subnet 2001:db8::/127 of A overlaps 2001:db8::1/128 of B."],
+            ["The A subnet (2001:db8::/127) overlaps the B subnet (2001:db8::1/128)."],
         ),
     ],
 )
@@ -95,7 +103,7 @@ def with_cluster(*addresses, addressing="static", **values):
             [
                 Problem(
                     "cluster",
-                    "Cluster address 10.0.1.20 is outside 10.0.0.0/24, the subnet of LAN.",
+                    "Cluster IP address 10.0.1.20 is outside the LAN subnet (10.0.0.0/24).",
                 )
             ],
         ),
@@ -104,7 +112,7 @@ def with_cluster(*addresses, addressing="static", **values):
             [
                 Problem(
                     "cluster",
-                    "Cluster address 2001:db8::20 is outside 10.0.0.0/24, the subnet of LAN.",
+                    "Cluster IP address 2001:db8::20 is outside the LAN subnet (10.0.0.0/24).",
                 )
             ],
         ),
@@ -139,7 +147,10 @@ def crowded(subnet, nodes=2, gateway=None, **values):
 
 
 def short(number):
-    return [Problem("networks/LAN", f"LAN needs {number} addresses, but 10.0.0.0/30 has only 2.")]
+    message = (
+        f"The LAN network needs {number} IP addresses, but subnet 10.0.0.0/30 provides only 2."
+    )
+    return [Problem("networks/LAN", message)]
 
 
 ADDRESSED = Cluster(addresses=(ClusterAddress(network="lan"),))

@@ -37,7 +37,7 @@ def with_team(kind, version="2019", mode=None, via="T1", **values):
     [
         (
             with_team("lbfo", "2022"),
-            [Problem(T1, "V1 is bound to T1, an LBFO team.", "2022")],
+            [Problem(T1, "Virtual switch “V1” is bound to “T1”, which is an LBFO team.", "2022")],
         ),
         (with_team("lbfo", "2019"), []),
         (with_team("lbfo", "2022", via=None), []),
@@ -56,7 +56,7 @@ def test_virtual_switch_on_lbfo_team_is_reported_on_2022_or_later(plan, expected
         (with_team("set"), []),
         (
             with_team("set", via=None),
-            [Problem(T1, "T1 is a SET team, but no virtual switch is bound to it.")],
+            [Problem(T1, "No virtual switch is bound to SET team “T1”.")],
         ),
         (with_team("lbfo", via=None), []),
         (
@@ -72,7 +72,13 @@ def test_virtual_switch_on_lbfo_team_is_reported_on_2022_or_later(plan, expected
                 nodes=(a_node(interfaces=(an_interface("LAN", "T1"),)),),
                 networks=(a_network("LAN"),),
             ),
-            [Problem(T1, "Hosts use the SET team T1 directly, not its virtual switch.")],
+            [
+                Problem(
+                    T1,
+                    "The hosts connect directly to SET team “T1” instead of through its virtual "
+                    "switch.",
+                )
+            ],
         ),
     ],
     ids=["bound", "not bound", "LBFO", "uplink not decided", "hosts beside the switch"],
@@ -106,7 +112,9 @@ def test_rule_on_mismatched_set_team_members_accepts_matching_nics_and_ignores_l
             with_members("lbfo", a_nic("A", speed_gbps=10), a_nic("B", speed_gbps=1)),
             [
                 Problem(
-                    HV01, "HV01 has different NICs in T1: A (10 Gbit/s) and B (1 Gbit/s).", "2019"
+                    HV01,
+                    "The NICs in team “T1” on HV01 do not match: A (10 Gbit/s) and B (1 Gbit/s).",
+                    "2019",
                 )
             ],
         ),
@@ -116,7 +124,7 @@ def test_rule_on_mismatched_set_team_members_accepts_matching_nics_and_ignores_l
         ),
         (
             with_members("lbfo", a_nic("A", rdma="infiniband")),
-            [Problem(HV01, "HV01 has InfiniBand adapters in T1: A.", "2019")],
+            [Problem(HV01, "LBFO team “T1” on HV01 contains InfiniBand adapters: A.", "2019")],
         ),
         (with_members("set", a_nic("A", speed_gbps=10), a_nic("B", speed_gbps=1)), []),
     ],

@@ -50,7 +50,7 @@ def test_iscsi_sharing_nic_with_other_network_is_reported():
 
     found = list(iscsi_with_other_traffic(replace(plan, nodes=(shared, second))))
 
-    assert found == [Problem(ISCSI, "iSCSI and LAN share a NIC on HV01.")]
+    assert found == [Problem(ISCSI, "The iSCSI and LAN networks share a NIC on HV01.")]
 
 
 def test_two_iscsi_networks_may_share_one_nic():
@@ -83,7 +83,9 @@ def on_switch(mtu, max_mtu, *purposes, switch="SW1"):
             on_switch(9001, 9000, "iscsi"),
             [
                 Problem(
-                    "networks/N", "N has an MTU of 9,001 bytes, too large for SW1 (9,000 bytes)."
+                    "networks/N",
+                    "The N network has an MTU of 9,001 bytes, which exceeds the limit on SW1 "
+                    "(9,000 bytes).",
                 )
             ],
         ),
@@ -129,7 +131,8 @@ def two_on(via, first, second):
             [
                 Problem(
                     "nodes/HV01/nics/NIC1",
-                    "HV01 uses NIC1 for several VLANs: A (VLAN 10) and B (untagged).",
+                    "HV01 uses a single NIC (NIC1) for multiple VLANs: A (VLAN 10) and B "
+                    "(untagged).",
                 )
             ],
         ),

@@ -30,7 +30,13 @@ def with_switch(switch, **nic):
         (with_switch(external(via="NIC2"), team="T1"), []),
         (
             with_switch(external(via="nic1"), team="T1"),
-            [Problem(V1, "V1 is bound to nic1, which belongs to a team on HV01.")],
+            [
+                Problem(
+                    V1,
+                    "Virtual switch “V1” is bound to nic1, which is a member of a NIC team on "
+                    "HV01.",
+                )
+            ],
         ),
         (with_switch(external(via=None), team="T1"), []),
         (with_switch(external(type=None), team="T1"), []),
@@ -63,7 +69,8 @@ def two_on(via, kind="set"):
             [
                 Problem(
                     "virtual_switches",
-                    "V1 and V2 are bound to NIC1, which supports only one virtual switch.",
+                    "Virtual switches V1 and V2 are bound to the same uplink (NIC1), which "
+                    "supports only one virtual switch.",
                 )
             ],
         ),
@@ -72,7 +79,8 @@ def two_on(via, kind="set"):
             [
                 Problem(
                     "virtual_switches",
-                    "V1 and V2 are bound to T1, which supports only one virtual switch.",
+                    "Virtual switches V1 and V2 are bound to the same uplink (T1), which "
+                    "supports only one virtual switch.",
                 )
             ],
         ),
@@ -98,5 +106,9 @@ def test_vm_on_vlan_that_uplink_does_not_carry_is_reported():
     plan = a_plan(virtual_switches=(external(uplink_vlan=20),), vms=vms)
 
     assert list(vlan_out_of_reach(plan)) == [
-        Problem(V1, "V1 is bound to VLAN 20 of NIC1 and does not carry VM30 (VLAN 30).")
+        Problem(
+            V1,
+            "Virtual switch V1 is bound to VLAN 20 on uplink NIC1, so it cannot carry traffic "
+            "for VM30 (VLAN 30).",
+        )
     ]

@@ -37,8 +37,8 @@ PARTS = pytest.mark.parametrize(
     ("part", "subject", "name"),
     [
         ("node", NODE, "Server HV01"),
-        ("nic", NIC, "NIC NIC1 of HV01"),
-        ("hba", HBA, "HBA HBA1 of HV01"),
+        ("nic", NIC, "NIC NIC1 on HV01"),
+        ("hba", HBA, "HBA HBA1 on HV01"),
         ("array", ARRAY, "Storage array SAN01"),
     ],
     ids=["node", "NIC", "HBA", "array"],
@@ -65,7 +65,7 @@ def test_uncertified_server_nic_hba_or_array_is_reported(part, subject, name):
 def test_nic_marked_not_certified_is_reported_even_if_no_windows_version_is_given():
     plan = a_certified_plan(nic=refused())
 
-    expected = [Problem(NIC, "NIC NIC1 of HV01 is not certified for Windows Server 2019.")]
+    expected = [Problem(NIC, "NIC NIC1 on HV01 is not certified for Windows Server 2019.")]
     assert findings(plan) == (expected, [], [])
 
 
@@ -80,6 +80,6 @@ def test_array_must_be_certified_for_every_windows_version_in_use():
     plan = storage(a_plan(*nodes), arrays=(an_array(certification=certified("2019")),))
 
     message = (
-        "Storage array SAN01 is certified for Windows Server 2019, not for Windows Server 2022."
+        "Storage array SAN01 is certified for Windows Server 2019 but not for Windows Server 2022."
     )
     assert list(certified_for_another_version(plan)) == [Problem(ARRAY, message)]

@@ -30,5 +30,9 @@ def test_time_source_naming_local_clock_or_none_is_reported(time_source, in_step
 
 def test_complete_memory_dump_is_reported_even_if_memory_is_unknown():
     assert list(complete_memory_dump(a_host("2019", a_node(), memory_dump="complete"))) == [
-        Problem("host", "The nodes write a complete memory dump: all memory of a node.")
+        Problem(
+            "host",
+            "The nodes are configured to write a complete memory dump, which includes all of a "
+            "node's memory.",
+        )
     ]

@@ -20,7 +20,7 @@ def test_end_of_support_finding_escalates_as_date_approaches(today, expected):
     told = [each for each in found if each.rule.id.startswith("lifecycle.")]
 
     ends = expected and expected[1]
-    message = f"Extended support of Windows Server 2016 {ends} on 12 January 2027."
+    message = f"Extended support for Windows Server 2016 {ends} on 12 January 2027."
     assert [(str(each.level), each.message) for each in told] == (
         [(expected[0], message)] if expected else []
     )

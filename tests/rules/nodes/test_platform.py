@@ -33,7 +33,8 @@ def test_node_edition_unsuitable_for_s2d_is_reported_even_if_plan_edition_is_uns
     plan = direct(*a_pair(edition="standard"), edition=None)
 
     message = (
-        "HV02 uses Windows Server 2019 Standard; Storage Spaces Direct needs Datacenter edition."
+        "HV02 uses Windows Server 2019 Standard, but Storage Spaces Direct requires Datacenter "
+        "edition."
     )
     assert list(storage_spaces_direct_without_datacenter(plan)) == [
         Problem("nodes/HV02", message, "2019"),

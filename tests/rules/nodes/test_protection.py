@@ -12,9 +12,12 @@ def a_host(version="2019", *nodes, **host):
     return a_plan(*nodes, windows_server=version, host=Host(**host))
 
 
-ONE = "NTLM is blocked, but HV02 runs Windows Server 2016, which needs it."
-TWO = "NTLM is blocked, but HV01 and HV02 run Windows Server 2012 R2 or newer, which needs it."
-NONE = "NTLM is blocked, but the plan uses Windows Server 2016, which needs it."
+ONE = "NTLM is blocked, but the cluster requires it because HV02 runs Windows Server 2016."
+TWO = (
+    "NTLM is blocked, but the cluster requires it because HV01 and HV02 run Windows Server 2012 "
+    "R2 or another version earlier than Windows Server 2019."
+)
+NONE = "NTLM is blocked, but the cluster requires it because the plan uses Windows Server 2016."
 
 
 @pytest.mark.parametrize(

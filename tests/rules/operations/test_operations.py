@@ -44,7 +44,7 @@ def test_missing_update_method_and_source_are_open_questions(operations, missing
         (running("2016", mode="workgroup", domain=None), "in a workgroup"),
         (
             running("2016", a_node(), a_node("HV02", domain="fabrikam.com")),
-            "in the domains contoso.com and fabrikam.com",
+            "in different domains (contoso.com and fabrikam.com)",
         ),
         (running("2016", a_node(), a_node("HV02", domain="Contoso.com")), None),
         (running("2016", a_node(), a_node("HV02", domain="a.com"), domain=None), None),
@@ -53,7 +53,7 @@ def test_missing_update_method_and_source_are_open_questions(operations, missing
     ids=["workgroup", "two domains", "one domain", "one known", "2008 R2"],
 )
 def test_cluster_aware_updating_requires_single_domain(plan, where):
-    message = f"Cluster-Aware Updating is planned for nodes {where}."
+    message = f"The plan uses Cluster-Aware Updating, but the nodes are {where}."
     expected = [Problem("operations", message, "2016")] if where else []
 
     assert list(cluster_aware_updating_across_domains(plan)) == expected
@@ -81,7 +81,13 @@ def test_windows_server_backup_rule_applies_only_with_csv(purpose, applies):
     assert RULES["operations.windows-server-backup"].applies(plan) is applies
 
 
-LATE = [Problem("vms/VM01", "VM01 has medium startup priority.")]
+LATE = [
+    Problem(
+        "vms/VM01",
+        "VM01 is a domain controller or DNS server, but its startup priority is set to Medium "
+        "instead of High.",
+    )
+]
 OFF = [Problem("vms/VM01", "VM01 does not start automatically after a failure.")]
 OPEN = [Unknown("vms/VM01", "priority")]
 

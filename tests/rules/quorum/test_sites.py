@@ -39,8 +39,8 @@ def stretched(*networks, nodes=STANDING, sites=SITES, **values):
         (
             [a_network("A", "management", "cluster", site="East")],
             [
-                Problem("networks", "No network carries management in West."),
-                Problem("networks", "No network carries the heartbeat in West."),
+                Problem("networks", "No network carries management traffic in the West site."),
+                Problem("networks", "No network carries heartbeat traffic in the West site."),
             ],
         ),
         (
@@ -55,7 +55,7 @@ def stretched(*networks, nodes=STANDING, sites=SITES, **values):
                 a_network("A", "cluster", site="East"),
                 a_network("B", "live_migration", cluster_use="none", site="West"),
             ],
-            [Problem("networks", "No network carries the heartbeat in West.")],
+            [Problem("networks", "No network carries heartbeat traffic in the West site.")],
         ),
     ],
     ids=[
@@ -89,8 +89,8 @@ def linked(round_trip_ms, a="West", b="East", **values):
     return stretched(site_links=(link,), **values)
 
 
-FAR = "The round trip between West and East takes {} ms; {}."
-REPLICA = "Storage Replica needs less than 5 ms"
+FAR = "The round-trip time between West and East is {} ms, but {}."
+REPLICA = "Storage Replica requires less than 5 ms"
 
 
 @pytest.mark.parametrize("turn", [1, -1])

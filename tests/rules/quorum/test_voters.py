@@ -51,7 +51,7 @@ WITH_WITNESS_SITE = (Site(name="A"), Site(name="W", witness_only=True))
     ids=["no sites", "one site of nodes", "two sites"],
 )
 def test_node_without_quorum_vote_is_reported_in_single_site_cluster(plan, found):
-    message = "Votes are removed from HV03, but there is no second site."
+    message = "The plan removes quorum votes from HV03, but the cluster has no second site."
 
     assert list(taken_without_second_site(plan)) == ([Problem("quorum", message)] if found else [])
 
@@ -85,7 +85,9 @@ def test_quorum_surviving_fewer_failures_than_planned_is_reported(
     tolerated = "1 node failure" if failures == 1 else f"{failures} node failures"
     assert list(too_few_for_failures(plan)) == [
         Problem(
-            "quorum", f"Quorum survives the loss of {each}, but the plan tolerates {tolerated}."
+            "quorum",
+            f"The cluster must tolerate {tolerated}, but it can lose only {each} without "
+            "losing quorum.",
         )
         for each in filter(None, [may_lose])
     ]

@@ -37,17 +37,28 @@ SHARE = r"\\fs01.contoso.com\witness"
             [
                 Problem(
                     "quorum",
-                    r"The witness share \\hv01.contoso.com\w is on HV01, part of this cluster.",
+                    r"The witness share \\hv01.contoso.com\w is on HV01, which is part of "
+                    "this cluster.",
                 )
             ],
         ),
         (
             {"path": r"\\fs02\w"},
-            [Problem("quorum", r"The witness share \\fs02\w is on FS02, part of this cluster.")],
+            [
+                Problem(
+                    "quorum",
+                    r"The witness share \\fs02\w is on FS02, which is part of this cluster.",
+                )
+            ],
         ),
         (
             {"path": r"\\CL01\w", "on_cluster": False},
-            [Problem("quorum", r"The witness share \\CL01\w is on CL01, part of this cluster.")],
+            [
+                Problem(
+                    "quorum",
+                    r"The witness share \\CL01\w is on CL01, which is part of this cluster.",
+                )
+            ],
         ),
     ],
     ids=["elsewhere", "said so", "not decided", "a node", "a VM", "the cluster"],
@@ -66,7 +77,7 @@ def test_witness_share_on_server_fs_2_is_reported_if_plan_has_two_vms_named_fs(s
     plan = witnessed("file_share", vms=(a_vm("FS", count=2),), path=share, on_cluster=False)
 
     found = (
-        [Problem("quorum", f"The witness share {share} is on {on}, part of this cluster.")]
+        [Problem("quorum", f"The witness share {share} is on {on}, which is part of this cluster.")]
         if on
         else []
     )
@@ -98,9 +109,9 @@ def test_witness_rules_apply_only_to_matching_witness_types(rule_id, kinds):
     [
         ("disk", "w", None),
         ("disk", None, None),
-        ("disk", "CSV01", "The plan reserves a witness disk that it does not use: W."),
-        ("none", None, "The plan reserves a witness disk that it does not use: W."),
-        ("cloud", "W", "The plan reserves a witness disk that it does not use: W."),
+        ("disk", "CSV01", "The plan reserves a witness disk (W) that the cluster does not use."),
+        ("none", None, "The plan reserves a witness disk (W) that the cluster does not use."),
+        ("cloud", "W", "The plan reserves a witness disk (W) that the cluster does not use."),
     ],
 )
 def test_unused_witness_disk_is_reported(kind, chosen, message):

@@ -6,7 +6,7 @@ from planner.schema import Drive, Site
 from tests.support.builders import a_node, a_plan, example, storage
 from tests.support.edits import edited
 
-NEEDS = "it needs two sites with the same number, up to 8 each"
+NEEDS = "it requires two sites with the same number of nodes (up to 8 each)"
 
 
 def a_campus(*sites, media="ssd"):
@@ -24,18 +24,27 @@ def a_campus(*sites, media="ssd"):
         (["A"] * 8 + ["B"] * 8, []),
         (
             ["A"] * 9 + ["B"] * 9,
-            [Problem("nodes", f"The campus cluster has 9 nodes in A, 9 nodes in B; {NEEDS}.")],
+            [
+                Problem(
+                    "nodes", f"The campus cluster has 9 nodes in A and 9 nodes in B, but {NEEDS}."
+                )
+            ],
         ),
         (
             ["A", "A", "b"],
-            [Problem("nodes", f"The campus cluster has 2 nodes in A, 1 node in B; {NEEDS}.")],
+            [
+                Problem(
+                    "nodes", f"The campus cluster has 2 nodes in A and 1 node in B, but {NEEDS}."
+                )
+            ],
         ),
         (
             ["A", "B", "C"],
             [
                 Problem(
                     "nodes",
-                    f"The campus cluster has 1 node in A, 1 node in B, 1 node in C; {NEEDS}.",
+                    f"The campus cluster has 1 node in A, 1 node in B and 1 node in C, "
+                    f"but {NEEDS}.",
                 )
             ],
         ),

@@ -26,13 +26,23 @@ def a_drive(media, count, size_gib, role=None):
         (
             ("ssd", 2, 399),
             ("hdd", 10, 1000),
-            ["HV01 has 798 GiB of cache for 10,000 GiB of capacity; about 10% is recommended."],
+            [
+                (
+                    "HV01 has 798 GiB of cache for 10,000 GiB of capacity, which is less than the "
+                    "recommended ratio of about 10%."
+                )
+            ],
         ),
         (("nvme", 2, 200), ("ssd", 10, 1000), []),
         (
             ("nvme", 2, 199),
             ("ssd", 10, 1000),
-            ["HV01 has 398 GiB of cache for 10,000 GiB of capacity; about 5% is recommended."],
+            [
+                (
+                    "HV01 has 398 GiB of cache for 10,000 GiB of capacity, which is less than the "
+                    "recommended ratio of about 5%."
+                )
+            ],
         ),
         (("ssd", 2, 1), ("ssd", 10, 1000), []),
         (("ssd", None, 1), ("hdd", 10, 1000), []),
@@ -63,13 +73,18 @@ def test_cache_too_small_for_capacity_drives_is_reported(cache, capacity, expect
         (
             ("pmem", 2, 126),
             ("hdd", 8, 3726),
-            ["pmem of HV01 is persistent memory and cannot cache hard disks."],
+            [
+                (
+                    "The drive “pmem” in HV01 is persistent memory, which cannot be used as cache "
+                    "for hard disks."
+                )
+            ],
         ),
         (("nvme", 2, 29.8), ("hdd", 8, 279), []),
         (
             ("nvme", 2, 14.9),
             ("hdd", 8, 279),
-            ["Cache drive nvme of HV01 has 14.9 GiB; at least 32 GB is required."],
+            ["The cache drive “nvme” in HV01 is only 14.9 GiB, but at least 32 GB is required."],
         ),
         (("nvme", 2, None), ("hdd", 8, 279), []),
     ],

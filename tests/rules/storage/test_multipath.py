@@ -40,7 +40,8 @@ TWO = (an_hba(), an_hba("HBA2"))
             [
                 Problem(
                     "nodes",
-                    "The nodes differ in number of storage ports: 2 ports on HV00; 1 port on HV01.",
+                    "The number of storage ports differs between nodes: 2 ports on HV00; 1 port "
+                    "on HV01.",
                 )
             ],
         ),

@@ -38,7 +38,10 @@ def test_allocation_unit_invalid_for_file_system_is_reported(file_system, unit, 
     volume = a_volume(file_system=file_system, allocation_unit_kib=unit)
 
     assert list(no_such_allocation_unit(with_volumes(volume, version=version))) == [
-        Problem(CSV01, f"CSV01 has {each}, which has no allocation unit of {unit} KiB.")
+        Problem(
+            CSV01,
+            f"CSV01 uses {each}, which does not support an allocation unit size of {unit} KiB.",
+        )
         for each in filter(None, [name])
     ]
 
@@ -65,8 +68,8 @@ TIB = 1024
             [
                 Problem(
                     CSV01,
-                    "CSV01 has 16,385 GiB; with allocation units of 4 KiB the maximum is "
-                    "16,384 GiB.",
+                    "CSV01 is 16,385 GiB, but an NTFS volume with 4 KiB allocation units is "
+                    "limited to 16,384 GiB.",
                 )
             ],
         ),

@@ -58,13 +58,23 @@ def test_pool_too_small_is_not_reported_while_drive_count_is_unknown():
         (
             2,
             "three_way_mirror",
-            [Problem(V, "V uses a three-way mirror, which needs 3 nodes; the cluster has 2.")],
+            [
+                Problem(
+                    V,
+                    "V uses a three-way mirror, which requires at least 3 nodes, but the cluster "
+                    "has 2.",
+                )
+            ],
         ),
         (4, "dual_parity", []),
         (
             3,
             "dual_parity",
-            [Problem(V, "V uses dual parity, which needs 4 nodes; the cluster has 3.")],
+            [
+                Problem(
+                    V, "V uses dual parity, which requires at least 4 nodes, but the cluster has 3."
+                )
+            ],
         ),
         (4, "mirror_accelerated_parity", []),
         *(
@@ -74,8 +84,8 @@ def test_pool_too_small_is_not_reported_while_drive_count_is_unknown():
                 [
                     Problem(
                         V,
-                        "V uses mirror-accelerated parity, which needs 4 nodes; "
-                        f"the cluster has {servers}.",
+                        "V uses mirror-accelerated parity, which requires at least 4 nodes, "
+                        f"but the cluster has {servers}.",
                     )
                 ],
             )
@@ -90,7 +100,7 @@ def test_pool_too_small_is_not_reported_while_drive_count_is_unknown():
             [
                 Problem(
                     V,
-                    "V uses a nested two-way mirror, which is for two nodes only; the "
+                    "V uses a nested two-way mirror, which requires exactly two nodes, but the "
                     "cluster has 3.",
                 )
             ],
@@ -103,7 +113,8 @@ def test_resiliency_type_unsuited_to_node_count_is_reported(nodes, resiliency, e
 
 
 @pytest.mark.parametrize(
-    ("nodes", "expected"), [(2, []), (3, [Problem(V, "V uses a two-way mirror on 3 nodes.")])]
+    ("nodes", "expected"),
+    [(2, []), (3, [Problem(V, "V uses a two-way mirror even though the cluster has 3 nodes.")])],
 )
 def test_two_way_mirror_is_reported_on_three_nodes_but_not_two(nodes, expected):
     plan = a_pool(nodes, (a_volume("V", resiliency="two_way_mirror"),))
@@ -115,8 +126,28 @@ def test_two_way_mirror_is_reported_on_three_nodes_but_not_two(nodes, expected):
     ("number", "expected"),
     [
         (32, []),
-        (33, [Problem("storage", "33 volumes are planned; only up to 32 are confirmed.", "2016")]),
-        (64, [Problem("storage", "64 volumes are planned; only up to 32 are confirmed.", "2016")]),
+        (
+            33,
+            [
+                Problem(
+                    "storage",
+                    "The plan includes 33 volumes, but support for more than 32 is unconfirmed "
+                    "on Windows Server 2016.",
+                    "2016",
+                )
+            ],
+        ),
+        (
+            64,
+            [
+                Problem(
+                    "storage",
+                    "The plan includes 64 volumes, but support for more than 32 is unconfirmed "
+                    "on Windows Server 2016.",
+                    "2016",
+                )
+            ],
+        ),
         (65, []),
     ],
 )

@@ -101,7 +101,8 @@ def test_node_needs_no_hba_in_fabric_of_array_if_it_reaches_replication_partner_
             [
                 Problem(
                     "nodes/HV01/hbas/FC1",
-                    "FC1 of HV01 is connected to B1, in a fabric without an array.",
+                    "FC1 on HV01 is connected to B1, but no storage array is connected to that "
+                    "switch's fabric.",
                 )
             ],
         ),
@@ -140,7 +141,8 @@ def test_fabric_reach_rules_apply_only_with_fibre_channel_switches(rule_id):
             [
                 Problem(
                     "storage/arrays/SAN01",
-                    "All ports of SAN01 are on one switch, stack or fabric: A1 and A2.",
+                    "All ports on SAN01 are connected to the same switch, stack or fabric (A1 "
+                    "and A2).",
                 )
             ],
         ),

@@ -25,7 +25,7 @@ def over_sites(*arrays, volume_purpose="csv", sites=("A", "B")):
         (
             {"site": "A", "replicates_to": "TWO"},
             {"site": "a"},
-            [Problem(ONE, "ONE and its replica TWO are both in A.")],
+            [Problem(ONE, "ONE and its replica, TWO, are in the same site (A).")],
         ),
         ({"replicates_to": "TWO"}, {"site": "B"}, [Unknown(ONE, "site")]),
         ({}, {"site": "B"}, [Unknown(ONE, "site")]),
@@ -63,7 +63,10 @@ def test_missing_replica_rule_applies_only_to_arrays_in_multisite_cluster(plan, 
     ("vendors", "expected"),
     [
         (("HPE", "hpe"), []),
-        (("HPE", "Dell"), [Problem(ONE, "ONE (HPE) replicates to TWO (Dell).")]),
+        (
+            ("HPE", "Dell"),
+            [Problem(ONE, "ONE (HPE) replicates to TWO (Dell), which is from a different vendor.")],
+        ),
         (("HPE", None), [Unknown(TWO, "vendor")]),
     ],
     ids=["one maker", "two makers", "one open"],

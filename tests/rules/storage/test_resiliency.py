@@ -20,8 +20,8 @@ def on_pool(*volumes, failures=1, **values):
     ("resiliency", "failures", "message_ending"),
     [
         ("two_way_mirror", 1, None),
-        ("two_way_mirror", 2, "a two-way mirror tolerates 1"),
-        ("nested_two_way_mirror", 2, "a nested two-way mirror tolerates 1"),
+        ("two_way_mirror", 2, "a two-way mirror, which can tolerate only 1"),
+        ("nested_two_way_mirror", 2, "a nested two-way mirror, which can tolerate only 1"),
         ("three_way_mirror", 2, None),
         ("dual_parity", 2, None),
         ("mirror_accelerated_parity", 2, None),
@@ -34,7 +34,9 @@ def test_resiliency_tolerating_fewer_failures_than_planned_is_reported(
     plan = on_pool(a_volume(resiliency=resiliency), failures=failures)
 
     assert list(fewer_copies_than_failures(plan)) == [
-        Problem(CSV01, f"The plan should tolerate {failures} failed nodes, but CSV01 with {each}.")
+        Problem(
+            CSV01, f"The cluster must tolerate {failures} node failures, but CSV01 uses {each}."
+        )
         for each in filter(None, [message_ending])
     ]
 
@@ -45,7 +47,7 @@ def test_s2d_plan_expecting_to_survive_three_node_failures_is_reported():
     assert list(fewer_copies_than_failures(plan)) == [
         Problem(
             "capacity",
-            "The plan should tolerate 3 failed nodes, but Storage Spaces Direct tolerates "
-            "at most 2.",
+            "The cluster must tolerate 3 node failures, but Storage Spaces Direct can tolerate "
+            "no more than 2.",
         )
     ]

@@ -38,7 +38,7 @@ def pooled(*fitted):
     ("fitted", "expected"),
     [
         ((drives("ssd"), drives("hdd")), []),
-        ((drives("hdd"),), [Problem(HV01, "HV01 has only hard disks and no flash drives.")]),
+        ((drives("hdd"),), [Problem(HV01, "HV01 has hard disks but no flash drives.")]),
         ((drives("hdd"), drives(None)), [Unknown(f"{HV01}/drives/D", "media")]),
         ((), [Unknown(HV01, "drives")]),
     ],
@@ -54,16 +54,30 @@ def test_s2d_node_with_only_hard_disks_is_reported(fitted, expected):
         ((drives("nvme", 4),), []),
         (
             (drives("nvme", 3),),
-            [Problem(HV01, "HV01 has 3 capacity drives; at least 4 are required.")],
+            [
+                Problem(
+                    HV01,
+                    "HV01 has 3 capacity drives, but Storage Spaces Direct requires at least 4.",
+                )
+            ],
         ),
         ((drives("ssd", 2), drives("hdd", 4)), []),
         (
             (drives("ssd", 1), drives("hdd", 4)),
-            [Problem(HV01, "HV01 has 1 cache drive; at least 2 are required.")],
+            [
+                Problem(
+                    HV01, "HV01 has 1 cache drive, but Storage Spaces Direct requires at least 2."
+                )
+            ],
         ),
         (
             (drives("ssd", 4, role="cache"),),
-            [Problem(HV01, "HV01 has no capacity drive; at least 4 are required.")],
+            [
+                Problem(
+                    HV01,
+                    "HV01 has no capacity drives, but Storage Spaces Direct requires at least 4.",
+                )
+            ],
         ),
         ((drives("nvme", None),), [Unknown(f"{HV01}/drives/nvme", "count")]),
         ((drives(None, 8),), [Unknown(f"{HV01}/drives/D", "media")]),
@@ -107,7 +121,7 @@ def test_switchless_s2d_may_use_one_network_per_cable_but_must_connect_every_nod
     mesh = cabled((1, 2), (1, 3), (2, 3))
     ring = cabled((1, 2), (1, 3))
 
-    message = "{} has 1 direct cable for storage traffic, but none to {}."
+    message = "{} has 1 direct cable for storage traffic, but it has no direct connection to {}."
     assert list(no_full_mesh(mesh)) == list(node_off_network(mesh)) == []
     assert list(unlike_names(mesh)) == []
     assert list(no_full_mesh(ring)) == [
@@ -133,6 +147,6 @@ def test_s2d_volume_on_san_array_is_reported_for_any_file_system(fitted, resilie
     plan = pooled(fitted, fitted)
     plan = storage(plan, type="storage_spaces_direct", arrays=arrays, volumes=(volume,))
 
-    message = "CSV01 of Storage Spaces Direct is on a SAN array, SAN01."
+    message = "The Storage Spaces Direct volume CSV01 is on a SAN array (SAN01)."
     assert list(pool_on_san(plan)) == [Problem("storage/volumes/CSV01", message)]
     assert list(refs_beside_spaces_direct(plan)) == []

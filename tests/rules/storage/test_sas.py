@@ -37,7 +37,12 @@ def test_replicated_sas_array_needs_ports_only_for_nodes_in_its_site():
         (on_sas(2, 2, hbas=2), []),
         (
             on_sas(3, hbas=2),
-            ["The nodes have 4 SAS ports, but the arrays have only 3 ports for them."],
+            [
+                (
+                    "The nodes have 4 SAS ports in total, but the storage has only 3 ports to "
+                    "connect them to."
+                )
+            ],
         ),
         (on_sas(1, hbas=2), []),
         (on_sas(3, 0, hbas=2), []),
@@ -85,5 +90,7 @@ def test_non_shared_raid_controller_is_recognized_by_model_name(model, private):
     found = [problem.message for problem in raid_controller(plan)]
 
     assert found == (
-        [f"SAS1 of HV01 is a RAID controller, judging by its name: {model}."] if private else []
+        [f"SAS1 on HV01 appears to be a RAID controller, based on its model name ({model})."]
+        if private
+        else []
     )

@@ -29,7 +29,7 @@ def a_file(size_gib, name="Disk 1", **values):
         (
             99,
             "csv",
-            [Problem(CSV01, "CSV01 has 99 GiB, but its VMs need up to 100 GiB.")],
+            [Problem(CSV01, "CSV01 is 99 GiB, but its VMs need up to 100 GiB.")],
         ),
         (None, "csv", [Unknown(CSV01, "size_gib")]),
         (99, "witness", []),
@@ -51,8 +51,8 @@ def test_fixed_disks_exceeding_volume_are_listed_with_sizes():
     assert list(fixed_disks_beyond_volume(on_volume(800, small, large))) == [
         Problem(
             CSV01,
-            "CSV01 has 800 GiB, but its fixed disks need 900 GiB; the largest: Data of SQL01 "
-            "(600 GiB) and C of WEB (3 x 100 GiB).",
+            "CSV01 is 800 GiB, but its fixed-size virtual disks need 900 GiB. The largest disks "
+            "are Data on SQL01 (600 GiB) and C on WEB (3 x 100 GiB).",
         )
     ]
 
@@ -66,7 +66,8 @@ def test_fixed_disks_exceeding_volume_are_listed_with_sizes():
             [
                 Problem(
                     CSV01,
-                    "CSV01 can hold 119.2 GiB with 20% free, but needs 120 GiB with 20% growth.",
+                    "CSV01 needs to store 120 GiB, including 20% growth, but it can hold only "
+                    "119.2 GiB if 20% is kept free.",
                 )
             ],
         ),
@@ -98,7 +99,7 @@ def on_array(usable_gib, size_gib, *reserves):
 
 TOO_SMALL = Problem(
     "storage/arrays/SAN01",
-    "The volumes on SAN01 need 200 GiB and their snapshots 30 GiB, but the array has 229 GiB.",
+    "The volumes on SAN01 need 200 GiB plus 30 GiB for snapshots, but the array has only 229 GiB.",
 )
 OPEN = Unknown("storage/volumes/CSV02", "snapshot_reserve_percent")
 

@@ -63,7 +63,9 @@ def test_node_without_storage_paths_still_counts_as_one_persistent_reservation_r
 
     assert list(too_few_registrations(plan)) == [
         Problem(
-            SAN, "SAN01 supports 1 registration, but 2 nodes with 2 paths in all to 1 LUN need 2."
+            SAN,
+            "SAN01 supports 1 SCSI-3 registration, but the cluster needs 2 (1 LUN x 2 paths "
+            "across 2 nodes).",
         )
     ]
 
@@ -73,7 +75,7 @@ def test_node_without_storage_paths_still_counts_as_one_persistent_reservation_r
     [
         (("A", "B"), []),
         (("A", "B", None), []),
-        (("A", "a"), [Problem(SAN, "All ports of SAN01 are on one controller (A).")]),
+        (("A", "a"), [Problem(SAN, "All ports on SAN01 belong to the same controller (A).")]),
         (("A", None), [Unknown(f"{SAN}/ports/P1", "controller")]),
         ((), [Unknown(SAN, "ports")]),
     ],
@@ -87,7 +89,10 @@ def test_array_with_all_ports_on_one_controller_is_reported(controllers, expecte
     ("usable_gib", "expected"),
     [
         (300, []),
-        (299.5, [Problem(SAN, "The volumes on SAN01 need 300 GiB, but the array has 299.5 GiB.")]),
+        (
+            299.5,
+            [Problem(SAN, "The volumes on SAN01 need 300 GiB, but the array has only 299.5 GiB.")],
+        ),
         (None, [Unknown(SAN, "usable_gib")]),
     ],
     ids=["just fits", "too small", "not decided"],
@@ -102,7 +107,9 @@ def test_array_smaller_than_its_volumes_is_reported(usable_gib, expected):
     assert list(array_too_small(a_san(usable_gib=usable_gib, volumes=volumes))) == expected
 
 
-TOO_THICK = "The thick LUNs on SAN01 need 300 GiB (200 + 100), but the array has 250 GiB (0.3 TB)."
+TOO_THICK = (
+    "The thick LUNs on SAN01 need 300 GiB (200 + 100), but the array has only 250 GiB (0.3 TB)."
+)
 
 
 @pytest.mark.parametrize(
@@ -142,6 +149,7 @@ def test_array_capacity_check_includes_replicas_of_other_arrays():
         Unknown("storage/volumes/V3", "array"),
         Problem(
             "storage/arrays/B",
-            "The volumes on B, including replicas of A, need 200 GiB, but the array has 150 GiB.",
+            "The volumes on B, including replicas of A, need 200 GiB, but the array has only 150 "
+            "GiB.",
         ),
     ]

@@ -16,13 +16,28 @@ def with_disks(generation, *sizes, version="2019"):
     ("generation", "number", "version", "expected"),
     [
         (1, 260, "2019", []),
-        (1, 261, "2019", [Problem(VM01, "VM01 has 261 disks; generation 1 supports 260.")]),
+        (
+            1,
+            261,
+            "2019",
+            [Problem(VM01, "VM01 has 261 disks, but a generation 1 VM supports a maximum of 260.")],
+        ),
         (2, 256, "2019", []),
-        (2, 257, "2019", [Problem(VM01, "VM01 has 257 disks; generation 2 supports 256.")]),
+        (
+            2,
+            257,
+            "2019",
+            [Problem(VM01, "VM01 has 257 disks, but a generation 2 VM supports a maximum of 256.")],
+        ),
         (None, 256, "2019", []),
         (None, 257, "2019", [Unknown(VM01, "generation")]),
         (None, 260, "2012", []),
-        (None, 261, "2019", [Problem(VM01, "VM01 has 261 disks; generation 1 supports 260.")]),
+        (
+            None,
+            261,
+            "2019",
+            [Problem(VM01, "VM01 has 261 disks, but a generation 1 VM supports a maximum of 260.")],
+        ),
     ],
 )
 def test_vm_with_more_disks_than_generation_supports_is_reported(
@@ -34,7 +49,8 @@ def test_vm_with_more_disks_than_generation_supports_is_reported(
 
 
 SMALLEST = (
-    "VM01 cannot boot: its smallest disk has {} GiB, and generation 1 boots from up to 2,048 GiB."
+    "VM01 cannot boot because its smallest disk is {} GiB and the boot disk of a generation 1 VM "
+    "is limited to 2,048 GiB."
 )
 
 

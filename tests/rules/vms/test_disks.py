@@ -35,14 +35,26 @@ def with_disk(version="2019", generation=None, highly_available=True, **values):
             "2019",
             "vhd",
             2041,
-            [Problem(DISK, "Disk 1 of VM01 has 2,041 GiB; VHD supports 2,040 GiB.")],
+            [
+                Problem(
+                    DISK,
+                    "Disk “Disk 1” on VM01 is 2,041 GiB, but the VHD format supports a maximum "
+                    "of 2,040 GiB.",
+                )
+            ],
         ),
         ("2019", "vhdx", 65536, []),
         (
             "2019",
             "vhdx",
             65537,
-            [Problem(DISK, "Disk 1 of VM01 has 65,537 GiB; VHDX supports 65,536 GiB.")],
+            [
+                Problem(
+                    DISK,
+                    "Disk “Disk 1” on VM01 is 65,537 GiB, but the VHDX format supports a maximum "
+                    "of 65,536 GiB.",
+                )
+            ],
         ),
         ("2019", "pass_through", 99999, []),
         ("2019", "vhdx", None, [Unknown(DISK, "size_gib")]),
@@ -52,7 +64,13 @@ def with_disk(version="2019", generation=None, highly_available=True, **values):
             "2008r2",
             None,
             2041,
-            [Problem(DISK, "Disk 1 of VM01 has 2,041 GiB; VHD supports 2,040 GiB.")],
+            [
+                Problem(
+                    DISK,
+                    "Disk “Disk 1” on VM01 is 2,041 GiB, but the VHD format supports a maximum "
+                    "of 2,040 GiB.",
+                )
+            ],
         ),
     ],
 )
@@ -68,7 +86,13 @@ def test_virtual_disk_above_vhd_or_vhdx_size_limit_is_reported(version, form, si
         ({"volume": "Raw", "format": "pass_through"}, []),
         (
             {"volume": "raw", "format": "vhdx"},
-            [Problem(DISK, "Disk 1 of VM01 is a file, but its volume raw is a pass-through disk.")],
+            [
+                Problem(
+                    DISK,
+                    "Disk “Disk 1” on VM01 is a virtual disk file, but it is stored on the "
+                    "volume “raw”, which is a pass-through disk.",
+                )
+            ],
         ),
         ({"format": "vhdx"}, [Unknown(DISK, "volume")]),
         ({"format": "vhdx", "highly_available": False}, []),
@@ -94,7 +118,9 @@ def test_clustered_vm_without_disks_is_open_question():
     ],
 )
 def test_pass_through_disk_on_csv_is_reported(form, volume, faulty):
-    problem = Problem(DISK, "Disk 1 of VM01 is a pass-through disk, but CSV01 is a CSV.")
+    problem = Problem(
+        DISK, "Disk “Disk 1” on VM01 is a pass-through disk, but its volume (CSV01) is a CSV."
+    )
 
     found = list(pass_through_on_csv(with_disk(format=form, volume=volume)))
 
@@ -106,7 +132,7 @@ def test_pass_through_disk_on_csv_is_reported(form, volume, faulty):
     [
         ({"kind": "fixed"}, []),
         ({"kind": "dynamic"}, []),
-        ({"kind": "differencing"}, [Problem(VM01, "VM01 has a differencing disk: Disk 1.")]),
+        ({"kind": "differencing"}, [Problem(VM01, "VM01 has 1 differencing disk (Disk 1).")]),
         ({}, [Unknown(DISK, "kind")]),
         ({"format": "pass_through"}, []),
     ],
@@ -134,14 +160,14 @@ def a_test_vm(name, volume, form="vhdx", count=1):
     [
         ([a_test_vm("A", "Raw", "pass_through")], None),
         ([a_test_vm("A", "Raw", "pass_through"), a_test_vm("B", "raw", "pass_through")], "A and B"),
-        ([a_test_vm("A", "Raw", "pass_through", count=3)], "3 of A"),
+        ([a_test_vm("A", "Raw", "pass_through", count=3)], "3 A VMs"),
         ([a_test_vm("A", "Raw", "pass_through"), a_test_vm("B", "Raw")], None),
     ],
     ids=["one", "two", "several alike", "a file beside it"],
 )
 def test_pass_through_disk_used_by_several_vms_is_reported(vms, owners):
     assert list(pass_through_used_twice(with_vms(*vms))) == [
-        Problem("storage/volumes/Raw", f"Raw is a pass-through disk, but {each} use it.")
+        Problem("storage/volumes/Raw", f"The pass-through disk “Raw” is shared by {each}.")
         for each in filter(None, [owners])
     ]
 
@@ -149,7 +175,7 @@ def test_pass_through_disk_used_by_several_vms_is_reported(vms, owners):
 def test_cluster_disk_used_as_pass_through_and_for_files_is_reported():
     plan = with_vms(a_test_vm("A", "Disk", "pass_through"), a_test_vm("B", "Disk"))
 
-    message = "Disk is a pass-through disk, but A and B use it."
+    message = "The pass-through disk “Disk” is shared by A and B."
     assert list(pass_through_used_twice(plan)) == [Problem("storage/volumes/Disk", message)]
 
 
@@ -158,7 +184,7 @@ def test_cluster_disk_used_as_pass_through_and_for_files_is_reported():
     [
         ([a_test_vm("A", "Disk")], None),
         ([a_test_vm("A", "Disk"), a_test_vm("B", "disk", "vhd")], "A and B"),
-        ([a_test_vm("A", "Disk", count=2)], "2 of A"),
+        ([a_test_vm("A", "Disk", count=2)], "2 A VMs"),
         ([a_test_vm("A", "Disk"), a_test_vm("B", "Disk", "pass_through")], None),
         ([a_test_vm("A", "CSV01"), a_test_vm("B", "CSV01")], None),
     ],
@@ -166,6 +192,9 @@ def test_cluster_disk_used_as_pass_through_and_for_files_is_reported():
 )
 def test_non_csv_cluster_disk_shared_by_several_vms_is_reported(vms, owners):
     assert list(vms_share_a_cluster_disk(with_vms(*vms))) == [
-        Problem("storage/volumes/Disk", f"Disk is not a CSV, but holds virtual disks of {each}.")
+        Problem(
+            "storage/volumes/Disk",
+            f"The Disk volume holds virtual disks for {each} but is not a CSV.",
+        )
         for each in filter(None, [owners])
     ]

@@ -23,18 +23,30 @@ def between(minimum, startup, maximum):
             [
                 Problem(
                     VM01,
-                    "Memory of VM01 is out of order: "
-                    "minimum 2.1 GiB, startup 2 GiB, maximum 4 GiB.",
+                    "The Dynamic Memory settings for VM01 are inconsistent (minimum 2.1 GiB, "
+                    "startup 2 GiB, maximum 4 GiB).",
                 )
             ],
         ),
         (
             between(None, 2, 1.9),
-            [Problem(VM01, "Memory of VM01 is out of order: startup 2 GiB, maximum 1.9 GiB.")],
+            [
+                Problem(
+                    VM01,
+                    "The Dynamic Memory settings for VM01 are inconsistent (startup 2 GiB, "
+                    "maximum 1.9 GiB).",
+                )
+            ],
         ),
         (
             between(4, None, 2),
-            [Problem(VM01, "Memory of VM01 is out of order: minimum 4 GiB, maximum 2 GiB.")],
+            [
+                Problem(
+                    VM01,
+                    "The Dynamic Memory settings for VM01 are inconsistent (minimum 4 GiB, "
+                    "maximum 2 GiB).",
+                )
+            ],
         ),
         (between(None, 2, 4), [Unknown(VM01, "dynamic_memory/minimum_gib")]),
         (between(1, 2, None), [Unknown(VM01, "dynamic_memory/maximum_gib")]),

@@ -41,7 +41,9 @@ def test_gpu_vm_is_not_reported_when_all_nodes_have_equal_gpus():
 def test_gpu_vm_finding_names_node_without_gpu():
     found = list(assigned_device(two_nodes(gpus=(1, 0))))
 
-    assert [problem.message for problem in found] == ["CAD needs a GPU, and HV02 has none."]
+    assert [problem.message for problem in found] == [
+        "CAD requires a GPU, but no GPU is installed in HV02."
+    ]
 
 
 def test_unknown_node_gpu_is_open_question_for_gpu_vm():

@@ -27,7 +27,7 @@ def converged(*purposes, via="V1", guest_on="v1", vlan=10):
     [
         (
             converged("iscsi"),
-            [Problem("networks/iSCSI", "iSCSI shares V1 with VMs.")],
+            [Problem("networks/iSCSI", "The iSCSI network shares a virtual switch (V1) with VMs.")],
         ),
         (converged("iscsi", guest_on="V2"), []),
         (converged("iscsi", via="NIC1"), []),
@@ -61,7 +61,8 @@ def managed_at(first, second, purpose="management"):
             [
                 Problem(
                     "nodes",
-                    "HV01 and HV02 share a MAC range: their management addresses end in .0.11.",
+                    "HV01 and HV02 have the same dynamic MAC address range because their "
+                    "management IP addresses end in .0.11.",
                 )
             ],
         ),

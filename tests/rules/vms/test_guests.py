@@ -26,7 +26,11 @@ VM01 = "vms/VM01"
     [
         (10, (a_network(vlan=10),), []),
         (0, (a_network(vlan=10),), []),
-        (11, (a_network(vlan=10),), [Problem(VM01, "VM01 is on VLAN 11, which no network uses.")]),
+        (
+            11,
+            (a_network(vlan=10),),
+            [Problem(VM01, "VM01 is on VLAN 11, which no network in the plan uses.")],
+        ),
         (11, (a_network(vlan=10), a_network("X")), []),
         (None, (a_network(vlan=10),), [Unknown(f"{VM01}/nics/NIC 1", "vlan")]),
     ],
@@ -52,7 +56,7 @@ def fitted(name="HV01", **hba):
             [
                 Problem(
                     VM01,
-                    "VM01 uses virtual Fibre Channel, but no HBA with NPIV is installed in HV01.",
+                    "VM01 uses virtual Fibre Channel, but HV01 does not have an NPIV-enabled HBA.",
                 )
             ],
         ),
@@ -61,7 +65,7 @@ def fitted(name="HV01", **hba):
             [
                 Problem(
                     VM01,
-                    "VM01 uses virtual Fibre Channel, but no HBA with NPIV is installed in HV02.",
+                    "VM01 uses virtual Fibre Channel, but HV02 does not have an NPIV-enabled HBA.",
                 )
             ],
         ),
@@ -70,7 +74,7 @@ def fitted(name="HV01", **hba):
             [
                 Problem(
                     VM01,
-                    "VM01 uses virtual Fibre Channel, but no HBA with NPIV is installed in HV01.",
+                    "VM01 uses virtual Fibre Channel, but HV01 does not have an NPIV-enabled HBA.",
                 )
             ],
         ),
@@ -102,7 +106,7 @@ def dedicated(nic="Extra", second=("LAN", "extra"), **values):
         (dedicated(), []),
         (
             dedicated(second=("LAN",)),
-            [Problem(VM01, "The dedicated NIC of VM01, Extra, is missing in HV02.")],
+            [Problem(VM01, "VM01's dedicated NIC (Extra) is missing from HV02.")],
         ),
         (dedicated(second=("LAN",), owners=("HV01",)), []),
         (dedicated(second=("LAN",), highly_available=False), []),
@@ -133,7 +137,7 @@ def connected(*switches, via="extra"):
         (connected("V2", "V1"), []),
         (
             connected("v2"),
-            [Problem(VM01, "VM01 is not connected to its dedicated NIC, Extra.")],
+            [Problem(VM01, "VM01 is not connected to its dedicated NIC (Extra).")],
         ),
         (connected("V2", "V3"), []),
         (connected("V2", None), []),

@@ -25,7 +25,9 @@ def controllers(*rows):
     return a_plan(*NODES, vms=tuple(vms))
 
 
-TOGETHER = [Problem("vms", "Domain controllers can run on the same node: DC1 and DC2.")]
+TOGETHER = [
+    Problem("vms", "The domain controllers (DC1 and DC2) can all be placed on the same node.")
+]
 
 
 @pytest.mark.parametrize(
@@ -39,7 +41,7 @@ TOGETHER = [Problem("vms", "Domain controllers can run on the same node: DC1 and
         (controllers(("DC1", {"owners": ("HV01",)}), ("DC2", {"owners": ("hv01",)})), []),
         (
             controllers(("DC", {"count": 2})),
-            [Problem("vms", "Domain controllers can run on the same node: DC.")],
+            [Problem("vms", "The domain controllers (DC) can all be placed on the same node.")],
         ),
         (controllers(("DC", {"count": 2, "anti_affinity": "dc"})), []),
         (controllers(("DC1", {})), []),

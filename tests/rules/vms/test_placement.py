@@ -39,7 +39,7 @@ def test_vm_folder_on_drive_letter_is_allowed_if_cluster_disks_hold_vms(
 
 def test_cluster_storage_folder_must_be_on_system_drive():
     path = "D:\\ClusterStorage\\Volume1\\VMs"
-    message = f"The default VM folder is {path}, but CSVs appear under C:"
+    message = f"The default VM folder is {path}, but CSVs are mounted under C:"
 
     assert list(outside_cluster_storage(keeping(path, CSV))) == [
         Problem("host", f"{message}\\ClusterStorage.")
@@ -63,7 +63,7 @@ def test_cluster_storage_folder_must_be_on_system_drive():
     ],
 )
 def test_vm_folder_at_root_of_volume_or_share_is_reported(path, is_root):
-    message = f"The default VM folder {path} is the root of a volume or share."
+    message = f"The default VM folder ({path}) is the root of a volume or share."
     expected = [Problem("host", message)] if is_root else []
 
     assert list(no_folder_of_their_own(keeping(path))) == expected

@@ -26,7 +26,8 @@ def test_vm_memory_limit_applies_to_dynamic_memory_maximum():
     assert list(too_much_memory(plan)) == [
         Problem(
             VM01,
-            "VM01 has 2,000 GiB of memory; generation 1 in Windows Server 2019 supports 1,024 GiB.",
+            "VM01 has 2,000 GiB of memory, but a generation 1 VM on Windows Server 2019 supports "
+            "a maximum of 1,024 GiB.",
         )
     ]
     assert list(too_much_memory(with_vm())) == [Unknown(VM01, "memory_gib")]
@@ -99,7 +100,7 @@ def test_circular_vm_dependencies_are_reported():
 def test_generation_1_vm_is_reported_if_guest_os_suits_generation_2(generation, guest_os, found):
     plan = with_vm("2019", generation=generation, guest_os=guest_os)
 
-    expected = [Problem(VM01, f"VM01 runs {guest_os} on generation 1.")] if found else []
+    expected = [Problem(VM01, f"VM01 runs {guest_os} in a generation 1 VM.")] if found else []
     assert list(old_generation(plan)) == expected
 
 
