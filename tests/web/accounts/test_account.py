@@ -51,7 +51,7 @@ def test_emailed_reset_link_sets_new_password_only_once(client, alice, emails_se
     client.post(action, {"password1": NEW, "password2": NEW})
     alice.refresh_from_db()
 
-    assert email.subject == "Set a new password"
+    assert email.subject == "Reset your password"
     assert email.to == ["alice@example.org"]
     assert alice.check_password(NEW)
     assert client.get(link_in(email), follow=True).context["token_fail"]
@@ -65,7 +65,7 @@ def test_password_reset_ends_other_sessions_and_notifies_user(client, alice, ema
 
     (notice,) = emails_sent_by(lambda: client.post(action, {"password1": NEW, "password2": NEW}))
 
-    assert notice.subject == "Your password was reset through an e-mail link"
+    assert notice.subject == "Your password was reset using an emailed link"
     assert elsewhere.get("/plans/").status_code == 302
 
 
@@ -106,7 +106,7 @@ def test_email_change_takes_effect_only_after_confirmation(sign_in, alice, email
     assert (alice.email, accounts.is_confirmed(alice)) == ("ada@example.org", True)
     assert (notice.to, notice.subject) == (
         ["alice@example.org"],
-        "Your e-mail address for signing in was changed",
+        "The email address that you use to sign in was changed",
     )
 
 
@@ -166,7 +166,7 @@ def test_sign_in_requires_totp_code_and_rejects_reused_code(secret, alice):
     assert without["Location"].startswith("/account/login/")
     assert in_["Location"] == "/plans/"
     assert again.context["form"].errors["code"] == [
-        "Incorrect code. Enter the one your app shows now."
+        "The code is incorrect. Enter the current code from your authenticator app."
     ]
 
 
@@ -199,7 +199,7 @@ def test_second_factor_survives_secret_key_rotation(secret, alice, settings, cap
     client = Client()
     sign_in_with_password(client, alice.email)
 
-    assert capsys.readouterr().out == "2 secrets encrypted with the current SECRET_KEY.\n"
+    assert capsys.readouterr().out == "Re-encrypted 2 secrets with the current SECRET_KEY.\n"
     assert client.post("/account/code/", {"code": code_now(secret)})["Location"] == "/plans/"
 
 
@@ -422,10 +422,10 @@ def test_sign_ins_are_logged_and_shown_only_to_team_owners(alice, team, caplog):
     sign_in_with_password(Client(REMOTE_ADDR="203.0.113.2"), alice.email)
 
     assert caplog.messages == [
-        *[f"Sign-in failed: {alice.email} by password from 203.0.113.1"] * LIMIT,
-        "Sign-in failed: no account by password from 203.0.113.1",
+        *[f"Sign-in failed: {alice.email} using password from 203.0.113.1"] * LIMIT,
+        "Sign-in failed: unknown account using password from 203.0.113.1",
         "Sign-in refused after too many attempts from 203.0.113.2",
-        f"Signed in: {alice.email} by password from 203.0.113.2",
+        f"Signed in: {alice.email} using password from 203.0.113.2",
     ]
     told = [each.text for each in activities_of(team, owner=True)]
     assert told[:2] == ["signed in", f"failed to sign in as {alice} {LIMIT} times"]
@@ -450,12 +450,12 @@ def test_failed_code_passkey_and_password_checks_are_logged(secret, alice, caplo
 
     ours = [each.message for each in caplog.records if each.name == "planner.services.sign_ins"]
     assert ours == [
-        f"Sign-in failed: {alice.email} by code from 127.0.0.1",
-        f"Sign-in failed: {alice.email} by passkey from 127.0.0.1",
-        "Sign-in failed: no account by passkey from 127.0.0.1",
-        f"Sign-in failed: {alice.email} by code from 127.0.0.1",
-        f"Not confirmed: {alice.email} by password from 127.0.0.1",
-        f"Not confirmed: {alice.email} by code of a new app from 127.0.0.1",
+        f"Sign-in failed: {alice.email} using code from 127.0.0.1",
+        f"Sign-in failed: {alice.email} using passkey from 127.0.0.1",
+        "Sign-in failed: unknown account using passkey from 127.0.0.1",
+        f"Sign-in failed: {alice.email} using code from 127.0.0.1",
+        f"Reauthentication failed: {alice.email} using password from 127.0.0.1",
+        f"Reauthentication failed: {alice.email} using authenticator setup code from 127.0.0.1",
     ]
 
 
@@ -517,10 +517,10 @@ def test_reset_second_factor_command_removes_factor_and_emails_user(secret, alic
         lambda: call_command("account", "reset-second-factor", alice.email, stdout=StringIO())
     )
 
-    assert email.subject == "Your second factor was reset"
+    assert email.subject == "Your two-factor authentication has been reset"
     assert sign_in_with_password(Client(), alice.email)["Location"] == "/plans/"
 
 
 def test_account_command_rejects_unknown_email_address(db):
-    with pytest.raises(CommandError, match="No account has the address x@"):
+    with pytest.raises(CommandError, match="No account was found with the email address x@"):
         call_command("account", "suspend", "x@example.org")

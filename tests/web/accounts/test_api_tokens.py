@@ -64,7 +64,7 @@ def by_page(user, client):
     client.force_login(user)
     sent = {"oldpassword": PASSWORD, "password1": NEW, "password2": NEW}
     page = client.get(reverse("account_change_password"))
-    assert "ends your" in page.text
+    assert "sign you out of all other browsers and revoke your" in page.text
     assert client.post(reverse("account_change_password"), sent).status_code == 302
 
 
@@ -77,7 +77,7 @@ def by_link(user, client):
     token = EmailAwarePasswordResetTokenGenerator().make_token(user)
     link = reverse("account_reset_password_from_key", args=[user_pk_to_url_str(user), token])
     page = client.get(link, follow=True)
-    assert "ends all API tokens" in page.text
+    assert "revoke all of the account's API tokens" in page.text
     client.post(page.request["PATH_INFO"], {"password1": NEW, "password2": NEW})
 
 
@@ -92,9 +92,9 @@ def test_password_change_revokes_all_api_tokens(team, alice, client, way, emails
     alice.refresh_from_db()
     assert alice.check_password(NEW)
     assert Client().get("/api/teams/", headers=headers).status_code == 401
-    assert Event.objects.filter(words="set a new password; 1 API token ended").exists()
+    assert Event.objects.filter(words="set a new password, which revoked 1 API token").exists()
     if way is not by_administrator:
-        assert "all your API tokens have ended" in sent[-1].body
+        assert "all your API tokens have been revoked" in sent[-1].body
 
 
 @pytest.mark.slow

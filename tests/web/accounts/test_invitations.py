@@ -39,7 +39,7 @@ def test_sign_up_with_registered_address_sends_that_user_an_email_naming_the_inv
         client.post(f"/join/{token}/", {"name": "Eve", "password": PASSWORD})
 
     (email,) = mailoutbox
-    assert (email.to, email.subject) == ([mallory.email], "Sign in to join")
+    assert (email.to, email.subject) == ([mallory.email], "Sign in to accept your invitation")
     assert "alice@example.org" in email.body
 
 

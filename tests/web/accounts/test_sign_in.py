@@ -61,7 +61,7 @@ def test_setup_creates_team_owner_and_signs_in(client, code):
         True,
     )
     assert (membership.user, membership.role, membership.team.personal) == (user, "owner", True)
-    assert membership.team.name == "Alice\u2019s team"
+    assert membership.team.name == "Alice's team"
     assert client.session["_auth_user_id"] == str(user.pk)
 
 
@@ -107,7 +107,7 @@ def test_wrong_setup_code_shows_field_error_and_creates_no_user(client, code):
 
     assert response.status_code == 200
     assert list(response.context["form"].errors) == ["code"]
-    assert "<title>Error: Set up" in response.text
+    assert "<title>Error: Setup" in response.text
     assert User.objects.count() == 0
 
 
@@ -125,8 +125,8 @@ def test_setup_throttles_wrong_codes_but_accepts_correct_code(client, code, monk
         client.post("/setup/", a_first_account("AAAA"))
     right = client.post("/setup/", a_first_account(code))
 
-    assert fifth[0].startswith("Incorrect setup code.")
-    assert sixth == ["Too many wrong codes. Wait a minute, then try again."]
+    assert fifth[0].startswith("The setup code is incorrect.")
+    assert sixth == ["Too many incorrect codes were entered. Wait a minute, then try again."]
     assert later == fifth
     assert right.headers["Location"] == "/plans/"
 
@@ -153,7 +153,7 @@ def test_sign_in_with_wrong_password_fails_with_error_message(client, alice):
 
     assert response.status_code == 200
     assert "<title>Error: Sign in" in response.text
-    assert response.context["form"].non_field_errors() == ["Incorrect e-mail address or password."]
+    assert response.context["form"].non_field_errors() == ["Incorrect email address or password."]
     assert "_auth_user_id" not in client.session
 
 
@@ -183,14 +183,14 @@ def test_password_change_requires_current_password(sign_in, alice):
 
     page = sign_in(alice).post("/account/password/", answers)
 
-    assert page.context["form"].errors == {"oldpassword": ["Incorrect current password."]}
+    assert page.context["form"].errors == {"oldpassword": ["The current password is incorrect."]}
 
 
 def test_password_form_labels_current_new_and_repeated_password(sign_in, alice):
     page = sign_in(alice).get("/account/password/")
 
     labels = [field.label for field in page.context["form"]]
-    assert labels == ["Current password", "New password", "Repeat new password"]
+    assert labels == ["Current password", "New password", "Confirm new password"]
 
 
 def test_password_change_stores_new_password(sign_in, alice):
@@ -252,7 +252,7 @@ def test_404_page_uses_site_layout(client, alice):
     ("answer", "status", "text"),
     [
         (defaults.bad_request, 400, "Invalid request"),
-        (defaults.permission_denied, 403, "No permission"),
+        (defaults.permission_denied, 403, "Access denied"),
         (defaults.server_error, 500, "Something went wrong"),
     ],
 )

@@ -49,9 +49,9 @@ def test_assumptions_are_grouped_by_who_must_confirm_them(sign_in, alice, row):
 
     groups = {each["title"]: len(each["topics"]) for each in page.context["groups"]}
     assert groups == {
-        "Contoso confirms": 1,
-        "The hardware quote confirms": 2,
-        "You confirm": 1,
+        "For Contoso to confirm": 1,
+        "To confirm against the hardware quote": 2,
+        "For you to confirm": 1,
     }
     assert "Confirm all 4" in page.text
     assert 'id="assumptions"' in page.text
@@ -103,7 +103,7 @@ def test_confirming_assumption_twice_creates_no_second_revision(confirm, row):
 
     page = confirm("order-memory", version=2)
 
-    assert "These values are no longer assumed." in page.text
+    assert "These values are no longer marked as assumptions." in page.text
     row.refresh_from_db()
     assert row.version == 2
 

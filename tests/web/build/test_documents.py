@@ -88,7 +88,7 @@ def test_download_button_appears_before_file_exists(web, row):
     page = shown(web, row)
 
     assert f'hx-post="{url("plan-documents-make", row)}"' in page
-    assert "Created when you download it" in page
+    assert "Generated on download" in page
     assert "Download PDF" in page
     assert "hx-get" not in web.get(url("plan-documents", row)).text
 
@@ -100,7 +100,7 @@ def test_download_click_polls_job_and_then_starts_download(web, row, alice):
 
     export = Export.objects.get()
     assert (export.plan, export.revision, export.requested_by) == (row, 1, alice)
-    assert "The download starts when it is ready." in status.text
+    assert "The download will start when the file is ready." in status.text
     assert poll(web, status).status_code == 204
     exports.store_document(jobs.claim_job(export), b"%PDF-")
     finished = poll(web, status).text
@@ -145,7 +145,7 @@ def test_characters_missing_from_fonts_are_listed_with_download(web, row, alice)
     without_javascript = web.post(url("plan-documents-make", row), follow=True)
 
     for text in (click(web, row).text, shown(web, row), without_javascript.text):
-        assert "no installed font has them: 山, 田." in text
+        assert "no installed font supports them: 山, 田." in text
         assert "fonts-noto-cjk" in text
 
 
@@ -165,7 +165,7 @@ def test_changing_chapter_selection_refreshes_chapter_summary_and_status_of_othe
 
     status = click(web, row, kind="build_plan_word", chapters=chosen).text
 
-    assert ">Chapters: 1 left out<" in status
+    assert ">Chapters: 1 excluded<" in status
     replaced = re.findall(r'id="([\w-]+)" hx-swap-oob', status)
     assert replaced == ["chapters-summary", "build-plan-status", "build-kit-status"]
 
@@ -201,7 +201,7 @@ def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier
     web, row, alice
 ):
     before = release_plan(row=row, by=alice, status="construction")
-    assert "Chapters: all" in shown(web, row)
+    assert "Chapters: all included" in shown(web, row)
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
 
     web.post(url("plan-documents-make", row), {"kind": "build_plan", "chapters": chosen})
@@ -211,10 +211,13 @@ def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier
     assert revision_content(row, 1)[1].left_out == ("storage",)
     exports.store_document(jobs.claim_job(Export.objects.get()), b"%PDF-")
     page = shown(web, row)
-    assert "Chapters: 1 left out" in page
+    assert "Chapters: 1 excluded" in page
     assert 'value="storage"> Storage' in page
     assert 'value="vms" checked> VMs and capacity' in page
-    assert "<dt>Left out</dt><dd>Storage:" in web.get(url("plan-documents-release", row, 1)).text
+    assert (
+        "<dt>Omitted chapters</dt><dd>Storage."
+        in web.get(url("plan-documents-release", row, 1)).text
+    )
     after = release_plan(row=row, by=alice, status="construction")
     assert (before.frozen["left_out"], after.frozen["left_out"]) == ([], ["storage"])
 
@@ -278,7 +281,7 @@ def test_postponed_job_shows_reason_and_retry_notice(web, row, alice):
 
     jobs.claim_job(ask(row, alice)).postpone("The disk is full.")
 
-    assert "The disk is full. It will be retried automatically." in shown(web, row)
+    assert "The disk is full. The job will be retried automatically." in shown(web, row)
 
 
 def test_documents_page_warns_when_no_worker_is_running(web, row, alice):
@@ -286,9 +289,11 @@ def test_documents_page_warns_when_no_worker_is_running(web, row, alice):
     ask(row, alice)
     jobs.register_worker("gone", now=now - jobs.lease())
 
-    assert "The document service is not responding" in web.get(url("plan-documents", row)).text
+    assert "The background service is not responding" in web.get(url("plan-documents", row)).text
     jobs.register_worker("here", now=now)
-    assert "The document service is not responding" not in web.get(url("plan-documents", row)).text
+    assert (
+        "The background service is not responding" not in web.get(url("plan-documents", row)).text
+    )
 
 
 def test_finished_document_is_linked_by_file_name(web, row, alice):
@@ -374,7 +379,7 @@ def test_documents_of_earlier_revisions_are_listed(web, row, alice):
 
     page = web.get(url("plan-documents", row)).text
 
-    assert "Build plan of revision 1: being created" in page
+    assert "Build plan for revision 1 (in progress)" in page
     assert "hx-get" in shown(web, row)
 
 
@@ -409,7 +414,7 @@ def test_annex_and_build_kit_create_separate_exports(web, row):
         web.post(url("plan-documents-make", row), {"kind": kind})
 
     assert {each.kind for each in row.exports.all()} == {"annex", "build_kit"}
-    assert "Created when you download it" in shown(web, row)
+    assert "Generated on download" in shown(web, row)
 
 
 @pytest.mark.slow
@@ -422,7 +427,7 @@ def test_worker_creates_downloadable_annex_pdf(web, row):
     answer = web.get(url("plan-export", row, export.code))
     assert answer["Content-Disposition"].endswith('"branch-office-annex-revision-1.pdf"')
     text = pypdf.PdfReader(io.BytesIO(answer.content)).pages[0].extract_text()
-    assert "Annex" in text
+    assert "APPENDIX" in text
 
 
 def test_release_document_can_be_requested_from_documents_page(web, row, alice):

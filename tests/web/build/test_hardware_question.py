@@ -53,7 +53,7 @@ def test_devices_without_model_yield_one_question_per_device_type(row):
 
     assert questions == [
         ("server", "HV01 to HV04"),
-        ("nic", "16 NICs of HV01 to HV04"),
+        ("nic", "16 NICs on HV01 to HV04"),
         ("storage-system", "SAN01"),
     ]
 
@@ -79,7 +79,7 @@ def test_manually_entered_model_is_saved_to_all_devices(row, send):
     ("values", "message"),
     [
         ({"status": "certified"}, "Enter the model that you looked up."),
-        ({"checked_on": "2026-01-31"}, "Choose a result, or clear date and address."),
+        ({"checked_on": "2026-01-31"}, "Select a certification result, or clear the date and URL."),
         (
             {"Model": "R760", "status": "certified", "checked_on": "2999-01-01"},
             "or an earlier date",
@@ -188,7 +188,7 @@ def test_model_choices_show_cores_and_certification(team, alice, row, sign_in):
 
     facts = {name: each.facts for name, each in page.context["form"].models.items()}
     assert facts == {
-        "HPE DL380": "32 cores. Certified for Windows Server 2022. In 2 other plans.",
+        "HPE DL380": "32 cores. Certified for Windows Server 2022. Used in 2 other plans.",
         "HPE DL20": "Not checked for Windows Server 2022.",
     }
 

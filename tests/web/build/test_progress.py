@@ -64,15 +64,15 @@ def test_per_node_step_is_done_once_logs_cover_all_nodes(sign_in, alice, row):
 
     page = upload(web, row, a_record(a_line(row, step)))
 
-    assert "1 new line." in page.text
-    assert f"0 of {len(STEPS)} build steps done" in page.text
+    assert "Imported 1 new line from" in page.text
+    assert f"0 of {len(STEPS)} build steps completed" in page.text
     assert f"Done 23 December 2026: {NODE}" in row_of(page, step)
-    assert f"Open: {OTHER}" in row_of(page, step)
+    assert f"Pending on {OTHER}" in row_of(page, step)
 
     page = upload(web, row, a_record(a_line(row, step, OTHER), name=f"record-{OTHER}.csv"))
 
-    assert f"1 of {len(STEPS)} build steps done" in page.text
-    assert f"1 of {len(STEPS)} steps done. Next: {STEPS[0].number}" in (
+    assert f"1 of {len(STEPS)} build steps completed" in page.text
+    assert f"1 of {len(STEPS)} build steps completed. Next step: {STEPS[0].number}" in (
         web.get(reverse("plan-documents", args=[row.code])).text
     )
 
@@ -90,9 +90,12 @@ def test_reuploaded_build_log_adds_only_new_lines(sign_in, alice, row):
 
     page = upload(web, row, a_record(saved, saved, a_line(row, step)))
 
-    assert "1 new line." in page.text
+    assert "Imported 1 new line from" in page.text
     assert [each.result for each in row.step_records.all()] == ["failed", "failed", "done"]
-    assert "nothing new" in upload(web, row, a_record(failed, failed, a_line(row, step))).text
+    assert (
+        "contains no new lines."
+        in upload(web, row, a_record(failed, failed, a_line(row, step))).text
+    )
 
 
 def test_failed_step_shows_escaped_error_and_is_listed_as_next(sign_in, alice, row):
@@ -113,7 +116,7 @@ def test_step_that_runs_once_per_cluster_is_done_when_it_succeeds_on_any_node(si
 
     page = upload(sign_in(alice), row, a_record(a_line(row, step), failed))
 
-    assert f"1 of {len(STEPS)} build steps done" in page.text
+    assert f"1 of {len(STEPS)} build steps completed" in page.text
 
 
 def test_log_lines_of_other_plans_or_nodes_are_rejected_with_errors(sign_in, alice, row):
@@ -125,18 +128,21 @@ def test_log_lines_of_other_plans_or_nodes_are_rejected_with_errors(sign_in, ali
     page = upload(sign_in(alice), row, readme, a_record(*lines))
 
     assert "<title>Error: " in page.text
-    assert "line 3: HV77 is not a node of this plan." in page.text
-    assert "line 4: written for another plan." in page.text
-    assert "no record of Build-node.ps1: README.txt." in page.text
+    assert "line 3: HV77 is not a node in this plan." in page.text
+    assert "line 4: This content was logged for a different plan." in page.text
+    assert "README.txt was skipped because it is not a build log from Build-node.ps1." in page.text
     assert [each.node for each in row.step_records.all()] == [NODE]
 
 
 @pytest.mark.parametrize(
     ("files", "message"),
     [
-        ((), "Select a record first."),
-        ((SimpleUploadedFile("a.ps1", b"exit"),), "a.ps1: not a record of Build-node.ps1."),
-        ((SimpleUploadedFile("r.csv", b"Plan,Node,Step,Title\n"),), "r.csv: line 1: the columns"),
+        ((), "Select at least one build log to upload."),
+        ((SimpleUploadedFile("a.ps1", b"exit"),), "a.ps1 is not a build log."),
+        (
+            (SimpleUploadedFile("r.csv", b"Plan,Node,Step,Title\n"),),
+            "r.csv: line 1: the Started, Ended and Result columns are missing.",
+        ),
     ],
 )
 def test_missing_or_invalid_build_log_shows_error(sign_in, alice, row, files, message):
@@ -152,7 +158,7 @@ def test_build_log_over_line_limit_is_rejected(sign_in, alice, row, monkeypatch)
 
     page = upload(sign_in(alice), row, a_record(line, line))
 
-    assert "a plan can have up to" in page.text
+    assert "A plan can store up to" in page.text
     assert not row.step_records.exists()
 
 
@@ -163,8 +169,8 @@ def test_build_log_of_older_revision_is_imported_with_notice(sign_in, alice, row
 
     page = upload(web, row, a_record(a_line(row, step, Step="99.1", Script="")))
 
-    assert "is from revision 1; the plan has changed since." in page.text
-    assert "The records are from revision 1" in open_page(web, row).text
+    assert "is based on revision 1, and the plan has changed since then." in page.text
+    assert "The build logs are based on revision 1" in open_page(web, row).text
     assert "Done 23 December 2026" in row_of(page, step)
     assert row.step_records.get().step == step.number
 
@@ -177,11 +183,11 @@ def test_manual_steps_can_be_marked_complete_and_unmarked(sign_in, alice, row):
 
     tick = row.step_records.get()
     assert (tick.node, tick.account, tick.result) == (OTHER, "Alice", "done")
-    assert f": {OTHER} Open: {NODE}" in row_of(page, step)
+    assert f": {OTHER} Pending on {NODE}" in row_of(page, step)
 
     page = web.post(address, {"done": f"{step.number} *"}, follow=True)
 
-    assert f"1 of {len(STEPS)} build steps done" in page.text
+    assert f"1 of {len(STEPS)} build steps completed" in page.text
 
     web.post(address, {"remove": step.number})
 
@@ -193,7 +199,7 @@ def test_acceptance_test_can_be_marked_complete(sign_in, alice, row):
 
     page = sign_in(alice).post(address, {"done": "A1 *"}, follow=True)
 
-    assert re.search(r"1 of \d+ acceptance tests done", page.text)
+    assert re.search(r"1 of \d+ acceptance tests completed", page.text)
 
 
 def test_removing_build_log_deletes_its_step_records(sign_in, alice, row):
@@ -228,7 +234,7 @@ def test_viewer_sees_build_progress_but_cannot_edit(sign_in, bob, row):
 
     page = open_page(web, row)
 
-    assert f"0 of {len(STEPS)} build steps done" in page.text
+    assert f"0 of {len(STEPS)} build steps completed" in page.text
     assert 'type="checkbox"' not in page.text
     assert 'type="file"' not in page.text
     assert upload(web, row, a_record(a_line(row, a_step()))).status_code == 404

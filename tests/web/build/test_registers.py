@@ -62,7 +62,7 @@ def test_imported_serial_number_is_previewed_before_saving(row, web):
 
     row.refresh_from_db()
     assert snapshot(row).nodes[0].serial == "7XK2"
-    assert row.revisions.first().summary == "Registers imported from registers.xlsx"
+    assert row.revisions.first().summary == "Build workbook imported from registers.xlsx"
 
 
 @pytest.mark.slow
@@ -74,14 +74,14 @@ def test_import_keeps_plan_value_changed_since_download(row, alice, web):
 
     shown = upload(web, row, data)
 
-    assert "the plan has ordered since then. It is kept." in shown.text
-    assert "Nothing to import" in shown.text
+    assert "was skipped because this value was changed to “ordered” in the plan" in shown.text
+    assert "There is nothing to import" in shown.text
 
 
 def test_non_workbook_upload_is_rejected_with_hint(row, web):
     answer = upload(web, row, b"Node,Serial number", "list.csv")
 
-    assert "Select registers.xlsx from the build kit" in answer.text
+    assert "Select the build workbook (registers.xlsx) from the build kit" in answer.text
 
 
 def test_import_with_forged_preview_data_gets_400(row, web):
@@ -131,7 +131,7 @@ def as_released(data):
 def warns(web, row, data):
     page = upload(web, row, data)
     assert page.context["held"]
-    return "This workbook was made for another plan or client." in page.text
+    return "This workbook was created for a different plan or client." in page.text
 
 
 @pytest.mark.slow
@@ -140,7 +140,7 @@ def test_importing_other_clients_workbook_shows_warning_and_requires_confirmatio
 
     shown = upload(web, row, filled_in(web, other, "Serial number", "7XK2"))
 
-    assert "It names revision 1 of “Globex cluster” for Globex." in shown.text
+    assert "It refers to revision 1 of “Globex cluster” for Globex." in shown.text
     assert "Import changes anyway" in shown.text
     assert snapshot(row).nodes[0].serial is None
     address = reverse("plan-documents-import", args=[row.code])
@@ -248,7 +248,10 @@ def test_workbook_import_keeps_value_changed_since_download_even_if_plan_was_ren
     first, *others = snapshot(row).nodes
     row = changed(row, title="Another title", nodes=(replace(first, serial="ordered"), *others))
 
-    assert "the plan has ordered since then. It is kept." in upload(web, row, data).text
+    assert (
+        "was skipped because this value was changed to “ordered” in the plan"
+        in upload(web, row, data).text
+    )
 
 
 @pytest.mark.slow

@@ -84,4 +84,7 @@ def test_activity_log_records_old_cluster_report_dropped_when_api_upload_exceeds
 
     event = removals(row).get()
     assert event.by == alice
-    assert event.words == "removed the cluster report “01.json” by uploading one over the limit"
+    assert (
+        event.words
+        == "removed the cluster report “01.json” because a new upload exceeded the report limit"
+    )

@@ -96,14 +96,14 @@ def test_viewer_sees_validation_page_without_upload_form(sign_in, bob, example):
 
     page = sign_in(bob).get(reverse("plan-validation", args=[row.code]))
 
-    assert "Editors of the plan can upload one here." in page.text
+    assert "Anyone who can edit the plan can upload one here." in page.text
     assert 'type="file"' not in page.text
 
 
 def test_report_with_wrong_file_extension_is_rejected(sign_in, alice, row):
     page = upload(sign_in(alice), row, DATA, "report.exe")
 
-    assert "ends in .htm, .mht or .xml" in page.text
+    assert "must be an .htm, .mht or .xml" in page.text
     assert not row.validation_files.exists()
 
 
@@ -112,9 +112,9 @@ def test_uploaded_validation_report_is_compared_with_predicted_results(sign_in, 
     page = upload(sign_in(alice), row, DATA)
 
     assert "Report uploaded." in page.text
-    assert "No result is worse than expected" in page.text
+    assert "No results are worse than expected" in page.text
     assert "54 tests: 10 not applicable, 44 passed." in page.text
-    assert "other machines" not in page.text
+    assert "The report is for different nodes" not in page.text
     found = titles(page)
     assert "Validate Same Processor Architecture" not in found["missing"]
     assert "Validate Disk Arbitration" in found["missing"]
@@ -128,7 +128,7 @@ def test_duplicate_report_upload_is_not_stored_again(sign_in, alice, row):
 
     page = upload(web, row, DATA, "again.htm")
 
-    assert "This report was already uploaded." in page.text
+    assert "This report has already been uploaded." in page.text
     assert models.ValidationFile.objects.count() == 1
 
 
@@ -137,7 +137,7 @@ def test_duplicate_report_upload_is_not_stored_again(sign_in, alice, row):
     ("data", "message"),
     [
         (b"", "The file is empty."),
-        (b"%PDF-1.7", "The file is a PDF"),
+        (b"%PDF-1.7", "PDF files are not supported."),
         (b"<html><input type=password></html>", "The file is a saved sign-in page"),
         (DATA[:50_000], "The report is incomplete"),
     ],
@@ -159,7 +159,7 @@ def test_upload_asks_user_to_remove_a_report_when_plan_has_maximum_number_of_rep
 
     page = upload(sign_in(alice), row, DATA)
 
-    assert "Remove one, then upload this report again" in page.text
+    assert "Remove an existing report, then upload this report again" in page.text
 
 
 @pytest.mark.slow
@@ -171,8 +171,11 @@ def test_validation_page_warns_when_plan_changed_since_report(sign_in, alice, ro
     save_plan(row=row, plan=plan, version=1, by=alice)
 
     page = web.get(reverse("plan-validation", args=[row.code]))
-    assert "Tested, but not in the plan: Compute2, Compute3 and Compute4." in page.text
-    assert "The plan has changed since this validation." in page.text
+    assert (
+        "The report includes Compute2, Compute3 and Compute4, which are not in the plan."
+        in page.text
+    )
+    assert "The plan has changed since this report was created." in page.text
 
 
 def test_report_content_and_file_name_are_html_escaped(sign_in, alice, row):

@@ -80,7 +80,7 @@ def test_server_search_prices_carry_over_to_proposal(web, row):
     web.post(address(row, "servers-create"), {"version": row.version, "server": "Small", **SITE})
     page = web.post(address(row, "proposal"), follow=True)
 
-    assert "Storage system: " in found.text
+    assert "Storage array: " in found.text
     assert read_offer(current_offer(row)).currency == "USD"
     (server,) = [each for name, each in rows_of(page).items() if name.startswith("Server Small")]
     assert (server.price, server.is_open) == ("10,000", False)
@@ -95,20 +95,23 @@ def test_costs_compare_vmware_renewal_with_proposal_total(web, priced):
     """
     url = address(priced, "proposal")
     page = web.get(url)
-    assert "Open: Backup, Server support, Electricity" in page.text
+    assert "Not priced yet: Backup, Server support, Electricity" in page.text
 
     left_out = {"leave-out": "backup support power"}  # one button excludes all unpriced items
     page = web.post(url, form_data(page, "inputs") | left_out, follow=True)
 
     last = page.context["costs"].last
     assert (last.stay, last.move) == (64 * 315 * 5, total_of(priced, web) + 64 * 395)
-    assert "With an adviser\u2019s figure for VMware, moving pays off in month" in page.text
+    assert (
+        "Based on an advisor's estimate of VMware pricing, the migration breaks even in month"
+        in page.text
+    )
     page = web.post(url, form_data(page, "inputs") | {"compare": "power"}, follow=True)
     assert [each.item for each in page.context["costs"].open_lines] == ["Electricity"]
 
     lasting = WaveSettings(vmware_ends=date(2099, 12, 31))
     change_settings(priced, lambda now: replace(now, waves=lasting))
-    assert "64 cores; no renewal if you move" in web.get(url).text
+    assert "64 cores if you stay; no renewal if you migrate" in web.get(url).text
 
 
 @pytest.mark.slow
@@ -125,10 +128,11 @@ def test_proposal_document_shows_cost_comparison_with_sources(web, priced, alice
     page = web.post(url, form_data(web.get(url)), follow=True)
 
     costs, told = page.context["costs"], page.context["pages"].replace("\u00a0", " ")
-    assert f"saves USD {costs.periods[1].saved:,} in three years" in told
-    assert "USD 400 per core and year (Quote 7, " in told
+    assert f"saves USD {costs.periods[1].saved:,} over three years" in told
+    assert "USD 400 per core per year (Quote 7, " in told
     assert "Backup for VMware: USD 900 per year, in total (price list, " in told
-    assert "Staying, 5 years" not in told  # there is no five-year quote from VMware
+    assert "Renew, 3 years" in told
+    assert "Renew, 5 years" not in told  # there is no five-year quote from VMware
 
 
 @pytest.mark.slow
@@ -152,11 +156,11 @@ def test_proposal_page_asks_for_vmware_core_count_when_rvtools_export_lacks_it(w
     web.post(address(row, "servers-choice"), SERVER)
 
     assert (
-        "the export does not have the cores of all hosts"
+        "The inventory file does not include the core count for every host"
         in web.get(address(row, "requirements-existing")).text
     )
     page = web.get(address(row, "proposal"))
-    assert "enter the cores that VMware bills" in page.text
+    assert "enter the number of cores licensed for VMware" in page.text
     sent = form_data(page, "inputs") | {"vmware_cores": "64"}
     page = web.post(address(row, "proposal"), sent, follow=True)
 
@@ -172,7 +176,9 @@ def test_cost_of_staying_on_vmware_uses_cores_of_new_servers_when_hosts_are_repl
 
     page = web.post(address(priced, "proposal"), {**sent, "least_order": "on"}, follow=True)
 
-    assert "72 cores of the new servers; 72 for 1 year if you move" in page.text
+    assert (
+        "72 cores on the new servers if you stay; 72 cores for 1 year if you migrate" in page.text
+    )
 
 
 @pytest.mark.slow
@@ -199,5 +205,5 @@ def test_cost_in_other_currency_is_ignored_but_not_deleted(web, priced):
     page = web.get(url)
     web.post(url, form_data(page, "inputs"))
 
-    assert "Open: no price of VMware Cloud Foundation for 1, 3 and 5 years" in page.text
+    assert "VMware Cloud Foundation has not been priced for terms of 1, 3 and 5 years" in page.text
     assert stored_move(priced).settings.costs.prices["vcf"].currency == "USD"

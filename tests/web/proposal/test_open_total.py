@@ -59,19 +59,19 @@ def test_incomplete_total_is_flagged_on_page_in_cli_and_in_all_files(
         files = [str(tmp_path / each) for each in ("plan.json", "offer.json", name)]
         assert cli.main(["proposal", files[0], "--offer", files[1], "-o", files[2]]) == 0
 
-    assert totals(page) == ["Open"]
-    assert rows_of(page)[NOW].note == "Was 15,480: the price is for 512 GiB of memory"
-    assert "Was 296,680<" in page.text
-    assert f"The total is open: {REASON}" in capsys.readouterr().err
+    assert totals(page) == ["Not priced"]
+    assert rows_of(page)[NOW].note == "Previously 15,480 (the price is for 512 GiB of memory)"
+    assert "Previously 296,680<" in page.text
+    assert f"Pricing is incomplete: {REASON}" in capsys.readouterr().err
     pdf = pypdf.PdfReader(tmp_path / "x.pdf").pages
     printed = plain(" ".join(each.extract_text() for each in pdf))
     written = " ".join(word_text((tmp_path / "x.docx").read_bytes()))
     _, cells = sheet((tmp_path / "x.xlsx").read_bytes())
     rows = [[str(cell) for cell in line if cell is not None] for line in cells.values]
     for text in (printed, written, " ".join(" ".join(each) for each in rows)):
-        assert "The total is open" in text
+        assert "Pricing is incomplete" in text
         assert REASON in text
-        assert "Total without VAT open" in plain(text)
+        assert "Total excluding VAT not priced" in plain(text)
         assert "296,680" not in text
         assert "296680" not in text
 
@@ -93,8 +93,8 @@ def test_price_of_old_server_configuration_is_used_again_when_plan_reverts_to_it
     done = web.post(proposal_url, sent | {price_names(sent)[0]: "21000"}, follow=True)
 
     for each in (page, kept, partly):
-        assert totals(each) == ["Open"]
-        assert rows_of(each)[NOW].note == "Was 15,480: the price is for 512 GiB of memory"
+        assert totals(each) == ["Not priced"]
+        assert rows_of(each)[NOW].note == "Previously 15,480 (the price is for 512 GiB of memory)"
     assert totals(done) == ["298,360"]
     assert rows_of(done)[NOW].note.startswith("Entered ")
 
@@ -111,7 +111,7 @@ def test_total_is_recalculated_when_server_count_changes(row, proposal_url, alic
     page = web.get(proposal_url)
 
     assert totals(page) == ["269,360"]
-    assert "Was 296,680<" in page.text
+    assert "Previously 296,680<" in page.text
 
 
 @pytest.mark.slow
@@ -123,7 +123,7 @@ def test_price_from_stale_form_does_not_apply_to_changed_design(row, proposal_ur
 
     page = web.post(proposal_url, sent | {price_names(sent)[0]: "15000"}, follow=True)
 
-    assert totals(page) == ["Open"]
+    assert totals(page) == ["Not priced"]
 
 
 @pytest.mark.slow
@@ -138,7 +138,7 @@ def test_deal_option_with_different_servers_gets_separate_price_line_without_a_p
 
     page = web.get(proposal_url)
 
-    assert totals(page) == ["296,680", "Open"]
+    assert totals(page) == ["296,680", "Not priced"]
     servers = [row for name, row in rows_of(page).items() if name.startswith("Server ")]
     assert [[cell.quantity for cell in each.cells] for each in servers] == [["6", ""], ["", "5"]]
     assert [each.is_open for each in servers] == [False, True]
@@ -161,10 +161,12 @@ def test_price_from_price_list_is_suggested_and_included_in_total_only_after_sav
     reader = sign_in(bob).get(proposal_url)
     saved = sign_in(alice).post(proposal_url, form_data(page), follow=True)
 
-    assert rows_of(page)[NOW].note.endswith(". Save to use it.")
-    assert rows_of(reader)[NOW].note == "Was 15,480: the price is for 512 GiB of memory"
-    assert [totals(each) for each in (page, saved)] == [["Open"], ["329,800"]]
-    old = f"Price list, {short_day(long_ago)}: check it, older than 180 days"
+    assert rows_of(page)[NOW].note.endswith(". Save the proposal to use this price.")
+    assert rows_of(reader)[NOW].note == "Previously 15,480 (the price is for 512 GiB of memory)"
+    assert [totals(each) for each in (page, saved)] == [["Not priced"], ["329,800"]]
+    old = (
+        f"Price list, {short_day(long_ago)}. Check this price because it is more than 180 days old."
+    )
     assert rows_of(saved)[NOW].note == old
 
 
@@ -179,8 +181,8 @@ def test_proposal_with_incomplete_total_cannot_be_released(row, proposal_url, al
         f"{proposal_url}send/new/", {"seen": releases.context["proposal"].seen}, follow=True
     )
 
-    assert f"The total is open: {REASON}" in releases.text
-    assert "Not released: the proposal is not complete yet." in page.text
+    assert f"Pricing is incomplete. {REASON}" in releases.text
+    assert "Not published: The proposal is not complete yet." in page.text
 
 
 @pytest.mark.slow
@@ -197,7 +199,7 @@ def test_deal_option_missing_work_days_for_a_phase_shows_warning_next_to_its_tot
 
     for page, lacks in zip(pages, ([], ["B"]), strict=True):
         assert [each.key for each in page.context["table"].totals if each.lacks_work] == lacks
-        assert page.text.count("No days of work") == len(lacks)
+        assert page.text.count("No service days included") == len(lacks)
 
 
 @pytest.mark.slow
@@ -208,8 +210,8 @@ def test_day_rate_is_required_even_without_work_days(row, proposal_url, alice, s
     page = web.post(proposal_url, sent | {"day_rate": "", "days-2-A": ""}, follow=True)
 
     assert page.context["hurdles"] == []  # the price table already shows the missing rate
-    assert ">1 price is open</a>" in page.text
-    assert "A day of work has no price yet." in web.get(f"{proposal_url}send/").text
+    assert ">1 item not priced</a>" in page.text
+    assert "The day rate has not been set." in web.get(f"{proposal_url}send/").text
 
 
 @pytest.mark.slow
@@ -220,13 +222,13 @@ def test_missing_core_count_leaves_total_incomplete_and_hides_license_price_fiel
 
     page = priced(sign_in(alice), proposal_url)
 
-    assert totals(page) == ["Open"]
+    assert totals(page) == ["Not priced"]
     (licences,) = [row for name, row in rows_of(page).items() if name.startswith("Windows ")]
     assert licences.field is None
     (hurdle,) = page.context["hurdles"]
     assert hurdle.text == (
-        "The total is open: Windows Server 2022 Datacenter: the plan lacks the processors and "
-        "cores of each node."
+        "Pricing is incomplete. Windows Server 2022 Datacenter: the plan does not specify the "
+        "processor and core counts for each node."
     )
 
 
@@ -278,9 +280,9 @@ def test_manually_entered_quantity_that_differs_from_plan_is_kept_and_makes_tota
     )
 
     (cell,) = next(iter(rows_of(page).values())).cells
-    assert (cell.quantity, cell.design, cell.amount) == ("8", "6 in the design", "Open")
+    assert (cell.quantity, cell.design, cell.amount) == ("8", "6 in the design", "Not priced")
     assert offer_of(row).prices[0].quantity == {"A": 8}
-    assert totals(page) == ["Open"]
+    assert totals(page) == ["Not priced"]
 
     followed = web.post(proposal_url, form_data(page) | {"follow": cell.follow}, follow=True)
     assert totals(followed) == ["296,680"]

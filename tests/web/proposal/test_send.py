@@ -88,7 +88,7 @@ def test_approval_does_not_carry_over_to_next_revision(row, alice, carol, sign_i
     text = sign_in(alice).get(page(row)).text
 
     assert not approval.approvals(row.revisions.get(number=2))
-    assert "Revision 1 of the plan is approved" in text
+    assert "Revision 1 of the plan has been approved" in text
     assert f"{reverse('plan-history-comparison', args=[row.code])}?from=1" in text
 
 
@@ -96,7 +96,10 @@ def test_requesting_changes_requires_comment(row, alice, carol, sign_in):
     approval.request_review(row=row, by=alice, reviewers=[carol])
     web, sent = sign_in(carol), {"version": 1, "answer": "returned"}
 
-    assert "Enter what has to be changed." in web.post(page(row, "proposal-send-answer"), sent).text
+    assert (
+        "Describe the changes that are needed."
+        in web.post(page(row, "proposal-send-answer"), sent).text
+    )
     web.post(page(row, "proposal-send-answer"), {**sent, "comment": "Two fabrics"})
 
     review = Review.objects.get()
@@ -149,7 +152,7 @@ def test_releasing_plan_with_blockers_requires_confirmation(team, alice, sign_in
     row, web = create_plan(team=team, plan=plan, by=alice), sign_in(alice)
     sent = {"status": "discussion"}
 
-    assert "Resolve the open points first" in web.post(page(row, "documents-release", 1), sent).text
+    assert "Resolve the open items first" in web.post(page(row, "documents-release", 1), sent).text
     assert not row.releases.exists()
     assert (
         web.post(page(row, "documents-release", 1), {**sent, "confirmed": "on"}).status_code == 302
@@ -163,13 +166,13 @@ def test_releasing_plan_with_blockers_requires_confirmation(team, alice, sign_in
 def test_release_form_warns_about_concurrently_saved_revision(row, alice, bob, team, sign_in):
     web = sign_in(alice)
     address = page(row, "documents-release", 1)
-    assert "what changed since" not in web.get(address).text
+    assert "view the changes since" not in web.get(address).text
     changed(row, bob)
 
     told = web.post(address, {"status": "construction", "newest": "1"})
 
-    assert "Revision 2 was saved meanwhile." in told.text
-    assert "what changed since revision 1" in told.text
+    assert "has changed since you opened this page and is now at revision 2." in told.text
+    assert "view the changes since revision 1" in told.text
     assert not row.releases.exists()
     web.post(address, {"status": "construction", "newest": "2"})
     assert row.releases.get().revision.number == 1
@@ -188,12 +191,12 @@ def test_construction_release_with_open_questions_needs_confirmation(team, alice
     first = web.get(address).text
     assert f"For implementation ({asked} open question" in first
     assert "For approval</option>" in first
-    assert "Release with open points" not in first
+    assert "Publish with open items" not in first
     told = web.post(address, {"status": "construction"}).text
     assert not row.releases.exists()
     questions = f"{page(row, 'findings')}?level=unknown#findings"
     assert re.search(rf'<a href="{re.escape(questions)}">{asked} questions? ha', told)
-    assert "Resolve the open points first, or confirm the release." in told
+    assert "Resolve the open items first, or confirm that you want to publish anyway." in told
 
     web.post(address, {"status": "approval"})
     web.post(address, {"status": "construction", "confirmed": "on"})
@@ -206,7 +209,7 @@ def test_reviewer_sees_count_of_open_build_questions(team, alice, carol, sign_in
     row = create_plan(team=team, plan=replace(plan, nodes=nodes), by=alice)
     approval.request_review(row=row, by=alice, reviewers=[carol])
 
-    assert "1 question needs an answer</a>" in sign_in(carol).get(page(row)).text
+    assert "1 question needs to be answered</a>" in sign_in(carol).get(page(row)).text
 
 
 def test_verification_page_says_release_was_withdrawn_but_does_not_show_the_reason(
@@ -214,14 +217,14 @@ def test_verification_page_says_release_was_withdrawn_but_does_not_show_the_reas
 ):
     release = release_plan(row=row, by=alice, status="approval")
     verify = reverse("verify-release", args=[release.code])
-    assert "Release 1 is valid" in client.get(verify).text
+    assert "Version 1 is valid" in client.get(verify).text
 
     sign_in(alice).post(page(row, "proposal-send-withdraw-plan", 1), {"because": "Wrong subnet"})
 
     assert releases.newest_release(row).standing == "withdrawn"
     client.logout()
     text = client.get(verify).text
-    assert "Release 1 was withdrawn" in text
+    assert "Version 1 has been withdrawn" in text
     assert "Wrong subnet" not in text
 
 
@@ -265,8 +268,8 @@ def test_plan_page_shows_pending_approval_to_reviewer_and_requester(row, alice, 
 def test_only_requested_reviewer_sees_approval_prompt(row, alice, carol, sign_in):
     approval.request_review(row=row, by=alice, reviewers=[carol])
 
-    assert "requests your approval" in sign_in(carol).get(page(row)).text
-    assert "requests your approval" not in sign_in(alice).get(page(row)).text
+    assert "has requested your approval" in sign_in(carol).get(page(row)).text
+    assert "has requested your approval" not in sign_in(alice).get(page(row)).text
 
 
 def test_viewer_sees_releases_but_cannot_release_or_withdraw(row, alice, bob, sign_in):
@@ -311,7 +314,10 @@ def test_review_comment_is_kept_in_form_after_concurrent_save(row, alice, carol,
     sent = {"version": 1, "answer": "returned", "comment": "Two fabrics"}
     again = sign_in(carol).post(page(row, "proposal-send-answer"), sent)
 
-    assert "saved meanwhile. Check the changes, then answer." in again.text
+    assert (
+        "has changed since you opened this page. Review the changes, then respond again."
+        in again.text
+    )
     assert "Two fabrics</textarea>" in again.text
     sign_in(carol).post(page(row, "proposal-send-answer"), {**sent, "version": 2})
     assert Review.objects.get().comment == "Two fabrics"
@@ -340,7 +346,7 @@ def test_guest_can_approve_plan_but_not_proposal(team, alice, carol, mallory, si
         version=stored.version,
         by=alice,
     )
-    assert "is not approved yet" in sign_in(alice).get(page(row)).text
+    assert "has not been approved yet" in sign_in(alice).get(page(row)).text
 
 
 @pytest.mark.slow
@@ -373,8 +379,8 @@ def test_construction_release_does_not_supersede_proposal_release(team, alice, s
 
     listed = list(sign_in(alice).get(page(row)).context["releases"])
     assert [(str(each), each.has_prices, each.standing) for each in listed] == [
-        ("Release 2", False, "withdrawn"),
-        ("Release 1", False, "superseded"),
-        ("Release 1", True, "valid"),
+        ("Version 2", False, "withdrawn"),
+        ("Version 1", False, "superseded"),
+        ("Version 1", True, "valid"),
     ]
     assert listed[-1] == proposal

@@ -72,7 +72,7 @@ def test_answers_form_is_prefilled_from_plan(web, row):
         "vms_1_memory_gib": "64",
         "vms_1_disk_gib": "1000",
     }
-    assert "These answers match the plan" in text(answer)
+    assert "These answers match the current plan" in text(answer)
 
 
 def test_changed_answer_is_previewed_without_saving(web, row, plan):
@@ -82,7 +82,9 @@ def test_changed_answer_is_previewed_without_saving(web, row, plan):
     assert (outlook.before.verdict, outlook.after.verdict) == ("supported", "unsupported")
     assert "Assumed value" not in text(answer)
     told = answer.context["told"]
-    assert told.headline.startswith("2 NIC ports per node instead of 4: price open, ")
+    assert told.headline.startswith(
+        "2 NIC ports per node instead of 4: price change not yet known, "
+    )
     assert f"{len(told.new_risks)} new risk" in told.headline
     assert told.new_risks
     assert now(row) == plan
@@ -93,7 +95,10 @@ def test_preview_headline_summarizes_added_vms_nodes_and_price(web, row, team):
     answer = web.get(url(row), {"vms_0": " 35 ", "nodes": "4"})
 
     told = answer.context["told"]
-    assert told.headline == "5 more VMs and 4 nodes instead of 3: price open, no new risk"
+    assert (
+        told.headline
+        == "5 more VMs and 4 nodes instead of 3: price change not yet known, no new risks"
+    )
     (server,) = (each for each in told.added if "Server" in each and "Windows" not in each)
     assert server.startswith(f"1 {TIMES} Server")
     assert any("Server" in name for name in told.price.missing)
@@ -110,7 +115,7 @@ def test_named_and_unnamed_vm_types_can_be_resized(web, row, team, alice):
     other = create_plan(team=team, plan=derive(replace(THREE_NODES, vms=named)), by=alice)
     larger = {"vms_0_memory_gib": "16", "vms_1_vcpus": "1", "vms_1_disk_gib": "2 TiB"}
 
-    for each, names in ((row, ("VMs of kind 1", "VMs of kind 2")), (other, ("Small", "Large"))):
+    for each, names in ((row, ("VM type 1", "VM type 2")), (other, ("Small", "Large"))):
         told = web.get(url(each), larger).context["told"]
         press(web, each, larger)
 
@@ -131,7 +136,7 @@ def test_changing_vcpus_keeps_sizes_of_multi_disk_vm(web, team, alice, plan):
     several = create_plan(team=team, plan=derive(replace(THREE_NODES, vms=vms)), by=alice)
 
     page = web.get(url(several))
-    assert "These answers match the plan" in text(page)
+    assert "These answers match the current plan" in text(page)
     assert '<td class="num">580.13</td>' in text(page)
     press(web, several, {"vms_0_vcpus": "8"})
 
@@ -150,7 +155,7 @@ def test_preview_calculates_price_difference_using_team_price_list(web, row, tea
 
     page = web.get(url(row), {"nodes": "4"})
 
-    assert page.context["told"].headline == "4 nodes instead of 3: EUR 16,000 more, no new risk"
+    assert page.context["told"].headline == "4 nodes instead of 3: EUR 16,000 more, no new risks"
     assert "EUR 16,000 more" in page.text
 
 
@@ -207,7 +212,7 @@ def test_saving_answers_keeps_manual_edits_and_assumptions(web, row, plan, alice
     assumed = assumed_places(saved)
     assert {"nodes/HV01/memory_gib", "nodes/HV04/memory_gib"} <= assumed.keys()
     assert "host/time_source" not in assumed
-    assert "Answers changed: Nodes." in text(web.get(answer["Location"]))
+    assert "answers changed: Nodes." in text(web.get(answer["Location"]))
 
 
 def test_entered_memory_size_is_no_longer_marked_as_assumed(web, row):
@@ -241,7 +246,7 @@ def test_answers_page_shows_notice_for_plan_without_quick_start(web, team, alice
     example = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     row = create_plan(team=team, plan=example, by=alice)
 
-    assert "no quick start answers" in text(web.get(url(row)))
+    assert "does not have any quick start answers" in text(web.get(url(row)))
 
 
 def test_viewer_can_preview_but_not_save_answers(sign_in, row, team, mallory):
@@ -304,11 +309,11 @@ def test_added_vms_are_also_added_to_other_deal_options_unless_user_clears_check
     option = page.context["row"]
     assert (vms_of(option), vms_of(row)) == (37, 37)  # so that the client can compare
     assert now(row).storage.type == plan.storage.type
-    assert "These VMs are in option A as well." in page.text
+    assert "The VM changes were also applied to option A." in page.text
 
     preview = web.get(url(row), {"vms_0": "40"})
     ((other, effect),) = preview.context["options"]
-    assert (other.row, effect) == (option, "same price, no new risk")
+    assert (other.row, effect) == (option, "no price change, no new risks")
     press(web, row, {"vms_0": "40"})
     assert (vms_of(option), vms_of(row)) == (42, 42)
 
@@ -328,7 +333,10 @@ def test_applying_vm_change_to_all_deal_options_is_refused_if_one_has_manually_e
 
     page = web.post(url(row), data)
 
-    assert "Nothing was saved: option B cannot have these VMs. Its VMs were edited." in page.text
+    assert (
+        "Nothing was saved because the VM changes cannot be applied to option B. The VMs in "
+        "that option were edited manually."
+    ) in page.text
     assert now(row) == plan
     assert vms_of(option) == sum(vm.count for vm in edited.vms)
     assert "also" not in form_data(web.get(url(row), MORE_VMS), "apply")
@@ -364,4 +372,4 @@ def test_preview_reports_delay_compared_with_released_schedule(web, row, alice, 
 
     save_offer(stored=stored, offer=offer, version=2, by=alice)
     told = web.get(url(row), MORE_VMS).context["told"]
-    assert told.headline.endswith("no new risk, finished 14 days later")
+    assert told.headline.endswith("no new risks, project ends 14 days later")

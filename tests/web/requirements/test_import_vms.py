@@ -93,7 +93,7 @@ def test_pasted_rows_update_existing_vms_and_add_new_ones(web, row, alice):
     ("sent", "message"),
     [
         ({}, "Select a file, or paste rows below."),
-        ({"rows": "hello"}, "No VM table found."),
+        ({"rows": "hello"}, "No list of VMs was found in the file."),
         ({"file": SimpleUploadedFile("a.xlsx", b"")}, "The file is empty."),
     ],
     ids=["nothing", "no table", "empty file"],
@@ -125,8 +125,8 @@ def test_reimport_preview_lists_changes_per_vm(web, row, alice):
 
     (line,) = page.context["shown"]["lines"]
     assert [remark.replace("\u202f", " ") for remark in line.remarks] == [
-        "Memory: changed from 8 GiB to 16 GiB",
-        "Size of Hard disk 1: changed from 80 GiB to 100 GiB",
+        "Memory changed from 8 GiB to 16 GiB",
+        "Size (Hard disk 1) changed from 80 GiB to 100 GiB",
         "Added: Disk Hard disk 2; Size 500 GiB; Format VHDX; Type Dynamically expanding",
     ]
 
@@ -199,7 +199,9 @@ def test_submitting_same_import_twice_creates_no_new_revision(web, row, alice):
         follow=True,
     )
 
-    assert "No changes: the plan already has all VMs of vms.xlsx." in done.text
+    assert (
+        "No changes were made because the plan already contains all VMs from vms.xlsx." in done.text
+    )
     assert [vm.name for vm in stored().vms] == ["A"]
     assert models.Plan.objects.get().version == 2
 

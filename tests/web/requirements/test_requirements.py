@@ -1,3 +1,5 @@
+import re
+
 import pytest
 from django.urls import reverse
 
@@ -26,7 +28,7 @@ def test_identical_vms_are_grouped_into_types_with_quantity(sign_in, team, alice
     assert (kind.quantity, kind.vcpus, kind.disks) == (4, 2, gib(100))
     assert kind.names == "WEB1 and WEB2"
     assert other.quantity == 1
-    assert "2 kinds of VMs:" in page.text
+    assert "2 VM types:" in page.text
     assert 'value="WEB2"' in page.text
 
 
@@ -34,11 +36,11 @@ def test_vm_type_summary_is_hidden_when_all_vms_differ(sign_in, team, alice):
     page = page_of(sign_in(alice), team, alice, a_vm("SQL", vcpus=8), a_vm("WEB", vcpus=2))
 
     assert page.context["vm_kinds"] == []
-    assert "kinds of VMs" not in page.text
+    assert not re.search(r"\d VM types?:", page.text)
 
 
 def test_change_answers_link_is_hidden_without_quick_start(sign_in, team, alice):
-    assert "Change answers" not in page_of(sign_in(alice), team, alice, a_vm()).text
+    assert "Edit quick start answers" not in page_of(sign_in(alice), team, alice, a_vm()).text
 
 
 def test_recovery_group_shows_suggested_method_rpo_rto_and_bandwidth(sign_in, team, alice):
@@ -60,12 +62,13 @@ def test_recovery_group_shows_suggested_method_rpo_rto_and_bandwidth(sign_in, te
     )
 
     page = web.get(url)
-    assert "If the whole cluster is lost" not in empty.text
+    assert "<caption>Disaster recovery</caption>" not in empty.text
+    assert "<caption>Disaster recovery</caption>" in page.text
     assert [cell.text for cell in page.context["recovery"].rows[0]] == [
-        "Orders, 1 VM",
+        "Orders (1 VM)",
         "Hyper-V Replica (suggested)",
         "Up to 5 minutes",
-        "1 to 4 hours, started by a person",
+        "1 to 4 hours (manual failover)",
         "3\u202fMbit/s",
         "7 hours for 100\u202fGiB",
     ]
@@ -90,4 +93,4 @@ def test_client_requirements_are_shown_as_met_not_met_or_open(sign_in, team, ali
     assert [text for text in page.texts if text in ("Met", "Not met", "Open")][:3] == [
         *("Met", "Not met", "Open"),
     ]
-    assert "R2 is not met. With SW-STO down, no VM runs." in " ".join(page.texts)
+    assert "R2 is not met. With SW-STO down, no VMs can run." in " ".join(page.texts)

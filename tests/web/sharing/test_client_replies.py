@@ -49,26 +49,26 @@ def test_client_can_ask_question_read_answer_and_accept(
     assert "No, see page 8." in answered.body
     assert address in answered.body
     assert "No, see page 8." in client.get(address).text
-    assert "Send answer" not in web.get(hub).text
+    assert "Send reply" not in web.get(hub).text
 
     client.post(address, {"reply": "accepted", **JANE})
-    assert "Jane Doe (CFO) accepted release 1" in web.get(hub).text
+    assert "Jane Doe (CFO) accepted version 1" in web.get(hub).text
     again = client.post(address, {"reply": "declined", **JANE})
-    assert "Jane Doe (CFO) has already accepted Release 1." in again.text
+    assert "Jane Doe (CFO) has already accepted version 1." in again.text
 
 
 @pytest.mark.slow
 def test_client_cannot_accept_draft_or_superseded_release(client, share, row, alice):
     draft = share()
     client.post(draft, {"reply": "accepted", **JANE})
-    assert "Your answer" not in client.get(draft).text
+    assert "Your response" not in client.get(draft).text
 
     first = release_plan(row=row, by=alice, status="approval")
     fixed, newest = share(release=first, follows_releases=False), share()
     release_plan(row=row, by=alice, status="approval")
 
     refused = client.post(fixed, {"reply": "accepted", **JANE})
-    assert "Release 1 is no longer valid. Ask for the current one." in refused.text
+    assert "Version 1 is no longer valid. Ask the sender for the current version." in refused.text
     assert ClientReply.objects.count() == 0
     client.post(newest, {"reply": "accepted", **JANE})
     assert ClientReply.objects.get().release.number == 2

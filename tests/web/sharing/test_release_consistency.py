@@ -50,7 +50,7 @@ CABLES = Price(
     unit_price_cents=333,
     quantity={"A": 12.5, "B": 30.5},
 )
-MOVED = {"VMware", "Hardware", "Licences", "Ourwork", "Total", "1Pilot", "2WebandSQL"}
+MOVED = {"VMware", "Hardware", "Licenses", "Services", "Total", "1Pilot", "2WebandSQL"}
 AMOUNT = r"([\d,]+(?:\.\d+)?)"
 DAY = r"(\d+[A-Z][a-z]+\d{4})"
 
@@ -167,7 +167,7 @@ def test_pdf_word_excel_and_shared_page_show_same_figures(files):
     assert [each for each in shown if each not in page.text] == []
 
     # Totals and VAT of both options, and the sum of what the page lists for each.
-    totals = cells["TotalwithoutVAT"], cells["VAT8.1%"], cells["TotalwithVAT"]
+    totals = cells["TotalexcludingVAT"], cells["VAT8.1%"], cells["TotalincludingVAT"]
     told = [[*map(number, row[1:])] for row in page.rows if "VAT" in row[0]]
     assert told == [*totals]
     parts = [row for row in page.rows if len(row) == 3 and "VAT" not in row[0]]
@@ -175,7 +175,7 @@ def test_pdf_word_excel_and_shared_page_show_same_figures(files):
     sums = [sum(number(row[column].replace("\u2013", "0")) for row in parts) for column in (0, 1)]
     assert sums == totals[0]
     for each in (pdf, word):
-        tax = each.found(rf"With8.1%VAT\(EUR{AMOUNT}\)youpayEUR{AMOUNT}")
+        tax = each.found(rf"including8.1%VAT\(EUR{AMOUNT}\)isEUR{AMOUNT}")
         first, other = (each.found(rf"Way{key}(?:\(recommended\))?EUR{AMOUNT}") for key in "AB")
         assert [*map(number, (*first, *tax, *other))] == [*(e[0] for e in totals), totals[0][1]]
 
@@ -190,18 +190,18 @@ def test_pdf_word_excel_and_shared_page_show_same_figures(files):
     # Dates: phases, completion, and the last day to order.
     assert len(steps(pdf)) == 5
     assert steps(pdf) == steps(word)
-    assert [f"{name}|until{day}" in page.text for name, day in steps(pdf).items()] == [True] * 5
+    assert [f"{name}|by{day}" in page.text for name, day in steps(pdf).items()] == [True] * 5
     days = [each.found(rf"Validuntil\|?{DAY}") for each in (pdf, word, page)]
-    ends = [each.found(rf"{DAY}completion,") for each in (pdf, word)]
-    assert len({*days}) == len({*ends, page.found(rf"Finished\|{DAY}")}) == 1
+    ends = [each.found(rf"{DAY}targetcompletiondate") for each in (pdf, word)]
+    assert len({*days}) == len({*ends, page.found(rf"Completiondate\|{DAY}")}) == 1
 
     # Names of the client, the provider and the contact.
     names = workbook.properties.title.removeprefix("Prices for "), workbook.properties.creator
     client, provider = map(squeezed, names)
     for each in (pdf, word):
-        assert each.found(r"Yourorder(\w+?)ordersfrom(\w+?)what") == (client, provider)
+        assert each.found(r"Orderform(\w+?)herebyorders\w+?from(\w+),") == (client, provider)
     assert page.found(r"Proposalfor(\w+)") == (client,)
-    assert f"|{provider}|Orders,checksand" in page.text
-    assert {each.found(r"(\w+)answersyourquestions") for each in (pdf, word, page)} == {
+    assert f"|{provider}|Procures,inspectsand" in page.text
+    assert {each.found(r"anyquestions,contact(\w+)") for each in (pdf, word, page)} == {
         ("MartaLind",)
     }

@@ -12,6 +12,7 @@ from planner.services import sharing
 from planner.services.client_replies import settle_reply
 from planner.services.plans.saving import create_plan, save_plan
 from planner.web.sharing.proposal_content import ProposalContent, load_released_proposal
+from tests.compatibility.former_wording import former
 from tests.documents.proposal.reading import Html, plain
 from tests.support.builders import example
 from tests.support.released_proposals import release_offer, store_release
@@ -59,13 +60,16 @@ def test_shared_proposal_shows_design_prices_payment_terms_and_dates(
 
     proposal = load_released_proposal(released, team.pk)
     offer = proposal.offer
-    assert "You get two servers for all 11 systems" in page
-    assert "6 of 11 systems restart on the other server, usually within minutes." in page
-    assert "fails: everything stops; normal after the repair" in page
+    assert "We propose two servers to host all 11 of your virtual machines." in page
+    assert "6 of 11 VMs restart on the other server, usually within minutes." in page
+    assert "fails, all VMs stop. Service resumes after repair" in page
     for key in "AB":
         cents = total(offer, key), vat(offer, key), total(offer, key) + vat(offer, key)
         assert [f"{each / 100:,.2f}" in page for each in cents] == [True] * 3
-    assert "You pay hardware and licences on delivery, 40% of our work after" in page
+    assert (
+        "Payment is due as follows: the price of hardware and licenses on delivery, 40% of "
+        "the price of services after"
+    ) in page
     assert proposal.phases[-1].end.strftime("%-d %B %Y") in page
     assert client.get(f"{address}plan.pdf").content == b"%PDF-1.7"
 
@@ -80,7 +84,7 @@ def test_option_comparison_lists_only_failures_whose_effect_differs_between_opti
     content = ProposalContent(load_released_proposal(release_offer(rows, plans, alice), team.pk))
 
     effects = {row.name: [cell.text for cell in row.cells] for row in content.failures}
-    assert effects["If the storage fails"] == ["Everything stops", "The servers hold the data"]
+    assert effects["If the storage fails"] == ["All VMs stop", "Data is stored on the servers"]
     assert all(len(set(texts)) == 2 for texts in effects.values())
     (storage,) = [row for row in content.prices if row.name == "Storage"]
     assert "Drive" in storage.cells[1].note
@@ -109,8 +113,11 @@ def test_shared_proposal_warns_about_unsupported_design(client, rows, plans, ali
     release_offer({"A": row}, {"A": lab}, alice)
 
     page = text_of(client.get(address))
-    assert "Not supported by Microsoft. The design is outside vendor support: " in page
-    assert "Windows Server 2008 R2 has had no security updates since 14 January 2020." in page
+    assert (
+        "Not supported by Microsoft. The design is not covered by vendor support because of "
+        "the following issues:"
+    ) in page
+    assert "Windows Server 2008 R2 has not received security updates since 14 January 2020." in page
 
 
 def test_share_link_label_defaults_to_client_name_after_release(sign_in, rows, release, alice):
@@ -129,7 +136,7 @@ def test_new_release_shows_changes_and_keeps_earlier_client_replies(
     client, address, rows, plans, release, alice
 ):
     offer = offer_json.loads(release().document)
-    assert "New since" not in client.get(address).text
+    assert "Changes since" not in client.get(address).text
     client.post(address, {"reply": "question", "text": "Is backup included?", **JANE})
     settle_reply(reply=ClientReply.objects.get(), answer="No, see page 8.", by=alice)
     client.post(address, {**ORDER, "option": "B"})
@@ -138,15 +145,19 @@ def test_new_release_shows_changes_and_keeps_earlier_client_replies(
     plans["A"] = replace(plans["A"], nodes=nodes)
     rows["A"] = save_plan(row=rows["A"], plan=plans["A"], version=1, by=alice)
     phases = (replace(offer.phases[0], weeks=4, days={"A": 5, "B": 2.5}), *offer.phases[1:])
-    release(phases=phases)
+    newer = offer_json.loads(release(phases=phases).document)
     page = text_of(client.get(address))
 
-    news = page[page.index("New since you read release 1 on ") : page.index("You get")]
-    assert "Option A: Server Dell PowerEdge R660: 1,024 GiB of memory instead of 512 GiB" in news
-    assert f"instead of EUR {total(offer, 'A') / 100:,.2f}, without VAT." in news
-    assert "The work is finished on " in news
+    news = page[page.index("Changes since you viewed version 1 on ") : page.index("We propose")]
+    assert (
+        "Option A: Server Dell PowerEdge R660 now has 1,024 GiB of memory instead of 512 GiB"
+        in news
+    )
+    before, after = (f"EUR {total(each, 'A') / 100:,.2f}" for each in (offer, newer))
+    assert f"The price has changed from {before} to {after}, excluding VAT." in news
+    assert "The completion date has changed from " in news
     assert "Option B" not in news
-    assert "Release 1 accepted : option B: Six servers Jane Doe (CFO)" in page
+    assert "Version 1 accepted : option B: Six servers Jane Doe (CFO)" in page
     assert "Is backup included?" in page
     assert "No, see page 8." in page
     assert "Accept proposal" in page
@@ -159,7 +170,7 @@ def test_change_summary_names_added_and_removed_options(
     release_offer({"A": rows["A"]}, {"A": plans["A"]}, alice)
     client.get(address)
     release()
-    assert "Option B: Six servers is new." in text_of(client.get(address))
+    assert "Option B (Six servers) has been added." in text_of(client.get(address))
     release_offer({"A": rows["A"]}, {"A": plans["A"]}, alice)
     assert "Option B is no longer offered." in text_of(client.get(address))
 
@@ -170,7 +181,7 @@ def test_accepting_superseded_proposal_release_is_refused(client, address, relea
 
     refused = client.post(address, {**ORDER, "option": "B", "release": "1"})
 
-    assert "Release 2 replaced the one that you read." in refused.text
+    assert "Version 2 has replaced the version that you were viewing." in refused.text
     assert ClientReply.objects.count() == 0
 
 
@@ -182,7 +193,7 @@ def test_accepted_proposal_page_shows_order_and_next_steps(
     client.post(address, {**ORDER, "option": "B", "assumption0": "Yes", "assumption1": "No"})
     page = text_of(client.get(address))
 
-    assert "You accepted option B Six servers for EUR " in page
+    assert "You have accepted option B Six servers for EUR " in page
     assert "Jane Doe (CFO)" in page
     assert f"By {proposal.phases[0].end.strftime('%-d %B %Y')} You have approved" in page
     right, doubt = (each.removesuffix(".") for each in proposal.offer.assumptions[:2])
@@ -193,19 +204,19 @@ def test_accepted_proposal_page_shows_order_and_next_steps(
     assert f"{right}: Yes {doubt}: No" in text_of(hub)
 
     ClientReply.objects.update(page=b"%PDF-1.7")
-    assert "order as PDF" in text_of(client.get(address))
+    assert "order as a PDF" in text_of(client.get(address))
 
 
 def test_shared_proposal_stays_readable_after_option_plan_is_deleted(
     client, address, release, rows
 ):
     offer = offer_json.loads(release(recommended="B").document)
-    assert "You get six servers" in text_of(client.get(address))
+    assert "We propose six servers" in text_of(client.get(address))
     rows["B"].delete()
 
     page = text_of(client.get(address))
 
-    assert "You get" not in page
+    assert "We propose" not in page
     assert f"{total(offer, 'B') / 100:,.2f}" in page
     assert "Accept proposal" in page
 
@@ -239,14 +250,14 @@ def test_client_gets_confirmation_email_after_accepting(
     accepted, dates = page.context["accepted"], page.context["content"].proposal.calendar
     assert f"Option {accepted.title}" in text
     assert f"Price: {accepted.price}" in text
-    assert f"You accepted release {released.number} of" in text
+    assert f"you accepted version {released.number} of" in text
     assert all(f"By {each.end:%-d %B %Y}: {each.phase.result}" in text for each in dates.phases)
 
 
 def test_client_email_is_not_collected_without_mail_server(client, address, release, mailoutbox):
     release()
 
-    assert "E-mail" not in client.get(address).text
+    assert "Email" not in client.get(address).text
     client.post(address, {**ORDER, "option": "B", "email": "jane@client.example"})
 
     assert ClientReply.objects.get().email == ""
@@ -263,5 +274,22 @@ def test_shared_proposal_states_that_work_is_on_weekdays_but_does_not_ask_client
 
     page = text_of(client.get(address))
 
-    assert "We work on weekdays" in page
-    assert "We work on weekdays" not in page[page.index("Is this right?") :]
+    assert "Our working hours are" in page
+    assert "Our working hours are" not in page[page.index("Confirm our assumptions") :]
+
+
+def test_client_is_not_asked_to_confirm_working_hours_in_former_wording(
+    client, address, rows, release, alice
+):
+    """A proposal that was published with version 1.0.0 keeps the wording of that version."""
+    texts = former("standard-texts")
+    hours, vendors = texts["assumptions[3]"], texts["assumptions[1]"]
+    offer = offer_json.loads(release().document)
+    # The hours come first because the page asks about only the first few assumptions.
+    store_release(rows, replace(offer, assumptions=(hours, vendors)), alice)
+
+    stated, asked = text_of(client.get(address)).split("Confirm our assumptions")
+
+    assert hours in stated
+    assert vendors in asked
+    assert "weekdays" not in asked

@@ -79,8 +79,8 @@ def test_anonymous_visitor_can_verify_genuine_pdf(row, alice, told):
 
     text = told(release, data)
 
-    assert "Genuine and unchanged</h1>" in text
-    assert "Release 1 is valid" in text
+    assert "Authentic and unchanged</h1>" in text
+    assert "Version 1 is valid" in text
 
 
 def test_withdrawn_pdf_is_reported_as_genuine_but_no_longer_valid(row, alice, told):
@@ -89,7 +89,7 @@ def test_withdrawn_pdf_is_reported_as_genuine_but_no_longer_valid(row, alice, to
 
     text = told(release, data)
 
-    assert "Genuine and unchanged, but no longer valid</h1>" in text
+    assert "Authentic and unchanged, but no longer valid</h1>" in text
     assert "Wrong subnet" not in text
 
 
@@ -101,8 +101,8 @@ def test_pdf_uploaded_to_verification_page_of_other_release_is_identified_by_its
 
     text = told(second, data)
 
-    assert "This file is identical to release 1" in text
-    assert "Release 1 was superseded" in text
+    assert "This file is identical to version 1" in text
+    assert "Version 1 has been superseded" in text
 
 
 def test_pdf_of_deleted_plan_is_still_recognized(row, alice, team, told):
@@ -111,7 +111,7 @@ def test_pdf_of_deleted_plan_is_still_recognized(row, alice, team, told):
     plan = example("article-fc")
     other, _ = issued(create_plan(team=team, plan=plan, by=alice), alice)
 
-    assert "its plan has been deleted" in told(other, data)
+    assert "its plan has since been deleted" in told(other, data)
 
 
 def cover(pdf):
@@ -135,11 +135,11 @@ def turn(pdf):
 @pytest.mark.parametrize(
     ("change", "message"),
     [
-        (lambda pdf: None, "Content unchanged, file re-saved</h1>"),
+        (lambda pdf: None, "File was resaved, but its content is unchanged</h1>"),
         (cover, "Changed: page 2<"),
         (note, "Changed: page 3<"),
         (shorten, "Missing: 1 page<"),
-        (turn, "in a different order"),
+        (turn, "have been reordered"),
     ],
     ids=["saved anew", "painted over", "with a note", "page removed", "reversed"],
 )
@@ -150,10 +150,22 @@ def test_verification_reports_changed_missing_or_reordered_pages(row, alice, tol
 
 
 @pytest.mark.slow
+def test_page_title_does_not_call_modified_pdf_verified(row, alice, told):
+    release, data = issued(row, alice)
+
+    text = told(release, changed(data, cover))
+
+    title = text[text.index("<title>") : text.index("</title>")]
+    assert "Modified after publication</h1>" in text
+    assert "Verification result" in title
+    assert "verified" not in title.lower()
+
+
+@pytest.mark.slow
 def test_pdf_with_appended_bytes_is_reported_as_resaved(row, alice, told):
     release, data = issued(row, alice)
 
-    assert "Content unchanged, file re-saved</h1>" in told(release, data + b"\n")
+    assert "File was resaved, but its content is unchanged</h1>" in told(release, data + b"\n")
 
 
 @pytest.mark.slow
@@ -168,7 +180,7 @@ def test_values_altered_in_pdfs_attached_plan_are_shown_only_to_users_with_plan_
         if user:
             client.force_login(user)
         text = told(release, data)
-        assert "Not the released plan</h1>" in text
+        assert "Does not match the published plan</h1>" in text
         assert "Fabrikam" not in text
 
     client.force_login(alice)
@@ -186,7 +198,7 @@ def test_pdf_fails_verification_when_its_attached_plan_is_replaced_by_later_revi
     row = save_plan(row=row, plan=plan, version=1, by=alice)
     text = revision_text(row.revisions.get(number=2))
 
-    assert "Not the released plan</h1>" in told(
+    assert "Does not match the published plan</h1>" in told(
         release, changed(data, lambda pdf: attach(pdf, text))
     )
 
@@ -212,11 +224,11 @@ def bomb(data):
     ("spoil", "message"),
     [
         (bare, "Not a Clusterwright document</h1>"),
-        (locked, "The PDF has a password"),
-        (bomb, "limit 20 MiB"),
+        (locked, "The PDF is password-protected."),
+        (bomb, "exceeds the 20 MiB size limit"),
         (lambda data: data[:3000], "The PDF is damaged and cannot be read."),
         (lambda data: b"PK" + data[5:], "The file is not a PDF."),
-        (lambda data: data + bytes(MAX_BYTES), "limit 20 MiB"),
+        (lambda data: data + bytes(MAX_BYTES), "exceeds the 20 MiB size limit"),
         (lambda data: b"", "The file is empty."),
     ],
     ids=["no plan", "encrypted", "bomb", "cut off", "no PDF", "too large", "empty"],
@@ -233,7 +245,7 @@ def test_verification_is_rate_limited_except_for_genuine_pdf(row, alice, told, s
 
     assert "The file is not a PDF." in told(release, b"x")
     assert "Try again in a few minutes." in told(release, b"x")
-    assert "Genuine and unchanged" in told(release, data)
+    assert "Authentic and unchanged" in told(release, data)
 
 
 def test_verification_asks_to_retry_while_other_file_is_being_read(row, alice, told, monkeypatch):
@@ -255,6 +267,8 @@ def test_verification_url_still_checks_pdf_after_plan_is_deleted(row, alice, cli
     other = client.post(address, {"file": SimpleUploadedFile("plan.pdf", data[:-1])})
 
     assert (gone.status_code, told.status_code, other.status_code) == (404, 200, 404)
-    assert "The plan was deleted" in gone.text
-    assert "This file was released here, but its plan has been deleted" in told.text
-    assert "This file has no signature of this installation." in other.text
+    assert "The plan has been deleted" in gone.text
+    assert (
+        "This file was published from this server, but its plan has since been deleted" in told.text
+    )
+    assert "This file was not signed by this Clusterwright installation." in other.text

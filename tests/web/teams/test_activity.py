@@ -39,7 +39,7 @@ def test_activity_lists_saves_downloads_and_link_views_together(sign_in, team, a
         ("Bob", "downloaded \u201cheart-revision-2.json\u201d", "Heart"),
         (
             "Visitor without an account",
-            "opened the link \u201cAcme\u201d (first time that day)",
+            "opened the link “Acme” for the first time that day",
             "Heart",
         ),
         ("Alice", "created the link \u201cAcme\u201d", "Heart"),
@@ -131,7 +131,7 @@ def test_erased_event_remains_as_placeholder_entry(sign_in, team, alice):
     page = sign_in(alice).get(f"/teams/{team.pk}/activity/")
 
     assert told(page) == [
-        ("Alice", "erased the text of events", ""),
+        ("Alice", "erased the text of activity entries", ""),
         ("Former member", "(text erased)", ""),
     ]
 

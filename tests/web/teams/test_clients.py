@@ -47,7 +47,7 @@ def test_client_page_lists_active_plans_and_counts_deleted_ones(sign_in, team, a
     page = sign_in(alice).get(place(team, "Acme Ltd"))
 
     assert [row.title for row in page.context["plans"]] == ["Liver"]
-    assert "1 more in the" in page.text
+    assert "This client also has 1 plan in the" in page.text
 
 
 def test_client_page_lists_only_this_teams_plans_even_if_user_is_in_other_teams(
@@ -125,4 +125,4 @@ def test_plan_list_guest_filter_shows_only_plans_where_user_is_guest(sign_in, ma
     page = sign_in(mallory).get("/plans/?team=guest")
 
     assert titles(page) == ["Heart"]
-    assert "Platform, as a guest" in page.text
+    assert "Platform (guest access)" in page.text

@@ -120,8 +120,8 @@ def test_certification_checked_too_long_ago_is_flagged_but_still_applied(
     shown = web_of(alice).get(reverse("team-library", args=[team.pk])).text
     page = use(alice, row, **{"take-0": entry.pk})
 
-    assert ("Check again" in shown) == stale
-    assert ("Dell PowerEdge R760: certified, check again." in page.text) == stale
+    assert ("Recheck needed" in shown) == stale
+    assert ("Dell PowerEdge R760: certified, recheck due." in page.text) == stale
     assert nodes_of(row)[0].certification.status == "certified"
 
 
@@ -134,7 +134,7 @@ def test_team_setting_controls_after_how_many_days_certification_must_be_checked
 
     for days, stale in ((8, False), (7, True)):
         web_of(alice).post(address, {"days": days})
-        assert ("Check again" in web_of(alice).get(address).text) == stale
+        assert ("Recheck needed" in web_of(alice).get(address).text) == stale
 
 
 def test_certifications_can_be_edited_per_windows_server_version(team, alice, entry):
@@ -145,8 +145,8 @@ def test_certifications_can_be_edited_per_windows_server_version(team, alice, en
     seen = web_of(alice).get(address).context["seen"]
     web_of(alice).post(address, {"status-2025": "not_certified", "seen": seen})
 
-    assert "Select the certification, or clear the row." in refused.text
-    assert "Not saved: a colleague has changed this." in late.text
+    assert "Select a certification status, or clear the row." in refused.text
+    assert "not saved because a colleague has changed this library entry." in late.text
     assert '<option value="certified" selected>' in late.text
     entry.refresh_from_db()
     assert entry.certifications == [
@@ -159,8 +159,8 @@ def test_guest_cannot_see_or_use_hardware_library(team, alice, mallory, entry):
     row = a_row(team, alice, a_node("N1"))
     Guest.objects.create(plan=row, user=mallory, role="editor")
 
-    assert "Take from library" not in web_of(mallory).get(f"/plans/{row.code}/servers/").text
-    assert "Take from library" in web_of(alice).get(f"/plans/{row.code}/servers/").text
+    assert "Add from library" not in web_of(mallory).get(f"/plans/{row.code}/servers/").text
+    assert "Add from library" in web_of(alice).get(f"/plans/{row.code}/servers/").text
     assert use(mallory, row, **{"take-0": entry.pk}).status_code == 404
 
 
@@ -196,23 +196,32 @@ def test_library_csv_export_and_import_round_trips_entry(team, alice, mallory, e
     copy = LibraryEntry.objects.get(team=mallory.teams.get())
     for name in ("kind", "name", "content", "certifications"):
         assert getattr(copy, name) == getattr(entry, name)
-    assert "0 new, 0 changed, 1 unchanged" in read(alice, team, text).text
+    assert "0 added, 0 updated and 1 unchanged" in read(alice, team, text).text
 
 
 @pytest.mark.parametrize(
     ("row", "fault"),
     [
-        ("server;R760;many;;", "Row 3, column power_watts: has to be a number."),
-        ("server;R760;-5;;", "Row 3, column power_watts: has to be 0 or more."),
-        ("toaster;T1;;;", "Row 3, column hardware: enter one of server, nic, hba, array."),
+        ("server;R760;many;;", "Row 3, column power_watts: must be a number."),
+        ("server;R760;-5;;", "Row 3, column power_watts: must be at least 0."),
+        (
+            "toaster;T1;;;",
+            "Row 3, column hardware: enter one of these values: server, nic, hba, array.",
+        ),
         ("server;;500;;", "Row 3, column model: enter a value."),
-        ("nic;E810;25;;", "Row 3, column power_watts: does not apply to this hardware (nic)."),
-        ("server;R760;;certified;", "Row 3, column windows_server: enter a value"),
-        ("server;R760;;certified;2021", "Row 3, column windows_server: has to be one of"),
-        ("server;R750;600;;", "Row 3, column power_watts: differs from an earlier row of R750."),
+        (
+            "nic;E810;25;;",
+            "Row 3, column power_watts: this column does not apply to the “nic” hardware type.",
+        ),
+        ("server;R760;;certified;", "Row 3, column windows_server: a value is required"),
+        ("server;R760;;certified;2021", "Row 3, column windows_server: must be one of"),
+        (
+            "server;R750;600;;",
+            "Row 3, column power_watts: this value conflicts with an earlier row for R750.",
+        ),
         (
             "server;R750;;certified;2022",
-            "Row 3, column windows_server: duplicate version for R750.",
+            "Row 3, column windows_server: this Windows Server version is already listed for R750.",
         ),
     ],
 )
@@ -228,10 +237,10 @@ def test_invalid_csv_row_is_reported_by_cell_and_nothing_is_imported(team, alice
 @pytest.mark.parametrize(
     ("text", "fault"),
     [
-        ("hardware,size\n", "Row 1, column size: unknown column."),
-        ("model\n", "Row 1, column hardware: missing column."),
-        ("hardware,model,model\n", "Row 1, column model: duplicate column."),
-        ("\x01\x02", "The file is neither a workbook nor a list."),
+        ("hardware,size\n", "Row 1, column size: this column was not recognized."),
+        ("model\n", "Row 1, column hardware: this required column is missing."),
+        ("hardware,model,model\n", "Row 1, column model: this column appears more than once."),
+        ("\x01\x02", "The file is not a workbook or a list in a supported format."),
     ],
 )
 def test_library_import_rejects_bad_headers_and_binary_files(team, alice, text, fault):

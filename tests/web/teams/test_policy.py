@@ -49,9 +49,12 @@ def test_saving_team_policy_flags_plans_with_changed_verdict(sign_in, alice, tea
 @pytest.mark.parametrize(
     ("lines", "error"),
     [
-        ([("no.such-rule", "refused")], "No rule has the id “no.such-rule”."),
+        ([("no.such-rule", "refused")], "no rule with the ID “no.such-rule”."),
         ([(RULE, "refused"), (RULE, "raised")], f"{RULE} is listed twice."),
-        ([("certification.not-certified", "silenced")], "Only recommendations can be ignored"),
+        (
+            [("certification.not-certified", "silenced")],
+            "cannot be ignored because its level is higher than Recommendation",
+        ),
     ],
     ids=["unknown", "twice", "too grave to silence"],
 )
@@ -77,7 +80,7 @@ def test_stale_policy_form_does_not_overwrite_concurrent_change(sign_in, alice, 
 
     team.refresh_from_db()
     assert policy_of_team(team).volume_free_percent == 20
-    assert "another owner has changed" in " ".join(late.context["form"].non_field_errors())
+    assert "another owner changed" in " ".join(late.context["form"].non_field_errors())
     web.post(address, answers(late, volume_free_percent="30"))
     team.refresh_from_db()
     assert policy_of_team(team).volume_free_percent == 30
@@ -104,7 +107,7 @@ def test_judge_plans_command_rechecks_plans_last_checked_with_older_rule_pack(ro
     row.refresh_from_db()
     assert row.verdict == "supported"
     assert row.judged_anew == {"verdict": "unsupported", "acceptable": True, "rules": ["a.b"]}
-    assert capsys.readouterr().out.startswith("1 plans checked\n")
+    assert capsys.readouterr().out.startswith("Checked 1 plan.\n")
 
 
 def test_unchanged_verdict_is_not_flagged_after_rule_update(row):

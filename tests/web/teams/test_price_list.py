@@ -50,7 +50,7 @@ def post(team, alice):
 
 def test_new_offer_uses_prices_pasted_into_price_list(team, alice, post):
     pasted = post(**{"paste-prices": "1", "prices-text": PASTED})
-    assert "4 rows added. Review, then save." in pasted.text
+    assert "4 rows were added. Review the changes, then save." in pasted.text
     assert not price_list(team)
 
     saved = post(pasted)
@@ -109,7 +109,10 @@ def test_price_import_detects_currency_or_uses_team_default(team, post, text, ce
 def test_price_row_with_two_currencies_is_rejected(team, post):
     wrong = post(post(**{"paste-prices": "1", "prices-text": "Name;Price;Currency\nA;$5;EUR"}))
 
-    assert "A: This amount is in USD, the row in EUR. Use one currency." in wrong.text
+    assert (
+        "A: This amount is in USD, but the row&#x27;s currency is EUR. Use the same currency "
+        "for the whole row."
+    ) in wrong.text
     assert not price_list(team)
 
 
@@ -125,14 +128,17 @@ def test_price_import_converts_memory_using_unit_in_header(team, post):
     shown = post(**{"paste-prices": "1", "prices-text": text})
     post(shown)
 
-    assert "Row 3, “Total”, was left out: it is a row of totals." in shown.text
+    assert "Row 3 (“Total”) was skipped because it is a row of totals." in shown.text
     assert [each.memory_gib for each in price_list(team)] == [1024]
 
 
 def test_xls_upload_is_reported_as_old_excel_workbook(post):
     file = SimpleUploadedFile("p.xls", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(100))
 
-    assert "old Excel workbook (.xls)" in post(**{"paste-prices": "1", "prices-file": file}).text
+    assert (
+        "in the older Excel format (.xls)"
+        in post(**{"paste-prices": "1", "prices-file": file}).text
+    )
 
 
 def test_invalid_price_row_shows_errors_and_saves_nothing(team, post):
@@ -140,8 +146,8 @@ def test_invalid_price_row_shows_errors_and_saves_nothing(team, post):
 
     wrong = post(**row, **{"prices-0-cents": "a lot", "prices-0-cores": "8"})
 
-    assert "SN3600B: Price has to be an amount such as 15,480.50." in wrong.text
-    assert "SN3600B: Only a server has this." in wrong.text
+    assert "SN3600B: Price must be an amount, such as 15,480.50." in wrong.text
+    assert "SN3600B: This value applies only to servers." in wrong.text
     assert 'value="a lot"' in wrong.text
     assert not price_list(team)
 
@@ -152,6 +158,6 @@ def test_stale_price_list_form_does_not_overwrite_concurrent_change(team, post):
 
     late = post(**{**row, "prices-0-name": "SN3700", "seen": "an earlier state"})
 
-    assert "Not saved: a colleague has changed the prices." in late.text
+    assert "not saved because a colleague has changed the price list." in late.text
     assert 'value="SN3700"' in late.text
     assert [each.name for each in price_list(team)] == ["SN3600B"]

@@ -36,7 +36,10 @@ def test_saved_standard_texts_replace_examples_in_new_offers(team, web):
     assert not any("{growth}" in text for text in examples.assumptions)  # the plan has no growth
 
     wrong = send(web, "team-texts", team, **{"term-0-text": "Valid to {valid_to}."})
-    assert "Validity: {valid_to} is no placeholder. Use {client}, " in wrong.text
+    assert (
+        "Validity: {valid_to} is not a valid placeholder. Use one of the following: {client},"
+        in wrong.text
+    )
     assert not StandardText.objects.exists()
 
     saved = send(web, "team-texts", team, **{"term-0-text": "Order by {valid_until}."})
@@ -56,7 +59,7 @@ def test_payment_schedule_must_total_100_percent(team, web):
     }
 
     wrong = send(web, "team-company", team, **filled)
-    assert "the payments do not come to 100%: 10% of services are missing." in wrong.text
+    assert "the payments add up to 90% for services." in wrong.text
 
     send(web, "team-company", team, **filled | {"payments-2-percent": "60"})
     offer = new_offer(team=team, plans={"A": a_plan(a_node("HV01"))})

@@ -202,7 +202,7 @@ def test_last_owner_cannot_leave_or_be_demoted_or_removed(sign_in, team, alice, 
 
     assert roles(team) == {"alice@example.org": "owner", "bob@example.org": "editor"}
     assert [str(each) for each in response.context["messages"]] == [
-        "A team needs an owner. Give another member the role Owner first."
+        "A team must have at least one owner. Assign the Owner role to another member first."
     ]
 
 
@@ -242,7 +242,7 @@ def test_invitation_link_is_emailed_only_on_request(
 
     link = shown.context["invited"].link
     assert link in shown.text
-    assert ("The link was also sent by e-mail." in shown.text) is mailed
+    assert ("The invitation was also sent by email." in shown.text) is mailed
     assert [(each.to, link in each.body) for each in mail_server] == [([CAROL], True)] * mailed
 
 
@@ -252,8 +252,8 @@ def test_invitation_without_mail_server_asks_owner_to_copy_link(sign_in, team, a
     form = web.get(page).text
     shown = web.post(page, {"email": CAROL, "role": "reviewer", "mailed": "on"}).text
 
-    assert "Send the link by e-mail" not in form
-    assert "Copy the link and send it; no e-mail was sent." in shown
+    assert "Send the link by email" not in form
+    assert "No email was sent, so copy the link and send it yourself." in shown
 
 
 @pytest.mark.slow
@@ -424,6 +424,6 @@ def test_team_page_warns_about_share_links_of_departing_member(sign_in, team, al
     assert "2 links created by Bob need a new owner to keep working." in removing
     first = removing.partition("<option")[2].partition("</option>")[0]
     assert first == f' value="{alice.pk}">Alice'
-    assert "Suspended: 2 links created by Bob." in changed.text
+    assert "suspended 2 links that Bob created." in changed.text
     assert "/remove/" in page
     assert page.count("need a new owner") == 1

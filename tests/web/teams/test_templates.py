@@ -145,7 +145,7 @@ def test_duplicate_template_name_is_rejected_and_input_is_kept(alice, row):
 
     page = keep(alice, row, "vm/SQL", "DATABASE")
 
-    assert "“DATABASE” already exists in the library. Enter another name." in page.text
+    assert "“DATABASE” already exists in the library. Enter a different name." in page.text
     assert 'value="DATABASE"' in page.text
     assert LibraryEntry.objects.count() == 1
 
