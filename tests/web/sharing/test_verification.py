@@ -79,7 +79,7 @@ def test_anonymous_visitor_can_verify_genuine_pdf(row, alice, told):
 
     text = told(release, data)
 
-    assert "Authentic and unchanged</h1>" in text
+    assert "Genuine and unchanged</h1>" in text
     assert "Version 1 is valid" in text
 
 
@@ -89,7 +89,7 @@ def test_withdrawn_pdf_is_reported_as_genuine_but_no_longer_valid(row, alice, to
 
     text = told(release, data)
 
-    assert "Authentic and unchanged, but no longer valid</h1>" in text
+    assert "Genuine and unchanged, but no longer valid</h1>" in text
     assert "Wrong subnet" not in text
 
 
@@ -245,7 +245,7 @@ def test_verification_is_rate_limited_except_for_genuine_pdf(row, alice, told, s
 
     assert "The file is not a PDF." in told(release, b"x")
     assert "Try again in a few minutes." in told(release, b"x")
-    assert "Authentic and unchanged" in told(release, data)
+    assert "Genuine and unchanged" in told(release, data)
 
 
 def test_verification_asks_to_retry_while_other_file_is_being_read(row, alice, told, monkeypatch):
