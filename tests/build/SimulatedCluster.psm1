@@ -198,15 +198,15 @@ function Read-Answer([string] $Prompt) {
     $World.Log.Add("$($Here.Name): asked: $Prompt")
     foreach ($asked in $World.Answers.Keys) { if ($Prompt -match $asked) { return $World.Answers[$asked] } }
     switch -Regex ($Prompt) {
-        '^Is ([\d.]+) done' {
+        '^Did step ([\d.]+) finish' {
             $World.ByHand[$Matches[1]] | Where-Object { $_.on -eq $Here.Name } | ForEach-Object { Invoke-ByHand $_ }
             return 'y'
         }
-        '^Before .* at which step' { return '' }
-        '^Target of .*\((.+?)[,)]' { return $Matches[1] }
+        ' must finish step .* Enter the number of the step' { return '' }
+        '^iSCSI target on .*\((.+?)[,)]' { return $Matches[1] }
         '^Name of this node' { return $Here.Planned }
-        '^Present name of the port' { return ($Here.Nics | Where-Object { $_.Name -like 'Ethernet *' } | Select-Object -First 1).Name }
-        '^Number of the disk for .*?([\d,.]+) GB' {
+        '^Current name of the port' { return ($Here.Nics | Where-Object { $_.Name -like 'Ethernet *' } | Select-Object -First 1).Name }
+        '^Disk number for .*?([\d,.]+) GB' {
             $size = [int64] ([double] ($Matches[1] -replace ',') * 1GB)
             return (Get-Disk | Where-Object { $_.Size -eq $size -and -not ($_.Source.Partitions.Label -join '') -and ($_.PartitionStyle -eq 'RAW' -or -not $_.IsOffline) } | Select-Object -First 1).Number
         }

@@ -26,7 +26,7 @@ CHANGES = {
     ),
     "no vote": Change(
         "Get-ClusterNode | Select-Object -First 1 | ForEach-Object { $_.NodeWeight = 0 }",
-        "HV01 has no vote.",
+        "HV01 has no quorum vote.",
         "risk",
     ),
     "small frames": Change(
@@ -38,30 +38,32 @@ CHANGES = {
     "lost session": Change(
         "Get-IscsiSession | Select-Object -First 1 | ForEach-Object { "
         "Disconnect-IscsiTarget -SessionIdentifier $_.SessionIdentifier }",
-        "HV02 has no iSCSI session with A-P0 of PST01 (10.30.21.101).",
+        "HV02 has no iSCSI session with A-P0 (10.30.21.101) on PST01.",
         "risk",
     ),
     "local disk": Change(
         "Move-VMStorage -Name 'SQL01' -DestinationStoragePath 'D:\\VMs'",
-        "SQL01 has disks on drive D: of HV02.",
+        "SQL01 stores virtual disks on local drive D: of HV02.",
         "unsupported",
     ),
     "no anti-affinity": Change(
         "Remove-ClusterAffinityRule -Name 'sql'",
-        "SQL01 and SQL02 may run on the same node.",
+        "SQL01 and SQL02 are not in an anti-affinity group.",
         "risk",
     ),
     "no start order": Change(
-        "Remove-ClusterGroupSet -Name 'APP01'", "APP01 starts without waiting.", "risk"
+        "Remove-ClusterGroupSet -Name 'APP01'",
+        "APP01 starts without waiting for other VMs.",
+        "risk",
     ),
     "other VLAN": Change(
         "Set-VMNetworkAdapterVlan -VMName 'SQL01' -VMNetworkAdapterName 'LAN' -Access -VlanId 999",
-        "LAN of SQL01 uses VLAN 999.",
+        "LAN on SQL01 uses VLAN 999.",
         "risk",
     ),
     "no NIC": Change(
         "Get-VMNetworkAdapter -VMName 'SQL01' -Name 'LAN' | Remove-VMNetworkAdapter",
-        "LAN of SQL01 is missing.",
+        "LAN on SQL01 is missing.",
         "risk",
         back="Add-VMNetworkAdapter -VMName 'SQL01' -Name 'LAN' -SwitchName 'VSW-Prod'\n"
         "Set-VMNetworkAdapterVlan -VMName 'SQL01' -VMNetworkAdapterName 'LAN' -Access -VlanId 210",
@@ -71,7 +73,8 @@ CHANGES = {
     ),
     "new VM": Change(
         "New-VM -Name 'TEST01' -MemoryStartupBytes 4GB",
-        "TEST01 is not in the plan: 1 vCPU, 4 GiB, not highly available.",
+        "TEST01 was found on the cluster but is not in the plan "
+        "(1 vCPU, 4 GiB, not highly available).",
         "advice",
         back="Remove-VM -Name 'TEST01' -Force",
     ),
@@ -84,14 +87,14 @@ CHANGES = {
     ),
     "priority": Change(
         "(Get-ClusterGroup -Name 'SQL01').Priority = 1000",
-        "SQL01 has startup priority Low.",
+        "The startup priority of SQL01 is set to “Low”.",
         "advice",
         back="(Get-ClusterGroup -Name 'SQL01').Priority = 3000",
     ),
     "cluster use": Change(
         "Get-ClusterNetwork | Where-Object { $_.Name -eq 'iSCSI-A' } | "
         "ForEach-Object { $_.Role = 3 }",
-        "Cluster use of iSCSI-A is Cluster and client.",
+        "“Cluster use” is set to Cluster and client for iSCSI-A.",
         "unsupported",
     ),
     "live migration": Change(
@@ -102,13 +105,13 @@ CHANGES = {
     ),
     "metric": Change(
         "Set-NetIPInterface -InterfaceAlias 'vEthernet (Cluster)' -InterfaceMetric 5",
-        "Interface metric of Cluster is 5 on HV02.",
+        "“Interface metric” is set to 5 for Cluster on HV02.",
         "risk",
     ),
     "folder for VMs": Change(
         "New-Item -ItemType Directory -Force -Path 'D:\\VMs'\n"
         "Set-VMHost -VirtualMachinePath 'D:\\VMs'",
-        "Default VM folder is D:\\VMs on HV02.",
+        "“Default VM folder” is set to D:\\VMs on HV02.",
         "risk",
     ),
     "lost memory": Change(
@@ -119,25 +122,25 @@ CHANGES = {
     ),
     "no link": Change(
         "$Here.Nics[0].Status = 'Disconnected'",
-        "SET-1 of HV02 has no link.",
+        "SET-1 on HV02 is disconnected.",
         "risk",
         back="$Here.Nics[0].Status = 'Up'",
     ),
     "lost card": Change(
         "$Here.Hardware.Lost = $Here.Nics[3]; $Here.Nics = @($Here.Nics -ne $Here.Nics[3])",
-        "iSCSI-B of HV02 is missing.",
+        "iSCSI-B on HV02 is missing.",
         "risk",
         back="$Here.Nics = @($Here.Nics[0..2]) + $Here.Hardware.Lost + $Here.Nics[3..9]",
     ),
     "replaced server": Change(
         "$Here.Hardware.Win32_BIOS[0].SerialNumber = 'NEW'",
-        "HV02 is another server: serial number NEW.",
+        "HV02 is a different server than planned (serial number NEW).",
         "advice",
         back="$Here.Hardware.Win32_BIOS[0].SerialNumber = $Here.Serial",
     ),
     "one node updated": Change(
         f"$Here.Registry['{REVISION}'] += 1000",
-        "HV01 and HV02 have different updates: 26100.5025 and 26100.6025.",
+        "HV01 and HV02 have different update levels: 26100.5025 and 26100.6025.",
         "risk",
         back=f"$Here.Registry['{REVISION}'] -= 1000",
     ),
@@ -145,7 +148,7 @@ CHANGES = {
         "$World.Luns[0].Size += 1TB; $Resize = $World.Cluster.Resources | "
         "Where-Object { $_.Disk -eq $World.Luns[0] }; "
         "$Resize.SharedVolumeInfo[0].Partition.Size += 1TB",
-        "CSV01 has 11,264 GiB.",
+        "CSV01 is 11,264 GiB in size.",
         "advice",
         back="$World.Luns[0].Size -= 1TB; $Resize.SharedVolumeInfo[0].Partition.Size -= 1TB",
     ),

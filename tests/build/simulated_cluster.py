@@ -151,7 +151,7 @@ class Cluster:
             before = dict(left)
             for node in before:
                 left[node] = self._start_until_it_stops(BUILD_NODE, node, errors)
-                if left[node].startswith(f"{node} has finished"):
+                if left[node].startswith(f"All steps on {node} are complete."):
                     del left[node]
             if left == before:
                 raise AssertionError(left)
@@ -194,7 +194,7 @@ class Cluster:
         """
         if step.nodes or step.where == EVERY_NODE:
             return step.nodes
-        beside = any(word in step.where for word in ("domain controller", "computer in"))
+        beside = any(word in step.where for word in ("domain controller", "computer on"))
         return [DOMAIN_CONTROLLER if beside else self.plan.nodes[0].name]
 
     def scripts(self, *, until=""):

@@ -40,18 +40,20 @@ def test_whatif_changes_nothing_and_writes_no_build_record(cluster):
     tried = cluster.start(BUILD_NODE, FIRST, WhatIf=True)
 
     assert (tried["errors"], tried["changes"]) == ([], 0)
-    assert tried["said"][0] == "1.1 Resolve the findings of this plan"
-    assert f"{SECOND} has to finish" in tried["said"][-1]
+    assert tried["said"][0] == "1.1 Resolve outstanding findings"
+    assert f"{SECOND} must finish step" in tried["said"][-1]
     assert [*cluster.folder.glob("record-*")] == []
 
 
 @pytest.mark.slow
 def test_build_stops_at_unconfirmed_manual_step(cluster):
-    answer(cluster, {"Is 1.2": ""})
+    answer(cluster, {"Did step 1.2": ""})
 
-    assert last_words(cluster, FIRST).startswith(f"{FIRST} stops at 1.2 Check the certifications.")
+    assert last_words(cluster, FIRST).startswith(
+        f"{FIRST} stopped at step 1.2 Verify hardware certifications."
+    )
 
-    answer(cluster, {"Is 1.2": "y, all of them", "Is 2.1": ""})
+    answer(cluster, {"Did step 1.2": "y, all of them", "Did step 2.1": ""})
     last_words(cluster, FIRST)
     assert [(line.step, line.result, line.message) for line in record(cluster).lines[:2]] == [
         ("1.1", "done", ""),
@@ -61,14 +63,17 @@ def test_build_stops_at_unconfirmed_manual_step(cluster):
 
 @pytest.mark.slow
 def test_build_stops_for_confirmation_after_script_warning(cluster):
-    answer(cluster, {"Is 5.2": ""})
+    answer(cluster, {"Did step 5.2": ""})
 
-    assert last_words(cluster, FIRST).startswith(f"{FIRST} stops at 5.2 Set the IP addresses")
+    assert last_words(cluster, FIRST).startswith(f"{FIRST} stopped at step 5.2 Assign IP addresses")
 
 
 @pytest.mark.slow
 def test_skipped_step_is_recorded_with_reason(cluster):
-    answer(cluster, {"Is 1.1": "", "Is 1.2": "", "Why": "The vendor confirmed it"})
+    answer(
+        cluster,
+        {"Did step 1.1": "", "Did step 1.2": "", "Reason for skipping": "The vendor confirmed it"},
+    )
 
     last_words(cluster, FIRST, Skip="1.1")
 
@@ -76,7 +81,7 @@ def test_skipped_step_is_recorded_with_reason(cluster):
         ("skipped", "The vendor confirmed it")
     ]
     (error,) = cluster.start(BUILD_NODE, FIRST, Skip="1.10")["errors"]
-    assert error == "The build plan has no step 1.10."
+    assert error == "Step 1.10 is not in the build plan."
 
 
 @pytest.mark.slow
@@ -85,14 +90,14 @@ def test_build_reads_other_nodes_progress_from_file_share_or_asks_user_for_it(cl
     own = cluster.folder / f"record-{FIRST}.csv"
     lines = own.read_text("utf-8-sig").splitlines()
     own.unlink()
-    assert f"{FIRST} has to finish 1.1 " in last_words(cluster, SECOND)
+    assert f"{FIRST} must finish step 1.1 " in last_words(cluster, SECOND)
 
     share = f"\\\\{FIRST}\\{cluster.folder}\\{own.name}"
     cluster.ask("set", name="Files", value={share: lines})
-    assert f"{FIRST} has to finish 6.2 " in last_words(cluster, SECOND)
+    assert f"{FIRST} must finish step 6.2 " in last_words(cluster, SECOND)
 
-    answer(cluster, {"at which step": "7.2"})
-    assert f"{FIRST} has to finish 7.2 " in last_words(cluster, SECOND)
+    answer(cluster, {"Enter the number of the step": "7.2"})
+    assert f"{FIRST} must finish step 7.2 " in last_words(cluster, SECOND)
 
 
 @pytest.mark.slow
@@ -100,11 +105,11 @@ def test_failed_step_stops_build_and_is_recorded_without_secrets(delivered):
     cluster = delivered(KITS["iscsi"]())
     cluster.build(until="Connect-iSCSI.ps1")
     cluster.ask("set", name="Secret", value="hunter2")
-    answer(cluster, {"at which step": "all"})
+    answer(cluster, {"Enter the number of the step": "all"})
 
     (error,) = cluster.start(BUILD_NODE, "HV01")["errors"]
 
-    assert error.startswith("10.2 Connect the iSCSI sessions failed: Authentication failure.")
+    assert error.startswith("Step 10.2 Connect the iSCSI sessions failed: Authentication failure.")
     last = record(cluster, "HV01").lines[-1]
     assert (last.step, last.result, last.message) == ("10.2", "failed", "Authentication failure.")
     assert "hunter2" not in (cluster.folder / "record-HV01.csv").read_text("utf-8")
@@ -124,12 +129,12 @@ def test_restart_is_recorded_before_node_restarts(cluster):
 @pytest.mark.slow
 @pytest.mark.parametrize("cut", ['"0a","COMP1","1.', '"0a","COMP1"', '"0a","COMP1",'])
 def test_truncated_record_line_does_not_corrupt_other_lines(cluster, cut):
-    answer(cluster, {"Is 1.2": ""})
+    answer(cluster, {"Did step 1.2": ""})
     last_words(cluster, FIRST)
     with (cluster.folder / f"record-{FIRST}.csv").open("a") as file:
         file.write(cut)
 
-    answer(cluster, {"Is 1.3": ""})
+    answer(cluster, {"Did step 1.3": ""})
     last_words(cluster, FIRST)
 
     found = record(cluster)
@@ -139,12 +144,12 @@ def test_truncated_record_line_does_not_corrupt_other_lines(cluster, cut):
 
 @pytest.mark.slow
 def test_build_resumes_from_record_file_that_was_resaved_by_spreadsheet_program(cluster):
-    answer(cluster, {"Is 1.2": ""})
+    answer(cluster, {"Did step 1.2": ""})
     last_words(cluster, FIRST)
     path = cluster.folder / f"record-{FIRST}.csv"
     path.write_text(path.read_text("utf-8-sig").replace('"', "").replace(",", ";"), "utf-8")
 
-    answer(cluster, {"Is 1.3": ""})
+    answer(cluster, {"Did step 1.3": ""})
     last_words(cluster, FIRST)
 
     assert [line.step for line in record(cluster).lines] == ["1.1", "1.2"]
@@ -152,7 +157,7 @@ def test_build_resumes_from_record_file_that_was_resaved_by_spreadsheet_program(
 
 @pytest.mark.slow
 def test_build_resumes_from_log_with_former_step_titles(cluster):
-    answer(cluster, {"Is 1.2": ""})
+    answer(cluster, {"Did step 1.2": ""})
     last_words(cluster, FIRST)
     path = cluster.folder / f"record-{FIRST}.csv"
     (done,) = record(cluster).lines
@@ -160,7 +165,7 @@ def test_build_resumes_from_log_with_former_step_titles(cluster):
     (former,) = set(released_titles(step.key)) - {step.title}
     path.write_text(path.read_text("utf-8-sig").replace(done.title, former), "utf-8")
 
-    answer(cluster, {"Is 1.3": ""})
+    answer(cluster, {"Did step 1.3": ""})
     last_words(cluster, FIRST)
 
     assert [line.step for line in record(cluster).lines] == ["1.1", "1.2"]

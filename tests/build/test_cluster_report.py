@@ -78,8 +78,8 @@ def test_collector_writes_report_and_changes_nothing_else(cluster):
     assert (answer["errors"], answer["changes"]) == ([], 0)
     assert cluster.ask("state") == before
     assert re.fullmatch(r"CLU-HV01-\d{4}-\d\d-\d\d\.json", path.name)
-    assert answer["said"][0].startswith("CLU-HV01: 2 of 2 nodes read in ")
-    assert answer["said"][-1] == f"Read the file before you send it: {path}"
+    assert answer["said"][0].startswith("Collected data from 2 of 2 nodes in CLU-HV01 in ")
+    assert answer["said"][-1] == f"Review the file before you send it: {path}"
     assert [node["name"] for node in json.loads(path.read_text())["nodes"]] == ["HV01", "HV02"]
 
 
@@ -125,7 +125,7 @@ def test_report_lists_offline_node_as_unreachable_with_reason(cluster):
 
     do(cluster, "$Here.Up = $true")
     assert answer["errors"] == []
-    assert "HV02 was not read: HV02 does not answer." in answer["said"]
+    assert "HV02 could not be read: HV02 does not answer." in answer["said"]
     assert json.loads(text)["nodes"][1] == {
         "name": "HV02",
         "unreachable": "HV02 does not answer.",
@@ -154,7 +154,7 @@ def test_collector_run_on_computer_outside_cluster_tells_user_to_pass_cluster_na
     answer, text = written(cluster, node=DOMAIN_CONTROLLER)
 
     assert answer["errors"] == [
-        "DC is in no cluster that you can read. Name the cluster with -Cluster."
+        "DC is not a member of a cluster that you can access. Specify the cluster with -Cluster."
     ]
     assert text == ""
 
@@ -184,7 +184,8 @@ def test_collector_rejects_cluster_older_than_2012_r2(cluster):
 
     do(cluster, "$World.Cluster.Nodes[0].BuildNumber = 26100")
     assert answer["errors"] == [
-        "CLU-HV01 is too old to be read: its nodes need Windows Server 2012 R2 or later."
+        "CLU-HV01 cannot be read because the script requires nodes that run "
+        "Windows Server 2012 R2 or later."
     ]
     assert text == ""
 

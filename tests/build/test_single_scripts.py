@@ -28,10 +28,10 @@ def test_iscsi_script_prompts_once_for_missing_target_name(delivered):
 
     answer = cluster.start("Connect-iSCSI.ps1", "HV01")
 
-    asked = [line for line in cluster.ask("log") if "asked: Target" in line]
+    asked = [line for line in cluster.ask("log") if "asked: iSCSI target" in line]
     assert answer["errors"] == []
     assert asked == [
-        "HV01: asked: Target of SAN01 for this cluster "
+        "HV01: asked: iSCSI target on SAN01 for this cluster "
         "(iqn.2001-05.com.example:array, iqn.2001-05.com.example:test)"
     ]
     assert (
@@ -71,8 +71,8 @@ def test_name_availability_check_allows_dns_record_that_resolves_to_planned_addr
 
     answer = cluster.start("Check-free-names.ps1", "DC")
 
-    assert answer["errors"] == ["1 names or addresses are in use."]
-    assert answer["said"] == ["HV02 resolves to another address than planned: 10.1.1.1"]
+    assert answer["errors"] == ["1 of the planned names and addresses are already in use."]
+    assert answer["said"] == ["HV02 resolves to an address that is not in the plan: 10.1.1.1"]
 
 
 @pytest.mark.slow
@@ -96,7 +96,7 @@ def test_wwpn_check_fails_when_planned_wwpn_is_not_on_node(delivered):
     cluster.correct(node.hbas[0].wwpn.replace(":", ""), "21000024ffffffff")
     (error,) = cluster.start("Check-WWPNs.ps1", node.name)["errors"]
 
-    assert error.startswith("1 WWPNs of the plan are not on this node.")
+    assert error.startswith("This node is missing 1 of its planned WWPNs.")
 
 
 @pytest.mark.slow
@@ -107,7 +107,7 @@ def test_script_fails_when_external_program_fails(delivered):
 
     (error,) = cluster.start("Set-IP-addresses.ps1", "MUC-HV01")["errors"]
 
-    assert "failed with code 1: Interrupted: netsh" in error
+    assert "failed with exit code 1: Interrupted: netsh" in error
 
 
 @pytest.mark.slow
@@ -119,7 +119,7 @@ def test_scripts_refuse_to_run_in_powershell_7_on_windows(delivered):
 
     (error,) = cluster.start("Rename-computer.ps1", "HV01")["errors"]
 
-    assert "Start Windows PowerShell" in error
+    assert "Use Windows PowerShell" in error
 
 
 @pytest.mark.slow
@@ -133,9 +133,11 @@ def test_address_script_warns_before_cutting_off_connection(delivered):
     cluster.ask("set", name="Session", value="RDP-Tcp#0")
     remote = cluster.start("Set-temporary-address.ps1", "HV02", typed="n\n")
 
-    warning = "This cuts off 10.9.9.9 on SET-1."
+    warning = "This change will disconnect 10.9.9.9 on SET-1."
     assert (local["errors"], local["said"]) == ([], [warning])
-    assert remote["errors"] == ["Start the script at the console or through the BMC."]
+    assert remote["errors"] == [
+        "The change was canceled. Run the script at the console or through the BMC."
+    ]
     assert (remote["said"], remote["changes"]) == ([warning], 0)
 
 
@@ -150,9 +152,9 @@ def test_virtual_switch_and_ip_scripts_warn_which_ip_addresses_will_lose_connect
     assert cluster.start("Set-IP-addresses.ps1", "HV01")["errors"] == []
     removed = cluster.start("Create-virtual-switches.ps1", "HV01", Undo=True)
 
-    assert made["said"] == ["This cuts off 10.30.10.21 on SET-1."]
+    assert made["said"] == ["This change will disconnect 10.30.10.21 on SET-1."]
     assert again["said"] == []
-    assert "This cuts off 10.30.21.21 on iSCSI-A." in addresses["said"]
+    assert "This change will disconnect 10.30.21.21 on iSCSI-A." in addresses["said"]
     assert [line for line in removed["said"] if "10.30.10.21 on vEthernet (Management)" in line]
 
 
@@ -244,8 +246,8 @@ def test_clear_drives_script_lists_drive_contents_before_wiping(delivered):
 
     listed = f"1 disks are not empty:\ndisk 1: Simulated disk, {node}-1, 3576 GB, 1 partitions"
     assert (refused["said"], refused["changes"]) == ([listed], 0)
-    assert f"Deleting all data of pool Old pool with 1 drives: {node}-2" in wiped["said"]
-    assert f"Deleting all data of {listed.partition(chr(10))[2]}" in wiped["said"]
+    assert f"Deleting all data on pool Old pool with 1 drives: {node}-2" in wiped["said"]
+    assert f"Deleting all data on {listed.partition(chr(10))[2]}" in wiped["said"]
 
 
 def test_format_script_identifies_each_disk_by_lun(delivered):
@@ -271,7 +273,7 @@ def test_disk_scripts_report_missing_luns(delivered):
     seen = cluster.start("Check-disks.ps1", "HV01")["said"]
     formatted = cluster.start("Format-disks.ps1", "HV01")["said"]
 
-    assert "This node sees 0 shared disks. The plan has 3 LUNs for it." in seen
+    assert "Only 0 shared disks are visible on this node, but the plan specifies 3 LUNs." in seen
     assert len([line for line in formatted if line.endswith(" is not formatted yet.")]) == 3
 
 
@@ -323,7 +325,7 @@ def test_rerunning_placement_script_configures_vms_created_since_first_run(deliv
     cluster.build(until="Create-VMs.ps1")
 
     assert cluster.start("Create-VMs.ps1", "HV01", Name=["Test"])["errors"] == [
-        "The plan has no VM Test."
+        "These VMs are not in the plan: Test"
     ]
     assert cluster.start("Create-VMs.ps1", "HV01", Name=[second.name])["errors"] == []
     early = cluster.start("Set-VM-placement.ps1", "HV01")
@@ -333,7 +335,7 @@ def test_rerunning_placement_script_configures_vms_created_since_first_run(deliv
 
     assert (early["errors"], moved["errors"], late["errors"]) == ([], [], [])
     assert early["said"] == [
-        f"Run this script again when these VMs are in the cluster: {first.name}"
+        f"Run this script again after you add these VMs to the cluster: {first.name}"
     ]
     assert late["said"] == []
     assert [line for line in cluster.ask("log") if "Add-ClusterGroupSetDependency" in line]
@@ -351,7 +353,7 @@ def test_live_migration_test_script_starts_named_vm_before_migrating_it(delivere
     chosen = cluster.start("Test-live-migration.ps1", node)
 
     assert (named["errors"], chosen["errors"]) == ([], [])
-    assert all(line.startswith(f"{second} moved to ") for line in chosen["said"])
+    assert all(line.startswith(f"{second} was live migrated to ") for line in chosen["said"])
 
 
 @pytest.mark.slow
@@ -363,7 +365,7 @@ def test_iscsi_script_fails_for_node_without_planned_sessions(delivered):
 
     (error,) = cluster.start("Connect-iSCSI.ps1", "HV01")["errors"]
 
-    assert "The plan has no iSCSI session for HV01" in error
+    assert "The plan has no iSCSI sessions for HV01" in error
 
 
 @pytest.mark.slow

@@ -144,7 +144,7 @@ def test_document_job_is_postponed_until_bucket_recovers(store, job, sign_in, al
     second = create(job)
 
     assert (first, second) == ("postponed", "done")
-    assert "The document store is not responding. It will be retried automatically" in told
+    assert "The document store is not responding. The job will be retried automatically" in told
     assert sign_in(alice).get(f"{page}plan.pdf").content == b"%PDF-1.7 made"
 
 
@@ -175,7 +175,7 @@ def test_document_job_fails_after_bucket_outage_of_one_day(job, monkeypatch):
     job.refresh_from_db()
     assert (job.state, job.reason) == (
         "failed",
-        "The document store is not responding. Retried for a day.",
+        "The document store is not responding. The job was retried for a day without success.",
     )
 
 

@@ -88,8 +88,8 @@ def test_database_url_is_parsed_into_django_settings(monkeypatch, tmp_path):
     [
         ("postgres://u:secret@host/x?ssl_mode=require", '"ssl_mode"'),
         ("postgres://u:secret@host/x?sslmode", '"sslmode"'),
-        ("postgres://u:secret@host", "looks like"),
-        ("mysql://u:secret@host/x", "looks like"),
+        ("postgres://u:secret@host", "Use the form postgres://"),
+        ("mysql://u:secret@host/x", "Use the form postgres://"),
     ],
 )
 def test_invalid_database_url_is_rejected_without_revealing_password(

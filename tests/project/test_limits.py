@@ -31,7 +31,7 @@ def test_413_page_states_upload_size_limit(client, settings):
     answer = client.post(reverse("plan-from-file"), {"file": file})
 
     assert answer.status_code == 413
-    assert "The limit is 3 MiB." in answer.text
+    assert "The file exceeds the size limit of 3 MiB." in answer.text
     assert answer.headers["Content-Type"] == "text/html; charset=utf-8"
     assert "default-src 'none'" in answer.headers["Content-Security-Policy"]
 
@@ -86,7 +86,7 @@ def test_documents_imports_and_api_are_rate_limited_per_user(sign_in, alice, bob
         bearer = {"Authorization": f"Bearer {token}"}
         return [
             web.post(documents).status_code == 429,
-            "imported many files" in web.post(imports, {"rows": "Name\nVM1"}, follow=True).text,
+            "imported too many files" in web.post(imports, {"rows": "Name\nVM1"}, follow=True).text,
             web.delete(f"/api/plans/{uuid4()}/", headers=bearer).status_code == 429,
         ]
 
@@ -127,7 +127,12 @@ def test_invitation_and_share_link_emails_are_rate_limited(
         ]
     ]
 
-    assert ["You sent many e-mails." in page for page in pages] == [False, False, True, True]
-    assert [e.getMessage() for e in caplog.records] == ["Refused after too many: email"] * 2
+    assert ["You have reached the limit for sending emails." in page for page in pages] == [
+        False,
+        False,
+        True,
+        True,
+    ]
+    assert [e.getMessage() for e in caplog.records] == ["Rate limit exceeded: email"] * 2
     assert models.OutgoingEmail.objects.count() == 2
     assert team.invitations.count() == 1

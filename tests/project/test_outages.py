@@ -11,6 +11,7 @@ from django.core.cache import cache
 from django.core.management import call_command
 from django.db import DatabaseError, connection
 from django.test import Client
+from django.utils.html import escape
 from psycopg import OperationalError, errors
 
 from planner.models import Plan as PlanRow, SectionDocument
@@ -85,8 +86,10 @@ def test_save_to_read_only_database_gets_503_with_cause(web, alice):
 
     alice.refresh_from_db()
     assert (page.status_code, fragment.status_code, alice.name) == (503, 503, "Alice")
-    assert "The database is read-only. Everything saved before is safe." in page.text
-    assert fragment.text == ("Not saved. The database is read-only. Your input is still here.")
+    assert "The database is read-only. Everything you saved earlier is safe." in page.text
+    assert fragment.text == (
+        "Your changes were not saved. The database is read-only. Your input is still on this page."
+    )
 
 
 @pytest.fixture
@@ -142,7 +145,7 @@ def test_save_on_full_disk_gets_503_with_cause(web, team):
     finally:
         connection.close()
 
-    assert "The server disk is full." in answers[-1].text
+    assert escape("The server's disk is full.") in answers[-1].text
     assert (answers[-1].status_code, readable) == (503, 200)
 
 
@@ -161,7 +164,7 @@ def test_sign_out_during_outage_still_ends_browser_session(web):
         answer = web.post("/account/logout/")
         after = web.get("/plans/")
 
-    assert "You are signed out in this browser" in answer.text
+    assert "You have been signed out of this browser" in answer.text
     assert (answer.status_code, after.status_code) == (503, 302)
     assert "messages" not in web.cookies or not web.cookies["messages"].value
 

@@ -47,7 +47,7 @@ def test_uncommon_password_passes_validation(password):
 
 def test_password_in_custom_breached_list_is_rejected(tmp_path, monkeypatch):
     monkeypatch.setenv("BREACHED_PASSWORDS", str(tmp_path / "breached.txt"))
-    with pytest.raises(ImproperlyConfigured, match="no such file"):
+    with pytest.raises(ImproperlyConfigured, match="that file does not exist"):
         env_file("BREACHED_PASSWORDS")
     (tmp_path / "breached.txt").write_text("greenbicyclebell\n")
 

@@ -109,7 +109,7 @@ def test_missing_permission_to_alter_tables_is_reported(command, monkeypatch):
 
     monkeypatch.setattr(serve, "prepare", migrate)
 
-    with pytest.raises(CommandError, match="may not change tables"):
+    with pytest.raises(CommandError, match="does not have permission to alter tables"):
         call_command(*command)
 
 
