@@ -203,7 +203,7 @@ def test_entering_former_client_name_restores_deal_data(row, web):
     asked, _ = enter(web, row, OLD)
     choose(web, row, OLD, "different")
 
-    assert "Back to the former client" in asked.text
+    assert "Return to the former client" in asked.text
     assert everything(row) == before
 
 
@@ -223,7 +223,7 @@ def test_client_change_cannot_be_undone_after_comment_is_added_for_new_client(ro
 
     page = undo(web, row)
 
-    assert "Work has been added for the new client" in page.text
+    assert "it now contains work for the new client" in page.text
     assert (names(row), everything(row)) == ({NEW}, NOTHING)
 
 

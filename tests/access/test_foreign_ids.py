@@ -115,7 +115,7 @@ def test_foreign_ids_in_query_string_reveal_no_data(there, at_once):
 def test_document_request_rejects_release_of_another_plan(there):
     ours, theirs = there.ours.colleague, there.theirs.colleague
 
-    with pytest.raises(ValueError, match="not of this plan"):
+    with pytest.raises(ValueError, match="does not belong to this plan"):
         exports.request_document(
             row=ours, by=there.ours.owner, options=ExportOptions(release=theirs.releases.first())
         )

@@ -199,7 +199,7 @@ def test_team_member_but_not_guest_can_replace_approval_request_made_for_former_
     refused = ask(mallory, *request)
 
     assert row.reviews.get().note == "For Contoso"
-    assert "Alice already has an open request" in page.text
-    assert "Alice already has an open request" in refused.json()["faults"][0]["message"]
+    assert "Alice already has a pending approval request" in page.text
+    assert "Alice already has a pending approval request" in refused.json()["faults"][0]["message"]
     assert ask(bob, *request).status_code == 201
     assert row.reviews.get().revision.number == 2

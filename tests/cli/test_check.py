@@ -170,5 +170,5 @@ def test_invalid_policy_file_reports_all_errors(run, tmp_path):
 
     assert code == 2
     assert "Did you mean paths.single-path?" in said.err
-    assert "volume_free_percent: has to be a number from 0 to 99" in said.err
-    assert "ignored: is not part of a team policy" in said.err
+    assert "volume_free_percent: must be a number from 0 to 99" in said.err
+    assert "ignored: is not a team policy setting" in said.err

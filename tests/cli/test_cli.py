@@ -58,7 +58,7 @@ def test_check_json_prints_one_line_per_file(capsys, tmp_path):
     assert first["format"] == "cluster-plan-findings/1"
     assert second == {
         "file": str(bad),
-        "error": 'format: is missing or not text; a plan says "cluster-plan/1".',
+        "error": "format: must be “cluster-plan/1” for a plan, but is missing or is not a string.",
     }
     assert third["verdict"] == "incomplete"
     assert all(f["missing"] for f in third["findings"] if f["level"] == "unknown")
@@ -104,8 +104,8 @@ def test_check_command_text_output_keeps_distinct_messages_for_same_location(cap
     lines = text.splitlines()
     index = next(index for index, line in enumerate(lines) if "[lifecycle.out-of-support]" in line)
     assert lines[index - 1] == (
-        "  risk: Nodes: Extended support of Windows Server 2012 R2 ended on 10 October 2023. "
-        "Extended support of Windows Server 2012 ended on 10 October 2023."
+        "  risk: Nodes: Extended support for Windows Server 2012 R2 ended on 10 October 2023. "
+        "Extended support for Windows Server 2012 ended on 10 October 2023."
     )
 
 
@@ -125,8 +125,8 @@ def test_forecast_command_lists_cluster_validation_tests_under_their_category(ca
     code, out, _ = run(capsys, "forecast", file("article-fc"))
 
     assert code == 0
-    assert out.startswith(f"{file('article-fc')}: validation of Windows Server 2008 R2: ")
-    assert "\nNetwork\n  list only: List Network Binding Order\n" in out
+    assert out.startswith(f"{file('article-fc')}: validation forecast for Windows Server 2008 R2: ")
+    assert "\nNetwork\n  informational: List Network Binding Order\n" in out
 
 
 def test_forecast_command_prints_single_object_in_json_mode(capsys):
@@ -154,7 +154,7 @@ def test_pdf_command_writes_nothing_for_missing_plan_file(capsys, tmp_path):
 
     code, _, err = run(capsys, "pdf", "nowhere.json", "-o", str(out))
 
-    assert (code, err) == (2, "nowhere.json: cannot be read: No such file or directory\n")
+    assert (code, err) == (2, "nowhere.json: cannot read the file: No such file or directory\n")
     assert not out.exists()
 
 
@@ -182,7 +182,7 @@ def test_zip_command_writes_nothing_for_missing_plan_file(capsys, tmp_path):
 
     code, _, err = run(capsys, "zip", "nowhere.json", "-o", str(out))
 
-    assert (code, err) == (2, "nowhere.json: cannot be read: No such file or directory\n")
+    assert (code, err) == (2, "nowhere.json: cannot read the file: No such file or directory\n")
     assert not out.exists()
 
 
@@ -218,12 +218,19 @@ def test_import_then_export_returns_identical_plan(capsys):
 def test_import_into_unknown_team_is_rejected(capsys, team):
     code, _, err = run(capsys, "import", file("article-fc"), "--team", "Nobody")
 
-    assert (code, err) == (2, f'{file("article-fc")}: no single team has the name "Nobody"\n')
+    assert (code, err) == (
+        2,
+        f"{file('article-fc')}: the team name “Nobody” was not found or matches more than "
+        "one team\n",
+    )
 
 
 @pytest.mark.django_db
 def test_export_of_unknown_plan_code_is_rejected(capsys, team):
-    assert run(capsys, "export", "nonsense")[::2] == (2, 'plan: no plan has the code "nonsense"\n')
+    assert run(capsys, "export", "nonsense")[::2] == (
+        2,
+        "plan: no plan was found with the code “nonsense”\n",
+    )
 
 
 @pytest.mark.slow
@@ -263,7 +270,7 @@ def test_drift_and_read_commands_refuse_to_compare_plan_with_cluster_validation_
     )
 
     assert (code, out) == (2, "")
-    assert "This is a validation report. It can only start a new plan" in err
+    assert "A Test-Cluster validation report can only be used to create a new plan" in err
 
 
 @pytest.mark.slow
@@ -275,6 +282,6 @@ def test_vms_command_lists_vms_in_rvtools_export(capsys):
     refused = run(capsys, "vms", file("article-fc"))
 
     assert (text[0], as_json[0], refused[0]) == (0, 0, 2)
-    assert "vm-3: 3 vCPU, 3.5 GiB of memory, 512 GiB of disks\n" in text[1]
+    assert "vm-3: 3 vCPU, 3.5 GiB of memory, 512 GiB of disk space\n" in text[1]
     assert [vm["name"] for vm in json.loads(as_json[1])["vms"]] == [f"vm-{n}" for n in range(1, 10)]
-    assert "No VM table found." in refused[2]
+    assert "No list of VMs was found in the file." in refused[2]

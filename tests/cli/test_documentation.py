@@ -135,7 +135,7 @@ def test_documented_python_examples_print_expected_output(tmp_path, monkeypatch,
 
     fabrikam, contoso, changed, faults = capsys.readouterr().out.splitlines()
     assert re.fullmatch(r"Fabrikam \w+ \d+\.0", fabrikam)
-    assert contoso.startswith('Contoso: nodes: "two"')
+    assert contoso.startswith("Contoso: nodes: “two”")
     assert changed == "Node failures to tolerate (capacity policy): 1 → 2"
     assert "'stage'" in faults
     assert Path("Fabrikam.pdf").read_text("utf-8") == Path("Fabrikam.json").read_text("utf-8")

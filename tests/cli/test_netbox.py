@@ -66,12 +66,12 @@ def test_sync_is_idempotent_and_keeps_clients_separate(run, netbox):
 
     assert run(PLAN, "--apply")[0] == 0
     first = counts(netbox)
-    assert run(PLAN, "--apply")[1].endswith("Nothing to write.\n")
+    assert run(PLAN, "--apply")[1].endswith("There are no changes to apply.\n")
     assert {each.split()[0] for each in netbox.asked} == {"GET"}
 
     other = replace(PLAN, client=replace(PLAN.client, name="Contoso"))
     code, said = run(other, "--apply")
-    assert (code, said.splitlines()[-1]) == (0, "Written.")
+    assert (code, said.splitlines()[-1]) == (0, "Changes applied.")
     assert counts(netbox) == {
         kind: number * (1 if kind in list(KINDS)[:4] else 2) for kind, number in first.items()
     }
@@ -106,7 +106,7 @@ def test_sync_after_plan_edit_writes_only_changed_values(run, netbox):
     assert "  VLAN 999 Management: vid 110 → 999\n  device HV11: name HV01 → HV11\n" in said
     assert "  1 VM: WSUS01\n" in said
     assert counts(netbox) == before
-    assert run(changed, "--apply")[1].endswith("Nothing to write.\n")
+    assert run(changed, "--apply")[1].endswith("There are no changes to apply.\n")
     assert run(changed, "--apply", "--delete")[0] == 0
     gone = {kind: number - counts(netbox)[kind] for kind, number in before.items()}
     assert {kind: number for kind, number in gone.items() if number} == {
@@ -131,8 +131,10 @@ def test_sync_does_not_modify_objects_without_plan_tag(run, netbox):
 
     code, said = run(replace(PLAN, nodes=(node, PLAN.nodes[1])), "--apply", "--delete")
 
-    assert (code, said.splitlines()[-1]) == (0, "Nothing to write.")
-    assert "not of this plan alone:\n  device HV01: serial FAB-HV-0001 → NEW\n" in said
+    assert (code, said.splitlines()[-1]) == (0, "There are no changes to apply.")
+    assert (
+        "do not belong exclusively to this plan:\n  device HV01: serial FAB-HV-0001 → NEW\n"
+    ) in said
     assert row(netbox, "dcim/devices", name="HV01")["serial"] == "FAB-HV-0001"
 
 
@@ -150,9 +152,15 @@ def test_plans_at_same_site_share_switches_and_report_conflicts(run, netbox):
 
     assert code == 1, said
     assert counts(netbox)["devices"] == 9
-    assert "cable XHV01 SET-1 to SW-LAN-A 1/1/1: its port has another cable in NetBox" in said
-    assert "address 10.30.10.21: in NetBox, HV01 vEthernet (Management) has it\n" in said
-    assert run(one, "--apply")[1].endswith("Nothing to write.\n")
+    assert (
+        "cable XHV01 SET-1 to SW-LAN-A 1/1/1: the port is already connected to another cable "
+        "in NetBox"
+    ) in said
+    assert (
+        "IP address 10.30.10.21: already exists in NetBox and is assigned to "
+        "HV01 vEthernet (Management)\n"
+    ) in said
+    assert run(one, "--apply")[1].endswith("There are no changes to apply.\n")
     empty = a_plan(title=PLAN.title, client=PLAN.client, sites=site)
     code, said = run(empty, "--apply", "--delete")
     assert code == 0, said
@@ -172,10 +180,10 @@ def test_sync_with_delete_flag_keeps_netbox_objects_with_manually_added_ports_or
     code, said = run(empty, "--apply", "--delete")
 
     assert code == 1, said
-    assert said.partition("Not written:\n")[2].splitlines() == [
-        "  not deleted: interface BMC: 192.0.2.1/24 uses it",
-        "  not deleted: device SW-LAN-A: somebody added PSU 3",
-        "  not deleted: device HV02: BMC stays",
+    assert said.partition("Not applied:\n")[2].splitlines() == [
+        "  not deleted: interface BMC: still in use by 192.0.2.1/24",
+        "  not deleted: device SW-LAN-A: someone added PSU 3 to this device in NetBox",
+        "  not deleted: device HV02: its component BMC could not be deleted",
     ]
     assert [each["name"] for each in netbox.rows["dcim/devices"].values()] == ["SW-LAN-A", "HV02"]
 
@@ -191,7 +199,7 @@ def test_sync_adopts_ports_created_from_device_type_templates(run, netbox):
         name="SET-1",
         device=row(netbox, "dcim/devices", name="HV01")["id"],
     )["tags"]
-    assert run(PLAN, "--apply")[1].endswith("Nothing to write.\n")
+    assert run(PLAN, "--apply")[1].endswith("There are no changes to apply.\n")
 
 
 def test_sync_reports_rejected_objects_and_writes_remaining_ones(run, netbox):
@@ -201,7 +209,7 @@ def test_sync_reports_rejected_objects_and_writes_remaining_ones(run, netbox):
 
     assert code == 1, said
     assert "manufacturer Dell: slug: dcim/manufacturers with this slug already exists." in said
-    assert "device HV01: needs device type" in said
+    assert "device HV01: depends on device type" in said
     assert counts(netbox)["vlans"] == 7
 
 
@@ -214,26 +222,26 @@ def test_sync_with_former_title_flag_reuses_netbox_objects_of_renamed_plan(run, 
 
     assert run(renamed, "--apply", "--former-title", plan.title)[0] == 0
 
-    assert run(renamed)[1].endswith("Nothing to write.\n")
+    assert run(renamed)[1].endswith("There are no changes to apply.\n")
     assert counts(netbox) == before
 
 
 def test_connection_token_and_url_errors_are_explained(run, netbox, monkeypatch):
     netbox.is_silent = True
-    assert "does not answer: " in run(PLAN)[1]
+    assert f"{netbox.url} did not respond: " in run(PLAN)[1]
     netbox.is_silent = False
     monkeypatch.setenv("NETBOX_TOKEN", "0123")
-    assert "answers 403: Invalid v1 token" in run(PLAN)[1]
+    assert f"{netbox.url} returned HTTP status 403: Invalid v1 token" in run(PLAN)[1]
     monkeypatch.setenv("NETBOX_TOKEN", "")
-    assert "set NETBOX_TOKEN" in run(PLAN)[1]
-    with pytest.raises(NetBoxError, match="has to begin with https://"):
+    assert "Set the NETBOX_TOKEN environment variable" in run(PLAN)[1]
+    with pytest.raises(NetBoxError, match="must start with https://"):
         NetBox("http://netbox.example.com", TOKEN)  # sends nothing
 
 
 def test_netbox_token_is_not_sent_to_redirect_target(run, netbox):
     with StandIn() as other:
         netbox.moved_to = other.url
-        assert f"redirects to {other.url}/api/status/: use the address" in run(PLAN)[1]
+        assert f"redirects to {other.url}/api/status/. Specify the direct URL" in run(PLAN)[1]
         other.socket.settimeout(0)
         with pytest.raises(BlockingIOError):  # no connection was made
             other.socket.accept()

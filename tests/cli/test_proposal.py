@@ -73,7 +73,7 @@ def test_option_plan_paths_are_relative_to_offer_file(run, tmp_path, monkeypatch
     assert run(options=[{"key": "A", "plan": "plans/a.json"}]) == (0, "")
     code, said = run(options=[{"key": "A", "plan": "plans/b.json"}])
     assert code == 2
-    assert said.endswith("plans/b.json cannot be read: No such file or directory\n")
+    assert said.endswith("plans/b.json: cannot read the file: No such file or directory\n")
 
 
 @pytest.mark.django_db
@@ -86,7 +86,8 @@ def test_options_in_offer_file_can_refer_to_plans_in_database_by_plan_code(run, 
 
     assert run(options=[{"key": "A", "plan": code}]) == (0, "")
     assert run(options=[{"key": "A", "plan": code, "revision": 1}]) == (0, "")
-    assert "has no revision 2" in run(options=[{"key": "A", "plan": code, "revision": 2}])[1]
+    _, said = run(options=[{"key": "A", "plan": code, "revision": 2}])
+    assert f"revision 2 of plan {code} does not exist" in said
     unknown = code[:-1] + ("0" if code[-1] != "0" else "1")
     assert run(options=[{"key": "A", "plan": unknown}])[0] == 2
 
@@ -116,8 +117,8 @@ def test_offer_with_missing_prices_is_rejected_listing_each_item(run, tmp_path):
 
     assert run(example("article-fc"), prices=prices) == (
         1,
-        f'prices[0]: no price for {LINE["name"]}. Enter "unit_price_cents".\n'
-        'prices[6]: no price for Cables. Enter "unit_price_cents".\n',
+        f"prices[0]: {LINE['name']} is not priced. Set “unit_price_cents” in the offer file.\n"
+        "prices[6]: Cables is not priced. Set “unit_price_cents” in the offer file.\n",
     )
     assert not (tmp_path / "out.xlsx").exists()
 
@@ -128,17 +129,20 @@ def test_terms_placeholder_without_value_is_rejected(run):
     code, said = run(example("article-fc"), terms=terms, phases=[], day_rate_cents=None)
     assert (code, said) == (
         1,
-        "terms[0].text: nothing to put in for {day_rate}. Enter it, or remove it.\n",
+        (
+            "terms[0].text: the {day_rate} placeholder has no value. Provide a value or remove "
+            "the placeholder.\n"
+        ),
     )
 
 
 @pytest.mark.parametrize(
     ("arguments", "changes", "said"),
     [
-        ((), {}, "option A: it has no plan. Add"),
-        (("article-fc",), {"output": "out.txt"}, "has to end in .pdf, .docx or .xlsx"),
-        (("article-fc",), {"currency": "euro"}, "currency: has to be three capital letters"),
-        (("article-fc",), {"output": "none/out.xlsx"}, "cannot be written: No such file"),
+        ((), {}, "option A: no plan is specified. Add a “plan” key"),
+        (("article-fc",), {"output": "out.txt"}, "must have a .pdf, .docx or .xlsx extension"),
+        (("article-fc",), {"currency": "euro"}, "currency: must be three uppercase letters"),
+        (("article-fc",), {"output": "none/out.xlsx"}, "none/out.xlsx: No such file"),
     ],
 )
 def test_invalid_proposal_input_exits_with_code_2_and_reason(run, arguments, changes, said):
@@ -154,9 +158,10 @@ def test_proposal_warns_about_quantity_mismatch_missing_work_days_and_example_te
 
     assert run(example("article-fc"), prices=[LINE, *OTHERS, support], terms=None, phases=None) == (
         0,
-        "prices[6]: Support: 3 in the offer, 2 in the plan.\n"
-        'phases: the price has no days of work. Enter "days" of each option.\n'
-        "terms: the proposal has example terms. Let a lawyer read them before you send it.\n",
+        "prices[6]: Support: 3 in the proposal but 2 in the plan.\n"
+        "phases: the price does not include any days of work. Set “days” for each option.\n"
+        "terms: the proposal uses the sample terms. Have a lawyer review them before you send "
+        "the proposal.\n",
     )
 
 
@@ -167,10 +172,10 @@ def test_unpriced_hardware_leaves_total_incomplete(run, tmp_path):
 
     assert code == 0
     assert said.splitlines() == [
-        f"The total is open: {name}: no price."
+        f"Pricing is incomplete: {name}: not priced."
         for name in (
             LINE["name"],
-            OTHERS[0]["name"],
+            "Storage array HP P2000 G3 FC MSA, 3.1 TiB usable",
             "Switch HP ProCurve 2910al-24G",
             *(each["name"] for each in OTHERS[2:5]),
         )

@@ -18,13 +18,13 @@ PLAN = example("article-fc")
     [
         (lambda: clusterwright.check(PLAN, stage="delivery"), "stage", "handover"),
         (lambda: clusterwright.check(PLAN, date="1.2.2026"), "date", "2026-01-31"),
-        (lambda: clusterwright.capacity(PLAN, -1), "failures", "such as 1"),
+        (lambda: clusterwright.capacity(PLAN, -1), "failures", "Enter 0 or more"),
         (lambda: clusterwright.fail(PLAN, "node:HV99"), "", "FHV01"),
         (lambda: clusterwright.price(PLAN, {"Server": "12,5"}), "prices[Server]", "14000"),
-        (lambda: clusterwright.quick_start({"nodes": 3}), "client", "Add this answer"),
+        (lambda: clusterwright.quick_start({"nodes": 3}), "client", "This answer is required"),
         (lambda: clusterwright.read(b'{"format": 1}'), "format", "cluster-plan/1"),
         (lambda: clusterwright.size(b"", SERVERS, storage="nas"), "storage", "s2d"),
-        (lambda: clusterwright.size(b"", SERVERS, growth=-1), "growth", "less than 0"),
+        (lambda: clusterwright.size(b"", SERVERS, growth=-1), "growth", "must be 0 or greater"),
     ],
 )
 def test_api_errors_name_invalid_argument_and_allowed_values(call, place, allowed):
@@ -51,7 +51,9 @@ def test_quick_start_reads_vm_export_file_only_when_folder_argument_is_passed(tm
     }
 
     assert [vm.name for vm in clusterwright.quick_start(answers, tmp_path).vms] == ["erp"]
-    with pytest.raises(clusterwright.ClusterwrightError, match="No file can be read here"):
+    with pytest.raises(
+        clusterwright.ClusterwrightError, match="VMs cannot be imported from a file here"
+    ):
         clusterwright.quick_start(answers)
 
 

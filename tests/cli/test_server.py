@@ -44,13 +44,15 @@ def test_plan_can_be_imported_checked_and_exported_over_api(run, team):
 
 
 def test_server_commands_report_unknown_plan_unknown_team_http_url_and_missing_token(
-    run, team, monkeypatch
+    run, team, live_server, monkeypatch
 ):
     unknown = "00000000-0000-4000-8000-000000000000"
+    # This spelling of the test server's address is not one of those that may use plain HTTP.
+    not_local = f"http://127.1:{live_server.thread.port}"
 
-    assert run("export", unknown)[1].err.endswith("refused: Not found.\n")
+    assert run("export", unknown)[1].err.endswith("rejected the request: Not found.\n")
     assert run("import", FILE, "--team", "Nobody")[0] == 2
-    assert "https://" in run("export", unknown, server="http://plans.example.com")[1].err
+    assert "must start with https://" in run("export", unknown, server=not_local)[1].err
     monkeypatch.setenv("CLUSTERWRIGHT_TOKEN", "")
     assert "API tokens" in run("export", unknown)[1].err
 

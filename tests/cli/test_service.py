@@ -49,7 +49,9 @@ def test_settings_file_error_gives_line_number_without_revealing_secret_on_that_
     settings_file.write_text("PORT=8000\nexport SECRET_KEY=hush\n")
     name_settings_file()
 
-    with pytest.raises(SettingsFileError, match="line 2: write NAME=value") as raised:
+    with pytest.raises(
+        SettingsFileError, match="line 2: expected a setting in the form NAME=value"
+    ) as raised:
         load_settings()
     assert "hush" not in str(raised.value)
 
@@ -75,8 +77,8 @@ def test_backup_refuses_installation_without_user_accounts(settings_file):
     answer = clusterwright(settings_file, "backup", "one.zip")
 
     assert answer.returncode == 1
-    assert f"settings {settings_file}" in answer.stderr
-    assert f"No user accounts in {settings_file.parent}/var" in answer.stderr
+    assert f"settings file: {settings_file}" in answer.stderr
+    assert f"No user accounts were found in {settings_file.parent}/var" in answer.stderr
     assert not (settings_file.parent / "one.zip").exists()
 
 
@@ -88,7 +90,7 @@ def test_database_open_failure_prints_one_line_error(settings_file):
 
     assert answer.returncode == 2
     assert answer.stderr.splitlines()[1:] == [
-        "clusterwright: The server disk reports an error. unable to open database file"
+        "clusterwright: The server's disk reported an error. unable to open database file"
     ]
 
 
@@ -109,5 +111,5 @@ def test_import_and_export_use_service_database(settings_file, empty_database):
     read = clusterwright(settings_file, "export", stored.stdout.strip())
 
     assert (stored.returncode, read.returncode) == (0, 0)
-    assert f"settings {settings_file}" in stored.stderr
+    assert f"settings file: {settings_file}" in stored.stderr
     assert read.stdout == Path(plan).read_text("utf-8")

@@ -18,11 +18,26 @@ def test_application_list_import_skips_vms_without_an_application():
 @pytest.mark.parametrize(
     ("text", "fault"),
     [
-        ("", "Row 1: VM and Application are missing. Name the columns VM and Application."),
-        ("VM,Application\nweb,\n", "Row 2: no VM has an application. Enter them."),
+        (
+            "",
+            (
+                "Row 1: the VM and Application columns are missing. The list needs columns named "
+                "“VM” and “Application”."
+            ),
+        ),
+        (
+            "VM,Application\nweb,\n",
+            (
+                "Row 2: none of the VMs is assigned to an application. Fill in the “Application” "
+                "column."
+            ),
+        ),
         (
             "VM,Application,Criticality\nweb,Shop,very\n",
-            'Row 2, column Criticality: "very" is no criticality: write low, medium or high.',
+            (
+                "Row 2, column Criticality: “very” is not a valid criticality. Enter low, medium "
+                "or high."
+            ),
         ),
     ],
 )

@@ -73,18 +73,54 @@ def test_invalid_lines_are_reported_and_valid_lines_are_kept():
 
     assert len(record.lines) == 2
     assert record.faults == (
-        'line 4: the result is "don". Write done, failed, restart or skipped.',
-        'line 5: Started is "later". Write a time such as 2026-11-30T14:05:00.',
-        "line 7: Title, Started and Ended are empty. Fill in what is missing, or delete the line; "
-        "the other lines were read.",
+        "line 4: “don” is not a valid result. Enter done, failed, restart or skipped.",
+        (
+            "line 5: “later” in the Started column is not a valid time. Enter a date and time "
+            "such as 2026-11-30T14:05:00."
+        ),
+        (
+            "line 7: the Title, Started and Ended fields are empty. Enter the missing information "
+            "or delete the line. The other lines were imported."
+        ),
     )
+
+
+@pytest.mark.parametrize("column", ["Started", "Ended"])
+@pytest.mark.parametrize(
+    "text",
+    [
+        "2026-12-23T25:00:00",
+        "23.12.2026 25:00",
+        "23.12.2026 24:00",
+        "23.12.2026 14:60",
+        "23.12.2026 14:05:60",
+        "12/23/2026 2:60 PM",
+    ],
+)
+def test_out_of_range_time_is_reported_with_our_own_message(column, text):
+    """Python's message, such as "hour must be in 0..23", must not reach the user."""
+    record = read_record(as_csv({column: text}, {}).encode())
+
+    assert len(record.lines) == 1
+    assert record.faults == (
+        f"line 2: “{text}” in the {column} column is not a valid time. Enter a date and time "
+        "such as 2026-11-30T14:05:00.",
+    )
+
+
+def test_last_second_of_day_is_accepted():
+    text = "23.12.2026 23:59:59"
+
+    (line,) = read_record(as_csv({"Started": text, "Ended": text}).encode()).lines
+
+    assert line.started.isoformat() == "2026-12-23T23:59:59"
 
 
 def test_ambiguous_date_is_reported_with_both_possible_dates():
     record = read_record(as_csv({"Started": "3/4/2026 14:05", "Ended": "3/4/2026 14:06"}).encode())
 
     assert record.lines == ()
-    assert "write 2026-03-04 or 2026-04-03" in record.faults[0]
+    assert "Enter the date as 2026-03-04 or 2026-04-03" in record.faults[0]
 
 
 @pytest.mark.parametrize("data", [b"", b"@{ Plan = 'x' }", b"%PDF-1.7\0\0", b"Name;Memory\nSQL;8"])
@@ -96,14 +132,14 @@ def test_file_that_is_not_a_build_record_is_rejected_as_wrong_file_type(data):
 def test_missing_column_is_named_in_error():
     headers = [each for each in build_record.COLUMNS if each != "Result"]
 
-    with pytest.raises(NoRecordError, match="line 1: the column Result is missing"):
+    with pytest.raises(NoRecordError, match="line 1: the Result column is missing"):
         read_record(as_csv({}, headers=headers).encode())
 
 
 def test_build_record_over_line_or_byte_limit_is_rejected(monkeypatch):
     monkeypatch.setattr(build_record, "MAX_LINES", 2)
     assert len(read_record(as_csv({}, {}).encode()).lines) == 2
-    with pytest.raises(NoRecordError, match="it has more than"):
+    with pytest.raises(NoRecordError, match="this file has more than"):
         read_record(as_csv({}, {}, {}).encode())
 
     monkeypatch.setattr(build_record, "MAX_BYTES", 10)

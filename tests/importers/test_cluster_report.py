@@ -69,10 +69,13 @@ def test_report_with_random_values_is_rejected_or_yields_valid_plan(seed):
         (b"", "Run Get-ClusterReport.ps1"),
         (b"\xff\xfe\x00", "Run Get-ClusterReport.ps1"),
         (b"[" * 200_000, "Run Get-ClusterReport.ps1"),
-        (b'{"format": "cluster-plan/1"}', "Import it under New plan"),
-        (b'{"format": "cluster-report/2"}', "This version reads cluster-report/1"),
-        (b'{"format": "cluster-report/1"}', "does not say when it was made"),
-        (b'{"format": "cluster-report/1", "x": ' + b"9" * 5000 + b"}", "a number that is too long"),
+        (b'{"format": "cluster-plan/1"}', "Import it from the New plan page"),
+        (b'{"format": "cluster-report/2"}', "supports only cluster-report/1"),
+        (b'{"format": "cluster-report/1"}', "does not include a valid creation date"),
+        (
+            b'{"format": "cluster-report/1", "x": ' + b"9" * 5000 + b"}",
+            "a number with too many digits",
+        ),
     ],
 )
 def test_invalid_report_file_is_rejected_with_hint(data, message):
@@ -94,7 +97,7 @@ def test_report_encoded_as_utf16_is_parsed():
 def test_report_of_cluster_older_than_2012_r2_is_rejected():
     report = report_of(set_with_iscsi())
     report["cluster"]["Get-ClusterNode"][0]["BuildNumber"] = 9200
-    with pytest.raises(NotAClusterReportError, match="before 2012 R2"):
+    with pytest.raises(NotAClusterReportError, match="earlier than Windows Server 2012 R2"):
         read_cluster_report(json.dumps(report).encode())
 
 
@@ -126,4 +129,4 @@ def test_node_chassis_is_read_from_fault_domains():
     read = read_cluster_report(json.dumps(report).encode())
 
     found = [each.text for each in compare_with_cluster(plan, read).deviations]
-    assert found == ["Chassis of HAM-HV01 is Enclosure 1."]
+    assert found == ["“Chassis” is set to Enclosure 1 for HAM-HV01."]

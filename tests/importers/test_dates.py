@@ -45,10 +45,10 @@ def test_unambiguous_date_is_parsed_in_various_formats_and_languages(text, date)
 
 
 def test_ambiguous_date_is_rejected_with_message_naming_both_possible_dates():
-    with pytest.raises(ValueError, match="write 2025-11-03 or 2025-03-11") as asked:
+    with pytest.raises(ValueError, match="Enter the date as 2025-11-03 or 2025-03-11") as asked:
         read_date("11/3/2025")
 
-    assert "may be 3 November 2025 or 11 March 2025" in str(asked.value)
+    assert "could mean 3 November 2025 or 11 March 2025" in str(asked.value)
 
 
 def test_day_month_order_is_inferred_from_other_dates_in_column():

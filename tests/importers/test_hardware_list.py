@@ -73,8 +73,8 @@ def test_ambiguous_date_error_names_column_header_from_file():
         one(f"{CHECKED}server;S1;certified;2022;5/6/2025;;;")
 
     assert str(refused.value) == (
-        "Row 2, column Checked on: may be 6 May 2025 or 5 June 2025: "
-        "write 2025-05-06 or 2025-06-05."
+        "Row 2, column Checked on: could mean 6 May 2025 or 5 June 2025. Enter the date as "
+        "2025-05-06 or 2025-06-05."
     )
 
 
@@ -90,7 +90,7 @@ def test_unknown_columns_are_ignored_and_reported():
     found = read_hardware(b"hardware,model,Price,Remarks\nserver,S1,4000,spare")
 
     assert [each.part.model for each in found.models] == ["S1"]
-    assert found.unread == ["Price", "Remarks (of hardware without a certification)"]
+    assert found.unread == ["Price", "Remarks (for hardware without a certification)"]
 
 
 def test_totals_row_is_skipped_and_reported():

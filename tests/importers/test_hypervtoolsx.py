@@ -58,7 +58,9 @@ def test_vms_are_imported_with_disks_nics_and_checkpoints():
     )
     assert sql.nics == (SourceNic("Network Adapter", "LAN", 20, "10.0.0.5"),)
     assert (web.power, web.traits) == ("suspended", ("snapshots",))
-    assert web.remarks == ("Dynamic Memory: 0.5 GiB at startup, 16 at most",)
+    assert web.remarks == (
+        "Dynamic Memory is enabled, with 0.5 GiB at startup and a maximum of 16 GiB",
+    )
     assert (old.power, old.disks) == ("off", (SourceDisk("Hard disk 1", raw=True),))
 
 

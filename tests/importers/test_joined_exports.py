@@ -33,7 +33,7 @@ def test_second_export_of_same_vcenter_adds_only_new_vms():
     assert rows(found) == [
         ("WEB", ""),
         ("DB", ""),
-        ("WEB-renamed", "Already in row 2 of file 1"),
+        ("WEB-renamed", "Duplicate of row 2 in file 1"),
         ("NEW", ""),
     ]
 
@@ -49,8 +49,8 @@ def test_vms_without_ids_are_deduplicated_by_name_across_files_but_not_within_on
 
     assert rows(found)[:3] == [("web", ""), ("web", ""), ("db", "")]
     assert rows(found)[3:] == [
-        ("WEB", "Already in row 2 of file 1"),
-        ("web", "Already in row 3 of file 1"),
+        ("WEB", "Duplicate of row 2 in file 1"),
+        ("web", "Duplicate of row 3 in file 1"),
         ("web", ""),
         ("new", ""),
     ]
@@ -61,7 +61,7 @@ def test_value_missing_in_first_file_is_taken_from_next_file():
     web = found.machines[0]
 
     assert (web.memory_gib, web.guest_os) == (8, "Windows Server 2022")
-    assert web.remarks == ("Guest OS taken from file 2",)
+    assert web.remarks == ("Guest OS imported from file 2",)
     assert (found.source, found.by_hand) == ("RVTools and A list", False)
 
 
@@ -78,4 +78,4 @@ def test_separate_vdisk_file_is_merged_into_the_export_that_contains_its_vms():
     "files", [[workbook({"vDisk": VDISK})], ["Name,RAM\na,8", workbook({"vDisk": VDISK})]]
 )
 def test_vdisk_file_without_vinfo_is_rejected(files):
-    assert "Select the RVTools file vInfo" in refusal(*files)
+    assert "Select the RVTools vInfo file" in refusal(*files)

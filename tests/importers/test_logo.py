@@ -185,7 +185,7 @@ def test_logo_file_is_accepted_only_up_to_size_limit(size, taken):
     if taken:
         assert read(logo_from_image(data)).size == (20, 10)
     else:
-        with pytest.raises(NotALogoError, match=r"^File too large \(limit 2 MiB\)\."):
+        with pytest.raises(NotALogoError, match=r"^The file exceeds the 2 MiB size limit\."):
             logo_from_image(data)
 
 
@@ -193,5 +193,5 @@ def test_logo_file_is_accepted_only_up_to_size_limit(size, taken):
 def test_image_exceeding_memory_limit_is_rejected_with_hint():
     data = saved(plain((5000, 4900)))
 
-    with pytest.raises(NotALogoError, match=r"more than 120 MiB of memory\. Save the logo as PNG"):
+    with pytest.raises(NotALogoError, match=r"memory limit of 120 MiB\. Save the logo as a PNG"):
         logo_from_image(data, limits=sandbox.Limits(seconds=20, memory_mib=120))

@@ -47,10 +47,10 @@ def test_minimal_vinfo_leaves_os_hosts_vlans_and_utilization_unchecked():
     )
 
     needs = {each.needs.partition(" (")[0]: each.what for each in found}
-    assert "guest OS and BIOS or UEFI" in needs["vInfo"]
-    assert needs["vHost"] == "old hosts and the cores that VMware bills"
+    assert "guest OS and firmware type (BIOS or UEFI)" in needs["vInfo"]
+    assert needs["vHost"] == "existing hosts and their billable VMware cores"
     assert needs["vPort and dvPort"] == "VLANs"
-    assert needs["Live Optics, or a CSV for Azure Migrate"] == "use over time"
+    assert needs["Live Optics export or Azure Migrate .csv file"] == "utilization history"
 
 
 def test_rvtools_and_live_optics_exports_are_suggested_for_plain_vm_list_not_physical_servers():
@@ -61,6 +61,6 @@ def test_rvtools_and_live_optics_exports_are_suggested_for_plain_vm_list_not_phy
 
     assert [each.needs for each in vms] == [
         "RVTools",
-        "Live Optics, or a CSV for Azure Migrate",
+        "Live Optics export or Azure Migrate .csv file",
     ]
     assert servers == ()

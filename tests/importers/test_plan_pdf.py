@@ -50,7 +50,9 @@ def test_file_that_is_not_pdf_is_rejected():
 
 
 def test_pdf_without_attached_plan_is_rejected():
-    expected = "No plan found in the PDF. Select a build plan that Clusterwright created."
+    expected = (
+        "No plan is attached to this PDF. Select a build plan that was created by Clusterwright."
+    )
 
     assert refusal(a_pdf()) == expected
     assert refusal(a_pdf({"invoice.xml": b"<a/>"})) == expected
@@ -67,12 +69,12 @@ def test_damaged_pdf_is_rejected_as_unreadable():
 def test_password_protected_pdf_is_rejected():
     data = a_pdf({"plan.json": b"{}"}, encryption=pikepdf.Encryption(owner="o", user="u"))
 
-    assert refusal(data) == "The PDF has a password. Remove it and try again."
+    assert refusal(data) == "The PDF is password-protected. Remove the password and try again."
 
 
 def test_attached_plan_that_is_not_utf8_is_rejected():
     assert refusal(a_pdf({"plan.json": b"\xff\xfe"})) == (
-        "The plan attached to the PDF is not UTF-8 text."
+        "The plan attached to the PDF is not valid UTF-8 text."
     )
 
 
@@ -87,12 +89,12 @@ def test_plan_with_unsupported_compression_is_rejected():
         stream_decode_level=pikepdf.StreamDecodeLevel.none,
     )
 
-    assert refusal(data) == ("The plan attached to the PDF uses an unsupported compression.")
+    assert refusal(data) == ("The plan attached to the PDF uses an unsupported compression method.")
 
 
 def test_oversized_pdf_is_rejected_before_parsing():
     assert refusal(b"%PDF-" + bytes(MAX_BYTES)) == (
-        "File too large for a build plan (limit 20 MiB)."
+        "The file exceeds the 20 MiB size limit for build plans."
     )
 
 
@@ -105,17 +107,19 @@ def test_decompression_bomb_is_rejected_as_too_large():
     data = a_pdf({"plan.json": b""}, pack)
 
     assert len(data) < 100_000
-    assert refusal(data) == "The plan attached to the PDF is too large (limit 20 MiB)."
+    assert refusal(data) == "The plan attached to the PDF exceeds the 20 MiB size limit."
 
 
 def test_decompress_accepts_data_only_up_to_exact_limit():
     assert plan_pdf.decompress(zlib.compress(b"12345"), 5) == b"12345"
-    with pytest.raises(sandbox.Refusal, match="too large"):
+    with pytest.raises(sandbox.Refusal, match="exceeds the 20 MiB size limit"):
         plan_pdf.decompress(zlib.compress(b"123456"), 5)
     with pytest.raises(sandbox.Refusal, match="damaged"):
         plan_pdf.decompress(zlib.compress(b"12345")[:-3], 5)
 
 
 def test_reading_pdf_is_stopped_at_time_limit():
-    with pytest.raises(NotAPlanFile, match=r"could not be read\. It was stopped after 0\.01 sec"):
+    with pytest.raises(
+        NotAPlanFile, match=r"could not be read\. Processing timed out after 0\.01 sec"
+    ):
         plan_from_pdf(a_pdf(), limits=sandbox.Limits(seconds=0.01))

@@ -161,7 +161,10 @@ def test_port_entered_for_switch_to_switch_cable_is_reported_but_not_imported():
     now, notes = filled(plan, edited(plan, fill))
     assert now == plan
     assert [note.message for note in notes] == [
-        "Port 50: the plan has no field for it. Keep the workbook."
+        (
+            "Port “50” was not imported because the plan has no field for it. Keep the workbook "
+            "as your record of this value."
+        )
     ]
 
 
@@ -220,7 +223,10 @@ def test_changed_networks_cell_is_reported_unless_workbook_is_from_older_app_ver
 
     assert (notes, now.nodes[0].nics[0].switch_port) == ((), "1/1/7")
     assert [note.message for note in told] == [
-        "Networks tagged: Management (VLAN 110): change it in the plan."
+        (
+            "Networks “tagged: Management (VLAN 110)” cannot be imported from the workbook. "
+            "Change this value directly in the plan."
+        )
     ]
 
 
@@ -236,7 +242,7 @@ def test_switch_rack_unit_is_imported_while_invalid_array_wattage_is_reported(pl
 
     assert now.switches[0].rack_unit == 42
     assert now.storage.arrays[0].power_watts is None
-    assert [note.message for note in notes] == ["Power W 1,050.5 is not a number."]
+    assert [note.message for note in notes] == ["Power W “1,050.5” is not a number."]
 
 
 @pytest.mark.slow
@@ -283,7 +289,7 @@ def test_invalid_cable_length_is_reported_and_not_imported(plan, text):
     now, notes = filled(plan, edited(plan, fill))
 
     assert now == plan
-    assert [note.message for note in notes] == [f"Length m {text} is not a number."]
+    assert [note.message for note in notes] == [f"Length m “{text}” is not a number."]
 
 
 @pytest.mark.slow
@@ -315,10 +321,16 @@ def test_values_that_cannot_be_imported_are_reported_with_cell(plan):
 
     assert now == plan
     assert [(note.sheet, note.message) for note in notes] == [
-        ("Nodes", "The plan has no HV99."),
-        ("Cables", "Switch SW-NEW is not in the plan: add it there first."),
-        ("Cables", "Gbit/s 40: change it in the plan."),
-        ("IP addresses", "IP address 192.168.50.300 is not an IPv4 or IPv6 address."),
+        ("Nodes", "“HV99” was not found in the plan."),
+        ("Cables", "Switch “SW-NEW” was not found in the plan. Add it to the plan first."),
+        (
+            "Cables",
+            (
+                "Gbit/s “40” cannot be imported from the workbook. Change this value directly in "
+                "the plan."
+            ),
+        ),
+        ("IP addresses", "IP address “192.168.50.300” is not a valid IPv4 or IPv6 address."),
     ]
     assert notes[0].cell == "A5"
 
@@ -348,7 +360,7 @@ def test_value_mangled_by_excel_is_reported_and_not_imported(plan, value):
     now, notes = filled(plan, edited(plan, type_it))
 
     assert now == plan
-    assert "was changed by Excel" in notes[0].message
+    assert "was reformatted by Excel" in notes[0].message
 
 
 @pytest.mark.slow
@@ -363,7 +375,10 @@ def test_value_changed_in_plan_after_export_is_not_overwritten_by_workbook_value
 
     assert (now.nodes[0].serial, now.nodes[0].firmware) == ("from the order", "2.6")
     assert [note.message for note in notes] == [
-        "Serial number on site: the plan has from the order since then. It is kept."
+        (
+            "Serial number “on site” was skipped because this value was changed to “from the "
+            "order” in the plan after the workbook was created."
+        )
     ]
 
 
@@ -377,8 +392,10 @@ def test_when_two_sheets_disagree_first_value_is_imported_and_second_is_reported
 
     assert now.nodes[0].management_address == "10.0.0.1"
     (note,) = notes
-    assert note.message.startswith("IP address 10.0.0.2: Nodes, ")
-    assert note.message.endswith(" has 10.0.0.1, which is imported.")
+    assert note.message == (
+        "IP address “10.0.0.2” was skipped because it conflicts with “10.0.0.1” in cell F2 on the "
+        "Nodes sheet, which is imported instead."
+    )
 
 
 def test_workbook_records_plan_and_revision_it_was_exported_from(plan):
@@ -395,7 +412,7 @@ def test_file_that_is_not_build_workbook_is_rejected_with_hint():
     book.save(data)
     plan = example("article-fc")
 
-    with pytest.raises(NoRegisterError, match="Select registers"):
+    with pytest.raises(NoRegisterError, match=r"Select the build workbook \(registers\.xlsx\)"):
         read_workbook(b"Node;Serial number")
     with pytest.raises(NoRegisterError) as refused:
         filled(plan, read_workbook(data.getvalue()))

@@ -148,4 +148,7 @@ def test_vm_count_mismatch_between_vhost_and_vinfo_is_reported():
     hosts = [["Host", "# Cores", "# VMs"], ["esx1", 16, 45], ["esx2", 16, 5]]
     notes = read(workbook({"vInfo": VINFO, "vHost": hosts})).notes
 
-    assert notes[-1] == "The hosts run 50 VMs, vInfo lists 2 that are on: these count."
+    assert notes[-1] == (
+        "The hosts report 50 running VMs, but the vInfo sheet lists 2 as powered on. The "
+        "import uses the VMs in the vInfo sheet."
+    )

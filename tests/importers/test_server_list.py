@@ -40,19 +40,22 @@ def test_currency_is_read_from_symbol_or_code_in_price_cell(price):
 @pytest.mark.parametrize(
     ("rows", "said"),
     [
-        ("", "Row 2: there is no server."),
-        ("R760,0,1024,5", 'Row 2, column Cores: "0" must be more than 0.'),
-        ("R760,64,,5", "Row 2, column Memory GB: is empty. Enter a number."),
-        ("R760,64,1024,free", 'Row 2, column Price: "free" has to be a number'),
-        ("R760,64,1024,-5", 'Row 2, column Price: "-5" has to be a number'),
-        (",64,1024,5", "Row 2, column Name: is empty."),
+        ("", "Row 2: the price list does not contain any servers."),
+        ("R760,0,1024,5", "Row 2, column Cores: “0” must be greater than 0."),
+        ("R760,64,,5", "Row 2, column Memory GB: cannot be empty. Enter a number."),
+        ("R760,64,1024,free", "Row 2, column Price: “free” must be a number"),
+        ("R760,64,1024,-5", "Row 2, column Price: “-5” must be a number"),
+        (",64,1024,5", "Row 2, column Name: cannot be empty."),
         (
             "R760,64,1024,5\nr760,64,2048,6",
-            'Row 3, column Name: "r760" is in row 2 too. Give each server a name of its own.',
+            "Row 3, column Name: “r760” is already used in row 2. Give each server a unique name.",
         ),
         (
             "A,64,1024,EUR 5\nB,64,1024,USD 5",
-            "Row 3, column Price: is in USD, others are in EUR. Use one currency.",
+            (
+                "Row 3, column Price: is in USD, but other prices are in EUR. Use the same "
+                "currency for all prices."
+            ),
         ),
     ],
 )
@@ -69,17 +72,19 @@ def test_incomplete_rows_repeated_headers_and_totals_rows_are_skipped_with_note(
 
     assert [each.name for each in found.servers] == ["R660", "R960"]
     assert found.notes == (
-        'Row 3, column Price: "on request" has to be a number of 0 or more, such as 1024 or 1.5. '
-        "The row is left out.",
-        "Row 4, column Cores: is empty. Enter a number. The row is left out.",
-        "Row 5, column Cores: is empty. Enter a number. The row is left out.",
-        'Row 6: "Name" is a repeated header row. The row is left out.',
-        'Row 8: "Total" is a row of totals. The row is left out.',
+        (
+            "Row 3, column Price: “on request” must be a number that is 0 or greater, such as "
+            "1024 or 1.5. This row was skipped."
+        ),
+        "Row 4, column Cores: cannot be empty. Enter a number. This row was skipped.",
+        "Row 5, column Cores: cannot be empty. Enter a number. This row was skipped.",
+        "Row 6: “Name” is a repeated header row. This row was skipped.",
+        "Row 8: “Total” is a row of totals. This row was skipped.",
     )
 
 
 def test_incomplete_row_is_rejected_when_every_row_is_required():
-    with pytest.raises(FaultyListError, match='Row 3, column Price: "on request"'):
+    with pytest.raises(FaultyListError, match="Row 3, column Price: “on request”"):
         read_servers(f"{HEADS}R660,32,512,14000\nR760,64,1024,on request".encode(), every=True)
 
 
@@ -105,8 +110,8 @@ def test_cores_column_is_rejected_as_ambiguous_with_several_sockets():
         values(text)
 
     assert str(refused.value) == (
-        "Row 2, column Cores: may be 16 in all or 32, as there are 2 sockets. "
-        'Call the column "Total cores" or "Cores per socket".'
+        "Row 2, column Cores: could mean a total of either 16 or 32 cores because the server has "
+        "2 sockets. Rename the column to “Total cores” or “Cores per socket”."
     )
     assert values(text.replace("Cores", "Total cores"))[0][1] == 16
     assert values(text.replace("2,16", "1,16"))[0][1] == 16
@@ -126,10 +131,10 @@ def test_currency_is_read_from_price_header_or_currency_column(headers, row):
 
 
 def test_total_price_column_is_not_accepted_as_unit_price():
-    with pytest.raises(FaultyListError, match="Row 1: Price is missing"):
+    with pytest.raises(FaultyListError, match="Row 1: the Price column is missing"):
         values("Name,Cores,Memory,Quantity,Total price\nR760,32,512,2,28000")
 
 
 def test_binary_file_is_rejected_as_price_list():
-    with pytest.raises(FaultyListError, match="CSV"):
+    with pytest.raises(FaultyListError, match=r"or a \.csv file"):
         values(b"\x00\x01\x02")

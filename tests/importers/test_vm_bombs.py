@@ -66,16 +66,16 @@ def entity_in(encoding):
 
 
 BOMBS = {
-    "far cell": (far_cell, "in cell XFD1048576, far outside its table"),
-    "cell within reach": (cell_within_reach, "needs too much memory"),
+    "far cell": (far_cell, "Cell XFD1048576 on the “vInfo” sheet contains data but is far outside"),
+    "cell within reach": (cell_within_reach, "requires too much memory"),
     "phantom rows": (phantom_rows, "has more than 200,000 rows"),
-    "swollen sheet": (swollen_sheet, "expands to 57 MiB"),
-    "outer entity": (outer_entity, "which Excel never writes"),
-    "entity in UTF-16": (lambda: entity_in("UTF-16"), "which Excel never writes"),
-    "entity in EBCDIC": (lambda: entity_in("cp037"), "which Excel never writes"),
+    "swollen sheet": (swollen_sheet, "is too large to import (57 MiB when uncompressed)"),
+    "outer entity": (outer_entity, "which Excel does not create"),
+    "entity in UTF-16": (lambda: entity_in("UTF-16"), "which Excel does not create"),
+    "entity in EBCDIC": (lambda: entity_in("cp037"), "which Excel does not create"),
     "cut off": (lambda: workbook({"vInfo": ROWS})[:-200], "damaged or incomplete"),
-    "protected": (lambda: OLE + bytes(500) + ENCRYPTED, "has a password"),
-    "old Excel": (lambda: OLE + bytes(500), "old Excel workbook"),
+    "protected": (lambda: OLE + bytes(500) + ENCRYPTED, "is password-protected"),
+    "old Excel": (lambda: OLE + bytes(500), "in the older Excel format"),
     "OpenDocument": (lambda: packed({"content.xml": "<x/>"}), "OpenDocument"),
     "Word": (lambda: packed({"word/document.xml": "<x/>"}), "an archive, not a workbook"),
 }

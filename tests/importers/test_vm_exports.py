@@ -59,7 +59,7 @@ def test_vinfo_and_vdisk_sheets_are_joined_by_vm_id():
         SourceDisk("Hard disk 1", 40, "dynamic", datastore="ds1"),
         SourceDisk("Hard disk 2", 2, "fixed"),
     )
-    assert found[1].remarks == ("Hard disk 2 of 1,025 MiB rounded up to 2 GiB",)
+    assert found[1].remarks == ("Hard disk 2 was rounded up from 1,025 MiB to 2 GiB",)
 
 
 def test_disks_are_not_set_for_same_named_vms_without_ids():
@@ -68,7 +68,7 @@ def test_disks_are_not_set_for_same_named_vms_without_ids():
     found = read(workbook({"vInfo": info, "vDisk": disks})).machines
 
     assert [each.disks for each in found] == [(), ()]
-    assert found[0].remarks == ("Disks not set: other VMs have the same name",)
+    assert found[0].remarks == ("Disks were not imported because another VM has the same name",)
 
 
 def csv(rows, sign=","):
@@ -189,8 +189,10 @@ def test_handwritten_vm_list_is_imported_with_remarks():
 
     assert sizes(found) == [("FS01", 2, 8), ("FS02", 2, 0.5)]
     assert [disk.size_gib for disk in found.machines[0].disks] == [80, 500]
-    assert found.machines[1].remarks == ("VLAN not set: none is not between 0 and 4094",)
-    assert found.notes == ("Ignored columns: Remark.",)
+    assert found.machines[1].remarks == (
+        "The VLAN was not set because “none” is not a number between 0 and 4094",
+    )
+    assert found.notes == ("These columns were ignored: Remark.",)
     assert found.machines[0].row == 3
 
 
@@ -212,7 +214,7 @@ def test_renamed_vinfo_sheet_is_recognized_by_headers():
 
 
 def test_disk_sheet_without_vm_sheet_is_rejected():
-    assert refusal(csv(VDISK)).startswith("The file has disks or NICs of VMs")
+    assert refusal(csv(VDISK)).startswith("The file lists disks or NICs")
 
 
 @pytest.mark.parametrize(

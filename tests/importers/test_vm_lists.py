@@ -82,7 +82,8 @@ def test_disk_sizes_are_parsed_in_every_supported_notation(text, expected):
 
 def test_import_adds_note_when_it_infers_thousands_separator_from_csv_delimiter():
     assert read('Name,Disk (GB)\nfs1,"1,200"\nfs2,"3,500"').notes[-1] == (
-        'Disk (GB): "1,200" is read as 1200 GiB, as in other lists with commas between the cells.'
+        "“1,200” in the “Disk (GB)” column was interpreted as 1200 GiB, which is the usual "
+        "meaning in files that are separated by commas."
     )
 
 
@@ -91,7 +92,8 @@ def test_ambiguous_memory_value_is_left_unset_with_remark():
 
     assert [each.memory_gib for each in found] == [None, 16]
     assert found[0].remarks == (
-        'Memory (GB) not set: "1,500" may be 1500 or 1.5: enter one of these',
+        'The Memory (GB) value was not set: "1,500" could mean 1500 or 1.5. Enter the value that '
+        "you intended",
     )
 
 
@@ -145,13 +147,15 @@ def test_ambiguous_comma_in_disk_size_leaves_size_unset_with_remark():
     found = read("Name;Disks GB\na;60,128").machines[0]
 
     assert [disk.size_gib for disk in found.disks] == [None]
-    assert "may be 60128 or 60.1280 or 60; 128" in found.remarks[0]
+    assert "could mean 60128 or 60.1280 or 60; 128" in found.remarks[0]
 
 
 def test_implausibly_large_memory_gets_remark_to_check_unit():
     found = read("Name,RAM (GB)\na,8192\nb,1024").machines
 
-    assert found[0].remarks == ("Memory of 8,192 GiB: check the unit of RAM (GB)",)
+    assert found[0].remarks == (
+        "8,192 GiB is an unusually large amount of memory. Check the unit of the “RAM (GB)” column",
+    )
     assert found[1].remarks == ()
 
 
@@ -176,13 +180,13 @@ def test_vms_from_several_sheets_get_sheet_name_as_cluster():
         ("b", "Bonn", 4),
         ("c", "Bonn", 2.125),
     ]
-    assert found.notes[0] == "VMs come from several sheets: Berlin (1), Bonn (2)."
+    assert found.notes[0] == "VMs were found on several sheets: Berlin (1), Bonn (2)."
 
 
 def test_workbook_with_two_vinfo_sheets_is_rejected_naming_both():
     info = [line.split(",") for line in f"{INFO}a,poweredOn,False,2,8192,1,20480,1".split("\n")]
 
-    with pytest.raises(sandbox.Refusal, match="in the sheets East and West"):
+    with pytest.raises(sandbox.Refusal, match="on the East and West sheets"):
         read(workbook({"East": info, "West": info}))
 
 
@@ -197,8 +201,11 @@ def test_missing_live_optics_columns_are_named_in_note():
 
     assert (found.source, disks(found)) == ("Live Optics", [[80]])
     assert found.notes == (
-        "Not set, as the columns are missing: Virtual CPU, Provisioned Memory (MiB).",
-        "Live Optics does not list single disks, NICs and VLANs.",
+        (
+            "Some values were not set because these columns are missing: Virtual CPU, Provisioned "
+            "Memory (MiB)."
+        ),
+        "Live Optics exports do not include individual disks, NICs or VLANs.",
     )
 
 
@@ -221,7 +228,7 @@ def test_unit_rows_titles_and_full_width_characters_are_tolerated(text):
 def test_non_numeric_vcpu_count_in_vinfo_gets_remark():
     found = read(f"{INFO}a,poweredOn,False,n/a,8192,1,20480,1")
 
-    assert found.machines[0].remarks == ('vCPUs not set: "n/a" is not a number',)
+    assert found.machines[0].remarks == ('The vCPUs value was not set: "n/a" is not a number',)
 
 
 def test_totals_and_note_rows_below_vinfo_are_left_out():
@@ -254,7 +261,9 @@ def test_hidden_rows_are_imported_and_counted_in_note():
     found = read(workbook({"VMs": sheet(rows, hidden=(1, 3, 4, 9))}))
 
     assert len(found.machines) == 3
-    assert found.notes[0].startswith("2 rows are hidden in the sheet VMs, as by a filter, and read")
+    assert found.notes[0].startswith(
+        "The import includes 2 hidden rows from the “VMs” sheet, possibly hidden by a filter"
+    )
 
 
 def test_vm_row_number_matches_row_in_workbook():
@@ -269,7 +278,12 @@ def test_vm_missing_from_vdisk_gets_disk_size_from_vinfo():
     found = read(f"{info}\nbare,poweredOff,False,2,8192,0,4332,3", vdisk)
 
     assert disks(found) == [[100], [100], []]
-    assert found.machines[1].remarks == ("The size of the disks is that of vInfo: vDisk has none",)
+    assert found.machines[1].remarks == (
+        (
+            "The disk size from the vInfo sheet was used because the vDisk sheet lists no disks "
+            "for this VM"
+        ),
+    )
 
 
 def test_fault_tolerance_secondary_vm_is_left_out():
@@ -310,13 +324,15 @@ def test_vcpus_are_sockets_times_cores_unless_total_is_given(headers, vcpus):
     found = read(f"VM,{headers},RAM GB\nDC01,2,4,8")
 
     assert found.machines[0].vcpus == vcpus
-    assert any("2 x 4 are 8 vCPUs" in note for note in found.notes) == (headers == "Sockets,Cores")
+    assert any("2 sockets x 4 = 8 vCPUs" in note for note in found.notes) == (
+        headers == "Sockets,Cores"
+    )
 
 
 def test_ignored_columns_are_named_in_note():
     found = read("Name,vCPUs,RAM GB,Disk GB,Owner,\na,2,8,40,Ann,spare")
 
-    assert found.notes == ("Ignored columns: Owner, column 6 without a header.",)
+    assert found.notes == ("These columns were ignored: Owner, column 6 (no header).",)
 
 
 def test_decimal_commas_are_not_treated_as_delimiters():
@@ -331,4 +347,4 @@ def test_disk_size_without_vdisk_is_provisioned_space_minus_swap():
     )
 
     assert disks(found) == [[100], [40]]
-    assert "without the swap files of running VMs" in found.notes[0]
+    assert "exclude the swap files of running VMs" in found.notes[0]

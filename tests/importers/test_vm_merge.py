@@ -159,8 +159,8 @@ def test_vms_missing_from_new_export_are_kept_and_reported():
     ("values", "reason"),
     [
         ({"template": True}, "Template"),
-        ({"placeholder": True}, "Placeholder of another site"),
-        ({"name": "vCLS-1a2b"}, "Name matches vCLS*"),
+        ({"placeholder": True}, "Placeholder for a VM at another site"),
+        ({"name": "vCLS-1a2b"}, "Name matches “vCLS*”"),
         ({"cluster": "TEST"}, "Cluster not selected: TEST"),
         ({"power": "off"}, "Powered off"),
     ],
@@ -196,7 +196,7 @@ def test_volume_unknown_to_plan_is_left_unset_with_remark():
     result = joined(a_plan(), listed)
 
     assert result.plan.vms[0].disks[0].volume is None
-    assert result.lines[0].remarks == ("Volume not set: CSV09 is not in the plan",)
+    assert result.lines[0].remarks == ("The volume was not set because “CSV09” is not in the plan",)
 
 
 @pytest.mark.parametrize(("kind", "answer"), [("fibre_channel", False), ("iscsi", None)])

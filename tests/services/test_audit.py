@@ -87,7 +87,7 @@ def test_deleted_event_is_detected_despite_renumbering(events, team):
     events.filter(number=4).update(number=3)
     events.filter(number=5).update(number=4)
 
-    assert first_broken_event(team) == BrokenLink(3, "was changed, or what stood before it")
+    assert first_broken_event(team) == BrokenLink(3, "or an earlier entry has been altered")
 
 
 def test_two_swapped_events_are_detected(events, team):
@@ -95,7 +95,7 @@ def test_two_swapped_events_are_detected(events, team):
     events.filter(number=3).update(number=2)
     events.filter(number=99).update(number=3)
 
-    assert first_broken_event(team) == BrokenLink(2, "was changed, or what stood before it")
+    assert first_broken_event(team) == BrokenLink(2, "or an earlier entry has been altered")
 
 
 @pytest.mark.parametrize("number", [3, 6])
@@ -106,13 +106,15 @@ def test_inserted_forged_event_is_detected(events, team, number):
     forged.pk, forged.number = None, number
     forged.save()
 
-    assert first_broken_event(team) == BrokenLink(number, "was changed, or what stood before it")
+    assert first_broken_event(team) == BrokenLink(number, "or an earlier entry has been altered")
 
 
 def test_deleting_record_that_tracks_last_audit_event_of_team_is_detected(events, team):
     EventChain.objects.filter(team=team).delete()
 
-    assert first_broken_event(team) == BrokenLink(1, "is not the last one that was written")
+    assert first_broken_event(team) == BrokenLink(
+        1, "does not match the last event that was recorded"
+    )
 
 
 def test_erasing_event_text_keeps_chain_valid(events, team, row, alice):
@@ -131,14 +133,14 @@ def test_event_text_blanked_without_recorded_erasure_is_detected(events, team, r
     events.filter(number=3).update(**BLANK)
 
     assert first_broken_event(team) == BrokenLink(
-        3, "has lost its text, and no erasure is recorded"
+        3, "is missing its text, but no erasure was recorded"
     )
 
 
 def test_verify_activity_command_names_first_broken_event(events, team):
     said = StringIO()
     call_command("verify_activity", stdout=said)
-    assert f"Team {team.pk}, Platform: 5 events, the last " in said.getvalue()
+    assert f"Team {team.pk} (Platform): 5 events, latest hash " in said.getvalue()
 
     events.filter(number=3).update(words="did nothing")
     said = StringIO()
@@ -146,7 +148,7 @@ def test_verify_activity_command_names_first_broken_event(events, team):
         call_command("verify_activity", stdout=said)
 
     assert ended.value.code == 1
-    assert f"Team {team.pk}, Platform: event 3 has a different text" in said.getvalue()
+    assert f"Team {team.pk} (Platform): event 3 no longer matches the text" in said.getvalue()
 
 
 @pytest.fixture
@@ -183,13 +185,13 @@ def test_revision_chain_stays_valid_after_authors_are_removed(saved, alice):
 def test_changed_revision_column_is_detected(saved, column):
     saved.revisions.filter(number=2).update(**{column: FORGED[column]})
 
-    assert first_broken_revision(saved) == BrokenLink(2, "was changed, or what stood before it")
+    assert first_broken_revision(saved) == BrokenLink(2, "or an earlier entry has been altered")
 
 
 def test_reassigned_revision_author_is_detected(saved, alice):
     saved.revisions.filter(number=2).update(author=alice)
 
-    assert first_broken_revision(saved) == BrokenLink(2, "was changed, or what stood before it")
+    assert first_broken_revision(saved) == BrokenLink(2, "or an earlier entry has been altered")
 
 
 def test_tampering_cases_cover_every_protected_revision_column():

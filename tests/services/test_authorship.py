@@ -57,14 +57,14 @@ def test_cover_names_author_and_user_who_released_plan(team, alice, bob):
     found = on_the_cover(info)
 
     assert found["Author"].startswith("Bob")
-    assert found["Released by"] == "Alice"
+    assert found["Published by"] == "Alice"
 
 
 def test_cover_of_unreleased_document_omits_released_by(team, alice):
     row = create_plan(team=team, plan=WHOLE, by=alice)
     info = DocumentInfo(**document_info(row, row.revisions.first()))
 
-    assert "Released by" not in on_the_cover(info)
+    assert "Published by" not in on_the_cover(info)
 
 
 def test_main_author_ignores_revisions_made_for_former_client(team, alice, bob):

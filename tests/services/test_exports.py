@@ -291,5 +291,5 @@ def test_document_request_rejects_release_of_another_plan(row, team, alice):
     other = create_plan(team=team, plan=a_plan(), by=alice)
     release = release_plan(row=other, by=alice, status="approval")
 
-    with pytest.raises(ValueError, match="not of this plan"):
+    with pytest.raises(ValueError, match="does not belong to this plan"):
         exports.request_document(row=row, by=alice, options=ExportOptions(release=release))

@@ -195,4 +195,4 @@ def test_failed_heartbeat_is_logged_and_retried(settings, caplog):
         assert said.acquire(timeout=5)
         assert said.acquire(timeout=5)
 
-    assert "did not get through" in caplog.text
+    assert "Could not record a heartbeat" in caplog.text

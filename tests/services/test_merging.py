@@ -142,7 +142,7 @@ def test_reference_to_concurrently_removed_network_is_rejected_with_path(row, al
         save_plan(row=row, plan=uses, version=1, by=alice)
 
     assert [str(each) for each in caught.value.errors] == [
-        'live_migration.networks[0]: refers to "SAN", but there is no network with this name'
+        "live_migration.networks[0]: refers to “SAN”, but there is no network with that name"
     ]
 
 
@@ -173,18 +173,18 @@ def test_undo_reverts_save_and_undoing_undo_redoes_it(row, alice):
     undone = undo_save(row=row, by=alice, number=2)
 
     assert (undone.summary, undone.again, stored()) == (
-        "Undone: VLAN of network LAN: 10 \u2192 11",
+        "Undone: VLAN for network LAN: 10 → 11",
         False,
         BASE,
     )
     again = undo_save(row=row, by=alice, number=3)
     assert (again.summary, again.again, stored()) == (
-        "Redone: VLAN of network LAN: 10 \u2192 11",
+        "Redone: VLAN for network LAN: 10 → 11",
         True,
         lan(vlan=11),
     )
     third = undo_save(row=row, by=alice, number=4)
-    assert third.summary == "Undone: VLAN of network LAN: 10 \u2192 11"
+    assert third.summary == "Undone: VLAN for network LAN: 10 → 11"
     assert [each.number for each in row.revisions.all()] == [5, 4, 3, 2, 1]
 
 
@@ -237,7 +237,7 @@ def test_same_save_cannot_be_undone_twice(row, alice):
     save_plan(row=row, plan=lan(vlan=11), version=1, by=alice)
     undo_save(row=row, by=alice, number=2)
 
-    with pytest.raises(CannotUndoError, match="Nothing to undo"):
+    with pytest.raises(CannotUndoError, match="nothing to undo"):
         undo_save(row=row, by=alice, number=2)
 
 

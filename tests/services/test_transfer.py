@@ -31,7 +31,7 @@ def test_transferred_plan_keeps_history_and_logs_event_in_both_teams(
     told = Event.objects.filter(kind="plan.moved").order_by("team")
     assert [(each.team, each.words) for each in told] == [
         (row.team, "moved the plan to Storage"),
-        (hers, "moved the plan here from Platform"),
+        (hers, "moved the plan to this team from Platform"),
     ]
 
 

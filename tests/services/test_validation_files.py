@@ -65,7 +65,7 @@ def test_report_beyond_per_plan_file_limit_is_refused(row, alice, monkeypatch):
     for data in (b"1", b"2"):
         keep(row, alice, data)
 
-    with pytest.raises(NoRoomError, match="Remove one"):
+    with pytest.raises(NoRoomError, match="Remove an existing report"):
         keep(row, alice, b"3")
 
     assert keep(row, alice, b"2")[1] is False

@@ -84,7 +84,8 @@ def test_webhook_redirect_is_not_followed_and_delivery_is_retried(program, team,
     waiting = deliver()
 
     assert [path for path, *_ in got] == ["/plans"]
-    assert (waiting.state, waiting.progress_words[:24]) == ("running", "The program answered 302")
+    assert waiting.state == "running"
+    assert waiting.progress_words.startswith("The endpoint responded with HTTP status 302.")
 
 
 @pytest.mark.slow
@@ -100,10 +101,8 @@ def test_webhook_is_retried_after_non_http_response(program, team, alice):
     create_plan(team=team, plan=a_plan(), by=alice)
     waiting = deliver()
 
-    assert (waiting.state, waiting.progress_words[:27]) == (
-        "running",
-        "The program does not answer",
-    )
+    assert waiting.state == "running"
+    assert waiting.progress_words.startswith("The endpoint did not respond:")
 
 
 @pytest.fixture

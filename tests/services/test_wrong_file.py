@@ -49,5 +49,5 @@ def test_plan_json_and_pdf_get_no_wrong_file_message(encoding):
 def test_rvtools_workbook_is_recognized_as_vm_list():
     said = wrong_file_message((DATA / "rvtools" / "example1.xlsx").read_bytes())
 
-    assert said.startswith("This is a list of ")
-    assert said.endswith("under Virtual machines.")
+    assert said.startswith("This file is a list of ")
+    assert said.endswith("on the Virtual machines page.")

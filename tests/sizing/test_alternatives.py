@@ -24,10 +24,10 @@ def test_alternative_assumptions_are_sorted_by_cost_difference():
     rows = [(e.change, e.choice.nodes, e.choice.server.name, e.more) for e in found]
     assert rows == [
         ("Allow 6 vCPUs per core", 10, "64 cores, 1536 GiB", -195_420),
-        ("Expect 10% growth", 14, "64 cores, 1024 GiB", -27_084),
-        ("Count the 32 VMs that are off", 15, "64 cores, 1024 GiB", 30_000),
-        ("Expect 30% growth", 11, "96 cores, 1536 GiB", 82_626),
-        ("Tolerate 2 failures at once", 11, "96 cores, 1536 GiB", 82_626),
+        ("Plan for 10% growth", 14, "64 cores, 1024 GiB", -27_084),
+        ("Include 32 VMs currently powered off", 15, "64 cores, 1024 GiB", 30_000),
+        ("Plan for 30% growth", 11, "96 cores, 1536 GiB", 82_626),
+        ("Tolerate 2 node failures at a time", 11, "96 cores, 1536 GiB", 82_626),
     ]
 
 
@@ -37,7 +37,7 @@ def test_what_if_assumption_that_no_server_can_meet_has_no_suggested_server_or_c
     found = alternatives(a_cluster(), counted, [a_server()], PRICES)
 
     assert [(each.change, each.choice, each.more) for each in found] == [
-        ("Tolerate 2 failures at once", None, None)
+        ("Tolerate 2 node failures at a time", None, None)
     ]
 
 
@@ -54,7 +54,7 @@ def test_lowering_vm_memory_to_measured_peak_saves_one_node():
     cheapest, *_ = alternatives(a_cluster(), counted, [a_server()], PRICES)
 
     assert (cheapest.change, cheapest.choice.nodes, cheapest.more) == (
-        "Lower the memory of 10 VMs to the measured peak plus 20%",
+        "Reduce the memory of 10 VMs to the measured peak plus 20%",
         3,
         -12_352,
     )

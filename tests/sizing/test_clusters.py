@@ -81,7 +81,7 @@ def test_cluster_with_over_8000_vms_gets_no_server_choice():
     found = size_cluster(plan, ClusterPart("", (), plan.vms), [a_server()], PRICES, Pools())
 
     assert found.choice is None
-    assert "8,001 VMs need 2 clusters, as one runs 8,000 at most" in found.why
+    assert "8,001 VMs require 2 clusters because a cluster supports up to 8,000 VMs" in found.why
 
 
 def test_vm_groups_mapped_to_same_name_share_one_cluster():

@@ -115,7 +115,7 @@ def test_72_core_minimum_order_applies_only_when_enabled():
     assert staying(USD, small)[-1] == 5 * 32 * 31_500
     assert staying(with_minimum, small)[-1] == 5 * 72 * 31_500
     assert staying(with_minimum, facts()) == staying(USD, facts())
-    change = "VMware bills at least 72 cores for an order"
+    change = "VMware requires a minimum order of 72 cores"
     assert change in dict(RunningCosts(USD, small).others())
     assert change not in dict(RunningCosts(with_minimum, small).others())
 
@@ -127,7 +127,7 @@ def test_vmware_price_depends_on_contract_length_and_renewals_use_todays_price()
     renewed = RunningCosts(replace(USD, term=1), facts())
 
     assert staying(renewed.settings, facts()) == [years * 1088 * 39_500 for years in (1, 3, 5)]
-    assert "renewed every year at today\u2019s price" in renewed.vmware.note
+    assert "renewed annually at today's price" in renewed.vmware.note
 
 
 def test_proposal_costs_use_only_quoted_vmware_prices():
@@ -153,7 +153,7 @@ def test_vmware_cost_is_unpriced_when_most_vms_stay_on_old_hosts():
     """
     partly = facts(vms_left=74)
 
-    assert "74 more VMs" in RunningCosts(USD, partly).vmware.open
+    assert "74 VMs outside this migration" in RunningCosts(USD, partly).vmware.open
     assert not RunningCosts(replace(USD, vmware_cores=64), partly).vmware.open
 
 
@@ -162,10 +162,14 @@ def test_running_cost_row_has_no_amounts_until_all_its_prices_are_entered():
     costs = RunningCosts(replace(USD, prices=prices), facts())
     backup, support, power = [row for row in costs.rows() if row.item in LINES.values()]
 
-    assert (backup.amounts, backup.open) == ((None,) * 3, "no price of Backup for VMware")
+    assert (backup.amounts, backup.open) == (
+        (None,) * 3,
+        "the price for “Backup for VMware” is missing",
+    )
     assert support.amounts[0] == (200_000, 300_000)
     assert power.open == (
-        "no price of Electricity, no watts of the old hosts and no watts of the new hosts"
+        "the price for “Electricity” is missing, the power consumption of the existing hosts is "
+        "unknown and the power consumption of the new hosts is unknown"
     )
     found = move_costs(LARGE, running_costs(costs))
     assert (totals(found, 1), pays_off_in_month(found, TERMS)) == ((None, None), None)
@@ -288,8 +292,8 @@ def test_migration_costs_list_one_total_per_line():
     assert {line.item: line.amounts_cents[1] / 100 for line in found} == {
         "VMware": 429_760,
         "Hardware": 420_000,
-        "Licences": 406_260,
-        "Our work": 76_300,
+        "Licenses": 406_260,
+        "Services": 76_300,
     }
     assert round(by_month(found, TERMS)[1][1]) == 90_256_000 + round(1088 * 39_500 / 12)
 
@@ -307,7 +311,7 @@ def test_missing_offer_price_leaves_totals_incomplete():
     unpriced = replace(LARGE, prices=(*LARGE.prices, replace(a_line("hardware", None), name="SAN")))
     without_rate = replace(LARGE, phases=(Phase(name="Build", days={"A": 3}),))
 
-    one = "1 price missing in this proposal"
+    one = "this proposal is missing 1 price"
     for offer, reason in ((unpriced, one), (without_rate, one)):
         found = with_offered_costs(replace(offer, migration=running)).migration
         assert (totals(found.costs, 1), found.pays_off_in_month) == ((None, None), None)
@@ -325,7 +329,7 @@ def test_older_offer_with_only_three_and_five_year_costs_round_trips_through_jso
     assert dumps(loads(text)) == text
     assert "years" not in text
     assert "paid_months" not in text
-    with pytest.raises(InvalidOfferError, match="needs 6 amounts"):
+    with pytest.raises(InvalidOfferError, match="must contain 6 amounts"):
         loads(text.replace('"platform"', '"years": [1, 3, 5], "platform"'))
 
 
@@ -347,8 +351,8 @@ def test_legacy_migration_costs_are_replaced_by_offer_prices():
     assert [each.item for each in once.migration.costs] == [
         "VMware",
         "Hardware",
-        "Licences",
-        "Our work",
+        "Licenses",
+        "Services",
     ]
     assert once.migration.costs[1].amounts_cents == (42_000_000,) * 4
     assert with_offered_costs(once) == once
@@ -384,5 +388,5 @@ def test_built_in_prices_have_source_and_date_and_are_unconfirmed():
     shipped = (STANDARD, DATACENTER, CLOUD_FOUNDATION, VSPHERE_FOUNDATION)
     assert all(each.source and each.date and not each.confirmed for each in shipped)
     today = datetime.date(2026, 12, 22)
-    assert (STANDARD.days_old(today), STANDARD.why_old(today)) == (231, "older than 180 days")
+    assert (STANDARD.days_old(today), STANDARD.why_old(today)) == (231, "more than 180 days old")
     assert (CLOUD_FOUNDATION.days_old(today), VSPHERE_FOUNDATION.days_old(today)) == (175, 0)

@@ -39,12 +39,15 @@ def test_vm_without_memory_size_is_imported_and_reported():
     assert plan.nodes == derive(replace(THREE_NODES, vms=vms[:1])).nodes
     assert check(plan, stage="proposal").question_count == 1
     assert unset_sizes(vms, (WEB, sql)) == (
-        'Not set, as the export lacks it: memory of SQL01 ("lots" in the file). '
-        "Enter it in the plan\u2019s VMs."
+        'The inventory file is missing these values: memory for SQL01 ("lots" in the file). '
+        "Enter them in the plan's VM list."
     )
     assert unset_sizes(vms[:1]) == ""
 
 
 def test_export_without_any_sized_vm_is_refused():
-    with pytest.raises(AnswersError, match="no VM with vCPUs and memory"):
+    with pytest.raises(
+        AnswersError,
+        match="None of the VMs in the inventory file have both a vCPU count and a memory size",
+    ):
         derive(replace(THREE_NODES, vms=vms_of(replace(WEB, memory_gib=None))))

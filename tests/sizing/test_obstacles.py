@@ -80,7 +80,7 @@ def test_vms_linked_by_shared_disk_or_rule_stay_in_one_group():
     assert names(found) == {"APP and 2 more": {"SQL1", "SQL2", "APP"}, "other": {"other"}}
     (blocked,) = (group for group in found if group.blockers)
     assert blocked.name == "APP and 2 more"
-    assert blocked.blockers[0].startswith("Disk shared by a guest cluster: Plan a VHD set")
+    assert blocked.blockers[0].startswith("Disk shared by a guest cluster: Use a VHD Set")
 
 
 def waves_of(vms):

@@ -74,7 +74,7 @@ def test_new_iscsi_networks_avoid_vlans_of_other_cluster(first):
 def test_subnet_too_small_for_both_clusters_is_refused(first):
     small = replace(THREE_NODES, subnet="10.30.10.0/28", others=(first,))
 
-    with pytest.raises(AnswersError, match="Enter a subnet with 11 free addresses"):
+    with pytest.raises(AnswersError, match="Enter a subnet with at least 11 free addresses"):
         derive(replace(small, nodes=10))
 
 

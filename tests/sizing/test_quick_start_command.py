@@ -22,17 +22,17 @@ def test_quick_start_writes_plan_to_file_or_stdout(tmp_path, capsys):
 def test_invalid_answer_is_reported_with_key_from_answer_file(tmp_path, capsys):
     answers = answers_file(tmp_path, lan="10.0.0.0/28, gateway 10.9.9.9")
     assert cli.main(["quick-start", answers]) == 2
-    assert "lan: 10.9.9.9 is not a host address in 10.0.0.0/28." in capsys.readouterr().err
+    assert "lan: 10.9.9.9 is not a valid host address in 10.0.0.0/28." in capsys.readouterr().err
 
 
 def test_unwritable_output_path_exits_with_code_2(tmp_path, capsys):
     output = str(tmp_path / "nowhere" / "plan.json")
     assert cli.main(["quick-start", answers_file(tmp_path), "-o", output]) == 2
-    assert "cannot be written" in capsys.readouterr().err
+    assert f"cannot write {tmp_path}/nowhere/plan.json: " in capsys.readouterr().err
 
 
 def test_missing_vm_sizes_are_reported_on_stderr(tmp_path, capsys):
     (tmp_path / "vms.csv").write_text("Name,vCPUs,Memory (GiB)\nWEB01,2,8\nSQL01,8,\n")
     output = str(tmp_path / "plan.json")
     assert cli.main(["quick-start", answers_file(tmp_path, vms="file:vms.csv"), "-o", output]) == 0
-    assert "memory and disk size of SQL01" in capsys.readouterr().err
+    assert "memory and disk size for SQL01" in capsys.readouterr().err

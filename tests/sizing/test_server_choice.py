@@ -146,9 +146,13 @@ def test_servers_too_small_for_largest_vm_are_ruled_out():
     totals = [(each.server, each.nodes, each.total) for each in found.choices]
     assert totals == [(servers[3], 2, 116_626), (servers[2], 3, 162_939)]
     (advice,) = found.choices[0].advice
-    assert advice.startswith("The largest VM spans NUMA nodes, which have 24 cores and 768 GiB")
+    assert advice.startswith(
+        "The largest VM may run more slowly because it spans NUMA nodes. With 2 sockets, each "
+        "NUMA node has 24 cores and 768 GiB"
+    )
     assert [each.why for each in found.others] == [
-        f"Does not fit: the largest VM needs 1,024 GiB, a node has {usable} GiB for VMs"
+        f"Does not fit: the largest VM needs 1,024 GiB of memory, but each node has only {usable} "
+        "GiB available for VMs"
         for usable in ("459.8", "920.6")
     ]
 
@@ -174,7 +178,10 @@ def test_extra_node_is_chosen_when_license_savings_exceed_cost():
     (choice,) = compare_servers(a_cluster(), work, [a_server(16, 256, 1000)], PRICES).choices
 
     assert (choice.nodes, choice.total) == (11, 11 * (1000 + 1176))
-    assert "10 nodes would do, but cost more licences, with more VMs each" in choice.advice
+    assert (
+        "10 nodes would be enough, but licensing would cost more because each node would run "
+        "more VMs"
+    ) in choice.advice
 
 
 def cheapest_by_trying(plan, work, server):
@@ -242,7 +249,9 @@ def test_large_cluster_gets_advice_to_tolerate_two_failures():
         for failures in (1, 2)
     )
 
-    assert one.advice == ("Consider room for two failures, as there are 9 nodes",)
+    assert one.advice == (
+        "With 9 nodes, consider sizing the cluster to tolerate two node failures",
+    )
     assert (two.nodes, two.advice) == (10, ())
 
 
@@ -253,7 +262,9 @@ def test_s2d_requires_datacenter_and_at_most_16_nodes():
 
     many = Workload({(400, 8): 17})
     found = compare_servers(plan, many, [a_server()], PRICES)
-    assert found.others[0].why == ("Does not fit: it takes 17 nodes, and a cluster has 16 at most")
+    assert found.others[0].why == (
+        "Does not fit: 17 nodes would be required, but a cluster supports no more than 16"
+    )
 
 
 def test_drives_of_server_choice_match_generated_plan():
@@ -298,27 +309,29 @@ def test_servers_with_equal_total_cost_are_ranked_by_fewest_nodes_then_fewest_co
         (
             Workload({(400, 4): 1}),
             a_cluster(growth=20),
-            "the largest VM needs 480 GiB with 20% growth, a node has 459.8 GiB for VMs",
+            "the largest VM needs 480 GiB of memory after 20% growth, but each node has only "
+            "459.8 GiB available for VMs",
         ),
         (
             Workload({(4, 65): 1}),
             a_cluster(),
-            "the largest VM has 65 vCPUs, a node has 64 logical processors",
+            "the largest VM has 65 vCPUs, but each node has only 64 logical processors",
         ),
         (
             Workload({(4, 40): 1}),
             a_cluster(ratio=1),
-            "the largest VM needs 40 vCPUs, a node may run 32",
+            "the largest VM needs 40 vCPUs, but each node is limited to 32 vCPUs",
         ),
         (
             Workload({(1, 1): 8001}),
             a_cluster(),
-            "8,001 VMs need 2 clusters, as one runs 8,000 at most. Compare several clusters",
+            "8,001 VMs require 2 clusters because a cluster supports up to 8,000 VMs. Compare "
+            "cluster layouts to split the VMs",
         ),
         (
             Workload({(400, 1): 64}),
             a_cluster(),
-            "it takes 65 nodes, and a cluster has 64 at most",
+            "65 nodes would be required, but a cluster supports no more than 64",
         ),
     ],
     ids=["growth", "logical processors", "vCPUs per core", "too many VMs", "too many nodes"],

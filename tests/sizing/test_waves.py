@@ -66,7 +66,10 @@ def test_only_changed_data_counts_toward_cutover_window_if_disks_are_copied_in_a
     assert not any(wave.remarks for wave in waves)
     (huge,) = plan_waves([group("Archive", 11, 60_000, changes_only=True)], MoveRules())
     assert huge.remarks == (
-        "Copying the changes takes 11 hours, the window has 8: copy them again shortly before",
+        (
+            "Copying the changes will take 11 hours, which exceeds the 8-hour cutover window. "
+            "Synchronize the changes again shortly before the cutover"
+        ),
     )
 
 
@@ -110,9 +113,11 @@ def test_oversized_group_stays_in_one_wave_with_warnings():
     (wave,) = plan_waves([group("cluster", 30, 4000)], RULES)
 
     assert wave.remarks == (
-        "30 VMs that move together, 20 fit a wave",
-        "Copying takes 5.7 hours, the window has 2.5: copy while the VMs run, and then only the "
-        "changes",
+        "30 VMs must be migrated together, which exceeds the limit of 20 per wave",
+        (
+            "Copying the data will take 5.7 hours, which exceeds the 2.5-hour cutover window. "
+            "Copy the data while the VMs are running, and then copy only the changes at cutover"
+        ),
     )
 
 
