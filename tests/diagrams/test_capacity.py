@@ -42,15 +42,15 @@ def kinds(plan):
 def test_capacity_diagram_has_rows_for_zero_one_and_two_nodes_down():
     assert rows(cluster(100, 100, 100)) == [
         ("N", "all nodes up", "200 GiB free", "300 GiB usable"),
-        ("N\u22121", "any node down", "100 GiB free", "200 GiB usable"),
+        ("N\u22121", "any one node down", "100 GiB free", "200 GiB usable"),
         ("N\u22122", "any 2 nodes down", "0 GiB free", "100 GiB usable"),
     ]
 
 
 def test_capacity_rows_assume_largest_nodes_fail_first():
     assert rows(cluster(300, 100, 50))[1:] == [
-        ("N\u22121", "the largest node down", "50 GiB free", "150 GiB usable"),
-        ("N\u22122", "the 2 largest down", "50 GiB short", "50 GiB usable"),
+        ("N\u22121", "largest node down", "50 GiB free", "150 GiB usable"),
+        ("N\u22122", "2 largest nodes down", "50 GiB shortfall", "50 GiB usable"),
     ]
 
 
@@ -85,6 +85,6 @@ def test_capacity_description_lists_needed_usable_and_free_memory():
     description = capacity_diagram(cluster(100, 50, needed=80, growth_percent=25)).description
 
     assert description.replace("\u202f", " ") == (
-        "The VMs need 100 GiB, growth reserve of 25% included. N, all nodes up: 150 GiB usable, "
-        "50 GiB free. N\u22121, the largest node down: 50 GiB usable, 50 GiB short."
+        "The VMs require 100 GiB of memory, including a 25% growth reserve. N, all nodes up: 150 "
+        "GiB usable, 50 GiB free. N\u22121, largest node down: 50 GiB usable, 50 GiB shortfall."
     )

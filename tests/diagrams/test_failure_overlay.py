@@ -54,7 +54,7 @@ def test_failure_diagrams_have_no_overlaps_for_any_component_type(name):
 def test_failed_switch_marks_connected_ports_as_affected():
     assert states("fc-8node-2025", "switch:FC-A-A", "storage") == (
         ["FC-A-A"],
-        [f"Ports of {name}" for name in ("FHV-A01", "FHV-A02", "FHV-A03", "FHV-A04", "ALT-A")],
+        [f"Ports on {name}" for name in ("FHV-A01", "FHV-A02", "FHV-A03", "FHV-A04", "ALT-A")],
     )
 
 
@@ -72,7 +72,7 @@ def test_storage_diagram_counts_paths_left_after_switch_failure():
 def test_failed_node_and_its_ports_are_marked_as_failed():
     grey, amber = states("iscsi-6node-2022", "node:CHV-N02", "ethernet")
 
-    assert (grey, amber) == (["CHV-N02", "Ports of CHV-N02"], [])
+    assert (grey, amber) == (["CHV-N02", "Ports on CHV-N02"], [])
 
 
 def test_failed_array_marks_its_volumes_as_affected():
@@ -98,7 +98,7 @@ def test_failure_diagram_omits_network_category_colors():
     svg = pictures.render_diagram(plan, "ethernet", loss=failure)
 
     assert [colour for colour in ("lan", "cluster", "storage") if f"pic-{colour}" in svg] == []
-    assert "Grey and dashed: failed" in svg
+    assert "Dashed gray: failed" in svg
 
 
 @pytest.mark.parametrize(
@@ -128,9 +128,9 @@ def test_rack_diagram_marks_devices_that_have_only_one_power_feed_after_feed_fai
 
     texts = [label.text for label in diagram.labels]
     assert texts == [
-        *("Rack R1", "SW1", "no unit", "only B"),
+        *("Rack R1", "SW1", "no position", "only B"),
         *("HV02", "U2", "failed", "HV01", "U1", "only B"),
-        "Grey and dashed: failed",
+        "Dashed gray: failed",
     ]
 
 
@@ -145,7 +145,7 @@ def test_rack_diagram_shows_load_on_remaining_power_feed():
         (diagram,) = rack_diagrams(plan, simulate_failure(plan, parse_components(plan, lost)))
         return [label.text for label in diagram.labels if "W" in label.text]
 
-    assert words("feed:A") == ["800 W on feed B alone"]
+    assert words("feed:A") == ["Single-feed load: 800 W on feed B"]
     assert words("node:HV01") == []
 
 

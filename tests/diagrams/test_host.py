@@ -307,11 +307,11 @@ def test_host_diagram_shows_array_ports_reachable_from_each_hba():
     picture = picture_of(plan)
 
     assert texts(picture, "meet") == [
-        ["Storage, Fibre Channel", "SAN01: P1", "with MPIO"],
-        ["Storage, Fibre Channel", "SAN01: P2", "with MPIO"],
+        ["Storage (Fibre Channel)", "SAN01: P1", "with MPIO"],
+        ["Storage (Fibre Channel)", "SAN01: P2", "with MPIO"],
     ]
     assert texts(picture, "legend")[-1] == [
-        "Paths per LUN: SAN01 2. MPIO: Microsoft DSM, policy Round Robin."
+        "Paths per LUN: 2 to SAN01. MPIO: Microsoft DSM, Round Robin policy."
     ]
 
 

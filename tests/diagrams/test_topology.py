@@ -52,8 +52,8 @@ def test_two_fabrics_are_drawn_above_and_below_nodes():
 
 def test_storage_description_groups_identically_cabled_nodes():
     assert storage_diagram(two_fabrics()).description == (
-        "HV01, HV02: FC1 in FC-A, FC2 in FC-B, 4 paths. "
-        "SAN01: 1-A in FC-A, 1-B in FC-B, 2-A in FC-A, 2-B in FC-B."
+        "HV01, HV02: FC1 connected to FC-A, FC2 connected to FC-B, 4 paths. SAN01: 1-A connected "
+        "to FC-A, 1-B connected to FC-B, 2-A connected to FC-A, 2-B connected to FC-B."
     )
 
 

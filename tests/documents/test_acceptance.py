@@ -87,7 +87,10 @@ def test_checklist_includes_jumbo_frame_test_only_for_large_mtu(mtu, count):
 
 def test_checklist_includes_cable_pull_test_only_with_nic_teams():
     plan = a_plan(teams=(NicTeam(name="T"),))
-    line = "Unplug one cable of each team while a ping runs, reconnect it, then unplug the next."
+    line = (
+        "While a continuous ping is running, unplug one cable in each team. Reconnect the cable "
+        "before you unplug the next one."
+    )
 
     assert line in lines(plan)
     assert line not in lines(a_plan())

@@ -24,8 +24,8 @@ def test_failover_tests_cover_each_component_type_but_skip_switch_that_would_sto
         ("nic", "on HV02"),
         ("nic", "on HV02"),
         ("switch", ""),
-        ("controller", "with controller 1 of SAN01"),
-        ("feed", "with B"),
+        ("controller", "with controller 1 on SAN01"),
+        ("feed", "with power feed B"),
         ("witness", ""),
         ("node", "with HV02"),
     ]
@@ -33,24 +33,24 @@ def test_failover_tests_cover_each_component_type_but_skip_switch_that_would_sto
 
 
 def test_storage_cable_test_expects_remaining_paths_and_no_vm_impact():
-    found = failover_test(example("iscsi-6node-2022"), "Unplug the cable of iSCSI-A")
+    found = failover_test(example("iscsi-6node-2022"), "Unplug the cable from iSCSI-A")
 
-    assert found.do == "Unplug the cable of iSCSI-A of CHV-N01 (SW-SAN-A, port 1/1/1)."
-    assert found.also == "with iSCSI-B and on every other node"
+    assert found.do == "Unplug the cable from iSCSI-A on CHV-N01 (SW-SAN-A, port 1/1/1)."
+    assert found.also == "with iSCSI-B, and then on every other node"
     assert found.expect == (
-        "CHV-N01 keeps 2 of 4 paths to PST01.",
+        "CHV-N01 still has 2 of 4 paths to PST01.",
         "All 7 votes remain.",
-        "No VM stops or moves.",
+        "No VMs stop or move.",
     )
 
 
 def test_node_failure_test_lists_votes_and_restarted_vms():
     plan = example("article-3nic-iscsi")
-    found = failover_test(plan, "Unplug all power cables of HV01")
+    found = failover_test(plan, "Unplug all power cables from HV01")
     failure = simulate_failure(plan, parse_components(plan, "node:HV01"))
 
     assert found.expect == (
-        "2 of 3 votes remain, 2 are needed: the cluster keeps running.",
+        "The cluster keeps running with 2 of 3 votes (2 required).",
         "APP02, AV01, DC02, FS01, SQL01 and WEB02 restart on HV02.",
     )
     assert sorted(failure.restarted) == ["APP02", "AV01", "DC02", "FS01", "SQL01", "WEB02"]
@@ -59,7 +59,7 @@ def test_node_failure_test_lists_votes_and_restarted_vms():
 def test_site_link_test_expects_majority_side_to_keep_running():
     found = failover_test(example("fc-8node-2025"), "Disconnect site link A-B")
 
-    assert "The side that gets the majority keeps running" in " ".join(found.expect)
+    assert "The partition that gains the majority of votes keeps running" in " ".join(found.expect)
 
 
 @pytest.mark.parametrize("file", sorted(EXAMPLES.glob("*.json")), ids=lambda file: file.stem)
@@ -76,7 +76,7 @@ def test_failover_test_tells_user_to_set_quorum_witness_when_witness_type_is_not
     plan = example("article-3nic-iscsi")
     plan = replace(plan, quorum=Quorum(witness=Witness(type=None)))
 
-    assert "Set the quorum witness" in " ".join(choose_failover_tests(plan).tests[0].expect)
+    assert "Select a quorum witness" in " ".join(choose_failover_tests(plan).tests[0].expect)
 
 
 def test_empty_plan_has_no_failover_tests():

@@ -10,7 +10,7 @@ from tests.as_built.test_comparison import without_witness
 from tests.designs.windows_2019 import set_with_iscsi
 from tests.support.cluster_reports import report_of
 
-TITLE = "The cluster as built"
+TITLE = "As-built configuration"
 
 
 def chapter(status, result=None):
@@ -38,7 +38,7 @@ def test_as_built_chapter_lists_deviations_and_hardware():
     lead, deviations, hardware, _ = chapter(
         "As built", compare_with_cluster(set_with_iscsi(), read)
     )
-    assert "1 deviation" in lead.text
+    assert "1 difference" in lead.text
     assert "20 May 2026" in lead.text
     assert [row[1].text for row in deviations.rows] == ["The cluster has no quorum witness."]
     nodes = [hardware.rows[row_index][0].text for row_index in sorted(hardware.groups)]

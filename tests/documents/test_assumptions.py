@@ -57,9 +57,9 @@ def rows_of(plan):
 def test_build_plan_with_assumed_values_is_labeled_proposal_and_lists_values_to_confirm(derived):
     html = html_of(derived)
 
-    assert document_of(derived).kind == "Proposal"
-    assert html.index('id="section-2"') < html.index("For Fabrikam to confirm")
-    assert html.index("For Fabrikam to confirm") < html.index('id="section-3"')
+    assert document_of(derived).kind == "Build plan (proposal stage)"
+    assert html.index('id="section-2"') < html.index("To be confirmed by Fabrikam")
+    assert html.index("To be confirmed by Fabrikam") < html.index('id="section-3"')
     assert "Full speed" not in html
 
 
@@ -70,7 +70,7 @@ def test_verdict_at_proposal_stage_ignores_open_questions_that_only_matter_later
 
     assert (cover.title, cover.text) == (
         "Supported",
-        "Subject to certification of all hardware in the Windows Server Catalog.",
+        "Vendor support requires all hardware to be certified in the Windows Server Catalog.",
     )
 
 
@@ -96,7 +96,7 @@ def test_cover_at_proposal_stage_says_open_questions_can_wait_until_order_is_pla
     cover = document_of(replace(plan, nodes=nodes, assumed=(MEMORY,))).cover
 
     assert cover.verdict == "supported"
-    assert "can wait until the order" in cover.text
+    assert "can wait until the hardware is ordered" in cover.text
 
 
 def test_build_plan_is_no_longer_labeled_proposal_after_assumed_values_are_confirmed(derived):
@@ -114,7 +114,7 @@ def test_assumption_shared_by_nodes_is_one_row_with_name_range():
     found = rows_of(a_plan(*nodes, client=Client(name="Contoso"), assumed=(MEMORY,)))
 
     row = ("Nodes\nHV01 to HV16", "Memory: 384\u202fGiB", "The smallest that fits", "")
-    assert found == {"To confirm with the hardware order": [row]}
+    assert found == {"To confirm when ordering hardware": [row]}
 
 
 def test_differing_assumed_values_are_listed_with_object_names():
@@ -122,7 +122,7 @@ def test_differing_assumed_values_are_listed_with_object_names():
 
     found = rows_of(a_plan(networks=networks, assumed=(VLAN,)))
 
-    ((_, values, *_),) = found["For the client to confirm"]
+    ((_, values, *_),) = found["To be confirmed by the client"]
     assert values == "VLAN: 0 (LAN); 13 (SAN)"
 
 
@@ -141,7 +141,7 @@ def test_assumed_ip_addresses_are_shown_as_ranges_per_network():
 
     ((where, values, *_),) = rows_of(a_plan(*nodes, assumed=(address,))).popitem()[1]
 
-    assert where == "Host IP addresses of nodes\nHV1 to HV9: LAN, SAN"
+    assert where == "Host IP addresses on nodes\nHV1 to HV9: LAN, SAN"
     assert values == "IP address: 10.0.0.1 to 10.0.0.9 (LAN); 10.0.1.1 to 10.0.1.9 (SAN)"
 
 
@@ -151,9 +151,9 @@ def test_confirmed_values_are_excluded_from_assumption_table():
     speed = Assumption(field="nodes/*/nics/*/speed_gbps", sort="order")
     plan = confirm(a_plan(node, other, assumed=(speed,)), ["nodes/HV01/nics/NIC2/speed_gbps"])
 
-    ((where, *_),) = rows_of(plan)["To confirm with the hardware order"]
+    ((where, *_),) = rows_of(plan)["To confirm when ordering hardware"]
 
-    assert where == "NICs of nodes\nHV01, HV02: 3 places"
+    assert where == "NICs on nodes\nHV01, HV02: 3 items"
 
 
 def test_assumption_table_lists_values_when_entire_node_list_or_host_section_is_assumed():

@@ -56,10 +56,10 @@ def test_build_plan_pdf_is_compact_and_mentions_unset_values_only_on_open_points
 
     assert len(texts) <= (25 if nodes <= 2 else 30)
     assert min(filled(drawn(name))) > MIN_FILLED
-    assert starts["The plan on a page"] == 1
+    assert starts["Design summary"] == 1
     assert "Contents" in texts[1] + texts[2][:100]  # follows the one-page summary
-    assert ["Handover" in each for each in texts if "Place and date" in each] == [True]
-    open_page = starts.get("Open points")
+    assert ["Handover" in each for each in texts if "Date Signature" in each] == [True]
+    open_page = starts.get("Open items")
     for phrase in ("not set", "not decided", "does not apply"):
         found = [page_index for page_index, text in enumerate(texts) if phrase in text.lower()]
         assert found in ([], [open_page]), phrase
@@ -75,7 +75,7 @@ def test_sixteen_node_build_plan_has_at_most_45_pages():
 def test_build_plan_for_empty_plan_has_no_empty_sections():
     document = build_plan(a_plan(), check(a_plan()), INFO)
 
-    assert [each.title for each in document.sections][:2] == ["The plan on a page", "Open points"]
+    assert [each.title for each in document.sections][:2] == ["Design summary", "Open items"]
     assert all(section.body for section in document.sections)
     assert "not set" not in html_of(a_plan()).lower()
 
@@ -99,8 +99,8 @@ def test_omitted_chapters_are_listed_in_document_control():
         each for each in all_titles if each not in ("Storage", "Build steps")
     ]
     beside = Html(document_html(control)).text
-    assert "Left out of this document Storage; Build steps." in " ".join(beside.split())
-    assert "Left out of" not in html_of(plan)
+    assert "Omitted chapters Storage; Build steps." in " ".join(beside.split())
+    assert "Omitted chapters" not in html_of(plan)
 
 
 def chapter_texts(plan, *left_out):
@@ -134,12 +134,12 @@ def test_ip_addresses_move_to_nodes_chapter_when_build_steps_chapter_is_omitted(
 
 def test_mandatory_chapters_cannot_be_omitted():
     assert titles_without(
-        example("article-fc"), *CHAPTERS, "overview", "Operation and handover"
+        example("article-fc"), *CHAPTERS, "overview", "Operations and handover"
     ) == [
-        "The plan on a page",
-        "What is open, and what others have ready",
+        "Design summary",
+        "Open items and prerequisites",
         "Acceptance tests",
-        "Operation and handover",
+        "Operations and handover",
     ]
 
 
@@ -147,7 +147,7 @@ def test_chapter_that_does_not_apply_to_plan_is_not_listed_as_omitted():
     plan = a_plan()
     assert CHAPTERS["failures"] not in titles_without(plan)
 
-    assert "Left out of" not in html_of(plan, replace(INFO, left_out=("failures",)))
+    assert "Omitted chapters" not in html_of(plan, replace(INFO, left_out=("failures",)))
 
 
 def words_of(plan):
@@ -177,7 +177,8 @@ def test_cover_warns_when_windows_support_has_ended():
     text = build_plan(plan, check(plan), INFO).cover.text
 
     assert text == (
-        "Can be built as planned, but Microsoft support of Windows Server 2012 has ended."
+        "The cluster can be built as planned, but Microsoft support for Windows Server 2012 has "
+        "ended."
     )
 
 
@@ -185,7 +186,7 @@ def test_cover_warns_when_windows_support_has_ended():
 def test_rack_failure_is_reported_unknown_if_node_has_no_rack():
     plan = example("iscsi-6node-2022")
     first, *others = plan.nodes
-    notice = "Not known: the loss of a rack"
+    notice = "The impact of a rack failure is unknown"
 
     assert notice not in words_of(plan)
     assert notice in words_of(replace(plan, nodes=(replace(first, rack=None), *others)))
@@ -201,8 +202,8 @@ def test_prerequisites_exclude_items_created_by_build_steps():
     built = [step.title for phase in steps(plan) for step in phase.steps]
 
     assert "Prestage the CNO" in built
-    assert not any("Prestaged" in need.what for need in ready["directory"])
-    assert {"Check VLANs and switch ports", "Check hosts and LUNs"} <= {*built}
+    assert not any("prestaged" in need.what.lower() for need in ready["directory"])
+    assert {"Verify the VLANs and switch ports", "Verify the host entries and LUNs"} <= {*built}
     assert not any("delivered" in need.what for need in ready["client"])
     assert any("delivered" in need.what for need in ready["order"])
 
@@ -216,7 +217,7 @@ def test_build_plan_uses_correct_plurals_and_no_dangling_phrases():
     assert "1 days" not in found
     assert "card 1 or Card 2" not in found
     assert "in rack for" not in found
-    assert "update level RTM" not in words_of(example("shared-sas-2012"))
+    assert "update level: RTM" not in words_of(example("shared-sas-2012"))
 
 
 @pytest.mark.slow
@@ -291,7 +292,7 @@ def test_simplified_table_drops_empty_columns_and_moves_constant_columns_to_note
         ("Ready", 33),
     ]
     assert [[cell.text for cell in row] for row in found.rows] == [["A", "1", ""], ["B", DASH, ""]]
-    assert found.note == "The same for all: Same: 25 GB."
+    assert found.note == "Common to all rows: Same: 25 GB."
 
 
 @pytest.mark.parametrize(
@@ -309,7 +310,10 @@ def test_per_node_checkbox_column_headers_drop_common_prefix_of_node_names(names
 def test_long_node_names_become_numbered_checkbox_headers():
     found = boxes(a_plan(a_node("BERLIN01"), a_node("HAMBURG01")))
 
-    assert (found.headers, found.legend) == (("1", "2"), "The boxes: 1 BERLIN01, 2 HAMBURG01.")
+    assert (found.headers, found.legend) == (
+        ("1", "2"),
+        "The numbered checkbox columns correspond to these nodes: 1 = BERLIN01, 2 = HAMBURG01.",
+    )
     assert boxes(a_plan(*(a_node(f"HV{index}") for index in range(9)))).headers == ("Done",)
 
 
@@ -322,26 +326,26 @@ def test_failure_test_skipped_as_unsafe_is_also_left_out_of_generic_acceptance_t
     """In the lab example, losing the only switch or the only power feed stops the cluster."""
     lab, draft = plain_text("article-2nic-lab"), plain_text("half-done-2019")
 
-    assert "Not tested, because the cluster would stop: LAB-SW, controller single of" in lab
-    assert "Not tested before the open points are answered: NIC1 of HV01, SW1, HV01" in draft
-    for said in ("Switch off one switch", "Fail over one array", "Unplug one power feed"):
+    assert "Tests omitted because they would cause an outage: LAB-SW, controller single on" in lab
+    assert "Tests deferred until open items are resolved: NIC1 on HV01, SW1, HV01" in draft
+    for said in ("Power off each switch", "Fail over one array", "unplug each of the two power"):
         assert said not in lab
-    assert "Cut the power of each node" not in draft
-    assert "Unplug one power feed of every node" in plain_text("iscsi-2node-2025")
+    assert "Disconnect power from each node" not in draft
+    assert "On every node, unplug each of the two power feeds" in plain_text("iscsi-2node-2025")
 
 
 @pytest.mark.slow
 def test_build_plan_lists_unset_values_that_prevent_a_failure_test():
     found = plain_text("two-sites-2019")
 
-    assert "Not tested before the open points are answered: power feed A" in found
+    assert "Tests deferred until open items are resolved: power feed A" in found
     assert "power feeds (DX-East, DX-West; East-FC-A, East-FC-B," in found
 
 
 @pytest.mark.slow
 def test_build_plan_avoids_doubled_words_and_keeps_capitalization():
     cards = Html(html_of(quick_start(ANSWERS | {"storage": "FC, 40 TB"}))).text
-    assert "Card 1, Card 2, HBA card 1 or HBA card 2 of any node" in cards
+    assert "Card 1, Card 2, HBA card 1 or HBA card 2 on any node" in cards
     assert "card Card" not in cards
     assert "card HBA card" not in cards
 
@@ -359,6 +363,6 @@ def test_open_points_chapter_is_merged_into_prerequisites_chapter_when_it_is_sho
         for name in ("two-sites-2019", "half-done-2019", "iscsi-2node-2025")
     }
 
-    assert "What is open, and what others have ready" in titles["two-sites-2019"]
-    assert titles["half-done-2019"][1:3] == ["Open points", "What others have ready"]
-    assert titles["iscsi-2node-2025"][1] == "What others have ready"
+    assert "Open items and prerequisites" in titles["two-sites-2019"]
+    assert titles["half-done-2019"][1:3] == ["Open items", "Prerequisites"]
+    assert titles["iscsi-2node-2025"][1] == "Prerequisites"

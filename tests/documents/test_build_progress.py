@@ -84,7 +84,7 @@ def test_build_record_lists_failed_attempts_and_shows_nodes_with_same_result_in_
     later = "2026-12-22T09:00:00"
 
     _, table = section(
-        "Record of the build",
+        "Build log",
         failed,
         attempt(ON_NODES, timestamp="2026-12-21T08:20:00"),
         attempt(ON_NODES, SECOND, timestamp="2026-12-21T08:30:00", message="Renamed 4 adapters"),
@@ -99,7 +99,7 @@ def test_build_record_lists_failed_attempts_and_shows_nodes_with_same_result_in_
 
 
 def test_plan_without_attempts_has_no_build_record():
-    assert section("Record of the build") is None
+    assert section("Build log") is None
 
 
 def test_document_info_with_attempts_survives_json_round_trip():

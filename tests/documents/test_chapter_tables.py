@@ -100,7 +100,7 @@ def test_open_questions_are_grouped_by_field_and_list_affected_rules():
     waiting = {rule for question in questions for rule in question.rules}
     assert waiting == {f.rule.id for f in report.at("unknown") if f.accepted is None}
     where = {question.field: question.where for question in questions}
-    assert where["Edition"] == "Platform"
+    assert where["Edition"] == "Entire plan"
     assert "" not in where.values()
 
 
@@ -116,7 +116,7 @@ def test_open_question_lists_all_affected_hardware():
 
     (question,) = findings.open_questions(report)
 
-    assert (question.field, question.where) == ("NIC: Certification", "8 NICs of HV01, HV02")
+    assert (question.field, question.where) == ("NIC: Certification", "8 NICs on HV01, HV02")
 
 
 def test_memory_table_totals_show_usable_remaining_needed_and_free():
@@ -129,9 +129,9 @@ def test_memory_table_totals_show_usable_remaining_needed_and_free():
         row[0]: row[1] for row_index, row in enumerate(rows) if row_index in memory.sum.totals
     }
     assert totals == {
-        "Usable memory of all nodes": "128\u202fGiB",
+        "Total usable memory": "128\u202fGiB",
         "Remaining with 1 node down": "64\u202fGiB",
-        "Needed": "52.8\u202fGiB",
+        "Required": "52.8\u202fGiB",
         "Free": "11.2\u202fGiB",
     }
 
@@ -139,13 +139,13 @@ def test_memory_table_totals_show_usable_remaining_needed_and_free():
 def test_incomplete_memory_calculation_lists_missing_values():
     memory = memory_of(a_plan(a_node(), vms=(a_vm(memory_gib=4),)))
 
-    assert memory.undecided == ("Memory of HV01",)
+    assert memory.undecided == ("Memory for HV01",)
 
 
 def test_memory_table_subtracts_0_gib_when_failed_node_had_no_usable_memory():
     rows = texts(memory_of(example("broken-everything")).sum)
 
-    assert ("minus HV-PRODUCTION-BERLIN-01, down", "0\u202fGiB") in rows
+    assert ("Minus failed node HV-PRODUCTION-BERLIN-01", "0\u202fGiB") in rows
 
 
 def test_unset_numeric_cell_keeps_number_alignment():
@@ -164,8 +164,8 @@ def test_vote_table_lists_nodes_witness_and_totals():
         ("HV02", "1"),
         ("Quorum witness", "1"),
         ("Total votes", "3"),
-        ("Votes needed", "2"),
-        ("Votes that may be lost at the same time", "1"),
+        ("Votes required for quorum", "2"),
+        ("Simultaneous vote losses tolerated", "1"),
     ]
 
 
@@ -195,7 +195,7 @@ def test_grouped_memory_rows_add_up_to_total():
     rows = texts(memory_of(plan).sum)
 
     assert rows[0][0].startswith("HV01 to HV17: ")
-    assert rows[0][0].endswith(", 17 times")
+    assert rows[0][0].endswith("(17 nodes)")
     figures = [float(row[1].split("\u202f")[0].replace(",", "")) for row in rows[:3]]
-    assert rows[2][0] == "Usable memory of all nodes"
+    assert rows[2][0] == "Total usable memory"
     assert figures[2] == pytest.approx(figures[0] + figures[1])

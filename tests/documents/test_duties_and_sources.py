@@ -39,13 +39,16 @@ def test_operational_duties_cite_documented_facts_that_apply_to_plans_windows_ve
     [
         (
             "2012",
-            "This version has no rolling upgrade: build a new cluster beside this one.",
+            (
+                "This Windows Server version does not support rolling upgrades. Build a new "
+                "cluster alongside the existing cluster."
+            ),
         ),
         (
             "2012r2",
             (
-                "Upgrade one version at a time, with capacity for one node to be away, and "
-                "finish within four weeks."
+                "Upgrade one version at a time, make sure that there is enough capacity to run "
+                "with one node down, and complete the upgrade within four weeks."
             ),
         ),
     ],
@@ -53,7 +56,7 @@ def test_operational_duties_cite_documented_facts_that_apply_to_plans_windows_ve
 def test_upgrade_advice_depends_on_rolling_upgrade_support(version, expected):
     rows = {row[0]: row[1] for row in texts(operation.duties(a_plan(windows_server=version)))}
 
-    assert rows["Newer Windows Server version"] == expected
+    assert rows["Upgrading Windows Server"] == expected
 
 
 def test_revalidation_table_has_caveat_note_only_for_versions_before_windows_server_2012():
@@ -61,7 +64,9 @@ def test_revalidation_table_has_caveat_note_only_for_versions_before_windows_ser
         operation.validation_duties(a_plan(windows_server=each)) for each in ("2008r2", "2012")
     )
 
-    assert old.note.startswith("Microsoft documents this from Windows Server 2012;")
+    assert old.note.startswith(
+        "Microsoft documents these requirements for Windows Server 2012 or later."
+    )
     assert new.note == ""
     assert texts(new)[0][0] == "Server replaced or node added"
 

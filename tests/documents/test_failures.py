@@ -15,7 +15,7 @@ def test_restart_table_shows_target_node_for_each_vm():
     worst, each = restart_blocks(cluster(a_vm("WEB", count=6, memory_gib=8, vcpus=2)))
 
     assert texts(worst)[:2] == [
-        ("No node", "none", "all VMs fit", "memory"),
+        ("None", "none", "all VMs fit", "memory"),
         ("1 node", "HV01", "all VMs fit", "memory"),
     ]
     assert texts(each)[0] == ("HV01", "HV02: WEB-1; HV03: WEB-4", "none")
@@ -24,7 +24,7 @@ def test_restart_table_shows_target_node_for_each_vm():
 def test_restart_table_lists_vms_that_fit_on_no_node():
     worst, _ = restart_blocks(cluster(a_vm("WEB", count=12, memory_gib=15, vcpus=2)))
 
-    assert texts(worst)[1][2].startswith("no node for 4 VMs: WEB-")
+    assert texts(worst)[1][2].startswith("no node is available for 4 VMs: WEB-")
 
 
 def test_restart_section_stays_short_for_64_node_cluster():
@@ -35,5 +35,7 @@ def test_restart_section_stays_short_for_64_node_cluster():
 
 def test_restart_section_lists_missing_values_if_plan_is_incomplete():
     assert restart_blocks(cluster(a_vm("WEB"))) == (
-        Text("VM placement is incomplete. Not set: Memory of WEB."),
+        Text(
+            "VM placement is incomplete because the following values are not set: Memory for WEB."
+        ),
     )

@@ -26,5 +26,5 @@ def test_predicted_validation_results_say_which_tests_will_warn_once_cluster_is_
     _, told, _ = forecast_blocks(plan, check(plan))
 
     (row,) = (row for row in told.rows if row[0].text == "Validate Quorum Configuration")
-    assert row[1].text == "on the finished cluster will warn"
-    assert row[2].text.startswith("Quorum: 4 nodes have no witness")
+    assert row[1].text == "will warn (after the cluster is built)"
+    assert row[2].text.startswith("Quorum: The 4-node cluster has no quorum witness")

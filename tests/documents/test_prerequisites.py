@@ -63,7 +63,9 @@ def test_rack_space_prerequisite_counts_rack_units_shared_by_blades_only_once():
 
     room = asked(a_plan(*blades, a_node("HV04", rack="R1", height_units=1)), "facilities")
 
-    assert room["Rack space in rack R1 for HV00 to HV02, HV04"].values == ("5 rack units in total",)
+    assert room["Rack space is available in rack R1 for HV00 to HV02 and HV04"].values == (
+        "5 rack units in total",
+    )
 
 
 def test_prerequisites_count_direct_cables_once_and_list_bmc_ports():
@@ -78,8 +80,10 @@ def test_prerequisites_count_direct_cables_once_and_list_bmc_ports():
     ]
     plan = a_plan(*nodes, switches=(a_switch("SW-M"),))
 
-    cables = asked(plan, "facilities")["Cables, tested and labelled at both ends"]
-    ports = asked(plan, "network")["A switch port and IP address for the BMC of each node"]
+    cables = asked(plan, "facilities")["Cables are tested and labeled at both ends"]
+    ports = asked(plan, "network")[
+        "A switch port and an IP address are assigned to each node's BMC"
+    ]
 
     assert cables.values == ("1 \u00d7 network, 25\u202fGbit/s", "2 \u00d7 BMC")
     assert "SW-M: ports 7, 8" in ports.values
@@ -111,26 +115,36 @@ def test_no_responsible_party_is_given_the_same_prerequisite_twice():
 def test_vlan_prerequisites_list_ports_of_each_switch():
     needs = asked(example("iscsi-6node-2022"), "network")
 
-    vlans = "VLAN 110 for Management, VLAN 111 for Cluster, VLAN 112 for Live Migration"
-    assert needs[f"{vlans}, VLAN 210 for VM-Server, VLAN 220 for VM-DMZ, tagged"].values == (
+    vlans = (
+        "VLAN 110 (Management), VLAN 111 (Cluster), VLAN 112 (Live Migration), "
+        "VLAN 210 (VM-Server) and VLAN 220 (VM-DMZ)"
+    )
+    assert needs[f"{vlans} are tagged on their switch ports"].values == (
         "SW-LAN-A: ports 1/1/1 to 1/1/6",
         "SW-LAN-B: ports 1/1/1 to 1/1/6",
     )
-    assert needs["VLAN 121 for iSCSI-A, as the only VLAN of these ports"].values == (
-        "SW-SAN-A: ports 1/1/1 to 1/1/6, PST01 A-P0, PST01 B-P0",
-    )
+    assert needs[
+        "VLAN 121 (iSCSI-A) is configured as the only VLAN on its switch ports"
+    ].values == ("SW-SAN-A: ports 1/1/1 to 1/1/6, PST01 A-P0, PST01 B-P0",)
 
 
 @pytest.mark.parametrize(
     ("name", "vlans"),
     [
-        ("article-3nic-iscsi", ["LAN, tagged", "Heartbeat, {alone}", "iSCSI, {alone}"]),
+        (
+            "article-3nic-iscsi",
+            [
+                "(LAN) is tagged on its switch ports",
+                "(Heartbeat) is {alone} on its switch ports",
+                "(iSCSI) is {alone} on its switch ports",
+            ],
+        ),
         (
             "s2d-4node-2022",
             [
-                "Management, VLAN 610 for VM-Server, tagged",
-                "Storage-1, tagged",
-                "Storage-2, tagged",
+                "(Management) and VLAN 610 (VM-Server) are tagged on their switch ports",
+                "(Storage-1) is tagged on its switch ports",
+                "(Storage-2) is tagged on its switch ports",
             ],
         ),
     ],
@@ -139,8 +153,8 @@ def test_prerequisites_request_tagged_switch_ports_for_vlans_that_nodes_tag(name
     """Virtual switches and RoCE NICs add VLAN tags even when they carry only one network."""
     needs = asked(example(name), "network")
 
-    found = [what.partition(" for ")[2] for what in needs if what.startswith("VLAN ")]
-    assert found == [each.format(alone="as the only VLAN of these ports") for each in vlans]
+    found = [what.split(" ", 2)[2] for what in needs if what.startswith("VLAN ")]
+    assert found == [each.format(alone="configured as the only VLAN") for each in vlans]
 
 
 def test_vlan_tagged_only_by_vms_is_requested_as_tagged():
@@ -148,16 +162,18 @@ def test_vlan_tagged_only_by_vms_is_requested_as_tagged():
     plan = a_plan(networks=(a_network("LAN", "vm", vlan=5),), vms=(a_vm(nics=(nic,)),))
     other = dataclasses.replace(plan, networks=(a_network("LAN", "vm", vlan=6),))
 
-    assert "VLAN 5 for LAN, tagged" in asked(plan, "network")
-    assert "VLAN 6 for LAN, as the only VLAN of these ports" in asked(other, "network")
+    assert "VLAN 5 (LAN) is tagged on its switch ports" in asked(plan, "network")
+    assert "VLAN 6 (LAN) is configured as the only VLAN on its switch ports" in asked(
+        other, "network"
+    )
 
 
 @pytest.mark.parametrize(
     ("vlan", "expected"),
     [
-        (None, "VLAN for LAN, as the only VLAN of these ports"),
-        (0, "No VLAN for LAN, untagged"),
-        (1, "VLAN 1 for LAN, as the only VLAN of these ports"),
+        (None, "The LAN VLAN is configured as the only VLAN on its switch ports"),
+        (0, "The LAN network is untagged on its switch ports"),
+        (1, "VLAN 1 (LAN) is configured as the only VLAN on its switch ports"),
     ],
 )
 def test_vlan_prerequisite_handles_unset_and_untagged_vlans(vlan, expected):
@@ -187,7 +203,7 @@ def test_vm_vlan_is_requested_only_on_uplinks_of_its_virtual_switch():
     )
 
     (need,) = [n for n in prerequisites(plan)["network"] if n.what.startswith("VLAN 30")]
-    assert need.values[-1] == "SW1: ports 2"
+    assert need.values[-1] == "SW1: port 2"
 
 
 @pytest.mark.parametrize(("port", "expected"), [(None, "SAN01 P1"), ("48", "48")])
@@ -200,7 +216,7 @@ def test_vlan_prerequisite_lists_switch_ports_of_storage_array(port, expected):
     )
 
     (need,) = [n for n in prerequisites(plan)["network"] if n.what.startswith("VLAN 30")]
-    assert need.values[-1] == f"SW1: ports {expected}"
+    assert need.values[-1] == f"SW1: port {expected}"
 
 
 @pytest.mark.parametrize(("mtu", "count"), [(1500, 0), (1501, 1)])
@@ -215,10 +231,10 @@ def test_jumbo_frames_are_requested_only_above_mtu_1500(mtu, count):
 @pytest.mark.parametrize(
     ("mode", "expected"),
     [
-        ("lacp", "One LACP port channel per node, for team T"),
-        ("static", "One static port channel per node, for team T"),
-        ("switch_independent", "No port channel on the ports of team T"),
-        (None, "No port channel on the ports of team T"),
+        ("lacp", "One LACP port channel per node is configured for team T"),
+        ("static", "One static port channel per node is configured for team T"),
+        ("switch_independent", "The switch ports for team T are not part of a port channel"),
+        (None, "The switch ports for team T are not part of a port channel"),
     ],
 )
 def test_port_channel_prerequisite_depends_on_teaming_mode(mode, expected):
@@ -231,16 +247,19 @@ def test_prerequisites_request_reservation_of_cluster_ip_address():
     addresses = (ClusterAddress(network="LAN", address="10.0.0.20"),)
     plan = a_plan(cluster=Cluster(name="CL", addresses=addresses), networks=(a_network(),))
 
-    need = asked(plan, "network")["IP addresses reserved, not in use, and outside every DHCP range"]
+    need = asked(plan, "network")[
+        "The planned IP addresses are reserved, unused and outside all DHCP ranges"
+    ]
 
-    assert need.values == ("cluster 10.0.0.20 on LAN",)
+    assert need.values == ("cluster on LAN: 10.0.0.20",)
 
 
 @pytest.mark.parametrize(("nodes", "count"), [(1, 0), (2, 1)])
 def test_inter_node_firewall_ports_are_requested_only_for_multiple_nodes(nodes, count):
     plan = a_plan(*(a_node(f"HV{index}") for index in range(nodes)))
 
-    found = [n for n in asked(plan, "network") if n == "These ports open between the nodes"]
+    what = "The following ports are open between the nodes"
+    found = [n for n in asked(plan, "network") if n == what]
 
     assert len(found) == count
 
@@ -252,8 +271,8 @@ def test_cloud_witness_and_cau_add_firewall_prerequisites():
     )
 
     assert list(asked(plan, "network")) == [
-        "TCP 443 open from every node to the storage account of the witness",
-        "Remote management and remote shutdown allowed on every node",
+        "TCP 443 is allowed from every node to the cloud witness storage account",
+        "Remote management and remote shutdown are allowed on every node",
     ]
 
 
@@ -261,15 +280,15 @@ def test_iscsi_prerequisites_list_target_initiators_and_luns():
     needs = asked(example("article-3nic-iscsi"), "storage")
 
     assert list(needs) == [
-        "The iSCSI target of SAN01 and its portals",
-        "Every node registered as a host on SAN01, by its IQN",
-        "Witness on SAN01",
-        "CSV01 on SAN01",
-        "Validation on SAN01",
+        "The iSCSI target and portals are configured on SAN01",
+        "Every node is registered by its IQN as a host on SAN01",
+        "A LUN is provisioned on SAN01 for Witness",
+        "A LUN is provisioned on SAN01 for CSV01",
+        "A LUN is provisioned on SAN01 for Validation",
         "SAN01 supports enough SCSI-3 persistent reservations",
-        "The vendor's DSM, in the same version for all nodes",
+        "The same version of the vendor's DSM is available for all nodes",
     ]
-    registered = needs["Every node registered as a host on SAN01, by its IQN"]
+    registered = needs["Every node is registered by its IQN as a host on SAN01"]
     assert registered.values == (
         "HV01: iqn.1991-05.com.microsoft:hv01.contoso.com",
         "HV02: iqn.1991-05.com.microsoft:hv02.contoso.com",
@@ -284,23 +303,27 @@ def test_prerequisites_request_accounts_that_can_create_fibre_channel_zones_and_
     fabrics, share = example("fc-8node-2025"), storage(a_plan(a_node("HV1")), type="smb")
 
     zones = asked(fabrics, "storage")[
-        "An account for the Fibre Channel switches that may create zones"
+        "An account is available that can create zones on the Fibre Channel switches"
     ]
     assert zones.values == ("FC-A-A, FC-A-B, FC-B-A, FC-B-B",)
-    assert "Space on the file server, and an account that may create shares there" in asked(
-        share, "storage"
+    assert (
+        "Space is available on the file server, along with an account that can create shares"
+        in asked(share, "storage")
     )
-    witness = "A file server outside this cluster, and an account that may create the witness share"
+    witness = (
+        "A file server outside this cluster is available, along with an account that can create "
+        "the witness share"
+    )
     assert asked(fabrics, "directory")[witness].values == (
         "\\\\fsw01.fabrikam.com\\FHV-CL01",
-        "Windows Server, or a NAS with SMB 2 or later and Kerberos",
+        "use Windows Server or a NAS that supports Kerberos and SMB 2 or later",
     )
 
 
 def test_fibre_channel_prerequisites_request_vendor_and_product_id():
     needs = asked(example("article-fc"), "storage")
 
-    assert "Vendor and product ID that the array reports for its LUNs" in needs
+    assert "The vendor ID and product ID that the array reports for its LUNs are known" in needs
 
 
 def test_direct_attached_fibre_channel_has_no_zoning_prerequisite():
@@ -312,7 +335,7 @@ def test_direct_attached_fibre_channel_has_no_zoning_prerequisite():
 def test_virtual_fibre_channel_adds_npiv_prerequisite():
     node = a_node(hbas=(an_hba(wwpn="50:01:43:80:00:00:00:02", switch="FC1"),))
     plan = storage(a_plan(node), type="fibre_channel")
-    what = "N_Port ID Virtualization (NPIV) on switch and array ports"
+    what = "N_Port ID Virtualization (NPIV) is enabled on the switch and array ports"
 
     assert what not in asked(plan, "storage")
     virtual = dataclasses.replace(plan, vms=(Vm(name="V", virtual_fibre_channel=True),))
@@ -323,8 +346,8 @@ def test_s2d_prerequisites_are_only_empty_drives_and_pass_through_mode():
     needs = asked(example("s2d-4node-2022"), "storage")
 
     assert list(needs) == [
-        "All local drives empty, without old partitions",
-        "Controllers in pass-through mode, without RAID on the pool drives",
+        "All local drives are empty and have no existing partitions",
+        "The storage controllers are in pass-through mode, with no RAID on the pool drives",
     ]
 
 
@@ -345,9 +368,9 @@ def test_spare_lun_is_requested_only_if_plan_has_no_unused_lun(used, count):
 @pytest.mark.parametrize(
     ("prestaged", "expected"),
     [
-        (True, "Permission to create the CNO"),
-        (False, "Permission to create the CNO"),
-        (None, "Permission to create the CNO"),
+        (True, "Permission to create the CNO has been granted"),
+        (False, "Permission to create the CNO has been granted"),
+        (None, "Permission to create the CNO has been granted"),
     ],
 )
 def test_cno_permission_is_requested_regardless_of_prestaging(prestaged, expected):
@@ -362,14 +385,18 @@ def test_workgroup_cluster_has_no_directory_account_prerequisites():
         plan, directory=dataclasses.replace(plan.directory, mode="workgroup")
     )
 
-    assert [what for what in asked(plan, "directory") if "account" in what] == []
+    assert [what for what in asked(plan, "directory") if "account" in what] == [
+        "A local administrator account with the same name and password exists on every node"
+    ]
 
 
 @pytest.mark.parametrize(("version", "count"), [("2016", 1), ("2019", 0)])
 def test_ntlm_prerequisite_applies_to_2016_but_not_2019(version, count):
     plan = a_plan(windows_server=version)
 
-    found = [w for w in asked(plan, "directory") if w == "No policy restricts NTLM on the nodes"]
+    found = [
+        w for w in asked(plan, "directory") if w == "Policies must not restrict NTLM on the nodes"
+    ]
 
     assert len(found) == count
 
@@ -379,7 +406,7 @@ def test_dns_prerequisite_mentions_node_management_addresses():
         n for n in prerequisites(example("article-fc"))["directory"] if n.facts == ("AD-21",)
     )
 
-    assert need.values[0] == "each node with its management address"
+    assert need.values[0] == "one record for each node's management IP address"
 
 
 def test_facilities_prerequisites_list_space_and_power_per_rack():
@@ -397,12 +424,14 @@ def test_facilities_prerequisites_list_space_and_power_per_rack():
 
     needs = asked(a_plan(*nodes), "facilities")
 
-    assert needs["Rack space in rack R1 for HV1, HV2"].values == ("4 rack units in total",)
-    assert needs["Power and cooling in rack R1"].values == (
-        "800\u202fW in total; each feed can carry it alone",
-        "A, B: HV1, HV2",
+    assert needs["Rack space is available in rack R1 for HV1 and HV2"].values == (
+        "4 rack units in total",
     )
-    assert "Rack space in rack R2 for HV3" in needs
+    assert needs["Power and cooling are available in rack R1"].values == (
+        "800\u202fW in total, which each feed must be able to supply on its own",
+        "feeds A and B: HV1, HV2",
+    )
+    assert "Rack space is available in rack R2 for HV3" in needs
 
 
 def test_switch_counts_toward_rack_totals_if_height_and_power_are_set():
@@ -411,17 +440,23 @@ def test_switch_counts_toward_rack_totals_if_height_and_power_are_set():
 
     needs = asked(a_plan(node, switches=(known, a_switch("SW2", rack="R1"))), "facilities")
 
-    assert needs["Rack space in rack R1 for HV1, SW1"].values == ("3 rack units in total",)
-    assert needs["Power and cooling in rack R1"].values[0].startswith("490\u202fW in total")
+    assert needs["Rack space is available in rack R1 for HV1 and SW1"].values == (
+        "3 rack units in total",
+    )
+    assert (
+        needs["Power and cooling are available in rack R1"]
+        .values[0]
+        .startswith("490\u202fW in total")
+    )
 
 
 @pytest.mark.parametrize(
     ("version", "sockets", "cores", "expected"),
     [
-        ("2022", 1, 4, "1 pack for 16 cores"),
-        ("2022", 2, 6, "1 pack for 16 cores"),
-        ("2022", 2, 9, "2 packs for 16 cores"),
-        ("2012r2", 2, 9, "1 licence"),
+        ("2022", 1, 4, "1 pack of 16 cores"),
+        ("2022", 2, 6, "1 pack of 16 cores"),
+        ("2022", 2, 9, "2 packs of 16 cores"),
+        ("2012r2", 2, 9, "1 license"),
     ],
 )
 def test_licenses_are_counted_by_core_for_2016_and_later(version, sockets, cores, expected):
@@ -442,20 +477,23 @@ def test_license_prerequisite_matches_proposal_license_count():
 
     need = next(n for n in prerequisites(plan)["order"] if "LIC-07" in n.facts)
 
-    assert need.what == "Licences of Windows Server 2012 Standard"
-    assert need.values[0] == f"{sum(licence_pieces(plan).values())} licences" == "12 licences"
+    assert need.what == "Licenses for Windows Server 2012 Standard"
+    assert need.values[0] == f"{sum(licence_pieces(plan).values())} licenses" == "12 licenses"
 
 
 def test_license_prerequisite_omits_edition_when_not_set():
     need = next(n for n in prerequisites(example("half-done-2019"))["order"] if "LIC-07" in n.facts)
 
-    assert need.what == "Licences of Windows Server 2019"
+    assert need.what == "Licenses for Windows Server 2019"
 
 
 def test_power_prerequisite_claims_no_redundancy_for_single_feed():
     needs = asked(example("article-2nic-lab"), "facilities")
 
-    assert needs["Power and cooling in the server room"].values[0] == "360\u202fW in total"
+    assert (
+        needs["Power and cooling are available in the server room"].values[0]
+        == "360\u202fW in total"
+    )
 
 
 @pytest.mark.parametrize(
@@ -465,7 +503,7 @@ def test_power_prerequisite_claims_no_redundancy_for_single_feed():
         ({f"HV{at}": f"iqn.x:hv{at}.y" for at in range(1, 5)}, ("iqn.x:NAME.y for HV1 to HV4",)),
         (
             {f"HV{at}": f"iqn.{at * 7}" for at in range(1, 5)},
-            ("HV1 to HV4: see registers.xlsx, sheet Nodes",),
+            ("for HV1 to HV4, see the Nodes sheet in registers.xlsx",),
         ),
     ],
 )
@@ -483,8 +521,10 @@ def test_installation_media_prerequisite_names_minimum_windows_build_for_process
 
     needs = asked(a_plan(node), "order")
 
-    media = needs["Installation media, product keys, drivers and firmware packages on site"]
-    assert "media of build 17763.3532 or later for EPYC 9754" in media.values
+    media = needs[
+        "Installation media, product keys, drivers and firmware packages are available on site"
+    ]
+    assert "use media with build 17763.3532 or later for EPYC 9754" in media.values
 
 
 @pytest.mark.parametrize(("mode", "named"), [("domain", True), ("workgroup", False)])
@@ -493,6 +533,6 @@ def test_domain_controller_ports_are_requested_only_in_domain_mode(mode, named):
 
     needs = asked(plan, "network")
 
-    what = "These ports open from every node to the domain controllers"
+    what = "The following ports are open from every node to the domain controllers"
     assert (what in needs) is named
     assert not named or "464" in needs[what].values[0]

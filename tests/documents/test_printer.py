@@ -39,8 +39,8 @@ def test_printer_renders_same_pdf_with_prestarted_process_and_after_that_process
 @pytest.mark.parametrize(
     ("limits", "reason"),
     [
-        (sandbox.Limits(seconds=0.2), "It was stopped after 0.2 seconds."),
-        (sandbox.Limits(memory_mib=64), "It needed more than 64 MiB of memory."),
+        (sandbox.Limits(seconds=0.2), "Processing timed out after 0.2 seconds."),
+        (sandbox.Limits(memory_mib=64), "Processing exceeded the memory limit of 64 MiB."),
     ],
     ids=["time", "memory"],
 )
@@ -48,7 +48,7 @@ def test_exceeding_time_or_memory_limit_raises_readable_error(limits, reason):
     with pytest.raises(DocumentError) as error:
         render(PLAN, INFO, limits=limits)
 
-    assert str(error.value) == f"The PDF was not created. {reason}"
+    assert str(error.value) == f"The PDF could not be created. {reason}"
 
 
 @pytest.mark.slow
@@ -59,4 +59,4 @@ def test_annex_pdf_starts_with_findings_and_has_no_attached_plan():
     with pikepdf.open(io.BytesIO(annex)) as document:
         assert list(document.attachments) == []
         with document.open_outline() as outline:
-            assert outline.root[0].title == "1 Findings with their sources"
+            assert outline.root[0].title == "1 Findings and sources"

@@ -59,4 +59,4 @@ def test_quorum_table_is_empty_until_witness_is_set():
     plan = a_cluster(3, None)
 
     assert quorum_outcomes(plan).rows == ()
-    assert "set the quorum witness" in quorum_outcomes(plan).empty
+    assert "configure the quorum witness" in quorum_outcomes(plan).empty

@@ -12,9 +12,15 @@ from planner.documents.prerequisites import prerequisites
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support.builders import example
 
-USUAL = "SMB has priority 3 and 50% of the bandwidth, the cluster heartbeat priority 7 and 1%"
+USUAL = (
+    "SMB uses priority 3 with 50% of the bandwidth, and the cluster heartbeat uses priority 7 "
+    "with 1%"
+)
 OWN = {"smb_priority": 4, "smb_bandwidth_percent": 60, "heartbeat_priority": 6}
-OWN_TEXT = "SMB has priority 4 and 60% of the bandwidth, the cluster heartbeat priority 6 and 1%"
+OWN_TEXT = (
+    "SMB uses priority 4 with 60% of the bandwidth, and the cluster heartbeat uses priority 6 "
+    "with 1%"
+)
 
 
 def planned(plan, **values):
@@ -44,7 +50,7 @@ def test_heartbeat_gets_larger_bandwidth_share_on_slow_link():
     slow = replace(first, nics=tuple(replace(nic, speed_gbps=10) for nic in first.nics))
     plan = replace(plan, nodes=(slow, *others))
 
-    assert traffic_classes_text(plan).endswith("2 % (EHV-S01) or 1 % (EHV-S02 to EHV-S04)")
+    assert traffic_classes_text(plan).endswith("2% (EHV-S01) or 1% (EHV-S02 to EHV-S04)")
     own = planned(plan, heartbeat_bandwidth_percent=5)
     assert {traffic_classes(own, node).heartbeat.percent for node in own.nodes} == {5}
 

@@ -68,14 +68,17 @@ def test_legacy_price_line_stays_valid_when_its_name_describes_the_planned_hardw
     [
         (
             nodes(more_memory),
-            f"{SERVER}: the price may be for another configuration; the plan has "
+            f"{SERVER}: the price may be for a different configuration. The plan specifies "
             "Server Dell PowerEdge R660, 32 cores, 1,024 GiB of memory",
         ),
-        (one_more_node, f"{SERVER}: 6 in the offer, 7 in the plan"),
+        (one_more_node, f"{SERVER}: 6 in the proposal but 7 in the plan"),
         (
             larger_storage,
-            "Storage system Dell PowerStore 1200T, 60 TiB usable: the price may be for another "
-            "configuration; the plan has Storage system Dell PowerStore 1200T, 120 TiB usable",
+            (
+                "Storage system Dell PowerStore 1200T, 60 TiB usable: the price may be for a "
+                "different configuration. The plan specifies Storage array Dell PowerStore 1200T, "
+                "120 TiB usable"
+            ),
         ),
     ],
     ids=["memory", "one more", "storage"],
@@ -89,8 +92,8 @@ def test_legacy_price_line_needs_repricing_when_planned_hardware_or_quantity_cha
 def test_legacy_price_line_needs_repricing_when_its_name_omits_hardware_configuration():
     (reason,) = reasons(offer(R660="Server R660"), PLAN)
 
-    start = "Server R660: the price may be for another configuration"
-    assert reason == f"{start}; the plan has {SERVER}"
+    start = "Server R660: the price may be for a different configuration"
+    assert reason == f"{start}. The plan specifies {SERVER}"
 
 
 def test_legacy_offer_json_round_trips_without_piece_field():

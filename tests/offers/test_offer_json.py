@@ -41,44 +41,58 @@ def test_whole_numbers_are_written_without_a_fraction():
 @pytest.mark.parametrize(
     ("content", "expected"),
     [
-        ({"pices": []}, "pices: is no field of an offer: did you mean prices?"),
-        ({"xyzzy": 1}, "xyzzy: is no field of an offer: remove it"),
-        ({"currency": "eur"}, "currency: has to be three capital letters such as EUR"),
-        ({"offered_on": "31.1.2026"}, "offered_on: is not a date such as 2026-01-31"),
+        ({"pices": []}, "pices: is not a valid field in an offer file. Did you mean “prices”?"),
+        ({"xyzzy": 1}, "xyzzy: is not a valid field in an offer file. Remove it"),
+        ({"currency": "eur"}, "currency: must be three uppercase letters, such as EUR"),
+        (
+            {"offered_on": "31.1.2026"},
+            "offered_on: must be a date in YYYY-MM-DD format, such as 2026-01-31",
+        ),
         (
             {"prices": [{**LINE, "unit_price_cents": 1.5}]},
-            "prices[0].unit_price_cents: has to be in whole cents: write 15,480.50 as 1548050",
+            (
+                "prices[0].unit_price_cents: must be a whole number of cents. For example, enter "
+                "15,480.50 as 1548050"
+            ),
         ),
-        ({"prices": [{"group": "hardware"}]}, "prices[0].name: is missing: add it"),
+        ({"prices": [{"group": "hardware"}]}, "prices[0].name: is required. Add this field"),
         (
             {"prices": [{**LINE, "quantity": {"B": 1}}]},
-            'prices[0].quantity: names the option "B", which is not there: use A',
+            "prices[0].quantity: refers to option “B”, which does not exist. Use A",
         ),
         (
             {"prices": [{**LINE, "unit_price_cents": 10**12, "quantity": {"A": 2}}]},
-            "prices[0].quantity: makes more than ten billion: prices are in cents",
+            (
+                "prices[0].quantity: results in a total of more than ten billion. Check the "
+                "quantity and the price, which is in cents"
+            ),
         ),
-        ({"recommended": "C"}, 'recommended: names the option "C", which is not there: use A'),
+        ({"recommended": "C"}, "recommended: refers to option “C”, which does not exist. Use A"),
         (
             {"options": [{"key": key} for key in "ABCD"]},
-            "options: are more than 3: remove 1",
+            "options: cannot contain more than 3 options. Remove 1 of them",
         ),
         (
             {"options": [{"key": "A"}, {"key": "A"}]},
-            'options: has the key "A" twice: give each option its own',
+            "options: contains the key “A” more than once. Give each option a unique key",
         ),
         (
             {"offered_on": "2026-02-01", "valid_until": "2026-01-31"},
-            "valid_until: is before 2026-02-01, the day of the offer",
+            "valid_until: must not be earlier than the proposal date (2026-02-01)",
         ),
         (
             {"prices": [LINE], "payments": [{"percent": 40, "when": "now"}]},
-            "payments: do not make 100% of hardware: ask for 60% more",
+            (
+                "payments: must add up to 100% of the price for hardware. Increase the "
+                "percentages by 60 in total"
+            ),
         ),
         (
             {"payments": [{"percent": 100, "of": "cables", "when": "now"}]},
-            'payments[0].of: says "cables", which is no part of the price: use total, or hardware, '
-            "licences and services",
+            (
+                "payments[0].of: is “cables”, which is not a price category. Use “total”, or one "
+                "or more of “hardware”, “licenses” and “services”"
+            ),
         ),
     ],
 )
@@ -89,7 +103,9 @@ def test_validation_error_names_field_path_and_hint(content, expected):
 def test_unknown_placeholder_is_rejected_with_suggestion():
     (error,) = errors(terms=[{"title": "Price", "text": "Until {valid_untl}."}])
 
-    assert error.startswith("terms[0].text: has the placeholder {valid_untl}, which is not known")
+    assert error.startswith(
+        "terms[0].text: contains the unknown placeholder {valid_untl}. Use one of the following"
+    )
     assert "{valid_until}" in error
 
 
@@ -101,11 +117,11 @@ def test_braces_that_are_not_placeholders_are_accepted(text):
 @pytest.mark.parametrize(
     ("document", "expected"),
     [
-        ("", "The file is not JSON: Expecting value at line 1, column 1."),
-        ("[]", "The file is JSON, but not an object; an offer is one object."),
+        ("", "The file is not valid JSON: Expecting value at line 1, column 1."),
+        ("[]", "The file is valid JSON, but an offer file must be a single JSON object."),
         (
             '{"format": "cluster-plan/1"}',
-            'format: says "cluster-plan/1"; an offer says "cluster-offer/1".',
+            "format: must be “cluster-offer/1” for an offer file, but is “cluster-plan/1”.",
         ),
     ],
 )

@@ -180,7 +180,7 @@ def test_desktop_windows_vms_get_separate_license_line():
         ("", "Licences for desktop Windows", ""): 1,
     }
     names = [price_name(each) for each in pieces(plan)]
-    assert names[-1] == "Licences for desktop Windows, 40 VMs"
+    assert names[-1] == "Windows desktop licenses, 40 VMs"
 
 
 def test_mismatch_of_offered_and_planned_server_count_is_reported_after_node_is_removed():

@@ -19,17 +19,19 @@ def test_backup_step_adds_instructions_for_sharepoint_vms():
     farm = step(with_first_vm(roles=("sharepoint",)), "Test backup and monitoring")
 
     assert farm.how == (
-        f"{plain.how} Shut down all servers of the farm for a backup of their VMs, or back up the "
-        "farm from inside: VM1."
+        f"{plain.how} For VM1, shut down all servers in the farm before backing up their VMs, or "
+        "take an in-guest farm backup."
     )
 
 
 def test_migration_step_includes_settings_for_exchange_vms():
     plan = with_first_vm(guest_os="Windows Server 2022 with Exchange Server 2019", roles=())
 
-    how = step(plan, "Move the VMs of another platform", moves=()).how
+    how = step(plan, "Migrate VMs from the existing platform", moves=()).how
 
-    assert "Disable checkpoints of VM1. Set the stop action Shut down for VM1." in how
+    assert (
+        "Disable checkpoints for VM1. Set the automatic stop action to “Shut down” for VM1." in how
+    )
 
 
 def test_gpu_steps_partition_every_node_and_assign_gpus_to_vms():
@@ -39,9 +41,9 @@ def test_gpu_steps_partition_every_node_and_assign_gpus_to_vms():
     prepared = step(plan, "Partition the GPUs")
 
     assert prepared.nodes == tuple(node.name for node in plan.nodes)
-    assert "set -PartitionCount to 4" in prepared.how
+    assert "Set-VMHostPartitionableGpu with -PartitionCount set to 4" in prepared.how
     assert "VM1" in step(plan, "Add GPU partitions to VMs").how
-    assert step(plan, "Create the pool of GPUs") is None
+    assert step(plan, "Create the GPU pool") is None
 
 
 def test_plan_without_gpus_has_no_gpu_steps():

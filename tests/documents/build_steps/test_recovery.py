@@ -8,7 +8,7 @@ from planner.documents.chapters.operation import duties
 from planner.schema import RecoveryGroup
 from tests.documents.build_steps.plans import read
 
-PHASE = "Copy VMs to the other site"
+PHASE = "Replicate VMs to the recovery site"
 
 
 def with_groups(*groups):
@@ -24,7 +24,7 @@ def test_plan_without_recovery_groups_has_no_replication_phase():
 
     assert copy_steps(plan) == ()
     assert replica_data(plan) == {}
-    assert "Whole site lost" not in str(duties(plan))
+    assert "Loss of the entire site" not in str(duties(plan))
 
 
 def test_hyper_v_replica_gets_prepare_replicate_and_test_steps():
@@ -34,20 +34,23 @@ def test_hyper_v_replica_gets_prepare_replicate_and_test_steps():
 
     assert "Hyper-V Replica HTTP Listener" in prepared.how
     assert copied.script.endswith("Copy-VMs-to-other-site.ps1")
-    assert "The first copy takes about" in copied.how
-    assert tested.expected == "They run: Orders within 4 hours."
+    assert "The initial replication takes about" in copied.how
+    assert (
+        tested.expected
+        == "The VMs are running within each group's recovery time objective: Orders within 4 hours."
+    )
     assert [group["Seconds"] for group in replica_data(plan)["Replicas"]] == [300]
-    assert "Whole site lost" in str(duties(plan))
+    assert "Loss of the entire site" in str(duties(plan))
 
 
 @pytest.mark.parametrize(
     ("method", "title"),
     [
-        ("application", "Let the applications of Orders copy themselves"),
-        ("storage_replica", "Replicate the volumes of Orders"),
-        ("array", "Replicate the volumes of Orders"),
-        ("azure", "Copy Orders to Azure"),
-        ("backup", "Keep a copy of the backup of Orders"),
+        ("application", "Configure application-level replication for Orders"),
+        ("storage_replica", "Replicate the volumes for Orders"),
+        ("array", "Replicate the volumes for Orders"),
+        ("azure", "Replicate Orders to Azure"),
+        ("backup", "Configure a backup copy for Orders"),
     ],
 )
 def test_recovery_methods_other_than_hyper_v_replica_get_one_setup_step_and_one_test_step(
@@ -55,7 +58,7 @@ def test_recovery_methods_other_than_hyper_v_replica_get_one_setup_step_and_one_
 ):
     plan = with_groups(RecoveryGroup(name="Orders", method=method))
 
-    assert [step.title for step in copy_steps(plan)] == [title, "Test the recovery"]
+    assert [step.title for step in copy_steps(plan)] == [title, "Test disaster recovery"]
 
 
 def test_stretched_cluster_has_no_replication_steps():

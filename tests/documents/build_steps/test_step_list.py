@@ -39,10 +39,10 @@ def test_steps_whose_scripts_run_on_another_computer_are_marked_as_manual():
 
 def test_cross_node_checks_wait_for_all_nodes():
     assert titles(KITS["smb"](), "Together")[:4] == [
-        "Check the connections between the nodes",
+        "Test connectivity between the nodes",
         "Compare the nodes",
-        "Check the connections between the nodes",
-        "Check that SMB uses RDMA",
+        "Test connectivity between the nodes",
+        "Verify that SMB uses RDMA",
     ]
 
 
@@ -51,8 +51,8 @@ def test_rolling_upgrade_does_not_wait_for_all_nodes_in_connection_check():
 
     waits = titles(upgrade, "Together")
 
-    assert "Validate the finished cluster" in waits
-    assert "Check the connections between the nodes" not in waits
+    assert "Validate the completed cluster" in waits
+    assert "Test connectivity between the nodes" not in waits
 
 
 def test_vm_creation_is_manual_when_vms_are_migrated():

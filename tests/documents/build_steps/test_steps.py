@@ -76,7 +76,7 @@ def test_phases_are_numbered_without_gaps(name):
         ("iscsi-6node-2022", "Initialize and format the disks", "Run cluster validation"),
         ("iscsi-6node-2022", "Run cluster validation", "Create the cluster"),
         ("iscsi-6node-2022", "Add the disks to the cluster", "Create the Cluster Shared Volumes"),
-        ("s2d-4node-2022", "Clear the drives for the pool", "Enable Storage Spaces Direct"),
+        ("s2d-4node-2022", "Erase the drives for the storage pool", "Enable Storage Spaces Direct"),
         ("s2d-4node-2022", "Enable RDMA", "Run cluster validation"),
         ("article-fc", "Check the WWPNs", "Create the zones"),
         ("article-fc", "Create the zones", "Claim the disks for MPIO"),
@@ -94,7 +94,9 @@ def test_fault_domains_are_set_right_before_enabling_s2d():
 
     found = titles(replace(plan, nodes=racks))
 
-    assert found.index("Set the fault domains") + 1 == found.index("Enable Storage Spaces Direct")
+    assert found.index("Define the fault domains") + 1 == found.index(
+        "Enable Storage Spaces Direct"
+    )
 
 
 def test_racks_are_not_set_as_fault_domains_when_three_way_mirror_spans_only_two_racks():
@@ -103,8 +105,11 @@ def test_racks_are_not_set_as_fault_domains_when_three_way_mirror_spans_only_two
 
     steps = {step.title: step for step in listed(replace(plan, nodes=racks))}
 
-    assert "Set the fault domains" not in steps
-    assert "fault domains: a three-way mirror needs 3." in steps["Enable Storage Spaces Direct"].how
+    assert "Define the fault domains" not in steps
+    assert (
+        "fault domains, because a three-way mirror requires at least 3 fault domains."
+        in steps["Enable Storage Spaces Direct"].how
+    )
 
 
 def test_chassis_are_set_as_fault_domains_only_if_there_are_enough_for_three_way_mirror():
@@ -117,9 +122,12 @@ def test_chassis_are_set_as_fault_domains_only_if_there_are_enough_for_three_way
     steps = {step.title: step for step in listed(replace(plan, nodes=tuple(double)))}
 
     assert domains[0] == {"Name": "C0", "Type": "Chassis", "Nodes": [plan.nodes[0].name]}
-    assert "Set the fault domains" not in steps
+    assert "Define the fault domains" not in steps
     how = steps["Enable Storage Spaces Direct"].how
-    assert "Do not define the chassis as fault domains: a three-way mirror needs 3." in how
+    assert (
+        "Do not define the chassis as fault domains, because a three-way mirror requires at "
+        "least 3 fault domains."
+    ) in how
 
 
 def test_cache_drives_are_selected_by_model_when_capacity_drives_have_same_media_type():
@@ -163,19 +171,21 @@ def test_rolling_upgrade_rejoins_nodes_instead_of_creating_cluster():
 
     found = titles(plan)
 
-    assert not {"Create the cluster", "Clear the drives for the pool", "Create the VMs"} & set(
-        found
-    )
-    assert found.index("Remove the node from the cluster") < found.index("Name the NICs")
-    assert found.index("Name the NICs") < found.index("Add the node to the cluster")
+    assert not {
+        "Create the cluster",
+        "Erase the drives for the storage pool",
+        "Create the VMs",
+    } & set(found)
+    assert found.index("Remove the node from the cluster") < found.index("Rename the NICs")
+    assert found.index("Rename the NICs") < found.index("Add the node to the cluster")
     assert found.index("Add the node to the cluster") < found.index("Finish the rolling upgrade")
 
 
 def test_steps_list_required_values_that_are_not_set():
     found = {step.title: step.undecided for step in listed(read("half-done-2019"))}
 
-    assert "subnet of iSCSI" in found["Set the IP addresses of the NICs"]
-    assert "type of quorum witness" in found["Select a quorum witness"]
+    assert "subnet for iSCSI" in found["Assign IP addresses to the NICs"]
+    assert "quorum witness type" in found["Select a quorum witness"]
 
 
 PILOT = PlannedWave(
@@ -186,30 +196,31 @@ PILOT = PlannedWave(
 def test_migration_steps_come_after_all_build_steps():
     plan = read("iscsi-6node-2022")
 
-    assert titles(plan, moves=())[-1] == "Move the VMs of another platform"
+    assert titles(plan, moves=())[-1] == "Migrate VMs from the existing platform"
     *before, wave, end = titles(plan, moves=[PILOT])
-    assert (wave, end) == ("Move the pilot", "Remove the old platform")
-    assert before == [*titles(plan), "Prepare the move"]
-    assert "another platform" not in how(plan, "Create the VMs")
+    assert (wave, end) == ("Migrate the pilot", "Decommission the existing platform")
+    assert before == [*titles(plan), "Prepare for migration"]
+    assert "existing platform" not in how(plan, "Create the VMs")
 
 
 def test_migration_wave_step_shows_date_vms_and_rollback_deadline():
     last = steps(read("iscsi-6node-2022"), moves=[PILOT])[-1]
 
     assert last.steps[1].how == (
-        "21 January 2027, 20:00 to 04:00, 3 VMs: web01 to web03. Rollback until 4 February 2027."
+        "Migrate 3 VMs (web01 to web03) on 21 January 2027 from 20:00 to 04:00. You can roll "
+        "back until 4 February 2027."
     )
     many = steps(read("iscsi-6node-2022"), moves=[PILOT] * 61)[-1]
-    assert [step.title for step in many.steps] == ["Move the VMs of another platform"]
+    assert [step.title for step in many.steps] == ["Migrate VMs from the existing platform"]
 
 
 def test_two_site_plan_gets_storage_replication_step():
     plan = example("two-sites-2019")
 
-    step = next(each for each in listed(plan) if each.title == "Set up the replication")
+    step = next(each for each in listed(plan) if each.title == "Set up array replication")
 
     assert "DX-East to DX-West and DX-West to DX-East" in step.how
-    assert "Set up the replication" not in titles(read("iscsi-6node-2022"))
+    assert "Set up array replication" not in titles(read("iscsi-6node-2022"))
 
 
 def how(plan, title):
@@ -222,7 +233,7 @@ def test_install_step_names_planned_windows_product():
     fresh = tuple(replace(node, update_level="RTM") for node in hyper_v.nodes)
 
     assert "Install Hyper-V Server 2019, Server Core" in titles(hyper_v)
-    assert "Install it." not in how(half_done, "Install Windows Server 2019")
+    assert "Install Windows Server." not in how(half_done, "Install Windows Server 2019")
     assert "RTM" not in how(replace(hyper_v, nodes=fresh), "Install updates and drivers")
 
 
@@ -246,12 +257,14 @@ def test_rolling_upgrade_omits_node_comparison_step():
 def test_vendor_nic_team_step_says_to_remove_temporary_ip_address():
     plan = DESIGNS["vendor_team_2008r2"]()
 
-    assert "Set-temporary-address.ps1 with -Undo and remove the VLAN" in how(
-        plan, "Create the team"
+    assert "Set-temporary-address.ps1 with the -Undo parameter and remove the VLAN" in how(
+        plan, "Create NIC team"
     )
-    assert "adapter of the host" not in how(plan, "Set the IP addresses of the virtual networks")
-    assert "frames of 9,000 bytes in the driver properties of ISCSI-A and ISCSI-B" in how(
-        plan, "Set the IP addresses of the NICs"
+    assert "rename the host's virtual adapter" not in how(
+        plan, "Assign IP addresses to the virtual networks"
+    )
+    assert "frame size to 9,000 bytes in the driver properties for ISCSI-A and ISCSI-B" in how(
+        plan, "Assign IP addresses to the NICs"
     )
 
 
@@ -274,7 +287,7 @@ def test_update_step_mentions_winre_only_for_high_core_counts(version, cores, na
 
 @pytest.mark.parametrize(
     ("by", "title"),
-    [("storage_replica", "Set up Storage Replica"), (None, "Set up the replication")],
+    [("storage_replica", "Set up Storage Replica"), (None, "Set up array replication")],
 )
 def test_replication_step_title_depends_on_replication_method(by, title):
     plan = example("two-sites-2019")
@@ -293,7 +306,7 @@ def test_replication_step_title_depends_on_replication_method(by, title):
             "operations",
             {"backup_product": "IBM Spectrum Protect"},
             "Test backup and monitoring",
-            "not as a cluster role",
+            "not as a clustered role",
         ),
         (
             "iscsi-2node-2025",
@@ -307,14 +320,14 @@ def test_replication_step_title_depends_on_replication_method(by, title):
             "cluster",
             {"upgrade_from": "2016"},
             "Finish the rolling upgrade",
-            "Only new ReFS volumes are faster",
+            "Only newly created ReFS volumes benefit from the performance improvements",
         ),
         (
             "article-3nic-iscsi",
             "storage/volumes/Witness",
             {"lun_id": 12},
-            "Check hosts and LUNs",
-            "Windows finds only LUNs 0 to 7",
+            "Verify the host entries and LUNs",
+            "Windows requires in order to detect LUN IDs higher than 7",
         ),
     ],
 )
@@ -336,4 +349,6 @@ def test_cluster_roles_must_be_prestaged_if_cno_cannot_create_computer_objects()
     step = next(step for step in listed(plan) if step.title == "Prestage the CNO")
 
     assert "create computer objects" not in step.how
-    assert any("role with its own name" in each.what for each in prerequisites(plan)["directory"])
+    assert any(
+        "role that has its own name" in each.what for each in prerequisites(plan)["directory"]
+    )

@@ -23,12 +23,12 @@ def written(plan):
 
 @for_any(INVENTED.filter(lambda plan: plan.nodes), few=20, many=500)
 def test_proposal_renders_for_any_generated_plan(plan):
-    assert "Total without VAT" in written(plan)
+    assert "Total excluding VAT" in written(plan)
 
 
 @for_any(BENT.filter(lambda plan: plan.nodes), few=20, many=500)
 def test_proposal_renders_for_realistic_plans_modified_with_unusual_values(plan):
-    assert "Total without VAT" in written(plan)
+    assert "Total excluding VAT" in written(plan)
 
 
 @pytest.mark.sampled(21)

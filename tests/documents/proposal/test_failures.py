@@ -18,7 +18,8 @@ from tests.support.builders import example
 def told(plan):
     """Map each row of the proposal's failure table to ``(impact on users, recovery time)`` texts.
 
-    Each key is the text that says what fails.
+    Each key is the text that says what fails. The key "a server" is the row for a server that
+    fails while another is under maintenance.
     """
     facts = Facts(plan, check(plan), date(2026, 12, 22), date(2027, 4, 2))
     return {
@@ -32,18 +33,18 @@ def told(plan):
 
 def test_failure_table_lists_impact_and_recovery_for_redundant_cluster():
     assert told(example("iscsi-6node-2022")) == {
-        "a cable, a network card or a switch": ("nothing", "no interruption"),
-        "a power feed": ("nothing", "no interruption"),
-        "a controller of the storage": ("nothing", "no interruption"),
-        "any server": ("10 of 60 systems restart on other servers", "usually within minutes"),
-        "a server while another one is being maintained": (
-            "up to 11 of 60 systems restart on other servers",
+        "a cable, network adapter or switch": ("users are not affected", "no interruption"),
+        "a power feed": ("users are not affected", "no interruption"),
+        "a storage controller": ("users are not affected", "no interruption"),
+        "any single server": ("10 of 60 VMs restart on other servers", "usually within minutes"),
+        "a server": (
+            "up to 11 of 60 VMs restart on other servers",
             "usually within minutes",
         ),
-        "rack R2": ("30 of 60 systems restart on other servers", "usually within minutes"),
-        "the storage or rack R1 with it": (
-            "everything stops",
-            "after the repair, or from backups",
+        "rack R2": ("30 of 60 VMs restart on other servers", "usually within minutes"),
+        "the storage array or its rack (R1)": (
+            "all VMs stop",
+            "after repair or recovery from backup",
         ),
     }
 
@@ -52,36 +53,36 @@ def test_failure_text_uses_singular_for_one_other_server_or_one_vm():
     plan = example("iscsi-2node-2025")
     one = replace(plan, vms=(replace(plan.vms[0], anti_affinity=None, depends_on=()),))
 
-    assert told(plan)["any server"][0] == "6 of 11 systems restart on the other server"
-    assert told(one)["any server"][0] == "the system restarts on the other server"
+    assert told(plan)["any single server"][0] == "6 of 11 VMs restart on the other server"
+    assert told(one)["any single server"][0] == "the VM restarts on the other server"
 
 
 def test_failure_table_reports_single_points_of_failure():
     found = told(example("article-3nic-iscsi"))
 
-    assert found["a network switch"] == ("at worst, everything stops", "after the repair")
-    assert found["a cable or a network card"] == (
-        "at worst, 6 of 12 systems lose their network",
-        "after the repair",
+    assert found["a network switch"] == ("at worst, all VMs stop", "after repair")
+    assert found["a cable or network adapter"] == (
+        "at worst, 6 of 12 VMs lose network access",
+        "after repair",
     )
-    assert found["a server while another one is being maintained"][0] == "everything stops"
+    assert found["a server"][0] == "all VMs stop"
 
 
 def test_array_failure_stops_vms_until_replica_is_activated():
     found = told(example("fc-8node-2025"))
 
-    assert found["one of the two storage systems"] == (
-        "77 of 150 systems stop",
-        "once the copy is in use",
+    assert found["one of the two storage arrays"] == (
+        "77 of 150 VMs stop",
+        "after failover to the replica",
     )
 
 
 def test_failure_impact_is_open_question_for_incomplete_plan():
     found = told(example("half-done-2019"))
 
-    assert found["any server"] == (
-        "still open; at worst some systems may stop",
-        "open question",
+    assert found["any single server"] == (
+        "the impact is not yet confirmed (at worst, some VMs may stop)",
+        "to be confirmed",
     )
 
 
@@ -89,8 +90,8 @@ def test_server_failure_stops_vms_if_remaining_memory_is_too_low():
     plan = example("iscsi-2node-2025")
     small = replace(plan, nodes=tuple(replace(node, memory_gib=200) for node in plan.nodes))
 
-    impact, _ = told(small)["any server"]
-    assert "systems stop" in impact
+    impact, _ = told(small)["any single server"]
+    assert "VMs stop" in impact
 
 
 @pytest.mark.parametrize("count", [1, 2])
@@ -99,11 +100,11 @@ def test_server_failure_stops_everything_only_in_single_node_plan(count):
     names = {node.name for node in plan.nodes[:count]}
     fewer = replace(plan, nodes=tuple(node for node in plan.nodes if node.name in names))
 
-    assert ("everything stops" in told(fewer)["any server"][0]) is (count == 1)
+    assert ("all VMs stop" in told(fewer)["any single server"][0]) is (count == 1)
 
 
 def test_vms_on_s2d_volumes_survive_external_array_failure():
     pool, mixed = DESIGNS["pool_beside_iscsi_2022"](), DESIGNS["pool_and_san_2025"]()
 
-    assert told(pool)["the storage"][0] == "no system stops"
-    assert told(mixed)["the storage"][0] == "1 of 49 systems stops"
+    assert told(pool)["the storage array"][0] == "all VMs keep running"
+    assert told(mixed)["the storage array"][0] == "1 of 49 VMs stops"

@@ -60,7 +60,7 @@ def test_optional_prices_show_same_decimals_as_included_prices():
 
     made = document(prepare(offer, plans, INFO), INFO)
 
-    prices = next(each for each in made.sections if each.title == "The price")
+    prices = next(each for each in made.sections if each.title == "Pricing")
     cells = [
         row[-1].text for table in prices.body if isinstance(table, Table) for row in table.rows
     ]
@@ -81,7 +81,7 @@ def test_unnamed_proposal_options_get_names_that_describe_how_they_differ(assume
         prepared = prepare(replace(offer_for(plans), options=options), plans, INFO)
         return [each.name for each in prepared.proposal.offer.options]
 
-    assert names(assumed, local) == ["With a storage system", "With drives in the servers"]
+    assert names(assumed, local) == ["With a storage array", "With local storage"]
     assert names(assumed, fewer) == ["With three servers", "With two servers"]
     assert names(assumed, assumed) == [None, None]
     assert names(assumed, local, first="Small") == ["Small", None]
@@ -97,29 +97,37 @@ def test_first_page_explains_why_design_is_unsupported():
     lab = sections(example("article-2nic-lab"))[""]
 
     assert "Not supported by Microsoft" in lab
-    assert "outside vendor support: Component not certified." in lab
-    assert "no security updates since 14 January 2020. It is for a lab." in lab
+    assert (
+        "not covered by vendor support because of the following issues: Component not certified."
+        in lab
+    )
+    assert (
+        "not received security updates since 14 January 2020. This design is intended for a "
+        "lab environment."
+    ) in lab
     assert "Not supported" not in text(example("iscsi-6node-2022"))
 
 
 def test_proposal_counts_only_microsoft_rules_as_met_and_states_number_of_open_questions(assumed):
     found = text(assumed)
 
-    met = int(re.search(r"meets ([\d,]+) rules of Microsoft", found)[1])
+    met = int(re.search(r"passed ([\d,]+) checks based on Microsoft", found)[1])
     facts = prepare(offer_for({"A": assumed}), {"A": assumed}, INFO).proposal.best
     assert 0 < met < len(facts.report.passed)
     assert facts.report.question_count > 10
-    assert f"{facts.report.question_count} details are still open: see the open q" in found
-    assert "Is all hardware certified by Microsoft?" in found
+    assert (
+        f"{facts.report.question_count} details are still to be confirmed (see the open q" in found
+    )
+    assert "Is all of the hardware certified by Microsoft?" in found
 
 
 def test_proposal_claims_certification_only_for_verified_hardware():
     plan = example("s2d-4node-2022")
-    assert "Servers and network cards are certified" in text(plan)
+    assert "servers and network adapters are certified" in text(plan)
 
     unknown = replace(plan.nodes[0], certification=None)
     plan = replace(plan, nodes=(unknown, *plan.nodes[1:]))
-    assert "Network cards are certified" in text(plan)
+    assert "network adapters are certified" in text(plan)
 
     refused = Certification(status="not_certified")
     nics = tuple(replace(nic, certification=refused) for nic in unknown.nics)
@@ -130,7 +138,7 @@ def test_proposal_claims_certification_only_for_verified_hardware():
 def test_proposal_omits_assumed_vm_names_and_guest_os(assumed):
     found = text(assumed)
 
-    assert "all 22 systems" in found
+    assert "all 22 of your virtual machines" in found
     assert "VM-A1" not in found
     assert "Operating system" not in found
     assert "SQL01" in text(example("iscsi-6node-2022"))
@@ -139,19 +147,22 @@ def test_proposal_omits_assumed_vm_names_and_guest_os(assumed):
 def test_proposal_warns_if_security_updates_end_before_project_is_completed():
     found = text(example("file-server-2016"))
 
-    assert "last security updates on 12 January 2027, before completion" in found
-    assert "Security updates are certain" not in found
-    assert "Every server is up to date" not in found
-    assert "Security updates are certain until 14 October 2031" in text(example("s2d-4node-2022"))
+    assert "end on 12 January 2027, before the project is due to be completed" in found
+    assert "security updates until" not in found
+    assert "All servers are fully patched" not in found
+    assert "will provide security updates until 14 October 2031" in text(example("s2d-4node-2022"))
 
 
 def test_proposal_omits_goals_that_plan_does_not_meet():
     plan = example("half-done-2019")
-    stored = (Goal(goal="Work continues when a server fails"), Goal(goal="Lunch is served"))
+    stored = (
+        Goal(goal="VMs restart after a server failure"),
+        Goal(goal="Lunch is served"),
+    )
 
-    assert "Every server is up to date" in text(plan)
+    assert "All servers are fully patched" in text(plan)
     for found in (text(plan), text(plan, goals=stored)):
-        assert "Work continues when a server fails" not in found
+        assert "VMs restart after a server failure" not in found
     assert "Lunch is served" in found
 
 
@@ -162,26 +173,30 @@ def test_proposal_rates_each_option_against_client_requirements():
     )
     weak = replace(example("article-3nic-iscsi"), requirements=demands)
     plans = {"A": weak, "B": example("iscsi-2node-2025")}
-    standard, own = Goal(goal="Every server is up to date"), Goal(goal="Lunch is served")
+    standard, own = Goal(goal="All servers are fully patched"), Goal(goal="Lunch is served")
     options = (Option(key="A"), Option(key="B"))
 
     pages = sections(plans, options=options, goals=(standard, own))
 
-    asked = " ".join(pages["What you asked for"].split())
-    assert "R1 No weak spotAnn, 12 NovNot metA network switch fails: everything stops" in asked
-    assert "MetUp to 6 of 11 systems restart on the other server" in asked
-    assert "R2 Restore in 4 hoursMetTest of 3 DecemberOpenA test will show it" in asked
+    asked = " ".join(pages["Your requirements"].split())
+    assert "R1 No weak spotAnn, 12 NovNot metIf a network switch fails, all VMs stop" in asked
+    assert "MetUp to 6 of 11 VMs restart on the other server" in asked
+    assert (
+        "R2 Restore in 4 hoursMetTest of 3 DecemberOpenThis will be verified by testing"
+    ) in asked
     assert standard.goal not in " ".join(pages.values())
-    assert own.goal in pages["What it withstands"]
-    assert "What you asked for" not in sections(plans["B"])
+    assert own.goal in pages["Resilience and capacity"]
+    assert "Your requirements" not in sections(plans["B"])
 
 
 def test_proposal_promises_only_failure_tests_that_are_in_the_build_plan():
     found = text(example("two-sites-2019"))
 
-    said = re.search(r"On the real ones we test the failure of ([^.]+)\.", found)[1]
-    assert said == "a cable, a switch, a storage controller, a server or the line between the rooms"
-    assert "we test the failure of a cable or a server." in text(example("article-2nic-lab"))
+    said = re.search(r"After installation, we will test the failure of ([^.]+)\.", found)[1]
+    assert said == (
+        "a cable, a switch, a storage controller, a server and the link between the server rooms"
+    )
+    assert "we will test the failure of a cable and a server." in text(example("article-2nic-lab"))
 
 
 def test_proposal_states_its_acceptance_clause_and_working_hours_clause_only_once(assumed):
@@ -190,22 +205,22 @@ def test_proposal_states_its_acceptance_clause_and_working_hours_clause_only_onc
         "We work on weekdays between 8:00 and 18:00.",
     )
     for found in (text(assumed), text(assumed, assumptions=former)):
-        assert found.count("We work on weekdays between 8:00 and 18:00.") == 1
+        assert found.count("Our working hours are 8:00 to 18:00 on weekdays.") == 1
         assert "30 minutes" not in found
         assert "office hours" not in found
-        assert found.count("You accept the work at the end of the last phase") == 1
+        assert found.count("You will accept the work after the final phase") == 1
         assert "when these proofs" not in found
 
 
 def test_proposal_adds_caveat_to_no_interruption_claim_if_power_feeds_are_only_assumed(assumed):
-    assert "No interruption; we assume two separate feeds" in text(assumed)
-    assert "we assume two separate feeds" not in text(example("iscsi-6node-2022"))
+    assert "No interruption, assuming two independent power feeds" in text(assumed)
+    assert "assuming two independent power feeds" not in text(example("iscsi-6node-2022"))
 
 
 def test_proposal_states_years_of_growth_and_shows_storage_in_tb_if_entered_in_tb(assumed):
     found = text(assumed)
 
-    assert "33% in three years" in found
+    assert "33% over three years" in found
     assert "40 TB" in found
     assert "TiB" not in found
 
@@ -219,7 +234,7 @@ def test_proposal_omits_number_of_years_of_growth_when_yearly_growth_is_negligib
     found = text(replace(assumed, capacity=capacity))
 
     assert "33%" in found
-    assert "33% in " not in found
+    assert "33% over " not in found
 
 
 def test_proposal_lists_vms_that_cannot_be_migrated():
@@ -228,19 +243,21 @@ def test_proposal_lists_vms_that_cannot_be_migrated():
 
     found = text(example("iscsi-6node-2022"), migration=move)
 
-    assert "These cannot move as they are: XP01: Windows XP" in found
+    assert "VMs that cannot be migrated in their current state XP01: Windows XP" in found
     assert "up to 33 h" in found
-    assert "Every system that can move runs on the new servers." in found
+    assert "All VMs that can be migrated are running on the new servers." in found
 
 
 def test_site_and_array_failures_are_recovered_from_replica():
     found = text(example("two-sites-2019"))
 
     room, storage = (
-        re.search(rf"One of the two {kind}.*?(Once the copy is in use|After the repair)", found)[1]
-        for kind in ("rooms", "storage systems")
+        re.search(rf"One of the two {kind}.*?(After failover to the replica|After repair)", found)[
+            1
+        ]
+        for kind in ("rooms", "storage arrays")
     )
-    assert room == storage == "Once the copy is in use"
+    assert room == storage == "After failover to the replica"
 
 
 def test_costlier_option_is_recommended_only_with_stated_reason():
@@ -254,11 +271,11 @@ def test_costlier_option_is_recommended_only_with_stated_reason():
 
     assert "We recommend" not in found
     assert "(recommended)" not in found
-    assert remark.startswith("Another option costs less than A")
+    assert remark.startswith("Another option costs less than option A")
     options = (Option(key="A", name="Own", suits="If you know its vendor"), offer.options[1])
     found = text(plans, phases=cheaper, options=options)
     assert "We recommend option A" in found
-    assert "Right for you: if you know its vendor." in found
+    assert "This option is the best fit if you know its vendor." in found
 
 
 def test_signature_line_names_only_explicitly_entered_signatory():
@@ -266,14 +283,17 @@ def test_signature_line_names_only_explicitly_entered_signatory():
     assert plan.client.contact
 
     assert "Name and signature" in text(plan)
-    assert "Signature: Ida Berg" in text(plan, client=Buyer(signatory="Ida Berg"))
+    assert "Authorized signatory: Ida Berg" in text(plan, client=Buyer(signatory="Ida Berg"))
 
 
 def test_open_questions_are_listed_with_their_owner():
     found = text(example("two-sites-2019"))
 
-    assert "Still open; at worst everything stopsOpen question" in found
-    assert "Where do the servers stand, and what feeds them?Your facilities team" in found
+    assert "The impact is not yet confirmed (at worst, all VMs stop)To be confirmed" in found
+    assert (
+        "Where will the servers be installed, and how will they be powered?Your facilities team"
+        in found
+    )
 
 
 def test_open_questions_remain_when_resilience_chapter_is_omitted():
@@ -283,10 +303,12 @@ def test_open_questions_remain_when_resilience_chapter_is_omitted():
     made = document(prepare(offer_for({"A": plan}), {"A": plan}, info), info)
 
     assert [each.title for each in made.sections] == [
-        *("", "What we build for you", "The price", "Dates, and what they rest on"),
-        "Terms and order",
+        *("", "Proposed solution", "Pricing", "Schedule and assumptions"),
+        "Terms and order form",
     ]
-    assert "Where do the servers stand, and what feeds them?" in repr(made.sections[-1])
+    assert "Where will the servers be installed, and how will they be powered?" in repr(
+        made.sections[-1]
+    )
 
 
 def test_start_date_before_offer_expiry_is_postponed_and_user_is_told_why():
@@ -297,21 +319,24 @@ def test_start_date_before_offer_expiry_is_postponed_and_user_is_told_why():
 
     assert prepared.proposal.offer.start_on == "2027-01-25"
     assert [*remarks(offer, prepared)] == [
-        "The client may decide until 22 January 2027, so work starts on 25 January 2027"
+        (
+            "The start date was moved to 25 January 2027 because the client has until 22 January "
+            "2027 to decide"
+        )
     ]
 
 
 @pytest.mark.slow
 def test_hardware_summary_gives_quantity_and_per_unit_capacity():
     found = text(example("fc-8node-2025"))
-    assert "Two HPE Alletra 9060, each with 100 TiB of usable space." in found
+    assert "Two HPE Alletra 9060 storage arrays, each with 100 TiB of usable capacity." in found
 
     plan = example("iscsi-2node-2025")
     array = replace(plan.storage.arrays[0], vendor=None, model=None)
     arrays = (array, replace(array, name="Second"))
     nodes = (plan.nodes[0], replace(plan.nodes[1], vendor=None, model=None))
     plan = replace(plan, nodes=nodes, storage=replace(plan.storage, arrays=arrays))
-    assert "Two storage systems, each with 60 TiB" in text(plan)
+    assert "Two storage arrays, each with 60 TiB" in text(plan)
     assert "One Dell PowerEdge R660 with 32 processor cores" in text(plan)
     assert "one server with 32 processor cores" in text(plan)
 
@@ -321,16 +346,19 @@ def test_first_page_of_proposal_shows_completion_date_instead_of_duration_in_wee
     day = prepare(offer_for({"A": plan}), {"A": plan}, INFO).proposal.calendar.end
 
     page = sections(plan)[""]
-    assert f"{day:%-d %B %Y}completion, if you order in time" in page.replace("\u00a0", " ")
+    assert f"{day:%-d %B %Y}target completion date" in page.replace("\u00a0", " ")
     assert "weeks" not in page
 
 
 @pytest.mark.parametrize(
     ("names", "said"),
     [
-        (["Pilot", "Rest"], "Your 20 systems move in two waves, the last on 8 April 2027. The fir"),
-        (["SQL", "Rest"], "Your 20 systems move in two waves, the last on 8 April 2027. Each wave"),
-        (["Pilot"], "Your 10 systems move on 1 April 2027. The move can be taken back"),
+        (
+            ["Pilot", "Rest"],
+            "migrate your 20 VMs in two waves, finishing on 8 April 2027. The first",
+        ),
+        (["SQL", "Rest"], "migrate your 20 VMs in two waves, finishing on 8 April 2027. Each wave"),
+        (["Pilot"], "migrate your 10 VMs on 1 April 2027. The migration can be rolled back"),
     ],
 )
 def test_migration_text_describes_pilot_only_if_first_wave_is_pilot(names, said):
@@ -348,17 +376,19 @@ def test_sentence_on_when_migration_pays_off_names_option_if_proposal_has_severa
     moved = Migration(currency="EUR", costs=(cost,))
     plan = example("iscsi-2node-2025")
 
-    assert "Moving pays off in month" in text(plan, migration=moved)
-    assert "Moving to option A pays off in month" in text({"A": plan, "B": plan}, migration=moved)
+    assert "Migration breaks even in month" in text(plan, migration=moved)
+    assert "Migration to option A breaks even in month" in text(
+        {"A": plan, "B": plan}, migration=moved
+    )
 
 
 def test_single_server_proposal_does_not_mention_other_servers():
     plan = example("iscsi-2node-2025")
     found = text(replace(plan, nodes=plan.nodes[:1]))
 
-    assert "If it fails, work stops until it is repaired." in found
-    assert "The serverEverything stops" in found
-    for said in ("another one", "one of them", "Any server"):
+    assert "If the server fails, your VMs will be unavailable until it is repaired." in found
+    assert "The server failsAll VMs stop" in found
+    for said in ("another is", "other server", "remaining server", "Any single server"):
         assert said not in found
 
 
@@ -369,7 +399,7 @@ def test_proposal_names_post_upgrade_windows_version_and_mentions_array_used_wit
     assert "Support ends soon" not in upgraded
 
     mixed = text(DESIGNS["pool_and_san_2025"]())
-    assert "One Dell PowerStore 1200T with 32.2 TB of usable space." in mixed
-    assert "No separate storage system" not in mixed
+    assert "One Dell PowerStore 1200T with 32.2 TB of usable capacity." in mixed
+    assert "No separate storage array" not in mixed
 
     assert "Hyper-V Server 2019 on every server" in text(DESIGNS["free_hypervisor_2019"]())

@@ -21,10 +21,11 @@ CELL = r"[A-Z]+\d+"
 PRODUCT = rf"ROUND\({CELL}\*({CELL}|[\d.]+/100),2\)"
 SIMPLE = rf"({PRODUCT}|SUM\({CELL}:{CELL}\)|{CELL}\+{CELL}|0)"
 IS_KNOWN = rf"OR\(ISNUMBER\({CELL}\),{CELL}=0\)|ISNUMBER\({CELL}\)"
-IS_OPEN = rf'COUNTIF\({CELL}:{CELL},"open"\)'
+IS_OPEN = rf'COUNTIF\({CELL}:{CELL},"not priced"\)'
 PRICE = rf"ROUND\(N\({CELL}\)\*{CELL},2\)"
 FORMULA = re.compile(
-    rf'={SIMPLE}|=IF\(({IS_KNOWN}),({SIMPLE}|{PRICE}),"open"\)|=IF\({IS_OPEN},"open",{SIMPLE}\)'
+    rf'={SIMPLE}|=IF\(({IS_KNOWN}),({SIMPLE}|{PRICE}),"not priced"\)'
+    rf'|=IF\({IS_OPEN},"not priced",{SIMPLE}\)'
 )
 
 
@@ -89,7 +90,7 @@ def test_price_workbook_never_turns_user_text_into_formulas(offer):
                 assert cell.column > 4 + len(offer.keys)
                 assert FORMULA.fullmatch(cell.value)
                 result = results[cell.coordinate].value
-                assert result == "open" or isinstance(result, int | float)
+                assert result == "not priced" or isinstance(result, int | float)
 
 
 @pytest.mark.slow
