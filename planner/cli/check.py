@@ -159,9 +159,9 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         "--fail-on",
         choices=tuple(FAIL_ON),
         help=(
-            "minimum severity at which a finding fails the check (exit code 1). Accepted "
-            "findings are ignored. Without this option, a plan passes only if its verdict is "
-            "Supported, although lab plans can also pass with an Unsupported verdict."
+            "fail the check (exit code 1) if any finding has this severity or higher. Accepted "
+            "findings are ignored. By default, a plan passes if its verdict is Supported. Lab "
+            "plans can also pass if their verdict is Unsupported."
         ),
     )
     add_policy_option(parser)

@@ -117,8 +117,9 @@ def test_offer_with_missing_prices_is_rejected_listing_each_item(run, tmp_path):
 
     assert run(example("article-fc"), prices=prices) == (
         1,
-        f"prices[0]: {LINE['name']} is not priced. Set “unit_price_cents” in the offer file.\n"
-        "prices[6]: Cables is not priced. Set “unit_price_cents” in the offer file.\n",
+        f"prices[0]: the price for “{LINE['name']}” is missing. Set “unit_price_cents” in the "
+        "offer file.\n"
+        "prices[6]: the price for “Cables” is missing. Set “unit_price_cents” in the offer file.\n",
     )
     assert not (tmp_path / "out.xlsx").exists()
 
@@ -172,7 +173,7 @@ def test_unpriced_hardware_leaves_total_incomplete(run, tmp_path):
 
     assert code == 0
     assert said.splitlines() == [
-        f"Pricing is incomplete: {name}: not priced."
+        f"Pricing is incomplete. {name}: not priced."
         for name in (
             LINE["name"],
             "Storage array HP P2000 G3 FC MSA, 3.1 TiB usable",

@@ -3,7 +3,7 @@ import re
 import pytest
 
 from planner.core.formatting import join_names, pluralize
-from planner.core.labels import FIELDS
+from planner.core.labels import FIELDS, choices
 from planner.rules import RULES
 
 
@@ -27,8 +27,14 @@ def test_pluralize_uses_singular_only_for_one(number, text):
     assert pluralize(number, "NIC") == text
 
 
-def test_field_labels_quoted_in_rule_remediations_exist():
+def test_field_and_option_labels_quoted_in_rule_remediations_exist():
     labels = {field.label for fields in FIELDS.values() for field in fields.values()}
+    labels |= {
+        label
+        for part, fields in FIELDS.items()
+        for name in fields
+        for label in choices(part, name).values()
+    }
     quoted = {
         (rule.id, label) for rule in RULES.values() for label in re.findall("“(.+?)”", rule.remedy)
     }
@@ -43,3 +49,7 @@ def test_rule_titles_are_unique_ignoring_case():
         rules.setdefault(rule.title.casefold(), []).append(rule.id)
 
     assert [ids for ids in rules.values() if len(ids) > 1] == []
+
+
+def test_rule_titles_have_at_most_eight_words():
+    assert [rule.title for rule in RULES.values() if len(rule.title.split()) > 8] == []

@@ -258,7 +258,7 @@ def test_findings_panel_warns_that_object_in_removed_row_is_still_referenced(web
 
     page = web.post(address, data, headers={"HX-Request": "true"}).content.decode()
 
-    assert "The items that you are removing are still referenced in 1 place," in page
+    assert "The items that you are removing are still referenced in 1 location," in page
     assert "Some fields contain errors" not in page
 
 

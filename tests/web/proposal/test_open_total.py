@@ -62,7 +62,7 @@ def test_incomplete_total_is_flagged_on_page_in_cli_and_in_all_files(
     assert totals(page) == ["Not priced"]
     assert rows_of(page)[NOW].note == "Previously 15,480 (the price is for 512 GiB of memory)"
     assert "Previously 296,680<" in page.text
-    assert f"Pricing is incomplete: {REASON}" in capsys.readouterr().err
+    assert f"Pricing is incomplete. {REASON}" in capsys.readouterr().err
     pdf = pypdf.PdfReader(tmp_path / "x.pdf").pages
     printed = plain(" ".join(each.extract_text() for each in pdf))
     written = " ".join(word_text((tmp_path / "x.docx").read_bytes()))
