@@ -34,7 +34,8 @@ def _describe_hardening(plan: Plan, *settings: str) -> str:
     ),
     remedy=(
         "Use version 2.0 or later of the CIS benchmark, or allow custom SSPs and APs in LSASS on "
-        "the nodes. Then clear the corresponding option in “Hardening”."
+        "the nodes. Then, in “Hardening”, make sure that neither “CIS benchmark for Windows Server "
+        "2025, version 1” nor “Custom SSPs and APs in LSASS disabled” is selected."
     ),
     source=source("S-CIS"),
     facts=("HAS-01",),
@@ -56,8 +57,8 @@ def stops_the_cluster_service(plan: Plan) -> Iterator[Problem | Unknown]:
         "the cluster if local accounts are denied network logon."
     ),
     remedy=(
-        "Exempt the nodes from the policy that denies network logon to local accounts, and then "
-        "clear the corresponding option in “Hardening”."
+        "Allow network logon for local accounts by exempting the nodes from the security policy. "
+        "Then clear “Network logon denied to local accounts” in “Hardening”."
     ),
     source=source("S-CLUSFAIL"),
     facts=("SEC-01",),
@@ -79,8 +80,8 @@ def local_accounts_denied(plan: Plan) -> Iterator[Problem | Unknown]:
         "0x80090327."
     ),
     remedy=(
-        "Keep the default TLS 1.3 settings on the nodes, and then clear the corresponding option "
-        "in “Hardening”."
+        "Use the default TLS 1.3 settings on the nodes, and clear “TLS 1.3 enabled by registry” in "
+        "“Hardening”."
     ),
     source=source("S-TLS13"),
     facts=("HAS-03",),
@@ -101,8 +102,8 @@ def tls_1_3_forced(plan: Plan) -> Iterator[Problem | Unknown]:
         "Storage Spaces Direct, CSVs and live migration."
     ),
     remedy=(
-        "Do not require SMB signing or encryption on the nodes, or use Windows Server 2022 or "
-        "later."
+        "Use Windows Server 2022 or later, or remove the requirement for SMB signing and "
+        "encryption on the nodes."
     ),
     source=source("S-SMBSIGN"),
     facts=("HAS-04",),
@@ -126,7 +127,7 @@ def slow_rdma(plan: Plan) -> Iterator[Problem | Unknown]:
         "during a refresh, nodes miss heartbeats and are removed from the cluster."
     ),
     remedy=(
-        "Exempt the cluster networks from IPsec, and then clear the corresponding option in "
+        "Exempt the cluster networks from IPsec, and then clear “IPsec required between nodes” in "
         "“Hardening”."
     ),
     source=source("S-1135"),

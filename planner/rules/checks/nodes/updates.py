@@ -135,7 +135,10 @@ FAULTS = (
 @rule(
     since("2016", Level.RISK),
     title="Update level with a known issue",
-    why="VMs, disks or backups can fail because of a bug that Microsoft has already fixed.",
+    why=(
+        "The planned update level contains a bug that can cause VMs, disks or backups to fail. "
+        "Microsoft fixed the bug in a later update."
+    ),
     remedy=(
         "Set “Update level” to the latest cumulative update, and install that update before you "
         "run any VMs."
@@ -166,8 +169,8 @@ def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
     {"2019": Level.BLOCKER, "2022": Level.BLOCKER},
     title="Installation media too old",
     why=(
-        "If the installation media is outdated, either Windows Setup fails on the affected "
-        "servers or you cannot create the storage pool."
+        "Depending on the configuration, outdated installation media causes Windows Setup to fail "
+        "or prevents you from creating the storage pool."
     ),
     remedy=(
         "Install from the latest media, or add the latest cumulative update to boot.wim and "
