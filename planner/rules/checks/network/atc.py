@@ -31,10 +31,10 @@ def _is_atc_selected(plan: Plan) -> bool:
     until("2022", Level.BLOCKER),
     title="Network ATC requires Windows Server 2025",
     why=(
-        "Network ATC is not available before Windows Server 2025, so the virtual switches would "
-        "not be created."
+        "Versions earlier than Windows Server 2025 do not include Network ATC, so the virtual "
+        "switches will not be created."
     ),
-    remedy="Set “Network setup” to Build scripts, or use Windows Server 2025.",
+    remedy="Set “Network setup” to “Build scripts”, or use Windows Server 2025.",
     source=source("W-ATC"),
     facts=("ATC-01",),
 )
@@ -51,11 +51,11 @@ def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
     since("2025", Level.RISK),
     title="Network ATC with existing virtual switches",
     why=(
-        "Network ATC cannot adopt existing virtual switches, so its intents fail, and mismatched "
-        "switch names prevent VMs from migrating between nodes."
+        "Network ATC intents fail because they cannot adopt existing virtual switches. In "
+        "addition, VMs cannot migrate between nodes whose virtual switch names differ."
     ),
     remedy=(
-        "Set “Network setup” to Build scripts, or build a new cluster alongside the existing one."
+        "Set “Network setup” to “Build scripts”, or build a new cluster alongside the existing one."
     ),
     source=source("W-ATC"),
     facts=("ATC-23",),
@@ -73,7 +73,7 @@ def existing_cluster(plan: Plan) -> Iterator[Problem | Unknown]:
 
 @rule(
     since("2025", Level.BLOCKER),
-    title="Traffic type in multiple Network ATC intents",
+    title="Same traffic type in multiple Network ATC intents",
     why="Network ATC allows only one management intent and only one storage intent.",
     remedy=(
         "Connect all networks of the same traffic type through a single virtual switch, or "
@@ -101,8 +101,10 @@ def type_twice(plan: Plan) -> Iterator[Problem | Unknown]:
         "If one NIC is missing or has a different name, model or speed, the Network ATC intent "
         "fails on all nodes."
     ),
-    remedy="Use identical NICs with the same names on every node, or set “Network setup” to Build "
-    "scripts.",
+    remedy=(
+        "Use identical NICs with the same names on every node, or set “Network setup” to “Build "
+        "scripts”."
+    ),
     source=source("W-ATC"),
     facts=("ATC-02", "ATC-10"),
     applies=lambda plan: _is_atc_selected(plan) and bool(plan.nodes),
@@ -145,11 +147,11 @@ def _describe_nic(nic: Nic) -> str:
     since("2025", Level.ADVICE),
     title="Host network not configured by Network ATC",
     why=(
-        "On a virtual switch, Network ATC creates and monitors only one management adapter plus "
-        "one storage adapter per RDMA NIC. A storage adapter that has no matching storage "
-        "network does not get an IP address."
+        "On a virtual switch, Network ATC creates and monitors only a single management adapter "
+        "and one storage adapter for each RDMA NIC. A storage adapter gets an IP address only if "
+        "the plan includes a matching storage network."
     ),
-    remedy="Plan one storage network for each RDMA NIC, or set “Network setup” to Build scripts.",
+    remedy="Plan one storage network for each RDMA NIC, or set “Network setup” to “Build scripts”.",
     source=source("A-ATCO"),
     facts=("ATC-04",),
     applies=_is_atc_selected,
@@ -184,8 +186,8 @@ def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
     since("2025", Level.RISK),
     title="Virtual switch does not match Network ATC settings",
     why=(
-        "If Network ATC's virtual switch differs from the plan, VMs will either fail to find the "
-        "switch by name or run with unintended settings."
+        "If the virtual switch that Network ATC creates differs from the plan, VMs will either "
+        "fail to find the switch by name or run with unintended settings."
     ),
     remedy="Change the virtual switch's name and settings to match those that Network ATC uses.",
     source=source("A-ATCO"),
@@ -263,7 +265,7 @@ def iscsi_nic(plan: Plan) -> Iterator[Problem | Unknown]:
         "that are configured by Network ATC."
     ),
     remedy=(
-        "Set “Network setup” to Virtual Machine Manager (VMM), or select a different tool under "
+        "Set “Network setup” to “Virtual Machine Manager (VMM)”, or select a different tool under "
         "“Management tool”."
     ),
     source=source("SC-AZL"),
@@ -319,8 +321,8 @@ def standard_edition(plan: Plan) -> Iterator[Problem | Unknown]:
         "and keeps them consistent."
     ),
     remedy=(
-        "Set “Network setup” to Network ATC, or select Build scripts if you prefer not to use "
-        "Network ATC."
+        "Set “Network setup” to “Network ATC”. If you prefer not to use Network ATC, select “Build "
+        "scripts”."
     ),
     source=source("W-ATC"),
     facts=("ATC-01", "ATC-02"),
