@@ -81,8 +81,8 @@ def preview(plan: Plan) -> Iterator[Problem | Unknown]:
         "when a node is down."
     ),
     remedy=(
-        "Add the management tool's VMs and assign them the Management role. If the VMs run "
-        "outside this cluster, accept this finding."
+        "Add the VMs for the management tool, and select “Management” in their “Roles” field. If "
+        "the VMs run outside this cluster, accept this finding."
     ),
     source=source("SC-REQ"),
     facts=("MGT-05", "MGT-21"),

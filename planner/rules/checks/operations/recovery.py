@@ -127,7 +127,7 @@ def less_than_demanded(plan: Plan) -> Iterator[Problem | Unknown]:
     ),
     remedy=(
         "Put the application's VMs in a separate recovery group, and set “Method” to "
-        "Application-level replication or Backup copy."
+        "“Application-level replication” or “Backup copy”."
     ),
     source=source("Q-VIRT"),
     facts=("APP-05", "APP-07", "APP-09"),

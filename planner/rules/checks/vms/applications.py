@@ -58,7 +58,7 @@ def dynamic_memory(plan: Plan) -> Iterator[Problem | Unknown]:
         "Exchange Server requires fixed-size disks on SMB shares and supports dynamically "
         "expanding VHDX files only on other types of storage."
     ),
-    remedy="Set the virtual disk's “Type” to Fixed size.",
+    remedy="Set the virtual disk's “Type” to “Fixed size”.",
     source=source("E-VIRT"),
     facts=("APP-03",),
     applies=has_applications,
@@ -102,8 +102,8 @@ def _describe_unsupported_disk(disk: VmDisk, shares: set[str]) -> str:
     Level.RISK,
     title="Too many vCPUs per core for Exchange Server",
     why=(
-        "Microsoft supports Exchange Server only on hosts that run no more than two vCPUs per "
-        "core across all VMs."
+        "Microsoft supports Exchange Server only if the host has no more than two vCPUs per "
+        "physical core, counting all VMs on the host."
     ),
     remedy=(
         "Add cores or a node, reduce the number of vCPUs, or restrict the Exchange Server VM to "
@@ -171,8 +171,8 @@ def copied_storage(plan: Plan) -> Iterator[Problem | Unknown]:
     Level.ADVICE,
     title="Redundant application VMs not kept on separate nodes",
     why=(
-        "If all of an application's VMs run on the same node and that node fails, the application "
-        "stops despite its redundancy."
+        "If all of an application's VMs run on the same node, a single node failure takes down the "
+        "application even though it has redundant VMs."
     ),
     remedy="Assign all of the application's VMs to the same “Anti-affinity group”.",
     source=source("PRACTICE"),

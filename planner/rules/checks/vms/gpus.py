@@ -79,7 +79,7 @@ def partition_not_supported(plan: Plan) -> Iterator[Problem | Unknown]:
     ),
     remedy=(
         "Install the same GPU model with the same number of partitions in all nodes, or restrict "
-        "the VM's “Possible owners”."
+        "the VM's “Possible owners” to nodes with matching GPUs."
     ),
     source=source("G-P"),
     facts=("GPU-02", "GPU-06"),
@@ -104,8 +104,8 @@ def unlike_gpus(plan: Plan) -> Iterator[Problem | Unknown]:
     since("2025", Level.RISK),
     title="Too few GPUs after a node failure",
     why=(
-        "A VM that uses a GPU needs a free GPU or GPU partition to restart, so some VMs will "
-        "stay off until the failed node is repaired."
+        "A VM that uses a GPU can restart only if a GPU or GPU partition is free. If there are not "
+        "enough, some VMs stay off until the failed node is repaired."
     ),
     remedy=(
         "Add GPUs or GPU partitions, or set “Highly available” to No for VMs that can stay off "
@@ -146,7 +146,7 @@ def _number(node: Node, *, shared: bool) -> int | None:
 
 @rule(
     since("2025", Level.ADVICE),
-    title="GPU not on Microsoft's list for partitioning",
+    title="GPU model might not support partitioning",
     why="Windows can partition a GPU only if the GPU driver supports partitioning.",
     remedy="Ask the GPU vendor whether the model supports GPU partitioning in Windows Server 2025.",
     source=source("G-P"),
