@@ -208,7 +208,7 @@ def test_proposal_states_its_acceptance_clause_and_working_hours_clause_only_onc
         assert found.count("Our working hours are 8:00 to 18:00 on weekdays.") == 1
         assert "30 minutes" not in found
         assert "office hours" not in found
-        assert found.count("You will accept the work after the final phase") == 1
+        assert found.count("You will accept the work at the end of the final phase") == 1
         assert "when these proofs" not in found
 
 
