@@ -42,7 +42,7 @@ SECOND = FIRST | {
     "Active Directory domain": "corp.fabrikam.com",
 }
 PRICE = "9,000"
-WORK = {"Currency": "EUR", "Price of a day of work": "1,200", "Days for Build and test": "4"}
+WORK = {"Currency": "EUR", "Day rate": "1,200", "Days of work for Build and test": "4"}
 
 
 class Hand:
@@ -93,16 +93,17 @@ def enter_prices(hand: Hand) -> None:
     hand.press("Open proposal")
     hand.press("Create proposal")
     hand.complete(WORK)
-    for row in hand.page.get_by_role("row").filter(has_text="No price yet").all():
-        row.get_by_role("textbox", name="Price of").fill(PRICE)
+    unpriced = hand.page.get_by_role("row").filter(has_text="Not priced")
+    for field in unpriced.get_by_role("textbox", name="Price for").all():
+        field.fill(PRICE)
         hand.fields += 1
     hand.press("Save and preview")
 
 
 def release(hand: Hand) -> None:
     """Publish the proposal that the browser shows. Its PDF is generated in the background."""
-    hand.press("Send")
-    hand.press("Create release")
+    hand.press("Approve and send")
+    hand.press("Publish version")
 
 
 def share(hand: Hand, client: str) -> str:
@@ -111,7 +112,7 @@ def share(hand: Hand, client: str) -> str:
     hand.press("Share with client")
     hand.complete({"Recipient": client})
     hand.press("Create share link")
-    return hand.page.get_by_role("textbox", name="Address").input_value()
+    return hand.page.get_by_role("textbox", name="Link URL").input_value()
 
 
 def first_proposal(hand: Hand) -> None:
@@ -128,7 +129,7 @@ def first_proposal(hand: Hand) -> None:
 def second_proposal(hand: Hand) -> None:
     """Create and share a proposal for a second client with more VMs and more storage."""
     hand.press("New plan")
-    hand.press("Start")
+    hand.press("Get started")
     create_plan(hand, SECOND)
     enter_prices(hand)
     release(hand)
@@ -137,8 +138,8 @@ def second_proposal(hand: Hand) -> None:
 
 def change_of_design(hand: Hand) -> None:
     """Switch the plan from a storage array to local NVMe, and add five VMs."""
-    hand.press("Change answers")
-    hand.enter({"Storage": "Storage Spaces Direct", "Quantity of Small": "35"})
+    hand.press("Edit quick start answers")
+    hand.enter({"Storage": "Storage Spaces Direct", "Quantity for Small": "35"})
     hand.press("Save changes")
 
 

@@ -33,8 +33,8 @@ def test_deviation_can_be_copied_to_plan_by_keyboard(scripted, team, alice):
     expect(scripted.get_by_role("button", name="Compare")).to_be_focused()
     scripted.keyboard.press("Enter")
 
-    expect(scripted.get_by_role("heading", level=1)).to_contain_text("2 deviations")
+    expect(scripted.get_by_role("heading", level=1)).to_contain_text("2 differences")
     assert barriers(scripted) == {}
-    scripted.get_by_role("button", name="Take over into the plan").first.focus()
+    scripted.get_by_role("button", name="Update the plan").first.focus()
     scripted.keyboard.press("Enter")
-    expect(scripted.get_by_role("heading", level=1)).to_contain_text("1 deviation")
+    expect(scripted.get_by_role("heading", level=1)).to_contain_text("1 difference")

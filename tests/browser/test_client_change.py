@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.schema import Client
-from tests.browser.conftest import barriers, sign_in
+from tests.browser.conftest import barriers, find_message, sign_in
 from tests.support.deals import a_deal
 
 pytestmark = pytest.mark.browser
@@ -28,7 +28,7 @@ def test_client_rename_can_be_confirmed_by_keyboard(page, team, alice):
     for key in ("Tab", "Space", "Tab", "Enter"):
         page.keyboard.press(key)
 
-    expect(page.get_by_text("The client is now called Nordsee Logistik AG.")).to_be_visible()
+    expect(find_message(page, "The client was renamed to Nordsee Logistik AG.")).to_be_visible()
 
 
 @pytest.mark.slow
@@ -40,7 +40,7 @@ def test_client_rename_question_and_restore_proposal_page_pass_accessibility_che
 
     scripted.get_by_role("radio", name="A different client").check()
     scripted.get_by_role("button", name="Save changes").click()
-    expect(scripted.get_by_text("This plan is now for Nordsee Logistik AG.")).to_be_visible()
+    expect(find_message(scripted, "This plan is now for Nordsee Logistik AG.")).to_be_visible()
     scripted.goto(f"/plans/{row.code}/proposal/")
 
     expect(scripted.get_by_role("button", name="Restore proposal")).to_be_visible()

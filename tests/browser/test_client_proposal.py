@@ -22,7 +22,7 @@ def create_and_download(page, button):
     """Click a download button, run the worker, and return the downloaded file's content."""
     with page.expect_download(timeout=120_000) as caught:
         page.get_by_role("button", name=button).click()
-        page.get_by_text("The document service is not responding.").wait_for()
+        page.get_by_text("The background service is not responding.").wait_for()
         worker.run_batch()
     return io.BytesIO(caught.value.path().read_bytes())
 
@@ -59,20 +59,20 @@ def test_quick_start_proposal_can_be_priced_released_and_superseded(scripted, al
     page.locator("#total-A .sum:not(.open)").wait_for()  # totals and preview update live
     total = page.locator("#total-A .sum").inner_text()
     pages = page.frame_locator("#pages")
-    pages.get_by_text("fixed price without VAT").wait_for()
+    pages.get_by_text("fixed price excluding VAT").wait_for()
     press(page, page.get_by_role("button", name="Save and preview"))
     assert page.locator("#total-A .sum").inner_text() == total
     assert violations(page) == []
 
     page.get_by_text("Edit", exact=True).click()
     press(page, page.get_by_role("link", name="Add an option"))
-    press(page, page.get_by_role("button", name="Add an option"))
+    press(page, page.get_by_role("button", name="Add option"))
     press(page, page.get_by_role("link", name="Proposal", exact=True).first)
     page.get_by_text("Edit option B").click()
     page.fill("#id_name_B", "Second way")
     pages.get_by_text("Second way").first.wait_for()
     page.get_by_role("button", name="Download PDF").click()
-    page.get_by_text("Your changes are not saved yet.").wait_for()
+    page.get_by_text("Your changes have not been saved yet.").wait_for()
     press(page, page.get_by_role("button", name="Save and preview"))
     assert violations(page) == []
 
@@ -82,14 +82,14 @@ def test_quick_start_proposal_can_be_priced_released_and_superseded(scripted, al
     assert 6 <= len(pdf.pages) <= 10
     assert "Second way" in "".join(node.text or "" for node in word.element.body.iter())
 
-    press(page, page.get_by_role("main").get_by_role("link", name="Send", exact=True))
+    press(page, page.get_by_role("main").get_by_role("link", name="Approve and send", exact=True))
     for number in (1, 2):
         if number == 2:
-            page.get_by_text("Release it again").click()
-        press(page, page.get_by_role("button", name="Create release"))
+            page.get_by_text("Publish a new version").click()
+        press(page, page.get_by_role("button", name="Publish version"))
         page.get_by_role("progressbar").wait_for()
         worker.run_batch()
-        page.get_by_role("link", name=f"Client proposal, release {number}").wait_for()
+        page.get_by_role("link", name=f"Client proposal, version {number}").wait_for()
     rows = page.get_by_role("row").all_inner_texts()
     assert "Valid until" in rows[1]
     assert "Superseded" in rows[2]

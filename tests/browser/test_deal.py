@@ -30,14 +30,14 @@ def expect_step(page, turn, stage, step):
     """Assert that the plan list and the plan's page show the expected deal stage and next step.
 
     ``stage`` is a label such as "Sent", ``step`` is the text of the next step, and ``turn`` says
-    who must act, such as "Your turn". The browser is left on the plan's page.
+    who must act, such as "Action required". The browser is left on the plan's page.
     """
     page.get_by_role("link", name="Plans", exact=True).first.click()
     line = page.get_by_role("row", name="Contoso")
     expect(line).to_contain_text(f"{stage}{step}")
     line.get_by_role("link").click()
     expect(page.get_by_role("region", name=step)).to_contain_text(f"{turn} since")
-    stages = page.get_by_role("list", name="Stages of this deal").get_by_role("listitem")
+    stages = page.get_by_role("list", name="Deal stages").get_by_role("listitem")
     expect(stages.and_(page.locator("[aria-current=step]"))).to_contain_text(stage)
 
 
@@ -60,7 +60,7 @@ def accept_option_b(phone):
     """Accept option B, after first submitting an incomplete form and following its error link."""
     accepting = phone.locator("form", has=phone.get_by_role("button", name="Accept proposal"))
     accepting.get_by_label("Your name").fill("Jane Doe")
-    accepting.get_by_label("I order this").check()
+    accepting.get_by_label("I am placing this order").check()
     press(phone, accepting.get_by_role("button"))
     expect(phone.get_by_role("link", name="Your role: Enter your role")).to_be_visible()
     phone.get_by_role("link", name="Option: Select an option").click()
@@ -68,7 +68,7 @@ def accept_option_b(phone):
     accepting.get_by_role("radio", name=re.compile("^B")).check()
     accepting.get_by_label("Your role").fill("CFO")
     accepting.get_by_role("button").click()
-    expect(phone.get_by_role("heading", name="You accepted option B")).to_be_visible()
+    expect(phone.get_by_role("heading", name="You have accepted option B")).to_be_visible()
 
 
 def read_labels(phone):
@@ -81,7 +81,7 @@ def read_labels(phone):
     for node in NODES:
         serials.get_by_label(node).fill(f"7QX-{node}")
     phone.get_by_label("Your name").fill("Sam")
-    phone.get_by_role("button", name="Save and next question").click()
+    phone.get_by_role("button", name="Save and continue").click()
     expect(phone.get_by_role("status")).to_contain_text("Saved")
 
 
@@ -91,54 +91,54 @@ def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     page, hand = scripted, Hand(scripted)
     sign_in(page, alice.email)
     create_plan(hand, FIRST)
-    hand.press("Add an option")
-    hand.press("Change answers")
+    hand.press("Add option")
+    hand.press("Edit quick start answers")
     hand.enter({"Nodes": "3"})
     hand.press("Save changes")
     enter_prices(hand)
-    expect_step(page, "Your turn", "Draft", "Send the proposal to Contoso")
+    expect_step(page, "Action required", "Draft", "Send the proposal to Contoso")
 
     hand.press("Open proposal")
     release(hand)
     worker.run_batch()
     phone.goto(share(hand, "Contoso"))
     expect_no_barriers(phone, 1440, 390)  # some clients read the page at a desk
-    expect_step(page, "Contoso\u2019s turn", "Sent", "Contoso decides by")
+    expect_step(page, "Waiting on Contoso", "Sent", "Decision from Contoso due by")
 
     ask(phone)
-    expect_step(page, "Your turn", "Asked", "Answer Jane Doe")
-    page.get_by_label("Your answer").fill("Yes, after the move.")
-    hand.press("Send answer")
-    expect_step(page, "Contoso\u2019s turn", "Sent", "Contoso decides by")
+    expect_step(page, "Action required", "In discussion", "Reply to Jane Doe")
+    page.get_by_label("Your reply").fill("Yes, after the move.")
+    hand.press("Send reply")
+    expect_step(page, "Waiting on Contoso", "Sent", "Decision from Contoso due by")
 
     hand.press("Proposal")
-    hand.enter({"Price of a day of work": "1,100"})
+    hand.enter({"Day rate": "1,100"})
     hand.press("Save and preview")
     release(hand)
     worker.run_batch()
     phone.reload()
     expect(phone.get_by_text("Yes, after the move.")).to_be_visible()
-    news = phone.get_by_role("region", name="New since you read release 1")
-    expect(news).to_contain_text("EUR 67,400 instead of EUR 67,800")
+    news = phone.get_by_role("region", name="Changes since you viewed version 1")
+    expect(news).to_contain_text("from EUR 67,800 to EUR 67,400")
     accept_option_b(phone)
     expect_no_barriers(phone, 390)
-    expect_step(page, "Your turn", "Accepted", "Answer 7 questions, then order the hardware")
+    expect_step(page, "Action required", "Accepted", "Answer 7 questions, then order the hardware")
 
     hand.press("Mark as ordered")
-    delivery = "Wait for the delivery, then answer 12 questions"
-    expect_step(page, "Vendor\u2019s turn", "Ordered", delivery)
+    delivery = "Answer 12 questions once the hardware arrives"
+    expect_step(page, "Waiting on the vendor", "Ordered", delivery)
     hand.press("Questions")
     hand.press("Send link to On site")
     hand.press("Create question link")
-    phone.goto(page.get_by_role("textbox", name="Address").input_value())
+    phone.goto(page.get_by_role("textbox", name="Link URL").input_value())
     read_labels(phone)
-    expect_step(page, "Your turn", "Ordered", "Check 3 answers to your questions")
-    hand.press("Check answers")
-    hand.press("Save and next question")
-    expect_step(page, "Vendor\u2019s turn", "Ordered", delivery)
+    expect_step(page, "Action required", "Ordered", "Review 3 answers to your questions")
+    hand.press("Review answers")
+    hand.press("Save and continue")
+    expect_step(page, "Waiting on the vendor", "Ordered", delivery)
 
     hand.press("Validation")
     report = {"name": "report.htm", "mimeType": "text/html", "buffer": DATA}
     page.get_by_label("Test-Cluster report").set_input_files(report)
     hand.press("Upload report")
-    expect_step(page, "Your turn", "Built", "Answer 14 questions, then hand over")
+    expect_step(page, "Action required", "Built", "Answer 14 questions, then hand over the cluster")

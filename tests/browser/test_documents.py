@@ -35,12 +35,12 @@ def test_download_button_shows_progress_and_saves_pdf(page, request, team, alice
         page.get_by_role("button", name="Download PDF").press("Enter")
 
     press_download()
-    see("The document service is not responding.")
+    see("The background service is not responding.")
     jobs.claim_job(exports.current_export(row)).fail("It was stopped after 120 seconds.")
     see("It was stopped after 120 seconds.")
     jobs.register_worker("here")
     press_download()
-    see("The download starts when it is ready.")
+    see("The download will start when the file is ready.")
     with page.expect_download():
         exports.store_document(jobs.claim_job(exports.current_export(row)), b"%PDF-")
     see("a-plan-revision-1.pdf")
@@ -55,12 +55,12 @@ def test_requesting_word_download_stores_which_chapters_user_deselected(page, te
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/documents/")
-    page.get_by_text("Chapters: all").click()
+    page.get_by_text("Chapters: all included").click()
     page.get_by_label("Storage", exact=True).uncheck()
 
     page.get_by_role("button", name="Download Word file").click()
 
-    page.get_by_text("The document service is not responding.").wait_for()
+    page.get_by_text("The background service is not responding.").wait_for()
     row.refresh_from_db()
     assert row.left_out == ["storage"]
     assert [each.kind for each in Export.requested()] == ["build_plan_word"]

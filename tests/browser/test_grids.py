@@ -88,7 +88,7 @@ def test_pasted_node_can_be_copied_to_make_eight_nodes(scripted, stored, open_pa
     assert [node.interfaces[0].address for node in nodes] == [
         f"10.0.0.{number}" for number in range(11, 19)
     ]
-    expect(page.locator(".messages")).to_contain_text("HV02 to HV08 were added like HV01.")
+    expect(page.locator(".messages")).to_contain_text("HV02 to HV08 were added as copies of HV01.")
 
 
 @pytest.mark.slow
@@ -100,9 +100,9 @@ def test_paste_adds_rows_reports_invalid_values_and_can_be_undone(scripted, stor
     expect(page.locator("table[data-grid=nodes] tbody tr")).to_have_count(3)
     expect(page.locator("[name='nodes-2-memory_gib']")).to_have_value("512")
     notice = page.locator(".grid-notice")
-    expect(notice).to_contain_text("3 rows were put in.")
+    expect(notice).to_contain_text("3 rows were pasted.")
     paste(page, "[name='nodes-0-processor_vendor']", "AMD\nVIA\n")
-    expect(notice).to_contain_text("“VIA” is none of the choices of Processor vendor.")
+    expect(notice).to_contain_text("“VIA” is not a valid choice for “Processor vendor”.")
     expect(page.locator("[name='nodes-0-processor_vendor']")).to_have_value("amd")
     notice.get_by_role("button", name="Undo").click()
     expect(page.locator("[name='nodes-0-processor_vendor']")).to_have_value("")
@@ -148,7 +148,8 @@ def test_paste_adds_rows_only_on_last_page_of_grid(scripted, stored, open_page):
     paste(page, "[name='vms-14-vcpus']", "2\n4\n8\n16\n")
 
     expect(page.locator(".grid-notice")).to_contain_text(
-        "2 rows were put in. Look, then save. 2 more rows have no place on this page."
+        "2 rows were pasted. Review the changes, then save. "
+        "2 rows were skipped because this page has no more rows."
     )
     assert page.locator("table[data-grid=vms] tbody tr").count() == 16
     save(page)
@@ -243,7 +244,7 @@ def test_fill_down_offers_to_fill_rows_on_later_pages(scripted, stored, open_pag
 
     notice = page.locator(".grid-notice")
     expect(notice).to_contain_text("Filled 13 cells below. 24 more rows are on later pages.")
-    press(page, notice.get_by_role("button", name="Fill them too and save"))
+    press(page, notice.get_by_role("button", name="Fill remaining rows and save"))
 
     assert [vm.vcpus for vm in now(row).vms] == [2] * 2 + [4] * 38
 
@@ -289,7 +290,7 @@ def test_findings_update_during_editing_without_saving_plan(scripted, stored, op
     page.get_by_text("All 6 nodes:").click()
     page.select_option("[name='all-nodes-processor_hardware_virtualization']", "no")
     expect(panel).to_contain_text(message)
-    panel.get_by_text("Where: ").first.click()
+    panel.get_by_text("Locations: ").first.click()
     panel.get_by_role("link", name="CHV-N01").first.click()
     assert "#row-nodes-0" in page.url or "#div_id_all-nodes" in page.url
     page.select_option("[name='all-nodes-processor_hardware_virtualization']", "yes")
@@ -442,7 +443,7 @@ def test_assumed_value_in_grid_cell_can_be_confirmed_by_keyboard(scripted, store
     open_page(page, row, "networks")
     page.locator("[name='networks-1-vlan']").focus()
     page.keyboard.press("Escape")
-    expect(page.get_by_role("button", name="Confirm VLAN of Heartbeat")).to_be_focused()
+    expect(page.get_by_role("button", name="Confirm VLAN for Heartbeat")).to_be_focused()
     with page.expect_navigation():
         page.keyboard.press("Enter")
 
@@ -460,13 +461,13 @@ def test_accessible_labels_of_new_grid_row_update_to_include_typed_name(
     open_page(page, row, "adapters")
     add = page.get_by_role("button", name="Add NIC")
     add.click()
-    expect(page.get_by_label("Model of new NIC 1")).to_be_visible()
-    page.get_by_label("Node of new NIC 1").fill("HV01")
+    expect(page.get_by_label("Model for new NIC 1")).to_be_visible()
+    page.get_by_label("Node for new NIC 1").fill("HV01")
     page.locator("[name='nics-0-name']").fill("LAN-1")
 
-    expect(page.get_by_label("Model of LAN-1 of HV01")).to_be_visible()
-    expect(page.get_by_role("checkbox", name="Remove LAN-1 of HV01")).to_be_visible()
-    expect(page.get_by_role("rowheader", name="LAN-1 of HV01")).to_be_visible()
+    expect(page.get_by_label("Model for LAN-1 on HV01")).to_be_visible()
+    expect(page.get_by_role("checkbox", name="Remove LAN-1 on HV01")).to_be_visible()
+    expect(page.get_by_role("rowheader", name="LAN-1 on HV01")).to_be_visible()
 
 
 SPOKEN = """() => {
@@ -493,7 +494,7 @@ def test_screen_reader_is_told_once_about_fill_down_and_then_about_new_finding_c
 
     page.fill("[name='vms-0-vcpus']", "9999")
     expect(page.locator("#findings-said")).not_to_be_empty()
-    assert page.evaluate("window.spoken[1]").startswith("Findings here: ")
+    assert page.evaluate("window.spoken[1]").startswith("Findings: ")
 
 
 @pytest.mark.slow
@@ -535,7 +536,7 @@ def test_unknown_switch_can_be_created_from_grid_cell(page, stored, open_page):
     page.fill("[name='nics-0-switch']", "SW-C")
     press(page, page.locator("button[name='stay']:not([aria-hidden])"))
     cell = page.locator("td", has=page.locator("[name='nics-0-switch']"))
-    press(page, cell.get_by_role("button", name="Create switch SW-C"))
+    press(page, cell.get_by_role("button", name="Create switch “SW-C”"))
 
     assert [switch.name for switch in now(row).switches] == ["SW-C"]
     assert now(row).nodes[0].nics[0].switch == "SW-C"

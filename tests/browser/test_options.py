@@ -26,7 +26,7 @@ def test_changing_quick_start_answers_and_saving_as_option_b_needs_only_two_page
     pages = []
     page.on("framenavigated", lambda frame: pages.append(frame.url.partition("?")[0]))
 
-    press(page, page.get_by_role("link", name="Change answers"))
+    press(page, page.get_by_role("link", name="Edit quick start answers"))
     page.select_option("[name=storage]", "storage_spaces_direct")
     page.fill("[name=vms_0]", "35")
     preview = page.get_by_role("button", name="Preview changes")

@@ -135,7 +135,7 @@ def test_saving_and_simulating_failure_are_announced_to_screen_readers_and_keep_
     save(scripted)
 
     announced = scripted.locator("#findings-said")
-    expect(announced).to_have_text(re.compile("^Saved [0-9:]+$"))
+    expect(announced).to_have_text(re.compile("^Saved at [0-9:]+$"))
     scripted.keyboard.press("Tab")
     expect(scripted.get_by_role("link", name="Virtual machines")).to_be_focused()
     assert squares[0] != squares[-1]

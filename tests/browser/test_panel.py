@@ -15,6 +15,8 @@ from tests.support.builders import a_plan, example
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
+TOO_LONG = "CLUSTER_PRODUCTION_1 is 20 characters long"
+
 
 @pytest.fixture
 def plan(alice, team):
@@ -25,9 +27,10 @@ def plan(alice, team):
 def test_accepting_finding_keeps_and_rechecks_unsaved_input(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
-    scripted.fill("[name=cluster-name]", "CLUSTER01")
     panel = scripted.locator("#findings")
-    panel.get_by_text("CLUSTER_PRODUCTION_1 has").wait_for(state="hidden")
+    expect(panel.get_by_text(TOO_LONG)).to_be_visible()
+    scripted.fill("[name=cluster-name]", "CLUSTER01")
+    panel.get_by_text(TOO_LONG).wait_for(state="hidden")
     finding = panel.locator(".finding", has=scripted.locator(".accept")).first
     message = finding.locator(".finding-message").inner_text()
     finding.locator(".accept > summary").click()
@@ -40,7 +43,7 @@ def test_accepting_finding_keeps_and_rechecks_unsaved_input(scripted, plan):
     assert accepted.locator(".finding-message").inner_text() == message
     expect(accepted.locator("p[tabindex]")).to_be_focused()
     assert scripted.input_value("[name=cluster-name]") == "CLUSTER01"
-    assert panel.get_by_text("CLUSTER_PRODUCTION_1 has").count() == 0
+    assert panel.get_by_text(TOO_LONG).count() == 0
     stored = snapshot(PlanRow.objects.get())
     assert [each.by for each in stored.accepted] == ["Alice"]
     assert stored.cluster.name == "CLUSTER_PRODUCTION_1"
@@ -55,12 +58,12 @@ def test_half_typed_reason_for_accepting_finding_is_kept_when_findings_refresh(s
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
     finding = scripted.locator("#findings .finding", has=scripted.locator(".accept")).first
-    finding.get_by_text("Details and remedy").click()
+    finding.get_by_text("Details and remediation").click()
     finding.locator(".accept > summary").click()
     finding.locator("[name=reason]").fill("Agreed with")
 
     scripted.fill("[name=cluster-name]", "CLUSTER01")
-    scripted.get_by_text("CLUSTER_PRODUCTION_1 has").wait_for(state="hidden")
+    scripted.get_by_text(TOO_LONG).wait_for(state="hidden")
 
     assert finding.locator("[name=reason]").is_visible()
     assert finding.locator("[name=reason]").input_value() == "Agreed with"
@@ -77,7 +80,7 @@ def test_findings_panel_update_does_not_shift_form(scripted, plan):
     height_px = scripted.evaluate("document.documentElement.scrollHeight")
 
     field.fill("CLUSTER01")
-    scripted.get_by_text("CLUSTER_PRODUCTION_1 has").wait_for(state="hidden")
+    scripted.get_by_text(TOO_LONG).wait_for(state="hidden")
 
     assert field.bounding_box() == before
     assert scripted.evaluate("document.documentElement.scrollHeight") == height_px
@@ -112,7 +115,7 @@ def test_unsaved_node_row_is_checked_while_typing(scripted, alice, team):
     scripted.fill("[name=nodes-0-name]", "HV01")
 
     scripted.locator("#findings").get_by_text("HV01").first.wait_for()
-    assert scripted.get_by_text("cannot be read yet").count() == 0
+    assert scripted.get_by_text("Some fields contain errors").count() == 0
 
 
 def test_leaving_page_with_unsaved_input_shows_warning(scripted, plan):
@@ -153,7 +156,7 @@ def test_offline_save_shows_error_and_keeps_input(scripted, plan):
 
     save.click()
 
-    scripted.get_by_text("Not saved: the server cannot be reached.").wait_for()
+    scripted.get_by_text("not saved because the server cannot be reached.").wait_for()
     assert scripted.input_value("[name=cluster-name]") == "CLUSTER01"
     scripted.context.set_offline(False)
     press(scripted, save)
@@ -166,14 +169,14 @@ def test_not_saved_message_stays_when_findings_refresh_also_fails_offline(script
     scripted.context.set_offline(True)
     scripted.locator("button[name=stay]:not([aria-hidden])").click()
     message = scripted.locator("#connection")
-    expect(message).to_contain_text("Not saved")
+    expect(message).to_contain_text("Your changes were not saved")
 
     with scripted.expect_event("requestfailed", is_check):
         scripted.fill("[name=cluster-name]", "CLUSTER01")
     with scripted.expect_event("requestfailed", is_check):
         scripted.locator("[name=cluster-name]").blur()
 
-    expect(message).to_contain_text("Not saved")
+    expect(message).to_contain_text("Your changes were not saved")
 
 
 def test_save_succeeds_after_signing_in_again_in_other_tab(scripted, plan):
@@ -204,7 +207,7 @@ def test_link_to_field_anchor_focuses_input(scripted, plan):
 def test_narrow_screen_shows_link_that_jumps_to_findings(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/")
-    line = scripted.get_by_role("link", name="Findings here")
+    line = scripted.get_by_role("link", name="Findings:")
     assert line.count() == 0
 
     scripted.set_viewport_size({"width": 390, "height": 800})
@@ -222,10 +225,10 @@ def test_findings_panel_shows_form_or_link_for_accepting_finding_but_not_both(pa
     panel = page.locator("#findings")
 
     forms = panel.locator(".accept:visible").count()
-    links = panel.get_by_role("link", name="Accept under Findings").count()
+    links = panel.get_by_role("link", name="Accept on the Findings page").count()
 
     assert (forms > 0) is not (links > 0)
     if links:
-        press(page, panel.get_by_role("link", name="Accept under Findings").first)
+        press(page, panel.get_by_role("link", name="Accept on the Findings page").first)
         assert "/findings/#f-" in page.url
         assert page.locator(f"#{page.url.partition('#')[2]}").is_visible()

@@ -33,7 +33,7 @@ def authenticator(scripted):
 def test_added_passkey_signs_user_in_without_password(scripted, authenticator, alice):
     page = scripted
     page.goto("/account/login/")
-    page.get_by_label("E-mail address").fill(alice.email)
+    page.get_by_label("Email address").fill(alice.email)
     page.get_by_label("Password").fill(PASSWORD)
     page.get_by_role("button", name="Sign in", exact=True).click()
     page.get_by_role("link", name="Alice").click()
@@ -42,7 +42,7 @@ def test_added_passkey_signs_user_in_without_password(scripted, authenticator, a
     page.get_by_label("Password").fill(PASSWORD)
     page.get_by_role("button", name="Confirm").click()
     page.get_by_label("Passkey name").fill("Laptop")
-    page.get_by_role("button", name="Add the passkey").click()
+    page.get_by_role("button", name="Add passkey").click()
     expect(page.get_by_role("heading", name="Recovery codes")).to_be_visible()
     page.get_by_role("button", name="Sign out").click()
 

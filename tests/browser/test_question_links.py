@@ -25,10 +25,10 @@ def test_client_answers_entered_on_phone_are_applied_to_plan(scripted, browser, 
     page.goto(f"/plans/{row.code}/questions/")
     assert violations(page) == []
     page.get_by_role("link", name="Send link to Network team").click()
-    page.get_by_label("Your own questions").fill("Who cables the racks?")
+    page.get_by_label("Custom questions").fill("Who cables the racks?")
     assert violations(page) == []
     page.get_by_role("button", name="Create question link").click()
-    address = page.get_by_role("textbox", name="Address").input_value()
+    address = page.get_by_role("textbox", name="Link URL").input_value()
 
     phone = browser.new_context(viewport={"width": 390, "height": 844}, java_script_enabled=False)
     admin = phone.new_page()
@@ -37,13 +37,13 @@ def test_client_answers_entered_on_phone_are_applied_to_plan(scripted, browser, 
     vlan = admin.get_by_role("group", name="VLAN").get_by_label("Management")
     vlan.fill("4095")
     admin.get_by_label("Your name").fill("Jan")
-    admin.get_by_role("button", name="Save and next question").click()
-    admin.get_by_role("link", name="Management: VLAN has to be 4094 or less.").click()
+    admin.get_by_role("button", name="Save and continue").click()
+    admin.get_by_role("link", name="Management: VLAN must not exceed 4094.").click()
     vlan.fill("20")
-    admin.get_by_role("button", name="Save and next question").click()
+    admin.get_by_role("button", name="Save and continue").click()
     admin.get_by_role("link", name="Who cables the racks?").click()
     admin.get_by_label("Answer").fill("Our own people")
-    admin.get_by_role("button", name="Save and next question").click()
+    admin.get_by_role("button", name="Save and continue").click()
     assert admin.get_by_role("status").inner_text().startswith("Saved ")
     phone.close()
 
@@ -51,7 +51,7 @@ def test_client_answers_entered_on_phone_are_applied_to_plan(scripted, browser, 
     assert violations(page) == []
     for _ in range(2):
         page.get_by_text("answered by Network team, Jan").wait_for()
-        press(page, page.get_by_role("button", name="Save and next question"))
+        press(page, page.get_by_role("button", name="Save and continue"))
 
     row.refresh_from_db()
     now = snapshot(row)
@@ -77,7 +77,7 @@ def test_leaving_page_with_unsaved_answer_shows_warning(scripted, team, alice):
     scripted.get_by_label("Answer").press_sequentially("We")
     scripted.reload()
     scripted.get_by_label("Answer").press_sequentially("We")
-    scripted.get_by_role("button", name="Save and next question").click()
+    scripted.get_by_role("button", name="Save and continue").click()
     scripted.get_by_role("status").wait_for()
 
     assert asked == ["beforeunload"]

@@ -32,11 +32,11 @@ def test_quick_start_creates_plan_after_invalid_subnet_is_fixed(page, alice, tea
         page.fill(f"[name={name}]", text)
     for name, value in CHOSEN.items():
         page.select_option(f"[name={name}]", value)
-    page.get_by_text("I know the servers").click()
+    page.get_by_text("Specify servers").click()
     page.locator("[name=processors]").fill("2 x 16 cores")
     press(page, page.get_by_role("button", name="Create plan"))
 
-    page.get_by_role("link", name="Subnet: enter a prefix").click()
+    page.get_by_role("link", name="Subnet: Enter a subnet with a prefix").click()
     assert page.evaluate("document.activeElement.name") == "subnet"
     page.keyboard.press("ControlOrMeta+A")
     page.keyboard.type("10.20.10.0/24")
@@ -61,7 +61,7 @@ def test_quick_start_submits_once_and_shows_progress(scripted, alice, team):
     button = scripted.get_by_role("button", name="Create plan")
 
     button.click()
-    assert "Reading vms.csv" in scripted.locator("#answers [role=status]").text_content()
+    assert "Importing vms.csv" in scripted.locator("#answers [role=status]").text_content()
     assert button.is_disabled()
     button.click(force=True)
     scripted.locator("[name=client]").press("Enter")
@@ -72,7 +72,7 @@ def test_quick_start_submits_once_and_shows_progress(scripted, alice, team):
 @pytest.mark.slow
 def test_quick_start_is_accessible_and_does_not_scroll_sideways(scripted, alice, team):
     sign_in(scripted, "alice@example.org")
-    scripted.get_by_text("Add NICs of another type").click()
+    scripted.get_by_text("Add another NIC type").click()
     scripted.fill("[name=nics_2]", "2")
 
     found = {}

@@ -48,13 +48,14 @@ def test_proposal_can_be_sent_using_only_keyboard(page, team, alice):
     follow(page, "link", "Open proposal")
     follow(page, "button", "Create proposal")
     enter(page, page.get_by_label("Currency", exact=True), "EUR")
-    for row_of_price in page.get_by_role("row").filter(has_text="No price yet").all():
-        enter(page, row_of_price.get_by_role("textbox", name="Price of"), "9,000")
-    enter(page, page.get_by_label("Price of a day of work"), "1,200")
-    enter(page, page.get_by_label("Days for Build and test"), "4")
+    unpriced = page.get_by_role("row").filter(has_text="Not priced")
+    for field in unpriced.get_by_role("textbox", name="Price for").all():
+        enter(page, field, "9,000")
+    enter(page, page.get_by_label("Day rate"), "1,200")
+    enter(page, page.get_by_label("Days of work for Build and test"), "4")
     follow(page, "button", "Save and preview")
-    follow(page, "link", "Send")
-    follow(page, "button", "Create release")
+    follow(page, "link", "Approve and send")
+    follow(page, "button", "Publish version")
     expect(page.get_by_role("progressbar")).to_be_visible()
     worker.run_batch()
     page.reload()
@@ -62,5 +63,5 @@ def test_proposal_can_be_sent_using_only_keyboard(page, team, alice):
     enter(page, page.get_by_label("Recipient"), "Jane")
     follow(page, "button", "Create share link")
 
-    page.goto(page.get_by_role("textbox", name="Address").input_value())
+    page.goto(page.get_by_role("textbox", name="Link URL").input_value())
     expect(page.get_by_role("button", name="Accept proposal")).to_be_visible()

@@ -28,8 +28,8 @@ def upload(page, rows, hosts=2):
     page.set_input_files(
         "[name=file]", {"name": "rvtools.xlsx", "mimeType": "application/xlsx", "buffer": data}
     )
-    page.get_by_role("button", name="Read export").click()
-    find_message(page, "The result opens by itself").wait_for()
+    page.get_by_role("button", name="Import file").click()
+    find_message(page, "The result will open automatically").wait_for()
     page.wait_for_load_state()
 
 
@@ -40,23 +40,23 @@ def test_vm_export_yields_server_sizing_costs_and_migration_waves(page, alice, t
     """The flow works with and without JavaScript, and each page fits a phone screen."""
     sign_in(page, "alice@example.org")
     page.goto("/plans/new/")
-    page.get_by_role("link", name="Choose export").click()
+    page.get_by_role("link", name="Choose file").click()
     upload(page, [*(vm_row(f"web{index}") for index in range(20)), vm_row("erp", guest=OLD)])
     run_batch()
     if not page.evaluate(HAS_SCRIPT):
         page.get_by_role("link", name="Refresh").click()
 
-    check_page(page, "21 VMs to move, 1 of them blocked")
-    page.get_by_role("link", name="Choose servers").click()
+    check_page(page, "21 VMs to migrate (1 blocked)")
+    page.get_by_role("link", name="Select servers").click()
     for name, text in SERVER.items():
         page.fill(f"[name={name}_1]", text)
     page.get_by_role("button", name="Compare servers").click()
-    check_page(page, "2 servers run all 21 VMs")
+    check_page(page, "2 servers can run all 21 VMs")
     page.get_by_role("button", name="Create 2 nodes").click()
-    find_message(page, "missing in the proposal").wait_for()
-    check_page(page, "Moving or staying on VMware")
-    page.get_by_role("link", name="Plan the waves").click()
-    check_page(page, "21 VMs move in")
+    find_message(page, "the proposal is missing").wait_for()
+    check_page(page, "Cost comparison: migrate or renew VMware")
+    page.get_by_role("link", name="Plan migration waves").click()
+    check_page(page, "21 VMs will be migrated in")
 
     plan = snapshot(PlanRow.objects.get())
     assert len(plan.nodes) == 2
@@ -107,11 +107,11 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
     upload(page, large_environment(), hosts=34)
     began = process_time()
     run_batch()
-    page.get_by_role("heading", name="763 VMs to move").wait_for()
+    page.get_by_role("heading", name="763 VMs to migrate").wait_for()
     steps.append((process_time() - began, "read"))
-    press("link", "Choose servers", "10 servers run all 763 VMs, even if one fails")
-    press("button", "Create 10 nodes", "Moving or staying on VMware")
-    press("link", "Plan the waves", "763 VMs move in")
+    press("link", "Select servers", "10 servers can run all 763 VMs with one server down")
+    press("button", "Create 10 nodes", "Cost comparison: migrate or renew VMware")
+    press("link", "Plan migration waves", "763 VMs will be migrated in")
     press("link", "Proposal", "Proposal")
     press("button", "Create proposal", "Preview")
 

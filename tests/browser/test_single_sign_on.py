@@ -52,12 +52,12 @@ def test_sso_user_signs_in_and_reauthenticates_through_provider(scripted, compan
     expect(page).to_have_url("http://" + page.url.split("/")[2] + "/plans/new/")
 
     page.goto("/account/")
-    page.get_by_role("link", name="E-mail address").click()
+    page.get_by_role("link", name="Email address").click()
     expect(page.get_by_text("Sign in again with Company to continue.")).to_be_visible()
     assert_accessible(page, "confirm")
     page.get_by_role("button", name="Continue").click()
     page.get_by_role("button", name="Sign in there").click()
-    expect(page.get_by_label("New e-mail address")).to_be_visible()
+    expect(page.get_by_label("New email address")).to_be_visible()
 
     later = time.time() + 13 * 3600
     monkeypatch.setattr(single_sign_on, "time", SimpleNamespace(time=lambda: later))
@@ -66,7 +66,7 @@ def test_sso_user_signs_in_and_reauthenticates_through_provider(scripted, compan
     expect(page.get_by_label("Your name")).to_have_value("Carol")
     page.get_by_label("Your name").fill("Caroline")
     page.get_by_role("button", name="Save").click()
-    expect(find_message(page, "Name changed to Caroline.")).to_be_visible()
+    expect(find_message(page, "Your name has been changed to Caroline.")).to_be_visible()
     assert len(Provider.asked) == asked + 1
 
 
@@ -84,5 +84,5 @@ def test_form_submitted_after_sso_session_expired_is_saved_after_redirect_via_pr
 
     page.get_by_role("button", name="Save").click()
 
-    expect(find_message(page, "Name changed to Caroline.")).to_be_visible()
+    expect(find_message(page, "Your name has been changed to Caroline.")).to_be_visible()
     assert len(Provider.asked) == asked + 1

@@ -22,13 +22,13 @@ def picture():
 def test_branding_form_saves_logo_and_suggested_accent_color(page, alice, team):
     sign_in(page, "alice@example.org")
     page.goto(f"/teams/{team.pk}/branding/")
-    page.get_by_label("Accent colour").fill("#ff8800")
+    page.get_by_label("Accent color").fill("#ff8800")
     press(page, page.get_by_role("button", name="Save", exact=True))
     page.get_by_label("Logo").set_input_files(picture())
 
     press(page, page.get_by_role("button", name="Save with #b56000"))
 
-    logo = page.get_by_alt_text("Logo of Platform")
+    logo = page.get_by_alt_text("Platform logo")
     assert logo.bounding_box()["width"] > 100
     assert TeamBranding.objects.get().accent == "#b56000"
 

@@ -60,9 +60,9 @@ def clash(page, newcomer, row):
     for each, vlan in ((newcomer, 11), (page, 12)):
         save_vlan(each, vlan)
     choice = page.locator("#conflict fieldset")
-    assert "Yours: 12" in choice.inner_text()
+    assert "Your value: 12" in choice.inner_text()
     choice.get_by_label("Carol").check()
-    press(page, page.get_by_role("button", name="Save with these choices"))
+    press(page, page.get_by_role("button", name="Save selected values"))
     assert snapshot(row).networks[0].vlan == 11
 
 
@@ -77,10 +77,10 @@ def ask(page, stranger, row):
     stranger.goto(page.input_value("#ask-link"))
     stranger.get_by_text(snapshot(row).networks[1].name).wait_for()
     stranger.get_by_role("textbox", name="VLAN").fill("30")
-    press(stranger, stranger.get_by_role("button", name="Save and next question"))
+    press(stranger, stranger.get_by_role("button", name="Save and continue"))
     assert snapshot(row).networks[1].vlan is None
     page.goto(reverse("plan-questions", args=[row.code]))
-    press(page, page.get_by_role("button", name="Save and next question"))
+    press(page, page.get_by_role("button", name="Save and continue"))
     assert snapshot(row).networks[1].vlan == 30
 
 
@@ -92,21 +92,21 @@ def approve(page, newcomer, row):
     press(newcomer, newcomer.get_by_role("button", name="Request approval"))
     page.goto(approval)
     press(page, page.get_by_role("button", name="Approve revision"))
-    assert "is approved" in page.locator(".lede").inner_text()
+    assert "has been approved" in page.locator(".lede").inner_text()
 
 
 def release(newcomer, row):
     """Release the approved revision as Carol, download its PDF, and return the file's path."""
     newcomer.goto(reverse("plan-proposal-send", args=[row.code]))
-    press(newcomer, newcomer.get_by_role("link", name="Create release"))
+    press(newcomer, newcomer.get_by_role("link", name="Publish revision"))
     if newcomer.locator("[name=confirmed]").count():
         newcomer.check("[name=confirmed]")
-    press(newcomer, newcomer.get_by_role("button", name="Create release"))
+    press(newcomer, newcomer.get_by_role("button", name="Publish version"))
     call_command("worker", "--batch")
     newcomer.reload()
     assert row.releases.get().standing == "valid"
     with newcomer.expect_download() as found:
-        newcomer.get_by_role("button", name="Download PDF of Release 1").click()
+        newcomer.get_by_role("button", name="Download PDF for Version 1").click()
     return found.value.path()
 
 
@@ -146,7 +146,7 @@ def restore(page, row, pdf):
     page.goto(reverse("plan-history-document", args=[row.code]))
     page.set_input_files("[name=file]", pdf)
     press(page, page.get_by_role("button", name="Preview changes"))
-    press(page, page.get_by_role("button", name="Restore"))
+    press(page, page.get_by_role("button", name="Restore revision"))
     assert snapshot(row) == before
 
 

@@ -60,23 +60,25 @@ def test_conflicting_save_shows_both_values_and_lets_user_choose(both, row):
     save(alice, vlan=12, subnet="10.2.0.0/24", mtu=9000)
 
     assert alice.title().startswith("Error: LAN")
-    assert alice.locator("#conflict h2").inner_text() == ("Bob changed this while you were writing")
+    assert (
+        alice.locator("#conflict h2").inner_text() == "Bob changed this plan while you were editing"
+    )
     choices = alice.locator("#conflict fieldset")
     assert [each.strip() for each in choices.locator("legend").all_inner_texts()] == [
         "Network LAN: VLAN",
         "Network LAN: Subnet",
     ]
-    assert "Yours: 12" in choices.nth(0).inner_text()
+    assert "Your value: 12" in choices.nth(0).inner_text()
     assert ": 11" in choices.nth(0).inner_text()
-    assert "Before: 10" in choices.nth(0).inner_text()
+    assert "Original value: 10" in choices.nth(0).inner_text()
     assert alice.input_value("[name='item-mtu']") == "9000"
     assert snapshot(row) == with_lan(vlan=11, subnet="10.1.0.0/24", cluster_use="none")
 
-    choices.nth(0).get_by_label("Yours").check()
-    choose = alice.get_by_role("button", name="Save with these choices")
+    choices.nth(0).get_by_label("Your value").check()
+    choose = alice.get_by_role("button", name="Save selected values")
     press(alice, choose)
-    assert choices.nth(0).get_by_label("Yours").is_checked()
-    assert "Choose which of the two is to stay." in choices.nth(1).inner_text()
+    assert choices.nth(0).get_by_label("Your value").is_checked()
+    assert "Select which value to keep." in choices.nth(1).inner_text()
 
     choices.nth(1).get_by_label("Bob").check()
     press(alice, choose)
@@ -90,7 +92,7 @@ def test_edits_to_different_fields_merge_and_undo_reverts_own_edit(both, row):
     save(alice, mtu=9000)
 
     said = alice.locator(".messages").inner_text()
-    assert "together with Bob\u2019s changes to Networks and switches" in said
+    assert "merged with Bob's changes to Networks and switches" in said
     assert (alice.input_value("[name='item-vlan']"), snapshot(row)) == (
         "11",
         with_lan(vlan=11, mtu=9000),
