@@ -81,7 +81,7 @@ def test_refusal_in_subprocess_raises_refused_error_in_parent_with_same_message(
 
 
 def test_exceeding_memory_limit_raises_out_of_memory_error(run):
-    with pytest.raises(sandbox.OutOfMemoryError, match="more than 256 MiB"):
+    with pytest.raises(sandbox.OutOfMemoryError, match="memory limit of 256 MiB"):
         run("eats", memory_mib=256)
 
 

@@ -231,7 +231,7 @@ def test_email_preserves_text_without_injecting_headers(
     assert read["Subject"].strip() == one_line(f"About {text}")  # it may begin on a line of its own
     assert read["To"] == "bob@example.org"
     assert "Bcc" not in read
-    assert read.get_content().startswith(printable_text(text).strip())
+    assert read.get_content().startswith(f"Hello,\n\n{printable_text(text)}".strip())
 
 
 @quick
