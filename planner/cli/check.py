@@ -160,8 +160,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         choices=tuple(FAIL_ON),
         help=(
             "fail the check (exit code 1) if any finding has this severity or higher. Accepted "
-            "findings are ignored. By default, a plan passes if its verdict is Supported. Lab "
-            "plans can also pass if their verdict is Unsupported."
+            "findings are ignored. Without this option, a plan passes if its verdict is "
+            "Supported. A lab plan passes even if its verdict is Unsupported."
         ),
     )
     add_policy_option(parser)
