@@ -65,7 +65,7 @@ def test_quick_start_proposal_can_be_priced_released_and_superseded(scripted, al
     assert violations(page) == []
 
     page.get_by_text("Edit", exact=True).click()
-    press(page, page.get_by_role("link", name="Add an option"))
+    press(page, page.get_by_role("link", name="Add option"))
     press(page, page.get_by_role("button", name="Add option"))
     press(page, page.get_by_role("link", name="Proposal", exact=True).first)
     page.get_by_text("Edit option B").click()
