@@ -115,7 +115,8 @@ def with_rdma(rdma, version="2012r2", team=None, via="NIC1"):
             [
                 Problem(
                     NIC1,
-                    "NIC1 on HV01 cannot use RDMA because the NIC is used by virtual switch “V1”.",
+                    "NIC “NIC1” on HV01 cannot use RDMA because it is bound to virtual switch "
+                    "“V1”.",
                     "2012r2",
                 )
             ],
@@ -125,7 +126,7 @@ def with_rdma(rdma, version="2012r2", team=None, via="NIC1"):
             [
                 Problem(
                     NIC1,
-                    "NIC1 on HV01 cannot use RDMA because the NIC is used by team “T1”.",
+                    "NIC “NIC1” on HV01 cannot use RDMA because it is a member of team “T1”.",
                     "2012r2",
                 )
             ],

@@ -51,7 +51,7 @@ WITH_WITNESS_SITE = (Site(name="A"), Site(name="W", witness_only=True))
     ids=["no sites", "one site of nodes", "two sites"],
 )
 def test_node_without_quorum_vote_is_reported_in_single_site_cluster(plan, found):
-    message = "The plan removes quorum votes from HV03, but the cluster has no second site."
+    message = "The plan removes the quorum vote from HV03, but the cluster has only one site."
 
     assert list(taken_without_second_site(plan)) == ([Problem("quorum", message)] if found else [])
 

@@ -131,8 +131,8 @@ def test_two_way_mirror_is_reported_on_three_nodes_but_not_two(nodes, expected):
             [
                 Problem(
                     "storage",
-                    "The plan includes 33 volumes, but support for more than 32 is unconfirmed "
-                    "on Windows Server 2016.",
+                    "The plan includes 33 volumes, but Windows Server 2016 might not support "
+                    "more than 32.",
                     "2016",
                 )
             ],
@@ -142,8 +142,8 @@ def test_two_way_mirror_is_reported_on_three_nodes_but_not_two(nodes, expected):
             [
                 Problem(
                     "storage",
-                    "The plan includes 64 volumes, but support for more than 32 is unconfirmed "
-                    "on Windows Server 2016.",
+                    "The plan includes 64 volumes, but Windows Server 2016 might not support "
+                    "more than 32.",
                     "2016",
                 )
             ],

@@ -75,7 +75,7 @@ def test_node_without_storage_paths_still_counts_as_one_persistent_reservation_r
     [
         (("A", "B"), []),
         (("A", "B", None), []),
-        (("A", "a"), [Problem(SAN, "All ports on SAN01 belong to the same controller (A).")]),
+        (("A", "a"), [Problem(SAN, "All ports on SAN01 belong to controller A.")]),
         (("A", None), [Unknown(f"{SAN}/ports/P1", "controller")]),
         ((), [Unknown(SAN, "ports")]),
     ],

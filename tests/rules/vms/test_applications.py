@@ -32,7 +32,7 @@ def test_dynamic_memory_is_reported_for_exchange_sharepoint_or_assigned_gpu(valu
         (
             "smb",
             {"kind": "dynamic", "format": "vhdx"},
-            "a dynamically expanding disk that is stored on an SMB share",
+            "a dynamically expanding disk on an SMB share",
         ),
         ("smb", {"kind": "fixed", "format": "vhdx"}, ""),
         ("iscsi", {"kind": "dynamic", "format": "vhdx"}, ""),
@@ -49,7 +49,7 @@ def test_disk_types_unsupported_by_exchange_are_reported(storage, disk, expected
     found = [problem.message for problem in disk_type(plan)]
 
     assert bool(found) is bool(expected)
-    assert all(expected in message and message.endswith("(Mail).") for message in found)
+    assert all(message.endswith(f"its “Mail” disk is {expected}.") for message in found)
 
 
 def test_sharepoint_vm_is_reported_only_on_replicated_volume():

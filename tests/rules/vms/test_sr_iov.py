@@ -23,7 +23,7 @@ def with_switch(sr_iov, via="NIC1", kind="lbfo", nic=None, vm=None):
     [
         (
             with_switch(True, "T1"),
-            [Problem(V1, "V1 has SR-IOV enabled, but its uplink (T1) is an LBFO team.")],
+            [Problem(V1, "Virtual switch “V1” has SR-IOV enabled but is bound to LBFO team “T1”.")],
         ),
         (with_switch(True, "T1", "set"), []),
         (with_switch(True, "T1", None), [Unknown("teams/T1", "kind")]),

@@ -132,7 +132,10 @@ def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
                     "every node.",
                 )
             elif kinds and kinds != (wanted,):
-                message = f"{node.name} uses {and_list(kinds)} for {and_list(intent.nics)}"
+                what = "different NIC types" if len(kinds) > 1 else kinds[0]
+                message = f"{node.name} uses {what} for {and_list(intent.nics)}"
+                if len(kinds) > 1:
+                    message += f": {and_list(kinds)}"
                 others = "" if wanted in kinds else f", but other nodes use {wanted}"
                 yield Problem(subject, f"{message}{others}.")
 

@@ -44,7 +44,7 @@ def _describe_hardening(plan: Plan, *settings: str) -> str:
 def stops_the_cluster_service(plan: Plan) -> Iterator[Problem | Unknown]:
     if named := _describe_hardening(plan, *NO_CUSTOM_PACKAGES):
         message = (
-            f"A security policy on the hosts prevents the Cluster service from starting ({named})."
+            f"Security hardening on the hosts ({named}) prevents the Cluster service from starting."
         )
         yield Problem("host", message, plan.oldest_version)
 

@@ -79,8 +79,8 @@ def disk_type(plan: Plan) -> Iterator[Problem | Unknown]:
                 if (kind := _describe_unsupported_disk(disk, shares))
             }
             if wrong:
-                message = f"{vm.name} runs {application.name} on {next(iter(wrong.values()))}"
-                yield Problem(vm_subject(vm), f"{message} ({join_names(wrong)}).")
+                disks = join_names(f"its “{name}” disk is {kind}" for name, kind in wrong.items())
+                yield Problem(vm_subject(vm), f"{vm.name} runs {application.name}, but {disks}.")
 
 
 def _describe_unsupported_disk(disk: VmDisk, shares: set[str]) -> str:
@@ -94,7 +94,7 @@ def _describe_unsupported_disk(disk: VmDisk, shares: set[str]) -> str:
     if disk.kind == "differencing":
         return "a differencing disk"
     if (disk.volume or "").casefold() in shares:
-        return "a dynamically expanding disk that is stored on an SMB share"
+        return "a dynamically expanding disk on an SMB share"
     return "a dynamically expanding VHD" if disk.format == "vhd" else ""
 
 
