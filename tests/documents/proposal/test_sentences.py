@@ -346,7 +346,7 @@ def test_first_page_of_proposal_shows_completion_date_instead_of_duration_in_wee
     day = prepare(offer_for({"A": plan}), {"A": plan}, INFO).proposal.calendar.end
 
     page = sections(plan)[""]
-    assert f"{day:%-d %B %Y}target completion date" in page.replace("\u00a0", " ")
+    assert f"{day:%-d %B %Y}completion if you order on time" in page.replace("\u00a0", " ")
     assert "weeks" not in page
 
 
