@@ -25,8 +25,9 @@ def test_capacity_summary_states_headroom_and_limiting_resource(page_of):
     page = page_of("fc-8node-2025")
 
     assert page.context["answers"][0] == (
-        "With 4 nodes down, all VMs that must restart fit in memory, and 323.2\u202fGiB remains "
-        "free. The vCPU-to-core ratio is 3.06:1, which is within the planned maximum of 4:1. "
+        "With 4 nodes down, there is enough memory for all VMs that must restart "
+        "(323.2\u202fGiB free)."
+        " The vCPU-to-core ratio is 3.06:1, which is within the planned maximum of 4:1. "
         "Memory is the limiting resource."
     )
     assert "1 node down (N\u22121)" in page.text

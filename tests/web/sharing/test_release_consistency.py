@@ -192,14 +192,14 @@ def test_pdf_word_excel_and_shared_page_show_same_figures(files):
     assert steps(pdf) == steps(word)
     assert [f"{name}|by{day}" in page.text for name, day in steps(pdf).items()] == [True] * 5
     days = [each.found(rf"Validuntil\|?{DAY}") for each in (pdf, word, page)]
-    ends = [each.found(rf"{DAY}targetcompletiondate") for each in (pdf, word)]
+    ends = [each.found(rf"{DAY}completionifyouorderontime") for each in (pdf, word)]
     assert len({*days}) == len({*ends, page.found(rf"Completiondate\|{DAY}")}) == 1
 
     # Names of the client, the provider and the contact.
     names = workbook.properties.title.removeprefix("Prices for "), workbook.properties.creator
     client, provider = map(squeezed, names)
     for each in (pdf, word):
-        assert each.found(r"Orderform(\w+?)herebyorders\w+?from(\w+),") == (client, provider)
+        assert each.found(r"Orderform(\w+?)herebyorders\w+?from(\w+):") == (client, provider)
     assert page.found(r"Proposalfor(\w+)") == (client,)
     assert f"|{provider}|Procures,inspectsand" in page.text
     assert {each.found(r"anyquestions,contact(\w+)") for each in (pdf, word, page)} == {
