@@ -1,6 +1,6 @@
 """Plan classes for sites, switches, networks, NIC teams, virtual switches and virtual SANs."""
 
-from typing import Any, Literal
+from typing import Annotated, Any, Literal
 
 from planner.schema.field_info import optional, plan_model, required
 from planner.schema.fields import (
@@ -17,7 +17,12 @@ from planner.schema.fields import (
     UplinkRef,
     VlanId,
     Weight,
+    WholeNumber,
 )
+
+MAX_CABLES = 16  # the most ports that a port channel has on common switches
+LinkCables = Annotated[int, WholeNumber(1, MAX_CABLES)]
+UplinkCables = Annotated[int, WholeNumber(0, MAX_CABLES)]
 
 
 @plan_model
@@ -87,6 +92,17 @@ class Switch:
     )
     height_units: Number | None = optional("Height", unit="U", added=True)
     power_watts: Number | None = optional("Power", unit="W", added=True)
+    link_cables: LinkCables | None = optional(
+        "Cables per link",
+        "Enter the number of cables to each connected or stacked switch.",
+        empty="One",
+        added=True,
+    )
+    uplink_cables: UplinkCables | None = optional(
+        "Uplink cables",
+        "Enter the number of cables from this switch to the client's network, or 0 for none.",
+        added=True,
+    )
 
 
 @plan_model
