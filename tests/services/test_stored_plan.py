@@ -6,9 +6,10 @@ import pytest
 from django.db import transaction
 
 from planner.models import Plan as PlanRow
+from planner.models.sections import KEPT
 from planner.services.plans import stored_plan
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
-from planner.services.plans.stored_plan import KEPT, load_stored_plan, snapshot
+from planner.services.plans.stored_plan import load_stored_plan, snapshot
 from tests.support.builders import a_node, a_plan
 
 pytestmark = pytest.mark.django_db

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 from django.urls import reverse
+from django.utils import timezone
 
 from planner import rules
 from planner.models import Plan as PlanRow, Release, SectionDocument
@@ -15,6 +16,7 @@ from planner.services.plans import stored_plan, verdicts
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.releases import release_plan, withdraw_release
+from planner.services.team_policy import policy_digest, save_policy
 from tests.support.builders import a_node, a_plan, example
 
 pytestmark = pytest.mark.django_db
@@ -72,7 +74,7 @@ def test_stored_verdict_is_recomputed_when_windows_support_ends(row, monkeypatch
     before = PlanRow.objects.get()
     turned = f"{pack_version('2034-11-15')}"
     monkeypatch.setattr(rules, "pack_version", lambda: turned)
-    monkeypatch.setattr(verdicts.timezone, "localdate", lambda: datetime.date(2034, 11, 15))
+    monkeypatch.setattr(timezone, "localdate", lambda: datetime.date(2034, 11, 15))
 
     assert verdicts.check_waiting_plans(10) == 1
 
@@ -94,6 +96,24 @@ def checked(row):
     row = PlanRow.objects.get(pk=row.pk)
     verdicts.settle_verdicts([row])
     return row.stage, row.verdict, row.counts["unknown"], row.counts["later"]
+
+
+def test_run_rules_uses_team_policy_and_stage_as_findings_page_does(to_certify, alice, sign_in):
+    def run_rules():
+        return PlanRow.objects.get().run_rules()
+
+    assert run_rules().verdict == "supported"
+    release_plan(row=to_certify, by=alice, status="construction")
+    built = run_rules()
+    assert built.verdict == "incomplete"
+
+    policy = rules.TeamPolicy(node_failures_to_tolerate=2)
+    save_policy(team=to_certify.team, policy=policy, seen=policy_digest(to_certify.team))
+    report = run_rules()
+
+    assert report.findings != built.findings
+    page = sign_in(alice).get(reverse("plan-findings", args=[to_certify.code]))
+    assert page.context["report"].findings == report.findings
 
 
 def test_newest_release_that_is_not_withdrawn_sets_project_stage_for_plan_check(to_certify, alice):

@@ -1,0 +1,101 @@
+"""Stores the sections of plan documents, and assembles plans from them with a per-process cache."""
+
+import zlib
+from collections.abc import Mapping
+from dataclasses import MISSING, Field, field, fields, make_dataclass
+from functools import lru_cache
+from typing import Any
+
+from django.apps import apps
+from django.db import models
+
+from planner.core import sections
+from planner.core.caching import cache_for_process
+from planner.core.plan import Plan
+from planner.core.references import field_annotations
+from planner.plan_json import part_from_text
+from planner.schema import Node
+from planner.schema.field_info import STRICT
+
+KEPT = 4  # cached plans per process: those that people are editing
+ContentKey = tuple[str, ...]
+
+
+class SectionDocument(models.Model):
+    """The compressed canonical JSON of a plan section, immutable and stored once per digest."""
+
+    digest = models.CharField(max_length=64, primary_key=True)
+    data = models.BinaryField()
+
+    def __str__(self) -> str:
+        return self.digest
+
+
+def content_key(digests: Mapping[str, str]) -> ContentKey:
+    """Return the section digests as an ordered tuple, which uniquely identifies plan content."""
+    return tuple(digests[section] for section in sections.TOP_KEYS)
+
+
+@lru_cache(maxsize=KEPT)
+def plan_of(key: ContentKey) -> Plan:
+    """Return the plan that the sections in ``key`` make up, or raise ``Plan.DoesNotExist``."""
+    stored = SectionDocument.objects.in_bulk(list(key))
+    if len(stored) < len(set(key)):
+        missing = apps.get_model("planner", "Plan").DoesNotExist
+        raise missing("a section no longer exists because its plan was deleted")
+    named = zip(sections.TOP_KEYS, key, strict=True)
+    return sections.plan_from_sections(
+        {section: unpack_section(section, stored[digest].data) for section, digest in named}
+    )
+
+
+@lru_cache(maxsize=KEPT * len(sections.TOP_KEYS))
+def unpack_section(section: str, packed: bytes) -> dict[str, Any]:
+    """Decompress and parse one stored plan section, and cache the result.
+
+    The cache is per section because a save changes only a few sections, and a section with 8,000
+    VMs is slow to parse.
+    """
+    return section_from_text(section, zlib.decompress(packed))
+
+
+def section_from_text(section: str, text: bytes) -> dict[str, Any]:
+    """Parse the stored JSON of a plan section into a dict of its field values.
+
+    The dict has the same form as the result of ``section_content``. The JSON must be trusted.
+    """
+    content: Any = part_from_text(_shape(section), text)
+    values = {each.name: getattr(content, each.name) for each in fields(content)}
+    keys = sections.node_keys(section)
+    if keys:
+        nodes = tuple({key: getattr(node, key) for key in keys} for node in values["nodes"])
+        values["nodes"] = nodes
+    return values
+
+
+@cache_for_process
+def _shape(section: str) -> type:
+    """Build a dataclass that has only the ``Plan`` fields of one plan section.
+
+    A stored section can then be validated in the same way as a whole plan.
+    """
+    members = [_member(Plan, key) for key in sections.TOP_KEYS[section]]
+    keys = sections.node_keys(section)
+    if keys:
+        node = _class(f"NodeOf{section.title()}", [_member(Node, key) for key in keys])
+        members.append(("nodes", tuple[node, ...], field()))  # type: ignore[valid-type]  # made here
+    return _class(section.title(), members)
+
+
+def _class(name: str, members: list[tuple[str, Any, Field[Any]]]) -> type:
+    made: type = make_dataclass(
+        name, members, kw_only=True, namespace={"__pydantic_config__": STRICT}
+    )
+    return made
+
+
+def _member(part: type, key: str) -> tuple[str, Any, Field[Any]]:
+    known = next(each for each in fields(part) if each.name == key)
+    if known.default_factory is not MISSING:
+        return key, field_annotations(part)[key], field(default_factory=known.default_factory)
+    return key, field_annotations(part)[key], field(default=known.default)
