@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, replace
 
+from planner.core.assumptions import follow_assumed
 from planner.core.plan import Plan
 from planner.core.shared_requirements import follow_requirements
 from planner.models import Action, Plan as PlanRow, User
@@ -48,7 +49,7 @@ def shared_changes(change: PlanChange, *, is_undo: bool) -> list[PlanChange]:
     others = PlanRow.objects.of_deal(change.row).exclude(pk=change.row.pk).order_by("pk")
     for other in others.select_related("team").select_for_update(of=("self",)):
         plan = load_stored_plan(other)
-        changed = replace(plan, client=new.client) if new_client else plan
+        changed = follow_assumed(plan, replace(plan, client=new.client)) if new_client else plan
         if new_list:
             last = max(other.history_from, other.version - 1)
             before = plan_as_of(other, last, plan).requirements if is_undo else ()

@@ -9,6 +9,7 @@ from django.urls import reverse
 
 from planner import rules
 from planner.analysis.connections.cables import cables
+from planner.core.assumptions import follow_assumed
 from planner.core.labels import choices
 from planner.core.plan import Plan
 from planner.models import Action, Team
@@ -197,7 +198,8 @@ def findings_response(
     because the form may predate a finding that was just accepted in the panel.
     """
     readable = form.is_valid()
-    plan = replace(form.apply_changes() if readable else opened.plan, accepted=accepted)
+    edited = follow_assumed(opened.plan, form.apply_changes()) if readable else opened.plan
+    plan = replace(edited, accepted=accepted)
     context = findings_of(request, opened, section, plan, rules.check(plan, *opened.terms), form)
     still_named = len(form.in_the_way)
     context |= {"unreadable": not readable, "still_named": still_named, "answered": True}

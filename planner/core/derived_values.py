@@ -1,0 +1,226 @@
+"""The values that are spelled out from other values of a plan, such as an IQN from a node name.
+
+Design decisions, such as the size of the servers, are not among them. Only a redesign changes
+those.
+"""
+
+import re
+from collections.abc import Callable, Iterator
+from ipaddress import ip_address, ip_network
+from typing import Any, Literal, NamedTuple
+
+from planner.core.labels import version_name
+from planner.core.plan import Plan
+from planner.core.plan_edit import PlanEdit, ValuePair
+from planner.schema import Node
+from planner.schema.fields import same_name
+
+MAX_TITLE_LENGTH = 200
+MAX_GROWTH_PERCENT_PER_YEAR = 1000  # a plan accepts any rate, and compounding one could overflow
+MICROSOFT_IQN = "iqn.1991-05.com.microsoft:"  # STO-ISCSI-09, followed by the name of the host
+YEARS_OF_GROWTH = 3  # years of growth that the first purchase covers
+
+
+def default_title(client: str | None) -> str:
+    return f"Hyper-V cluster for {client}"[:MAX_TITLE_LENGTH] if client else "Hyper-V cluster"
+
+
+def default_organizational_unit(cluster: str, domain: str) -> str:
+    components = ",".join(f"DC={label}" for label in domain.split("."))
+    return f"OU={cluster},OU=Clusters,{components}"
+
+
+def default_iqn(plan: Plan, node: Node) -> str:
+    """Return the iSCSI initiator name that Windows assigns to a node."""
+    domain = plan.domain_of(node)
+    return f"{MICROSOFT_IQN}{node.name}{f'.{domain}' if domain else ''}".lower()
+
+
+def default_witness_path(file_server: str, cluster: str) -> str:
+    return rf"\\{file_server}\{cluster}-Witness"
+
+
+def default_vm_path(plan: Plan) -> str | None:
+    """Return a folder on the first volume for VMs, or None if the plan has no such volume."""
+    volume = next((each for each in plan.storage.volumes if each.purpose == "csv"), None)
+    if volume is None:
+        return None
+    if plan.storage.type == "smb":
+        return rf"\\{volume.array}\{volume.name}\VMs" if volume.array else None
+    return rf"{plan.host.system_drive or 'C:'}\ClusterStorage\{volume.name}\VMs"
+
+
+def total_growth_percent(percent_per_year: float) -> int:
+    """Return the compound growth over ``YEARS_OF_GROWTH`` years."""
+    return round(100 * ((1 + percent_per_year / 100) ** YEARS_OF_GROWTH - 1))
+
+
+def processor_vendor(model: str | None) -> Literal["intel", "amd"] | None:
+    """Return the vendor of a processor model, or None if the model's name does not reveal it."""
+    name = (model or "").casefold()
+    if re.search(r"\b(intel|xeon)\b", name):
+        return "intel"
+    return "amd" if re.search(r"\b(amd|epyc|opteron)\b", name) else None
+
+
+Follow = Callable[[PlanEdit, ValuePair], Any]
+
+
+class Derivation(NamedTuple):
+    """How the values of a field follow an edit.
+
+    ``sources`` returns the parts of a plan that the field depends on. If they changed, ``follow``
+    returns what one value becomes, which may be its old value.
+    """
+
+    sources: Callable[[Plan], object]
+    follow: Follow
+
+
+def _by_formula(formula: Callable[[Plan, Any], Any]) -> Follow:
+    """Follow a formula of a plan and the field's owner, whenever the edit changes its result.
+
+    A value stays as it is while the formula lacks an input, which it signals by returning None.
+    """
+
+    def follow(edit: PlanEdit, pair: ValuePair) -> Any:
+        now = formula(edit.after, pair.owner)
+        is_same = now is None or now == formula(edit.before, pair.old_owner)
+        return pair.old_value if is_same else now
+
+    return follow
+
+
+def _if_it_matched(formula: Callable[[Plan, Any], Any]) -> Follow:
+    """Follow a formula only if the value came from it, because the field has other origins too."""
+
+    def follow(edit: PlanEdit, pair: ValuePair) -> Any:
+        matched = pair.old_value == formula(edit.before, pair.old_owner)
+        return _by_formula(formula)(edit, pair) if matched else pair.old_value
+
+    return follow
+
+
+def _organizational_unit(plan: Plan, _: object) -> str | None:
+    name, domain = plan.cluster.name, plan.directory.domain
+    return default_organizational_unit(name, domain) if name and domain else None
+
+
+def _growth_percent(plan: Plan, _: object) -> int | None:
+    per_year = plan.capacity.growth_percent_per_year
+    if per_year is None or per_year > MAX_GROWTH_PERCENT_PER_YEAR:
+        return None
+    return total_growth_percent(per_year)
+
+
+def _share_on_file_server(plan: Plan, _: object) -> str | None:
+    arrays, cluster = plan.storage.arrays, plan.cluster.name
+    return default_witness_path(arrays[0].name, cluster) if arrays and cluster else None
+
+
+def _follow_witness_path(edit: PlanEdit, pair: ValuePair) -> Any:
+    if pair.old_owner.type == "file_share" and pair.owner.type not in ("file_share", "usb", None):
+        return None
+    return _by_formula(_share_on_file_server)(edit, pair)
+
+
+def _follow_vm_vlan(edit: PlanEdit, pair: ValuePair) -> Any:
+    """Return the new VLAN of the VM network that a virtual NIC was on."""
+    for network in edit.after.networks_for("vm"):
+        was = edit.before.network_by_name.get(edit.former_name("networks", network.name))
+        if was is not None and was.vlan == pair.old_value and network.vlan is not None:
+            return network.vlan
+    return pair.old_value
+
+
+def _follow_subnet(edit: PlanEdit, pair: ValuePair) -> Any:
+    """Return the address with the same host number in its network's new subnet.
+
+    An address stays as it is if it is still in the subnet, or if its host number does not exist
+    there or is in use.
+    """
+    name = pair.owner.network if hasattr(pair.owner, "network") else pair.owner.name
+    now = edit.after.network_by_name.get((name or "").casefold())
+    was = now and edit.before.network_by_name.get(edit.former_name("networks", now.name))
+    if now is None or was is None or not (now.subnet and was.subnet):
+        return pair.old_value
+    address, old, new = ip_address(pair.old_value), ip_network(was.subnet), ip_network(now.subnet)
+    number = int(address) - int(old.network_address)
+    if address in new or address not in old or not 0 < number < new.num_addresses - 1:
+        return pair.old_value
+    moved = str(new[number])
+    is_taken = moved != pair.value and moved in _addresses_on(edit.after, now.name)
+    return pair.old_value if is_taken else moved
+
+
+def _addresses_on(plan: Plan, name: str) -> Iterator[str | None]:
+    """Yield the addresses that may be in use on a network."""
+    network = plan.network_by_name[name.casefold()]
+    yield from (network.gateway, *network.dns_servers, *plan.directory.dns_servers)
+    yield from (node.management_address for node in plan.nodes)
+    holders: list[Any] = [*plan.cluster.addresses]
+    holders += [each for node in plan.nodes for each in (*node.interfaces, *node.hbas)]
+    holders += [port for array in plan.storage.arrays for port in array.ports]
+    yield from (each.address for each in holders if same_name(each.network or "", name))
+
+
+_IN_SUBNET = Derivation(lambda plan: plan.networks, _follow_subnet)
+
+DERIVATIONS: dict[str, Derivation] = {
+    "title": Derivation(
+        lambda plan: plan.client.name,
+        _if_it_matched(lambda plan, _: default_title(plan.client.name)),
+    ),
+    "cluster/organizational_unit": Derivation(
+        lambda plan: (plan.cluster.name, plan.directory.domain), _by_formula(_organizational_unit)
+    ),
+    "nodes/*/iscsi_initiator": Derivation(
+        lambda plan: (plan.nodes, plan.directory.domain), _by_formula(default_iqn)
+    ),
+    "nodes/*/numa_nodes": Derivation(
+        lambda plan: plan.nodes, _if_it_matched(lambda _, node: node.processor.sockets)
+    ),
+    "nodes/*/processor/vendor": Derivation(
+        lambda plan: plan.nodes, _by_formula(lambda _, processor: processor_vendor(processor.model))
+    ),
+    "quorum/witness/path": Derivation(
+        lambda plan: (plan.quorum, plan.cluster.name, plan.storage), _follow_witness_path
+    ),
+    "host/vm_path": Derivation(
+        lambda plan: (plan.host, plan.storage), _by_formula(lambda plan, _: default_vm_path(plan))
+    ),
+    "capacity/growth_percent": Derivation(
+        lambda plan: plan.capacity, _if_it_matched(_growth_percent)
+    ),
+    "networks/*/dns_servers": Derivation(
+        lambda plan: plan.directory, _if_it_matched(lambda plan, _: plan.directory.dns_servers)
+    ),
+    "networks/*/gateway": _IN_SUBNET,
+    "cluster/addresses/*/address": _IN_SUBNET,
+    "nodes/*/interfaces/*/address": _IN_SUBNET,
+    "storage/arrays/*/ports/*/address": _IN_SUBNET,
+    "vms/*/nics/*/vlan": Derivation(lambda plan: plan.networks, _follow_vm_vlan),
+    "vms/*/guest_os": Derivation(
+        lambda plan: plan.windows_server,
+        _if_it_matched(lambda plan, _: version_name(plan.windows_server)),
+    ),
+}
+
+
+def derived_value(edit: PlanEdit, field: str, pair: ValuePair) -> Any:
+    """Return what an assumed value of ``field`` would be after an edit if nobody touched it.
+
+    A copied node is given the default IQN, so that counts as derived although the node is new.
+    """
+    if pair.old_value in (None, ()):
+        is_new_node = field == "nodes/*/iscsi_initiator" and pair.old_owner is None
+        return default_iqn(edit.after, pair.owner) if is_new_node else None
+    return DERIVATIONS[field].follow(edit, pair)
+
+
+def is_affected(edit: PlanEdit, field: str) -> bool:
+    """Return whether an edit changed anything that the values of ``field`` are derived from."""
+    if field not in DERIVATIONS:
+        return False
+    sources = DERIVATIONS[field].sources
+    return sources(edit.before) != sources(edit.after)
