@@ -67,10 +67,10 @@ def later(row, by, title="Later"):
 
 
 def shown(web, row, **options):
-    """Return the HTML of the build plan's table row on the Documents page."""
+    """Return the HTML of the build plan's section on the Documents page."""
     html = web.get(url("plan-documents", row), **options).content.decode()
-    start = html.index('<tr id="build-plan"')
-    return html[start : html.find("</tr>", start)]
+    start = html.index('<section id="build-plan"')
+    return html[start : html.find("</section>", start)]
 
 
 def click(web, row, **data):
