@@ -13,6 +13,7 @@ from planner.core.field_paths import empty_meaning, leaves
 from planner.core.formatting import join_names, labelled_values, pluralize, value_text
 from planner.core.plan import Plan, path
 from planner.core.references import member_name, part_of
+from planner.core.vms import volumes_of
 from planner.importers.cluster_report import Remark, RemarkKind, UnevenValue
 from planner.rules import Level
 from planner.schema import Interface, Nic, Node, Vm
@@ -355,7 +356,7 @@ def _item(change: Change) -> Draft | None:
 def _values(item: Any) -> str:
     """Summarize the values that help a user recognize an object, such as a VM's size."""
     if isinstance(item, Vm):
-        volumes = dict.fromkeys(disk.volume for disk in item.disks if disk.volume)
+        volumes = volumes_of(item)
         size = sum(disk.size_gib or 0 for disk in item.disks)
         texts = [
             pluralize(item.vcpus, "vCPU") if item.vcpus else "",

@@ -1,6 +1,5 @@
 """Create the volumes of a generated plan, and distribute the VMs across them."""
 
-from collections.abc import Iterator
 from dataclasses import replace
 from math import ceil
 from typing import Literal
@@ -21,8 +20,7 @@ def make_volumes(
 ) -> tuple[tuple[Volume, ...], tuple[Vm, ...]]:
     """Create volumes of similar size, distribute the VMs across them, and return (volumes, VMs).
 
-    One ``Vm`` entry can stand for several identical VMs but can refer to only one volume. Such an
-    entry is split if its VMs are placed on different volumes.
+    The rows keep their names, counts and order. The largest VMs are placed first.
     """
     with_memory = not at_least(answers.windows_server, "2016")  # for saved-state files (VM-14)
     room = volume_room(policy)
@@ -30,23 +28,22 @@ def make_volumes(
     number = min(_number_of_volumes(answers, needed_gib), sum(vm.count for vm in vms))
     share_gib = needed_gib / room / number
     loads = [0.0] * number
-    placed: dict[str, list[Vm]] = {vm.name: [] for vm in vms}
-    for vm in sorted(vms, key=lambda vm: _size_gib(vm, with_memory), reverse=True):
-        size_gib = _size_gib(vm, with_memory)
-        left = vm.count
-        while left:
-            index = loads.index(min(loads))
-            fitting = round((share_gib - loads[index]) / size_gib) if size_gib else left
-            count = min(left, max(1, fitting))
-            loads[index] += count * size_gib
-            left -= count
-            disks = tuple(replace(disk, volume=_volume_name(index)) for disk in vm.disks)
-            placed[vm.name].append(replace(vm, count=count, disks=disks))
+    sizes = [_size_gib(vm, with_memory) for vm in vms]
+    placed = list(vms)
+    for row in sorted(range(len(vms)), key=sizes.__getitem__, reverse=True):
+        vm = vms[row]
+        chosen = _choose_volumes(loads, vm.count, sizes[row], share_gib)
+        each, rest = divmod(vm.count, len(chosen))
+        for turn, index in enumerate(chosen):
+            loads[index] += (each + (turn < rest)) * sizes[row]
+        first, *more = map(_volume_name, chosen)
+        disks = tuple(replace(disk, volume=first) for disk in vm.disks)
+        placed[row] = replace(vm, disks=disks, more_volumes=tuple(more) if disks else ())
     usual_gib = max((load for load in loads if load <= share_gib * SIMILAR_SIZE), default=share_gib)
     volumes = tuple(
         _volume(answers, index, max(load, usual_gib) * room) for index, load in enumerate(loads)
     )
-    return volumes, tuple(_with_own_names(placed))
+    return volumes, tuple(placed)
 
 
 def volume_room(policy: CapacityPolicy) -> float:
@@ -74,22 +71,18 @@ def _volume_name(index: int) -> str:
     return f"CSV{1 + index:02}"
 
 
-def _with_own_names(placed: dict[str, list[Vm]]) -> Iterator[Vm]:
-    """Yield the VM rows in order, numbering those that were split across volumes.
+def _choose_volumes(loads: list[float], count: int, size_gib: float, share_gib: float) -> list[int]:
+    """Return the indexes of the volumes to spread ``count`` identical VMs across, emptiest first.
 
-    ``placed`` maps each original VM name to the rows that it became. If VM-A became two rows, they
-    get unique names such as VM-A1 and VM-A2.
+    The VMs use as many volumes as possible. A fuller volume is left out if its part of them would
+    take it further from the even load, ``share_gib``, than it already is.
     """
-    taken = {name.casefold() for name in placed}
-    for name, rows in placed.items():
-        number = 0
-        for row in rows:
-            new = name
-            while len(rows) > 1 and new.casefold() in taken:
-                number += 1
-                new = f"{name}{number}"
-            taken.add(new.casefold())
-            yield replace(row, name=new)
+    chosen = sorted(range(len(loads)), key=loads.__getitem__)[:count]
+    while loads[chosen[-1]] > loads[chosen[0]]:
+        if loads[chosen[-1]] + count // len(chosen) * size_gib / 2 <= share_gib:
+            break
+        chosen.pop()
+    return chosen
 
 
 def _volume(answers: Answers, index: int, size_gib: float) -> Volume:

@@ -5,8 +5,10 @@
 import ipaddress
 import json
 import uuid
+from itertools import cycle
 
 from planner.core.plan import at_least
+from planner.core.vms import split_by_volume
 from planner.documents.build_steps.vm_data import PRIORITIES, vm_names
 from planner.schema.fields import normalize_wwn
 
@@ -583,7 +585,7 @@ def _disks(plan, node, s2d):
 
 def _vms(plan, node):
     """Return the report entries of the node's VMs, assigning VMs to nodes round-robin."""
-    names = [(name, vm) for vm in plan.vms for name in vm_names(vm)]
+    names = [pair for vm in plan.vms for pair in zip(vm_names(vm), cycle(split_by_volume(vm)))]
     nodes = [each.name for each in plan.nodes]
     return [
         _vm(plan, name, vm)

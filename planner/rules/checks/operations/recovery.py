@@ -7,6 +7,7 @@ from planner.core.applications import Application, applications_of
 from planner.core.formatting import format_rounded, join_names, pluralize
 from planner.core.labels import choices, version_name
 from planner.core.plan import Plan, at_least, path
+from planner.core.vms import volumes_of
 from planner.rules.base import Level, Problem, Unknown, rule, until
 from planner.rules.facts import source
 from planner.rules.queries.nodes import node_sites
@@ -201,7 +202,7 @@ def _not_copied(vm: Vm, *, to_azure: bool) -> str:
 )
 def more_than_one_volume(plan: Plan) -> Iterator[Problem | Unknown]:
     for each in _by_method(plan, "storage_replica") if plan.edition == "standard" else ():
-        names = {disk.volume for vm in each.vms for disk in vm.disks if disk.volume}
+        names = {name for vm in each.vms for name in volumes_of(vm)}
         volumes = [plan.volume_by_name[name.casefold()] for name in names]
         gib = sum(volume.size_gib or 0 for volume in volumes)
         if len(volumes) > 1 or gib > STANDARD_GIB:

@@ -8,7 +8,7 @@ from planner.core.applications import APPLICATIONS, applications, vms_by_applica
 from planner.core.formatting import join_names, pluralize
 from planner.core.host_devices import has_assigned_device, uses_gpu_partition
 from planner.core.plan import Plan
-from planner.core.vms import clustered_load, vms_with_dynamic_memory
+from planner.core.vms import clustered_load, split_by_volume, vms_with_dynamic_memory, volumes_of
 from planner.rules.base import Level, Problem, Unknown, rule, vm_subject
 from planner.rules.checks.vms.owners import are_kept_apart
 from planner.rules.facts import source
@@ -75,7 +75,8 @@ def disk_type(plan: Plan) -> Iterator[Problem | Unknown]:
         for vm in vms:
             wrong = {
                 disk.name: kind
-                for disk in vm.disks
+                for part in split_by_volume(vm)
+                for disk in part.disks
                 if (kind := _describe_unsupported_disk(disk, shares))
             }
             if wrong:
@@ -160,7 +161,7 @@ def copied_storage(plan: Plan) -> Iterator[Problem | Unknown]:
     }
     for application, vms in applications(plan):
         for vm in vms if application.copied_storage is False else ():
-            volumes = [(disk.volume or "").casefold() for disk in vm.disks]
+            volumes = map(str.casefold, volumes_of(vm))
             arrays = dict.fromkeys(copied[volume] for volume in volumes if volume in copied)
             if arrays:
                 message = f"{vm.name} runs {application.name} on {join_names(arrays)}, which"
