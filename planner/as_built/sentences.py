@@ -81,6 +81,10 @@ SENTENCES: dict[str, dict[str, str]] = {
         "on": "{where} {be} highly available.",
         "off": "{where} {be} not highly available.",
     },
+    "Vm.more_volumes": {
+        "": "The instances of {where} are also stored on {value}.",
+        "none": "The instances of {where} are not spread across volumes.",
+    },
     "Vm.owners": {"": "{where} can run only on {value}.", "none": "{where} can run on any node."},
     "Vm.depends_on": {
         "": "{where} {start} after {value}.",

@@ -25,6 +25,7 @@ from planner.importers.cluster_report.reading import (
     gib,
 )
 from planner.importers.cluster_report.report import Answers, Values
+from planner.importers.cluster_report.spread_vms import as_row, planned_by_name
 from planner.importers.cluster_report.storage import is_local, raw_disk, volume_of_path
 from planner.schema.fields import normalize_wwn
 
@@ -119,7 +120,9 @@ def _reconcile_entry(
     if not there:
         yield vm, vm, names
         return
-    states = {name: _vm(reading, vm, seen[name.casefold()], placement) for name in there}
+    planned = planned_by_name(vm, there)
+    actual = {name: _vm(reading, planned[name], seen[name.casefold()], placement) for name in there}
+    states = as_row(vm, planned, actual)
     texts = {name: json.dumps(state, sort_keys=True) for name, state in states.items()}
     usual = Counter(texts.values()).most_common(1)[0][0]
     others = [name for name in there if texts[name] != usual]
@@ -133,7 +136,7 @@ def _reconcile_entry(
     )
     for name in others:
         own = {"name": name, "count": 1}
-        yield vm | own, states[name] | own, [name]
+        yield planned[name] | own, actual[name] | own, [name]
 
 
 def _new(reading: Reading, seen: SeenVm, placement: Placement) -> Part:
