@@ -1,0 +1,147 @@
+"""Determines the networks that each switch, each link between switches and each uplink carries.
+
+A network uses a link only if it has ports on both sides. An iSCSI network on a single switch
+therefore stays there, even if that switch is linked to another one for the LAN.
+"""
+
+from collections.abc import Iterator, Mapping
+
+from planner.analysis.connections.storage_paths import network_of
+from planner.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
+from planner.core.caching import once_per_plan
+from planner.core.plan import Plan
+from planner.schema import Network, Nic, VirtualSwitch
+
+Names = frozenset[str]  # of switches, as they are spelled in the plan
+
+
+def network_nics(plan: Plan, network: Network) -> Iterator[Nic]:
+    """Yield the physical NICs, on all nodes, that carry host or VM traffic for a network."""
+    for connection in plan.connections_by_network[network.name.casefold()]:
+        yield from connection.nics
+    if "vm" in network.purposes:
+        for switch in _virtual_switches(plan, network):
+            for node in plan.nodes:
+                yield from plan.nics_below(node, switch.name)[0]
+
+
+def _virtual_switches(plan: Plan, network: Network) -> list[VirtualSwitch]:
+    """Return the external virtual switches to which VMs connect on a network's VLAN.
+
+    If no VM uses that VLAN, return all external virtual switches.
+    """
+    used = {
+        (nic.virtual_switch or "").casefold()
+        for vm in plan.vms
+        for nic in vm.nics
+        if nic.vlan == network.vlan
+    }
+    external = [switch for switch in plan.virtual_switches if switch.type in ("external", None)]
+    return [switch for switch in external if switch.name.casefold() in used] or external
+
+
+@once_per_plan
+def switches_by_network(plan: Plan) -> Mapping[str, Names]:
+    """Map each network's name to the switches that have a node or array port on that network."""
+    return {network.name: frozenset(_switches(plan, network)) for network in plan.networks}
+
+
+def _switches(plan: Plan, network: Network) -> Iterator[str]:
+    key = network.name.casefold()
+    hbas = (hba for node in plan.nodes for hba in node.hbas)
+    targets = (port for array in plan.storage.arrays for port in array.ports)
+    names = {nic.switch for nic in network_nics(plan, network)}
+    names |= {hba.switch for hba in hbas if (hba.network or "").casefold() == key}
+    names |= {port.switch for port in targets if network_of(plan, port) is network}
+    for name in filter(None, names):
+        switch = plan.switch_by_name.get(name.casefold())
+        if switch is not None and switch.kind != "fibre_channel":
+            sites = {site.casefold() for site in (switch.site, network.site) if site}
+            if len(sites) < 2:
+                yield switch.name
+
+
+@once_per_plan
+def linked_groups(plan: Plan) -> Mapping[str, Names]:
+    """Map each switch's name to the switches that it reaches over links, including itself."""
+    groups = {switch.name: frozenset({switch.name}) for switch in plan.switches}
+    for link in switch_links(plan):
+        joined = groups[link.a] | groups[link.b]
+        groups.update(dict.fromkeys(joined, joined))
+    return groups
+
+
+def uplinked(plan: Plan) -> Names:
+    """Return the switches that have an uplink."""
+    return frozenset(each.switch for each in uplinks(plan))
+
+
+def faces_client(network: Network) -> bool:
+    """Return whether a network's traffic leaves the cluster for the client's network."""
+    outward = {"management", "vm", "backup", "replica"}.intersection(network.purposes)
+    return bool(outward or network.gateway) or network.cluster_use == "cluster_and_client"
+
+
+def _groups(plan: Plan, network: Network) -> set[Names]:
+    return {linked_groups(plan)[name] for name in switches_by_network(plan)[network.name]}
+
+
+def uses_uplinks(plan: Plan, network: Network) -> bool:
+    """Return whether a network is on the uplinks.
+
+    A private network is on them only if its switches have no other way to reach each other.
+    """
+    groups = _groups(plan, network)
+    is_bridged = len(groups) > 1 and all(group & uplinked(plan) for group in groups)
+    return faces_client(network) or is_bridged
+
+
+def link_networks(plan: Plan, link: SwitchLink) -> tuple[Network, ...]:
+    """Return the networks that a link between two switches must carry."""
+    return tuple(each for each in plan.networks if {link.a, link.b} <= _route(plan, each, link.a))
+
+
+def uplink_networks(plan: Plan, switch: str) -> tuple[Network, ...]:
+    """Return the networks that the uplink of the switch named ``switch`` must carry."""
+    group = linked_groups(plan)[switch]
+    return tuple(
+        each for each in plan.networks if group in _groups(plan, each) and uses_uplinks(plan, each)
+    )
+
+
+def _route(plan: Plan, network: Network, switch: str) -> Names:
+    """Return the switches that a network passes through, among those linked with ``switch``."""
+    left = linked_groups(plan)[switch]
+    ends = switches_by_network(plan)[network.name] & left
+    if ends and uses_uplinks(plan, network):
+        ends |= uplinked(plan) & left
+    if len(ends) < 2:
+        return frozenset()
+    while dead_ends := {name for name in left - ends if _count_links(plan, name, left) < 2}:
+        left -= dead_ends
+    return left
+
+
+def _count_links(plan: Plan, switch: str, among: Names) -> int:
+    pairs = ({link.a, link.b} for link in switch_links(plan))
+    return sum(switch in pair and pair <= among for pair in pairs)
+
+
+def lacks_link(plan: Plan, network: Network) -> bool:
+    """Return whether neither links nor uplinks in the plan connect all switches of a network."""
+    groups = _groups(plan, network)
+    return len(groups) > 1 and not all(group & uplinked(plan) for group in groups)
+
+
+def lacking_uplink(plan: Plan, network: Network) -> Names:
+    """Return the switches that need a way to the client's network for ``network``, but have none.
+
+    Switches for which the plan says that there is no uplink are left out. They may be the client's
+    core switches.
+    """
+    return frozenset(
+        name
+        for name in (switches_by_network(plan)[network.name] if faces_client(network) else ())
+        if plan.switch_by_name[name.casefold()].uplink_cables is None
+        and not linked_groups(plan)[name] & uplinked(plan)
+    )
