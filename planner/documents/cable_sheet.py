@@ -4,16 +4,26 @@ from typing import NamedTuple
 
 from planner.analysis.connections.cable_labels import DEFAULT_PATTERN
 from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
-from planner.analysis.connections.cables import cables as cables_by_port, device_at_other_end
+from planner.analysis.connections.cables import (
+    CLIENT_NETWORK,
+    cables as cables_by_port,
+    device_at_other_end,
+)
 from planner.analysis.connections.direct_cables import direct_partners, second_ends
 from planner.analysis.connections.racks import Device, in_rack_order
 from planner.analysis.connections.subnets import network_with
+from planner.analysis.connections.switch_links import switch_links
+from planner.analysis.connections.switch_networks import link_networks, uplink_networks
 from planner.core.grouping import by_key
 from planner.core.host_ports import card_text, is_direct
 from planner.core.labels import choices
 from planner.core.plan import Plan
 from planner.core.positions import part_at
-from planner.documents.build_steps.switch_ports import carried_networks, vlan_and_name
+from planner.documents.build_steps.switch_ports import (
+    carried_networks,
+    trunk_port_text,
+    vlan_and_name,
+)
 from planner.importers.registers import Cell, Register, cells_to_fill
 from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 
@@ -74,7 +84,7 @@ def _row(plan: Plan, port: CabledPort, cable: Cable) -> Row:
     facts = _facts(plan, port)
     return (
         Cell(port.device.name),
-        Cell(port.name) if port.name else Cell(noted=True),
+        Cell(noted=True) if isinstance(port.device, Switch) else Cell(port.name),
         Cell(_rack_route(plan, port)),
         Cell(facts.card),
         *_other_end(plan, port),
@@ -99,11 +109,11 @@ def _location(device: Device | None) -> str:
 def _other_end(plan: Plan, port: CabledPort) -> Row:
     """Return the Switch and Switch port cells for a cable.
 
-    For a link between switches, the port cell is left blank for the user's notes.
+    For a link between switches or an uplink, the port cell is left blank for the user's notes.
     """
     part = part_at(plan, port.place)
     if isinstance(part, Switch):
-        return Cell(port.switch), Cell(noted=True)
+        return Cell(port.switch or CLIENT_NETWORK), Cell(noted=True)
     switch, end = cells_to_fill(part, port.place, *_names(part, "switch", "switch_port"))
     partner = direct_partners(plan).get(port.subject)
     if partner and not end.value:
@@ -136,7 +146,16 @@ def _facts(plan: Plan, port: CabledPort) -> _Facts:
     if isinstance(part, Node):
         network = network_with(plan, part.management_address) if part.management_address else None
         return _Facts(networks=f"untagged: {vlan_and_name(network)}" if network else "BMC network")
-    return _Facts(networks="between switches")
+    return _Facts(port.name or None, _switch_networks(plan, port))
+
+
+def _switch_networks(plan: Plan, port: CabledPort) -> str:
+    """Describe the networks on a switch's uplink, or on its link to another switch."""
+    name = port.device.name
+    if port.switch is None:
+        return trunk_port_text(uplink_networks(plan, name)) or "uplink"
+    link = next(each for each in switch_links(plan) if (each.a, each.b) == (name, port.switch))
+    return trunk_port_text(link_networks(plan, link)) or "between switches"
 
 
 def _cable(plan: Plan, port: CabledPort, cable: Cable) -> Row:

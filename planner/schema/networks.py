@@ -72,7 +72,8 @@ class Switch:
     )
     connected_to: tuple[SwitchRef, ...] = optional(
         "Connected switches",
-        "Leave blank if all switches that carry the same networks are interconnected.",
+        "Select the switches that this one has cables to. If none are selected, switches that "
+        "carry the same networks are assumed to be linked.",
         default=(),
         unique=True,
     )

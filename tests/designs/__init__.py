@@ -1,6 +1,6 @@
 """Complete, valid cluster plans for tests, each with a different architecture."""
 
-from functools import cache
+from functools import cache, wraps
 
 from tests.designs import (
     branch_2019,
@@ -24,9 +24,15 @@ from tests.designs import (
     windows_2022,
     windows_2025,
 )
+from tests.designs.links import with_links
+
+
+def _cabled(build):
+    return cache(wraps(build)(lambda: with_links(build())))
+
 
 DESIGNS = {
-    build.__name__: cache(build)
+    build.__name__: _cabled(build)
     for build in (
         windows_2008r2.vendor_team_2008r2,
         windows_2008r2.three_nodes_2008r2,

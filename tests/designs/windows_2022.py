@@ -185,7 +185,6 @@ def sixteen_nodes_2022():
                 height_units=1,
                 power_watts=watts,
                 power_feeds=("A", "B"),
-                connected_to=("LAN-2",) if (kind, n) == ("LAN", 1) else (),
             )
             for kind, model, unit, watts in (
                 ("LAN", "Juniper QFX5120", 42, 450),

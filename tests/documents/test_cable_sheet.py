@@ -21,17 +21,33 @@ def test_cables_are_sorted_from_top_to_bottom_of_each_rack():
     devices = list(dict.fromkeys(row["Device"] for row in found))
     first = [f"FRA-HV{number:02}" for number in range(8, 0, -1)]
     second = [f"FRA-HV{number:02}" for number in range(16, 8, -1)]
-    assert devices == ["LAN-1", *first, "SAN-FRA", *second]
-    assert [row["Port"] for row in found[1:6]] == ["LAN-1", "LAN-2", "iSCSI-1", "iSCSI-2", "BMC"]
-    assert found[1]["Rack and unit"] == "R1 U16 > R1 U42"
-    assert all(row["Length m"] for row in found)
+    assert devices == ["LAN-1", *first, "LAN-2", "SAN-FRA", *second]
+    assert [row["Port"] for row in found[4:9]] == ["LAN-1", "LAN-2", "iSCSI-1", "iSCSI-2", "BMC"]
+    assert found[4]["Rack and unit"] == "R1 U16 > R1 U42"
+    assert all(row["Length m"] for row in found if row["Switch"] != "Client network")
+
+
+def test_each_cable_of_a_link_or_uplink_has_a_row_with_its_vlans_and_labels():
+    found = [row for row in rows(example("iscsi-2node-2025")) if row["Device"].startswith("SW-")]
+
+    shown = ("Networks", "Label at the port", "Label at the other end")
+    linked, outward = "tagged: 110 to 112, 210, 220", "tagged: 110, 210, 220"
+    assert [tuple(row[header] for header in shown) for row in found] == [
+        (linked, "SW-LAN-A link 1 > SW-LAN-B link 1", "SW-LAN-B link 1 > SW-LAN-A link 1"),
+        (linked, "SW-LAN-A link 2 > SW-LAN-B link 2", "SW-LAN-B link 2 > SW-LAN-A link 2"),
+        (outward, "SW-LAN-A uplink > Client network", "Client network > SW-LAN-A uplink"),
+        (outward, "SW-LAN-B uplink > Client network", "Client network > SW-LAN-B uplink"),
+    ]
 
 
 def test_trunk_port_row_lists_tagged_vlans_and_jumbo_mtu():
     plan = example("fc-8node-2025")
     jumbo = tuple(replace(n, mtu=9014 if n.vlan == 303 else 1500) for n in plan.networks)
 
-    found, large = rows(plan), rows(replace(plan, networks=jumbo))
+    found, large = (
+        [row for row in rows(each) if row["Port"] == "NIC1"]
+        for each in (plan, replace(plan, networks=jumbo))
+    )
 
     assert found[0]["Networks"] == "tagged: 301 to 303, 310, 320"
     assert large[0]["Networks"] == "tagged: 301 to 303, 310, 320 (MTU\u00a09014)"

@@ -1,15 +1,16 @@
-"""Lists the cabled ports of a plan's nodes, BMCs, storage arrays and inter-switch links."""
+"""Lists the cabled ports of a plan's nodes, BMCs, storage arrays and switches."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 from planner.analysis.connections.racks import Device
 from planner.analysis.connections.storage_paths import fabric_of, network_of
+from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.core.caching import once_per_plan
 from planner.core.host_ports import is_direct, physical_port, ports
 from planner.core.plan import Plan, path
 from planner.core.positions import Place
-from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
+from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray
 
 Use = tuple[str, str]  # a cable's purpose, such as ("network", its name)
 BMC = "BMC"  # the port name used for a BMC
@@ -24,8 +25,9 @@ class CabledPort:
     user entered, and ``uses`` says what the cable is for, such as a network.
 
     ``socket`` is the same for devices that share a physical port, and therefore a cable. A
-    ``loose`` port is not connected to a switch and may have a direct cable. ``name`` is empty for a
-    switch port, because the plan does not model switch ports.
+    ``loose`` port is not connected to a switch and may have a direct cable. The plan does not model
+    the ports of links and uplinks, so their ``name`` only tells the cables apart, as in "link 2".
+    An uplink has no ``switch``.
     """
 
     subject: str
@@ -47,7 +49,7 @@ def cabled_ports(plan: Plan) -> tuple[CabledPort, ...]:
     BMCs and switches come last, so that adding them does not change the cable colors suggested for
     the other ports.
     """
-    return (*_node_ports(plan), *_array_ports(plan), *_bmc_ports(plan), *_link_ports(plan))
+    return (*_node_ports(plan), *_array_ports(plan), *_bmc_ports(plan), *_switch_ports(plan))
 
 
 def _node_ports(plan: Plan) -> Iterator[CabledPort]:
@@ -111,29 +113,20 @@ def _bmc_ports(plan: Plan) -> Iterator[CabledPort]:
         )
 
 
-def _link_ports(plan: Plan) -> Iterator[CabledPort]:
-    for subject, (switch, other) in switch_links(plan).items():
-        uses = frozenset({("switches", "")})
+def _switch_ports(plan: Plan) -> Iterator[CabledPort]:
+    """Yield one port for each cable between two switches, and then for each uplink cable."""
+    ends: list[tuple[str, str | None, int]] = [(k.a, k.b, k.cables) for k in switch_links(plan)]
+    ends += [(each.switch, None, each.cables) for each in uplinks(plan)]
+    for name, other, cables in ends:
+        switch = plan.switch_by_name[name.casefold()]
         place = ("switches", plan.switches.index(switch))
-        yield CabledPort(subject, place, switch, "", other.name, None, Cable(), uses, (subject,))
-
-
-@once_per_plan
-def switch_links(plan: Plan) -> Mapping[str, tuple[Switch, Switch]]:
-    """Return each pair of stacked or connected switches once.
-
-    The keys are paths such as ``switches/SW1/connected_to/SW2``.
-    """
-    links: dict[str, tuple[Switch, Switch]] = {}
-    seen: set[frozenset[str]] = set()
-    for switch in plan.switches:
-        for name in filter(None, (switch.stacked_with, *switch.connected_to)):
-            other = plan.switch_by_name.get(name.casefold())
-            pair = frozenset((switch.name.casefold(), name.casefold()))
-            if other is not None and len(pair) == 2 and pair not in seen:
-                seen.add(pair)
-                links[path("switches", switch.name, "connected_to", other.name)] = switch, other
-    return links
+        start = ("switches", name, *(("connected_to", other) if other else ("uplink_cables",)))
+        word = "link" if other else "uplink"
+        for number in range(1, cables + 1):
+            subject = path(*start, str(number)) if cables > 1 else path(*start)
+            port = f"{word} {number}" if cables > 1 else "" if other else word
+            uses = frozenset({(word, "")})
+            yield CabledPort(subject, place, switch, port, other, None, Cable(), uses, (subject,))
 
 
 def _uses(plan: Plan, node: Node) -> dict[tuple[str, str], set[Use]]:

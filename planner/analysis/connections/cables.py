@@ -10,7 +10,9 @@ from planner.analysis.connections.racks import Device
 from planner.core.grouping import by_key
 from planner.core.labels import choices
 from planner.core.plan import Plan
-from planner.schema import Cable, CableColour, Node, StorageArray
+from planner.schema import Cable, CableColour, Node, StorageArray, Switch
+
+CLIENT_NETWORK = "Client network"  # the other end of an uplink
 
 # Cable lengths in meters that are available in both copper and fiber.
 IN_ONE_RACK = (1.0, 1.5, 2.0, 3.0)  # the last reaches from the top to the bottom
@@ -23,8 +25,8 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Mapping[str, Cable]:
     """Return the cable of each port, with suggestions for unset colors, lengths and labels.
 
     ``pattern`` is the label template. The keys are the ports' paths in the plan. A BMC's cable is
-    keyed by its node's path, and inter-switch cables by the paths from ``switch_links``. A direct
-    cable appears under both of its ends.
+    keyed by its node's path, and a switch's cable by a path such as
+    ``switches/SW1/connected_to/SW2``. A direct cable appears under both of its ends.
 
     All cables of a network or fabric have the same color, so a color entered for one applies to
     all. Values that cannot be derived from the plan stay None, such as the length to a switch that
@@ -84,6 +86,10 @@ def _other_end(
     if partner is not None:
         return partner.device, _end(partner.device, partner.name)
     text = port.switch_port or ""
+    if isinstance(port.device, Switch):
+        if port.switch is None:
+            return None, CableEnd(CLIENT_NETWORK)
+        text = port.name
     if port.switch:
         switch = plan.switch_by_name.get(port.switch.casefold())
         return switch, _end(switch, text) if switch else CableEnd(port.switch, text)

@@ -1,0 +1,155 @@
+"""Prerequisites for the network team: links between switches, uplinks and loop prevention."""
+
+from collections.abc import Iterable, Iterator, Sequence, Set
+
+from planner.analysis.connections.storage_paths import stack_of
+from planner.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
+from planner.analysis.connections.switch_networks import (
+    lacking_uplink,
+    lacks_link,
+    link_networks,
+    linked_groups,
+    network_nics,
+    switches_by_network,
+    uplink_networks,
+    uplinked,
+    uses_uplinks,
+)
+from planner.core.formatting import and_list, pluralize
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+from planner.documents.build_steps.plan_terms import jumbo_mtu
+from planner.documents.build_steps.switch_ports import trunk_text
+from planner.documents.prerequisites.model import (
+    Prerequisite,
+    amount_text,
+    figure_text,
+    names_in_sentence,
+    need,
+)
+from planner.schema import Network
+
+
+def links_and_uplinks(plan: Plan) -> Iterator[Prerequisite]:
+    """Yield the links and uplinks that the plan states, and those that it needs but omits."""
+    links = [link for link in switch_links(plan) if _is_ethernet(plan, link)]
+    yield from (_link(plan, link) for link in links)
+    yield from _omitted_links(plan)
+    yield from _uplinks(plan)
+    yield from _omitted_uplinks(plan)
+    yield from _loops(plan, links)
+
+
+def _is_ethernet(plan: Plan, link: SwitchLink) -> bool:
+    return all(
+        plan.switch_by_name[name.casefold()].kind != "fibre_channel" for name in (link.a, link.b)
+    )
+
+
+def _link(plan: Plan, link: SwitchLink) -> Prerequisite:
+    if link.stacked:
+        return need(f"{link.a} and {link.b} are stacked and operate as one switch")
+    return need(
+        f"{link.a} and {link.b} are linked to each other",
+        f"{link.cables} cables in one LACP port channel" if link.cables > 1 else "",
+        *_link_settings(plan, link_networks(plan, link)),
+    )
+
+
+def _omitted_links(plan: Plan) -> Iterator[Prerequisite]:
+    apart = (each for each in plan.networks if lacks_link(plan, each))
+    for names, networks in by_key((switches_by_network(plan)[n.name], n) for n in apart).items():
+        sites = {(plan.switch_by_name[name.casefold()].site or "").casefold() for name in names}
+        yield need(
+            f"{_names(plan, names)} are linked to each other, because they carry the same networks",
+            "the VLANs are stretched between the sites" if len(sites - {""}) > 1 else "",
+            "use at least two cables for each link",
+            *_link_settings(plan, networks),
+        )
+
+
+def _link_settings(plan: Plan, networks: Sequence[Network]) -> Iterator[str]:
+    """Yield what a link needs in order to carry ``networks`` as well as the nodes' ports do."""
+    nics = [nic for each in networks for nic in network_nics(plan, each) if nic.switch]
+    yield _carry(networks)
+    if speed := max((nic.speed_gbps or 0 for nic in nics), default=0):
+        yield f"at least {amount_text(speed, 'Gbit/s')} per cable"
+    if mtu := max((jumbo_mtu(each) or 0 for each in networks), default=0):
+        yield f"an MTU of at least {figure_text(mtu)} bytes"
+    storage = (
+        nic for each in networks if "smb" in each.purposes for nic in network_nics(plan, each)
+    )
+    if any(nic.rdma in ("roce", "roce_v2") for nic in storage):
+        yield "the same priority flow control (DCB) settings as on the nodes' ports"
+
+
+def _uplinks(plan: Plan) -> Iterator[Prerequisite]:
+    alike = by_key(
+        ((each.cables, uplink_networks(plan, each.switch)), each.switch) for each in uplinks(plan)
+    )
+    for (cables, networks), names in alike.items():
+        is_one = len(names) == 1
+        yield need(
+            f"{names_in_sentence(names)} {'has' if is_one else 'each have'} an uplink to the "
+            "client's network",
+            pluralize(cables, "cable")
+            + ("" if is_one else " per switch")
+            + (", in an LACP port channel" if cables > 1 else ""),
+            _carry(networks),
+        )
+
+
+def _omitted_uplinks(plan: Plan) -> Iterator[Prerequisite]:
+    for names, networks in by_key((lacking_uplink(plan, n), n) for n in plan.networks).items():
+        if names:
+            yield need(
+                f"{_names(plan, names)} {'has' if len(names) == 1 else 'each have'} an uplink to "
+                "the client's network",
+                _carry(networks),
+            )
+
+
+def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
+    """Yield the loop prevention prerequisite if the links and uplinks can form a loop."""
+    apart = [each for each in plan.networks if lacks_link(plan, each)]
+    outward = uplinked(plan).union(*(lacking_uplink(plan, each) for each in plan.networks))
+    groups = {linked_groups(plan)[link.a] for link in links}
+    groups |= {switches_by_network(plan)[each.name] for each in apart}
+    looped = [group for group in groups if _has_loop(plan, group, outward)]
+    if not looped:
+        return
+    names = frozenset().union(*looped)
+    crossing = {*apart, *(n for k in links if k.a in names for n in link_networks(plan, k))}
+    private = [n.name for n in plan.networks if n in crossing and not uses_uplinks(plan, n)]
+    yield need(
+        f"Loops through {_names(plan, names)} are prevented by MLAG or spanning tree",
+        "with MLAG or vPC, the uplinks of a pair of switches form one port channel",
+        "with spanning tree, use RSTP or MSTP, and make the nodes' ports edge ports",
+        "spanning tree must block an uplink, never a link between the switches, because the "
+        f"uplinks do not carry {and_list(private)}"
+        if private and names & outward
+        else "",
+    )
+
+
+def _has_loop(plan: Plan, group: Set[str], outward: Set[str]) -> bool:
+    """Return whether linked switches form a ring, or have two ways to the client's network.
+
+    ``outward`` holds the switches that have or need an uplink. A stack counts as one switch.
+    """
+    pairs = {
+        frozenset((stack_of(plan, link.a), stack_of(plan, link.b)))
+        for link in switch_links(plan)
+        if link.a in group and link.b in group
+    }
+    is_ring = sum(len(pair) == 2 for pair in pairs) >= len({stack_of(plan, n) for n in group})
+    return is_ring or len({stack_of(plan, name) for name in group & outward}) > 1
+
+
+def _carry(networks: Iterable[Network]) -> str:
+    text = trunk_text(networks)
+    return text and f"allow {text}"
+
+
+def _names(plan: Plan, names: Set[str]) -> str:
+    return names_in_sentence(switch.name for switch in plan.switches if switch.name in names)
