@@ -43,7 +43,7 @@ def run_temporary_server(database: Path | None = None) -> Iterator[tuple[str, st
                 command, cwd=ROOT, env=environment, stdout=out, stderr=out
             )
         try:
-            code = wait_for(log, r"code   (\S+)")
+            code = wait_for(log, r"/setup/\?code=(\S+)")
             wait_until_open(port)
             yield f"http://127.0.0.1:{port}", code
         finally:
@@ -82,10 +82,10 @@ def wait_until_open(port: int) -> None:
 def set_up(page: Page, code: str) -> None:
     """Create the first account with the server's setup ``code``.
 
-    This signs the new user in and opens the plan list.
+    This opens the link that the server prints, and signs the new user in.
     """
-    page.goto("/setup/")
-    answers = {"code": code, "name": "Alice", "email": "alice@example.org", "password": PASSWORD}
+    page.goto(f"/setup/?code={code}")
+    answers = {"name": "Alice", "email": "alice@example.org", "password": PASSWORD}
     for name, text in answers.items():
         page.fill(f"[name={name}]", text)
     with page.expect_navigation():

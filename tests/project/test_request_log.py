@@ -101,3 +101,9 @@ def test_tokens_and_passwords_are_redacted_from_error_text():
     assert without_secrets(error) == (
         "(secret) refused; smtp://(secret)@mail.example.com:587 and https://mail.example.com/a@b"
     )
+
+
+def test_setup_code_is_removed_from_a_logged_request_line():
+    line = 'Error handling request "GET /setup/?code=2345-6789-ABCD-EFGH HTTP/1.1"'
+
+    assert without_secrets(line) == 'Error handling request "GET /setup/?code=(secret) HTTP/1.1"'

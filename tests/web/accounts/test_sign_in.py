@@ -16,6 +16,7 @@ from django.views import defaults
 from planner.management.commands import serve
 from planner.models import Membership, User
 from planner.services import accounts
+from planner.web.accounts import setup_link
 
 PASSWORD = "a sturdy fence 42"
 
@@ -63,6 +64,52 @@ def test_setup_creates_team_owner_and_signs_in(client, code):
     assert (membership.user, membership.role, membership.team.personal) == (user, "owner", True)
     assert membership.team.name == "Alice's team"
     assert client.session["_auth_user_id"] == str(user.pk)
+
+
+def test_setup_link_opens_a_form_without_the_code_and_creates_the_account(client, code):
+    page = client.get(f"/setup/?code={code}", follow=True)
+    person = {"name": "Alice", "email": "alice@example.org"}
+    weak = client.post("/setup/", {**person, "password": "short"})
+    done = client.post("/setup/", {**person, "password": PASSWORD})
+
+    assert page.redirect_chain == [("/setup/", 302)]
+    assert list(page.context["form"].fields) == ["name", "email", "password"]
+    assert list(weak.context["form"].errors) == ["password"]
+    assert code not in page.text + weak.text
+    assert done.headers["Location"] == "/plans/"
+    assert client.session["_auth_user_id"] == str(User.objects.get().pk)
+    assert client.cookies[setup_link.COOKIE].value == ""
+    assert client.get(f"/setup/?code={code}").headers["Location"] == "/plans/"
+
+
+def test_outdated_setup_link_says_so_and_asks_for_the_code(client, code):
+    accounts.new_setup_code()
+
+    page = client.get(f"/setup/?code={code}", follow=True)
+
+    assert setup_link.OUTDATED in page.text
+    assert "code" in page.context["form"].fields
+
+
+def test_setup_asks_for_the_code_if_the_server_restarted_after_the_link_was_opened(client, code):
+    client.get(f"/setup/?code={code}")
+    newer = accounts.new_setup_code()
+
+    refused = client.post("/setup/", a_first_account(""))
+    accepted = client.post("/setup/", a_first_account(newer))
+
+    assert list(refused.context["form"].errors) == ["code"]
+    assert refused.context["form"]["name"].value() == "Alice"
+    assert accepted.headers["Location"] == "/plans/"
+
+
+def test_opening_the_setup_link_does_not_open_setup_to_other_browsers(client, code):
+    client.get(f"/setup/?code={code}")
+
+    answer = Client().post("/setup/", a_first_account(""))
+
+    assert list(answer.context["form"].errors) == ["code"]
+    assert User.objects.count() == 0
 
 
 def test_setup_accepts_lowercase_code_without_hyphens(client, code):
@@ -298,10 +345,19 @@ def test_serve_sets_port_environment_variable(monkeypatch):
     assert os.environ["PORT"] == str(port)
 
 
-def test_setup_notice_shows_url_and_code_in_aligned_box():
+def test_setup_notice_shows_one_link_with_the_code_in_aligned_box():
     notice = serve.setup_notice("AAAA-BBBB-CCCC-DDDD", "http://127.0.0.1:8000/setup/")
 
     lines = notice.strip().splitlines()
     assert {len(line) for line in lines} == {len(lines[0])}
-    assert lines[2].strip("| ") == "open   http://127.0.0.1:8000/setup/"
-    assert lines[3].strip("| ") == "code   AAAA-BBBB-CCCC-DDDD"
+    assert re.findall(r"http\S+", notice) == [
+        "http://127.0.0.1:8000/setup/?code=AAAA-BBBB-CCCC-DDDD"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("bind", "host"),
+    [("127.0.0.1", "127.0.0.1"), ("0.0.0.0", "127.0.0.1"), ("::", "[::1]")],  # noqa: S104 - text
+)
+def test_printed_address_is_one_that_a_browser_can_open(bind, host):
+    assert serve.local_address(bind, 8000) == f"http://{host}:8000"
