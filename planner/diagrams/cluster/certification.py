@@ -1,0 +1,26 @@
+"""Chooses the certification mark for servers, adapters and arrays."""
+
+from collections.abc import Iterable
+
+from planner.core.plan import Plan
+from planner.diagrams.cluster.model import Mark
+from planner.schema import Certification
+
+BEST_FIRST: tuple[Mark, ...] = ("certified", "unknown", "not-certified")
+
+
+def worst_mark(plan: Plan, parts: Iterable[tuple[Certification | None, str]]) -> Mark | None:
+    """Return the worst mark among (certification, Windows Server version in use) pairs."""
+    marks = (_mark(plan, certification or Certification(), used) for certification, used in parts)
+    return max(marks, key=BEST_FIRST.index, default=None)
+
+
+def _mark(plan: Plan, certification: Certification, used: str) -> Mark:
+    """Return a part's mark. A catalog entry counts only for the version that it names."""
+    named = certification.windows_server
+    applies = named == used or (plan.is_upgrading and named in plan.node_versions)
+    if certification.status == "not_certified":
+        return "not-certified" if applies or named is None else "unknown"
+    if certification.status != "certified" or named is None:
+        return "unknown"
+    return "certified" if applies or (named, used) == ("2008", "2008r2") else "not-certified"

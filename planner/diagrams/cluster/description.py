@@ -1,0 +1,92 @@
+"""Describes the cluster drawing in sentences, as its text alternative."""
+
+from collections.abc import Iterator
+
+from planner.analysis.connections.switch_links import switch_links, uplinks
+from planner.analysis.placement import place_all
+from planner.core.formatting import join_names, pluralize
+from planner.core.name_ranges import abbreviate_names
+from planner.core.plan import Plan
+from planner.diagrams.cluster.key import MARK_TEXTS
+from planner.diagrams.cluster.model import Cluster, Part
+from planner.diagrams.cluster.options import DrawingOptions
+from planner.diagrams.cluster.ports import drawn_switches
+from planner.diagrams.cluster.servers import DOT
+from planner.diagrams.cluster.stores import WITNESS_ID, WITNESSES
+from planner.diagrams.text import clean_text
+
+
+def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:
+    if not plan.nodes:
+        return "The plan has no nodes yet."
+    sentences = [options.failure.why] if options.failure and options.failure.parts else []
+    sentences += _nodes(plan, cluster, options)
+    if not options.upto:
+        sentences += _network(plan, options)
+    if options.upto != "nodes":
+        sentences += _storage(plan, cluster, options)
+    sentences += _marks(cluster)
+    return " ".join(map(clean_text, sentences))
+
+
+def _with_note(title: str, note: str) -> str:
+    return f"{title} ({note.replace(DOT, ', ')})" if note else title
+
+
+def _nodes(plan: Plan, cluster: Cluster, options: DrawingOptions) -> Iterator[str]:
+    nodes = pluralize(len(plan.nodes), "server" if options.anonymous else "node")
+    sites = [site.part.title for site in cluster.sites if site.part and site.part.id]
+    where = f" in {join_names(sites)}" if sites and not options.failure else ""
+    columns = (_with_note(server.title, server.note) for server in cluster.servers)
+    yield f"The cluster has {nodes}{where}: {join_names(columns, 8)}."
+    running = len((options.failure or place_all(plan)).hosts)
+    if running:
+        yield f"It runs {pluralize(running, 'virtual machine')}."
+    if cluster.notice:
+        yield f"{cluster.notice}."
+    if any(server.count > 1 for server in cluster.servers):
+        yield "A stack shows the cables and virtual machines of its first server."
+
+
+def _network(plan: Plan, options: DrawingOptions) -> Iterator[str]:
+    switches = [switch.name for switch in drawn_switches(plan)]
+    if not switches:
+        return
+    count = pluralize(len(switches), "switch")
+    if options.anonymous:
+        yield f"It uses {count}."
+        return
+    yield f"It uses {count}: {abbreviate_names(switches, 8)}."
+    if links := switch_links(plan):
+        pairs = (f"{link.a} to {link.b} ({pluralize(link.cables, 'cable')})" for link in links)
+        yield f"Links connect {join_names(pairs, 6)}."
+    if uplinks(plan):
+        ends = (f"{each.switch} ({pluralize(each.cables, 'cable')})" for each in uplinks(plan))
+        yield f"Uplinks connect the client's network to {join_names(ends, 6)}."
+
+
+def _storage(plan: Plan, cluster: Cluster, options: DrawingOptions) -> Iterator[str]:
+    stores = [store.part for store in cluster.stores if store.kind != "missing"]
+    if stores:
+        names = join_names(_with_note(part.title, part.note) for part in stores)
+        yield f"The data is stored on {names}."
+    else:
+        yield "The storage is not set."
+    if options.anonymous:
+        if any(isinstance(each, Part) and each.id == WITNESS_ID for each in cluster.shared):
+            yield "A tiebreaker outside the cluster decides which servers continue after a failure."
+    elif witness := WITNESSES.get(plan.quorum.witness.type or ""):
+        yield f"The cluster uses a {witness if witness[1].isupper() else witness.lower()}."
+
+
+def _marks(cluster: Cluster) -> Iterator[str]:
+    marks = [(store.mark, store.part.title) for store in cluster.stores]
+    for server in cluster.servers:
+        marks += [
+            (server.mark, server.title),
+            (server.nic_mark, f"the NICs of {server.title}"),
+            (server.hba_mark, f"the HBAs of {server.title}"),
+        ]
+    for status, text in MARK_TEXTS.items():
+        if names := [name for mark, name in marks if mark == status]:
+            yield f"{text}: {join_names(names, 12)}."

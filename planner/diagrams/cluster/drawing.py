@@ -1,0 +1,54 @@
+"""Puts the cluster drawing together from its model, its layout, its key and its description."""
+
+from dataclasses import dataclass
+
+from planner.analysis.failures.components import components_text
+from planner.core.host_ports import physical_port, ports
+from planner.core.plan import Plan
+from planner.diagrams.cluster.description import describe
+from planner.diagrams.cluster.key import KeyEntry, key_entries
+from planner.diagrams.cluster.layout import Layout, columns_for
+from planner.diagrams.cluster.options import DrawingOptions
+from planner.diagrams.cluster.reading import read_cluster, site_count
+from planner.diagrams.cluster.shapes import Shape
+from planner.diagrams.text import clean_text
+
+
+@dataclass(frozen=True, slots=True)
+class Drawing:
+    """A finished drawing. It is false if the plan has no nodes, and then shows a placeholder."""
+
+    width: int
+    height: int
+    title: str
+    description: str
+    shapes: tuple[Shape, ...]
+    key: tuple[KeyEntry, ...]
+    options: DrawingOptions
+    has_nodes: bool
+
+    def __bool__(self) -> bool:
+        return self.has_nodes
+
+
+def draw_cluster(plan: Plan, options: DrawingOptions | None = None) -> Drawing:
+    """Draw a plan's nodes, VMs, switches, cables and storage."""
+    options = options or DrawingOptions()
+    most_ports = max((len(set(map(physical_port, ports(node)))) for node in plan.nodes), default=0)
+    cluster = read_cluster(plan, options, columns_for(options, most_ports, site_count(plan)))
+    layout = Layout(cluster, options)
+    shapes = layout.shapes()
+    title = "Cluster drawing"
+    if options.failure and options.failure.parts:
+        event = "draining" if options.drain else "the failure of"
+        title += f" after {event} {components_text(options.failure.parts)}"
+    return Drawing(
+        layout.width,
+        layout.height,
+        clean_text(title),
+        describe(plan, cluster, options),
+        shapes,
+        key_entries(cluster, shapes, options),
+        options,
+        has_nodes=bool(plan.nodes),
+    )

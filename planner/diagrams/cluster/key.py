@@ -1,0 +1,118 @@
+"""The key of the drawing, which explains only what the drawing contains."""
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from planner.diagrams.cluster.labels import NOTE, fit
+from planner.diagrams.cluster.model import Cluster, Role
+from planner.diagrams.cluster.options import DrawingOptions
+from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, short, walk
+from planner.diagrams.cluster.stores import PROTOCOLS
+from planner.diagrams.cluster.symbols import mark
+
+SYMBOL_WIDTH, SYMBOL_HEIGHT = 20, 20
+VM_TEXTS = {
+    "running": "Keeps running",
+    "restarted": "Restarted here",
+    "moved": "Live migrated here",
+    "cut-off": "Runs without its network",
+    "down": "Stays down",
+    "gone": "Ran here before",
+}
+MARK_TEXTS = {"certified": "Certified", "unknown": "Not checked", "not-certified": "Not certified"}
+TRAFFIC = {
+    **PROTOCOLS,
+    "management": "LAN",
+    "vm": "LAN",
+    "cluster": "heartbeat",
+    "live_migration": "live migration",
+    "backup": "backup",
+    "replica": "replication",
+}
+PLAIN_ROLES: dict[Role, str] = {
+    "lan": "Network",
+    "cluster": "Traffic between the servers",
+    "storage": "Storage traffic",
+    "spare": "Unassigned port",
+}
+
+
+class KeyEntry(NamedTuple):
+    """A text, and the style of the shapes that it explains."""
+
+    style: str
+    text: str
+
+
+def key_entries(
+    cluster: Cluster, shapes: Sequence[Shape], options: DrawingOptions
+) -> tuple[KeyEntry, ...]:
+    styles = {shape.style for shape in walk(shapes) if isinstance(shape, Rect | Path | Group)}
+    vm = "Virtual machine" if options.anonymous else "VM"
+    texts = {f"d-vm is-{state}": text for state, text in VM_TEXTS.items()}
+    if not (options.failure and options.failure.parts):
+        texts["d-vm is-running"] = f"{vm}{'s' if 'is-many' in styles else ''}, sized by memory"
+    if any(server.usable_gib for server in cluster.servers):
+        texts["d-cell"] = "Free memory"
+    entries = [KeyEntry(style, text) for style, text in texts.items() if style in styles]
+    if not options.upto:
+        entries += _cable_entries(cluster, options)
+    marks = (KeyEntry(f"d-mark is-{status}", text) for status, text in MARK_TEXTS.items())
+    return (*entries, *(entry for entry in marks if entry.style in styles))
+
+
+def _cable_entries(cluster: Cluster, options: DrawingOptions) -> Iterator[KeyEntry]:
+    ports = [port for each in (*cluster.servers, *cluster.stores) for port in each.ports]
+    for role, plain in PLAIN_ROLES.items():
+        own = [port for port in ports if port.role == role]
+        traffic = {each for port in own for each in port.traffic}
+        text = ", ".join(dict.fromkeys(name for key, name in TRAFFIC.items() if key in traffic))
+        if own:
+            text = plain if options.anonymous or not text else text
+            text = text if text.startswith("iSCSI") else text[0].upper() + text[1:]
+            yield KeyEntry("d-port is-spare" if role == "spare" else f"d-cable is-{role}", text)
+    if any(cable.down for cable in cluster.cables):
+        yield KeyEntry("d-cable is-down", "Link down")
+    if any(cable.b is None and not cable.down for cable in cluster.cables):
+        yield KeyEntry("d-cable is-spare is-open", "Other end not shown")
+
+
+def key_symbol(entry: KeyEntry, x: float, middle: float) -> list[Shape]:
+    """Return a sample of what an entry explains, starting at ``x``."""
+    kind, _, state = entry.style.partition(" is-")
+    if kind == "d-cable":
+        return [Path(f"M{short(x)} {short(middle)}h{SYMBOL_WIDTH}", entry.style)]
+    if kind == "d-mark":
+        return mark(x + SYMBOL_WIDTH / 2, middle, state)
+    if kind == "d-cell":
+        return [Rect(x + 4.5, middle - 4, 12, 8, entry.style)]
+    tile = Rect(x + 3, middle - 5.5, 15, 11, entry.style, 2.5)
+    if state == "down":
+        return [tile, Path(f"M{short(x + 8)} {short(middle - 2.5)}l5 5m0-5l-5 5", "d-cross")]
+    return [tile]
+
+
+def key_shapes(entries: Sequence[KeyEntry], top: float, width: float) -> tuple[list[Shape], float]:
+    """Return the key in centered lines below ``top``, and the height that it takes."""
+    gap, indent = 14, SYMBOL_WIDTH + 6
+    lines: list[list[KeyEntry]] = []
+    labels = {entry: fit(entry.text, NOTE, width - 20 - indent) for entry in entries}
+
+    def length(line: Sequence[KeyEntry]) -> float:
+        return sum(indent + labels[entry].width + gap for entry in line) - gap
+
+    for entry in entries:
+        if not lines or length([*lines[-1], entry]) > width - 20:
+            lines.append([])
+        lines[-1].append(entry)
+    shapes: list[Shape] = []
+    y = top
+    for line in lines:
+        x = (width - length(line)) / 2
+        height = max(SYMBOL_HEIGHT, *(labels[entry].height for entry in line))
+        for entry in line:
+            shapes += key_symbol(entry, x, y + height / 2)
+            shapes += labels[entry].at(x + indent, y + height / 2)
+            x += length([entry]) + gap
+        y += height
+    return shapes, y - top

@@ -1,0 +1,81 @@
+"""Fits text into a given width by shrinking and wrapping it. Nothing is ever cut off."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import lru_cache
+
+from planner.diagrams.cluster.shapes import Align, Text
+from planner.diagrams.text import Face, clean_text, width_of
+
+NAME = Face("d-name", 13.5, strong=True)  # on a chassis
+SPEC = Face("d-spec", 11.5)
+LABEL = Face("d-label", 12, strong=True)  # on a light surface
+NOTE = Face("d-note", 11.5)
+BADGE = Face("d-name", 12, strong=True)
+MIN_SIZE = 10.5
+LINE_HEIGHT = 1.24
+BASELINE = 0.98  # from the top of a line, as a share of the font size
+WORD = re.compile(r"[^ _./-]*[ _./-]*")
+SEPARATOR = " \u00b7 "
+
+
+@dataclass(frozen=True, slots=True)
+class Block:
+    """Lines of text, one below the other."""
+
+    lines: tuple[tuple[str, Face], ...] = ()
+
+    def __add__(self, other: "Block") -> "Block":
+        return Block(self.lines + other.lines)
+
+    @property
+    def width(self) -> float:
+        return max((width_of(text, face) for text, face in self.lines), default=0)
+
+    @property
+    def height(self) -> float:
+        return sum(face.size * LINE_HEIGHT for _, face in self.lines)
+
+    def at(self, x: float, middle: float, align: Align = "start") -> list[Text]:
+        """Return the lines, centered vertically on ``middle``."""
+        texts, top = [], middle - self.height / 2
+        for text, face in self.lines:
+            texts.append(Text(x, top + face.size * BASELINE, text, face, align))
+            top += face.size * LINE_HEIGHT
+        return texts
+
+
+@lru_cache(maxsize=2048)
+def fit(text: str, face: Face, room: float) -> Block:
+    """Return ``text`` in as few lines of width ``room`` as possible, and then as large as it fits.
+
+    Lines break after spaces and punctuation, and inside a word only if it is too long by itself.
+    """
+    text = clean_text(text)
+    if not text:
+        return Block()
+    if width_of(text, face) <= room:
+        return Block(((text, face),))
+    steps = int((face.size - MIN_SIZE) * 2) + 1
+    faces = [replace(face, size=face.size - step / 2) for step in range(steps)]
+    longest = max((word.rstrip() for word in WORD.findall(text)), key=lambda w: width_of(w, face))
+    whole_words = [each for each in faces if width_of(longest, each) <= room] or faces[-1:]
+    blocks = (Block(tuple((line, f) for line in _wrap(text, f, room))) for f in whole_words)
+    return min(blocks, key=lambda block: len(block.lines))
+
+
+def _wrap(text: str, face: Face, room: float) -> Iterator[str]:
+    if width_of(text, face) > room and SEPARATOR in text:
+        for clause in text.split(SEPARATOR):
+            yield from _wrap(clause, face, room)
+        return
+    line = ""
+    for word in WORD.findall(text):
+        for piece in [word] if width_of(word.rstrip(), face) <= room else word:
+            if line.strip() and width_of((line + piece).strip(), face) > room:
+                yield line.strip()
+                line = ""
+            line += piece
+    if line.strip():
+        yield line.strip()

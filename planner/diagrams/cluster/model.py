@@ -1,0 +1,139 @@
+"""The parts of a cluster as the drawing shows them, without any coordinates.
+
+An ``id`` is the part's path in the plan, such as ``nodes/HV01/nics/NIC2``. A ``component`` is what
+fails when the part is selected.
+"""
+
+from dataclasses import dataclass
+from typing import Literal, NamedTuple
+
+from planner.analysis.failures import Component
+
+Role = Literal["lan", "cluster", "storage", "spare"]
+State = Literal["", "failed", "stopped", "drained"]
+Mark = Literal["certified", "unknown", "not-certified"]
+VmState = Literal["running", "cut-off", "moved", "restarted", "down", "gone"]
+
+CLIENT_NETWORK = "client-network"  # the far end of an uplink
+
+
+class Vm(NamedTuple):
+    """A VM on a node. A ``gone`` VM ran there before the failure, and now runs elsewhere."""
+
+    memory_gib: float
+    state: VmState
+
+
+@dataclass(frozen=True, slots=True)
+class Port:
+    """A physical port. ``traffic`` holds the purposes and storage protocols that it carries."""
+
+    id: str
+    title: str
+    role: Role
+    traffic: frozenset[str]
+    failed: bool = False
+    component: Component | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Cable:
+    """A cable between two ports or switches, or from a switch to the client's network.
+
+    ``b`` is None if the far end is not set, or is on a node inside a stack.
+    """
+
+    a: str
+    b: str | None
+    role: Role
+    down: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Server:
+    """A node, or a stack of ``count`` nodes with the ports and VMs of the one in front."""
+
+    id: str
+    title: str
+    note: str
+    count: int
+    state: State
+    component: Component
+    ports: tuple[Port, ...]
+    usable_gib: float
+    vms: tuple[Vm, ...]
+    pooled: bool
+    mark: Mark | None = None
+    nic_mark: Mark | None = None
+    hba_mark: Mark | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Part:
+    """A part that is drawn as one labeled box, such as a switch, a volume or the witness."""
+
+    id: str
+    title: str
+    note: str = ""
+    state: State = ""
+    component: Component | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Controller:
+    """A storage controller. ``part`` is None for the ports whose controller is not set."""
+
+    part: Part | None
+    ports: tuple[Port, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Store:
+    """An array or file server, the storage pool, or a placeholder for storage that is not set.
+
+    ``summary`` counts the ``volumes`` by purpose, for when there is no room to show each one.
+    """
+
+    kind: Literal["array", "pool", "missing"]
+    part: Part
+    controllers: tuple[Controller, ...] = ()
+    volumes: tuple[Part, ...] = ()
+    summary: tuple[Part, ...] = ()
+    mark: Mark | None = None
+
+    @property
+    def ports(self) -> tuple[Port, ...]:
+        return tuple(port for controller in self.controllers for port in controller.ports)
+
+
+@dataclass(frozen=True, slots=True)
+class Site:
+    """The hardware in one place. ``part`` is None if the cluster has only one site."""
+
+    part: Part | None
+    servers: tuple[Server, ...]
+    switches: tuple[Part, ...]
+    client_network: Part | None
+    stores: tuple[Store, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Cluster:
+    """Everything in the drawing.
+
+    ``shared`` holds what belongs to no single site, and ``notice`` counts the VMs that have no node.
+    """
+
+    sites: tuple[Site, ...]
+    cables: tuple[Cable, ...]
+    shared: tuple[Store | Part, ...]
+    notice: str = ""
+
+    @property
+    def servers(self) -> tuple[Server, ...]:
+        return tuple(server for site in self.sites for server in site.servers)
+
+    @property
+    def stores(self) -> tuple[Store, ...]:
+        shared = (each for each in self.shared if isinstance(each, Store))
+        return (*(store for site in self.sites for store in site.stores), *shared)

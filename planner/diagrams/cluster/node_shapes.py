@@ -1,0 +1,105 @@
+"""Draws a node or a stack of nodes: the memory grid on top, then the chassis and its ports."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from planner.diagrams.cluster.labels import NAME, SPEC, Block, fit
+from planner.diagrams.cluster.memory_grid import grid_rows, memory_grid
+from planner.diagrams.cluster.model import Server
+from planner.diagrams.cluster.shapes import Group, Rect, Shape, spread
+from planner.diagrams.cluster.symbols import TARGET, badge, light, mark, port_shape
+
+PADDING = 8
+BAYS, BAY_PITCH, MIN_BAYS = 6, 9, 3
+MIN_PITCH = 11
+
+
+def port_slots(server: Server) -> int:
+    """Return the number of places that the ports and their certification marks take."""
+    return len(server.ports) + bool(server.nic_mark) + bool(server.hba_mark)
+
+
+@dataclass(frozen=True, slots=True)
+class NodeStyle:
+    """The measurements that all nodes of a drawing share."""
+
+    width: float
+    tray_height: float
+    chassis_height: float
+    rows: int
+    bays: int
+
+    @property
+    def height(self) -> float:
+        return self.tray_height + self.chassis_height
+
+
+def node_style(servers: Sequence[Server], width: float) -> NodeStyle:
+    blocks = [_label(server, width) for server in servers]
+    text_width = max((block.width for block in blocks), default=0)
+    bays = min(BAYS, int((width - text_width - 36) // BAY_PITCH))
+    return NodeStyle(
+        width,
+        tray_height=round(max(58, width * 0.4)),
+        chassis_height=max([46, *(block.height + 14 for block in blocks)]),
+        rows=grid_rows(servers, width - 2 * PADDING),
+        bays=bays if bays >= MIN_BAYS else 0,
+    )
+
+
+def _label(server: Server, width: float) -> Block:
+    return fit(server.title, NAME, width - 32) + fit(server.note, SPEC, width - 18)
+
+
+def node_shape(server: Server, x: float, y: float, style: NodeStyle) -> Group:
+    outline = Rect(x, y, style.width, style.height)
+    chassis = Rect(x, y + style.tray_height, style.width, style.chassis_height)
+    grid = Rect(x + PADDING, y + PADDING, style.width - 2 * PADDING, style.tray_height - 14)
+    offsets = (8, 4) if server.count > 1 else ()
+    shapes: list[Shape] = [
+        *(Rect(x + d, y - d, style.width, style.height, "d-tray", 6) for d in offsets),
+        Rect(x, y, style.width, style.tray_height + 8, "d-tray", 6),
+        *memory_grid(server, grid, style.rows),
+        chassis.styled(f"d-chassis is-{server.state}" if server.state else "d-chassis", 5),
+        *_label(server, style.width).at(x + 11, chassis.y + chassis.height / 2 - 1),
+        *_bays(server, chassis, style.bays),
+        *mark(chassis.right - 3, chassis.y - 1, server.mark),
+    ]
+    if server.state:
+        text = f"{server.count} {server.state}" if server.count > 1 else server.state.capitalize()
+        shapes += badge(outline.center, y, text, f"is-{server.state}")
+    else:
+        shapes.append(light(chassis.right - 12, chassis.y + 14))
+    if server.count > 1 and not server.state:
+        shapes += badge(outline.center, y - 5, f"\u00d7 {server.count}", "")
+    return Group(shapes, part=server.id, component=server.component)
+
+
+def _bays(server: Server, chassis: Rect, count: int) -> list[Shape]:
+    left = chassis.right - 19 - count * BAY_PITCH
+    bays = [
+        Rect(left + index * BAY_PITCH, chassis.y + 9, 6, chassis.height - 20, radius=1.5)
+        for index in range(count)
+    ]
+    style = "d-bay is-pool" if server.pooled and not server.state else "d-bay"
+    return [Group(bays, style)] if bays else []
+
+
+def node_port_shapes(
+    server: Server, outline: Rect, *, selectable: bool
+) -> tuple[list[Shape], dict[str, float]]:
+    """Return a node's ports with their marks, and the horizontal position of each port by ID.
+
+    If the node has both NICs and HBAs, each kind has its mark on its own side.
+    """
+    slots = port_slots(server)
+    pitch = min(TARGET + 2 if selectable else 24, (outline.width - 4) / max(1, slots))
+    places, y = spread(outline.center, slots, pitch), outline.bottom + 1
+    shapes: list[Shape] = []
+    if last := server.hba_mark or server.nic_mark:
+        shapes += mark(places.pop(), y + 2, last)
+    if server.hba_mark and server.nic_mark:
+        shapes += mark(places.pop(0), y + 2, server.nic_mark)
+    placed = list(zip(server.ports, places, strict=True))
+    shapes += [port_shape(port, x, y, pitch, selectable=selectable) for port, x in placed]
+    return shapes, {port.id: x for port, x in placed}

@@ -1,0 +1,31 @@
+"""The options of the cluster drawing."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Literal
+
+from planner.analysis.failures import Component, FailureResult
+
+Stage = Literal["nodes", "storage"]
+Links = Callable[[Component], str | None]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DrawingOptions:
+    """What the drawing shows in addition to the hardware, and for whom.
+
+    ``upto`` fades the parts that later wizard steps decide. ``marks`` adds the certification status
+    of each part. ``links`` returns the URL that fails or restores a component, or None if it cannot
+    be selected. With ``drain``, the nodes in ``failure.parts`` are drained instead of failed.
+
+    ``narrow`` lays the drawing out for a phone. ``anonymous`` is for buyers: it uses plain words,
+    and leaves out every name except those of the sites.
+    """
+
+    upto: Stage | None = None
+    marks: bool = False
+    failure: FailureResult | None = None
+    links: Links | None = None
+    drain: bool = False
+    narrow: bool = False
+    anonymous: bool = False

@@ -1,0 +1,168 @@
+"""Reads the ports of nodes and arrays, and the cables between the devices that are shown."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+
+from planner.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
+from planner.analysis.connections.direct_cables import direct_partners
+from planner.analysis.connections.switch_links import switch_links, uplinks
+from planner.analysis.failures import Component, FailureResult
+from planner.core.caching import once_per_plan
+from planner.core.grouping import by_key
+from planner.core.host_ports import physical_port, ports
+from planner.core.plan import Plan, path
+from planner.diagrams.cluster.model import CLIENT_NETWORK, Cable, Port, Role
+from planner.diagrams.failure_overlay import FailureOverlay
+from planner.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch
+
+STORAGE_TRAFFIC = frozenset({"iscsi", "smb", "fibre_channel", "fcoe", "sas"})
+CLUSTER_TRAFFIC = frozenset({"cluster", "live_migration"})
+MAX_PARALLEL_CABLES = 4  # more than these would not fit between two switches
+
+
+@once_per_plan
+def _cabled(plan: Plan) -> Mapping[str, CabledPort]:
+    return {port.subject: port for port in cabled_ports(plan)}
+
+
+def _port_id(node: Node, adapter: Nic | Hba) -> str:
+    return path("nodes", node.name, "nics" if isinstance(adapter, Nic) else "hbas", adapter.name)
+
+
+def switch_id(switch: Switch) -> str:
+    return path("switches", switch.name)
+
+
+def node_ports(plan: Plan, node: Node, failure: FailureResult | None) -> tuple[Port, ...]:
+    """Return a node's physical ports. A NIC and an HBA on a converged adapter share one."""
+    sockets = by_key((physical_port(adapter), adapter) for adapter in ports(node))
+    return tuple(_node_port(plan, node, adapters, failure) for adapters in sockets.values())
+
+
+def _node_port(
+    plan: Plan, node: Node, adapters: Sequence[Nic | Hba], failure: FailureResult | None
+) -> Port:
+    cabled = next((each for each in adapters if each.switch), adapters[0])
+    port_id = _port_id(node, cabled)
+    kinds = {each.kind for each in adapters if isinstance(each, Hba) and each.kind}
+    traffic = _traffic(plan, _cabled(plan)[port_id]) | kinds
+    components = [
+        Component("nic" if isinstance(each, Nic) else "hba", (node.name, each.name))
+        for each in adapters
+    ]
+    selected = (each for each in components if failure and each in failure.parts)
+    socket = (node.name.casefold(), physical_port(cabled))
+    return Port(
+        port_id,
+        f"{' and '.join(each.name for each in adapters)} on {node.name}",
+        "storage" if isinstance(adapters[-1], Hba) else _role(traffic),
+        traffic,
+        failed=failure is not None and socket in failure.broken.sockets,
+        component=next(selected, components[0]),
+    )
+
+
+def array_port(plan: Plan, array: StorageArray, port: ArrayPort) -> Port:
+    port_id = path("storage", "arrays", array.name, "ports", port.name)
+    traffic = frozenset(filter(None, [plan.type_of(array)]))
+    return Port(port_id, f"{port.name} on {array.name}", "storage", traffic)
+
+
+def _traffic(plan: Plan, port: CabledPort) -> frozenset[str]:
+    traffic: set[str] = set()
+    for kind, name in port.uses:
+        if kind == "virtual switch":
+            traffic.add("vm")
+        elif kind == "network" and (network := plan.network_by_name.get(name.casefold())):
+            traffic.update(network.purposes)
+    return frozenset(traffic)
+
+
+def _role(traffic: frozenset[str]) -> Role:
+    if not traffic:
+        return "spare"
+    if traffic & STORAGE_TRAFFIC:
+        return "storage"
+    return "cluster" if traffic <= CLUSTER_TRAFFIC else "lan"
+
+
+@once_per_plan
+def drawn_switches(plan: Plan) -> tuple[Switch, ...]:
+    """Return the plan's switches, except those that serve only the BMCs."""
+    users = by_key(
+        (port.switch.casefold(), port.uses)
+        for port in cabled_ports(plan)
+        if port.switch and not isinstance(port.device, Switch)
+    )
+    only_bmcs = {name for name, uses in users.items() if all((BMC, "") in each for each in uses)}
+    return tuple(switch for switch in plan.switches if switch.name.casefold() not in only_bmcs)
+
+
+def read_cables(
+    plan: Plan, shown: Sequence[Port], dead: Collection[str], damage: FailureOverlay
+) -> tuple[Cable, ...]:
+    """Return the cables of the ``shown`` ports, the links between switches and the uplinks.
+
+    ``dead`` holds the IDs of the ports that are down.
+    """
+    return (*_port_cables(plan, shown, dead, damage), *_switch_cables(plan, damage))
+
+
+def _port_cables(
+    plan: Plan, shown: Sequence[Port], dead: Collection[str], damage: FailureOverlay
+) -> Iterator[Cable]:
+    order = {port.id: index for index, port in enumerate(shown)}
+    for port in shown:
+        cabled = _cabled(plan)[port.id]
+        switch = plan.switch_by_name.get((cabled.switch or "").casefold())
+        partner = direct_partners(plan).get(port.id)
+        down = port.id in dead
+        if switch:
+            down |= bool(damage.switch(switch.name)) or _cut(plan, damage, cabled.device, switch)
+            yield Cable(port.id, switch_id(switch), port.role, down)
+        elif partner and partner.subject in order:
+            down |= partner.subject in dead or _cut(plan, damage, cabled.device, partner.device)
+            if order[port.id] < order[partner.subject]:
+                yield Cable(port.id, partner.subject, port.role, down)
+        elif port.role != "spare":
+            yield Cable(port.id, None, port.role, down)
+
+
+def _switch_cables(plan: Plan, damage: FailureOverlay) -> Iterator[Cable]:
+    drawn = {switch.name: switch for switch in drawn_switches(plan)}
+    for link in switch_links(plan):
+        if link.a in drawn and link.b in drawn:
+            a, b = drawn[link.a], drawn[link.b]
+            role: Role = "storage" if _carries_only_storage(plan, a, b) else "lan"
+            down = bool(damage.switch(a.name) or damage.switch(b.name)) or _cut(plan, damage, a, b)
+            cable = Cable(switch_id(a), switch_id(b), role, down)
+            yield from [cable] * min(link.cables, MAX_PARALLEL_CABLES)
+    for uplink in uplinks(plan):
+        if uplink.switch in drawn:
+            down = bool(damage.switch(uplink.switch))
+            cable = Cable(switch_id(drawn[uplink.switch]), CLIENT_NETWORK, "lan", down)
+            yield from [cable] * min(uplink.cables, MAX_PARALLEL_CABLES)
+
+
+def _carries_only_storage(plan: Plan, *switches: Switch) -> bool:
+    if all(switch.kind == "fibre_channel" for switch in switches):
+        return True
+    names = {switch.name.casefold() for switch in switches}
+    roles = {
+        _role(_traffic(plan, port))
+        for port in cabled_ports(plan)
+        if (port.switch or "").casefold() in names
+    }
+    return roles - {"spare"} == {"storage"}
+
+
+def _cut(plan: Plan, damage: FailureOverlay, *ends: Node | Switch | StorageArray) -> bool:
+    """Return whether two devices are in different sites whose site links have all failed."""
+    if damage.loss is None or not damage.loss.broken.links:
+        return False
+    sites = {(end.site or "").casefold() for end in ends}
+    between = {
+        link.name.casefold()
+        for link in plan.site_links
+        if {(link.a or "").casefold(), (link.b or "").casefold()} == sites
+    }
+    return bool(between) and between <= damage.loss.broken.links

@@ -1,0 +1,114 @@
+"""Reads a plan into the model of the drawing, and sorts its hardware into sites."""
+
+from collections.abc import Iterator, Sequence
+
+from planner.analysis.connections.switch_links import uplinks
+from planner.analysis.failures import Component
+from planner.core.formatting import gbps, ms
+from planner.core.plan import Plan, path
+from planner.diagrams.cluster.model import CLIENT_NETWORK, Cluster, Part, Server, Site, Store
+from planner.diagrams.cluster.options import DrawingOptions
+from planner.diagrams.cluster.ports import drawn_switches, read_cables, switch_id
+from planner.diagrams.cluster.servers import DOT, read_servers, vm_notice
+from planner.diagrams.cluster.stores import StorageReader
+from planner.diagrams.failure_overlay import FailureOverlay
+from planner.schema import Node, StorageArray, Switch
+
+
+def read_cluster(plan: Plan, options: DrawingOptions, columns: int) -> Cluster:
+    """Return the model of a plan, with its nodes folded into about ``columns`` columns."""
+    damage = FailureOverlay(plan, options.failure)
+    storage = StorageReader(plan, options, damage)
+    servers = list(read_servers(plan, options, damage, columns))
+    arrays = [(array, storage.array(array)) for array in plan.storage.arrays]
+    switches = [
+        (switch, _switch(switch, number, options, damage))
+        for number, switch in enumerate(drawn_switches(plan), start=1)
+    ]
+    stretched = site_count(plan) > 1
+
+    def site_of(device: Node | Switch | StorageArray) -> str:
+        return (device.site or "").casefold() if stretched else ""
+
+    with_uplink = {uplink.switch for uplink in uplinks(plan)}
+    client_sites = {site_of(switch) for switch, _ in switches if switch.name in with_uplink}
+    keys = dict.fromkeys(site_of(device) for device, _ in (*servers, *switches, *arrays))
+    sites = tuple(
+        Site(
+            _site(plan, key, damage) if stretched else None,
+            tuple(server for node, server in servers if site_of(node) == key),
+            tuple(part for switch, part in switches if site_of(switch) == key),
+            _client_network(plan, key, options) if key in client_sites else None,
+            tuple(store for array, store in arrays if site_of(array) == key),
+        )
+        for key in keys or [""]
+    )
+    pool = storage.without_array()
+    stores = [store for _, store in arrays]
+    links = _site_links(plan, damage) if stretched else ()
+    shared = (*links, pool, storage.witness([*stores, pool] if pool else stores))
+    columns_shown = [server for _, server in servers]
+    ports = [port for each in (*columns_shown, *stores) for port in each.ports]
+    cables = read_cables(plan, ports, set(_dead_ports(columns_shown, stores)), damage)
+    return Cluster(sites, cables, tuple(filter(None, shared)), vm_notice(plan, options))
+
+
+def site_count(plan: Plan) -> int:
+    """Return the number of sites that have nodes."""
+    return len({node.site.casefold() for node in plan.nodes if node.site})
+
+
+def _dead_ports(servers: Sequence[Server], stores: Sequence[Store]) -> Iterator[str]:
+    for server in servers:
+        yield from (port.id for port in server.ports if port.failed or server.state == "failed")
+    for store in stores:
+        for controller in store.controllers:
+            if "failed" in (store.part.state, controller.part and controller.part.state):
+                yield from (port.id for port in controller.ports)
+
+
+def _switch(switch: Switch, number: int, options: DrawingOptions, damage: FailureOverlay) -> Part:
+    title = f"Switch {number}" if options.anonymous else switch.name
+    component = Component("switch", (switch.name,))
+    if damage.switch(switch.name):
+        return Part(switch_id(switch), title, "Failed", "failed", component)
+    return Part(switch_id(switch), title, component=component)
+
+
+def _site(plan: Plan, key: str, damage: FailureOverlay) -> Part:
+    name = next((site.name for site in plan.sites if site.name.casefold() == key), None)
+    if name is None:
+        return Part("", "Site not set")
+    component = Component("site", (name,))
+    if damage.loss and key in damage.loss.broken.sites:
+        return Part(path("sites", name), f"{name} has failed", "", "failed", component)
+    return Part(path("sites", name), name, component=component)
+
+
+def _client_network(plan: Plan, site: str, options: DrawingOptions) -> Part:
+    if options.anonymous:
+        return Part(CLIENT_NETWORK, "Your network")
+    subnets = (
+        network.subnet
+        for network in plan.networks_for("management")
+        if not site or (network.site or site).casefold() == site
+    )
+    return Part(CLIENT_NETWORK, "Client network", next(filter(None, subnets), ""))
+
+
+def _site_links(plan: Plan, damage: FailureOverlay) -> Iterator[Part]:
+    """Yield the links between the sites that have nodes."""
+    with_nodes = {node.site.casefold() for node in plan.nodes if node.site}
+    for link in plan.site_links:
+        if not {(link.a or "").casefold(), (link.b or "").casefold()} <= with_nodes:
+            continue
+        link_id, component = path("site_links", link.name), Component("link", (link.name,))
+        title = f"{link.a} to {link.b}"
+        if damage.loss and link.name.casefold() in damage.loss.broken.links:
+            yield Part(link_id, title, "Site link failed", "failed", component)
+            continue
+        speed = gbps(link.bandwidth_mbps / 1000) if link.bandwidth_mbps else ""
+        delay = "" if link.round_trip_ms is None else ms(link.round_trip_ms)
+        yield Part(
+            link_id, title, DOT.join(filter(None, ("Site link", speed, delay))), "", component
+        )

@@ -1,0 +1,133 @@
+"""Reads the nodes of a plan, and the VMs that the placement analysis puts on each of them."""
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from planner.analysis.failures import Component, FailureResult
+from planner.analysis.placement import place_all
+from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
+from planner.core.formatting import gib, pluralize
+from planner.core.host_ports import ports
+from planner.core.name_ranges import name_span
+from planner.core.plan import Plan, path
+from planner.diagrams.cluster.certification import worst_mark
+from planner.diagrams.cluster.folding import Stack, fold_nodes
+from planner.diagrams.cluster.model import Server, State, Vm, VmState
+from planner.diagrams.cluster.options import DrawingOptions
+from planner.diagrams.cluster.ports import node_ports
+from planner.diagrams.failure_overlay import FailureOverlay
+from planner.schema import Node
+
+STATES: dict[str, State] = {"lost": "failed", "hit": "stopped", "": ""}
+DOT = " \u00b7 "
+
+
+def read_servers(
+    plan: Plan, options: DrawingOptions, damage: FailureOverlay, columns: int
+) -> Iterator[tuple[Node, Server]]:
+    """Yield each column of the drawing with the node that is in front."""
+    parts = options.failure.parts if options.failure else ()
+    selected = {part.names[0] for part in parts if part.kind in ("node", "nic", "hba", "card")}
+    vms = _vms_by_node(plan, options.failure)
+
+    def traits(node: Node) -> tuple[Hashable, ...]:
+        cabling = tuple((port.switch or "").casefold() for port in ports(node))
+        return (node.site or "").casefold(), damage.node(node.name), cabling, _size(node)
+
+    for stack in fold_nodes(plan.nodes, columns, alone=lambda n: n.name in selected, traits=traits):
+        front = max(stack, key=lambda node: _is_affected(vms[node.name]))
+        ordered = (front, *(node for node in stack if node is not front))
+        server = _server(plan, ordered, vms[front.name], options, damage)
+        yield front, _with_marks(plan, stack, server) if options.marks else server
+
+
+def _is_affected(vms: Sequence[Vm]) -> bool:
+    return any(vm.state != "running" for vm in vms)
+
+
+def _server(
+    plan: Plan, stack: Stack, vms: Sequence[Vm], options: DrawingOptions, damage: FailureOverlay
+) -> Server:
+    front = stack[0]
+    positions = {node.name: index for index, node in enumerate(plan.nodes)}
+    names = tuple(node.name for node in stack)
+    title = name_span(names)
+    if options.anonymous:
+        span = name_span(tuple(str(positions[name] + 1) for name in names))
+        title = f"Servers {span}" if " to " in span else f"Server {span}"
+    component = Component("node", (front.name,))
+    drained = options.drain and options.failure and component in options.failure.parts
+    return Server(
+        id=path("nodes", front.name),
+        title=title,
+        note=_size(front) if len(set(map(_size, stack))) == 1 else "Different sizes",
+        count=len(stack),
+        state="drained" if drained else STATES[damage.node(front.name)],
+        component=component,
+        ports=node_ports(plan, front, options.failure),
+        usable_gib=node_rooms(plan)[positions[front.name]].memory / PARTS_OF_A_GIB,
+        vms=tuple(vms),
+        pooled=plan.storage.type == "storage_spaces_direct" and bool(front.drives),
+    )
+
+
+def _with_marks(plan: Plan, stack: Stack, server: Server) -> Server:
+    """Return the server with the worst marks of any node in its stack."""
+    nodes = [(node, plan.version_of(node)) for node in stack]
+    return replace(
+        server,
+        mark=worst_mark(plan, ((node.certification, used) for node, used in nodes)),
+        nic_mark=worst_mark(plan, ((e.certification, used) for n, used in nodes for e in n.nics)),
+        hba_mark=worst_mark(plan, ((e.certification, used) for n, used in nodes for e in n.hbas)),
+    )
+
+
+def _size(node: Node) -> str:
+    cores = pluralize(node.processor.cores, "core") if node.processor.cores else ""
+    memory = gib(node.memory_gib) if node.memory_gib else ""
+    return DOT.join(filter(None, (cores, memory))) or "Size not set"
+
+
+def _vms_by_node(plan: Plan, failure: FailureResult | None) -> Mapping[str, list[Vm]]:
+    """Return the VMs of each node. A VM that stays down is listed on the node where it ran."""
+    by_node: defaultdict[str, list[Vm]] = defaultdict(list)
+    before = place_all(plan).hosts
+    if not before:
+        return by_node
+    states = _vm_states(failure)
+    after = failure.hosts if failure else before
+    emptied = set(before.values()) - set(after.values())
+    instances = vm_instances(plan)
+    for name in {**before, **after}:
+        memory, state = instances[name].vm.memory_gib or 0, states.get(name, "running")
+        first = before.get(name)
+        host = first if state == "down" else after.get(name, first)
+        if host:
+            by_node[host].append(Vm(memory, state))
+        if first and first != host and first in emptied:
+            by_node[first].append(Vm(memory, "gone"))
+    return by_node
+
+
+def _vm_states(failure: FailureResult | None) -> dict[str, VmState]:
+    if failure is None:
+        return {}
+    worst_last: dict[VmState, tuple[str, ...]] = {
+        "moved": failure.moved,
+        "restarted": failure.restarted,
+        "cut-off": failure.cut_off,
+        "down": (*failure.vms_not_placed, *failure.gone),
+    }
+    return {name: state for state, names in worst_last.items() for name in names}
+
+
+def vm_notice(plan: Plan, options: DrawingOptions) -> str:
+    """Return a sentence about the VMs that have no node, or "" if every VM runs."""
+    placement, failure = place_all(plan), options.failure
+    if failure and (down := len({*failure.vms_not_placed, *failure.gone})):
+        return f"{pluralize(down, 'VM')} {'stays' if down == 1 else 'stay'} down"
+    if count := len(placement.not_placed):
+        host = "server" if options.anonymous else "node"
+        return f"{pluralize(count, 'VM')} {'does' if count == 1 else 'do'} not fit on any {host}"
+    return ""

@@ -1,0 +1,156 @@
+"""Reads the arrays, the storage pool, their volumes and the witness."""
+
+from collections.abc import Iterator, Sequence
+
+from planner.analysis.failures import Component
+from planner.analysis.failures.components import with_kind
+from planner.core.formatting import NARROW, format_rounded, gib_to_tb, pluralize
+from planner.core.grouping import by_key
+from planner.core.plan import Plan, path
+from planner.diagrams.cluster.certification import worst_mark
+from planner.diagrams.cluster.model import Controller, Part, State, Store
+from planner.diagrams.cluster.options import DrawingOptions
+from planner.diagrams.cluster.ports import array_port
+from planner.diagrams.cluster.servers import DOT, STATES
+from planner.diagrams.failure_overlay import FailureOverlay
+from planner.schema import StorageArray, Volume
+
+WITNESS_ID = "quorum/witness"
+PROTOCOLS = {
+    "iscsi": "iSCSI",
+    "fibre_channel": "Fibre Channel",
+    "fcoe": "FCoE",
+    "sas": "SAS",
+    "smb": "SMB 3",
+}
+WITNESSES = {
+    "disk": "Disk witness",
+    "disk_only": "Quorum disk",
+    "file_share": "File share witness",
+    "cloud": "Cloud witness",
+    "usb": "USB witness",
+}
+
+
+class StorageReader:
+    """Turns the storage of a plan into the boxes of the drawing."""
+
+    def __init__(self, plan: Plan, options: DrawingOptions, damage: FailureOverlay) -> None:
+        self.plan, self.options, self.damage = plan, options, damage
+
+    def array(self, array: StorageArray) -> Store:
+        plan, name = self.plan, array.name
+        state = STATES[self.damage.array(name)]
+        size = f"{_terabytes(array.usable_gib)} usable" if array.usable_gib else ""
+        note = DOT.join(filter(None, (PROTOCOLS.get(plan.type_of(array) or ""), size)))
+        note = {"failed": "Failed", "stopped": "Unreachable"}.get(state, note)
+        array_id = path("storage", "arrays", name)
+        own = [v for v in plan.storage.volumes if (v.array or "").casefold() == name.casefold()]
+        certifications = ((array.certification, used) for used in plan.node_versions)
+        return Store(
+            "array",
+            Part(array_id, self._array_title(array), note, state, Component("array", (name,))),
+            tuple(self._controllers(array)),
+            *self._volumes(own, "share" if plan.type_of(array) == "smb" else "volume"),
+            mark=worst_mark(plan, certifications) if self.options.marks else None,
+        )
+
+    def _array_title(self, array: StorageArray) -> str:
+        if not self.options.anonymous:
+            return array.name
+        arrays = self.plan.storage.arrays
+        kind = "File server" if self.plan.type_of(array) == "smb" else "Storage array"
+        return f"{kind} {arrays.index(array) + 1}" if len(arrays) > 1 else kind
+
+    def _controllers(self, array: StorageArray) -> Iterator[Controller]:
+        groups = by_key(((port.controller or "").casefold(), port) for port in array.ports)
+        for number, group in enumerate(groups.values(), start=1):
+            ports = tuple(array_port(self.plan, array, port) for port in group)
+            name = group[0].controller
+            if not name:
+                yield Controller(None, ports)
+                continue
+            kind = "Server" if self.plan.type_of(array) == "smb" else "Controller"
+            title = with_kind(kind, str(number) if self.options.anonymous else name)
+            state: State = "failed" if self.damage.controller(array.name, name) == "lost" else ""
+            component = Component("controller", (array.name, name))
+            part_id = path("storage", "arrays", array.name, "controllers", name)
+            yield Controller(Part(part_id, title, state=state, component=component), ports)
+
+    def without_array(self) -> Store | None:
+        """Return the storage pool, or a placeholder if the plan has neither a pool nor an array."""
+        storage = self.plan.storage
+        volumes = self._volumes([each for each in storage.volumes if not each.array], "volume")
+        if storage.type == "storage_spaces_direct":
+            count = sum(drive.count or 0 for node in self.plan.nodes for drive in node.drives)
+            hosts = "servers" if self.options.anonymous else "nodes"
+            note = f"{pluralize(count, 'drive')} in the {hosts}" if count else "Drives not set"
+            return Store("pool", Part("storage", "Storage pool", note), (), *volumes)
+        if storage.arrays:
+            return None
+        title = "Array not set" if storage.type else "Storage not set"
+        part = Part("storage", title, PROTOCOLS.get(storage.type or "", ""))
+        return Store("missing", part, (), *volumes)
+
+    def _volumes(
+        self, volumes: Sequence[Volume], noun: str
+    ) -> tuple[tuple[Part, ...], tuple[Part, ...]]:
+        """Return a box for each volume, and the same volumes summed up in as few as possible."""
+        witness = [self._witness_disk(each) for each in volumes if self._is_witness(each)]
+        data = [each for each in volumes if not self._is_witness(each)]
+        by_state = by_key((self._volume_state(each), each) for each in data)
+        only_csvs = all(each.purpose == "csv" for each in data) and not self.options.anonymous
+        summary = [
+            self._box("", pluralize(len(same), "CSV" if only_csvs else noun), same)
+            for same in by_state.values()
+        ]
+        if self.options.anonymous:
+            return tuple(summary), tuple(summary)
+        each_one = [self._box(path("storage", "volumes", v.name), v.name, [v]) for v in data]
+        return (*each_one, *witness), (*summary, *witness)
+
+    def _box(self, part_id: str, title: str, volumes: Sequence[Volume]) -> Part:
+        state = self._volume_state(volumes[0])
+        return Part(part_id, title, "Offline" if state else _size(volumes), state)
+
+    def _volume_state(self, volume: Volume) -> State:
+        return "stopped" if self.damage.volume(volume.name) else ""
+
+    def _is_witness(self, volume: Volume) -> bool:
+        witness = self.plan.quorum.witness
+        is_disk = witness.type in ("disk", "disk_only")
+        return is_disk and volume.name.casefold() == (witness.volume or "").casefold()
+
+    def _witness_disk(self, volume: Volume) -> Part:
+        box = self._box(WITNESS_ID, "Witness", [volume])
+        if self.damage.witness:
+            return Part(WITNESS_ID, box.title, "Failed", "failed", Component("witness"))
+        return Part(WITNESS_ID, box.title, box.note, box.state, Component("witness"))
+
+    def witness(self, stores: Sequence[Store]) -> Part | None:
+        """Return the witness, unless there is none or it is a volume in one of the ``stores``."""
+        witness = self.plan.quorum.witness
+        title = WITNESSES.get(witness.type or "")
+        if title is None or any(v.id == WITNESS_ID for store in stores for v in store.volumes):
+            return None
+        if self.options.anonymous:
+            if witness.type in ("disk", "disk_only"):
+                return None
+            title = "Cloud tiebreaker" if witness.type == "cloud" else "Tiebreaker"
+        if self.damage.witness:
+            return Part(WITNESS_ID, title, "Failed", "failed", Component("witness"))
+        site = witness.site if witness.site and len(self.plan.sites) > 1 else ""
+        return Part(WITNESS_ID, title, site, component=Component("witness"))
+
+
+def _size(volumes: Sequence[Volume]) -> str:
+    if any(volume.size_gib is None for volume in volumes):
+        return "Not sized"
+    total = sum(volume.size_gib or 0 for volume in volumes)
+    if total >= 1000:
+        return f"{total / 1024:,.1f}{NARROW}TiB"
+    return f"{format_rounded(total)}{NARROW}GiB"
+
+
+def _terabytes(size_gib: float) -> str:
+    return f"{format_rounded(gib_to_tb(size_gib))}{NARROW}TB"

@@ -1,0 +1,45 @@
+"""The template tag that draws a plan's cluster: ``{% cluster_drawing plan %}``."""
+
+from dataclasses import replace
+from typing import Any
+
+from django import template
+
+from planner.core.plan import Plan
+from planner.diagrams.cluster import Drawing, DrawingOptions, draw_cluster, page_svg
+from planner.diagrams.cluster.layout import format_of
+from planner.diagrams.cluster.svg import key_symbol_svg
+
+register = template.Library()
+
+MAX_SHRINK = 1.25  # a drawing that is wider than its format by more than this scrolls sideways
+
+
+@register.inclusion_tag("diagrams/_cluster.html")
+def cluster_drawing(
+    plan: Plan, *, caption: str = "", thumbnail: bool = False, **options: Any
+) -> dict[str, object]:
+    """Render the drawing in a wide and a narrow variant, of which ``drawing.css`` shows one.
+
+    ``caption`` replaces the key, and ``thumbnail`` renders only a decorative SVG. The other
+    arguments are those of ``DrawingOptions``, and may be empty.
+    """
+    chosen = DrawingOptions(**{name: value for name, value in options.items() if value})
+    wide = draw_cluster(plan, chosen)
+    if thumbnail:
+        return {"thumbnail": page_svg(wide, decorative=True)}
+    narrow = draw_cluster(plan, replace(chosen, narrow=True))
+    return {
+        "thumbnail": "",
+        "variants": [_variant("wide", wide), _variant("narrow", narrow)],
+        "caption": caption,
+    }
+
+
+def _variant(name: str, drawing: Drawing) -> dict[str, object]:
+    return {
+        "name": name,
+        "svg": page_svg(drawing),
+        "scrolls": drawing.width > MAX_SHRINK * format_of(drawing.options).width,
+        "key": [(key_symbol_svg(entry), entry.text) for entry in drawing.key],
+    }
