@@ -39,6 +39,11 @@ def _without_releases(monkeypatch):
     monkeypatch.setattr(migration, "accept", lambda *_: None)
 
 
+@pytest.fixture(autouse=True)
+def _renamed_storage_model(monkeypatch):
+    monkeypatch.setattr(migration, "HARDWARE", {"Node": ("Nic", "Hba"), "Storage": ()})
+
+
 def migrate():
     PlanRow.objects.update(option_of=None, letter="", accepted=None)
     migration.fill(apps, SimpleNamespace(connection=connection))
