@@ -5,12 +5,14 @@ It is made from an example file and never from the database, so it contains noth
 
 import datetime
 import hashlib
+from dataclasses import replace
 from functools import cache, lru_cache
 from typing import NamedTuple
 
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 from django.utils import timezone
+from django.utils.safestring import SafeString
 from django.views.decorators.cache import cache_control
 from django.views.decorators.http import etag, require_safe
 
@@ -36,11 +38,19 @@ def sample_plan() -> Plan:
     return plan_json.loads(EXAMPLE.read_text("utf-8"))
 
 
+@cache
+def sample_drawing() -> SafeString:
+    """Return the drawing of the example's cluster, for the sign-in and setup pages."""
+    return render_to_string("account/_sample_drawing.html", {"plan": sample_plan()})
+
+
 @lru_cache(maxsize=1)
 def _render(day: datetime.date) -> RenderedPage:
     """Render the page once a day, because it is dated and some rules depend on the date."""
     info = DocumentInfo(made_on=day.isoformat(), team="Clusterwright sample")
     document = build_plan_document(sample_plan(), info)
+    subtitle = f"{document.subtitle} (a fictitious client)"
+    document = replace(document, kind="Sample build plan", subtitle=subtitle)
     context = document_context(document, style=style_address(document.accent))
     html = render_to_string("sample_build_plan.html", context)
     return RenderedPage(html, hashlib.sha256(html.encode()).hexdigest())

@@ -15,7 +15,7 @@ from planner.web.http import PublicRequest, client_address
 COOKIE = "__Host-setup" if settings.HTTPS else "setup"
 OUTDATED = (
     "This setup link is not valid. The server prints a new link each time it starts. Open the "
-    "latest link, or enter its code below."
+    "latest link, or type its code."
 )
 
 
