@@ -1,11 +1,18 @@
 """Gives model fields the labels and choices of the plan fields that they copy."""
 
-from typing import Any
+from typing import Any, TypedDict
 
 from planner.core.labels import FIELDS, choices, lower_first
 
 
-def from_schema(path: str) -> dict[str, Any]:
+class FieldOptions(TypedDict):
+    """The arguments of a model field that follow from the schema."""
+
+    verbose_name: str
+    choices: dict[Any, str] | None
+
+
+def from_schema(path: str) -> FieldOptions:
     """Return the ``verbose_name`` and ``choices`` of a plan field, such as ``"Nic.speed_gbps"``.
 
     A path that the schema lacks raises ``KeyError`` on import, and ``makemigrations --check``
