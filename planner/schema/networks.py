@@ -95,8 +95,7 @@ class Switch:
     power_watts: Number | None = optional("Power", unit="W", added=True)
     link_cables: LinkCables | None = optional(
         "Cables per link",
-        "Enter the number of cables to each connected or stacked switch.",
-        empty="One",
+        "Enter the number of cables to each connected or stacked switch. The default is one.",
         added=True,
     )
     uplink_cables: UplinkCables | None = optional(
