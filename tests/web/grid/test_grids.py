@@ -154,6 +154,27 @@ def test_renaming_nic_in_grid_updates_interfaces_that_use_it(web, stored):
     assert [each.network for each in after.interfaces if each.via == "SAN port"] == used
 
 
+def test_renamed_switch_keeps_its_link_and_gets_the_uplink_entered_with_it(web, stored):
+    row = stored("iscsi-2node-2025")
+
+    sent(web, url(row, "networks/switches"), switches__1__name="B", switches__1__uplink_cables="2")
+
+    first, second = now(row).switches[:2]
+    assert (first.connected_to, second.connected_to) == (("B",), ("SW-LAN-A",))
+    assert (first.uplink_cables, second.uplink_cables) == (1, 2)
+
+
+def test_removing_a_switch_removes_its_link(web, stored):
+    row = stored("iscsi-2node-2025")
+
+    asked = sent(web, url(row, "networks/switches"), switches__1__gone="1")
+    web.post(
+        url(row, "networks/switches"), {**form_data(asked), "take-references": "1", "stay": "1"}
+    )
+
+    assert [each.connected_to for each in now(row).switches] == [(), (), ()]
+
+
 def test_new_nic_is_added_to_node_named_in_row(web, stored):
     row = stored(a_plan(a_node("HV01", nics=(a_nic("NIC1"),))))
     address = url(row, "adapters")
