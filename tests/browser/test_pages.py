@@ -141,9 +141,9 @@ def test_saving_and_simulating_failure_are_announced_to_screen_readers_and_keep_
     assert squares[0] != squares[-1]
 
     scripted.goto(f"/plans/{plan.code}/failures/")
-    scripted.get_by_role("link", name="HV01", exact=True).press("Enter")
-    expect(scripted.locator("#answer[role=status]")).to_contain_text("Failure of HV01")
-    expect(scripted.get_by_role("link", name="HV01", exact=True)).to_be_focused()
+    scripted.get_by_role("link", name="Fail HV01", exact=True).press("Enter")
+    expect(scripted.locator("#answer[role=status]")).to_contain_text("VMs restart on HV02")
+    expect(scripted.get_by_role("link", name="Restore HV01", exact=True)).to_be_focused()
 
 
 @pytest.mark.slow

@@ -1,13 +1,17 @@
 """Tests for the failure analysis page, which simulates component failures and node drains."""
 
+import html
 import re
 from dataclasses import replace
 
 import pytest
 from django.urls import reverse
 
+from planner.analysis.failures import components_of
+from planner.analysis.failures.components import KINDS
 from planner.schema import LiveMigration, Quorum, RecoveryGroup, Site, Witness
 from planner.services.plans.saving import create_plan
+from planner.web.analysis.failure_selection import GROUPS
 from tests.support.builders import (
     a_network,
     a_nic,
@@ -63,10 +67,26 @@ def selected(page):
     return [str(part) for part in page.context["selection"].parts]
 
 
+def link(page, label):
+    """Return the query string that the drawing's link with the accessible name ``label`` has."""
+    tag = re.findall(rf'<a [^>]*aria-label="{label}"[^>]*>', page.text)[0]
+    (href,) = re.findall(r' href="\?([^"]*)"', tag)
+    assert f' hx-get="?{href}"' in tag
+    return html.unescape(href)
+
+
+def offered(page):
+    return re.findall(r'<option value="([^"]+)"', page.text)
+
+
+def test_picker_has_a_group_for_every_kind_of_component():
+    assert {kind for kinds in GROUPS.values() for kind in kinds} == set(KINDS)
+
+
 def test_failure_summary_names_components_that_stop_all_vms(show):
     page = show(example("article-3nic-iscsi"))
 
-    assert "Any one of these failures stops all VMs: Switch SW-STO" in page.text
+    assert "Single points of failure: Switch SW-STO" in page.text
     assert "The cluster stops, or all VMs are offline." in page.text
 
 
@@ -83,25 +103,59 @@ def test_failures_without_impact_are_listed_only_on_request(show):
     assert {word for *_, word, _ in without.context["singles"]} == {"No impact"}
 
 
-def test_clicking_switch_shows_effect_of_its_failure_on_vms_and_quorum(show):
-    start = show(example("iscsi-6node-2022"))
-    (query,) = re.findall(r'href="\?([^"]+)">SW-LAN-A<', start.text)
+def test_table_beside_drawing_lists_every_single_failure_worst_first(show):
+    page = show(example("iscsi-2node-2025"))
 
-    page = show(example("iscsi-6node-2022"), query)
+    rows = re.findall(r'<th scope="row">([^<]+)</th>.*?href="\?([^"]+)">Simulate', page.text)
 
-    assert "<strong>Failure of SW-LAN-A:</strong>" in page.text
-    assert facts(page)["Not affected"] == ["60 VMs"]
+    assert rows[:3] == [
+        ("Array PST01", "lose=array:PST01"),
+        ("Rack R1", "lose=rack:R1"),
+        ("HV01 or HV02", "lose=node:HV01"),
+    ]
+    assert rows[-1] == ("The witness", "lose=witness")
+
+
+def test_selecting_switch_in_drawing_shows_effect_of_its_failure_on_vms_and_quorum(show):
+    plan = example("iscsi-6node-2022")
+
+    page = show(plan, link(show(plan), "Fail SW-LAN-A"))
+
+    assert "SW-LAN-A has failed. No VM is affected." in page.text
+    assert "<dt>VMs keep running</dt><dd>60</dd>" in page.text
     assert (
         facts(page)["Quorum"][0]
         == "7 of 7 votes are available (4 required), so the cluster keeps running."
     )
-    assert "after the failure of SW-LAN-A</title>" in page.text
 
 
-def test_clicking_already_selected_component_deselects_it(show):
-    page = show(example("iscsi-6node-2022"), "lose=node:CHV-N01&lose=witness")
+def test_drawing_adds_to_selection_and_restores_selected_part(show):
+    page = show(example("iscsi-2node-2025"), "lose=node:HV01&lose=witness&how=in-order")
 
-    assert '<a id="part-1-1" href="?lose=witness" aria-current="true">CHV-N01</a>' in page.text
+    assert link(page, "Restore HV01") == "lose=witness&how=in-order"
+    assert link(page, "Fail HV02") == "lose=node:HV01&lose=witness&lose=node:HV02&how=in-order"
+    assert "HV01 and the witness have failed one at a time" in page.text
+    assert 'href="?lose=node:HV01&amp;lose=witness">Fail them at the same time<' in page.text
+
+
+def test_any_part_can_be_failed_and_restored_without_the_drawing(show):
+    plan = example("article-fc")
+
+    page = show(plan, "lose=rack:R4&lose=feed:B")
+
+    assert {*offered(page), *selected(page)} == {str(part) for part in components_of(plan)}
+    assert "rack:R4" not in offered(page)
+    assert '<a href="?lose=feed:B">Restore rack R4</a>' in page.text
+
+
+def test_drawing_drains_one_node_at_a_time_and_shows_where_its_vms_go(show):
+    page = show(example("iscsi-2node-2025"), "how=drain&lose=node:HV01")
+
+    assert link(page, "Drain HV02") == "lose=node:HV02&how=drain"
+    assert link(page, "Resume HV01") == "how=drain"
+    assert "lose=switch:SW-LAN-A&amp;how=drain" not in page.text
+    assert offered(page) == ["node:HV02"]
+    assert set(page.context["outcome"]["failure"].hosts.values()) == {"HV02"}
 
 
 def test_node_failure_shows_vm_restart_and_drain_targets(show):
@@ -147,11 +201,9 @@ def test_site_link_is_assumed_when_plan_has_none_so_its_failure_can_be_simulated
     )
 
 
-def test_unknown_component_shows_field_error_and_keeps_selection(show):
+def test_unknown_component_shows_error_and_keeps_selection(show):
     page = show(example("article-3nic-iscsi"), "lose=node:HV01&lose=node:HV9")
 
-    (marked,) = re.findall(r"<input[^>]* aria-invalid[^>]*>", page.text)
-    assert 'value="node:HV9"' in marked
     assert "<title>Error:" in page.text
     assert "Component “node:HV9” was not found" in page.text
     assert selected(page) == ["node:HV01"]

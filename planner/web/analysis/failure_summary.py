@@ -1,0 +1,138 @@
+"""The headline and the figures that sum up a simulated failure beside the cluster drawing."""
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+
+from planner.analysis.failures import FailureMatrix, FailureResult
+from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNNOTICED
+from planner.analysis.failures.explanations import names_text
+from planner.analysis.failures.impact import no_vm_can_run
+from planner.analysis.placement import place_all
+from planner.core.formatting import pluralize
+from planner.core.plan import Plan
+
+MAX_NAMED_HOSTS = 3  # a headline counts the nodes if there are more
+UNKNOWN = "Unknown"
+NOT_KNOWN = "The impact on the VMs is not known yet"
+RESTART = "Their users lose unsaved work and can usually reconnect within minutes."
+
+
+def intact_summary(plan: Plan, intact: FailureResult, matrix: FailureMatrix) -> tuple[str, str]:
+    """Return a headline and a sentence on the worst that a single failure can do.
+
+    ``intact`` is the state without any failure. If VMs are down even then, that is said instead.
+    """
+    if intact.effect == OUTAGE:
+        return headline(plan, intact), intact.why
+    if down := intact.vms_not_placed:
+        return (
+            f"{pluralize(len(down), 'VM')} cannot run, even without a failure",
+            f"The results exclude {names_text(down)}, which cannot be placed on any node.",
+        )
+    outages = [row.title for row in matrix.singles if row.loss.effect == OUTAGE]
+    if outages:
+        return (
+            "A single failure can stop all VMs",
+            f"Single points of failure: {'; '.join(outages)}.",
+        )
+    if place_all(plan).undecided:
+        return NOT_KNOWN, "The VMs cannot be placed on the nodes until the missing values are set."
+    if any(row.loss.effect == DEGRADED for row in matrix.singles):
+        return "No single failure stops all VMs", (
+            "Some failures leave VMs, networks or paths offline until the part is repaired."
+        )
+    return (
+        "The cluster survives any single failure",
+        "No VM stays down if any one of the parts listed in the plan fails.",
+    )
+
+
+def headline(plan: Plan, failure: FailureResult) -> str:
+    """Return the one or two most serious results of a failure, such as "3 VMs stay down"."""
+    if not failure.keeps_quorum:
+        return "The cluster loses quorum and stops" if failure.nodes_up else "The cluster stops"
+    if no_vm_can_run(plan):
+        return "No VM can run"
+    if failure.effect == OUTAGE and not failure.hosts:
+        return "All VMs stop" if plan.vms else "The cluster loses its storage"
+    if place_all(plan).undecided and failure.effect != UNNOTICED:
+        return NOT_KNOWN
+    if results := list(islice(_results(plan, failure), 2)):
+        return ", and ".join(results)
+    if failure.unmanaged:
+        return f"{names_text(failure.unmanaged)} cannot be managed"
+    if failure.effect != UNNOTICED or not failure.hosts:
+        return "The cluster keeps running"
+    return "No VM is affected"
+
+
+def _results(plan: Plan, failure: FailureResult) -> Iterator[str]:
+    """Yield a clause for each way in which a failure affects VMs, worst first."""
+    # VMs that have no host even without a failure are not a result of this one.
+    down = [*{*failure.vms_not_placed, *failure.gone} - {*place_all(plan).not_placed}]
+    if down:
+        yield _vms(down, "stays down", "stay down")
+    if failure.cut_off:
+        yield _vms(failure.cut_off, "loses its network", "lose their network")
+    if vms := failure.restarted:
+        yield f"{_vms(vms, 'restarts', 'restart')} on {_hosts(failure, vms)}"
+    if vms := failure.moved:
+        yield f"{_vms(vms, 'live migrates', 'live migrate')} to {_hosts(failure, vms)}"
+    if failure.far:
+        yield f"{_vms(failure.far, 'uses', 'use')} redirected storage access"
+
+
+def _vms(names: Sequence[str], one: str, many: str) -> str:
+    return f"{pluralize(len(names), 'VM')} {one if len(names) == 1 else many}"
+
+
+def _hosts(failure: FailureResult, vms: Sequence[str]) -> str:
+    hosts = {failure.hosts[name] for name in vms}
+    return names_text(hosts) if len(hosts) <= MAX_NAMED_HOSTS else pluralize(len(hosts), "node")
+
+
+def explanation(plan: Plan, failure: FailureResult) -> str:
+    """Return the reason for a failure's result, or its meaning where the reason is obvious.
+
+    If only nodes fail and their VMs restart, the reason would just repeat the headline.
+    """
+    only_nodes = all(part.kind == "node" for part in failure.parts)
+    others_run = len(failure.nodes_up) + len(failure.parts) == len(plan.nodes)
+    is_plain = only_nodes and others_run and failure.effect == FAILOVER and not failure.moved
+    return RESTART if is_plain and failure.restarted else failure.why
+
+
+def figures(plan: Plan, failure: FailureResult) -> list[tuple[str, str]]:
+    """Return the (value, label) pairs for the state of the VMs and the quorum.
+
+    Each VM keeps running, restarts or stays down. VMs that run without their network are counted
+    once more in a figure of their own.
+    """
+    quorum = ("Kept" if failure.keeps_quorum else "Lost", "quorum")
+    if not plan.vms:
+        running = len(failure.nodes_up) if failure.keeps_quorum else 0
+        return [(f"{running} of {len(plan.nodes)}", "nodes running"), quorum]
+    counts = _vm_counts(plan, failure)
+    labels = (
+        ("VM keeps running", "VMs keep running"),
+        ("VM restarts", "VMs restart"),
+        ("VM stays down", "VMs stay down"),
+    )
+    if counts is None:
+        return [*((UNKNOWN, many) for _, many in labels), quorum]
+    shown = [_figure(count, *label) for count, label in zip(counts, labels, strict=True)]
+    if failure.cut_off:
+        shown.append(_figure(len(failure.cut_off), "VM has no network", "VMs have no network"))
+    return [*shown, quorum]
+
+
+def _vm_counts(plan: Plan, failure: FailureResult) -> tuple[int, int, int] | None:
+    """Count the VMs that keep running, restart and stay down, or return None if it is unknown."""
+    if place_all(plan).undecided and failure.effect != OUTAGE:
+        return None
+    total, restarted = sum(vm.count for vm in plan.vms), len(failure.restarted)
+    return len(failure.hosts) - restarted, restarted, total - len(failure.hosts)
+
+
+def _figure(count: int, one: str, many: str) -> tuple[str, str]:
+    return f"{count:,}", one if count == 1 else many
