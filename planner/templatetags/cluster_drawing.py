@@ -7,8 +7,8 @@ from django import template
 
 from planner.core.plan import Plan
 from planner.diagrams.cluster import Drawing, DrawingOptions, draw_cluster, page_svg
-from planner.diagrams.cluster.layout import format_of
 from planner.diagrams.cluster.svg import key_symbol_svg
+from planner.diagrams.cluster.widths import format_of
 
 register = template.Library()
 

@@ -19,7 +19,8 @@ from planner.diagrams.text import clean_text
 def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:
     if not plan.nodes:
         return "The plan has no nodes yet."
-    sentences = [options.failure.why] if options.failure and options.failure.parts else []
+    failure = None if options.anonymous else options.failure
+    sentences = [failure.why] if failure and failure.parts else []
     sentences += _nodes(plan, cluster, options)
     if not options.upto:
         sentences += _network(plan, options)
@@ -45,7 +46,7 @@ def _nodes(plan: Plan, cluster: Cluster, options: DrawingOptions) -> Iterator[st
     if cluster.notice:
         yield f"{cluster.notice}."
     if any(server.count > 1 for server in cluster.servers):
-        yield "A stack shows the cables and virtual machines of its first server."
+        yield "A stack shows the cables and virtual machines of the server in front."
 
 
 def _network(plan: Plan, options: DrawingOptions) -> Iterator[str]:

@@ -7,10 +7,12 @@ from planner.core.host_ports import physical_port, ports
 from planner.core.plan import Plan
 from planner.diagrams.cluster.description import describe
 from planner.diagrams.cluster.key import KeyEntry, key_entries
-from planner.diagrams.cluster.layout import Layout, columns_for
+from planner.diagrams.cluster.layout import Layout
 from planner.diagrams.cluster.options import DrawingOptions
-from planner.diagrams.cluster.reading import read_cluster, site_count
+from planner.diagrams.cluster.reading import read_cluster
+from planner.diagrams.cluster.servers import site_count
 from planner.diagrams.cluster.shapes import Shape
+from planner.diagrams.cluster.widths import columns_for
 from planner.diagrams.text import clean_text
 
 
@@ -39,7 +41,7 @@ def draw_cluster(plan: Plan, options: DrawingOptions | None = None) -> Drawing:
     layout = Layout(cluster, options)
     shapes = layout.shapes()
     title = "Cluster drawing"
-    if options.failure and options.failure.parts:
+    if options.failure and options.failure.parts and not options.anonymous:
         event = "draining" if options.drain else "the failure of"
         title += f" after {event} {components_text(options.failure.parts)}"
     return Drawing(

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from planner.diagrams.cluster.labels import NOTE, fit
-from planner.diagrams.cluster.model import Cluster, Role
+from planner.diagrams.cluster.model import Cluster, Role, ports_of
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, short, walk
 from planner.diagrams.cluster.stores import PROTOCOLS
@@ -50,19 +50,21 @@ def key_entries(
     styles = {shape.style for shape in walk(shapes) if isinstance(shape, Rect | Path | Group)}
     vm = "Virtual machine" if options.anonymous else "VM"
     texts = {f"d-vm is-{state}": text for state, text in VM_TEXTS.items()}
-    if not (options.failure and options.failure.parts):
+    after_failure = bool(options.failure and options.failure.parts)
+    if not after_failure:
         texts["d-vm is-running"] = f"{vm}{'s' if 'is-many' in styles else ''}, sized by memory"
-    if any(server.usable_gib for server in cluster.servers):
+    if cluster.is_placed:
         texts["d-cell"] = "Free memory"
     entries = [KeyEntry(style, text) for style, text in texts.items() if style in styles]
     if not options.upto:
-        entries += _cable_entries(cluster, options)
+        entries += () if after_failure else _role_entries(cluster, options)
+        entries += _cable_state_entries(cluster)
     marks = (KeyEntry(f"d-mark is-{status}", text) for status, text in MARK_TEXTS.items())
     return (*entries, *(entry for entry in marks if entry.style in styles))
 
 
-def _cable_entries(cluster: Cluster, options: DrawingOptions) -> Iterator[KeyEntry]:
-    ports = [port for each in (*cluster.servers, *cluster.stores) for port in each.ports]
+def _role_entries(cluster: Cluster, options: DrawingOptions) -> Iterator[KeyEntry]:
+    ports = ports_of(cluster.servers, cluster.stores)
     for role, plain in PLAIN_ROLES.items():
         own = [port for port in ports if port.role == role]
         traffic = {each for port in own for each in port.traffic}
@@ -71,6 +73,9 @@ def _cable_entries(cluster: Cluster, options: DrawingOptions) -> Iterator[KeyEnt
             text = plain if options.anonymous or not text else text
             text = text if text.startswith("iSCSI") else text[0].upper() + text[1:]
             yield KeyEntry("d-port is-spare" if role == "spare" else f"d-cable is-{role}", text)
+
+
+def _cable_state_entries(cluster: Cluster) -> Iterator[KeyEntry]:
     if any(cable.down for cable in cluster.cables):
         yield KeyEntry("d-cable is-down", "Link down")
     if any(cable.b is None and not cable.down for cable in cluster.cables):

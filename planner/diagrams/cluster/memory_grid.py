@@ -52,7 +52,7 @@ def memory_grid(server: Server, area: Rect, rows: int) -> list[Shape]:
 
     def rect(piece: Piece) -> Rect:
         x, y = area.x + piece.start * width, area.y + (rows - 1 - piece.row) * step
-        return Rect(x, y, max(1, piece.length * width - gap), step - gap, radius=min(gap, 2.5))
+        return Rect(x, y, max(2, piece.length * width - gap), step - gap, radius=min(gap, 2.5))
 
     shapes: list[Shape] = []
     least = MIN_TILE / width * per_row if len(server.vms) <= MAX_TILES else math.inf

@@ -4,6 +4,7 @@ An ``id`` is the part's path in the plan, such as ``nodes/HV01/nics/NIC2``. A ``
 fails when the part is selected.
 """
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
@@ -106,6 +107,11 @@ class Store:
         return tuple(port for controller in self.controllers for port in controller.ports)
 
 
+def ports_of(servers: Sequence[Server], stores: Sequence[Store]) -> tuple[Port, ...]:
+    on_nodes = (port for server in servers for port in server.ports)
+    return (*on_nodes, *(port for store in stores for port in store.ports))
+
+
 @dataclass(frozen=True, slots=True)
 class Site:
     """The hardware in one place. ``part`` is None if the cluster has only one site."""
@@ -116,18 +122,24 @@ class Site:
     client_network: Part | None
     stores: tuple[Store, ...]
 
+    @property
+    def ports(self) -> tuple[Port, ...]:
+        return ports_of(self.servers, self.stores)
+
 
 @dataclass(frozen=True, slots=True)
 class Cluster:
     """Everything in the drawing.
 
-    ``shared`` holds what belongs to no single site, and ``notice`` counts the VMs that have no node.
+    ``shared`` holds what belongs to no single site. ``notice`` is about the VMs that have no node.
+    ``is_placed`` is false if the placement analysis lacks values, so that no VM can be shown.
     """
 
     sites: tuple[Site, ...]
     cables: tuple[Cable, ...]
     shared: tuple[Store | Part, ...]
-    notice: str = ""
+    notice: str
+    is_placed: bool
 
     @property
     def servers(self) -> tuple[Server, ...]:

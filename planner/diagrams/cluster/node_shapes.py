@@ -11,7 +11,6 @@ from planner.diagrams.cluster.symbols import TARGET, badge, light, mark, port_sh
 
 PADDING = 8
 BAYS, BAY_PITCH, MIN_BAYS = 6, 9, 3
-MIN_PITCH = 11
 
 
 def port_slots(server: Server) -> int:
@@ -41,7 +40,7 @@ def node_style(servers: Sequence[Server], width: float) -> NodeStyle:
     return NodeStyle(
         width,
         tray_height=round(max(58, width * 0.4)),
-        chassis_height=max([46, *(block.height + 14 for block in blocks)]),
+        chassis_height=max([46, *(block.height + 16 for block in blocks)]),
         rows=grid_rows(servers, width - 2 * PADDING),
         bays=bays if bays >= MIN_BAYS else 0,
     )
@@ -58,16 +57,16 @@ def node_shape(server: Server, x: float, y: float, style: NodeStyle) -> Group:
     offsets = (8, 4) if server.count > 1 else ()
     shapes: list[Shape] = [
         *(Rect(x + d, y - d, style.width, style.height, "d-tray", 6) for d in offsets),
-        Rect(x, y, style.width, style.tray_height + 8, "d-tray", 6),
+        Rect(x, y, style.width, style.tray_height + 6, "d-tray", 6),
         *memory_grid(server, grid, style.rows),
         chassis.styled(f"d-chassis is-{server.state}" if server.state else "d-chassis", 5),
         *_label(server, style.width).at(x + 11, chassis.y + chassis.height / 2 - 1),
         *_bays(server, chassis, style.bays),
-        *mark(chassis.right - 3, chassis.y - 1, server.mark),
+        *mark(chassis.right - 5, chassis.y - 1, server.mark),
     ]
     if server.state:
         text = f"{server.count} {server.state}" if server.count > 1 else server.state.capitalize()
-        shapes += badge(outline.center, y, text, f"is-{server.state}")
+        shapes += badge(outline.center, y - 5, text, f"is-{server.state}")
     else:
         shapes.append(light(chassis.right - 12, chassis.y + 14))
     if server.count > 1 and not server.state:

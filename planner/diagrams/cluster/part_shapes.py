@@ -1,7 +1,8 @@
-"""Draws switches, arrays, the storage pool, and the parts outside the cluster."""
+"""Draws sites, switches, arrays, the storage pool, and the parts outside the cluster."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from itertools import accumulate
 
 from planner.diagrams.cluster.labels import LABEL, NAME, NOTE, SPEC, Block, fit
 from planner.diagrams.cluster.model import Part, Store
@@ -9,7 +10,7 @@ from planner.diagrams.cluster.shapes import Group, Rect, Shape, spread
 from planner.diagrams.cluster.symbols import TARGET, light, mark, port_shape
 
 PADDING, GAP = 10, 6
-MIN_VOLUME_WIDTH = 54
+VOLUME_PADDING = 6
 ROOMY_SWITCH = 104  # a smaller switch has no status light
 
 
@@ -21,18 +22,42 @@ def _group(part: Part, shapes: Sequence[Shape]) -> Group:
     return Group(shapes, part=part.id, component=part.component)
 
 
-def switch_label(part: Part, width: float) -> Block:
-    room = width - (34 if width >= ROOMY_SWITCH else 8)
-    return fit(part.title, NAME, room) + fit(part.note, SPEC, room)
+def site_header_height(site: Part, width: float) -> float:
+    return max(TARGET + 2, fit(site.title, LABEL, width - 44).height + 12)
 
 
-def switch_shape(part: Part, box: Rect) -> Group:
-    middle, label = box.y + box.height / 2, switch_label(part, box.width)
-    shapes: list[Shape] = [box.styled(_style("d-chassis", part), 5)]
+def site_shapes(site: Part, frame: Rect) -> list[Shape]:
+    """Return the frame around a site, and its name, which is the part that can be selected."""
+    title, header = fit(site.title, LABEL, frame.width - 44), site_header_height(site, frame.width)
+    name: list[Shape] = [
+        Rect(frame.x + 4, frame.y + 2, title.width + 16, header - 2, "d-target", 6),
+        *title.at(frame.x + 12, frame.y + header / 2 + 1),
+    ]
+    failed = mark(frame.right - 15, frame.y + 15, site.state)
+    return [frame.styled(_style("d-site", site), 10), _group(site, name), *failed]
+
+
+def switch_shapes(switches: Sequence[tuple[Part, Rect]]) -> tuple[list[Shape], float]:
+    """Return a row of switches with names of one size, and the height that they all get."""
+    rooms = [box.width - (36 if box.width >= ROOMY_SWITCH else 8) for _, box in switches]
+    parts = [(part, room) for (part, _), room in zip(switches, rooms, strict=True)]
+    faces = (face for part, room in parts for _, face in fit(part.title, NAME, room).lines)
+    face = min(faces, key=lambda each: each.size, default=NAME)
+    labels = [fit(part.title, face, room) + fit(part.note, SPEC, room) for part, room in parts]
+    height = max(34, *(label.height + 12 for label in labels))
+    return [
+        _switch_shape(part, Rect(box.x, box.y, box.width, height), label)
+        for (part, box), label in zip(switches, labels, strict=True)
+    ], height
+
+
+def _switch_shape(part: Part, box: Rect, label: Block) -> Group:
+    middle = box.y + box.height / 2
+    chassis = box.styled(_style("d-chassis", part), 5)
     if box.width < ROOMY_SWITCH:
-        return _group(part, [*shapes, *label.at(box.center, middle, "middle")])
+        return _group(part, [chassis, *label.at(box.center, middle, "middle")])
     status = mark(box.right - 13, middle, part.state) or [light(box.right - 12, middle)]
-    return _group(part, [*shapes, *label.at(box.x + 11, middle), *status])
+    return _group(part, [chassis, *label.at(box.x + 11, middle), *status])
 
 
 def pill_label(part: Part, width: float) -> Block:
@@ -52,18 +77,15 @@ def pill_shape(part: Part, box: Rect) -> Group:
 
 @dataclass(frozen=True, slots=True)
 class _Row:
-    """Labeled boxes of equal width, side by side in an array or the pool."""
+    """Labeled boxes, side by side in an array or the pool."""
 
     cells: Sequence[tuple[Part | None, Block]]
-    cell_width: float
+    widths: Sequence[float]
     height: float
 
     def boxes(self, store: Rect, y: float) -> list[Rect]:
-        step = self.cell_width + GAP
-        return [
-            Rect(store.x + PADDING + index * step, y, self.cell_width, self.height)
-            for index in range(len(self.cells))
-        ]
+        starts = accumulate((width + GAP for width in self.widths), initial=store.x + PADDING)
+        return [Rect(x, y, w, self.height) for x, w in zip(starts, self.widths, strict=False)]
 
     @property
     def advance(self) -> float:
@@ -74,9 +96,9 @@ def _cell_width(width: float, count: int) -> float:
     return (width - 2 * PADDING + GAP) / max(1, count) - GAP
 
 
-def _row(cells: Sequence[tuple[Part | None, Block]], cell_width: float) -> _Row:
+def _row(cells: Sequence[tuple[Part | None, Block]], widths: Sequence[float]) -> _Row:
     heights = [max(TARGET - 1, block.height + 8) for part, block in cells if part]
-    return _Row(cells, cell_width, max(heights, default=0))
+    return _Row(cells, widths, max(heights, default=0))
 
 
 def _controller_row(store: Store, width: float) -> _Row:
@@ -87,22 +109,23 @@ def _controller_row(store: Store, width: float) -> _Row:
             return Block()
         return fit(f"{part.title} failed" if part.state else part.title, SPEC, room - 6)
 
-    return _row([(each.part, label(each.part)) for each in store.controllers], room)
+    cells = [(each.part, label(each.part)) for each in store.controllers]
+    return _row(cells, [room] * len(cells))
 
 
 def _volume_row(store: Store, width: float) -> _Row:
     """Return each volume by name if there is room for that, or else their summary."""
-
-    def row(parts: Sequence[Part]) -> _Row:
-        room = _cell_width(width, len(parts))
-        blocks = [fit(p.title, LABEL, room - 6) + fit(p.note, NOTE, room - 6) for p in parts]
-        return _row(list(zip(parts, blocks, strict=True)), room)
-
-    if _cell_width(width, len(store.volumes)) >= MIN_VOLUME_WIDTH:
-        by_name = row(store.volumes)
-        if all(len(block.lines) <= 2 for _, block in by_name.cells):
-            return by_name
-    return row(store.summary)
+    for parts in (store.volumes, store.summary):
+        blocks = [fit(part.title, LABEL, 110) + fit(part.note, NOTE, 110) for part in parts]
+        least = [block.width + VOLUME_PADDING for block in blocks]
+        equal = _cell_width(width, len(parts))
+        spare = equal - sum(least) / max(1, len(parts))
+        if spare >= 0 and all(len(block.lines) <= 3 for block in blocks):
+            widths = [equal if equal >= max(least) else each + spare for each in least]
+            return _row(list(zip(parts, blocks, strict=True)), widths)
+    room = equal - VOLUME_PADDING
+    cells = [(part, fit(part.title, LABEL, room) + fit(part.note, NOTE, room)) for part in parts]
+    return _row(cells, [equal] * len(cells))
 
 
 class StoreShape:
@@ -129,7 +152,7 @@ class StoreShape:
             box.styled(_style(style, store.part), 6),
             *self.left.at(x + PADDING + 1, middle),
             *self.right.at(box.right - PADDING - 1, middle, "end"),
-            *(mark(box.right - 2, y, store.part.state) or mark(box.right - 2, y, store.mark)),
+            *(mark(box.right - 5, y, store.part.state) or mark(box.right - 5, y, store.mark)),
         ]
         ports = self.port_places(x)
         return [
@@ -151,7 +174,7 @@ class StoreShape:
     @property
     def _pitch(self) -> float:
         most = max((len(each.ports) for each in self.store.controllers), default=1)
-        return min(30, self.controllers.cell_width / most)
+        return min(30, _cell_width(self.width, len(self.store.controllers)) / most)
 
     def port_places(self, x: float) -> dict[str, float]:
         """Return the horizontal position of each port by ID, if the array starts at ``x``."""

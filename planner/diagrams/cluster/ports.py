@@ -87,14 +87,15 @@ def _role(traffic: frozenset[str]) -> Role:
 
 @once_per_plan
 def drawn_switches(plan: Plan) -> tuple[Switch, ...]:
-    """Return the plan's switches, except those that serve only the BMCs."""
+    """Return the plan's switches, Fibre Channel last, except those that serve only the BMCs."""
     users = by_key(
         (port.switch.casefold(), port.uses)
         for port in cabled_ports(plan)
         if port.switch and not isinstance(port.device, Switch)
     )
     only_bmcs = {name for name, uses in users.items() if all((BMC, "") in each for each in uses)}
-    return tuple(switch for switch in plan.switches if switch.name.casefold() not in only_bmcs)
+    drawn = (switch for switch in plan.switches if switch.name.casefold() not in only_bmcs)
+    return tuple(sorted(drawn, key=lambda switch: switch.kind == "fibre_channel"))
 
 
 def read_cables(

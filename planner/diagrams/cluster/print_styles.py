@@ -10,7 +10,8 @@ Attributes = dict[str, str | float]
 
 
 def _box(fill: str, stroke: str, dashes: str = "") -> Attributes:
-    return {"fill": fill, "stroke": stroke} | ({"stroke-dasharray": dashes} if dashes else {})
+    solid: Attributes = {"fill": fill, "stroke": stroke}
+    return {**solid, "stroke-dasharray": dashes} if dashes else solid
 
 
 def _line(stroke: str, width: float) -> Attributes:
@@ -27,6 +28,8 @@ STYLES: dict[str, Attributes] = {
     "d-target": {"fill": "none"},
     "d-site": _box("none", LINE),
     "d-site is-failed": _box("none", FAILED, "5 3"),
+    "d-site-link": _line(EDGE, 2.8),
+    "d-site-link is-down": _line(EDGE, 1.2) | {"stroke-dasharray": "3 4"},
     "d-tray": _box(WHITE, LINE),
     "d-cell": _box("#ecece8", "#ecece8") | {"stroke-width": 3, "stroke-linejoin": "round"},
     "d-vm": {"fill": VM},

@@ -1,15 +1,26 @@
 """Reads a plan into the model of the drawing, and sorts its hardware into sites."""
 
 from collections.abc import Iterator, Sequence
+from itertools import chain
 
 from planner.analysis.connections.switch_links import uplinks
 from planner.analysis.failures import Component
+from planner.analysis.placement import place_all
 from planner.core.formatting import gbps, ms
+from planner.core.grouping import by_key
 from planner.core.plan import Plan, path
-from planner.diagrams.cluster.model import CLIENT_NETWORK, Cluster, Part, Server, Site, Store
+from planner.diagrams.cluster.model import (
+    CLIENT_NETWORK,
+    Cluster,
+    Part,
+    Server,
+    Site,
+    Store,
+    ports_of,
+)
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import drawn_switches, read_cables, switch_id
-from planner.diagrams.cluster.servers import DOT, read_servers, vm_notice
+from planner.diagrams.cluster.servers import DOT, read_servers, site_count, vm_notice
 from planner.diagrams.cluster.stores import StorageReader
 from planner.diagrams.failure_overlay import FailureOverlay
 from planner.schema import Node, StorageArray, Switch
@@ -21,18 +32,20 @@ def read_cluster(plan: Plan, options: DrawingOptions, columns: int) -> Cluster:
     storage = StorageReader(plan, options, damage)
     servers = list(read_servers(plan, options, damage, columns))
     arrays = [(array, storage.array(array)) for array in plan.storage.arrays]
-    switches = [
-        (switch, _switch(switch, number, options, damage))
-        for number, switch in enumerate(drawn_switches(plan), start=1)
-    ]
     stretched = site_count(plan) > 1
 
     def site_of(device: Node | Switch | StorageArray) -> str:
         return (device.site or "").casefold() if stretched else ""
 
+    in_sites = by_key((site_of(switch), switch) for switch in drawn_switches(plan))
+    switches = [
+        (switch, _switch(switch, number, options, damage))
+        for number, switch in enumerate(chain.from_iterable(in_sites.values()), start=1)
+    ]
     with_uplink = {uplink.switch for uplink in uplinks(plan)}
     client_sites = {site_of(switch) for switch, _ in switches if switch.name in with_uplink}
-    keys = dict.fromkeys(site_of(device) for device, _ in (*servers, *switches, *arrays))
+    of_nodes = (site_of(node) for node, _ in servers)
+    keys = dict.fromkeys((*of_nodes, *in_sites, *map(site_of, plan.storage.arrays)))
     sites = tuple(
         Site(
             _site(plan, key, damage) if stretched else None,
@@ -46,16 +59,17 @@ def read_cluster(plan: Plan, options: DrawingOptions, columns: int) -> Cluster:
     pool = storage.without_array()
     stores = [store for _, store in arrays]
     links = _site_links(plan, damage) if stretched else ()
-    shared = (*links, pool, storage.witness([*stores, pool] if pool else stores))
+    shared = (
+        *links,
+        *storage.replication(),
+        pool,
+        storage.witness([*stores, pool] if pool else stores),
+    )
     columns_shown = [server for _, server in servers]
-    ports = [port for each in (*columns_shown, *stores) for port in each.ports]
+    ports = ports_of(columns_shown, stores)
     cables = read_cables(plan, ports, set(_dead_ports(columns_shown, stores)), damage)
-    return Cluster(sites, cables, tuple(filter(None, shared)), vm_notice(plan, options))
-
-
-def site_count(plan: Plan) -> int:
-    """Return the number of sites that have nodes."""
-    return len({node.site.casefold() for node in plan.nodes if node.site})
+    notice, is_placed = vm_notice(plan, options), not place_all(plan).undecided
+    return Cluster(sites, cables, tuple(filter(None, shared)), notice, is_placed)
 
 
 def _dead_ports(servers: Sequence[Server], stores: Sequence[Store]) -> Iterator[str]:

@@ -10,7 +10,7 @@ from planner.diagrams.cluster.model import CLIENT_NETWORK, Cable
 from planner.diagrams.cluster.shapes import Path, Rect, Shape, short, spread
 
 UP, DOWN = -1, 1
-LANE, FIRST_LANE, CORNER = 5.5, 11, 7
+LANE, FIRST_LANE, GUTTER_LANE, CORNER = 7, 12, 5, 8
 STUB = 16
 Point = tuple[float, float]
 
@@ -173,7 +173,7 @@ class Router:
         return f"M{short(left.right)} {short(y)}H{short(right.x)}"
 
     def _through_gutter(self, a: Plug, b: Plug) -> str:
-        x = (self.places.gutter or 0) + self._gutter_cables * LANE
+        x = (self.places.gutter or 0) + self._gutter_cables * GUTTER_LANE
         self._gutter_cables += 1
         first, last = self._lane(a, x), self._lane(b, x)
         return _rounded([(a.x, a.y), (a.x, first), (x, first), (x, last), (b.x, last), (b.x, b.y)])

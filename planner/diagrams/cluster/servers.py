@@ -23,10 +23,15 @@ STATES: dict[str, State] = {"lost": "failed", "hit": "stopped", "": ""}
 DOT = " \u00b7 "
 
 
+def site_count(plan: Plan) -> int:
+    """Return the number of sites that have nodes."""
+    return len({node.site.casefold() for node in plan.nodes if node.site})
+
+
 def read_servers(
     plan: Plan, options: DrawingOptions, damage: FailureOverlay, columns: int
 ) -> Iterator[tuple[Node, Server]]:
-    """Yield each column of the drawing with the node that is in front."""
+    """Yield each column with the node in front, which is the one that a failure affects most."""
     parts = options.failure.parts if options.failure else ()
     selected = {part.names[0] for part in parts if part.kind in ("node", "nic", "hba", "card")}
     vms = _vms_by_node(plan, options.failure)
@@ -36,14 +41,14 @@ def read_servers(
         return (node.site or "").casefold(), damage.node(node.name), cabling, _size(node)
 
     for stack in fold_nodes(plan.nodes, columns, alone=lambda n: n.name in selected, traits=traits):
-        front = max(stack, key=lambda node: _is_affected(vms[node.name]))
+        front = max(stack, key=lambda node: _affected_gib(vms[node.name]))
         ordered = (front, *(node for node in stack if node is not front))
         server = _server(plan, ordered, vms[front.name], options, damage)
         yield front, _with_marks(plan, stack, server) if options.marks else server
 
 
-def _is_affected(vms: Sequence[Vm]) -> bool:
-    return any(vm.state != "running" for vm in vms)
+def _affected_gib(vms: Sequence[Vm]) -> float:
+    return sum(vm.memory_gib for vm in vms if vm.state != "running")
 
 
 def _server(
@@ -52,10 +57,11 @@ def _server(
     front = stack[0]
     positions = {node.name: index for index, node in enumerate(plan.nodes)}
     names = tuple(node.name for node in stack)
-    title = name_span(names)
     if options.anonymous:
-        span = name_span(tuple(str(positions[name] + 1) for name in names))
-        title = f"Servers {span}" if " to " in span else f"Server {span}"
+        names = tuple(str(positions[name] + 1) for name in names)
+    title = " and ".join(names) if len(names) == 2 else name_span(names)
+    if options.anonymous:
+        title = f"{'Server' if len(names) == 1 or title.endswith('more') else 'Servers'} {title}"
     component = Component("node", (front.name,))
     drained = options.drain and options.failure and component in options.failure.parts
     return Server(
@@ -127,6 +133,8 @@ def vm_notice(plan: Plan, options: DrawingOptions) -> str:
     placement, failure = place_all(plan), options.failure
     if failure and (down := len({*failure.vms_not_placed, *failure.gone})):
         return f"{pluralize(down, 'VM')} {'stays' if down == 1 else 'stay'} down"
+    if placement.undecided and plan.vms and plan.nodes:
+        return "VMs appear once all sizes are set"
     if count := len(placement.not_placed):
         host = "server" if options.anonymous else "node"
         return f"{pluralize(count, 'VM')} {'does' if count == 1 else 'do'} not fit on any {host}"

@@ -11,7 +11,7 @@ from planner.diagrams.cluster.certification import worst_mark
 from planner.diagrams.cluster.model import Controller, Part, State, Store
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import array_port
-from planner.diagrams.cluster.servers import DOT, STATES
+from planner.diagrams.cluster.servers import DOT, STATES, site_count
 from planner.diagrams.failure_overlay import FailureOverlay
 from planner.schema import StorageArray, Volume
 
@@ -42,6 +42,7 @@ class StorageReader:
         plan, name = self.plan, array.name
         state = STATES[self.damage.array(name)]
         size = f"{_terabytes(array.usable_gib)} usable" if array.usable_gib else ""
+        size = "" if self.options.anonymous else size  # the proposal states it in its own unit
         note = DOT.join(filter(None, (PROTOCOLS.get(plan.type_of(array) or ""), size)))
         note = {"failed": "Failed", "stopped": "Unreachable"}.get(state, note)
         array_id = path("storage", "arrays", name)
@@ -77,14 +78,27 @@ class StorageReader:
             part_id = path("storage", "arrays", array.name, "controllers", name)
             yield Controller(Part(part_id, title, state=state, component=component), ports)
 
+    def replication(self) -> Iterator[Part]:
+        """Return a box for each pair of arrays that replicate in one or both directions."""
+        pairs: dict[frozenset[str], str] = {}
+        for array in self.plan.storage.arrays:
+            if target := self.plan.array_by_name.get((array.replicates_to or "").casefold()):
+                pair = frozenset((array.name, target.name))
+                word = "and" if pair in pairs else "to"
+                ends = sorted((array, target), key=self.plan.storage.arrays.index)
+                first, second = map(self._array_title, ends if pair in pairs else (array, target))
+                pairs[pair] = f"{first} {word} {second}"
+        return (Part("", "Storage replication", note) for note in pairs.values())
+
     def without_array(self) -> Store | None:
         """Return the storage pool, or a placeholder if the plan has neither a pool nor an array."""
         storage = self.plan.storage
         volumes = self._volumes([each for each in storage.volumes if not each.array], "volume")
         if storage.type == "storage_spaces_direct":
             count = sum(drive.count or 0 for node in self.plan.nodes for drive in node.drives)
-            hosts = "servers" if self.options.anonymous else "nodes"
-            note = f"{pluralize(count, 'drive')} in the {hosts}" if count else "Drives not set"
+            hosts = "the servers" if self.options.anonymous else "the nodes"
+            hosts = f"{site_count(self.plan)} sites" if site_count(self.plan) > 1 else hosts
+            note = f"{pluralize(count, 'drive')} in {hosts}" if count else "Drives not set"
             return Store("pool", Part("storage", "Storage pool", note), (), *volumes)
         if storage.arrays:
             return None

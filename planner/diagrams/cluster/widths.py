@@ -1,0 +1,172 @@
+"""Decides how wide the drawing, its sites and the boxes in each row are.
+
+The drawing has a standard width, and grows beyond it only if a row would not fit otherwise.
+"""
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from planner.diagrams.cluster.model import CLIENT_NETWORK, Cluster, Part, Site, Store
+from planner.diagrams.cluster.node_shapes import port_slots
+from planner.diagrams.cluster.options import DrawingOptions
+from planner.diagrams.cluster.part_shapes import min_store_width, pill_label
+from planner.diagrams.cluster.routing import GUTTER_LANE
+from planner.diagrams.cluster.symbols import TARGET
+
+
+class Slot(NamedTuple):
+    """The least and the greatest width of a box or a gap."""
+
+    least: float
+    most: float
+
+
+class Span(NamedTuple):
+    x: float
+    width: float
+
+
+@dataclass(frozen=True, slots=True)
+class Format:
+    """The measurements of the wide or the narrow drawing.
+
+    ``upper_gap`` and ``lower_gap`` are the heights for the cables above and below the switches.
+    """
+
+    width: float
+    margin: float
+    columns: int
+    node: Slot
+    switch: Slot
+    switch_gaps: Slot
+    upper_gap: float
+    lower_gap: float
+
+
+WIDE = Format(760, 14, 4, Slot(140, 212), Slot(64, 230), Slot(14, 40), 136, 84)
+NARROW = Format(352, 4, 2, Slot(102, 180), Slot(48, 150), Slot(8, 30), 96, 70)
+NODE_GAPS, SITE_GAPS, BOTTOM_GAPS = Slot(14, 18), Slot(14, 14), Slot(10, 36)
+EXTRA_FOR_SITES = 80
+MIN_PITCH, MARK_PITCH = 11, 17  # between the ports of a node
+
+
+def format_of(options: DrawingOptions) -> Format:
+    return NARROW if options.narrow else WIDE
+
+
+def columns_for(options: DrawingOptions, ports: int, sites: int) -> int:
+    """Return how many nodes fit in the drawing if each has this many ``ports``."""
+    form, gap = format_of(options), NODE_GAPS.least
+    node_width = ports * (TARGET if options.links else MIN_PITCH) + 4
+    fitting = int((form.width - 2 * form.margin + gap) // (node_width + gap))
+    columns = max(1, min(form.columns, fitting))
+    return columns * max(1, sites) if options.narrow else columns
+
+
+def least_width(slots: Sequence[Slot], gaps: Slot) -> float:
+    return sum(slot.least for slot in slots) + gaps.least * max(0, len(slots) - 1)
+
+
+def arrange(slots: Sequence[Slot], row: Span, gaps: Slot) -> list[Span]:
+    """Center boxes in a row. The boxes and the gaps all grow by the same share of their range."""
+    between = max(0, len(slots) - 1)
+    spare = row.width - least_width(slots, gaps)
+    wanted = sum(max(0, s.most - s.least) for s in slots) + between * (gaps.most - gaps.least)
+    share = max(0, min(1, spare / wanted)) if wanted else 0
+    widths = [slot.least + share * max(0, slot.most - slot.least) for slot in slots]
+    gap = gaps.least + share * (gaps.most - gaps.least)
+    x, spans = row.x + (row.width - sum(widths) - between * gap) / 2, []
+    for width in widths:
+        spans.append(Span(x, width))
+        x += width + gap
+    return spans
+
+
+def box_slot(box: Store | Part) -> Slot:
+    """Return the slot of an array, the pool, or a part outside the cluster."""
+    if isinstance(box, Store):
+        return Slot(min_store_width(box), 200 if box.kind == "missing" and not box.volumes else 350)
+    natural = pill_label(box, 240).width + 36
+    return Slot(102 if box.id == CLIENT_NETWORK else 112, max(140, natural))
+
+
+class Widths:
+    """The width of a cluster's drawing, and the span of each of its ``sites``.
+
+    Sites are side by side. On a phone, they are one below the other, and the cables between them
+    run through a ``gutter`` on the right. ``shared`` holds the boxes that go below all sites.
+    """
+
+    def __init__(self, cluster: Cluster, options: DrawingOptions) -> None:
+        self.cluster, self.options, self.form = cluster, options, format_of(options)
+        self.framed = cluster.sites[0].part is not None
+        self.padding = (6 if options.narrow else 12) if self.framed else 0
+        own_row = [
+            e for e in cluster.shared if self.framed or (options.narrow and isinstance(e, Part))
+        ]
+        self.shared = tuple(own_row)
+        self._beside_arrays = [each for each in cluster.shared if each not in own_row]
+        margin, least = self.form.margin, [self._least_width(site) for site in cluster.sites]
+        inner = self.form.width - 2 * margin
+        self.gutter: float | None = None
+        if options.narrow:
+            lanes = self._cables_between_sites() * GUTTER_LANE
+            width = max(inner - lanes, *least)
+            self.sites = [Span(margin, width)] * len(least)
+            self.gutter, inner = margin + width + GUTTER_LANE, width + lanes
+        else:
+            slots = [Slot(each, each + inner) for each in least]
+            inner = max(inner + EXTRA_FOR_SITES * self.framed, least_width(slots, SITE_GAPS))
+            self.sites = arrange(slots, Span(margin, inner), SITE_GAPS)
+        self.whole = Span(margin, inner)
+        self.total = math.ceil(inner + 2 * margin)
+
+    def inside(self, index: int) -> Span:
+        x, width = self.sites[index]
+        return Span(x + self.padding, width - 2 * self.padding)
+
+    def for_nodes(self, index: int) -> Span:
+        x, width = self.inside(index)
+        return Span(x, width - self._stack_overhang(self.cluster.sites[index]))
+
+    def node_slot(self) -> Slot:
+        pitch = TARGET if self.options.links else MARK_PITCH if self.options.marks else MIN_PITCH
+        ports = max(map(port_slots, self.cluster.servers), default=0) * pitch + 4
+        return Slot(max(self.form.node.least, ports), max(self.form.node.most, ports))
+
+    def switch_slots(self, site: Site) -> list[Slot]:
+        """Return a slot for each switch, and a last one for direct cables that pass them."""
+        slots = [self.form.switch] * len(site.switches)
+        on_nodes = {port.id for server in site.servers for port in server.ports}
+        on_arrays = {port.id for store in self.cluster.stores for port in store.ports}
+        direct = sum(c.a in on_nodes and c.b in on_arrays for c in self.cluster.cables)
+        return [*slots, Slot(direct * 7, direct * 40)] if direct and slots else slots
+
+    def bottom_row(self, site: Site) -> list[Store | Part]:
+        """Return the boxes below the switches, with directly cabled arrays near their corridor."""
+        far_ends = {cable.b for cable in self.cluster.cables}
+        stores = sorted(site.stores, key=lambda e: any(port.id in far_ends for port in e.ports))
+        return [*filter(None, [site.client_network]), *stores, *self._beside_arrays]
+
+    def _least_width(self, site: Site) -> float:
+        nodes = least_width([self.node_slot()] * len(site.servers), NODE_GAPS)
+        rows = (
+            nodes + self._stack_overhang(site),
+            least_width(self.switch_slots(site), self.form.switch_gaps),
+            least_width([box_slot(each) for each in self.bottom_row(site)], BOTTOM_GAPS),
+        )
+        return max(120, *rows) + 2 * self.padding
+
+    def _stack_overhang(self, site: Site) -> float:
+        """Return the room for the sheets behind a stack in the last column, beyond the margin."""
+        is_stack = bool(site.servers) and site.servers[-1].count > 1
+        return 6 if is_stack and self.options.narrow else 0
+
+    def _cables_between_sites(self) -> int:
+        sites: dict[str | None, int] = {}
+        for index, site in enumerate(self.cluster.sites):
+            sites |= {switch.id: index for switch in site.switches}
+            sites |= {port.id: index for port in site.ports}
+        return sum(sites[c.a] != sites[c.b] for c in self.cluster.cables if c.b in sites)
