@@ -1,0 +1,84 @@
+"""Tests for the cover of the build plan, in the content model, the PDF and the Word file."""
+
+import io
+from dataclasses import replace
+
+import docx
+import pypdf
+import pytest
+
+from planner.diagrams.cluster import draw_cluster, standalone_svg
+from planner.documents.build_plan import build_plan
+from planner.documents.chapters.cover import subtitle
+from planner.documents.content.blocks import Figure
+from planner.documents.html import document_html
+from planner.documents.pdf.typesetter import Typesetter
+from planner.documents.word.writer import write_word
+from planner.rules import check
+from planner.schema import Client
+from tests.documents.conftest import INFO, ISSUED, example
+from tests.documents.proposal.reading import no_pictures
+from tests.support.builders import a_plan
+
+DESIGN = "2 nodes on iSCSI, Windows Server 2025 Datacenter"
+
+
+@pytest.mark.parametrize(
+    ("title", "client", "expected"),
+    [
+        ("Head office", "Fabrikam", f"Fabrikam\n{DESIGN}"),
+        ("Hyper-V cluster for Fabrikam", "Fabrikam", DESIGN),
+        ("Hyper-V cluster", None, DESIGN),
+        ("Two nodes on Windows Server 2025", "Fabrikam", "Fabrikam"),
+    ],
+)
+def test_subtitle_adds_what_the_title_does_not_say(title, client, expected):
+    plan = replace(example("iscsi-2node-2025"), title=title, client=Client(name=client))
+
+    assert subtitle(plan) == expected
+
+
+@pytest.mark.slow
+def test_cluster_drawing_is_on_the_cover_and_nowhere_else():
+    plan = example("article-3nic-iscsi")
+    svg = standalone_svg(draw_cluster(plan))
+
+    cover, _, chapters = document_html(build_plan(plan, check(plan), INFO)).partition("<h2")
+
+    assert (cover.count(svg), chapters.count(svg)) == (1, 0)
+
+
+def test_cover_of_a_plan_without_nodes_has_no_drawing():
+    assert build_plan(a_plan(), check(a_plan()), INFO).cover.drawing is None
+
+
+@pytest.mark.slow
+def test_word_file_draws_the_cover_before_the_figures_of_the_chapters():
+    plan = example("article-3nic-iscsi")
+    made = build_plan(plan, check(plan), INFO)
+    section = next(each for each in made.sections if Figure in map(type, each.body))
+    figures = [made.cover.drawing, *(each for each in section.body if isinstance(each, Figure))]
+    requested = []
+
+    def draw(svgs, width):
+        requested.extend(svgs)
+        return no_pictures(svgs, width)
+
+    word = docx.Document(io.BytesIO(write_word(replace(made, sections=(section,)), draw)))
+
+    assert requested == [each.svg for each in figures]
+    assert word.element.xpath("//wp:docPr/@descr") == [each.description for each in figures]
+
+
+@pytest.mark.slow
+def test_crowded_cover_of_a_published_two_site_plan_is_one_page():
+    client = Client(name="Northwind " * 12, reference="2026-42", contact="Jane Doe " * 12)
+    plan = replace(example("two-sites-2019"), title="Datacenter " * 18, client=client)
+    made = build_plan(plan, check(plan), ISSUED)
+
+    pdf = Typesetter().document(replace(made, sections=made.sections[:1]))
+
+    cover, summary, *_ = (each.extract_text() for each in pypdf.PdfReader(io.BytesIO(pdf)).pages)
+    assert "EAST-HV1" in cover
+    assert "delivery team only" in " ".join(cover.split())
+    assert summary.split()[:3] == ["1", "Design", "summary"]
