@@ -5,12 +5,22 @@ from dataclasses import replace
 
 import pytest
 
+from planner.diagrams.cluster import DrawingOptions, draw_cluster
 from planner.documents.content.blocks import Table
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html
 from planner.documents.proposal.preparation import document, prepare, remarks
-from planner.offers.schema import Buyer, Goal, Migration, MoveCost, MoveWave, Option, Price
-from planner.schema import Certification, Requirement
+from planner.offers.schema import (
+    Buyer,
+    Goal,
+    Migration,
+    MoveCost,
+    MoveWave,
+    Option,
+    Price,
+    Situation,
+)
+from planner.schema import Certification, Client, Requirement
 from planner.sizing import quick_start
 from tests.designs import DESIGNS
 from tests.documents.conftest import example
@@ -91,6 +101,31 @@ def test_unnamed_proposal_options_get_names_that_describe_how_they_differ(assume
 def assumed():
     """Return a plan from the quick start, which fills in most values as unconfirmed assumptions."""
     return quick_start(ANSWERS)
+
+
+def test_solution_has_the_cluster_drawing_for_buyers():
+    plan = example("iscsi-2node-2025")
+
+    solution = sections(plan)["Proposed solution"]
+
+    assert draw_cluster(plan, DrawingOptions(anonymous=True)).description in solution
+    assert "Windows Server 2025 (11): DC01, DHCP01" in solution
+    assert "HV01" not in solution
+
+
+def test_described_environment_has_its_own_section():
+    found = sections(example("iscsi-2node-2025"), situation=Situation(text=("Two old hosts.",)))
+
+    assert list(found)[1:3] == ["Current environment", "Proposed solution"]
+    assert "Two old hosts." in found["Current environment"]
+
+
+def test_proposal_without_a_client_name_says_who_it_is_from():
+    plans = {"A": replace(example("iscsi-2node-2025"), client=Client())}
+
+    made = document(prepare(offer_for(plans), plans, INFO), INFO)
+
+    assert made.footer == "Proposal from Fabrikam IT. Confidential."
 
 
 def test_first_page_explains_why_design_is_unsupported():

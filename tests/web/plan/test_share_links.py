@@ -512,7 +512,7 @@ def test_shared_page_headline_names_capacity_risk_even_though_verdict_is_support
     headline = client.get(f"/s/{token}/").text.partition("</ul>")[0]
 
     assert report.verdict == "supported"
-    assert "can be built, but the design has" in headline
+    assert "Microsoft support for Windows Server 2008 R2 has ended. The design has" in headline
     assert headline.partition("<li>")[2].startswith(f"{short.rule.title}: {short.message}</li>")
     assert 'data-verdict="supported"' not in headline
 

@@ -1,5 +1,6 @@
 """Tests for the client's page of a released proposal, including changes between releases."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -8,6 +9,7 @@ from django.urls import reverse
 from planner.models import ClientReply
 from planner.offers import offer_json
 from planner.offers.prices import total, vat
+from planner.schema import Client
 from planner.services import sharing
 from planner.services.client_replies import settle_reply
 from planner.services.plans.saving import create_plan, save_plan
@@ -72,6 +74,33 @@ def test_shared_proposal_shows_design_prices_payment_terms_and_dates(
     ) in page
     assert proposal.phases[-1].end.strftime("%-d %B %Y") in page
     assert client.get(f"{address}plan.pdf").content == b"%PDF-1.7"
+
+
+@pytest.mark.slow
+def test_shared_proposal_draws_the_cluster_without_names_or_addresses(
+    client, address, release, plans
+):
+    release()
+    plan = plans["A"]
+    parts = (*plan.nodes, *plan.switches, *plan.storage.arrays, *plan.storage.volumes, *plan.vms)
+    hidden = [*(each.name for each in parts), *(each.subnet for each in plan.networks)]
+
+    page = client.get(address).text
+
+    drawings = "".join(re.findall(r'<svg class="drawing".*?</svg>', page))
+    assert "Proposed solution (option A)" in page
+    assert ">Server 2<" in drawings
+    assert ">Failed<" in page.partition("<h2>If a server fails</h2>")[2]
+    assert [each for each in hidden if each in drawings] == []
+
+
+def test_client_duties_have_a_heading_without_a_client_name(team, alice):
+    plans = {"A": replace(example("iscsi-2node-2025"), client=Client())}
+    rows = {"A": create_plan(team=team, plan=plans["A"], by=alice)}
+
+    content = ProposalContent(load_released_proposal(release_offer(rows, plans, alice), team.pk))
+
+    assert [title for title, _ in content.lists][:2] == ["Fabrikam IT", "Your responsibilities"]
 
 
 def test_option_comparison_lists_only_failures_whose_effect_differs_between_options(
