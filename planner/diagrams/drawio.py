@@ -6,11 +6,13 @@ plan is escaped twice, because it is stored as HTML inside an XML attribute.
 
 from __future__ import annotations
 
+import base64
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from html import escape
 from xml.etree import ElementTree  # it only writes here
 
+from planner.diagrams.cluster import Drawing, standalone_svg
 from planner.diagrams.shapes import Box, Diagram, Dot, Label, Line, ShapeGroup
 from planner.diagrams.svg import COLOURS, DASHED, EDGE, EDGES, INK
 
@@ -75,7 +77,7 @@ class _Page:
         return Anchor(cell.attrib["id"], x, y, width, height)
 
 
-def drawio_file(diagrams: Iterable[tuple[str, Diagram]]) -> bytes:
+def drawio_file(diagrams: Iterable[tuple[str, Diagram | Drawing]]) -> bytes:
     """Return a draw.io file with one page for each ``(title, diagram)`` pair."""
     file = ElementTree.Element("mxfile", host="Clusterwright")
     for number, (title, diagram) in enumerate(diagrams, start=1):
@@ -85,9 +87,20 @@ def drawio_file(diagrams: Iterable[tuple[str, Diagram]]) -> bytes:
         root = ElementTree.SubElement(model, "root")
         ElementTree.SubElement(root, "mxCell", id="0")
         ElementTree.SubElement(root, "mxCell", {"id": "1", "parent": "0"})
-        _draw(_Page(root), diagram)
+        if isinstance(diagram, Drawing):
+            _place_image(_Page(root), diagram)
+        else:
+            _draw(_Page(root), diagram)
     text: bytes = ElementTree.tostring(file, encoding="utf-8", xml_declaration=True)
     return text
+
+
+def _place_image(page: _Page, drawing: Drawing) -> None:
+    """Add the cluster drawing as one vector image. The other pages have its parts as shapes."""
+    svg = base64.b64encode(standalone_svg(drawing, key=False).encode()).decode()
+    # A semicolon would end the style's value, so draw.io omits ";base64" from the URL.
+    style = f"shape=image;aspect=fixed;image=data:image/svg+xml,{svg}"
+    page.vertex((0, 0, drawing.width, drawing.height), style)
 
 
 def _draw(page: _Page, diagram: Diagram) -> None:

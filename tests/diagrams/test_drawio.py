@@ -1,5 +1,6 @@
 """Tests for the draw.io export: connectors attach to shapes, and text from the plan is escaped."""
 
+import base64
 from dataclasses import replace
 from xml.etree import ElementTree
 
@@ -7,6 +8,7 @@ import pytest
 from django.urls import reverse
 
 from planner.core.similar_nodes import group_similar_nodes
+from planner.diagrams.cluster import draw_cluster, standalone_svg
 from planner.diagrams.drawio import drawio_file
 from planner.diagrams.ethernet import ethernet_diagram
 from planner.diagrams.host import host_diagram
@@ -38,6 +40,16 @@ def test_drawio_cables_attach_to_shapes_at_both_ends(name):
         for line in lines:
             assert {line.get("source"), line.get("target")} <= shapes
         assert len({cell.get("id") for cell in cells}) == len(cells)
+
+
+def test_drawio_page_of_the_cluster_drawing_holds_it_as_a_vector_image():
+    drawing = draw_cluster(set_with_iscsi())
+
+    *_, cell = pages([("A", drawing)])["A"]
+
+    style = dict(each.split("=", 1) for each in cell.get("style").split(";"))
+    svg = base64.b64decode(style["image"].removeprefix("data:image/svg+xml,"))
+    assert svg.decode() == standalone_svg(drawing, key=False)
 
 
 def test_drawio_export_escapes_html_in_node_names():
