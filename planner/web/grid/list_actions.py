@@ -1,13 +1,13 @@
 """Operations on a plan's lists: copying and removing items, and copying values between them."""
 
-import re
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from dataclasses import MISSING, fields, replace
+from dataclasses import replace
 from itertools import islice
 from typing import Any, TypeVar, get_args
 
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.core.accepted_findings import remove_accepted
+from planner.core.copies import copy_as
 from planner.core.field_paths import leaves
 from planner.core.name_series import next_name
 from planner.core.plan import Plan, path
@@ -33,10 +33,7 @@ def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
     for _ in range(count):
         items = spec.items(plan)
         name = next_name(item.name, [each.name for each in items])
-        new = replace(_without_unique(item), name=name)
-        if isinstance(item, Node):
-            new = replace(new, iscsi_initiator=_derive_iqn(item.iscsi_initiator, item.name, name))
-        item = new
+        item = copy_as(item, name)
         plan = spec.with_items(plan, (*items, item))
     if isinstance(model, Node):
         plan = _with_addresses(plan, model, range(before, before + count))
@@ -194,29 +191,6 @@ def _keep_unique_values(port: Port, before: Port | None) -> Port:
     before = before or type(port)(name=port.name)
     unique = fields_with(type(port), "unique")
     return replace(port, **{key: getattr(before, key) for key in unique})
-
-
-def _without_unique(item: Any) -> Any:
-    """Return a copy of an item with its unique fields cleared, including in its nested lists."""
-    unique = fields_with(type(item), "unique")
-    changes = {}
-    for each in fields(item):
-        inner = part_of(type(item), each.name)
-        if each.name in unique and each.default is not MISSING:
-            changes[each.name] = each.default
-        elif inner and inner[1]:
-            changes[each.name] = tuple(map(_without_unique, getattr(item, each.name)))
-    return replace(item, **changes)
-
-
-def _derive_iqn(iqn: str | None, old: str, new: str) -> str | None:
-    """Return the IQN with the old node name replaced by the new one.
-
-    Microsoft's default IQN contains the node name. Return None if this IQN does not.
-    """
-    if iqn is None or old.casefold() not in iqn.casefold():
-        return None
-    return re.sub(re.escape(old), lambda _: new.lower(), iqn, flags=re.IGNORECASE)
 
 
 def references_from_elsewhere(plan: Plan, spec: ListSpec, index: int) -> tuple[Place, ...]:

@@ -28,6 +28,7 @@ PAGES = frozenset(
         *("plan-requirements", "plan-requirements-tab", "plan-networks", "plan-networks-tab"),
         *("plan-storage", "plan-storage-tab", "plan-cluster", "plan-cluster-tab"),
         *("plan-history", "plan-history-comparison"),
+        *("plan-wizard", "plan-wizard-all", "plan-wizard-result"),
     }
 )
 CLIENT_CHANGED = {

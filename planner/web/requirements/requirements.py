@@ -7,14 +7,12 @@ from planner.core.formatting import gib, join_names
 from planner.core.plan import Plan
 from planner.documents.chapters.recovery import recovery_table
 from planner.schema import Vm
-from planner.sizing.answers_in_plan import answers_of
 from planner.web.grid.section import tab_view
 
 
 def _facts(plan: Plan) -> dict[str, Any]:
     return {
         "vm_kinds": vm_kinds(plan),
-        "has_answers": answers_of(plan) is not None,
         "recovery": recovery_table(plan),
     }
 

@@ -1,14 +1,13 @@
-"""URL patterns for a plan's requirements, quick start answers, existing hosts and VM import."""
+"""URL patterns for a plan's requirements, existing hosts and VM import."""
 
 from django.urls import path
 
-from planner.web.requirements import answers, existing, import_vms, requirements
+from planner.web.requirements import existing, import_vms, requirements
 
 VM_IMPORT = "requirements/import-vms/<uuid:vm_import>/"
 
 urlpatterns = [
     path("requirements/", requirements.page, name="plan-requirements"),
-    path("requirements/answers/", answers.page, name="plan-requirements-answers"),
     path("requirements/existing/", existing.page, name="plan-requirements-existing"),
     path("requirements/existing/totals/", existing.enter_totals, name="plan-requirements-totals"),
     path(

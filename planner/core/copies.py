@@ -1,0 +1,42 @@
+"""Copies of plan objects without the values that belong to only one, such as a serial number."""
+
+import re
+from dataclasses import MISSING, fields, replace
+from typing import Any, TypeVar
+
+from planner.core.references import part_of
+from planner.schema import Node
+from planner.schema.field_info import fields_with
+
+T = TypeVar("T")
+
+
+def copy_as(item: T, name: str) -> T:
+    """Return a copy of a list item under another name. A node's IQN follows the name."""
+    copy: Any = replace(_without_unique(item), name=name)
+    if isinstance(item, Node):
+        copy = replace(copy, iscsi_initiator=_derive_iqn(item.iscsi_initiator, item.name, name))
+    return copy  # type: ignore[no-any-return]  # ``replace`` keeps the class
+
+
+def _without_unique(item: Any) -> Any:
+    """Return a copy of an item with its unique fields cleared, including in its nested lists."""
+    unique = fields_with(type(item), "unique")
+    changes = {}
+    for each in fields(item):
+        inner = part_of(type(item), each.name)
+        if each.name in unique and each.default is not MISSING:
+            changes[each.name] = each.default
+        elif inner and inner[1]:
+            changes[each.name] = tuple(map(_without_unique, getattr(item, each.name)))
+    return replace(item, **changes)
+
+
+def _derive_iqn(iqn: str | None, old: str, new: str) -> str | None:
+    """Return the IQN with the old node name replaced by the new one.
+
+    Microsoft's default IQN contains the node name. Return None if this IQN does not.
+    """
+    if iqn is None or old.casefold() not in iqn.casefold():
+        return None
+    return re.sub(re.escape(old), lambda _: new.lower(), iqn, flags=re.IGNORECASE)

@@ -1,0 +1,154 @@
+"""The wizard's sixth step: each hardware model's status in the Windows Server Catalog."""
+
+import hashlib
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from typing import Any
+
+from crispy_forms.layout import Layout
+from django.forms import BoundField
+from django.utils import timezone
+
+from planner.core.formatting import gbps
+from planner.core.hardware import (
+    LikeParts,
+    Place,
+    change_parts,
+    like_parts,
+    model_name,
+    split_vendor,
+)
+from planner.core.labels import version_name
+from planner.core.plan import Plan
+from planner.schema import Certification, Hba, Nic, Node, Processor, StorageArray
+from planner.sizing.answers_in_plan import common
+from planner.web.wizard.fields import Choice, Option, TextField
+from planner.web.wizard.step_form import Include, MoreOptions, StepForm, stacked
+
+KINDS = {Node: "server", Nic: "nic", Hba: "hba", StorageArray: "array"}
+STATUSES = (
+    Option("certified", "Certified"),
+    Option("not_certified", "Not certified"),
+    Option("unknown", "Not checked"),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Model:
+    """A hardware model in a plan. ``number`` is its position among the models of its kind."""
+
+    like: LikeParts
+    number: int
+    label: str
+
+    @property
+    def key(self) -> str:
+        """Return a name for the model's fields that no other model can take over."""
+        name = f"{model_name(self.like.first).casefold()} {self.like.version}"
+        is_named = bool(self.like.first.model)
+        own = hashlib.sha256(name.encode()).hexdigest()[:8] if is_named else self.number
+        return f"{KINDS[self.like.kind]}_{own}"
+
+    @property
+    def status(self) -> str | None:
+        """Return the status for the version that the parts run, or None if it differs among them."""
+        return common(map(self._status, self.like.parts.values()))
+
+    def _status(self, part: Any) -> str:
+        known = part.certification
+        if known is None or known.windows_server not in (None, self.like.version):
+            return "unknown"
+        return known.status or "unknown"
+
+    @property
+    def quantity(self) -> str:
+        number = len(self.like.parts)
+        is_port = self.like.kind in (Nic, Hba)
+        return (
+            f"{number} port{'s' * (number > 1)}" if is_port else f"\N{MULTIPLICATION SIGN} {number}"
+        )
+
+    @property
+    def remark(self) -> str:
+        if self.status is None:
+            return "The status differs between these components."
+        known = self.like.first.certification
+        if known and known.windows_server not in (None, self.like.version):
+            return f"It was checked only for {version_name(known.windows_server)}."
+        return ""
+
+
+def models_of(plan: Plan) -> list[Model]:
+    """Return the models of a plan's servers, network adapters, HBAs and arrays."""
+    groups = [each for each in like_parts(plan) if each.kind is not Processor]
+    total, seen = Counter(each.kind for each in groups), Counter[type]()
+    models = []
+    for like in groups:
+        seen[like.kind] += 1
+        models.append(Model(like, seen[like.kind], _label(plan, like, total[like.kind] > 1)))
+    return models
+
+
+def _label(plan: Plan, like: LikeParts, is_one_of_several: bool) -> str:
+    is_file_server = like.kind is StorageArray and plan.type_of(like.first) == "smb"
+    names = {Node: "Server", Nic: "Network adapter", Hba: "HBA", StorageArray: "Storage array"}
+    label = "File server" if is_file_server else names[like.kind]
+    if not is_one_of_several:
+        return label
+    speed_gbps = getattr(like.first, "speed_gbps", None)
+    return f"{label} ({like.first.name}{f', {gbps(speed_gbps)}' if speed_gbps else ''})"
+
+
+class CertificationForm(StepForm):
+    def questions(self) -> None:
+        self.models = models_of(self.plan)
+        for model in self.models:
+            name = TextField(f"{model.label}: model", placeholder="Model (optional)")
+            self.ask(f"{model.key}_model", name, model_name(model.like.first))
+            status = Choice(f"{model.label}: certification", STATUSES)
+            self.ask(f"{model.key}_status", status, model.status)
+
+    def layout(self) -> Layout:
+        return stacked(Include("wizard/_models.html", *self.fields), MoreOptions())
+
+    @property
+    def rows(self) -> Iterator[tuple[Model, BoundField, BoundField]]:
+        for model in self.models:
+            yield model, self[f"{model.key}_model"], self[f"{model.key}_status"]
+
+    def edit(self, plan: Plan) -> Plan:
+        """Apply each row to the model in its position, since other steps may have changed it."""
+        if not self.has(*self.shown):
+            return plan
+        keys = {(model.like.kind, model.number): model.key for model in self.models}
+        rows = {
+            place: (keys[model.like.kind, model.number], model)
+            for model in models_of(plan)
+            if (model.like.kind, model.number) in keys
+            for place in model.like.parts
+        }
+
+        def edit_part(place: Place, part: Any) -> Any:
+            return self._edit_part(part, *rows[place]) if place in rows else part
+
+        return change_parts(plan, edit_part)
+
+    def _edit_part(self, part: Any, key: str, model: Model) -> Any:
+        if self.has(f"{key}_model"):
+            name = self.value(f"{key}_model")
+            if isinstance(part, Nic | Hba):
+                part = replace(part, model=name)
+            else:
+                vendor, name = split_vendor(name or "")
+                part = replace(part, vendor=vendor, model=name)
+        status = self.value(f"{key}_status")
+        if not (status and self.has(f"{key}_status")):
+            return part
+        known = part.certification or Certification()
+        if status == "unknown":
+            rest = replace(known, status=None, windows_server=None, checked_on=None)
+            return replace(part, certification=None if rest == Certification() else rest)
+        today = timezone.localdate().isoformat()
+        result = replace(known, status=status, windows_server=model.like.version, checked_on=today)
+        return replace(part, certification=result)

@@ -1,0 +1,55 @@
+"""Puts changed answers into words, for the preview of a change and for the plan's history."""
+
+from collections.abc import Iterator
+
+from planner.core.formatting import choice, gib, gib_to_tb, number, percent, pluralize
+from planner.core.labels import lower_first, version_name
+from planner.sizing.answers import Answers
+from planner.web.wizard.draft import Draft
+
+IN_PHRASES = (  # the fields that ``_phrases`` covers
+    *("windows_server", "nodes", "storage", "nics", "vm_", "held", "failures", "growth"),
+    *("cores", "memory", "capacity"),
+)
+
+
+def describe_changes(draft: Draft, after: Answers) -> list[str]:
+    """Return a phrase for each answer that the user changed, such as "4 nodes instead of 3"."""
+    phrases = list(_phrases(draft.before, after))
+    labels = (
+        str(form.fields[name].label).removesuffix(" (optional)").replace(":", "")
+        for form, name in draft.changed_fields
+        if not name.startswith(IN_PHRASES)
+    )
+    phrases += [f"{lower_first(label)} changed" for label in labels]
+    first, *rest = phrases or ["design completed"]
+    return [first if first.startswith("iSCSI") else first[0].upper() + first[1:], *rest]
+
+
+def _phrases(before: Answers, after: Answers) -> Iterator[str]:
+    changed = after.changed_from(before)
+    if after.windows_server != before.windows_server:
+        yield " instead of ".join(version_name(e.windows_server) for e in (after, before))
+    if "vms" in changed:
+        more = sum(vm.count for vm in after.vms) - sum(vm.count for vm in before.vms)
+        noun = f"{'more' if more > 0 else 'fewer'} VM"
+        yield pluralize(abs(more), noun) if more else "other VM sizes"
+    if "growth_percent" in changed:
+        now, was = percent(after.growth_percent), percent(before.growth_percent)
+        yield f"{now} growth per year instead of {was}"
+    if "failures" in changed:
+        yield f"{pluralize(after.failures, 'node failure')} to survive instead of {before.failures}"
+    if after.nodes != before.nodes:
+        yield f"{pluralize(after.nodes, 'node')} instead of {before.nodes}"
+    if "server.cores_per_socket" in changed and after.server.cores_per_socket:
+        yield f"{after.server.cores_per_socket} cores per socket"
+    if "server.memory_gib" in changed and after.server.memory_gib:
+        yield f"{gib(after.server.memory_gib)} of memory per node"
+    if after.storage != before.storage:
+        yield " instead of ".join(choice(e.storage, "Storage.type") for e in (after, before))
+    if "usable_gib" in changed and after.usable_gib:
+        yield f"{number(round(gib_to_tb(after.usable_gib), 2))} TB of usable capacity"
+    elif "usable_gib" in changed and after.storage == before.storage:
+        yield "capacity sized for the VMs"
+    if len(after.nics) != len(before.nics):
+        yield f"{len(after.nics)} NIC ports per node instead of {len(before.nics)}"

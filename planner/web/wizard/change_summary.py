@@ -1,0 +1,190 @@
+"""Summarizes how changed answers affect hardware, risks, price and dates."""
+
+import datetime
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from planner.core.formatting import TIMES, and_list, pluralize
+from planner.core.plan import Plan
+from planner.documents.proposal.hardware_prices import with_pieces
+from planner.documents.proposal.languages import LANGUAGES
+from planner.models import Plan as PlanRow
+from planner.offers.pieces import pieces
+from planner.offers.schema import Offer, Piece
+from planner.services.deals import deal_of
+from planner.services.move_overview import calendar_of_draft
+from planner.services.offer_defaults import find_list_price
+from planner.services.offers.released import released_calendar
+from planner.services.offers.storing import current_offer, read_offer
+from planner.services.prices import price_list
+from planner.sizing.improvements import FAULTS
+from planner.web.findings.change_preview import ChangePreview
+from planner.web.findings.findings import FoldedFindings
+
+TEXTS = LANGUAGES["en"].texts
+
+
+@dataclass(frozen=True, slots=True)
+class PriceChange:
+    """The price difference in cents that a change of requirements causes.
+
+    ``missing`` names the added or removed items that have no price. If there are any, ``cents`` is
+    None.
+    """
+
+    cents: int | None
+    currency: str
+    missing: tuple[str, ...]
+
+    @property
+    def amount(self) -> str:
+        """Return the absolute difference, formatted in whole units of the currency."""
+        return f"{self.currency} {abs(self.cents or 0) / 100:,.0f}".strip()
+
+    @property
+    def text(self) -> str:
+        if self.cents is None:
+            return "price change not yet known"
+        if not self.cents:
+            return "no price change"
+        return f"{self.amount} {'more' if self.cents > 0 else 'less'}"
+
+
+@dataclass(frozen=True, slots=True)
+class DateChange:
+    """The project's end date in the current release (``was``) and in a new release (``now``)."""
+
+    was: datetime.date
+    now: datetime.date
+
+    @property
+    def text(self) -> str:
+        days = (self.now - self.was).days
+        return f"project ends {pluralize(abs(days), 'day')} {'later' if days > 0 else 'earlier'}"
+
+
+@dataclass(frozen=True, slots=True)
+class ChangeSummary:
+    """The effects of a change of requirements on hardware, risks, price and dates.
+
+    ``added`` and ``removed`` list hardware and licenses. Only findings of level Risk or worse are
+    included.
+    """
+
+    asked: str
+    added: list[str]
+    removed: list[str]
+    new_risks: list[FoldedFindings]
+    former_risks: list[FoldedFindings]
+    price: PriceChange | None
+    dates: DateChange | None
+
+    @property
+    def effect(self) -> str:
+        parts = [self.price.text] if self.price else []
+        return ", ".join([*parts, *_risks(self.new_risks, self.former_risks)])
+
+    @property
+    def headline(self) -> str:
+        return f"{self.asked}: {self.effect}{f', {self.dates.text}' if self.dates else ''}"
+
+
+def summarize_change(
+    answers: Sequence[str], row: PlanRow, preview: ChangePreview, *, with_price: bool
+) -> ChangeSummary:
+    """Return the effects of changed answers on hardware, risks, price and dates.
+
+    ``answers`` describes the changed answers, and ``preview`` compares the plan before and after
+    the change. Price and dates are only for team members, and are included only if ``with_price``
+    is true.
+    """
+    before, after = (Counter(pieces(each.plan)) for each in (preview.before, preview.after))
+    names = TEXTS.price_names({**before, **after})
+    price = dates = None
+    if with_price:
+        price = _price_change(row, _prices(row, preview.before.plan), before, after, names)
+        dates = _date_change(row.option_of or row)
+    return ChangeSummary(
+        asked=and_list(answers),
+        added=_format_quantities(after - before, names),
+        removed=_format_quantities(before - after, names),
+        new_risks=_grave(preview.come),
+        former_risks=_grave(preview.gone),
+        price=price,
+        dates=dates,
+    )
+
+
+def _date_change(first: PlanRow) -> DateChange | None:
+    """Return how releasing the proposal again would shift the project's end date.
+
+    ``first`` is the plan that the proposal is stored with. Return None if the date would not
+    change, or if the proposal is not awaiting the client's decision.
+    """
+    if deal_of(first).stage not in ("sent", "asked"):
+        return None
+    was, now = released_calendar(first), calendar_of_draft(first)
+    return DateChange(was.end, now.end) if was and now and was.end != now.end else None
+
+
+def _grave(folds: Iterable[FoldedFindings]) -> list[FoldedFindings]:
+    return [fold for fold in folds if fold.level in FAULTS]
+
+
+def _risks(new: Sequence[FoldedFindings], former: Sequence[FoldedFindings]) -> Iterator[str]:
+    if new or not former:
+        yield f"{pluralize(len(new), 'new risk')}" if new else "no new risks"
+    if former:
+        yield f"{pluralize(len(former), 'risk')} resolved"
+
+
+def _format_quantities(counts: Counter[Piece], names: Mapping[Piece, str]) -> list[str]:
+    return [f"{count} {TIMES} {names[piece]}" for piece, count in counts.items()]
+
+
+def _prices(row: PlanRow, plan: Plan) -> Offer:
+    """Return the proposal's offer with a price line for each item that ``plan`` needs.
+
+    If no offer has been saved for the plan ``row``, start from an empty offer.
+    """
+    stored = current_offer(row.option_of or row)
+    return with_pieces(read_offer(stored) if stored else Offer(), {"": plan}, TEXTS)
+
+
+def _price_change(
+    row: PlanRow,
+    offer: Offer,
+    before: Counter[Piece],
+    after: Counter[Piece],
+    names: Mapping[Piece, str],
+) -> PriceChange:
+    """Return the net price difference between two bills of materials.
+
+    ``before`` and ``after`` count the hardware items and licenses, and ``names`` maps each item to
+    its display name. Prices come from ``offer``, or else from the team's price list. An offer line
+    priced at 0 means that the client already owns the item. That price is not used for additional
+    units, because they have to be bought.
+    """
+    listed = price_list(row.team)
+    currency = offer.currency or next((each.currency for each in listed), "")
+    lines = [line for line in offer.prices or () if not line.is_extra]
+    owned = {line.piece for line in lines if line.unit_price_cents == 0}
+    known = {line.piece: line.unit_price_cents for line in lines if line.unit_price_cents}
+    cents, missing = 0, []
+    for piece, name in names.items():
+        number = after[piece] - before[piece]
+        if not number:
+            continue
+        price = known.get(piece, 0 if number < 0 and piece in owned else None)
+        if (
+            price is None
+            and not piece.lacks
+            and (entry := find_list_price(listed, piece, currency))
+        ):
+            price = entry.cents
+        if price is None:
+            missing.append(name)
+        else:
+            cents += number * price
+    return PriceChange(None if missing else cents, currency, tuple(missing))

@@ -1,0 +1,185 @@
+"""The wizard's form fields. Each error says what to enter instead."""
+
+import re
+from collections.abc import Callable, Iterable
+from ipaddress import ip_address, ip_network
+from typing import Any, Literal, NamedTuple
+
+from django import forms
+from django.core.exceptions import ValidationError
+
+from planner.core.amounts import AmbiguousError, AmountReader
+from planner.core.formatting import plain_text
+from planner.schema.fields import normalize_line
+from planner.sizing.answer_checks import DOMAIN
+
+WRONG_SUBNET = "Enter a subnet with a prefix length from /8 to /30, such as 10.20.10.0/24"
+WRONG_DOMAIN = "Enter the full DNS name, such as corp.contoso.com"
+
+
+class Option(NamedTuple):
+    """One answer to a choice. A card also shows the ``detail`` and the ``badge``."""
+
+    value: str
+    label: str
+    detail: str = ""
+    badge: str = ""
+
+
+class Choice(forms.ChoiceField):
+    """Radio buttons, shown as joined segments, as a row of cards or as a list of cards."""
+
+    def __init__(
+        self,
+        label: str,
+        options: Iterable[Option],
+        style: Literal["segments", "row", "list"] = "segments",
+        help_text: str = "",
+    ) -> None:
+        self.options, self.style = list(options), style
+        super().__init__(
+            label=label,
+            help_text=help_text,
+            choices=[each[:2] for each in self.options],
+            required=False,
+            widget=forms.RadioSelect,
+            error_messages={"invalid_choice": "Select one of the options"},
+        )
+
+
+def number_options(
+    usual: Iterable[float], current: float | None, label: str = "{}"
+) -> list[Option]:
+    """Return an option for each usual number, and for the plan's own if it is not among them."""
+    numbers = sorted({*usual, *([] if current is None else [current])})
+    return [Option(plain_text(each), label.format(plain_text(each))) for each in numbers]
+
+
+def select(label: str, choices: Iterable[tuple[str, str]]) -> forms.ChoiceField:
+    return forms.ChoiceField(
+        label=label,
+        choices=list(choices),
+        required=False,
+        error_messages={"invalid_choice": "Select one of the options"},
+    )
+
+
+class TextField(forms.CharField):
+    """A single-line text field whose value is parsed by the function ``read``.
+
+    If ``needed`` is given, it is the error for an empty field.
+    """
+
+    def __init__(
+        self,
+        label: str,
+        help_text: str = "",
+        *,
+        read: Callable[[str], Any] = str,
+        needed: str = "",
+        placeholder: str = "",
+    ) -> None:
+        self.read, self.needed = read, needed
+        attrs = {"autocomplete": "off"} | ({"placeholder": placeholder} if placeholder else {})
+        super().__init__(
+            label=label,
+            help_text=help_text,
+            max_length=200,
+            required=False,
+            widget=forms.TextInput(attrs=attrs),
+        )
+
+    def clean(self, value: Any) -> Any:
+        """Return the parsed value, or None if the field is empty."""
+        try:
+            text = normalize_line(super().clean(value))
+        except ValueError as error:
+            raise ValidationError(f"The text {error}") from None
+        if not text and self.needed:
+            raise ValidationError(self.needed)
+        return self.read(text) if text else None
+
+
+class AmountField(forms.CharField):
+    """A numeric field with lower and upper limits.
+
+    For a field without a ``unit``, ``typed_unit`` is a suffix that users may type after the number.
+    A ``needed`` field cannot be left empty.
+    """
+
+    def __init__(
+        self,
+        label: str,
+        help_text: str = "",
+        *,
+        limits: tuple[float, float],
+        example: float,
+        unit: str = "",
+        typed_unit: str = "",
+        integer: bool = True,
+        needed: bool = False,
+    ) -> None:
+        self.limits, self.integer, self.typed_unit = limits, integer, typed_unit
+        self.needed = needed
+        self.reader = AmountReader(unit=unit, integer=integer)
+        minimum, maximum = (f"{each:g}" if each < 1 else f"{each:,}" for each in limits)
+        shown = " ".join(filter(None, (maximum, unit or typed_unit)))
+        self.wrong = f"Enter a value from {minimum} to {shown}, such as {example:g}"
+        mode = "numeric" if integer else "decimal"
+        attrs = {"class": "form-control", "inputmode": mode, "autocomplete": "off"}
+        super().__init__(
+            label=label,
+            help_text=help_text,
+            widget=forms.TextInput(attrs=attrs),
+            required=False,
+        )
+
+    def clean(self, value: Any) -> float | int | None:
+        """Return the validated number, or None if the field is empty."""
+        text = super().clean(value)
+        if not text and not self.needed:
+            return None
+        try:
+            amount = self.reader.one(text.removesuffix(self.typed_unit))
+        except AmbiguousError as error:
+            raise ValidationError(f"{text} {error}") from None
+        except ValueError:
+            raise ValidationError(self.wrong) from None
+        if not self.limits[0] <= amount <= self.limits[1]:
+            raise ValidationError(self.wrong)
+        return int(amount) if self.integer else amount
+
+
+def read_subnet(text: str) -> str:
+    try:
+        subnet = ip_network("".join(text.split()), strict=False)
+    except ValueError:
+        raise ValidationError(WRONG_SUBNET) from None
+    if subnet.prefixlen < 8 or subnet.num_addresses < 4:
+        raise ValidationError(WRONG_SUBNET)
+    return str(subnet)
+
+
+def read_address(text: str) -> str:
+    try:
+        return str(ip_address(text))
+    except ValueError:
+        raise ValidationError("Enter an IP address, such as 10.20.10.1") from None
+
+
+def read_domain(text: str) -> str:
+    name = text.lower().removesuffix(".")
+    if not DOMAIN.fullmatch(name):
+        raise ValidationError(WRONG_DOMAIN)
+    return name
+
+
+def read_addresses(text: str) -> tuple[str, ...]:
+    """Parse a list of IP addresses and drop duplicates."""
+    try:
+        addresses = [str(ip_address(each)) for each in re.split(r"[\s,;]+", text) if each]
+    except ValueError:
+        raise ValidationError(
+            "Enter IP addresses separated by commas, such as 10.20.4.11, 10.20.4.12"
+        ) from None
+    return tuple(dict.fromkeys(addresses))

@@ -1,0 +1,177 @@
+"""The wizard's fifth step: the NIC ports of each node, and the client's network."""
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any, ClassVar
+
+from crispy_forms.layout import Layout
+
+from planner.core.formatting import choice as choice_label
+from planner.sizing.answer_checks import LAST_VLAN, MAX_NICS
+from planner.sizing.answers import NICS_WITH_TWO_LAYOUTS, Answers, NicKind
+from planner.sizing.answers_in_plan import has_like_nics
+from planner.sizing.direct_edits import move_address
+from planner.web.wizard.fields import (
+    WRONG_DOMAIN,
+    WRONG_SUBNET,
+    AmountField,
+    Choice,
+    Option,
+    TextField,
+    number_options,
+    read_address,
+    read_addresses,
+    read_domain,
+    read_subnet,
+    select,
+)
+from planner.web.wizard.step_form import (
+    Include,
+    MoreOptions,
+    StepForm,
+    choice,
+    note,
+    side_by_side,
+    stacked,
+)
+
+LAYOUTS = (
+    Option("dedicated", "Dedicated NICs", "One each for the LAN, the heartbeat and iSCSI."),
+    Option("team", "A team and iSCSI", "Two teamed NICs carry everything except iSCSI."),
+)
+RDMA = {"none": "None", "iwarp": "iWARP", "roce_v2": "RoCE"}
+GROUPS = ("", "_2", "_3")  # the suffixes of the fields for each type of port
+UNLIKE = "The nodes have different NICs, or more types of NIC than this step can show."
+
+
+class NetworkingForm(StepForm):
+    field_of_answer: ClassVar = {"layout": "nics"}
+
+    def questions(self) -> None:
+        plan, answers = self.plan, self.answers
+        has_nics = bool(plan.nodes and plan.nodes[0].nics)
+        self.groups = list(Counter(answers.nics).items()) if has_nics else []
+        self.are_alike = has_like_nics(plan) and len(self.groups) <= len(GROUPS)
+        if self.are_alike:
+            self._ask_for_ports()
+        lan = next(iter(plan.networks_for("management")), None)
+        subnet = TextField("Client subnet", read=read_subnet, needed=WRONG_SUBNET)
+        self.ask("subnet", subnet, lan and lan.subnet)
+        domain = TextField("Active Directory domain", read=read_domain, needed=WRONG_DOMAIN)
+        self.ask("domain", domain, plan.directory.domain)
+        gateway = TextField("Gateway", read=read_address, placeholder="First address")
+        self.ask("gateway", gateway, answers.gateway)
+        vlan = AmountField("VLAN", limits=(0, LAST_VLAN), example=10)
+        vlan.widget.attrs["placeholder"] = "Untagged"
+        self.ask("vlan", vlan, answers.vlan or None)
+        dns = TextField("DNS servers", "Separate the addresses with commas.", read=read_addresses)
+        self.ask("dns_servers", dns, ", ".join(answers.dns_servers))
+
+    def _ask_for_ports(self) -> None:
+        empty = ((None, "none"), None)
+        (speed, rdma), count = self.groups[0] if self.groups else empty
+        ports = Choice("NIC ports per node", number_options((2, 3, 4, 6, 8), count))
+        self.ask("nics", ports, count)
+        speeds = Choice("Speed (Gbit/s)", number_options((1, 10, 25, 100), speed or None))
+        self.ask("speed", speeds, speed or None)
+        self.ask("rdma", Choice("RDMA", (Option(*each) for each in _rdma_choices(rdma))), rdma)
+        if self.plan.windows_server != "2008r2":
+            self.ask("layout", Choice("Layout", LAYOUTS, "row"), self.answers.layout or "dedicated")
+        self.ask("nics_other", _count("Another number of ports"))
+        self.ask("speed_other", _speed("Another speed (Gbit/s)"))
+        for index, suffix in enumerate(GROUPS[1:], 1):
+            (speed, rdma), count = self.groups[index] if index < len(self.groups) else empty
+            name = ("Second", "Third")[index - 1]
+            self.ask(f"nics{suffix}", _count(f"{name} type: ports"), count)
+            self.ask(f"speed{suffix}", _speed(f"{name} type: Gbit/s"), speed or None)
+            self.ask(f"rdma{suffix}", select(f"{name} type: RDMA", _rdma_choices(rdma)), rdma)
+
+    def layout(self) -> Layout:
+        lan = side_by_side("subnet", "domain")
+        more: list[Any] = [side_by_side("gateway", "vlan"), "dns_servers"]
+        table = Include("wizard/_port_table.html")
+        if not self.are_alike:
+            return stacked(note(UNLIKE, "networks/nics/", "Edit the NICs"), lan, MoreOptions(*more))
+        needs_rdma = self.plan.has_storage("storage_spaces_direct", "smb")
+        shown, folded = [], []
+        for index, suffix in enumerate(GROUPS[1:], 1):
+            names = (f"{name}{suffix}" for name in ("nics", "speed", "rdma"))
+            row = side_by_side(*names, only="is-narrow")
+            (shown if index < len(self.groups) else folded).append(row)
+        is_iscsi = self.plan.storage.type == "iscsi"
+        return stacked(
+            side_by_side(choice("nics"), choice("speed"), *[choice("rdma")] * needs_rdma),
+            *shown,
+            side_by_side(choice("layout"), only=f"if-three-ports{' with-iscsi' * is_iscsi}")
+            if "layout" in self.fields and len(self.groups) <= 1
+            else None,
+            table,
+            lan,
+            MoreOptions(
+                *more,
+                *[choice("rdma")] * (not needs_rdma),
+                side_by_side("nics_other", "speed_other"),
+                *folded,
+            ),
+        )
+
+    def clean(self) -> dict[str, Any]:
+        """Require a speed for each type of port that has a number of ports, and the reverse."""
+        super().clean()
+        if self.errors or not self._has_changed_ports:
+            return self.cleaned_data
+        for suffix in GROUPS:
+            count, speed = self._number(f"nics{suffix}"), self._number(f"speed{suffix}")
+            if count and not speed:
+                self.add_error(f"speed{suffix}", "Enter the speed of these ports")
+            elif not count and (not suffix or self.has(f"speed{suffix}")) and speed:
+                self.add_error(f"nics{suffix}", "Enter the number of these ports")
+        if not self.errors and not 2 <= len(self._nics()) <= MAX_NICS:
+            field = "nics_other" if self.has("nics_other") else "nics"
+            self.add_error(field, f"Enter 2 to {MAX_NICS} NIC ports per node in all")
+        return self.cleaned_data
+
+    @property
+    def _has_changed_ports(self) -> bool:
+        return self.has(*(e for e in self.shown if e.startswith(("nics", "speed", "rdma"))))
+
+    def _number(self, name: str) -> float:
+        return float(self.value(f"{name}_other") or self.value(name) or 0)
+
+    def _nics(self) -> tuple[NicKind, ...]:
+        """Return the ports. They keep their order if only their speed or RDMA type changed."""
+        groups = list(self._groups())
+        if [count for _, count in groups] != [count for _, count in self.groups]:
+            return tuple(kind for kind, count in groups for _ in range(count))
+        now = {was: kind for (was, _), (kind, _) in zip(self.groups, groups, strict=True)}
+        return tuple(now[kind] for kind in self.answers.nics)
+
+    def _groups(self) -> Iterator[tuple[NicKind, int]]:
+        for suffix in GROUPS:
+            if count := int(self._number(f"nics{suffix}")):
+                yield (self._number(f"speed{suffix}"), self.value(f"rdma{suffix}") or "none"), count
+
+    def change(self, answers: Answers) -> Answers:
+        if self._has_changed_ports:
+            answers = answers.given(nics=self._nics())
+        is_offered = len(set(answers.nics)) == 1 and len(answers.nics) == NICS_WITH_TWO_LAYOUTS
+        if is_offered and answers.has_two_layouts and self.has("layout", "nics", "nics_other"):
+            answers = answers.given(layout=self.value("layout"))
+        empty = {"subnet": "", "domain": "", "gateway": None, "vlan": 0, "dns_servers": ()}
+        given = {name: self.value(name) or empty[name] for name in empty if self.has(name)}
+        if "subnet" in given and answers.gateway and "gateway" not in given:
+            given["gateway"] = move_address(answers.gateway, answers.subnet, given["subnet"])
+        return answers.given(**given)
+
+
+def _count(label: str) -> AmountField:
+    return AmountField(label, limits=(1, MAX_NICS), example=2)
+
+
+def _speed(label: str) -> AmountField:
+    return AmountField(label, limits=(0.1, 800), example=25, integer=False)
+
+
+def _rdma_choices(current: str) -> list[tuple[str, str]]:
+    own = {} if current in RDMA else {current: choice_label(current, "Nic.rdma")}
+    return list((RDMA | own).items())

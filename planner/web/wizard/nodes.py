@@ -1,0 +1,164 @@
+"""The wizard's third step: the number of nodes, and the servers if the user already has them."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any, ClassVar
+
+from crispy_forms.layout import Layout
+
+from planner.analysis.capacity.licences import licences_in_a_set
+from planner.analysis.capacity.memory import memory_after_failures
+from planner.core.derived_values import processor_vendor
+from planner.core.formatting import gib, pluralize
+from planner.core.hardware import model_name, split_vendor
+from planner.core.plan import Plan, at_least
+from planner.schema import Node
+from planner.sizing.answers import Answers, AnswersError
+from planner.sizing.answers_in_plan import answers_of, is_derived
+from planner.sizing.default_answers import DEFAULTS, max_nodes
+from planner.sizing.derivation import sized_node
+from planner.web.wizard.fields import AmountField, Choice, Option, TextField
+from planner.web.wizard.step_form import MoreOptions, StepForm, choice, note, side_by_side, stacked
+
+VENDORS = (Option("intel", "Intel"), Option("amd", "AMD"), Option("open", "Not decided"))
+SERVERS = (
+    Option("sized", "Size them for me", "They follow the workload."),
+    Option("known", "I have the servers", "Enter their model and size."),
+)
+CONFIRMATION = (Option("yes", "Yes"), Option("no", "No"), Option("open", "Not checked"))
+IS_CONFIRMED = {"yes": True, "no": False, "open": None}
+FEATURES = {
+    "x64": "64-bit processors",
+    "hardware_virtualization": "Hardware virtualization",
+    "dep": "Data Execution Prevention",
+}
+SIZES = {"sockets": "sockets", "cores": "cores_per_socket", "memory": "memory_gib"}
+ABOUT_SERVERS = ("server", "processor", *SIZES, *FEATURES)
+UNLIKE = "The nodes differ in model, processors or memory."
+
+
+class NodesForm(StepForm):
+    field_of_answer: ClassVar = {"server": "cores", "server.processor_vendor": "processor_vendor"}
+
+    def questions(self) -> None:
+        plan, answers = self.plan, self.answers
+        self.counts = _counts_to_offer(answers)
+        options = (Option(str(each), pluralize(each, "node")) for each in self.counts)
+        self.ask("nodes", Choice("Number of nodes", options, "row"), len(plan.nodes) or None)
+        limits = (2, max_nodes(answers))
+        other = AmountField("Another number", f"2 to {limits[1]}", limits=limits, example=6)
+        self.ask("nodes_other", other)
+        vendors = {node.processor.vendor or "open" for node in plan.nodes}
+        vendor = vendors.pop() if len(vendors) == 1 else None
+        self.ask("processor_vendor", Choice("Processor vendor", VENDORS), vendor)
+        self.are_alike = len({_hardware(node) for node in plan.nodes}) == 1
+        if self.are_alike:
+            self._ask_for_servers(plan.nodes[0])
+
+    def _ask_for_servers(self, node: Node) -> None:
+        server, processor = self.answers.server, node.processor
+        is_known = server.memory_gib or server.cores_per_socket or not is_derived(self.plan)
+        self.ask("servers", Choice("Servers", SERVERS, "row"), "known" if is_known else "sized")
+        self.ask("server", TextField("Server model (optional)"), model_name(node))
+        self.ask("processor", TextField("Processor model (optional)"), processor.model)
+        sockets = AmountField("Sockets", limits=(1, 8), example=2, needed=True)
+        self.ask("sockets", sockets, processor.sockets)
+        cores = AmountField("Cores per socket", limits=(1, 288), example=16, needed=True)
+        self.ask("cores", cores, processor.cores_per_socket)
+        memory = AmountField(
+            "Memory (GiB)",
+            limits=(4, 48 * 1024),
+            example=512,
+            unit="GiB",
+            integer=False,
+            needed=True,
+        )
+        self.ask("memory", memory, node.memory_gib)
+        for name, label in FEATURES.items():
+            value = getattr(server, name)
+            if name != "x64" or value is False or not processor_vendor(processor.model):
+                shown = next(key for key, each in IS_CONFIRMED.items() if each is value)
+                self.ask(name, Choice(label, CONFIRMATION), shown)
+
+    def layout(self) -> Layout:
+        features = [choice(name) for name in FEATURES if name in self.fields]
+        servers = stacked(
+            choice("servers"),
+            side_by_side("server", "processor", only="if-known"),
+            side_by_side(*SIZES, only="if-known is-narrow"),
+            side_by_side(*features, only="if-known"),
+        )
+        return stacked(
+            choice("nodes"),
+            side_by_side("nodes_other", choice("processor_vendor")),
+            servers if self.are_alike else note(UNLIKE, "servers/", "Edit individual nodes"),
+            MoreOptions(),
+        )
+
+    def is_asked(self, name: str) -> bool:
+        return name not in ABOUT_SERVERS or self.data.get("servers") == "known"
+
+    def change(self, answers: Answers) -> Answers:
+        if self.has("nodes_other"):
+            answers = answers.given(nodes=self.value("nodes_other"))
+        elif self.has("nodes") and self.value("nodes"):
+            answers = answers.given(nodes=int(self.value("nodes")))
+        return replace(answers, server=replace(answers.server, **dict(self._server_changes())))
+
+    def _server_changes(self) -> Iterator[tuple[str, Any]]:
+        if self.has("processor_vendor"):
+            vendor = self.value("processor_vendor")
+            yield "processor_vendor", None if vendor == "open" else vendor
+        if self.has("servers") and self.value("servers") == "sized":
+            yield from ((name, None) for name in (*SIZES.values(), "processor"))
+            yield from ((name, None) for name in FEATURES if is_derived(self.plan))
+            return
+        for name, answer in SIZES.items():
+            if self.has(name, "servers"):
+                yield answer, self.value(name)
+        if self.has("server"):
+            yield from zip(
+                ("vendor", "model"), split_vendor(self.value("server") or ""), strict=True
+            )
+        if self.has("processor"):
+            yield "processor", self.value("processor")
+        for name in filter(self.has, FEATURES):
+            yield name, IS_CONFIRMED.get(self.value(name))
+
+    def cards(self, plan: Plan) -> list[Option]:
+        """Describe the servers for each number of nodes on offer, as they would be in ``plan``."""
+        return [_card(plan, count, with_size=self.are_alike) for count in self.counts]
+
+
+def _hardware(node: Node) -> tuple[Any, ...]:
+    return model_name(node), node.processor, node.memory_gib
+
+
+def _counts_to_offer(answers: Answers) -> list[int]:
+    """Return three numbers of nodes that suit the workload, and always the present number."""
+    usual = DEFAULTS["nodes"](answers) if answers.server.memory_gib is None else answers.nodes
+    first = max(min(usual - 1, max_nodes(answers) - 2), answers.failures + 1, 2)
+    counts = range(first, min(first + 3, max_nodes(answers) + 1))
+    return sorted({*counts, answers.nodes})
+
+
+def _card(plan: Plan, count: int, *, with_size: bool) -> Option:
+    card = Option(str(count), pluralize(count, "node"))
+    if not with_size or not plan.nodes:
+        return card
+    answers, node = answers_of(plan), plan.nodes[0]
+    if is_derived(plan) and answers.server.memory_gib is None and count != len(plan.nodes):
+        try:
+            node = sized_node(answers.given(nodes=count))
+        except AnswersError as error:
+            return card._replace(detail=error.message)
+    if not (node.processor.cores and node.memory_gib):
+        return card
+    detail = f"{pluralize(node.processor.cores, 'core')}\n{gib(node.memory_gib)} each"
+    nodes = tuple(replace(node, name=str(number)) for number in range(count))
+    if (memory_after_failures(replace(plan, nodes=nodes)).spare_gib or 0) < 0:
+        return card._replace(detail=detail, badge="Too little memory")
+    cores = at_least(plan.windows_server, "2016") and licences_in_a_set(node, plan.windows_server)
+    return card._replace(
+        detail=detail, badge=f"{count * cores:,} cores to license" if cores else ""
+    )

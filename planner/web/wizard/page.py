@@ -1,0 +1,82 @@
+"""Builds the template context that the wizard's pages and their live updates share."""
+
+from collections.abc import Iterator
+from typing import Any, NamedTuple, cast
+
+from planner.core.derived_values import YEARS_OF_GROWTH
+from planner.core.formatting import gib, number, pluralize
+from planner.core.plan import Plan
+from planner.rules import Report
+from planner.web.wizard.checks import checks_for
+from planner.web.wizard.draft import Draft
+from planner.web.wizard.fields import Choice
+from planner.web.wizard.networking import NetworkingForm
+from planner.web.wizard.nodes import NodesForm
+from planner.web.wizard.port_table import port_rows
+from planner.web.wizard.step_form import StepForm
+from planner.web.wizard.steps import LAST, STEPS, Step
+from planner.web.wizard.storage import StorageForm, describe_need
+
+GIB_PER_TIB = 1024
+
+
+class Stop(NamedTuple):
+    """A step in the list of steps. One that comes before the current step has a summary."""
+
+    step: Step
+    is_current: bool
+    summary: str
+
+
+def navigation(step: Step, plan: Plan) -> dict[str, Any]:
+    index = STEPS.index(step)
+    return {
+        "step": step,
+        "number": index + 1,
+        "previous": STEPS[index - 1] if index else None,
+        "next": STEPS[index + 1] if step is not LAST else None,
+        "stops": [
+            Stop(each, each is step, each.summary(plan).brief if each.summary and n < index else "")
+            for n, each in enumerate(STEPS)
+        ],
+    }
+
+
+def live_parts(draft: Draft, report: Report) -> dict[str, Any]:
+    """Return the context for everything that changes while the user types."""
+    plan = report.plan
+    step = draft.steps[0] if len(draft.steps) == 1 else LAST
+    nodes = draft.form(NodesForm)
+    return {
+        "plan": plan,
+        "checks": checks_for(step, report),
+        "marks": step.slug in ("certification", LAST.slug),
+        "totals": list(_totals(plan)) if step.slug == "workload" else (),
+        "cards": nodes.cards(plan) if nodes else (),
+        "has_need": bool(draft.form(StorageForm)),
+        "need": describe_need(plan) if draft.form(StorageForm) else "",
+        "has_ports": bool(draft.form(NetworkingForm)),
+        "ports": list(port_rows(plan)) if draft.form(NetworkingForm) else (),
+    }
+
+
+def sections(draft: Draft, live: dict[str, Any]) -> list[tuple[Step, StepForm]]:
+    """Return each step with its form, which shows the present state of the ``live`` parts."""
+    if nodes := draft.form(NodesForm):
+        cast(Choice, nodes.fields["nodes"]).options = live["cards"]
+    return list(zip(draft.steps, draft.forms, strict=True))
+
+
+def _totals(plan: Plan) -> Iterator[tuple[str, str]]:
+    """Yield the workload's totals, each as a figure and its label."""
+    count = sum(vm.count for vm in plan.vms)
+    vcpus = sum(vm.count * (vm.vcpus or 0) for vm in plan.vms)
+    memory_gib = sum(vm.count * (vm.memory_gib or 0) for vm in plan.vms)
+    disks_gib = sum(vm.count * (disk.size_gib or 0) for vm in plan.vms for disk in vm.disks)
+    yield f"{count:,}", f"{'VM' if count == 1 else 'VMs'}, {pluralize(vcpus, 'vCPU')}"
+    yield gib(round(memory_gib)), "memory today"
+    has_rate = plan.capacity.growth_percent_per_year is not None
+    when = f"in {YEARS_OF_GROWTH} years" if has_rate else "with growth"
+    yield gib(round(memory_gib * (1 + plan.capacity.growth.memory / 100))), f"memory {when}"
+    in_tib = f"{number(round(disks_gib / GIB_PER_TIB, 1))} TiB"
+    yield in_tib if disks_gib >= GIB_PER_TIB else gib(round(disks_gib)), "virtual disks today"

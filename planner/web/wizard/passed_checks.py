@@ -1,0 +1,126 @@
+"""Says what the rules have verified for each step. A sentence needs its rules to have passed."""
+
+from collections.abc import Callable, Iterator
+
+from planner.analysis.capacity.memory import memory_after_failures
+from planner.analysis.connections.storage_paths import certain_paths
+from planner.analysis.failures.effects import FAILOVER, RANKS
+from planner.analysis.failures.matrix import failure_matrix
+from planner.core.formatting import and_list, choice, gib, percent, pluralize
+from planner.core.labels import lower_first, version_name
+from planner.core.lifecycle import SUPPORT
+from planner.core.plan import Plan
+from planner.rules import RULES, Level, Report
+from planner.sizing.answers_in_plan import common
+from planner.web.wizard.certification import Model, models_of
+
+PARTS = {"node": "node", "nic": "NIC", "hba": "HBA", "switch": "switch", "controller": "controller"}
+
+
+def _passed(report: Report, *rules: str) -> bool:
+    """Return whether these rules, or the rules of these modules, ran and found nothing serious.
+
+    An open question counts against them, because a value that is not set is never a pass.
+    """
+    ids = {each for each in RULES if each in rules or each.partition(".")[0] in rules}
+    objections = (
+        e for e in report.all_findings if e.rule.id in ids and e.level is not Level.ADVICE
+    )
+    return not ids.isdisjoint(report.passed) and not any(objections)
+
+
+def _project(report: Report) -> Iterator[str]:
+    version = report.plan.windows_server
+    if _passed(report, "lifecycle"):
+        yield f"Microsoft supports {version_name(version)} until {SUPPORT[version].extended[:4]}."
+
+
+def _nodes(report: Report) -> Iterator[str]:
+    plan, memory = report.plan, memory_after_failures(report.judged)
+    if memory.demand_gib and memory.supply_left_gib and _passed(report, "capacity", "fitting"):
+        down = memory.failures_to_tolerate
+        when = f"{pluralize(down, 'node')} down" if down else "all nodes running"
+        need, supply = round(memory.demand_gib), gib(round(memory.supply_left_gib))
+        yield f"With {when}, the VMs need {need:,} of {supply}, including growth."
+    vendor = common(node.processor.vendor for node in plan.nodes)
+    if vendor and _passed(report, "nodes.mixed-processor-makes"):
+        yield f"All nodes use {choice(vendor, 'Processor.vendor')} processors."
+
+
+def _storage(report: Report) -> Iterator[str]:
+    plan = report.plan
+    shared = sum(each.purpose == "csv" for each in plan.storage.volumes)
+    if shared and plan.vms and _passed(report, "space", "pool", "storage.array-too-small"):
+        name = "file share" if plan.storage.type == "smb" else "Cluster Shared Volume"
+        holds = f"{pluralize(shared, name)} {'holds' if shared == 1 else 'hold'}"
+        free = percent(report.judged.capacity.volume_free_percent)
+        yield f"{holds} all virtual disks, with at least {free} free."
+    witness = plan.quorum.witness.type
+    if witness and _passed(report, "quorum", "voters", "witness"):
+        kind = "no" if witness == "none" else f"a {choice(witness, 'Witness.type').lower()}"
+        down = plan.capacity.node_failures_to_tolerate
+        if down:
+            yield f"With {kind} witness, the cluster keeps quorum with {pluralize(down, 'node')} down."
+
+
+def _networking(report: Report) -> Iterator[str]:
+    plan = report.plan
+    arrays = plan.arrays_of("iscsi")
+    sharing = ("traffic.iscsi-with-heartbeat", "traffic.iscsi-with-other-traffic")
+    if arrays and plan.nodes and _passed(report, *sharing, "network.no-iscsi-network"):
+        paths = min(len(certain_paths(plan, e, array)) for e in plan.nodes for array in arrays)
+        if paths:
+            yield f"iSCSI has dedicated NICs, with {pluralize(paths, 'path')} to the array."
+    if _passed(report, "single_points", "paths.single-path", "paths.one-switch"):
+        yield "No single cable, NIC or switch can cut off a node."
+    elif _passed(report, "network.single-cluster-network"):
+        yield "The heartbeat can use more than one network."
+
+
+def _certification(report: Report) -> Iterator[str]:
+    certified = [each for each in models_of(report.plan) if each.status == "certified"]
+    if certified and _passed(report, "certification.certified-for-another-version"):
+        verb = "is" if len(certified) == 1 else "are"
+        yield f"{_names(certified)} {verb} certified for {version_name(certified[0].like.version)}."
+
+
+def unchecked(plan: Plan) -> str:
+    """Return sentences on the models that nobody has looked up yet, or "" if there are none."""
+    models = [each for each in models_of(plan) if each.status == "unknown"]
+    if not models:
+        return ""
+    return (
+        f"{_names(models)} {'has' if len(models) == 1 else 'have'} not been checked in the "
+        "catalog. You can print the plan now, and confirm this before you order."
+    )
+
+
+def _names(models: list[Model]) -> str:
+    return "T" + and_list(f"the {lower_first(each.label)}" for each in models)[1:]
+
+
+def _whole_plan(report: Report) -> Iterator[str]:
+    """Yield a sentence on the kinds of component of which any one can fail."""
+    if not report.acceptable or not report.plan.vms:
+        return
+    worst: dict[str, int] = {}
+    for row in failure_matrix(report.plan).singles:
+        kind = row.parts[0].kind
+        worst[kind] = max(worst.get(kind, 0), RANKS[row.loss.effect])
+    *others, last = [
+        name for kind, name in PARTS.items() if worst.get(kind, 99) <= RANKS[FAILOVER]
+    ] or [""]
+    if last:
+        names = f"{', '.join(others)} or {last}" if others else last
+        yield f"Any one {names} can fail, and all VMs keep running or restart."
+
+
+BY_STEP: dict[str, Callable[[Report], Iterator[str]]] = {
+    "project": _project,
+    "workload": lambda _: iter(()),  # it shows the totals instead
+    "nodes": _nodes,
+    "storage": _storage,
+    "networking": _networking,
+    "certification": _certification,
+    "build-plan": _whole_plan,
+}

@@ -1,0 +1,73 @@
+"""Describes what each port of a node carries, for the wizard's Networking step."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from planner.core.grouping import by_key
+from planner.core.labels import choices, lower_first
+from planner.core.plan import Plan
+from planner.schema import Nic, Node
+
+TRAFFIC = {
+    "management": "management",
+    "vm": "VMs",
+    "iscsi": "iSCSI",
+    "smb": "SMB storage",
+    "cluster": "heartbeat",
+    "live_migration": "live migration",
+}
+
+
+class PortRow(NamedTuple):
+    """A port or a team of ports. ``role`` selects the color that the drawing uses for it."""
+
+    names: str
+    role: str
+    carries: str
+    switches: str
+
+
+def port_rows(plan: Plan) -> Iterator[PortRow]:
+    """Yield a row for each port or team of the plan's first node."""
+    for node in plan.nodes[:1]:
+        for nics in by_key((nic.team or f"/{nic.name}", nic) for nic in node.nics).values():
+            purposes = _purposes(plan, node, nics[0])
+            carries = ", ".join(_traffic_names(purposes)) or "nothing"
+            text = f"Team: {carries}" if nics[0].team else carries
+            yield PortRow(
+                ", ".join(nic.name for nic in nics),
+                _role(purposes),
+                text if text.startswith("iSCSI") else text[0].upper() + text[1:],
+                _switches(nics),
+            )
+        for kind, hbas in by_key((hba.kind, hba) for hba in node.hbas).items():
+            switches = ", ".join(dict.fromkeys(hba.switch or "Direct" for hba in hbas))
+            carries = choices("Hba", "kind").get(kind, "Storage")
+            yield PortRow(", ".join(hba.name for hba in hbas), "storage", carries, switches)
+
+
+def _purposes(plan: Plan, node: Node, nic: Nic) -> set[str]:
+    connections = plan.connections_by_node[node.name.casefold()]
+    purposes: set[str] = {p for e in connections if nic in e.nics for p in e.network.purposes}
+    if any(nic in plan.nics_below(node, each.name)[0] for each in plan.virtual_switches):
+        purposes.add("vm")
+    return purposes
+
+
+def _traffic_names(purposes: set[str]) -> list[str]:
+    others = sorted(purposes - TRAFFIC.keys())
+    names = [name for purpose, name in TRAFFIC.items() if purpose in purposes]
+    return names + [lower_first(choices("Network", "purposes").get(e, e)) for e in others]
+
+
+def _role(purposes: set[str]) -> str:
+    if not purposes:
+        return "spare"
+    if purposes & {"iscsi", "smb"}:
+        return "storage"
+    return "cluster" if purposes <= {"cluster", "live_migration"} else "lan"
+
+
+def _switches(nics: list[Nic]) -> str:
+    ends = (nic.switch or ("Direct" if nic.direct_cable else "None") for nic in nics)
+    return ", ".join(dict.fromkeys(ends))

@@ -1,0 +1,55 @@
+"""The wizard's first step: the client, the Windows Server version and the environment."""
+
+from crispy_forms.layout import Layout
+from django.db.models import QuerySet
+
+from planner.core.derived_values import default_title
+from planner.core.labels import version_name
+from planner.core.plan import VERSIONS
+from planner.models import Team
+from planner.sizing.answers import Answers
+from planner.web.forms.team_choice import TeamChoice
+from planner.web.wizard.fields import Choice, Option, TextField, select
+from planner.web.wizard.step_form import MoreOptions, StepForm, choice, side_by_side, stacked
+
+ENVIRONMENTS = (
+    Option("production", "Production", "Every component must be certified."),
+    Option("lab", "Lab", "Uncertified hardware is accepted."),
+)
+
+
+class ProjectForm(StepForm):
+    def questions(self) -> None:
+        answers = self.answers
+        versions = ((each, version_name(each)) for each in reversed(VERSIONS))
+        self.ask("client", TextField("Client (optional)"), answers.client)
+        version = select("Windows Server version", versions)
+        self.ask("windows_server", version, answers.windows_server)
+        self.ask("environment", Choice("Environment", ENVIRONMENTS, "row"), answers.environment)
+        title = TextField("Title of the plan", placeholder=default_title(answers.client))
+        self.ask("title", title, answers.title)
+
+    def ask_for_team(self, teams: QuerySet[Team]) -> None:
+        """Add the choice of team, which only a new plan needs."""
+        self.ask("team", TeamChoice(teams), teams[0].pk)
+        self.data = {**self.data, "team": self.sent.get("team", self.shown["team"])}
+
+    def layout(self) -> Layout:
+        team = ["team"] if "team" in self.fields else []
+        is_hidden = team and self["team"].is_hidden
+        return stacked(
+            side_by_side("client", "windows_server"),
+            # The team decides who sees a confidential plan, so it is not folded away.
+            None if is_hidden or not team else side_by_side("team"),
+            choice("environment"),
+            MoreOptions("title"),
+        )
+
+    def change(self, answers: Answers) -> Answers:
+        texts = {name: self.value(name) or "" for name in ("client", "title") if self.has(name)}
+        chosen = {
+            name: self.value(name)
+            for name in ("windows_server", "environment")
+            if self.has(name) and self.value(name)
+        }
+        return answers.given(**texts, **chosen)

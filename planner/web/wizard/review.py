@@ -1,0 +1,92 @@
+"""The preview of a change to a plan that people already rely on, before the change is saved."""
+
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any
+
+from planner.comparison.changed_values import changed_values
+from planner.core.plan import Plan
+from planner.rules import check
+from planner.services.offers.options import letter_to_add
+from planner.services.offers.storing import current_offer
+from planner.sizing.answers import Answers
+from planner.sizing.changed_answers import is_as_derived
+from planner.sizing.whole_plan import is_bare
+from planner.web.findings.change_preview import ChangePreview, preview_changes
+from planner.web.http import PageRequest
+from planner.web.plan_access import OpenedPlan
+from planner.web.wizard.change_phrases import describe_changes
+from planner.web.wizard.change_summary import ChangeSummary, summarize_change
+from planner.web.wizard.draft import Draft
+from planner.web.wizard.other_options import OptionWithVms, options_with_vms
+
+REDESIGNS = frozenset({"nodes", "nics", "layout", "storage", "controllers", "hba_ports"})
+
+
+def is_being_drafted(opened: OpenedPlan) -> bool:
+    """Return whether a plan holds only answers, and has neither a proposal nor other options.
+
+    Such a plan has nothing to lose, so the live drawing and checks are preview enough.
+    """
+    row, plan = opened.row, opened.plan
+    if row.option_of_id or row.letter or row.cluster or current_offer(row):
+        return False
+    return is_bare(plan) or is_as_derived(plan)
+
+
+@dataclass(frozen=True)
+class Review:
+    """A valid draft's ``answers`` and its resulting ``plan``, compared with the saved plan."""
+
+    request: PageRequest
+    opened: OpenedPlan
+    draft: Draft
+    answers: Answers
+    plan: Plan
+
+    @cached_property
+    def phrases(self) -> list[str]:
+        return describe_changes(self.draft, self.answers)
+
+    @cached_property
+    def preview(self) -> ChangePreview:
+        before, after = (check(each, *self.opened.terms) for each in (self.opened.plan, self.plan))
+        return preview_changes(before, after, self.opened.row.code)
+
+    @cached_property
+    def summary(self) -> ChangeSummary:
+        with_price = not self.opened.is_guest
+        return summarize_change(self.phrases, self.opened.row, self.preview, with_price=with_price)
+
+    @property
+    def has_other_client(self) -> bool:
+        return self.plan.client.name != self.opened.plan.client.name
+
+    @cached_property
+    def options(self) -> list[OptionWithVms]:
+        """Return the deal's other options that could take the changed VMs too."""
+        if self.has_other_client:
+            return []
+        return list(options_with_vms(self.request, self.opened, self.draft.before, self.answers))
+
+    @property
+    def is_needed(self) -> bool:
+        """Return whether the change is a redesign, or affects the VMs, hardware, risks or options."""
+        if is_being_drafted(self.opened):
+            return False
+        changed, summary = self.answers.changed_from(self.draft.before), self.summary
+        is_redesign = bool(changed & REDESIGNS) or "vms" in changed
+        return bool(is_redesign or summary.added or summary.removed or summary.new_risks)
+
+    def context(self) -> dict[str, Any]:
+        opened, with_price = self.opened, not self.opened.is_guest
+        may_add = opened.edits_for_team and not self.has_other_client
+        return {
+            "summary": self.summary,
+            "outlook": self.preview,
+            "differences": changed_values(
+                opened.plan, replace(self.plan, assumed=opened.plan.assumed)
+            ),
+            "options": [(each, each.effect(with_price=with_price)) for each in self.options],
+            "letter": letter_to_add(opened.row) if may_add else "",
+        }

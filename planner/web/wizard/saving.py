@@ -1,0 +1,136 @@
+"""Saves what was entered in the wizard: as a new plan, as a revision or as another option."""
+
+from django.contrib import messages
+from django.db import transaction
+
+from planner.core.formatting import and_list, join_names
+from planner.core.hardware import like_parts, model_name
+from planner.core.plan import Plan
+from planner.models import Plan as PlanRow, Team
+from planner.plan_json import InvalidPlanError
+from planner.services.clients.client_choice import CHOICES, ClientChange
+from planner.services.library import with_known_certifications
+from planner.services.moves import pack_inventory, store_vm_export
+from planner.services.offers.options import TooManyOptionsError, save_in_options
+from planner.services.plans.revisions import WIZARD
+from planner.services.plans.saving import StaleSaveError, create_plan, save_with_others
+from planner.web.grid.undo import message_done, message_saved
+from planner.web.http import PageRequest
+from planner.web.plan_access import open_plan
+from planner.web.wizard.draft import Draft
+from planner.web.wizard.review import Review, is_being_drafted
+from planner.web.wizard.workload import WorkloadForm
+
+MEANWHILE = (
+    "Nothing was saved because someone saved the plan at the same moment. Your answers are still "
+    "here, so try again."
+)
+TOO_MANY_OPTIONS = (
+    "Nothing was saved because no further option can be added to this plan. It can have up to 26 "
+    "options, including deleted ones."
+)
+
+
+class NotSavedError(Exception):
+    """Raised when valid input could not be saved. The message is for the user."""
+
+
+@transaction.atomic
+def create(request: PageRequest, draft: Draft, plan: Plan, team: Team) -> PlanRow:
+    plan = with_known_certifications(plan, team)
+    row = create_plan(team=team, plan=plan, by=request.user, summary=f"{WIZARD}Plan created")
+    _keep_export(request, draft, row)
+    return row
+
+
+@transaction.atomic
+def save(request: PageRequest, review: Review) -> PlanRow:
+    """Save a change, and return the plan or the new option that it was saved to.
+
+    Raise ``NotSavedError``, or ``ClientQuestionError`` if the user must first say what a new client
+    name means.
+    """
+    opened, plan = review.opened, review.plan
+    if _model_names(plan) - _model_names(opened.plan) and not opened.is_guest:
+        plan = with_known_certifications(plan, opened.row.team)
+    summary = WIZARD + join_names(review.phrases)
+    as_option = "as_option" in request.POST and not review.has_other_client
+    try:
+        if as_option or "also" in request.POST:
+            row = _save_in_options(request, review, plan, summary, as_option=as_option)
+        else:
+            row = _save_revision(request, review, plan, summary)
+    except (StaleSaveError, InvalidPlanError):
+        raise NotSavedError(MEANWHILE) from None
+    except TooManyOptionsError:
+        raise NotSavedError(TOO_MANY_OPTIONS) from None
+    _keep_export(request, review.draft, row)
+    return row
+
+
+def _model_names(plan: Plan) -> set[str]:
+    return {model_name(each.first) for each in like_parts(plan) if each.first.model}
+
+
+def _save_revision(request: PageRequest, review: Review, plan: Plan, summary: str) -> PlanRow:
+    opened = review.opened
+    is_quiet = is_being_drafted(opened)  # a message at every step would only push the form down
+    chosen = CHOICES.get(request.POST.get("client-change", ""))
+    is_answered = chosen and request.POST.get("client-asked") == plan.client.name
+    saved = save_with_others(
+        row=opened.row,
+        plan=plan,
+        version=opened.row.version,
+        by=request.user,
+        summary=summary,
+        is_derived=True,
+        client_change=chosen if is_answered else ClientChange.ASK,
+    )
+    if not is_quiet or saved.client_change:
+        message_saved(request, saved)
+    return saved.row
+
+
+def _save_in_options(
+    request: PageRequest, review: Review, plan: Plan, summary: str, *, as_option: bool
+) -> PlanRow:
+    """Save to the plan or to a new option, and save the VMs to the options that were selected."""
+    opened, selected = review.opened, set(request.POST.getlist("also"))
+    if as_option:
+        open_plan(request, opened.row.code, for_team=True)
+    wanted = [e for e in review.options if e.code in selected and (as_option or not e.is_opened)]
+    for each in wanted:
+        if each.plan is None:
+            text = f"Nothing was saved because the VMs cannot be applied to {each.name}."
+            raise NotSavedError(f"{text} {each.refusal}")
+    if review.has_other_client:
+        return _save_revision(request, review, plan, summary)
+    row = save_in_options(
+        row=opened.row,
+        plan=plan,
+        version=opened.row.version,
+        by=request.user,
+        summary=summary,
+        others={each.row: each.plan for each in wanted if each.plan},
+        as_option=as_option,
+    )
+    if as_option:
+        messages.success(request, f"Saved as option {row.letter}.")
+    else:
+        message_done(request, row, f"Saved: {join_names(review.phrases)}.")
+    if wanted:
+        names = and_list(each.name for each in wanted)
+        messages.success(request, f"The VM changes were also applied to {names}.")
+    return row
+
+
+def _keep_export(request: PageRequest, draft: Draft, row: PlanRow) -> None:
+    """Store the uploaded export, if there is one, for the plan's migration pages."""
+    form = draft.form(WorkloadForm)
+    if form is None or form.imported is None:
+        return
+    export = form.imported
+    store_vm_export(row, pack_inventory(export.inventory), export.name)
+    messages.success(request, export.description)
+    if export.unset:
+        messages.warning(request, export.unset)

@@ -1,0 +1,144 @@
+"""The base class of the wizard's forms, and the crispy layout objects that they share."""
+
+from collections.abc import Mapping
+from functools import cached_property
+from typing import Any, ClassVar
+
+from crispy_forms.helper import FormHelper
+from crispy_forms.layout import Div, Field, Layout, LayoutObject
+from django import forms
+from django.template import Context
+from django.template.loader import render_to_string
+
+from planner.core.formatting import plain_text
+from planner.core.plan import Plan
+from planner.sizing.answers import Answers
+from planner.sizing.answers_in_plan import answers_of
+from planner.web.forms.upload_form import UploadForm
+
+
+class StepForm(UploadForm):
+    """The questions of one step, filled in from a plan.
+
+    Only the fields that the user changes count. A value that the plan already has is never an
+    error, and a step whose fields are untouched leaves the plan exactly as it is.
+
+    A subclass declares its fields in ``questions`` and arranges them in ``layout``. It applies
+    them either as answers, in ``change``, or to the plan itself, in ``edit``.
+    """
+
+    # The field that shows an error about an answer, where their names differ.
+    field_of_answer: ClassVar[Mapping[str, str]] = {}
+
+    def __init__(self, plan: Plan, sent: Mapping[str, Any], files: Any = None) -> None:
+        super().__init__({}, files)
+        self.plan, self.answers, self.sent = plan, answers_of(plan), sent
+        self.shown: dict[str, str] = {}
+        self.questions()
+        self.data = {name: sent.get(name, text) for name, text in self.shown.items()}
+        for name, field in self.fields.items():
+            if f"{name}_other" in self.fields and isinstance(field, forms.ChoiceField):
+                self._move_to_other(name, field)
+
+    def _move_to_other(self, name: str, field: forms.ChoiceField) -> None:
+        """Move a number that is not among a choice's options to its "Another number" field."""
+        value, other = self.data[name], f"{name}_other"
+        if value and not field.valid_value(value):
+            self.data = {**self.data, name: self.shown[name], other: self.data[other] or value}
+
+    def ask(self, name: str, field: forms.Field, value: str | float | None = None) -> None:
+        """Add a field, with the value that the plan has for it."""
+        self.fields[name], self.shown[name] = field, plain_text(value)
+
+    def questions(self) -> None:
+        raise NotImplementedError
+
+    def layout(self) -> Layout:
+        raise NotImplementedError
+
+    def change(self, answers: Answers) -> Answers:
+        """Return the answers with the changed fields applied."""
+        return answers
+
+    def edit(self, plan: Plan) -> Plan:
+        """Return the plan with the changed fields applied that are not answers."""
+        return plan
+
+    def is_asked(self, name: str) -> bool:
+        """Return whether a field is visible, given the other fields. See also ``wizard.css``."""
+        return True
+
+    def has(self, *names: str) -> bool:
+        """Return whether the user changed any of these fields."""
+        return any(
+            name in self.shown
+            and self.data[name].strip() != self.shown[name].strip()
+            and self.is_asked(name)
+            for name in names
+        )
+
+    def value(self, name: str) -> Any:
+        """Return a field's parsed value, or None if it is empty, invalid or not part of the form."""
+        value = self.cleaned_data.get(name)
+        return None if value == "" else value
+
+    def clean(self) -> dict[str, Any]:
+        """Drop the errors of the fields that are hidden or unchanged."""
+        for name in self.shown:
+            if not self.has(name):
+                self.errors.pop(name, None)
+        return self.cleaned_data
+
+    @cached_property
+    def helper(self) -> FormHelper:
+        helper = FormHelper()  # type: ignore[no-untyped-call]  # crispy is untyped
+        helper.form_tag, helper.disable_csrf, helper.include_media = False, True, False
+        helper.layout = self.layout()
+        return helper
+
+
+def choice(name: str) -> Field:
+    """Lay out a ``Choice`` field."""
+    return Field(name, template="wizard/_choice.html")  # type: ignore[no-untyped-call]
+
+
+def side_by_side(*fields: Any, only: str = "") -> Div:
+    """Lay out fields in a row. ``only`` names the answer that they depend on in ``wizard.css``."""
+    return Div(*fields, css_class=f"row-of {only}".strip())  # type: ignore[no-untyped-call]
+
+
+def stacked(*parts: Any) -> Layout:
+    """Lay out the parts that are not None, one below the other."""
+    return Layout(*(each for each in parts if each is not None))  # type: ignore[no-untyped-call]
+
+
+class Include(LayoutObject):
+    """A template inside a form's layout, which renders the fields ``names`` itself."""
+
+    def __init__(self, template: str, *names: str, **values: Any) -> None:
+        self.template, self.fields, self.values = template, list(names), values
+
+    def render(self, form: Any, context: Context, **options: Any) -> str:
+        form.rendered_fields.update(self.fields)
+        return render_to_string(self.template, {**context.flatten(), **self.values})  # type: ignore[dict-item]  # the keys are names
+
+
+def note(text: str, page: str, link: str) -> Include:
+    """Describe what a step cannot express, with a link to the plan's page that can."""
+    return Include("wizard/_note.html", text=text, page=page, link=link)
+
+
+class MoreOptions(LayoutObject):
+    """The step's teaching note, followed by its less common fields, folded unless one changed."""
+
+    def __init__(self, *fields: Any) -> None:
+        self.fields = list(fields)
+
+    def render(self, form: Any, context: Context, **options: Any) -> str:
+        names = [each.name for each in self.get_field_names()]  # type: ignore[no-untyped-call]
+        values = {
+            **context.flatten(),
+            "fields": self.get_rendered_fields(form, context, **options),  # type: ignore[no-untyped-call]
+            "is_open": form.has(*names) or any(name in form.errors for name in names),
+        }
+        return render_to_string("wizard/_more_options.html", values)  # type: ignore[arg-type]  # the keys are names

@@ -1,0 +1,150 @@
+"""The seven steps of the wizard, in order."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from planner.core.plan import Plan
+from planner.rules.facts import Source, source
+from planner.web.wizard import summaries
+from planner.web.wizard.certification import CertificationForm
+from planner.web.wizard.networking import NetworkingForm
+from planner.web.wizard.nodes import NodesForm
+from planner.web.wizard.project import ProjectForm
+from planner.web.wizard.step_form import StepForm
+from planner.web.wizard.storage import StorageForm
+from planner.web.wizard.workload import WorkloadForm
+
+
+@dataclass(frozen=True, slots=True)
+class Lesson:
+    """The one thing that a step teaches."""
+
+    question: str
+    answer: str
+    source: Source
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Step:
+    """A step of the wizard. The last one has no form.
+
+    ``details`` is the path and the link text of the plan's page that edits the same subject in
+    full. ``drawn_upto`` makes the drawing fade what later steps decide.
+    """
+
+    slug: str
+    title: str
+    heading: str = ""
+    lede: str = ""
+    form: type[StepForm] | None = None
+    summary: Callable[[Plan], summaries.Summary] | None = None
+    lesson: Lesson | None = None
+    details: tuple[str, str] | None = None
+    drawn_upto: str = ""
+
+    @property
+    def path(self) -> str:
+        """Return the step's URL relative to its plan."""
+        return f"wizard/{self.slug}/"
+
+
+STEPS = (
+    Step(
+        slug="project",
+        title="Project",
+        heading="Plan a Hyper-V failover cluster",
+        lede="There are seven short steps, and every question has a default.",
+        form=ProjectForm,
+        summary=summaries.project,
+        lesson=Lesson(
+            "Why a cluster?",
+            "When a standalone host fails, all of its VMs stop. In a failover cluster they restart "
+            "on another node, and live migration lets you service a host without downtime.",
+            source("W-CREATE"),
+        ),
+    ),
+    Step(
+        slug="workload",
+        title="Workload",
+        heading="What will the cluster run?",
+        lede="Rough figures are enough to size the nodes and the storage.",
+        form=WorkloadForm,
+        summary=summaries.workload,
+        lesson=Lesson(
+            "Why plan for a failure?",
+            "The remaining nodes must have enough memory to restart every VM, so a cluster is "
+            "usually sized with one node down (N+1).",
+            source("W-MAX"),
+        ),
+        details=("requirements/", "Edit individual VMs"),
+        drawn_upto="nodes",
+    ),
+    Step(
+        slug="nodes",
+        title="Nodes",
+        heading="How many nodes?",
+        lede="After a failure, the remaining nodes must run every VM, including growth.",
+        form=NodesForm,
+        summary=summaries.nodes,
+        lesson=Lesson(
+            "Why similar nodes?",
+            "They don't have to be identical, but live migration needs the same processor vendor "
+            "on all of them. Each also needs a 64-bit processor with hardware virtualization and "
+            "DEP.",
+            source("W-PCM"),
+        ),
+        details=("servers/", "Edit individual nodes"),
+        drawn_upto="nodes",
+    ),
+    Step(
+        slug="storage",
+        title="Storage",
+        heading="Which shared storage?",
+        lede="Every node needs access to the disks of every VM.",
+        form=StorageForm,
+        summary=summaries.storage,
+        lesson=Lesson(
+            "Why shared?",
+            "A VM can restart on another node only if that node can reach its disks. Two paths and "
+            "two controllers keep them available when a cable or a controller fails.",
+            source("W-CREQ"),
+        ),
+        details=("storage/", "Edit arrays and volumes"),
+        drawn_upto="storage",
+    ),
+    Step(
+        slug="networking",
+        title="Networking",
+        heading="How are the nodes connected?",
+        lede="Choose the NIC ports. Roles, VLANs and addresses follow from them.",
+        form=NetworkingForm,
+        summary=summaries.networking,
+        lesson=Lesson(
+            "How many ports?",
+            "iSCSI needs NICs of its own, so that storage traffic never delays the heartbeat. That "
+            "makes at least three with iSCSI, and two otherwise. More ports add redundancy.",
+            source("W-CREQ"),
+        ),
+        details=("networks/", "Edit networks and addresses"),
+    ),
+    Step(
+        slug="certification",
+        title="Certification",
+        heading="Is the hardware certified?",
+        lede="Look up each model in the Windows Server Catalog, now or before you order.",
+        form=CertificationForm,
+        summary=summaries.certification,
+        lesson=Lesson(
+            "Why every component?",
+            "Microsoft supports a cluster only if all of its hardware is certified, including the "
+            "network adapters. A certified server is not enough. Uncertified hardware often works, "
+            "and is fine for a lab.",
+            source("S-POLICY"),
+        ),
+        details=("servers/library/", "Take models from the team library"),
+    ),
+    Step(slug="build-plan", title="Build plan"),
+)
+BY_SLUG = {step.slug: step for step in STEPS}
+WITH_QUESTIONS = tuple(step for step in STEPS if step.form)
+FIRST, LAST = STEPS[0], STEPS[-1]

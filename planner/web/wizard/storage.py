@@ -1,0 +1,163 @@
+"""The wizard's fourth step: the storage type, and the array or the drives."""
+
+from typing import Any, ClassVar
+
+from crispy_forms.layout import Layout
+
+from planner.analysis.capacity.volume_space import volume_spaces
+from planner.core.formatting import gib_to_tb, number
+from planner.core.hardware import model_name, split_vendor
+from planner.core.plan import Plan
+from planner.sizing.answers import GIB_PER_TB, Answers
+from planner.sizing.answers_in_plan import common
+from planner.sizing.default_answers import storage_types
+from planner.sizing.storage import MAX_DRIVES
+from planner.sizing.storage_redesign import has_simple_storage
+from planner.web.wizard.fields import AmountField, Choice, Option, TextField, number_options
+from planner.web.wizard.step_form import (
+    Include,
+    MoreOptions,
+    StepForm,
+    choice,
+    note,
+    side_by_side,
+    stacked,
+)
+
+LOCAL = "storage_spaces_direct"
+TYPES = (
+    Option("iscsi", "iSCSI", "A storage array over Ethernet, on dedicated NICs.", "Most common"),
+    Option(
+        "fibre_channel",
+        "Fibre Channel",
+        "A storage array over its own switches, with an HBA in each node.",
+    ),
+    Option(
+        LOCAL,
+        "Storage Spaces Direct",
+        "Local drives pooled across the nodes. Requires Datacenter edition.",
+    ),
+    Option("smb", "SMB 3 file server", "VMs on a highly available file share."),
+    Option("sas", "Shared SAS", "An enclosure cabled directly to two to four nodes."),
+)
+ABOUT_ARRAYS = ("capacity", "array", "controllers")
+ABOUT_DRIVES = ("drive_count", "drive_size")
+SEVERAL = "This storage spans several arrays or sites, so its type cannot be changed here."
+
+
+class StorageForm(StepForm):
+    field_of_answer: ClassVar = {
+        "usable_gib": "capacity",
+        "drives": "drive_count",
+        "edition": "storage",
+    }
+
+    def questions(self) -> None:
+        plan, answers = self.plan, self.answers
+        if has_simple_storage(plan):
+            offered = {*storage_types(plan.windows_server), plan.storage.type}
+            types = Choice("Storage type", (e for e in TYPES if e.value in offered), "list")
+            self.ask("storage", types, plan.storage.type)
+        arrays = plan.storage.arrays
+        if len({array.usable_gib for array in arrays}) <= 1:
+            label = "Usable capacity per array (TB)" if arrays[1:] else "Usable capacity (TB)"
+            self.ask(
+                "capacity", _terabytes(label, 40), _in_tb(answers.usable_gib if arrays else None)
+            )
+        if len(set(map(model_name, arrays))) <= 1:
+            self.ask("array", TextField("Array model (optional)"), common(map(model_name, arrays)))
+        controllers = Choice("Controllers", number_options((1, 2), answers.controllers))
+        is_known = not arrays or any(port.controller for port in arrays[0].ports)
+        self.ask("controllers", controllers, answers.controllers if is_known else None)
+        ports = Choice("HBA ports per node", number_options((1, 2, 4), answers.hba_ports))
+        self.ask("hba_ports", ports, answers.hba_ports)
+        if all(len(node.drives) <= 1 for node in plan.nodes):
+            count, size_gib = answers.drives or (None, None)
+            drives = AmountField("Drives per node", limits=(1, 4 * MAX_DRIVES), example=8)
+            drives.widget.attrs["placeholder"] = "Automatic"
+            self.ask("drive_count", drives, count)
+            self.ask("drive_size", _terabytes("Size of each drive (TB)", 3.84), _in_tb(size_gib))
+
+    def layout(self) -> Layout:
+        def present(*names: str) -> list[str]:
+            return [name for name in names if name in self.fields]
+
+        array = ("if-array", "if-fibre-channel", "if-drives")
+        if "storage" not in self.fields:  # the type is fixed, so nothing depends on a choice
+            array = ("", "", "")
+        rows = (
+            (present("capacity", "array"), array[0]),
+            (present(*ABOUT_DRIVES), array[2]),
+        )
+        details = [choice(e) for e in ("controllers", "hba_ports") if array[0] or self.is_asked(e)]
+        return stacked(
+            choice("storage") if array[0] else note(SEVERAL, "storage/", "Edit the storage"),
+            *(
+                side_by_side(*names, only=only)
+                for names, only in rows
+                if names and (only or self.is_asked(names[0]))
+            ),
+            Include("wizard/_storage_need.html"),
+            side_by_side(*details, only=array[0]),
+            MoreOptions(),
+        )
+
+    def is_asked(self, name: str) -> bool:
+        kind = self.data.get("storage", self.plan.storage.type)
+        if name == "hba_ports":
+            return bool(kind == "fibre_channel")
+        if name in ABOUT_DRIVES:
+            return bool(kind == LOCAL)
+        return name not in ABOUT_ARRAYS or kind != LOCAL
+
+    def clean(self) -> dict[str, Any]:
+        """Require both the number and the size of the drives, or neither."""
+        super().clean()
+        count, size = map(self.value, ABOUT_DRIVES)
+        if self.has(*ABOUT_DRIVES) and not self.errors and bool(count) != bool(size):
+            message = "Enter both the number and the size of the drives, or leave both blank"
+            self.add_error("drive_size" if count else "drive_count", message)
+        return self.cleaned_data
+
+    def change(self, answers: Answers) -> Answers:
+        given: dict[str, Any] = {}
+        if self.has(*self.shown) and self.value("storage"):
+            given["storage"] = self.value("storage")
+        if self.has("storage") and LOCAL in (self.value("storage"), answers.storage):
+            given |= {"usable_gib": None, "drives": None}
+        if self.has("capacity"):
+            given["usable_gib"] = _in_gib(self.value("capacity"))
+        if self.has("array"):
+            given["array_vendor"], given["array_model"] = split_vendor(self.value("array") or "")
+        for name in ("controllers", "hba_ports"):
+            if self.has(name) and self.value(name):
+                given[name] = int(self.value(name))
+        if self.has(*ABOUT_DRIVES):
+            count, size = map(self.value, ABOUT_DRIVES)
+            given |= {"drives": (count, _in_gib(size)) if count else None, "usable_gib": None}
+        return answers.given(**given)
+
+
+def describe_need(plan: Plan) -> str:
+    """Return a sentence on the space that the VMs need, or "" if that is not known."""
+    needed_gib = sum(each.taken_gib + each.growth_gib for each in volume_spaces(plan))
+    if not needed_gib:
+        return ""
+    room_gib = needed_gib / (1 - min(plan.capacity.volume_free_percent, 99) / 100)
+    return f"Your VMs need {number(round(gib_to_tb(room_gib), 1))} TB, with growth and free space."
+
+
+def _terabytes(label: str, example: float) -> AmountField:
+    field = AmountField(
+        label, limits=(0.1, 10_000), example=example, typed_unit="TB", integer=False
+    )
+    field.widget.attrs["placeholder"] = "Automatic"
+    return field
+
+
+def _in_tb(size_gib: float | None) -> float | None:
+    return size_gib and round(size_gib / GIB_PER_TB, 2)
+
+
+def _in_gib(size_tb: float | None) -> float | None:
+    return size_tb and size_tb * GIB_PER_TB

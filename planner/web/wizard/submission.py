@@ -1,0 +1,48 @@
+"""Reads what a request to the wizard asks for: the answers, and where to go after saving."""
+
+import re
+from collections.abc import Sequence
+from typing import Any
+from urllib.parse import urlencode
+from uuid import UUID
+
+from django.urls import reverse
+
+from planner.web.http import PageRequest
+from planner.web.recovered_input import take_input
+from planner.web.wizard.steps import LAST, STEPS, Step
+
+PREVIEWS = ("check", "set", "add_size", "discard_file")  # the buttons that save nothing
+SET_BY_BUTTON = ("nodes", "nics")
+PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*")
+
+
+def read_input(request: PageRequest) -> dict[str, Any]:
+    """Return the posted or recovered answers, or those that a link presets in its query."""
+    is_posted = request.method == "POST"
+    data = request.POST if is_posted else take_input(request) or request.GET
+    sent: dict[str, Any] = data.dict()
+    name, _, value = sent.get("set", "").partition("=")
+    if name in SET_BY_BUTTON:
+        sent |= {name: value, f"{name}_other": ""}
+    return sent
+
+
+def wants_to_save(request: PageRequest) -> bool:
+    return (
+        request.method == "POST"
+        and not request.htmx
+        and not any(name in request.POST for name in PREVIEWS)
+    )
+
+
+def destination(request: PageRequest, code: UUID, steps: Sequence[Step]) -> str:
+    """Return the page that the selected button leads to, which is the next step by default."""
+    plan = reverse("plan", args=[code])
+    if fix := request.POST.get("fix"):
+        query = urlencode({"fix": fix, "back": plan + (steps[0] if len(steps) == 1 else LAST).path})
+        return f"{reverse('plan-findings', args=[code])}?{query}#preview"
+    path = request.POST.get("goto")
+    if path is None or not PATH_IN_PLAN.fullmatch(path):
+        path = STEPS[STEPS.index(steps[-1]) + 1].path
+    return plan + path

@@ -1,0 +1,107 @@
+"""Sums up a plan's answers for each step: briefly for the list of steps, and in a full line."""
+
+from collections import Counter
+from typing import NamedTuple
+
+from planner.core.formatting import (
+    TIMES,
+    choice,
+    gbps,
+    gib,
+    gib_to_tb,
+    number,
+    percent,
+    pluralize,
+)
+from planner.core.labels import version_name
+from planner.core.plan import Plan
+from planner.sizing.answers_in_plan import common, has_like_nics
+from planner.web.wizard.certification import models_of
+
+NOT_SET = "Not set"
+
+
+class Summary(NamedTuple):
+    brief: str
+    line: str
+
+
+def _join(*parts: object) -> str:
+    return ", ".join(str(each) for each in parts if each)
+
+
+def project(plan: Plan) -> Summary:
+    version = version_name(plan.windows_server)
+    brief = _join(version.removeprefix("Windows Server "), plan.environment)
+    return Summary(brief, _join(plan.client.name, version, plan.environment))
+
+
+def workload(plan: Plan) -> Summary:
+    if not plan.vms:
+        return Summary("No VMs", "No VMs yet")
+    memory_gib = sum(vm.count * (vm.memory_gib or 0) for vm in plan.vms)
+    vms = pluralize(sum(vm.count for vm in plan.vms), "VM")
+    brief = _join(vms, memory_gib and gib(round(memory_gib)))
+    per_year, total = plan.capacity.growth_percent_per_year, plan.capacity.growth_percent
+    growth = f"{percent(per_year)} growth per year" if per_year else f"{percent(total)} growth"
+    return Summary(brief, _join(brief, growth if total else "no growth"))
+
+
+def nodes(plan: Plan) -> Summary:
+    count = len(plan.nodes)
+    memory_gib = common(node.memory_gib for node in plan.nodes)
+    cores = common(node.processor.cores for node in plan.nodes)
+    if not (memory_gib and cores):
+        text = pluralize(count, "node") if count else NOT_SET
+        is_sized = count and all(node.memory_gib and node.processor.cores for node in plan.nodes)
+        return Summary(text, f"{text} of different sizes" if is_sized else text)
+    vendor = common(node.processor.vendor for node in plan.nodes)
+    kind = f"{choice(vendor, 'Processor.vendor')} " if vendor else ""
+    line = f"{pluralize(count, 'node')}, each with {cores} {kind}cores and {gib(memory_gib)}"
+    return Summary(f"{count} {TIMES} {gib(memory_gib)}", line)
+
+
+def storage(plan: Plan) -> Summary:
+    if plan.storage.type is None:
+        return Summary(NOT_SET, NOT_SET)
+    shared = [each for each in plan.storage.volumes if each.purpose == "csv"]
+    size_gib = common(each.usable_gib for each in plan.storage.arrays) or sum(
+        each.size_gib or 0 for each in shared
+    )
+    size = size_gib and f"{number(round(gib_to_tb(size_gib), 1))} TB"
+    brief = _join(choice(plan.storage.type, "Storage.type"), size)
+    volumes = shared and pluralize(len(shared), "share" if plan.storage.type == "smb" else "CSV")
+    kind = plan.quorum.witness.type
+    witness = "no" if kind == "none" else kind and choice(kind, "Witness.type").lower()
+    return Summary(brief, _join(brief, volumes, witness and f"{witness} witness"))
+
+
+def networking(plan: Plan) -> Summary:
+    speeds = Counter(nic.speed_gbps for node in plan.nodes[:1] for nic in node.nics)
+    ports = " + ".join(
+        f"{count} {TIMES} {gbps(speed)}" if speed else pluralize(count, "port")
+        for speed, count in speeds.items()
+    )
+    brief = (ports or NOT_SET) if has_like_nics(plan) else "Different NICs"
+    switches = sum(each.kind != "fibre_channel" for each in plan.switches)
+    return Summary(
+        brief,
+        _join(
+            brief,
+            switches and pluralize(switches, "switch", "switches"),
+            plan.networks and pluralize(len(plan.networks), "network"),
+        ),
+    )
+
+
+def certification(plan: Plan) -> Summary:
+    counts = Counter(model.status or "mixed" for model in models_of(plan))
+    total, certified = counts.total(), counts["certified"]
+    if counts["unknown"] == total:
+        return Summary("Not checked", "Not checked yet")
+    brief = f"{certified} of {total} certified"
+    if certified == total:
+        return Summary(brief, f"All {total} models certified" if total > 1 else "Certified")
+    labels = {"not_certified": "not certified", "unknown": "not checked", "mixed": "mixed"}
+    rest = (f"{counts[status]} {label}" for status, label in labels.items() if counts[status])
+    return Summary(brief, _join(f"{certified} of {pluralize(total, 'model')} certified", *rest))

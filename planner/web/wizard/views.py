@@ -1,0 +1,149 @@
+"""The wizard's pages for a saved plan: one step, all steps on one page, and the build plan."""
+
+from collections.abc import Sequence
+from typing import Any
+from uuid import UUID
+
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_http_methods, require_safe
+
+from planner.core.formatting import and_list
+from planner.rules import check
+from planner.services.clients.client_choice import ClientQuestionError
+from planner.services.clusters import other_clusters
+from planner.services.offers.options import letter_to_add
+from planner.services.offers.storing import current_offer
+from planner.services.plans.revisions import plan_as_of
+from planner.sizing.changed_answers import with_design
+from planner.web.http import PageRequest, wants_fragment
+from planner.web.plan_access import (
+    OpenedPlan,
+    open_plan,
+    plan_page,
+    read_version,
+    recoverable_form_page,
+)
+from planner.web.wizard import saving
+from planner.web.wizard.checks import checks_for
+from planner.web.wizard.draft import Draft, rebase
+from planner.web.wizard.page import live_parts, navigation, sections
+from planner.web.wizard.review import Review, is_being_drafted
+from planner.web.wizard.steps import BY_SLUG, LAST, WITH_QUESTIONS, Step
+from planner.web.wizard.submission import destination, read_input, wants_to_save
+
+
+@recoverable_form_page
+@require_http_methods(["GET", "HEAD", "POST"])
+def step(request: PageRequest, code: UUID, slug: str) -> HttpResponse:
+    """Show a step, update its drawing and checks for htmx, or save it and go on."""
+    if slug not in BY_SLUG:
+        raise Http404
+    return _questions(request, open_plan(request, code), [BY_SLUG[slug]])
+
+
+@recoverable_form_page
+@require_http_methods(["GET", "HEAD", "POST"])
+def all_steps(request: PageRequest, code: UUID) -> HttpResponse:
+    return _questions(request, open_plan(request, code), WITH_QUESTIONS)
+
+
+@plan_page
+@require_safe
+def build_plan(request: PageRequest, code: UUID) -> HttpResponse:
+    """Show the last step, with the verdict, the build plan and a summary of every answer."""
+    opened = open_plan(request, code)
+    row, report = opened.row, opened.report
+    context = {
+        **navigation(LAST, opened.plan),
+        "row": row,
+        "plan": opened.plan,
+        "report": report,
+        "editable": opened.editable,
+        "checks": checks_for(LAST, report),
+        "may_propose": opened.edits_for_team,
+        "has_proposal": not opened.is_guest and bool(current_offer(row.option_of or row)),
+    }
+    return render(request, "wizard/build_plan.html", context)
+
+
+def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) -> HttpResponse:
+    if not opened.editable and request.method != "POST":
+        return redirect("plan", opened.row.code)
+    draft, conflict = _read_draft(request, opened, steps)
+    context: dict[str, Any] = {}
+    if conflict and not request.htmx:
+        draft.general_errors.append(conflict)
+    elif draft.plan and draft.answers and wants_to_save(request):
+        if draft.plan == opened.plan and "as_option" not in request.POST:
+            return redirect(destination(request, opened.row.code, steps))
+        review = Review(request, opened, draft, draft.answers, draft.plan)
+        result = _save_or_ask(request, review)
+        if isinstance(result, HttpResponse):
+            return result
+        context = result
+    return _render(request, opened, draft, context)
+
+
+def _read_draft(
+    request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]
+) -> tuple[Draft, str]:
+    """Return the input as a draft on the newest revision, and a message about any conflicts."""
+    row, sent, conflict = opened.row, read_input(request), ""
+    others = other_clusters(row, request.user)
+    base = with_design(opened.plan, others)
+    version = read_version(request, row) if request.method == "POST" else row.version
+    if version != row.version:
+        seen = with_design(plan_as_of(row, version, opened.plan), others)
+        sent, conflicts = rebase(steps, sent, seen, base)
+        if conflicts:
+            conflict = (
+                f"While you were editing, {row.changed_by or 'someone'} changed the same answers: "
+                f"{and_list(conflicts)}. Your answers are still below. Submit them again to use "
+                "them instead."
+            )
+    return Draft(steps, base, sent, request.FILES, others), conflict
+
+
+def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse | dict[str, Any]:
+    """Save the change and redirect, or return the context for what the user must decide first."""
+    onward = [(name, request.POST[name]) for name in ("goto", "fix") if name in request.POST]
+    decided = [*onward, ("reviewed", "yes")]
+    if review.is_needed and "reviewed" not in request.POST:
+        typed = [(name, form.data[name]) for form in review.draft.forms for name in form.shown]
+        return {"review": review.context(), "carried": [*typed, *decided]}
+    try:
+        row = saving.save(request, review)
+    except ClientQuestionError as question:
+        is_unanswered = "client-asked" in request.POST
+        return {"question": question, "unanswered": is_unanswered, "carried": decided}
+    except saving.NotSavedError as error:
+        review.draft.general_errors.append(str(error))
+        return {}
+    return redirect(destination(request, row.code, review.draft.steps))
+
+
+def _render(
+    request: PageRequest, opened: OpenedPlan, draft: Draft, more: dict[str, Any]
+) -> HttpResponse:
+    plan = draft.plan or draft.base
+    report = opened.report if plan is opened.plan else check(plan, *opened.terms)
+    is_single = len(draft.steps) == 1
+    context = {
+        **live_parts(draft, report),
+        "draft": draft,
+        "row": opened.row,
+        "upto": draft.steps[0].drawn_upto if is_single and is_being_drafted(opened) else "",
+    }
+    if wants_fragment(request):
+        return render(request, "wizard/_live.html", context)
+    context |= {
+        **(navigation(draft.steps[0], draft.base) if is_single else {}),
+        "sections": sections(draft, context),
+        "version": opened.row.version,
+        "letter": letter_to_add(opened.row) if opened.edits_for_team else "",
+        "action": request.path,
+        "restored": "restore" in request.GET,
+        **more,
+    }
+    return render(request, "wizard/step.html", context)

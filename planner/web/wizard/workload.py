@@ -1,0 +1,208 @@
+"""The wizard's second step: the VMs, their growth and the node failures to survive."""
+
+import hashlib
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from typing import Any, ClassVar
+
+from crispy_forms.layout import Layout
+from django import forms
+from django.core import signing
+
+from planner.core.formatting import pluralize
+from planner.importers.vms.files import NotAnExportError
+from planner.schema import Vm
+from planner.sizing.answer_checks import MAX_GROWTH_PERCENT
+from planner.sizing.answers import Answers, VmKind
+from planner.sizing.vms import make_vms
+from planner.web.wizard.fields import AmountField, Choice, TextField, number_options
+from planner.web.wizard.step_form import (
+    Include,
+    MoreOptions,
+    StepForm,
+    choice,
+    note,
+    side_by_side,
+    stacked,
+)
+from planner.web.wizard.vm_export import Export
+
+MAX_ROWS = 12  # longer lists are edited on the Requirements page
+COLUMNS = {  # the label, the limits, the unit and an example
+    "count": ("quantity", (0, 10_000), "", 10),
+    "vcpus": ("vCPUs", (1, 2048), "", 4),
+    "memory_gib": ("memory", (0.1, 240 * 1024), "GiB", 16),
+    "disk_gib": ("disk", (1, 64 * 1024), "GiB", 200),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """A row of the VM table. ``vm`` is None for a row that the user is adding."""
+
+    key: str
+    vm: VmKind | Vm | None = None
+
+    def field(self, column: str) -> str:
+        return f"vm_{self.key}_{column}"
+
+    @property
+    def sizes(self) -> dict[str, float | None]:
+        """Return the editable values. A VM with several disks has them edited in the VM list."""
+        vm = self.vm
+        if vm is None:
+            return dict.fromkeys(COLUMNS)
+        sizes = {"count": vm.count, "vcpus": vm.vcpus, "memory_gib": vm.memory_gib}
+        if isinstance(vm, VmKind):
+            return sizes | {"disk_gib": vm.disk_gib}
+        return sizes | ({"disk_gib": vm.disks[0].size_gib} if len(vm.disks) == 1 else {})
+
+
+class WorkloadForm(StepForm):
+    field_of_answer: ClassVar = {"vms": "export", "growth_percent": "growth"}
+
+    def questions(self) -> None:
+        answers = self.answers
+        self.imported: Export | None = None
+        self.rows = list(self._rows()) if len(answers.vms) <= MAX_ROWS else []
+        for row in self.rows:
+            self._ask_for_row(row)
+        self._ask_for_export()
+        rates = number_options((0, 5, 10, 20), answers.growth_percent, "{}%")
+        rates[0] = rates[0]._replace(label="None")
+        self.ask("growth", Choice("Growth per year", rates), answers.growth_percent)
+        failures = Choice("Node failures to survive", number_options((1, 2), answers.failures))
+        self.ask("failures", failures, answers.failures)
+        limits = (0, MAX_GROWTH_PERCENT)
+        rate = AmountField(
+            "Another rate (%)", limits=limits, example=15, typed_unit="%", integer=False
+        )
+        self.ask("growth_other", rate)
+        number = AmountField("Another number of failures", limits=(0, 63), example=3)
+        self.ask("failures_other", number)
+
+    def _rows(self) -> Iterator[Row]:
+        """Yield the plan's rows under keys that outlast a colleague's edits, and then new rows."""
+        for vm, named in zip(self.answers.vms, make_vms(self.answers), strict=True):
+            key = hashlib.sha256(named.name.casefold().encode()).hexdigest()[:8]
+            yield Row(key, replace(vm, name=named.name))
+        added = sum(f"vm_new{number}_name" in self.sent for number in range(MAX_ROWS))
+        for number in range(min(MAX_ROWS, added + ("add_size" in self.sent))):
+            yield Row(f"new{number}")
+
+    def _ask_for_row(self, row: Row) -> None:
+        name = row.vm.name if row.vm else "New size"
+        if row.vm is None:
+            self.ask(row.field("name"), TextField(f"{name}: name", placeholder="Name"))
+        for column, value in row.sizes.items():
+            label, limits, unit, example = COLUMNS[column]
+            field = AmountField(
+                f"{name}: {label}",
+                limits=limits,
+                example=example,
+                unit=unit,
+                integer=not unit,
+                needed=value is not None and column != "count",
+            )
+            self.ask(row.field(column), field, value and round(value, 2))
+
+    def _ask_for_export(self) -> None:
+        self.fields["export"] = forms.FileField(
+            label="Inventory file",
+            required=False,
+            allow_empty_file=True,
+            widget=forms.FileInput(attrs={"accept": ".xlsx,.csv,.txt,.tsv"}),
+        )
+        self.ask("held", forms.CharField(required=False))
+
+    def layout(self) -> Layout:
+        cells = [name for name in self.fields if name.startswith("vm_")]
+        count = pluralize(sum(vm.count for vm in self.answers.vms), "VM")
+        listed = note(f"The plan lists {count} individually.", "requirements/", "Edit the VM list")
+        return stacked(
+            Include("wizard/_vm_table.html", *cells) if self.rows else listed,
+            Include("wizard/_vm_import.html", "export", "held"),
+            side_by_side(choice("growth"), choice("failures")),
+            MoreOptions(side_by_side("growth_other", "failures_other")),
+        )
+
+    @property
+    def table(self) -> Iterator[tuple[Row, forms.BoundField | None, list[Any]]]:
+        """Yield each row with its name field, and a field or a fixed value for each column."""
+        for row in self.rows:
+            cells: list[Any] = [self[row.field(column)] for column in row.sizes]
+            if isinstance(row.vm, Vm) and "disk_gib" not in row.sizes:
+                cells.append(sum(disk.size_gib or 0 for disk in row.vm.disks))
+            yield row, None if row.vm else self[row.field("name")], cells
+
+    @property
+    def cell_errors(self) -> list[forms.BoundField]:
+        return [self[name] for name in self.errors if name.startswith("vm_")]
+
+    def is_asked(self, name: str) -> bool:
+        return not (self.imported and name.startswith("vm_"))
+
+    def clean(self) -> dict[str, Any]:
+        """Read the export, or else require complete rows with distinct names and at least one VM."""
+        self._read_export()
+        super().clean()
+        if self.errors or not self._has_changed_rows:
+            return self.cleaned_data
+        names = [row.vm.name.casefold() for row in self.rows if row.vm]
+        for row in filter(self._is_added, self.rows):
+            for column in COLUMNS:
+                if self.value(row.field(column)) is None:
+                    self.add_error(row.field(column), self.fields[row.field(column)].wrong)  # type: ignore[attr-defined]  # an AmountField
+            name = (self.value(row.field("name")) or "").casefold()
+            if name and name in names:
+                self.add_error(row.field("name"), "Enter a name that no other row has")
+            names.append(name)
+        if not self.errors and not any(self.value(row.field("count")) for row in self.rows):
+            self.add_error(self.rows[0].field("count"), "Enter at least one VM")
+        return self.cleaned_data
+
+    def _read_export(self) -> None:
+        file, held = self.value("export"), self.value("held")
+        try:
+            if file:
+                self.imported = Export.read(file)
+            elif held and "discard_file" not in self.sent:
+                self.imported = Export.from_text(held)
+        except NotAnExportError as error:
+            self.add_error("export", str(error))
+        except signing.BadSignature:
+            self.add_error("export", "Select the file again")
+        # A browser does not send a file twice, so the page keeps what was read from it.
+        if file or not self.imported:
+            self.data = {**self.data, "held": self.imported.as_text() if self.imported else ""}
+
+    @property
+    def _has_changed_rows(self) -> bool:
+        return self.has(*(name for name in self.shown if name.startswith("vm_")))
+
+    def _is_added(self, row: Row) -> bool:
+        return row.vm is None and self.has(*map(row.field, (*COLUMNS, "name")))
+
+    def change(self, answers: Answers) -> Answers:
+        if self.imported:
+            answers = answers.given(vms=self.imported.vms(answers.windows_server))
+        elif self._has_changed_rows:
+            kept = (row for row in self.rows if self.value(row.field("count")))
+            answers = answers.given(vms=tuple(map(self._vm, kept)))
+        for name, answer, kind in (
+            ("growth", "growth_percent", float),
+            ("failures", "failures", int),
+        ):
+            if self.has(f"{name}_other"):
+                answers = answers.given(**{answer: self.value(f"{name}_other")})
+            elif self.has(name) and self.value(name):
+                answers = answers.given(**{answer: kind(self.value(name))})
+        return answers
+
+    def _vm(self, row: Row) -> VmKind | Vm:
+        sizes = {e: self.value(row.field(e)) for e in row.sizes if self.has(row.field(e))}
+        if row.vm is None:
+            return VmKind(name=self.value(row.field("name")) or "", **sizes)
+        if isinstance(row.vm, Vm) and "disk_gib" in sizes:
+            sizes["disks"] = (replace(row.vm.disks[0], size_gib=sizes.pop("disk_gib")),)
+        return replace(row.vm, **sizes)
