@@ -53,7 +53,7 @@ def key_entries(
     after_failure = bool(options.failure and options.failure.parts)
     if not after_failure:
         texts["d-vm is-running"] = f"{vm}{'s' if 'is-many' in styles else ''}, sized by memory"
-    if cluster.is_placed:
+    if cluster.is_placed and any(server.usable_gib for server in cluster.servers):
         texts["d-cell"] = "Free memory"
     entries = [KeyEntry(style, text) for style, text in texts.items() if style in styles]
     if not options.upto:
@@ -69,7 +69,7 @@ def _role_entries(cluster: Cluster, options: DrawingOptions) -> Iterator[KeyEntr
         own = [port for port in ports if port.role == role]
         traffic = {each for port in own for each in port.traffic}
         text = ", ".join(dict.fromkeys(name for key, name in TRAFFIC.items() if key in traffic))
-        if own:
+        if own or any(cable.role == role for cable in cluster.cables):
             text = plain if options.anonymous or not text else text
             text = text if text.startswith("iSCSI") else text[0].upper() + text[1:]
             yield KeyEntry("d-port is-spare" if role == "spare" else f"d-cable is-{role}", text)

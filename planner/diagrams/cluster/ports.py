@@ -148,12 +148,9 @@ def _carries_only_storage(plan: Plan, *switches: Switch) -> bool:
     if all(switch.kind == "fibre_channel" for switch in switches):
         return True
     names = {switch.name.casefold() for switch in switches}
-    roles = {
-        _role(_traffic(plan, port))
-        for port in cabled_ports(plan)
-        if (port.switch or "").casefold() in names
-    }
-    return roles - {"spare"} == {"storage"}
+    plugged = (port for port in cabled_ports(plan) if (port.switch or "").casefold() in names)
+    traffic = frozenset().union(*(_traffic(plan, port) for port in plugged))
+    return bool(traffic & STORAGE_TRAFFIC) and traffic <= STORAGE_TRAFFIC | CLUSTER_TRAFFIC
 
 
 def _cut(plan: Plan, damage: FailureOverlay, *ends: Node | Switch | StorageArray) -> bool:

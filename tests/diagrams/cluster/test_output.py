@@ -31,6 +31,12 @@ def test_tag_renders_both_variants_with_their_keys():
     ]
 
 
+def test_key_explains_the_uplinks_of_a_converged_network():
+    key = draw_cluster(plans()["converged_direct_2025"]).key
+
+    assert [entry.text for entry in key][2:] == ["Network", "SMB 3, LAN, heartbeat, live migration"]
+
+
 def test_caption_replaces_the_key():
     html = render(example("article-fc"), 'caption="The default design."')
 
