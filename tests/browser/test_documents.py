@@ -31,7 +31,7 @@ def test_download_button_shows_progress_and_saves_pdf(page, request, team, alice
             found[text] = violations(page)
 
     def press_download():
-        page.goto(f"/plans/{row.code}/documents/")
+        page.goto(f"/plans/{row.code}/history/")
         page.get_by_role("button", name="Download PDF").press("Enter")
 
     press_download()

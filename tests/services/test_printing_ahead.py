@@ -97,7 +97,6 @@ def test_prerendered_pdf_stays_hidden_until_requested(web, row, alice, is_finish
         print_next()
     code = Export.objects.get().code
 
-    assert "No PDF yet" in web.get(url("plan", row)).text
     assert str(code) not in web.get(url("plan-documents", row)).text
     assert web.get(url("plan-export", row, code)).status_code == 404
     assert exports.current_export(row) is None

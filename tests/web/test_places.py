@@ -3,9 +3,11 @@
 import pytest
 from django.urls import reverse
 
+from planner.services.plans.saving import create_plan
 from planner.web.guide.views import FORMER_ANCHORS, user_guide
-from planner.web.places import PLACES
+from planner.web.places import PAGES, PLACES
 from tests.project.test_repository import ROOT
+from tests.support.builders import a_plan
 
 CODE = "6fc2f18c-d33f-4163-a2bf-c0fa37dc7951"
 
@@ -32,3 +34,17 @@ def test_each_page_uses_same_name_for_its_url_view_template_test_file_and_guide_
         for each in headings
         if page.word in (each.anchor, *FORMER_ANCHORS.get(each.anchor, ()))
     ] == [page.title]
+
+
+@pytest.mark.slow
+@pytest.mark.django_db
+def test_each_page_has_one_button_that_downloads_build_plan(team, alice, sign_in):
+    row = create_plan(team=team, plan=a_plan(), by=alice)
+    web, make = sign_in(alice), reverse("plan-documents-make", args=[row.code])
+
+    forms = {
+        word: web.get(page.url(row.code), follow=True).text.count(f'action="{make}"')
+        for word, page in PAGES.items()
+    }
+
+    assert forms == dict.fromkeys(PAGES, 1)

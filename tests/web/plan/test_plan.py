@@ -1,4 +1,4 @@
-"""Tests for the plan overview page: verdict, next step, summaries, open questions and activity."""
+"""Tests for the plan overview page: verdict, figures, next step, open questions and activity."""
 
 import html
 import re
@@ -10,19 +10,22 @@ import pytest
 from django.urls import reverse
 
 from planner import rules
-from planner.core.formatting import TIMES, pluralize
+from planner.core.formatting import pluralize
 from planner.models import Guest, Membership
 from planner.schema import CapacityPolicy
 from planner.services.approval import request_review
 from planner.services.comments import start_thread
+from planner.services.deals import deal_of
 from planner.services.plans.saving import create_plan
+from planner.services.plans.verdicts import settle_verdicts
 from planner.services.releases import release_plan
 from planner.sizing.answers import Answers, VmKind
 from planner.sizing.derivation import derive
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import questions_of
 from planner.web.grid.memory_chart import chart_memory
-from planner.web.places import PAGES
+from planner.web.places import PLACES
+from planner.web.plan.next_step import next_step
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm, example
 
 NAMES = sorted(file.stem for file in EXAMPLES.glob("*.json"))
@@ -66,8 +69,12 @@ def test_pluralize_formats_count_with_singular_or_plural_noun(number, expected):
     assert pluralize(number, "switch") == expected
 
 
-def text_of(answer, place):
-    return next(text for title, text, _ in answer.context["places"] if title == place)
+def figures(answer):
+    return [plain(f"{each.value} {each.label}") for each in answer.context["figures"]]
+
+
+def wizard_url(answer, step, **query):
+    return reverse("plan-wizard", args=[answer.context["row"].code, step], query=query)
 
 
 def test_next_step_of_unbuildable_plan_is_to_resolve_findings(hub):
@@ -76,7 +83,7 @@ def test_next_step_of_unbuildable_plan_is_to_resolve_findings(hub):
     step = answer.context["next"]
     review = reverse("plan-findings", args=[answer.context["row"].code])
     assert (step.title, step.url) == ("Resolve 16 findings", f"{review}#findings")
-    assert answer.context["verdict"] == "not_buildable"
+    assert 'data-verdict="not_buildable"' in answer.text
 
 
 def test_verdict_ignores_open_questions_that_are_due_only_at_later_project_stages(hub):
@@ -86,57 +93,78 @@ def test_verdict_ignores_open_questions_that_are_due_only_at_later_project_stage
     answer = hub(replace(plan, nodes=nodes))
 
     assert rules.check(replace(plan, nodes=nodes)).verdict == "incomplete"
-    assert answer.context["verdict"] == "supported"
-    assert answer.context["sentence"] == (
-        "The cluster can be built as planned, provided that all hardware is certified in the "
-        "Windows Server Catalog."
-    )
+    assert (
+        "Supported</span> The cluster can be built as planned, provided that all hardware is "
+        "certified in the Windows Server Catalog."
+    ) in " ".join(answer.text.split())
     assert answer.context["next"].title.startswith("Send the proposal to ")
-    assert text_of(answer, "Build").startswith(
-        "1 open question must be answered before the order stage."
-    )
+    assert figures(answer)[-1].endswith(", 1 question for later")
 
 
-def test_verdict_and_build_summary_show_same_question_count(hub):
+def test_verdict_and_figures_show_same_question_count(hub):
     answer = hub(an_example("half-done-2019"))
 
-    verdict = "The plan has 68 open questions, so there is not enough information for a verdict"
-    assert verdict in answer.text
-    assert text_of(answer, "Build").startswith(
-        "68 open questions must be answered before the proposal stage."
-    )
-    assert answer.context["next"].title == "Answer 31 questions"
+    count = answer.context["report"].question_count
+    assert f"The plan has {count} open questions, so there is not enough" in answer.text
+    assert figures(answer)[-1].endswith(f", {count} open questions")
 
 
-def test_overview_summarizes_each_area_of_plan(hub):
-    answer = hub(an_example("iscsi-6node-2022"))
-
-    texts = {title: text.replace("\u202f", " ") for title, text, _ in answer.context["places"]}
-
-    assert texts == {
-        "Requirements": (
-            "60 VMs, 20% growth. Tolerates 1 node failure. Windows Server 2022, production."
+@pytest.mark.parametrize(
+    ("sizes", "nodes", "memory"),
+    [
+        ({"vm_gib": 100}, "2 nodes, sized for N+1", "100% memory used with 1 node down"),
+        ({"vm_gib": 100.25}, "2 nodes, N+1 not met", "101% memory used with 1 node down"),
+        ({"vm_gib": 50, "failures": 0}, "2 nodes", "25% memory used"),
+        (
+            {"vm_gib": 80, "growth": 50},
+            "2 nodes, N+1 not met",
+            "80% memory used with 1 node down, 120% after growth",
         ),
-        "Design": (
-            f"6 {TIMES} Dell PowerEdge R660, 4 {TIMES} 25 Gbit/s NICs, 7 networks. "
-            "Dell PowerStore 1200T, 4 CSVs, cloud witness."
-        ),
-        "Analysis": "1 recommendation. With 1 node down, all VMs can still run.",
-        "Proposal": "Not published yet.",
-        "Build": "No PDF yet. Validation: no report yet.",
-    }
+    ],
+    ids=["exactly full", "just too large", "no failure tolerated", "too large after growth"],
+)
+def test_figures_state_redundancy_and_memory_use_after_failures(hub, sizes, nodes, memory):
+    assert figures(hub(a_sized_plan(**sizes)))[:3] == [nodes, "1 VM", memory]
 
 
-@pytest.mark.parametrize("plan", [a_plan(), a_plan(a_node("HV01"), vms=(a_vm(),))])
-def test_analysis_summary_omits_node_failure_when_sizes_are_missing(hub, plan):
-    assert "down" not in text_of(hub(plan), "Analysis")
+def test_figures_claim_no_redundancy_when_sizes_are_missing(hub):
+    answer = hub(a_plan(a_node("HV01"), a_node("HV02"), vms=(a_vm(),)))
+
+    assert figures(answer)[:3] == ["2 nodes", "1 VM", "\N{EN DASH} memory used with 1 node down"]
 
 
-def test_analysis_summary_says_whether_vms_fit_with_one_node_down(hub):
-    fits, short = (text_of(hub(a_sized_plan(gib)), "Analysis") for gib in (100, 101))
+@pytest.mark.parametrize(
+    ("environment", "client", "titles"),
+    [
+        ("lab", "Lab", ["Build the lab", "Finish the proposal"]),
+        ("lab", None, ["Build the lab", "Enter the client's name"]),
+        ("production", None, ["Review the build plan", "Enter the client's name"]),
+        ("production", "Contoso", ["Send the proposal to Contoso"] * 2),
+    ],
+)
+def test_next_step_is_to_send_proposal_only_to_named_production_client(
+    team, alice, environment, client, titles
+):
+    plan = an_example("iscsi-2node-2025")
+    plan = replace(plan, environment=environment, client=replace(plan.client, name=client))
+    row = create_plan(team=team, plan=plan, by=alice)
+    settle_verdicts([row])
 
-    assert fits.endswith("With 1 node down, all VMs can still run.")
-    assert short.endswith("With 1 node down, the cluster cannot run all VMs.")
+    deals = [replace(deal_of(row), offer=offer) for offer in ("", "draft 1 1")]
+
+    assert [next_step(row, deal).title for deal in deals] == titles
+
+
+@pytest.mark.slow
+def test_sales_pipeline_appears_once_proposal_exists(web, hub):
+    before = hub(an_example("iscsi-2node-2025"))
+    code = before.context["row"].code
+
+    web.post(reverse("plan-proposal", args=[code]))
+
+    after = web.get(reverse("plan", args=[code]))
+    for text in ("Deal stages", "Action required since"):
+        assert (text in before.text, text in after.text) == (False, True)
 
 
 def next_title(web, row):
@@ -171,7 +199,7 @@ def test_next_step_asks_one_certification_question_per_hardware_model(web, team,
 
 
 @pytest.mark.slow
-def test_only_quick_start_plans_link_to_answers_and_assumptions(hub):
+def test_suggested_nic_ports_link_to_wizard_with_preset(hub):
     answers = Answers(
         client="Contoso",
         windows_server="2022",
@@ -182,20 +210,28 @@ def test_only_quick_start_plans_link_to_answers_and_assumptions(hub):
         domain="contoso.com",
         subnet="10.20.10.0/24",
     )
-    quick, other = hub(derive(answers)), hub(an_example("half-done-2019"))
-    for answer, shown in ((quick, True), (other, False)):
-        code = answer.context["row"].code
-        change = reverse("plan-requirements-answers", args=[code])
-        assumptions = f"{reverse('plan-questions', args=[code])}#assumptions"
-        for url in (change, f"{change}?nics=4", assumptions):
-            assert (f'href="{url}"' in answer.text) is shown, url
+
+    answer = hub(derive(answers))
+
+    assumptions = f"{reverse('plan-questions', args=[answer.context['row'].code])}#assumptions"
+    for url in (wizard_url(answer, "networking", nics=4), assumptions):
+        assert f'href="{url}"' in answer.text, url
 
 
-def test_next_step_of_empty_plan_is_to_add_vms(hub):
-    answer = hub(a_plan())
+@pytest.mark.parametrize(("vms", "step"), [((), "workload"), ((a_vm(),), "nodes")])
+def test_next_step_of_plan_without_nodes_leads_to_wizard(hub, vms, step):
+    answer = hub(a_plan(vms=vms))
 
-    assert answer.context["next"].title == "Add virtual machines"
-    assert 'class="pic ' not in answer.text
+    assert answer.context["next"].url == wizard_url(answer, step)
+    assert "<dl" not in answer.text
+
+
+@pytest.mark.parametrize(("memory_gib", "step"), [(None, "nodes"), (256, "storage")])
+def test_next_step_of_incomplete_plan_leads_to_first_open_wizard_step(hub, memory_gib, step):
+    answer = hub(a_plan(*(a_node(name, memory_gib=memory_gib) for name in ("HV01", "HV02"))))
+
+    assert answer.context["next"].url == wizard_url(answer, step)
+    assert answer.context["next"].alternative is not None
 
 
 @pytest.mark.sampled(1)
@@ -212,20 +248,20 @@ def test_read_only_user_gets_build_plan_button_and_no_delete_link(
 
     answer = web.get(reverse("plan", args=[row.code]))
 
-    step = answer.context["next"]
-    assert (step.title, step.posts) == ("Read the build plan", True)
-    waiting = web.post(step.url, follow=True)
+    assert answer.context["next"].title == "Read the build plan"
+    make = re.search(r'class="download-pdf" method="post" action="([^"]+)"', answer.text)[1]
+    waiting = web.post(make, follow=True)
     assert waiting.context["download"].document.kind == "build_plan"
     assert answer.text.count("btn-primary") == 1
     assert reverse("plan-delete", args=[row.code]) not in answer.text
 
 
-def test_overview_links_to_every_plan_page(hub):
+def test_overview_links_to_every_place_and_action(hub):
     answer = hub(an_example("iscsi-2node-2025"))
 
     code = answer.context["row"].code
-    pages = [page.url(code) for page in PAGES.values() if page.word != "plan"]
-    more = ("comments", "duplicate", "delete")
+    pages = [place.pages[0].url(code) for place in PLACES]
+    more = ("history", "access", "comments", "duplicate", "delete", "failures", "documents")
     for url in (*pages, *(reverse(f"plan-{name}", args=[code]) for name in more)):
         assert f'href="{url}"' in answer.text, url
 
@@ -379,14 +415,13 @@ def test_frequent_tasks_are_within_two_clicks_of_overview(web, team, alice):
     start = reverse("plan", args=[row.code])
 
     def follow(address, text):
-        links = re.findall(rf'<a [^>]*href="([^"]+)"[^>]*>{text}<', web.get(address).text)
+        links = re.findall(rf'<a (?:[^>]* )?href="([^"]+)"[^>]*>{text}<', web.get(address).text)
         return urljoin(address, html.unescape(links[0]))
 
-    networks, failures, servers, questions = (
-        follow(start, each) for each in ("Networks", "Failure analysis", "Servers", "Questions")
-    )
+    servers, questions = follow(start, "Design"), follow(start, "Build")
+    networks, failures = follow(servers, "Networks"), follow(start, "Simulate a failure")
     assert 'name="networks-0-vlan"' in web.get(networks).text
-    assert "Failure of SW-LAN-A" in web.get(follow(failures, "SW-LAN-A")).text
+    assert "Restore SW-LAN-A" in web.get(follow(failures, "<title>Fail SW-LAN-A")).text
     assert 'name="nodes-0-serial"' in web.get(servers).text
     assert (
         "Create question link"

@@ -1,0 +1,79 @@
+"""The key figures below the drawing on a plan's overview: nodes, VMs, memory and findings."""
+
+from dataclasses import dataclass
+
+from planner.analysis.placement.tolerance import Tolerance, placement_tolerance
+from planner.core.caching import once_per_plan
+from planner.core.formatting import percent, pluralize
+from planner.core.plan import Plan
+from planner.core.vms import total_load
+from planner.rules import Level, Report
+from planner.web.findings.findings import rule_count
+
+NOT_KNOWN = "\N{EN DASH}"
+
+
+@dataclass(frozen=True, slots=True)
+class Figure:
+    """A value, the label that follows it, and the route of the page that explains it."""
+
+    value: str
+    label: str
+    route: str
+
+
+def key_figures(report: Report) -> tuple[Figure, ...]:
+    """Return the figures of the checked plan, for the node failures that it must tolerate."""
+    plan = report.plan
+    worst = _worst_case(plan)
+    vms = total_load(plan).vms
+    return (
+        _nodes(plan, worst),
+        Figure(f"{vms:,}", "VM" if vms == 1 else "VMs", "plan-requirements"),
+        _memory(worst),
+        _findings(report),
+    )
+
+
+@once_per_plan
+def _worst_case(plan: Plan) -> Tolerance:
+    return placement_tolerance(plan)
+
+
+def _nodes(plan: Plan, worst: Tolerance) -> Figure:
+    """Count the nodes. Redundancy is stated only if the VMs could be placed to verify it."""
+    label = "node" if len(plan.nodes) == 1 else "nodes"
+    if worst.failures and worst.vms:
+        label += (
+            f", sized for N+{worst.failures}" if worst.fits else f", N+{worst.failures} not met"
+        )
+    return Figure(str(len(plan.nodes)), label, "plan-servers")
+
+
+def _memory(worst: Tolerance) -> Figure:
+    """Give the share of the remaining nodes' usable memory that the VMs need."""
+    label = "memory used"
+    if worst.failures:
+        label += f" with {pluralize(worst.failures, 'node')} down"
+    if not (worst.vms_gib and worst.needed_gib and worst.available_gib):
+        return Figure(NOT_KNOWN, label, "plan-capacity")
+    today, grown = (_share(gib, worst.available_gib) for gib in (worst.vms_gib, worst.needed_gib))
+    if grown != today:
+        label += f", {grown} after growth"
+    return Figure(today, label, "plan-capacity")
+
+
+def _share(needed_gib: float, available_gib: float) -> str:
+    """Format a share in whole percent, never rounding a shortfall down to 100%."""
+    share = round(100 * needed_gib / available_gib)
+    return percent(max(share, 101) if needed_gib > available_gib else share)
+
+
+def _findings(report: Report) -> Figure:
+    count = sum(rule_count(report, level) for level in Level if level is not Level.UNKNOWN)
+    label = "finding" if count == 1 else "findings"
+    if report.question_count:
+        label += f", {pluralize(report.question_count, 'open question')}"
+    elif report.later_count:
+        label += f", {pluralize(report.later_count, 'question')} for later"
+    return Figure(str(count), label, "plan-findings")

@@ -1,0 +1,46 @@
+"""The status lines on a plan's overview, each shown once there is something to report."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from planner.core.formatting import date
+from planner.models import Plan as PlanRow
+from planner.services.cluster_reports import running_cluster_state
+from planner.services.deals import Deal
+from planner.services.releases import ApprovalState
+from planner.services.validation import newest_counts, report_state
+
+
+@dataclass(frozen=True, slots=True)
+class StatusLine:
+    """The state of one subject, such as validation, and the route of its page."""
+
+    title: str
+    text: str
+    route: str
+
+
+def status_lines(row: PlanRow, deal: Deal | None, approval: ApprovalState) -> Iterator[StatusLine]:
+    """Yield the state of the proposal, the approval, validation and the running cluster.
+
+    ``deal`` is None for guests, who must not see anything about the proposal.
+    """
+    if deal and deal.offer and deal.release:
+        yield StatusLine("Proposal", _proposal_state(deal), "plan-proposal")
+    if approval.has_begun:
+        yield StatusLine("Build plan", approval.text, "plan-history")
+    if (counts := newest_counts(row)) is not None:
+        yield StatusLine("Validation", report_state(counts), "plan-validation")
+    if state := running_cluster_state(row):
+        yield StatusLine("Running cluster", state, "plan-validation-as-built")
+
+
+def _proposal_state(deal: Deal) -> str:
+    state = f"is valid until {date(deal.until)}" if deal.until else "has been sent"
+    if "accepted" in deal.dates:
+        state = "was accepted"
+    elif deal.is_declined:
+        state = "was declined"
+    elif deal.is_over:
+        state = f"expired on {date(deal.until)}"
+    return f"version {deal.release} {state}"
