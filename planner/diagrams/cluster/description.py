@@ -19,8 +19,7 @@ from planner.diagrams.text import clean_text
 def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:
     if not plan.nodes:
         return "The plan has no nodes yet."
-    failure = None if options.anonymous else options.failure
-    sentences = [failure.why] if failure and failure.parts else []
+    sentences = list(_failure(cluster, options))
     sentences += _nodes(plan, cluster, options)
     if not options.upto:
         sentences += _network(plan, options)
@@ -32,6 +31,19 @@ def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:
 
 def _with_note(title: str, note: str) -> str:
     return f"{title} ({note.replace(DOT, ', ')})" if note else title
+
+
+def _failure(cluster: Cluster, options: DrawingOptions) -> Iterator[str]:
+    if not options.failure or not options.failure.parts:
+        return
+    if not options.anonymous:
+        yield options.failure.why
+        return
+    switches = (switch for site in cluster.sites for switch in site.switches)
+    others = (*switches, *(store.part for store in cluster.stores))
+    failed = [server.title for server in cluster.servers if server.state == "failed"]
+    if failed := [*failed, *(part.title for part in others if part.state == "failed")]:
+        yield f"The drawing shows the failure of {join_names(failed)}."
 
 
 def _nodes(plan: Plan, cluster: Cluster, options: DrawingOptions) -> Iterator[str]:
@@ -72,7 +84,7 @@ def _storage(plan: Plan, cluster: Cluster, options: DrawingOptions) -> Iterator[
         names = join_names(_with_note(part.title, part.note) for part in stores)
         yield f"The data is stored on {names}."
     else:
-        yield "The storage is not set."
+        yield "The plan has no storage yet."
     if options.anonymous:
         if any(isinstance(each, Part) and each.id == WITNESS_ID for each in cluster.shared):
             yield "A tiebreaker outside the cluster decides which servers continue after a failure."

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 
 from planner.diagrams.cluster.shapes import Align, Text
-from planner.diagrams.text import Face, clean_text, width_of
+from planner.diagrams.text import REPLACEMENT, Face, clean_text, width_of
 
 NAME = Face("d-name", 13.5, strong=True)  # on a chassis
 SPEC = Face("d-spec", 11.5)
@@ -52,9 +52,9 @@ def fit(text: str, face: Face, room: float) -> Block:
 
     Lines break after spaces and punctuation, and inside a word only if it is too long by itself.
     """
-    text = clean_text(text)
     if not text:
         return Block()
+    text = clean_text(text) or REPLACEMENT  # a name may consist of invisible characters
     if width_of(text, face) <= room:
         return Block(((text, face),))
     steps = int((face.size - MIN_SIZE) * 2) + 1

@@ -141,8 +141,8 @@ class StoreShape:
         if self.left.width + self.right.width + 8 > room:
             self.left, self.right = self.left + self.right, Block()
         self.name_height = self.left.height + 11
-        self.height = PADDING - 4 + self.controllers.advance + self.volumes.advance
-        self.height += self.name_height
+        rows = max(GAP, self.controllers.advance + self.volumes.advance)
+        self.height = PADDING - 4 + rows + self.name_height
 
     def shapes(self, x: float, y: float) -> list[Shape]:
         store, box = self.store, Rect(x, y, self.width, self.height)

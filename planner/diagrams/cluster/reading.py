@@ -92,7 +92,7 @@ def _switch(switch: Switch, number: int, options: DrawingOptions, damage: Failur
 def _site(plan: Plan, key: str, damage: FailureOverlay) -> Part:
     name = next((site.name for site in plan.sites if site.name.casefold() == key), None)
     if name is None:
-        return Part("", "Site not set")
+        return Part("", "No site")
     component = Component("site", (name,))
     if damage.loss and key in damage.loss.broken.sites:
         return Part(path("sites", name), f"{name} has failed", "", "failed", component)

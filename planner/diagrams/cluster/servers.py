@@ -92,7 +92,7 @@ def _with_marks(plan: Plan, stack: Stack, server: Server) -> Server:
 def _size(node: Node) -> str:
     cores = pluralize(node.processor.cores, "core") if node.processor.cores else ""
     memory = gib(node.memory_gib) if node.memory_gib else ""
-    return DOT.join(filter(None, (cores, memory))) or "Size not set"
+    return DOT.join(filter(None, (cores, memory))) or "Not sized"
 
 
 def _vms_by_node(plan: Plan, failure: FailureResult | None) -> Mapping[str, list[Vm]]:

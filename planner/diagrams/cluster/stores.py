@@ -98,11 +98,11 @@ class StorageReader:
             count = sum(drive.count or 0 for node in self.plan.nodes for drive in node.drives)
             hosts = "the servers" if self.options.anonymous else "the nodes"
             hosts = f"{site_count(self.plan)} sites" if site_count(self.plan) > 1 else hosts
-            note = f"{pluralize(count, 'drive')} in {hosts}" if count else "Drives not set"
+            note = f"{pluralize(count, 'drive')} in {hosts}" if count else "No drives yet"
             return Store("pool", Part("storage", "Storage pool", note), (), *volumes)
         if storage.arrays:
             return None
-        title = "Array not set" if storage.type else "Storage not set"
+        title = "No array yet" if storage.type else "No storage yet"
         part = Part("storage", title, PROTOCOLS.get(storage.type or "", ""))
         return Store("missing", part, (), *volumes)
 
@@ -125,7 +125,8 @@ class StorageReader:
 
     def _box(self, part_id: str, title: str, volumes: Sequence[Volume]) -> Part:
         state = self._volume_state(volumes[0])
-        return Part(part_id, title, "Offline" if state else _size(volumes), state)
+        size = "" if self.options.anonymous else _size(volumes)
+        return Part(part_id, title, "Offline" if state else size, state)
 
     def _volume_state(self, volume: Volume) -> State:
         return "stopped" if self.damage.volume(volume.name) else ""

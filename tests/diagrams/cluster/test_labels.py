@@ -14,7 +14,7 @@ from tests.designs import DESIGNS
 from tests.diagrams.cluster.plans import LONG_PREFIX, failure_of, link_to, plans
 from tests.diagrams.measuring import inside, meet
 from tests.support.any_plan import BENT, INVENTED, for_any
-from tests.support.builders import EXAMPLES
+from tests.support.builders import EXAMPLES, a_node, a_plan, an_array, storage
 
 SIZED = [f"{count} nodes{names}" for count in (2, 4, 16, 64) for names in ("", ", long names")]
 ODD = ["two sites, long names", "linked sites", "unlike nodes", "long names", "Chinese", "hostile"]
@@ -97,6 +97,13 @@ def test_any_plan_can_be_drawn_with_readable_labels(plan):
         DrawingOptions(failure=failure, links=link_to, narrow=True),
     ):
         assert faults(draw_cluster(plan, options)) == []
+
+
+@pytest.mark.parametrize("name", ["SAN01", "\u202e"], ids=["plain name", "invisible name"])
+def test_array_without_ports_or_volumes_has_room_for_its_labels(name):
+    plan = storage(a_plan(a_node()), type="fibre_channel", arrays=(an_array(name),))
+
+    assert faults(draw_cluster(plan, DrawingOptions(marks=True))) == []
 
 
 def test_long_names_are_shown_in_full():

@@ -9,7 +9,7 @@ from django.template import Context, Template
 from planner.diagrams.cluster import DrawingOptions, draw_cluster, page_svg, standalone_svg
 from planner.diagrams.cluster.print_styles import STYLES
 from planner.paths import ROOT
-from tests.diagrams.cluster.plans import having, parts, plans, svg_of
+from tests.diagrams.cluster.plans import failure_of, having, parts, plans, svg_of
 from tests.support.builders import a_node, a_plan, a_vm, example
 
 
@@ -97,14 +97,16 @@ def test_standalone_svg_needs_no_style_sheet_and_fits_on_paper(name):
 @pytest.mark.parametrize("name", ["fc-8node-2025", "s2d-4node-2022", "article-fc"])
 def test_anonymous_drawing_contains_no_names_or_addresses(name):
     plan = example(name)
-    drawing = draw_cluster(plan, DrawingOptions(anonymous=True))
+    failure = failure_of(plan, f"node:{plan.nodes[0].name}")
+    drawing = draw_cluster(plan, DrawingOptions(anonymous=True, failure=failure))
 
     markup = page_svg(drawing) + standalone_svg(drawing)
 
     named = (*plan.nodes, *plan.switches, *plan.storage.arrays, *plan.storage.volumes, *plan.vms)
     secrets = [*(each.name for each in named), *(each.subnet for each in plan.networks)]
     assert [each for each in filter(None, secrets) if each in markup] == []
-    assert re.findall(r"\b(?:nodes?|CSVs?|NICs?|witness)\b", markup) == []
+    assert re.findall(r"\b(?:nodes?|CSVs?|NICs?|witness|TiB|TB)\b", markup) == []
+    assert drawing.description.startswith("The drawing shows the failure of Server 1.")
 
 
 def test_screen_and_print_style_the_same_classes():
