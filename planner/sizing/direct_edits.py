@@ -11,7 +11,7 @@ from planner.core.derived_values import default_title, total_growth_percent
 from planner.core.plan import Plan
 from planner.core.positions import replace_at
 from planner.core.renaming import without_broken_references
-from planner.schema import Network, Nic, Node, Vm, VmDisk
+from planner.schema import Network, Nic, Node, Vm
 from planner.schema.fields import same_name
 from planner.sizing.answers import Answers, AnswersError
 from planner.sizing.answers_in_plan import nic_kind
@@ -86,7 +86,7 @@ def _with_arrays(plan: Plan, before: Answers, after: Answers) -> Plan:
     if "usable_gib" in changed and after.usable_gib:
         edits["usable_gib",] = floor(after.usable_gib)
     arrays = tuple(_with_values(array, edits) for array in plan.storage.arrays)
-    return replace_at(plan, ("storage", "arrays"), arrays)
+    return replace(plan, storage=replace(plan.storage, arrays=arrays))
 
 
 def _with_values(part: Any, values: dict[tuple[str, ...], Any]) -> Any:
@@ -133,9 +133,9 @@ def _resized(vm: Vm, like: Vm) -> Vm:
 
 def _placed_like(vm: Vm, plan: Plan) -> Vm:
     """Return a new VM row spread over the plan's shared volumes, and on its first VM's network."""
-    first, *more = [e.name for e in plan.storage.volumes if e.purpose == "csv"] or [None]
-    disks: tuple[VmDisk, ...] = tuple(replace(disk, volume=first) for disk in vm.disks)
-    vm = replace(vm, disks=disks, more_volumes=tuple(filter(None, more))[: vm.count - 1])
+    shared = [each.name for each in plan.storage.volumes if each.purpose == "csv"]
+    disks = tuple(replace(disk, volume=next(iter(shared), None)) for disk in vm.disks)
+    vm = replace(vm, disks=disks, more_volumes=tuple(shared[1 : vm.count]))
     like = next((nic for each in plan.vms for nic in each.nics), None)
     if like is None:
         return vm
@@ -164,7 +164,7 @@ def _with_lan(plan: Plan, answers: Answers, changed: Collection[str]) -> Plan:
     if "vlan" in changed:
         new = replace(new, vlan=answers.vlan)
         plan = _with_vm_vlan(plan, lan, answers.vlan)
-    return replace_at(plan, ("networks", index), new)
+    return replace(plan, networks=(*plan.networks[:index], new, *plan.networks[index + 1 :]))
 
 
 def move_address(address: str | None, old: str, new: str) -> str | None:

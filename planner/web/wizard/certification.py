@@ -52,7 +52,7 @@ class Model:
 
     @property
     def status(self) -> str | None:
-        """Return the status for the version that the parts run, or None if it differs among them."""
+        """Return the status for the version that the parts run, or None if it varies."""
         return common(map(self._status, self.like.parts.values()))
 
     def _status(self, part: Any) -> str:

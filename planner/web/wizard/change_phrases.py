@@ -7,7 +7,7 @@ from planner.core.labels import lower_first, version_name
 from planner.sizing.answers import Answers
 from planner.web.wizard.draft import Draft
 
-IN_PHRASES = (  # the fields that ``_phrases`` covers
+IN_PHRASES = (  # the fields that have a phrase of their own
     *("windows_server", "nodes", "storage", "nics", "vm_", "held", "failures", "growth"),
     *("cores", "memory", "capacity"),
 )
@@ -15,7 +15,7 @@ IN_PHRASES = (  # the fields that ``_phrases`` covers
 
 def describe_changes(draft: Draft, after: Answers) -> list[str]:
     """Return a phrase for each answer that the user changed, such as "4 nodes instead of 3"."""
-    phrases = list(_phrases(draft.before, after))
+    phrases = [*_about_workload(draft.before, after), *_about_hardware(draft.before, after)]
     labels = (
         str(form.fields[name].label).removesuffix(" (optional)").replace(":", "")
         for form, name in draft.changed_fields
@@ -26,7 +26,7 @@ def describe_changes(draft: Draft, after: Answers) -> list[str]:
     return [first if first.startswith("iSCSI") else first[0].upper() + first[1:], *rest]
 
 
-def _phrases(before: Answers, after: Answers) -> Iterator[str]:
+def _about_workload(before: Answers, after: Answers) -> Iterator[str]:
     changed = after.changed_from(before)
     if after.windows_server != before.windows_server:
         yield " instead of ".join(version_name(e.windows_server) for e in (after, before))
@@ -39,6 +39,10 @@ def _phrases(before: Answers, after: Answers) -> Iterator[str]:
         yield f"{now} growth per year instead of {was}"
     if "failures" in changed:
         yield f"{pluralize(after.failures, 'node failure')} to survive instead of {before.failures}"
+
+
+def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
+    changed = after.changed_from(before)
     if after.nodes != before.nodes:
         yield f"{pluralize(after.nodes, 'node')} instead of {before.nodes}"
     if "server.cores_per_socket" in changed and after.server.cores_per_socket:

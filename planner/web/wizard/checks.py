@@ -96,13 +96,15 @@ def checks_for(step: Step, report: Report) -> Checks:
 def _line(findings: list[Finding], plan: Plan) -> Check:
     first = findings[0]
     others = len({each.subject for each in findings}) - 1
-    text = first.message + (f" This also applies to {others:,} more." if others else "")
+    text = first.message + (
+        f" The same applies in {pluralize(others, 'other place')}." if others else ""
+    )
     fix = next(iter(fix_buttons_for(findings, plan)), None)
     return Check(
         first.level,
         text,
         title="" if first.level is Level.UNKNOWN else f"{first.rule.title}.",
-        button=fix and Button(f"{fix.fix.title} …", "fix", fix.token),
+        button=Button(f"{fix.fix.title} …", "fix", fix.token) if fix else None,
     )
 
 

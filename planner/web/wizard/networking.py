@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any, ClassVar
 
-from crispy_forms.layout import Layout
+from crispy_forms.layout import Div, Layout
 
 from planner.core.formatting import choice as choice_label
 from planner.sizing.answer_checks import LAST_VLAN, MAX_NICS
@@ -56,7 +56,7 @@ class NetworkingForm(StepForm):
             self._ask_for_ports()
         lan = next(iter(plan.networks_for("management")), None)
         subnet = TextField("Client subnet", read=read_subnet, needed=WRONG_SUBNET)
-        self.ask("subnet", subnet, lan and lan.subnet)
+        self.ask("subnet", subnet, lan.subnet if lan else None)
         domain = TextField("Active Directory domain", read=read_domain, needed=WRONG_DOMAIN)
         self.ask("domain", domain, plan.directory.domain)
         gateway = TextField("Gateway", read=read_address, placeholder="First address")
@@ -93,7 +93,8 @@ class NetworkingForm(StepForm):
         if not self.are_alike:
             return stacked(note(UNLIKE, "networks/nics/", "Edit the NICs"), lan, MoreOptions(*more))
         needs_rdma = self.plan.has_storage("storage_spaces_direct", "smb")
-        shown, folded = [], []
+        shown: list[Div] = []
+        folded: list[Div] = []
         for index, suffix in enumerate(GROUPS[1:], 1):
             names = (f"{name}{suffix}" for name in ("nics", "speed", "rdma"))
             row = side_by_side(*names, only="is-narrow")
@@ -158,7 +159,9 @@ class NetworkingForm(StepForm):
         if is_offered and answers.has_two_layouts and self.has("layout", "nics", "nics_other"):
             answers = answers.given(layout=self.value("layout"))
         empty = {"subnet": "", "domain": "", "gateway": None, "vlan": 0, "dns_servers": ()}
-        given = {name: self.value(name) or empty[name] for name in empty if self.has(name)}
+        given: dict[str, Any] = {
+            name: self.value(name) or empty[name] for name in empty if self.has(name)
+        }
         if "subnet" in given and answers.gateway and "gateway" not in given:
             given["gateway"] = move_address(answers.gateway, answers.subnet, given["subnet"])
         return answers.given(**given)

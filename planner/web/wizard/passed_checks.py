@@ -10,7 +10,7 @@ from planner.core.formatting import and_list, choice, gib, percent, pluralize
 from planner.core.labels import lower_first, version_name
 from planner.core.lifecycle import SUPPORT
 from planner.core.plan import Plan
-from planner.rules import RULES, Level, Report
+from planner.rules import RULES, Report
 from planner.sizing.answers_in_plan import common
 from planner.web.wizard.certification import Model, models_of
 
@@ -18,15 +18,18 @@ PARTS = {"node": "node", "nic": "NIC", "hba": "HBA", "switch": "switch", "contro
 
 
 def _passed(report: Report, *rules: str) -> bool:
-    """Return whether these rules, or the rules of these modules, ran and found nothing serious.
+    """Return whether these rules, or the rules of these modules, ran and found nothing.
 
     An open question counts against them, because a value that is not set is never a pass.
     """
     ids = {each for each in RULES if each in rules or each.partition(".")[0] in rules}
-    objections = (
-        e for e in report.all_findings if e.rule.id in ids and e.level is not Level.ADVICE
+    return not ids.isdisjoint(report.passed) and ids.isdisjoint(
+        each.rule.id for each in report.all_findings
     )
-    return not ids.isdisjoint(report.passed) and not any(objections)
+
+
+def _nodes_are(number: int) -> str:
+    return "one node is" if number == 1 else f"{number} nodes are"
 
 
 def _project(report: Report) -> Iterator[str]:
@@ -39,9 +42,9 @@ def _nodes(report: Report) -> Iterator[str]:
     plan, memory = report.plan, memory_after_failures(report.judged)
     if memory.demand_gib and memory.supply_left_gib and _passed(report, "capacity", "fitting"):
         down = memory.failures_to_tolerate
-        when = f"{pluralize(down, 'node')} down" if down else "all nodes running"
+        when = f"{_nodes_are(down)} down" if down else "all nodes are running"
         need, supply = round(memory.demand_gib), gib(round(memory.supply_left_gib))
-        yield f"With {when}, the VMs need {need:,} of {supply}, including growth."
+        yield f"When {when}, the VMs need {need:,} of {supply}, including growth."
     vendor = common(node.processor.vendor for node in plan.nodes)
     if vendor and _passed(report, "nodes.mixed-processor-makes"):
         yield f"All nodes use {choice(vendor, 'Processor.vendor')} processors."
@@ -55,12 +58,10 @@ def _storage(report: Report) -> Iterator[str]:
         holds = f"{pluralize(shared, name)} {'holds' if shared == 1 else 'hold'}"
         free = percent(report.judged.capacity.volume_free_percent)
         yield f"{holds} all virtual disks, with at least {free} free."
-    witness = plan.quorum.witness.type
-    if witness and _passed(report, "quorum", "voters", "witness"):
+    witness, down = plan.quorum.witness.type, plan.capacity.node_failures_to_tolerate
+    if witness and down and _passed(report, "quorum", "voters", "witness"):
         kind = "no" if witness == "none" else f"a {choice(witness, 'Witness.type').lower()}"
-        down = plan.capacity.node_failures_to_tolerate
-        if down:
-            yield f"With {kind} witness, the cluster keeps quorum with {pluralize(down, 'node')} down."
+        yield f"With {kind} witness, the cluster keeps quorum when {_nodes_are(down)} down."
 
 
 def _networking(report: Report) -> Iterator[str]:
@@ -107,11 +108,9 @@ def _whole_plan(report: Report) -> Iterator[str]:
     for row in failure_matrix(report.plan).singles:
         kind = row.parts[0].kind
         worst[kind] = max(worst.get(kind, 0), RANKS[row.loss.effect])
-    *others, last = [
-        name for kind, name in PARTS.items() if worst.get(kind, 99) <= RANKS[FAILOVER]
-    ] or [""]
-    if last:
-        names = f"{', '.join(others)} or {last}" if others else last
+    survived = [e for kind, e in PARTS.items() if kind in worst and worst[kind] <= RANKS[FAILOVER]]
+    if survived:
+        names = " or ".join(filter(None, (", ".join(survived[:-1]), survived[-1])))
         yield f"Any one {names} can fail, and all VMs keep running or restart."
 
 

@@ -71,7 +71,7 @@ class Review:
 
     @property
     def is_needed(self) -> bool:
-        """Return whether the change is a redesign, or affects the VMs, hardware, risks or options."""
+        """Return whether the change is a redesign, or affects the VMs, hardware or risks."""
         if is_being_drafted(self.opened):
             return False
         changed, summary = self.answers.changed_from(self.draft.before), self.summary

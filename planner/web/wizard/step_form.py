@@ -78,7 +78,7 @@ class StepForm(UploadForm):
         )
 
     def value(self, name: str) -> Any:
-        """Return a field's parsed value, or None if it is empty, invalid or not part of the form."""
+        """Return a field's parsed value, or None if it is empty, invalid or not in the form."""
         value = self.cleaned_data.get(name)
         return None if value == "" else value
 
@@ -91,7 +91,7 @@ class StepForm(UploadForm):
 
     @cached_property
     def helper(self) -> FormHelper:
-        helper = FormHelper()  # type: ignore[no-untyped-call]  # crispy is untyped
+        helper = FormHelper()
         helper.form_tag, helper.disable_csrf, helper.include_media = False, True, False
         helper.layout = self.layout()
         return helper
@@ -99,17 +99,17 @@ class StepForm(UploadForm):
 
 def choice(name: str) -> Field:
     """Lay out a ``Choice`` field."""
-    return Field(name, template="wizard/_choice.html")  # type: ignore[no-untyped-call]
+    return Field(name, template="wizard/_choice.html")
 
 
 def side_by_side(*fields: Any, only: str = "") -> Div:
     """Lay out fields in a row. ``only`` names the answer that they depend on in ``wizard.css``."""
-    return Div(*fields, css_class=f"row-of {only}".strip())  # type: ignore[no-untyped-call]
+    return Div(*fields, css_class=f"row-of {only}".strip())
 
 
 def stacked(*parts: Any) -> Layout:
     """Lay out the parts that are not None, one below the other."""
-    return Layout(*(each for each in parts if each is not None))  # type: ignore[no-untyped-call]
+    return Layout(*(each for each in parts if each is not None))
 
 
 class Include(LayoutObject):

@@ -2,7 +2,7 @@
 
 from typing import Any, ClassVar
 
-from crispy_forms.layout import Layout
+from crispy_forms.layout import Div, Layout
 
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.core.formatting import gib_to_tb, number
@@ -79,26 +79,20 @@ class StorageForm(StepForm):
             self.ask("drive_size", _terabytes("Size of each drive (TB)", 3.84), _in_tb(size_gib))
 
     def layout(self) -> Layout:
-        def present(*names: str) -> list[str]:
-            return [name for name in names if name in self.fields]
+        has_choice = "storage" in self.fields
 
-        array = ("if-array", "if-fibre-channel", "if-drives")
-        if "storage" not in self.fields:  # the type is fixed, so nothing depends on a choice
-            array = ("", "", "")
-        rows = (
-            (present("capacity", "array"), array[0]),
-            (present(*ABOUT_DRIVES), array[2]),
-        )
-        details = [choice(e) for e in ("controllers", "hba_ports") if array[0] or self.is_asked(e)]
+        def row(only: str, *names: str) -> Div | None:
+            """Lay out the fields. If the type is fixed, those for other types are left out."""
+            asked = [e for e in names if e in self.fields and (has_choice or self.is_asked(e))]
+            fields = [choice(e) if isinstance(self.fields[e], Choice) else e for e in asked]
+            return side_by_side(*fields, only=only if has_choice else "") if fields else None
+
         return stacked(
-            choice("storage") if array[0] else note(SEVERAL, "storage/", "Edit the storage"),
-            *(
-                side_by_side(*names, only=only)
-                for names, only in rows
-                if names and (only or self.is_asked(names[0]))
-            ),
+            choice("storage") if has_choice else note(SEVERAL, "storage/", "Edit the storage"),
+            row("if-array", *ABOUT_ARRAYS),
+            row("if-drives", *ABOUT_DRIVES),
             Include("wizard/_storage_need.html"),
-            side_by_side(*details, only=array[0]),
+            row("if-fibre-channel", "hba_ports"),
             MoreOptions(),
         )
 

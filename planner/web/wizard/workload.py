@@ -143,7 +143,7 @@ class WorkloadForm(StepForm):
         return not (self.imported and name.startswith("vm_"))
 
     def clean(self) -> dict[str, Any]:
-        """Read the export, or else require complete rows with distinct names and at least one VM."""
+        """Read the export, or else require at least one VM, in complete rows with unique names."""
         self._read_export()
         super().clean()
         if self.errors or not self._has_changed_rows:
