@@ -127,7 +127,7 @@ def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     hand.press("Mark as ordered")
     delivery = "Answer 12 questions once the hardware arrives"
     expect_step(page, "Waiting on the vendor", "Ordered", delivery)
-    hand.press("Questions")
+    hand.press("Build")
     hand.press("Send link to On site")
     hand.press("Create question link")
     phone.goto(page.get_by_role("textbox", name="Link URL").input_value())
@@ -137,6 +137,7 @@ def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     hand.press("Save and continue")
     expect_step(page, "Waiting on the vendor", "Ordered", delivery)
 
+    hand.press("Build")
     hand.press("Validation")
     report = {"name": "report.htm", "mimeType": "text/html", "buffer": DATA}
     page.get_by_label("Test-Cluster report").set_input_files(report)

@@ -261,8 +261,8 @@ def test_former_member_gets_no_review_or_withdrawal_email(
 def test_plan_page_shows_pending_approval_to_reviewer_and_requester(row, alice, carol, sign_in):
     approval.request_review(row=row, by=alice, reviewers=[carol])
 
-    assert "Awaiting your approval." in sign_in(carol).get(reverse("plan", args=[row.code])).text
-    assert "Approval pending." in sign_in(alice).get(reverse("plan", args=[row.code])).text
+    assert "awaiting your approval" in sign_in(carol).get(reverse("plan", args=[row.code])).text
+    assert "approval pending" in sign_in(alice).get(reverse("plan", args=[row.code])).text
 
 
 def test_only_requested_reviewer_sees_approval_prompt(row, alice, carol, sign_in):
