@@ -72,7 +72,7 @@ def pill_shape(part: Part, box: Rect) -> Group:
     """Return a rounded box for something outside the cluster, such as the client's network."""
     label = pill_label(part, box.width).at(box.center, box.y + box.height / 2, "middle")
     outline = box.styled(_style("d-outside", part), 23 if box.height < 50 else 14)
-    return _group(part, [outline, *label, *mark(box.right - 6, box.y + 4, part.state)])
+    return _group(part, [outline, *label, *mark(box.right - 10, box.y + 1, part.state)])
 
 
 @dataclass(frozen=True, slots=True)
