@@ -5,7 +5,7 @@ import pytest
 from planner.analysis.failures import components_of, parse_components, simulate_failure
 from planner.diagrams import svg as pictures
 from planner.diagrams.failure_overlay import FailureOverlay
-from planner.diagrams.kinds import KINDS, kinds_for_failure
+from planner.diagrams.kinds import KINDS, kind_for_failure
 from planner.diagrams.rack import rack_diagrams
 from planner.diagrams.storage import storage_topology
 from tests.diagrams.measuring import faults
@@ -43,7 +43,7 @@ def test_failure_diagrams_have_no_overlaps_for_any_component_type(name):
     wrong = {}
     for part in one_of_each:
         failure = simulate_failure(plan, (part,))
-        for kind in {*kinds_for_failure(plan, failure), "network"}:
+        for kind in {kind_for_failure(plan, part) or "capacity", "network"}:
             diagram = KINDS[kind](plan, failure)
             if diagram and kind != "network" and faults(diagram):
                 wrong[str(part), kind] = faults(diagram)
@@ -75,17 +75,10 @@ def test_failed_node_and_its_ports_are_marked_as_failed():
     assert (grey, amber) == (["CHV-N02", "Ports on CHV-N02"], [])
 
 
-def test_failed_array_marks_its_volumes_as_affected():
-    grey, amber = states("fc-8node-2025", "array:ALT-A", "volumes")
-
-    assert grey == ["ALT-A"]
-    assert amber == ["CSV01", "CSV03", "CSV05", "CSV07", "Validation"]
-
-
 def test_diagram_title_and_description_state_simulated_failure():
     plan, failure = lost("article-3nic-iscsi", "node:HV02")
 
-    diagram = KINDS["glance"](plan, failure)
+    diagram = KINDS["ethernet"](plan, failure)
 
     assert diagram.title.endswith(" after the failure of HV02")
     assert diagram.description.startswith(failure.why)
@@ -102,18 +95,21 @@ def test_failure_diagram_omits_network_category_colors():
 
 
 @pytest.mark.parametrize(
-    ("text", "kinds"),
+    ("text", "kind"),
     [
-        ("switch:TOR-A1", ("ethernet",)),
-        ("switch:FC-A-A", ("storage",)),
-        ("array:ALT-A", ("storage", "volumes")),
-        ("node:FHV-A01", ("glance", "capacity")),
-        ("witness", ("quorum",)),
-        ("nic:FHV-A01/NIC1", ("host",)),
+        ("switch:TOR-A1", "ethernet"),
+        ("switch:FC-A-A", "storage"),
+        ("array:ALT-A", "storage"),
+        ("node:FHV-A01", None),
+        ("witness", "quorum"),
+        ("nic:FHV-A01/NIC1", "host"),
     ],
 )
-def test_failed_component_type_determines_which_diagrams_are_shown(text, kinds):
-    assert kinds_for_failure(*lost("fc-8node-2025", text)) == kinds
+def test_failed_component_type_determines_which_diagram_is_shown(text, kind):
+    plan = example("fc-8node-2025")
+    (part,) = parse_components(plan, text)
+
+    assert kind_for_failure(plan, part) == kind
 
 
 def test_rack_diagram_marks_devices_that_have_only_one_power_feed_after_feed_failure():

@@ -13,7 +13,8 @@ from bench.plans import plan_of
 from planner.documents.build_plan import annex, build_plan
 from planner.documents.build_steps import steps
 from planner.documents.chapters.acceptance import acceptance_tests
-from planner.documents.content.blocks import DASH, Heading, Section, Table, TableCell
+from planner.documents.chapters.failures import failure_matrix_blocks
+from planner.documents.content.blocks import DASH, Figure, Heading, Section, Table, TableCell
 from planner.documents.content.boxes import boxes, strip_common_prefix
 from planner.documents.content.lean import lean
 from planner.documents.html import document_html
@@ -258,6 +259,19 @@ def test_release_shows_open_question_count_on_cover_and_in_footer():
     told = f"{report.question_count} open question"
     assert told in document.cover.text
     assert told in document.footer
+
+
+def test_annex_shows_a_rack_failure_on_the_cluster_drawing_if_there_is_no_rack_diagram():
+    plan = example("s2d-4node-2022")
+    nodes, switches = (
+        tuple(replace(each, rack="R1", rack_unit=None) for each in devices)
+        for devices in (plan.nodes, plan.switches)
+    )
+
+    blocks = failure_matrix_blocks(replace(plan, nodes=nodes, switches=switches))
+
+    (figure,) = (each for each in blocks if isinstance(each, Figure))
+    assert figure.description.startswith("Cluster drawing after the failure of rack R1")
 
 
 def test_annex_lists_every_finding_with_source_and_rule_id():
