@@ -148,6 +148,8 @@ KEPT = {  # exact strings with a retired term, which must not change
     # Spellings that are accepted in input
     "1 % percent prozent",
     "arrays, storage, storage array, storage system, san, speichersystem, baie",
+    # An answer that the user gives in the wizard, as opposed to a value that is missing
+    "Not decided",
     # Names of Word styles
     *("List Tick", "Tick Box"),
 }

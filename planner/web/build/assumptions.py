@@ -27,7 +27,7 @@ ALL = "all"
 def topic_groups(plan: Plan, links: PlanLinks) -> list[dict[str, Any]]:
     """Return the plan's assumed values for a template, grouped by who has to confirm them.
 
-    Assumed values are those that the quick start filled in. Each group is a dict with a ``title``
+    Assumed values are those that the wizard filled in. Each group is a dict with a ``title``
     and a list of ``topics``, such as VLANs. Each topic has an edit link and the project stage by
     which it must be confirmed. Empty groups are omitted.
     """
@@ -50,7 +50,7 @@ def topic_groups(plan: Plan, links: PlanLinks) -> list[dict[str, Any]]:
 @plan_page
 @require_POST
 def confirm_assumptions(request: PageRequest, code: UUID) -> HttpResponse:
-    """Mark values that the quick start assumed as confirmed, and save the plan.
+    """Mark values that the wizard assumed as confirmed, and save the plan.
 
     The clicked button selects one topic, all topics that the same party has to confirm, or all
     assumptions.

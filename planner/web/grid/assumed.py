@@ -1,6 +1,6 @@
 """Mark assumed values on a plan's edit pages, and let users confirm them there.
 
-An assumed value is one that was filled in for the user, for example by the quick start, and is not
+An assumed value is one that was filled in for the user, for example by the wizard, and is not
 yet confirmed.
 """
 

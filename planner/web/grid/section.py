@@ -102,7 +102,7 @@ def tab_page(
 def apply_confirmations(request: PageRequest, opened: OpenedPlan, section: PlanSection) -> Plan:
     """Return the plan, with assumed values confirmed if the user clicked a confirm button.
 
-    An assumed value is one that was filled in for the user, for example by the quick start.
+    An assumed value is one that was filled in for the user, for example by the wizard.
     """
     if "confirm" not in request.POST:
         return opened.plan

@@ -10,6 +10,7 @@ from django.urls import reverse
 from planner.models import Export, Membership, Plan as PlanRow
 from planner.services import jobs
 from planner.services.documents import exports
+from planner.services.plans.revisions import WIZARD
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import report_of
@@ -219,3 +220,18 @@ def test_documents_page_links_to_changes_since_previous_release(row, sign_in, al
 
     assert "Compare the plan with version 1," in page
     assert address("plan-history-comparison", row, **{"from": 2}) in page
+
+
+def test_history_groups_one_persons_consecutive_wizard_steps(row, sign_in, alice, bob):
+    steps = [(bob, "4 nodes"), (bob, "6 ports"), (alice, "5 nodes"), (alice, "8 ports")]
+    for version, (author, change) in enumerate(steps, start=4):
+        plan = replace(FIRST, title=change)
+        row = save_plan(row=row, plan=plan, version=version, by=author, summary=WIZARD + change)
+    release_plan(row=row, by=alice, status="approval", revision=8)
+
+    page = sign_in(alice).get(address("plan-history", row))
+
+    runs = [[each.revision.number for each in run] for run in page.context["days"][0].runs]
+    assert runs == [[8], [7], [6, 5], [4], [3], [2], [1]]
+    assert "Revisions 5 to 6" in page.text
+    assert '?to=5">Revision 5</a>: 4 nodes' in page.text
