@@ -191,9 +191,10 @@ def test_plan_page_shows_text_without_injecting_markup(team, alice, sign_in, tex
         plan = a_plan(a_node(name=text), title=text, client=Client(name=text), notes=text)
         return Html(web.get(f"/plans/{create_plan(team=team, plan=plan, by=alice).code}/").text)
 
-    found, harmless = page(text), page("x")
+    found, short, long = page(text), page("x"), page("x" * 100)  # the drawing wraps a long name
     assert plain(text) in found.text
-    assert (found.elements, found.attributes) == (harmless.elements, harmless.attributes)
+    assert found.elements <= short.elements | long.elements
+    assert found.attributes <= short.attributes | long.attributes
 
 
 @quick
