@@ -46,7 +46,8 @@ class Row:
     does not accept the method. ``shown`` and ``posted`` are the status codes of an allowed GET and
     POST. ``below`` is the type of object in the URL: "plan", "team", "link", "bin" or empty.
     ``sends`` is form data to post along with the plan's version. ``mine`` marks a route to an
-    object that only its creator may see.
+    object that only its creator may see. ``read_only`` is the status code of a GET by somebody who
+    may not edit, if that differs.
     """
 
     below: str
@@ -56,6 +57,7 @@ class Row:
     posted: int = 302
     sends: Mapping[str, str] = field(default_factory=dict)
     mine: bool = False
+    read_only: int | None = None
     guests: bool = True  # whether guests have access according to their role
     strangers: tuple[int, int] | None = None  # GET and POST status when signed out
     otherwise: int = 405  # the response to other methods

@@ -22,6 +22,8 @@ CODE = "6fc2f18c-d33f-4163-a2bf-c0fa37dc7951"
         (f"/plans/{CODE}/approval/release/3/", f"/plans/{CODE}/documents/release/3/"),
         (f"/plans/{CODE}/client-proposal/releases/2/a", f"/plans/{CODE}/proposal/send/2/a"),
         (f"/plans/{CODE}/issues/3/withdraw/", f"/plans/{CODE}/releases/3/withdraw/"),
+        (f"/plans/{CODE}/answers/?nics=6", f"/plans/{CODE}/wizard/?nics=6"),
+        (f"/plans/{CODE}/requirements/answers/?nodes=4", f"/plans/{CODE}/wizard/?nodes=4"),
         ("/teams/7/house/", "/teams/7/policy/"),
         ("/account/comment-letters/", "/account/notifications/"),
     ],

@@ -1,6 +1,5 @@
 """The wizard's sixth step: each hardware model's status in the Windows Server Catalog."""
 
-import hashlib
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
@@ -44,11 +43,8 @@ class Model:
 
     @property
     def key(self) -> str:
-        """Return a name for the model's fields that no other model can take over."""
-        name = f"{model_name(self.like.first).casefold()} {self.like.version}"
-        is_named = bool(self.like.first.model)
-        own = hashlib.sha256(name.encode()).hexdigest()[:8] if is_named else self.number
-        return f"{KINDS[self.like.kind]}_{own}"
+        """Return the start of the names of the model's fields."""
+        return f"{KINDS[self.like.kind]}_{self.number}"
 
     @property
     def status(self) -> str | None:
@@ -117,24 +113,25 @@ class CertificationForm(StepForm):
         for model in self.models:
             yield model, self[f"{model.key}_model"], self[f"{model.key}_status"]
 
+    def contested_by(self, name: str) -> tuple[str, ...]:
+        """Include a named model, because its status says nothing about one that replaces it."""
+        model = f"{name.rpartition('_')[0]}_model"
+        return (name, model) if self.shown[model] else (name,)
+
     def edit(self, plan: Plan) -> Plan:
         """Apply each row to the model in its position, since other steps may have changed it."""
         if not self.has(*self.shown):
             return plan
-        keys = {(model.like.kind, model.number): model.key for model in self.models}
-        rows = {
-            place: (keys[model.like.kind, model.number], model)
-            for model in models_of(plan)
-            if (model.like.kind, model.number) in keys
-            for place in model.like.parts
-        }
+        rows = {place: model for model in models_of(plan) for place in model.like.parts}
 
         def edit_part(place: Place, part: Any) -> Any:
-            return self._edit_part(part, *rows[place]) if place in rows else part
+            return self._edit_part(part, rows[place]) if place in rows else part
 
         return change_parts(plan, edit_part)
 
-    def _edit_part(self, part: Any, key: str, model: Model) -> Any:
+    def _edit_part(self, part: Any, model: Model) -> Any:
+        key = model.key
+        known = part.certification or Certification()
         if self.has(f"{key}_model"):
             name = self.value(f"{key}_model")
             if isinstance(part, Nic | Hba):
@@ -142,10 +139,13 @@ class CertificationForm(StepForm):
             else:
                 vendor, name = split_vendor(name or "")
                 part = replace(part, vendor=vendor, model=name)
+            if self.shown[f"{key}_model"] and part.certification:
+                # The catalog page and the note were about the former model.
+                known = replace(known, catalog_url=None, note=None)
+                part = replace(part, certification=known)
         status = self.value(f"{key}_status")
         if not (status and self.has(f"{key}_status")):
             return part
-        known = part.certification or Certification()
         if status == "unknown":
             rest = replace(known, status=None, windows_server=None, checked_on=None)
             return replace(part, certification=None if rest == Certification() else rest)

@@ -1,7 +1,7 @@
 """Selects what the rules say about one step: its worst findings, and then what has passed."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from planner.core.formatting import pluralize
 from planner.core.grouping import by_key
@@ -87,7 +87,7 @@ def checks_for(step: Step, report: Report) -> Checks:
     groups = list(by_key(((e.level, e.missing or e.rule.id), e) for e in findings).values())
     lines = [_line(group, report.plan) for group in groups[:MAX_SHOWN]]
     if lines and lines[0].is_fault and (button := _better_answer(step, report.plan)):
-        lines[0] = Check(lines[0].level, lines[0].text, lines[0].title, button)
+        lines[0] = replace(lines[0], button=button)
     if len(lines) < MAX_SHOWN:
         lines += _other_lines(step, report)
     return Checks(lines[:MAX_SHOWN], max(0, len(groups) - MAX_SHOWN))
@@ -99,6 +99,8 @@ def _line(findings: list[Finding], plan: Plan) -> Check:
     text = first.message + (
         f" The same applies in {pluralize(others, 'other place')}." if others else ""
     )
+    if plan.environment == "lab" and first.level is Level.UNSUPPORTED and first.policy != "refused":
+        text += " This is acceptable for a lab."
     fix = next(iter(fix_buttons_for(findings, plan)), None)
     return Check(
         first.level,

@@ -10,9 +10,10 @@ from planner.sizing.answers import Answers, AnswersError
 from planner.sizing.answers_in_plan import answers_of
 from planner.sizing.changed_answers import change_answers
 from planner.web.wizard.step_form import StepForm
-from planner.web.wizard.steps import Step
+from planner.web.wizard.steps import WITH_QUESTIONS, Step
 
 Form = TypeVar("Form", bound=StepForm)
+FOLLOWING = ("nodes", "speed", "rdma")  # the choices whose defaults depend on earlier steps
 
 
 class Correction(NamedTuple):
@@ -73,15 +74,22 @@ class Draft:
     def _add_error(self, error: AnswersError) -> None:
         """Show an error at the answer's field, or else at the first field that was changed."""
         for form in self.forms:
-            name = form.field_of_answer.get(error.field, error.field)
-            name = f"{name}_other" if form.has(f"{name}_other") else name
-            if name in form.fields:
+            if name := form.field_for(error.field):
                 form.add_error(name, error.message)
                 return
+        message = f"{self._where_asked(error.field)} {error.message}".lstrip()
         for form, name in self.changed_fields:
-            form.add_error(name, error.message)
+            form.add_error(name, message)
             return
-        self.general_errors.append(error.message)
+        self.general_errors.append(message)
+
+    def _where_asked(self, answer: str) -> str:
+        """Return a sentence that names the other step that asks for an answer, or ""."""
+        for step in WITH_QUESTIONS:
+            form = step.form(self.base, {}) if step.form and step not in self.steps else None
+            if form and (name := form.field_for(answer)):
+                return f"First change “{form.label(name)}” on the {step.title} step."
+        return ""
 
     @property
     def changed_fields(self) -> Iterator[tuple[StepForm, str]]:
@@ -90,6 +98,19 @@ class Draft:
     @property
     def is_changed(self) -> bool:
         return any(self.changed_fields)
+
+    def followed_defaults(self, plan: Plan) -> list[str]:
+        """Return a phrase for each untouched choice that has another value in the new ``plan``."""
+        phrases = []
+        for form in self.forms:
+            after = type(form)(plan, {})
+            phrases += [
+                f"{form.label(name)} is now {after.describe(name, text)}"
+                for name, text in after.shown.items()
+                if name in FOLLOWING and name in form.shown and text != form.entered(name)
+                if not form.has(name, f"{name}_other")
+            ]
+        return phrases
 
     @property
     def corrections(self) -> list[Correction]:
@@ -101,36 +122,3 @@ class Draft:
                 field_id = field.id_for_label or f"{field.auto_id}_0"  # the first radio button
                 corrections += [Correction(field_id, f"{field.label}: {e}") for e in field.errors]
         return corrections
-
-
-def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan) -> "Rebased":
-    """Move input that was entered for the plan ``old`` onto ``new``, which a colleague has saved.
-
-    The fields that the user left alone take the colleague's values.
-    """
-    kept, conflicts = dict(sent), []
-    for was, now in zip(*(Draft(steps, plan, sent).forms for plan in (old, new)), strict=True):
-        for name, text in was.shown.items():
-            label, theirs = was.fields[name].label, now.shown.get(name)
-            if not was.has(name):
-                if not name.startswith("vm_new"):  # which only exists because it was sent
-                    kept.pop(name, None)
-            elif theirs is None:
-                conflicts.append(
-                    f"{label} is no longer part of the plan (you entered {kept[name]})"
-                )
-            elif theirs != text and now.has(name):
-                conflicts.append(f"{label} is now {_as_shown(now, name)}")
-    return Rebased(kept, conflicts)
-
-
-class Rebased(NamedTuple):
-    """Input moved onto a newer plan, with a phrase for each field that both people changed."""
-
-    sent: dict[str, Any]
-    conflicts: list[str]
-
-
-def _as_shown(form: StepForm, name: str) -> str:
-    labels = dict(getattr(form.fields[name], "choices", ()))
-    return str(labels.get(form.shown[name], form.shown[name]) or "empty")

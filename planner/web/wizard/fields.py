@@ -24,6 +24,7 @@ class Option(NamedTuple):
     label: str
     detail: str = ""
     badge: str = ""
+    is_warning: bool = False  # whether the badge is bad news
 
 
 class Choice(forms.ChoiceField):

@@ -122,22 +122,20 @@ class NetworkingForm(StepForm):
         if self.errors or not self._has_changed_ports:
             return self.cleaned_data
         for suffix in GROUPS:
-            count, speed = self._number(f"nics{suffix}"), self._number(f"speed{suffix}")
+            count, speed = self.number(f"nics{suffix}"), self.number(f"speed{suffix}")
             if count and not speed:
                 self.add_error(f"speed{suffix}", "Enter the speed of these ports")
             elif not count and (not suffix or self.has(f"speed{suffix}")) and speed:
                 self.add_error(f"nics{suffix}", "Enter the number of these ports")
         if not self.errors and not 2 <= len(self._nics()) <= MAX_NICS:
-            field = "nics_other" if self.has("nics_other") else "nics"
-            self.add_error(field, f"Enter 2 to {MAX_NICS} NIC ports per node in all")
+            self.add_error(
+                self.field_for("nics"), f"Enter 2 to {MAX_NICS} NIC ports per node in all"
+            )
         return self.cleaned_data
 
     @property
     def _has_changed_ports(self) -> bool:
         return self.has(*(e for e in self.shown if e.startswith(("nics", "speed", "rdma"))))
-
-    def _number(self, name: str) -> float:
-        return float(self.value(f"{name}_other") or self.value(name) or 0)
 
     def _nics(self) -> tuple[NicKind, ...]:
         """Return the ports. They keep their order if only their speed or RDMA type changed."""
@@ -149,8 +147,9 @@ class NetworkingForm(StepForm):
 
     def _groups(self) -> Iterator[tuple[NicKind, int]]:
         for suffix in GROUPS:
-            if count := int(self._number(f"nics{suffix}")):
-                yield (self._number(f"speed{suffix}"), self.value(f"rdma{suffix}") or "none"), count
+            count, speed = self.number(f"nics{suffix}"), self.number(f"speed{suffix}")
+            if count and speed:
+                yield (speed, self.value(f"rdma{suffix}") or "none"), int(count)
 
     def change(self, answers: Answers) -> Answers:
         if self._has_changed_ports:

@@ -7,12 +7,14 @@ from urllib.parse import urlencode
 
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
-from django.utils import timezone
 from django.views.decorators.http import require_http_methods
 
+from planner.core.plan import Plan
 from planner.models import Membership, Plan as PlanRow, Team
 from planner.rules import check
-from planner.sizing.default_answers import default_answers
+from planner.services.plans.verdicts import verdict_terms
+from planner.services.team_policy import policy_of_team
+from planner.sizing.default_answers import default_answers, with_team_policy
 from planner.sizing.derivation import derive
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import recoverable_form_page
@@ -20,10 +22,12 @@ from planner.web.wizard import saving
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.page import live_parts, navigation, sections
 from planner.web.wizard.project import ProjectForm
+from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.steps import FIRST, WITH_QUESTIONS, Step
 from planner.web.wizard.submission import destination, read_input, wants_to_save
 
-STARTED = "wizard_started"  # in the session: the key of the last first step, and its plan's code
+STARTED = "wizard_plans"  # in the session: the key of each first step, and its plan's code
+MAX_STARTED = 20
 
 
 @recoverable_form_page
@@ -39,12 +43,8 @@ def first_step(request: PageRequest) -> HttpResponse:
         query = request.GET.copy()
         query["start"] = secrets.token_urlsafe(6)
         return redirect(f"{request.path}?{query.urlencode()}")
-    started, code = request.session.get(STARTED, ("", ""))
-    if (
-        key
-        and key == started
-        and PlanRow.objects.visible_to(request.user).filter(code=code).exists()
-    ):
+    code = dict(request.session.get(STARTED, ())).get(key)
+    if code and PlanRow.objects.visible_to(request.user).filter(code=code).exists():
         return redirect("plan-wizard", code, FIRST.slug, preserve_request=True)
     return _page(request, [FIRST], key)
 
@@ -55,23 +55,32 @@ def all_steps(request: PageRequest) -> HttpResponse:
     return _page(request, WITH_QUESTIONS)
 
 
+def _default_plan(team: Team) -> Plan:
+    return derive(with_team_policy(default_answers(), policy_of_team(team)))
+
+
 def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpResponse:
     teams = Team.objects.filter(
         memberships__user=request.user, memberships__role__in=Membership.WRITERS
     ).order_by("name")
     if not teams:
         return redirect("plan-new")  # which explains how to get a team
-    draft = Draft(steps, derive(default_answers()), read_input(request), request.FILES)
-    project = cast(ProjectForm, draft.form(ProjectForm))
-    project.ask_for_team(teams)
+    sent = read_input(request)
+    team = next((each for each in teams if str(each.pk) == sent.get("team")), teams[0])
+    base = _default_plan(team)
+    if team != teams[0]:  # whose defaults the page showed at first
+        sent = rebase(steps, sent, _default_plan(teams[0]), base).sent
+    draft = Draft(steps, base, sent, request.FILES)
+    cast(ProjectForm, draft.form(ProjectForm)).ask_for_team(teams)
     if draft.plan and wants_to_save(request):
-        row = saving.create(request, draft, draft.plan, project.value("team"))
+        row = saving.create(request, draft, draft.plan, team)
         if key:
-            request.session[STARTED] = key, str(row.code)
+            started = [*request.session.get(STARTED, ()), (key, str(row.code))]
+            request.session[STARTED] = started[-MAX_STARTED:]
         return redirect(destination(request, row.code, steps))
     plan = draft.plan or draft.base
-    report = check(plan, today=timezone.localdate().isoformat(), stage="proposal")
-    context = {"draft": draft, "is_default": plan == draft.base, **live_parts(draft, report)}
+    report = check(plan, *verdict_terms(PlanRow(team=team), plan))
+    context = {"is_default": plan == draft.base, **live_parts(draft, report, is_drafted=True)}
     if wants_fragment(request):
         return render(request, "wizard/_live.html", context)
     context |= {

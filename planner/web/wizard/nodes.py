@@ -57,7 +57,7 @@ class NodesForm(StepForm):
 
     def _ask_for_servers(self, node: Node) -> None:
         server, processor = self.answers.server, node.processor
-        is_known = server.memory_gib or server.cores_per_socket or not is_derived(self.plan)
+        is_known = server.memory_gib or server.cores_per_socket or not node.memory_gib
         self.ask("servers", Choice("Servers", SERVERS, "row"), "known" if is_known else "sized")
         self.ask("server", TextField("Server model (optional)"), model_name(node))
         self.ask("processor", TextField("Processor model (optional)"), processor.model)
@@ -98,11 +98,13 @@ class NodesForm(StepForm):
     def is_asked(self, name: str) -> bool:
         return name not in ABOUT_SERVERS or self.data.get("servers") == "known"
 
+    def states(self, name: str) -> bool:
+        """Include the sizes that are shown when the user selects "I have the servers"."""
+        return self.has(name) or (name in SIZES and self.is_asked(name) and self.has("servers"))
+
     def change(self, answers: Answers) -> Answers:
-        if self.has("nodes_other"):
-            answers = answers.given(nodes=self.value("nodes_other"))
-        elif self.has("nodes") and self.value("nodes"):
-            answers = answers.given(nodes=int(self.value("nodes")))
+        if count := self.new_number("nodes"):
+            answers = answers.given(nodes=int(count))
         return replace(answers, server=replace(answers.server, **dict(self._server_changes())))
 
     def _server_changes(self) -> Iterator[tuple[str, Any]]:
@@ -114,7 +116,7 @@ class NodesForm(StepForm):
             yield from ((name, None) for name in FEATURES if is_derived(self.plan))
             return
         for name, answer in SIZES.items():
-            if self.has(name, "servers"):
+            if self.states(name):
                 yield answer, self.value(name)
         if self.has("server"):
             yield from zip(
@@ -157,7 +159,7 @@ def _card(plan: Plan, count: int, *, with_size: bool) -> Option:
     detail = f"{pluralize(node.processor.cores, 'core')}\n{gib(node.memory_gib)} each"
     nodes = tuple(replace(node, name=str(number)) for number in range(count))
     if (memory_after_failures(replace(plan, nodes=nodes)).spare_gib or 0) < 0:
-        return card._replace(detail=detail, badge="Too little memory")
+        return card._replace(detail=detail, badge="Too little memory", is_warning=True)
     cores = at_least(plan.windows_server, "2016") and licences_in_a_set(node, plan.windows_server)
     return card._replace(
         detail=detail, badge=f"{count * cores:,} cores to license" if cores else ""

@@ -42,13 +42,19 @@ def navigation(step: Step, plan: Plan) -> dict[str, Any]:
     }
 
 
-def live_parts(draft: Draft, report: Report) -> dict[str, Any]:
-    """Return the context for everything that changes while the user types."""
+def live_parts(draft: Draft, report: Report, *, is_drafted: bool) -> dict[str, Any]:
+    """Return the context for everything that changes while the user types.
+
+    While a plan ``is_drafted``, the drawing fades what later steps decide.
+    """
     plan = report.plan
     step = draft.steps[0] if len(draft.steps) == 1 else LAST
     nodes = draft.form(NodesForm)
     return {
+        "draft": draft,
         "plan": plan,
+        "upto": step.drawn_upto if is_drafted else "",
+        "is_drafted": is_drafted,
         "checks": checks_for(step, report),
         "marks": step.slug in ("certification", LAST.slug),
         "totals": list(_totals(plan)) if step.slug == "workload" else (),

@@ -6,6 +6,7 @@ from planner.analysis.capacity.memory import memory_after_failures
 from planner.analysis.connections.storage_paths import certain_paths
 from planner.analysis.failures.effects import FAILOVER, RANKS
 from planner.analysis.failures.matrix import failure_matrix
+from planner.analysis.failures.single_points import single_points
 from planner.core.formatting import and_list, choice, gib, percent, pluralize
 from planner.core.labels import lower_first, version_name
 from planner.core.lifecycle import SUPPORT
@@ -53,13 +54,15 @@ def _nodes(report: Report) -> Iterator[str]:
 def _storage(report: Report) -> Iterator[str]:
     plan = report.plan
     shared = sum(each.purpose == "csv" for each in plan.storage.volumes)
-    if shared and plan.vms and _passed(report, "space", "pool", "storage.array-too-small"):
+    are_sized = plan.vms and all(e.disks and all(d.size_gib for d in e.disks) for e in plan.vms)
+    capacity = ("space", "pool", "storage.array-too-small", "storage.luns-beyond-array")
+    if shared and are_sized and _passed(report, *capacity, "disks.not-on-cluster-storage"):
         name = "file share" if plan.storage.type == "smb" else "Cluster Shared Volume"
         holds = f"{pluralize(shared, name)} {'holds' if shared == 1 else 'hold'}"
         free = percent(report.judged.capacity.volume_free_percent)
         yield f"{holds} all virtual disks, with at least {free} free."
     witness, down = plan.quorum.witness.type, plan.capacity.node_failures_to_tolerate
-    if witness and down and _passed(report, "quorum", "voters", "witness"):
+    if witness and 0 < down < len(plan.nodes) and _passed(report, "quorum", "voters", "witness"):
         kind = "no" if witness == "none" else f"a {choice(witness, 'Witness.type').lower()}"
         yield f"With {kind} witness, the cluster keeps quorum when {_nodes_are(down)} down."
 
@@ -72,10 +75,21 @@ def _networking(report: Report) -> Iterator[str]:
         paths = min(len(certain_paths(plan, e, array)) for e in plan.nodes for array in arrays)
         if paths:
             yield f"iSCSI has dedicated NICs, with {pluralize(paths, 'path')} to the array."
-    if _passed(report, "single_points", "paths.single-path", "paths.one-switch"):
+    if _is_redundant(report):
         yield "No single cable, NIC or switch can cut off a node."
     elif _passed(report, "network.single-cluster-network"):
         yield "The heartbeat can use more than one network."
+
+
+def _is_redundant(report: Report) -> bool:
+    """Return whether all traffic can be traced, and depends on no single port or switch."""
+    plan = report.plan
+    ports = [port for node in plan.nodes for port in node.nics]
+    return (
+        _passed(report, "single_points", "reach", "paths.single-path", "paths.one-switch")
+        and all(port.switch or port.direct_cable for port in ports)
+        and all(each.part.kind in ("card", "controller") for each in single_points(plan))
+    )
 
 
 def _certification(report: Report) -> Iterator[str]:

@@ -35,12 +35,11 @@ class ProjectForm(StepForm):
         self.data = {**self.data, "team": self.sent.get("team", self.shown["team"])}
 
     def layout(self) -> Layout:
-        team = ["team"] if "team" in self.fields else []
-        is_hidden = team and self["team"].is_hidden
+        has_teams = "team" in self.fields and not self["team"].is_hidden
         return stacked(
             side_by_side("client", "windows_server"),
             # The team decides who sees a confidential plan, so it is not folded away.
-            None if is_hidden or not team else side_by_side("team"),
+            side_by_side("team") if has_teams else None,
             choice("environment"),
             MoreOptions("title"),
         )

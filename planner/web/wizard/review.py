@@ -62,6 +62,11 @@ class Review:
     def has_other_client(self) -> bool:
         return self.plan.client.name != self.opened.plan.client.name
 
+    @property
+    def is_for_option(self) -> bool:
+        """Return whether the user asked to save the change as another option."""
+        return "as_option" in self.request.POST
+
     @cached_property
     def options(self) -> list[OptionWithVms]:
         """Return the deal's other options that could take the changed VMs too."""
@@ -71,7 +76,12 @@ class Review:
 
     @property
     def is_needed(self) -> bool:
-        """Return whether the change is a redesign, or affects the VMs, hardware or risks."""
+        """Return whether the change is a redesign, or affects the VMs, hardware or risks.
+
+        A new option replaces nothing, so it needs a review only to offer its VMs to the others.
+        """
+        if self.is_for_option:
+            return bool(self.options)
         if is_being_drafted(self.opened):
             return False
         changed, summary = self.answers.changed_from(self.draft.before), self.summary
@@ -88,5 +98,6 @@ class Review:
                 opened.plan, replace(self.plan, assumed=opened.plan.assumed)
             ),
             "options": [(each, each.effect(with_price=with_price)) for each in self.options],
+            "is_for_option": self.is_for_option,
             "letter": letter_to_add(opened.row) if may_add else "",
         }

@@ -25,6 +25,10 @@ MEANWHILE = (
     "Nothing was saved because someone saved the plan at the same moment. Your answers are still "
     "here, so try again."
 )
+OTHER_CLIENT = (
+    "Nothing was saved because all options have the same client. Keep the client's name, or save "
+    "the change to this plan."
+)
 TOO_MANY_OPTIONS = (
     "Nothing was saved because no further option can be added to this plan. It can have up to 26 "
     "options, including deleted ones."
@@ -40,6 +44,7 @@ def create(request: PageRequest, draft: Draft, plan: Plan, team: Team) -> PlanRo
     plan = with_known_certifications(plan, team)
     row = create_plan(team=team, plan=plan, by=request.user, summary=f"{WIZARD}Plan created")
     _keep_export(request, draft, row)
+    _tell_followed_defaults(request, draft, plan)
     return row
 
 
@@ -54,17 +59,21 @@ def save(request: PageRequest, review: Review) -> PlanRow:
     if _model_names(plan) - _model_names(opened.plan) and not opened.is_guest:
         plan = with_known_certifications(plan, opened.row.team)
     summary = WIZARD + join_names(review.phrases)
-    as_option = "as_option" in request.POST and not review.has_other_client
     try:
-        if as_option or "also" in request.POST:
-            row = _save_in_options(request, review, plan, summary, as_option=as_option)
+        if review.is_for_option or ("also" in request.POST and review.options):
+            row = _save_in_options(request, review, plan, summary)
         else:
             row = _save_revision(request, review, plan, summary)
-    except (StaleSaveError, InvalidPlanError):
+    except StaleSaveError:
         raise NotSavedError(MEANWHILE) from None
+    except InvalidPlanError as error:
+        raise NotSavedError(
+            f"Nothing was saved because the plan would be invalid: {error}"
+        ) from None
     except TooManyOptionsError:
         raise NotSavedError(TOO_MANY_OPTIONS) from None
     _keep_export(request, review.draft, row)
+    _tell_followed_defaults(request, review.draft, plan)
     return row
 
 
@@ -91,20 +100,19 @@ def _save_revision(request: PageRequest, review: Review, plan: Plan, summary: st
     return saved.row
 
 
-def _save_in_options(
-    request: PageRequest, review: Review, plan: Plan, summary: str, *, as_option: bool
-) -> PlanRow:
+def _save_in_options(request: PageRequest, review: Review, plan: Plan, summary: str) -> PlanRow:
     """Save to the plan or to a new option, and save the VMs to the options that were selected."""
     opened, selected = review.opened, set(request.POST.getlist("also"))
+    as_option = review.is_for_option
     if as_option:
         open_plan(request, opened.row.code, for_team=True)
+    if review.has_other_client:
+        raise NotSavedError(OTHER_CLIENT)
     wanted = [e for e in review.options if e.code in selected and (as_option or not e.is_opened)]
     for each in wanted:
         if each.plan is None:
             text = f"Nothing was saved because the VMs cannot be applied to {each.name}."
             raise NotSavedError(f"{text} {each.refusal}")
-    if review.has_other_client:
-        return _save_revision(request, review, plan, summary)
     row = save_in_options(
         row=opened.row,
         plan=plan,
@@ -122,6 +130,12 @@ def _save_in_options(
         names = and_list(each.name for each in wanted)
         messages.success(request, f"The VM changes were also applied to {names}.")
     return row
+
+
+def _tell_followed_defaults(request: PageRequest, draft: Draft, plan: Plan) -> None:
+    """Name the choices that were saved differently from how the page with all steps showed them."""
+    if len(draft.steps) > 1 and (phrases := draft.followed_defaults(plan)):
+        messages.info(request, f"Some defaults followed your other answers. {'. '.join(phrases)}.")
 
 
 def _keep_export(request: PageRequest, draft: Draft, row: PlanRow) -> None:

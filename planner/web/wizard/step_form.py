@@ -77,6 +77,44 @@ class StepForm(UploadForm):
             for name in names
         )
 
+    def states(self, name: str) -> bool:
+        """Return whether the field holds the user's own answer, which a merge has to keep."""
+        return self.has(name)
+
+    def contested_by(self, name: str) -> tuple[str, ...]:
+        """Return the fields in which a colleague's change conflicts with an answer in this one."""
+        return (name.removesuffix("_other"),)
+
+    def entered(self, name: str) -> str:
+        """Return a field's text. For a choice, its "Another number" field takes precedence."""
+        return str(self.data.get(f"{name}_other", "").strip() or self.data[name].strip())
+
+    def label(self, name: str) -> str:
+        """Return a field's label for use in a sentence."""
+        label = str(self.fields[name.removesuffix("_other")].label)
+        return label.removesuffix(" (optional)").replace(":", "")
+
+    def describe(self, name: str, text: str) -> str:
+        """Return a field's ``text`` as the user reads it, which for a choice is its label."""
+        labels = dict(getattr(self.fields[name], "choices", ()))
+        return str(labels.get(text, text) or "empty")
+
+    def number(self, name: str) -> float | None:
+        """Return the number in a choice's "Another number" field, or else in the field itself."""
+        other = self.value(f"{name}_other")
+        value = self.value(name) if other is None else other
+        return None if value is None else float(value)
+
+    def new_number(self, name: str) -> float | None:
+        """Return a choice's ``number`` if the user changed it, and otherwise None."""
+        return self.number(name) if self.has(name, f"{name}_other") else None
+
+    def field_for(self, answer: str) -> str | None:
+        """Return the visible field that shows an error about an answer, if the form has one."""
+        name = self.field_of_answer.get(answer, answer)
+        name = f"{name}_other" if self.has(f"{name}_other") else name
+        return name if name in self.fields and self.is_asked(name) else None
+
     def value(self, name: str) -> Any:
         """Return a field's parsed value, or None if it is empty, invalid or not in the form."""
         value = self.cleaned_data.get(name)

@@ -124,8 +124,8 @@ class StorageForm(StepForm):
         if self.has("array"):
             given["array_vendor"], given["array_model"] = split_vendor(self.value("array") or "")
         for name in ("controllers", "hba_ports"):
-            if self.has(name) and self.value(name):
-                given[name] = int(self.value(name))
+            if count := self.new_number(name):
+                given[name] = int(count)
         if self.has(*ABOUT_DRIVES):
             count, size = map(self.value, ABOUT_DRIVES)
             given |= {"drives": (count, _in_gib(size)) if count else None, "usable_gib": None}

@@ -15,10 +15,12 @@ from planner.services.clusters import other_clusters
 from planner.services.offers.options import letter_to_add
 from planner.services.offers.storing import current_offer
 from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.saving import ClosedOptionError
 from planner.sizing.changed_answers import with_design
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import (
     OpenedPlan,
+    may_see_revision,
     open_plan,
     plan_page,
     read_version,
@@ -26,11 +28,14 @@ from planner.web.plan_access import (
 )
 from planner.web.wizard import saving
 from planner.web.wizard.checks import checks_for
-from planner.web.wizard.draft import Draft, rebase
+from planner.web.wizard.draft import Draft
 from planner.web.wizard.page import live_parts, navigation, sections
+from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.review import Review, is_being_drafted
 from planner.web.wizard.steps import BY_SLUG, LAST, WITH_QUESTIONS, Step
 from planner.web.wizard.submission import destination, read_input, wants_to_save
+
+CARRIED = ("goto", "fix", "as_option", "reviewed")  # through a review or a question
 
 
 @recoverable_form_page
@@ -68,7 +73,9 @@ def build_plan(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) -> HttpResponse:
-    if not opened.editable and request.method != "POST":
+    if not opened.editable:
+        if request.method == "POST":  # ``open_plan`` has already refused those who may not edit
+            raise ClosedOptionError
         return redirect("plan", opened.row.code)
     draft, conflict = _read_draft(request, opened, steps)
     context: dict[str, Any] = {}
@@ -92,7 +99,7 @@ def _read_draft(
     row, sent, conflict = opened.row, read_input(request), ""
     others = other_clusters(row, request.user)
     base = with_design(opened.plan, others)
-    version = read_version(request, row) if request.method == "POST" else row.version
+    version = _version_seen(request, opened, sent.get("version", ""))
     if version != row.version:
         seen = with_design(plan_as_of(row, version, opened.plan), others)
         sent, conflicts = rebase(steps, sent, seen, base)
@@ -105,18 +112,27 @@ def _read_draft(
     return Draft(steps, base, sent, request.FILES, others), conflict
 
 
+def _version_seen(request: PageRequest, opened: OpenedPlan, text: str) -> int:
+    """Return the revision that the input was entered for. Recovered input names it in ``text``."""
+    if request.method == "POST":
+        return read_version(request, opened.row)
+    is_number = text.isascii() and text.isdigit() and len(text) < 10
+    return (
+        int(text) if is_number and may_see_revision(opened.row, int(text)) else opened.row.version
+    )
+
+
 def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse | dict[str, Any]:
     """Save the change and redirect, or return the context for what the user must decide first."""
-    onward = [(name, request.POST[name]) for name in ("goto", "fix") if name in request.POST]
-    decided = [*onward, ("reviewed", "yes")]
+    carried = [(name, request.POST[name]) for name in CARRIED if name in request.POST]
     if review.is_needed and "reviewed" not in request.POST:
         typed = [(name, form.data[name]) for form in review.draft.forms for name in form.shown]
-        return {"review": review.context(), "carried": [*typed, *decided]}
+        return {"review": review.context(), "carried": [*typed, *carried, ("reviewed", "yes")]}
     try:
         row = saving.save(request, review)
     except ClientQuestionError as question:
         is_unanswered = "client-asked" in request.POST
-        return {"question": question, "unanswered": is_unanswered, "carried": decided}
+        return {"question": question, "unanswered": is_unanswered, "carried": carried}
     except saving.NotSavedError as error:
         review.draft.general_errors.append(str(error))
         return {}
@@ -129,12 +145,7 @@ def _render(
     plan = draft.plan or draft.base
     report = opened.report if plan is opened.plan else check(plan, *opened.terms)
     is_single = len(draft.steps) == 1
-    context = {
-        **live_parts(draft, report),
-        "draft": draft,
-        "row": opened.row,
-        "upto": draft.steps[0].drawn_upto if is_single and is_being_drafted(opened) else "",
-    }
+    context = {**live_parts(draft, report, is_drafted=is_being_drafted(opened)), "row": opened.row}
     if wants_fragment(request):
         return render(request, "wizard/_live.html", context)
     context |= {

@@ -3,7 +3,7 @@
 import hashlib
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from typing import Any, ClassVar
+from typing import Any, ClassVar, cast
 
 from crispy_forms.layout import Layout
 from django import forms
@@ -59,7 +59,7 @@ class Row:
 
 
 class WorkloadForm(StepForm):
-    field_of_answer: ClassVar = {"vms": "export", "growth_percent": "growth"}
+    field_of_answer: ClassVar = {"growth_percent": "growth"}
 
     def questions(self) -> None:
         answers = self.answers
@@ -113,7 +113,7 @@ class WorkloadForm(StepForm):
             allow_empty_file=True,
             widget=forms.FileInput(attrs={"accept": ".xlsx,.csv,.txt,.tsv"}),
         )
-        self.ask("held", forms.CharField(required=False))
+        self.ask("held", forms.CharField(label="Inventory file", required=False))
 
     def layout(self) -> Layout:
         cells = [name for name in self.fields if name.startswith("vm_")]
@@ -140,7 +140,23 @@ class WorkloadForm(StepForm):
         return [self[name] for name in self.errors if name.startswith("vm_")]
 
     def is_asked(self, name: str) -> bool:
-        return not (self.imported and name.startswith("vm_"))
+        """Leave out the table if an export replaces it, and the sizes of a removed row."""
+        if not name.startswith("vm_"):
+            return True
+        count = f"{name[: name.index('_', len('vm_'))]}_count"
+        is_removed = self.data[count].strip() == "0" or (
+            self.shown[count] and not self.data[count].strip()
+        )
+        return not self.imported and (name == count or not is_removed)
+
+    def field_for(self, answer: str) -> str | None:
+        return "export" if answer == "vms" and self.imported else super().field_for(answer)
+
+    def add_error(self, field: str | None, error: Any) -> None:
+        """Add the error. An export that is refused is dropped, so that another can be selected."""
+        super().add_error(field, error)
+        if field == "export":
+            self._hold(None)
 
     def clean(self) -> dict[str, Any]:
         """Read the export, or else require at least one VM, in complete rows with unique names."""
@@ -148,16 +164,16 @@ class WorkloadForm(StepForm):
         super().clean()
         if self.errors or not self._has_changed_rows:
             return self.cleaned_data
-        names = [row.vm.name.casefold() for row in self.rows if row.vm]
+        names = [row.vm.name.casefold() for row in self.rows if row.vm and self._is_kept(row)]
         for row in filter(self._is_added, self.rows):
-            for column in COLUMNS:
-                if self.value(row.field(column)) is None:
-                    self.add_error(row.field(column), self.fields[row.field(column)].wrong)  # type: ignore[attr-defined]  # an AmountField
+            for cell in map(row.field, COLUMNS):
+                if self.value(cell) is None:
+                    self.add_error(cell, cast(AmountField, self.fields[cell]).wrong)
             name = (self.value(row.field("name")) or "").casefold()
             if name and name in names:
                 self.add_error(row.field("name"), "Enter a name that no other row has")
             names.append(name)
-        if not self.errors and not any(self.value(row.field("count")) for row in self.rows):
+        if not self.errors and not any(map(self._is_kept, self.rows)):
             self.add_error(self.rows[0].field("count"), "Enter at least one VM")
         return self.cleaned_data
 
@@ -165,38 +181,43 @@ class WorkloadForm(StepForm):
         file, held = self.value("export"), self.value("held")
         try:
             if file:
-                self.imported = Export.read(file)
+                self._hold(Export.read(file))
             elif held and "discard_file" not in self.sent:
                 self.imported = Export.from_text(held)
+            else:
+                self._hold(None)
         except NotAnExportError as error:
             self.add_error("export", str(error))
         except signing.BadSignature:
             self.add_error("export", "Select the file again")
-        # A browser does not send a file twice, so the page keeps what was read from it.
-        if file or not self.imported:
-            self.data = {**self.data, "held": self.imported.as_text() if self.imported else ""}
+
+    def _hold(self, export: Export | None) -> None:
+        """Keep what was read from a file in the page, because a browser does not send it twice."""
+        self.imported = export
+        self.data = {**self.data, "held": export.as_text() if export else ""}
 
     @property
     def _has_changed_rows(self) -> bool:
         return self.has(*(name for name in self.shown if name.startswith("vm_")))
 
     def _is_added(self, row: Row) -> bool:
-        return row.vm is None and self.has(*map(row.field, (*COLUMNS, "name")))
+        is_filled_in = row.vm is None and self.has(*map(row.field, (*COLUMNS, "name")))
+        return is_filled_in and self.value(row.field("count")) != 0
+
+    def _is_kept(self, row: Row) -> bool:
+        """Return whether a row stays in the plan. A quantity of 0, or none, removes it."""
+        count = row.field("count")
+        return bool(self.value(count) if self.has(count) else row.vm)
 
     def change(self, answers: Answers) -> Answers:
         if self.imported:
             answers = answers.given(vms=self.imported.vms(answers.windows_server))
         elif self._has_changed_rows:
-            kept = (row for row in self.rows if self.value(row.field("count")))
-            answers = answers.given(vms=tuple(map(self._vm, kept)))
-        for name, answer, kind in (
-            ("growth", "growth_percent", float),
-            ("failures", "failures", int),
-        ):
-            if self.has(f"{name}_other"):
-                answers = answers.given(**{answer: self.value(f"{name}_other")})
-            elif self.has(name) and self.value(name):
-                answers = answers.given(**{answer: kind(self.value(name))})
+            answers = answers.given(vms=tuple(map(self._vm, filter(self._is_kept, self.rows))))
+        if (growth := self.new_number("growth")) is not None:
+            answers = answers.given(growth_percent=growth)
+        if (failures := self.new_number("failures")) is not None:
+            answers = answers.given(failures=int(failures))
         return answers
 
     def _vm(self, row: Row) -> VmKind | Vm:

@@ -5,7 +5,6 @@ from tests.support.policy_row import EDIT, READ, plan
 ROUTES = {
     "plan-requirements": plan(READ, EDIT),
     "plan-requirements-tab": plan(READ, EDIT),
-    "plan-requirements-answers": plan(READ, EDIT, posted=200),
     "plan-requirements-existing": plan(READ, EDIT),
     "plan-requirements-totals": plan(None, EDIT, posted=200),
     "plan-requirements-physical": plan(None, EDIT, posted=200),

@@ -1,0 +1,40 @@
+"""Plans for the wizard's tests."""
+
+from dataclasses import replace
+
+import pytest
+from django.urls import reverse
+
+from planner.core.assumptions import confirm_edited
+from planner.services.plans.saving import create_plan
+from planner.sizing import quick_start
+from tests.web.wizard.pages import visit
+
+
+@pytest.fixture
+def store(team, alice):
+    return lambda plan: create_plan(team=team, plan=plan, by=alice)
+
+
+@pytest.fixture
+def row(store):
+    """Return a plan that holds only the default answers, whose changes need no review."""
+    return store(quick_start({}))
+
+
+@pytest.fixture
+def edited(store):
+    """Return a plan with the default answers and a manual edit, whose changes need a review."""
+    plan = quick_start({"client": "Fabrikam", "server": "2 x 16 cores, 512 GB"})
+    edited = replace(plan, host=replace(plan.host, time_source="ntp.fabrikam.com"))
+    return store(confirm_edited(plan, edited))
+
+
+@pytest.fixture
+def first_step(web):
+    return visit(web, reverse("wizard"))
+
+
+@pytest.fixture
+def one_page(web):
+    return visit(web, reverse("wizard-all"))

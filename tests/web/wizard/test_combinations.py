@@ -1,0 +1,136 @@
+"""Tests that whatever the wizard's pages offer gives the plan that ``quick-start`` gives."""
+
+from random import Random
+
+import pytest
+from django.utils import timezone
+
+from planner.comparison.changed_values import changed_values
+from planner.sizing import quick_start
+from tests.support.generated import count_cases
+from tests.support.stored import now
+from tests.web.wizard.pages import STEPS, open_step
+
+STORAGE = {"fibre_channel": "FC", "storage_spaces_direct": "S2D"}
+RDMA = {"none": "", "iwarp": "iWARP", "roce_v2": "RoCE"}
+FEATURES = {"x64": "64-bit", "hardware_virtualization": "virtualization", "dep": "DEP"}
+COLUMNS = {
+    "quantity": (1, 12, 90),
+    "vCPUs": (1, 4),
+    "memory": (1.5, 12, 48),
+    "disk": (60, 750),
+}
+
+
+class Step:
+    """Makes random choices on a page, and remembers what differs from what was shown."""
+
+    def __init__(self, page, random):
+        self.page, self.random, self.typed = page, random, {}
+
+    def pick(self, name, *texts):
+        """Select one of the field's options, or else keep its text or type one of ``texts``."""
+        if name in self.page.form.inputs:
+            shown = self.page.values.get(name)
+            value = str(self.random.choice((shown, *texts) if texts else self.page.offered(name)))
+            if value != shown:
+                self.typed[name] = value
+        return self[name]
+
+    def __getitem__(self, name):
+        return (self.page.values | self.typed).get(name)
+
+    def changed(self, name, text="{}"):
+        """Return the field's part of a ``quick-start`` answer, or "" if it keeps its default."""
+        return text.format(self.typed[name]) if name in self.typed else ""
+
+
+def joined(*parts):
+    return ", ".join(filter(None, parts))
+
+
+def project(step):
+    step.pick("client", "Contoso")
+    step.pick("windows_server")
+    step.pick("environment")
+    return {name: step.changed(name) for name in ("client", "windows_server", "environment")}
+
+
+def workload(step):
+    rows = []
+    for size in ("Small", "Medium", "Large") if step.random.random() < 0.5 else ():
+        cells = [step.pick(step.page.name_of(f"{size}: {e}"), *COLUMNS[e]) for e in COLUMNS]
+        rows.append("{}: {} x {}/{}/{}".format(size, *cells))
+    vms = joined(*rows) if step.typed else ""
+    step.pick("growth")
+    step.pick("failures")
+    return {"vms": vms, "growth": step.changed("growth"), "failures": step.changed("failures")}
+
+
+def nodes(step):
+    step.pick("nodes")
+    parts = [step.pick("processor_vendor").replace("open", "")]
+    if step.pick("servers") == "known":
+        parts.append(step.pick("server", "Dell PowerEdge R660"))
+        parts.append(f"{step.pick('sockets', 1, 2)} x {step.pick('cores', 8, 24)} cores")
+        parts.append(f"{step.pick('memory', 96, 1024)} GB")
+        for name, word in FEATURES.items():
+            parts.append({"yes": word, "no": f"no {word}"}.get(step.pick(name)))
+    return {"nodes": step.changed("nodes"), "server": joined(*parts)}
+
+
+def storage(step):
+    kind = step.pick("storage")
+    if kind == "storage_spaces_direct":
+        has_drives = step.random.random() < 0.5
+        step.typed |= {"drive_count": "10", "drive_size": "7.68"} if has_drives else {}
+        parts = ["10 x 7.68 TB" * has_drives]
+    else:
+        step.pick("capacity", 2.5, 200)
+        step.pick("controllers")
+        parts = [step.pick("array", "HPE MSA 2060"), step.changed("capacity", "{} TB")]
+        parts.append(step.changed("controllers", "{} controllers"))
+    if kind == "fibre_channel":
+        parts.append(f"{step.pick('hba_ports')} HBA ports")
+    return {"storage": joined(STORAGE.get(kind, kind), *parts) if step.typed else ""}
+
+
+def networking(step):
+    ports = f"{step.pick('nics')} x {step.pick('speed')} {RDMA[step.pick('rdma')]}"
+    answers = {"nics": ports if step.typed else ""}
+    if step["nics"] == "3" and step.page.tree.find_class("with-iscsi"):
+        answers["layout"] = step.pick("layout")
+    step.pick("subnet", "192.168.4.0/23", "2001:db8:10::/64")
+    step.pick("vlan", 110)
+    step.pick("domain", "ad.contoso.com")
+    lan = joined(step.changed("subnet"), step.changed("vlan", "VLAN {}"))
+    return answers | {"lan": lan, "domain": step.changed("domain")}
+
+
+def certification(step):
+    words = {"certified": "certified", "not_certified": "not certified", "unknown": "not checked"}
+    names = [name for name in step.page.values if name.endswith("_status")]
+    lookups = [f"{name.partition('_')[0]} {words[step.pick(name)]}" for name in names]
+    return {"certification": joined(*lookups, f"checked on {timezone.localdate()}")}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(count_cases(50)))
+def test_offered_answers_give_quick_start_plan_and_are_shown_again(web, first_step, seed):
+    random = Random(seed)  # noqa: S311 - The choices are not a secret.
+    page, answers, entered = first_step, {}, {}
+    for choose in (project, workload, nodes, storage, networking, certification):
+        step = Step(page, random)
+        answers |= choose(step)
+        entered[choose.__name__] = step.typed
+        page = page.submit("Next", **step.typed)
+        assert (page.summary, page.is_review) == ([], False), answers
+
+    row, expected = page.row, quick_start(answers)
+    assert changed_values(now(row), expected) == [], answers
+    assert now(row) == expected, answers
+    page = open_step(web, row, "project")
+    for name in STEPS:
+        assert {key: page.values.get(key) for key in entered[name]} == entered[name], answers
+        page = page.submit("Next")
+    assert (page.step, page.row.version) == ("build-plan", row.version)

@@ -1,0 +1,158 @@
+"""Tests that the wizard edits any plan, and changes only what was asked for."""
+
+from dataclasses import replace
+from ipaddress import ip_network
+
+import pytest
+
+from planner.core.assumptions import assumed_places
+from planner.core.hardware import change_parts
+from planner.core.plan import Plan
+from planner.core.positions import replace_at
+from planner.rules import check
+from planner.schema import Vm, VmDisk
+from tests.support.builders import EXAMPLES
+from tests.support.stored import now
+from tests.web.wizard.pages import STEPS, example, open_step
+
+pytestmark = pytest.mark.slow
+
+NAMES = sorted(each.stem for each in EXAMPLES.glob("*.json"))
+
+
+def with_nodes(plan, place, value):
+    return replace(plan, nodes=tuple(replace_at(node, place, value) for node in plan.nodes))
+
+
+def changes(page, plan):
+    """Return input for the page's step, and the plan that must result from it."""
+    if page.step == "project":
+        other = "lab" if plan.environment == "production" else "production"
+        return {"environment": other}, replace(plan, environment=other)
+    if page.step == "workload":
+        failures = 1 if plan.capacity.node_failures_to_tolerate == 0 else 0
+        place = ("capacity", "node_failures_to_tolerate")
+        return {"failures_other": failures}, replace_at(plan, place, failures)
+    if page.step == "nodes" and "memory" in page.values:
+        return {"memory": "1536"}, with_nodes(plan, ("memory_gib",), 1536)
+    if page.step == "nodes":
+        vendor = "intel" if page.values.get("processor_vendor") == "amd" else "amd"
+        return {"processor_vendor": vendor}, with_nodes(plan, ("processor", "vendor"), vendor)
+    if page.step == "storage" and plan.storage.arrays:
+        other = {"vendor": "HPE", "model": "MSA 2070", "certification": None}  # not looked up yet
+        arrays = tuple(replace(array, **other) for array in plan.storage.arrays)
+        return {"array": "HPE MSA 2070"}, replace_at(plan, ("storage", "arrays"), arrays)
+    if page.step == "networking":
+        lan = plan.networks_for("management")[0]
+        gateway = str(ip_network(lan.subnet)[250])
+        place = ("networks", plan.networks.index(lan), "gateway")
+        return {"gateway": gateway}, replace_at(plan, place, gateway)
+    if page.step == "certification":
+        first = plan.nodes[0]
+
+        def renamed(_, part):
+            is_like = type(part) is type(first) and part.model == first.model
+            return replace(part, vendor="Dell", model="R770") if is_like else part
+
+        return {"server_1_model": "Dell R770"}, change_parts(plan, renamed)
+    return {}, plan
+
+
+def without_proof(plan):
+    """Return the plan without what the servers' certification says about a particular model."""
+    nodes = (
+        replace(e, certification=e.certification and e.certification.status) for e in plan.nodes
+    )
+    return replace(plan, nodes=tuple(nodes))
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, name):
+    row = store(example(name))
+    assert open_step(web, row).submit().row.version == 1
+
+    page = open_step(web, row, "project")
+    for step in STEPS:
+        typed, expected = changes(page, now(row))
+        page = page.apply(**typed)
+        compared = without_proof if step == "certification" else lambda plan: plan
+        assert compared(now(row)) == compared(expected), step
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "typed", "read"),
+    [
+        ("iscsi-6node-2022", "nodes", {"nodes_other": "8"}, lambda plan: len(plan.nodes)),
+        ("article-2nic-lab", "networking", {"nics": "4"}, lambda plan: len(plan.nodes[0].nics)),
+        ("article-fc", "storage", {"storage": "iscsi"}, lambda plan: plan.storage.type),
+    ],
+)
+def test_redesign_is_saved_only_after_its_review(web, store, name, step, typed, read):
+    row = store(example(name))
+    before = now(row)
+
+    review = open_step(web, row, step).submit(**typed)
+    assert review.is_review
+    back = review.submit("Back to the questions")
+    assert typed.items() <= back.values.items()
+    assert now(row) == before
+
+    assert review.submit("Apply").step == STEPS[STEPS.index(step) + 1]
+    after = now(row)
+    assert [str(read(after))] == list(typed.values())
+    assert [vm.name for vm in after.vms] == [vm.name for vm in before.vms]
+    assert (after.nodes[0].name, after.directory) == (before.nodes[0].name, before.directory)
+
+
+def test_redesign_keeps_manual_edits_and_assumptions(web, edited):
+    page = open_step(web, edited, "nodes").apply(nodes="4")
+
+    saved = now(edited)
+    assert (len(saved.nodes), saved.host.time_source) == (4, "ntp.fabrikam.com")
+    assumed = assumed_places(saved)
+    assert {"nodes/HV01/processor/dep", "nodes/HV04/processor/dep"} <= assumed.keys()
+    assert "host/time_source" not in assumed
+    assert "4 nodes instead of 3" in page.text
+
+
+def test_servers_of_example_can_be_sized_for_the_workload(web, store):
+    row = store(example("iscsi-6node-2022"))
+
+    open_step(web, row, "nodes").apply(servers="sized")
+
+    assert open_step(web, row, "nodes").values["servers"] == "sized"
+
+
+@pytest.mark.parametrize(
+    "vms", [(), (Vm(name="SQL01", vcpus=8, memory_gib=64, disks=(VmDisk(name="C", size_gib=90),)),)]
+)
+def test_plan_without_design_gets_one_and_needs_no_reviews(web, store, vms):
+    """A blank plan has no VMs, and an import from VMware has nothing else."""
+    row = store(Plan(title="Ours", environment="production", windows_server="2022", vms=vms))
+
+    page = open_step(web, row, "nodes")
+    assert not now(row).nodes
+    page = page.submit(nodes="4").submit(storage="fibre_channel").submit(nics="2")
+
+    plan = now(row)
+    assert page.step == "certification"
+    assert (plan.title, plan.windows_server, len(plan.nodes)) == ("Ours", "2022", 4)
+    assert [vm.name for vm in plan.vms] == (["SQL01"] if vms else ["Small", "Medium", "Large"])
+    assert check(plan, stage="proposal").acceptable
+
+
+@pytest.mark.parametrize(("choice", "is_other"), [("rename", False), ("different", True)])
+def test_changed_client_name_asks_whether_it_is_a_rename(web, edited, choice, is_other):
+    question = open_step(web, edited, "project").submit(client="Contoso", environment="lab")
+    assert "Is this a new name or a different client?" in question.text
+    assert "Select an option before you save." in question.submit("Save changes").text
+    assert now(edited).client.name == "Fabrikam"
+
+    page = question.submit("Save changes", **{"client-change": choice})
+
+    assert (now(edited).client.name, now(edited).environment) == ("Contoso", "lab")
+    assert (page.step, page.row.client_since == 2) == ("workload", is_other)
+
+
+def test_first_client_name_is_saved_without_question(web, row):
+    assert open_step(web, row, "project").submit(client="Contoso").step == "workload"

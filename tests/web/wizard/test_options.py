@@ -1,0 +1,93 @@
+"""Tests for saving a change as another option, and for applying VM changes to all options."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.services.plans.saving import save_plan
+from tests.support.deals import plans_of
+from tests.support.stored import now
+from tests.web.wizard.pages import browser_of, open_step
+
+pytestmark = pytest.mark.slow
+
+POOL = {"storage": "storage_spaces_direct"}
+
+
+@pytest.fixture
+def option(web, row):
+    return open_step(web, row, "storage").submit("Save as option B", **POOL).row
+
+
+def with_small_vms(web, row, count, button="", **typed):
+    page = open_step(web, row)
+    return page.submit(button, **{page.name_of("Small: quantity"): count}, **typed)
+
+
+def vm_counts(row):
+    return [sum(vm.count for vm in now(each).vms) for _, each in sorted(plans_of(row).items())]
+
+
+@pytest.mark.parametrize("from_review", [False, True])
+def test_save_as_option_leaves_plan_unchanged(web, edited, from_review):
+    before, page = now(edited), open_step(web, edited, "storage")
+
+    if from_review:
+        page = page.submit(**POOL).submit("Save as option B")
+    else:
+        page = page.submit("Save as option B", **POOL)
+
+    assert (page.row.letter, page.row.option_of) == ("B", edited)
+    assert "Saved as option B." in page.text
+    assert now(page.row).storage.type == "storage_spaces_direct"
+    assert now(edited) == before
+
+
+def test_new_option_includes_what_colleague_saved_meanwhile(web, row, bob):
+    page = open_step(web, row, "storage")
+    open_step(browser_of(bob), row, "networking").submit(domain="corp.contoso.com")
+
+    saved = now(page.submit("Save as option B", **POOL).row)
+
+    assert (saved.directory.domain, saved.storage.type) == ("corp.contoso.com", POOL["storage"])
+
+
+def test_option_cannot_have_another_client(web, row):
+    page = open_step(web, row, "project").submit("Save as option B", client="Contoso")
+
+    assert "all options have the same client" in page.summary[0]
+    assert (page.row.version, len(plans_of(row))) == (1, 1)
+
+
+def test_vms_of_new_option_are_offered_to_the_original(web, row):
+    review = with_small_vms(web, row, 35, "Save as option B", **POOL)
+
+    page = review.submit()  # Enter must not save the whole change to the original
+
+    assert vm_counts(row) == [43, 43]
+    assert (now(row).storage.type, page.row.letter) == ("iscsi", "B")
+    assert "The VM changes were also applied to option A." in page.text
+
+
+def test_vm_change_is_applied_to_other_options_unless_checkbox_is_cleared(web, row, option):
+    review = with_small_vms(web, row, 31)
+    assert review.texts("//*[@class='also']//label")[0].startswith("Option B: ")
+    review.submit("Apply")
+    assert vm_counts(row) == [39, 39]
+
+    with_small_vms(web, row, 40).submit("Apply", also=None)
+    assert vm_counts(row) == [48, 39]
+
+
+def test_vm_change_is_refused_if_selected_option_has_got_other_vms(web, row, option, alice):
+    review, plan = with_small_vms(web, row, 35), now(option)
+    vms = (*plan.vms, replace(plan.vms[-1], name="Edited"))
+    save_plan(row=option, plan=replace(plan, vms=vms), version=option.version, by=alice)
+
+    page = review.submit("Apply")
+
+    assert page.summary[0].startswith(
+        "Nothing was saved because the VMs cannot be applied to option B."
+    )
+    assert vm_counts(row) == [38, 40]
+    assert "also" not in page.submit().values

@@ -1,0 +1,132 @@
+"""Tests for what the review of a change says about hardware, risks, price and dates."""
+
+from collections import Counter
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from planner.core.formatting import TIMES, gbps
+from planner.documents.proposal.languages import LANGUAGES
+from planner.models import Guest
+from planner.offers.open_prices import group_of
+from planner.offers.pieces import pieces
+from planner.offers.schedule import with_dates
+from planner.offers.schema import Offer, Option, Price
+from planner.services.offer_defaults import new_offer
+from planner.services.offers.storing import create_offer, save_offer
+from planner.sizing import quick_start
+from tests.support.deals import release
+from tests.support.stored import now
+from tests.web.wizard.pages import browser_of, open_step
+
+pytestmark = pytest.mark.slow
+
+
+def headline(page):
+    assert page.is_review
+    return page.texts("//*[@class='lede']")[0]
+
+
+def one_more_node(web, row):
+    return open_step(web, row, "nodes").submit(nodes="4")
+
+
+def offer_with(row, prices, by):
+    options = (Option(key="A", plan=str(row.code)),)
+    create_offer(row=row, offer=Offer(currency="EUR", options=options, prices=tuple(prices)), by=by)
+
+
+def test_review_names_new_risks(web, edited):
+    page = open_step(web, edited, "networking").submit(nics="2")
+
+    assert headline(page).startswith("2 NIC ports per node instead of 4: price change not yet")
+    assert "Unsupported" in page.texts("//*[@class='effects']//*[@class='level']")
+    assert "Assumed value" not in page.text
+
+
+def test_review_names_changes_and_hardware_to_add(web, edited):
+    page = open_step(web, edited)
+
+    page = page.submit(nodes="4", **{page.name_of("Small: quantity"): " 35 "})
+
+    assert headline(page) == (
+        "5 more VMs and 4 nodes instead of 3: price change not yet known, no new risks."
+    )
+    assert f"1 {TIMES} Server" in page.text
+    assert "Not yet priced: Server" in page.text
+
+
+@pytest.mark.parametrize(
+    ("step", "typed", "summary"),
+    [
+        ("networking", {"speed_other": "40"}, f"NICs with {gbps(40)}"),
+        ("project", {"environment": "lab"}, "Environment set to “Lab”"),
+        ("networking", {"domain": "ad.contoso.com"}, "Active Directory domain changed"),
+    ],
+)
+def test_history_says_which_answer_changed(web, row, step, typed, summary):
+    open_step(web, row, step).apply(**typed)
+
+    assert row.revisions.get(number=2).summary.endswith(summary)
+
+
+def test_change_without_effect_on_hardware_or_risks_needs_no_review(web, edited):
+    assert open_step(web, edited, "networking").submit(vlan="20").step == "certification"
+
+
+def test_price_comes_from_price_list_and_is_hidden_from_guests(web, edited, team, mallory):
+    piece = next(each for each in pieces(now(edited)) if each.kind == "server")
+    size = {"cores": piece.cores, "memory_gib": piece.memory_gib, "currency": "EUR"}
+    team.prices.create(position=0, kind="server", name="R660", cents=1_000_000, **size)
+    licenses = {"name": "Windows Server Datacenter", "cents": 600_000, "currency": "EUR"}
+    team.prices.create(position=1, kind="licences", **licenses)
+    Guest.objects.create(plan=edited, user=mallory, role="editor")
+
+    ours, theirs = (one_more_node(each, edited) for each in (web, browser_of(mallory)))
+
+    assert headline(ours) == "4 nodes instead of 3: EUR 16,000 more, no new risks."
+    assert headline(theirs) == "4 nodes instead of 3: no new risks."
+    assert "EUR" not in theirs.text
+    assert "Price" not in theirs.text
+
+
+def test_zero_price_does_not_apply_to_additional_servers(web, row, alice):
+    """A price of 0 marks items that the client already owns."""
+    prices = (
+        Price(group=group_of(e), name=str(n), unit_price_cents=0, quantity={"A": count}, piece=e)
+        for n, (e, count) in enumerate(pieces(now(row)).items())
+    )
+    offer_with(row, prices, alice)
+
+    assert "price change not yet known" in headline(one_more_node(web, row))
+
+
+def test_prices_in_older_proposal_are_found_by_item_name(web, store, alice):
+    row = store(quick_start({"server": "2 x 16 cores, 512 GB"}))
+    count = Counter(pieces(now(row))).total()
+    prices = (
+        Price(group=group_of(piece), name=name, unit_price_cents=100_000, quantity={"A": 1})
+        for piece, name in LANGUAGES["en"].texts.price_names(pieces(now(row))).items()
+    )
+    offer_with(row, prices, alice)
+
+    page = one_more_node(web, row)
+
+    added = Counter(pieces(now(page.submit("Apply").row))).total() - count
+    assert f"EUR {added * 1000:,} more" in headline(page)
+
+
+def test_review_reports_delay_compared_with_published_schedule(web, row, alice):
+    options = (Option(key="A", plan=str(row.code)),)
+    offer = new_offer(team=row.team, plans={"A": now(row)}, options=options)
+    stored = create_offer(row=row, offer=offer, by=alice)
+    assert "project ends" not in headline(one_more_node(web, row))
+
+    dated = with_dates(offer, timezone.localdate() - timedelta(days=14))
+    save_offer(stored=stored, offer=dated, version=1, by=alice)
+    release(row, alice)
+    assert "project ends" not in headline(one_more_node(web, row))
+
+    save_offer(stored=stored, offer=offer, version=2, by=alice)
+    assert headline(one_more_node(web, row)).endswith("project ends 14 days later.")

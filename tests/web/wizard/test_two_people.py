@@ -1,0 +1,125 @@
+"""Tests that two people who are in the wizard at the same time lose nothing."""
+
+import pytest
+
+from planner.sizing import quick_start
+from tests.support.stored import now
+from tests.web.wizard.pages import browser_of, open_step
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def bobs(bob):
+    return browser_of(bob)
+
+
+def test_changes_on_different_steps_are_both_kept(web, bobs, row):
+    mine = open_step(web, row, "networking")
+    open_step(bobs, row, "storage").submit(storage="storage_spaces_direct")
+
+    mine.apply(nics="6")
+
+    assert now(row) == quick_start({"storage": "S2D", "nics": "6 x 25 iWARP"})
+
+
+@pytest.mark.parametrize("step", ["networking", ""])
+def test_changes_to_different_fields_are_both_kept(web, bobs, row, step):
+    mine = open_step(web, row, step)
+    open_step(bobs, row, "networking").submit(domain="corp.contoso.com", speed="100")
+
+    mine.apply(vlan="20", nics="6")
+
+    answers = {"domain": "corp.contoso.com", "lan": "VLAN 20", "nics": "6 x 100"}
+    assert now(row) == quick_start(answers)
+
+
+def test_unchanged_step_does_not_undo_colleagues_change(web, bobs, row):
+    mine = open_step(web, row, "nodes")
+    open_step(bobs, row, "nodes").submit(nodes_other="9")
+
+    assert mine.apply().row.version == 2
+
+
+@pytest.mark.parametrize("typed", [{"nodes": "2"}, {"nodes_other": "7"}])
+def test_change_to_same_field_is_saved_only_when_submitted_again(web, bobs, row, typed):
+    mine = open_step(web, row, "nodes")
+    open_step(bobs, row, "nodes").submit(nodes_other="9", processor_vendor="amd")
+
+    page = mine.submit(**typed)
+
+    (conflict,) = page.summary
+    assert "Bob" in conflict
+    assert "Number of nodes is now 9 nodes" in conflict
+    assert len(now(row).nodes) == 9
+    page.apply()
+    assert now(row) == quick_start({"nodes": next(iter(typed.values())), "server": "AMD"})
+
+
+def test_same_answer_from_both_is_no_conflict(web, bobs, row):
+    mine = open_step(web, row, "nodes")
+    open_step(bobs, row, "nodes").submit(nodes="4")
+
+    assert mine.submit(nodes_other="4").step == "storage"
+
+
+def test_answer_that_colleague_made_irrelevant_is_reported(web, bobs, row):
+    mine = open_step(web, row, "storage")
+    open_step(bobs, row, "storage").submit(storage="storage_spaces_direct")
+
+    (conflict,) = mine.submit(capacity="80").summary
+
+    assert "Usable capacity (TB) is no longer part of the plan (you entered 80)" in conflict
+
+
+def test_own_servers_keep_their_size_when_colleague_changes_workload(web, bobs, row):
+    mine = open_step(web, row, "nodes")
+    open_step(bobs, row, "workload").submit(growth_other="50")
+    assert now(row).nodes[0].memory_gib > float(mine.values["memory"])
+
+    mine.apply(servers="known")
+
+    assert now(row).nodes[0].memory_gib == float(mine.values["memory"])
+
+
+def test_vm_rows_are_merged_by_name(web, bobs, row):
+    mine = open_step(web, row, "workload").submit("Add a size")
+    theirs = open_step(bobs, row, "workload")
+    theirs.submit(**{theirs.name_of("Small: quantity"): "0"})
+    sizes = {"name": "Web", "count": 3, "vcpus": 2, "memory_gib": 4, "disk_gib": 60}
+
+    mine.apply(
+        **{f"vm_new0_{k}": v for k, v in sizes.items()}, **{mine.name_of("Large: quantity"): 5}
+    )
+
+    assert [(vm.name, vm.count) for vm in now(row).vms] == [("Medium", 6), ("Large", 5), ("Web", 3)]
+
+
+def test_status_is_kept_when_colleague_names_the_model(web, bobs, row):
+    mine = open_step(web, row, "certification")
+    open_step(bobs, row, "certification").submit(nic_1_model="Intel E810")
+
+    mine.apply(nic_1_status="certified")
+
+    nic = now(row).nodes[0].nics[0]
+    assert (nic.model, nic.certification.status) == ("Intel E810", "certified")
+
+
+def test_status_does_not_pass_to_model_that_colleague_entered_instead(web, bobs, store):
+    row = store(quick_start({"certification": "NIC Intel E810 not checked"}))
+    mine = open_step(web, row, "certification")
+    open_step(bobs, row, "certification").submit(nic_1_model="Realtek 8125")
+
+    (conflict,) = mine.submit(nic_1_status="certified").summary
+
+    assert "Network adapter model is now Realtek 8125" in conflict
+    assert now(row).nodes[0].nics[0].certification is None
+
+
+def test_change_saved_during_review_is_kept(web, bobs, edited):
+    review = open_step(web, edited, "nodes").submit(nodes="4")
+    open_step(bobs, edited, "nodes").apply(processor_vendor="amd")
+
+    review.submit("Apply")
+
+    assert [node.processor.vendor for node in now(edited).nodes] == ["amd"] * 4

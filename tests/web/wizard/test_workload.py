@@ -1,0 +1,147 @@
+"""Tests for the Workload step's table of VM sizes and its import."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.schema import Vm, VmDisk
+from planner.sizing import quick_start
+from planner.sizing.derivation import derive
+from tests.sizing.answer_sets import THREE_NODES
+from tests.support.stored import now
+from tests.web.wizard.pages import EXPORT, a_file, open_step
+
+pytestmark = pytest.mark.slow
+
+WEB = {"name": "Web", "count": "3", "vcpus": "2", "memory_gib": "4", "disk_gib": "1 TiB"}
+
+
+@pytest.fixture
+def page(web, row):
+    return open_step(web, row, "workload")
+
+
+def new_row(number=0, **cells):
+    return {f"vm_new{number}_{name}": text for name, text in cells.items()}
+
+
+def names(row):
+    return [vm.name for vm in now(row).vms]
+
+
+def test_add_a_size_keeps_input_and_saves_only_on_next(page, row):
+    page = page.submit("Add a size", growth="20").submit("Add a size", **new_row(**WEB))
+    assert page.row.version == 1
+
+    page.apply()  # with the second new row left empty
+
+    vms = "Small: 30 x 2/8/100, Medium: 6 x 4/16/200, Large: 2 x 8/64/500, Web: 3 x 2/4/1024"
+    assert now(row) == quick_start({"vms": vms, "growth": 20})
+
+
+@pytest.mark.parametrize(
+    ("cells", "wrong"),
+    [({"vcpus": ""}, "vcpus"), ({"count": ""}, "count"), ({"name": "small"}, "name")],
+)
+def test_new_row_must_be_complete_and_have_its_own_name(page, cells, wrong):
+    page = page.submit("Add a size").submit(**new_row(**WEB | cells))
+
+    assert list(page.errors) == [f"vm_new0_{wrong}"]
+
+
+@pytest.mark.parametrize("quantity", ["0", ""])
+def test_row_without_quantity_is_removed_whatever_else_it_holds(page, row, quantity):
+    cells = {page.name_of("Medium: quantity"): quantity, page.name_of("Medium: memory"): ""}
+
+    page.submit("Add a size").apply(**cells, **new_row(name="Unwanted", count="0"))
+
+    assert names(row) == ["Small", "Large"]
+
+
+def test_last_row_cannot_be_removed(page):
+    cells = {name: "0" for name in page.values if name.endswith("_count")}
+
+    assert list(page.submit(**cells).errors.values()) == ["Small: quantity. Enter at least one VM"]
+
+
+def test_unnamed_sizes_can_be_resized(web, store):
+    row = store(derive(THREE_NODES))
+    page, before = open_step(web, row, "workload"), names(row)
+
+    page.apply(**{page.name_of(f"{before[0]}: memory"): "16"})
+
+    assert [(vm.name, vm.memory_gib) for vm in now(row).vms] == list(
+        zip(before, (16, 64), strict=True)
+    )
+    assert row.revisions.get(number=2).summary.endswith(f"New sizes for {before[0]}")
+
+
+def test_changing_vcpus_keeps_sizes_of_vm_with_several_disks(web, store):
+    disks = (VmDisk(name="System", size_gib=80.125), VmDisk(name="Data", size_gib=500))
+    vm = Vm(name="SQL01", vcpus=4, memory_gib=16.125, disks=disks)
+    row = store(derive(replace(THREE_NODES, vms=(vm,))))
+    page = open_step(web, row, "workload")
+    assert "580.13" in page.text
+
+    page.apply(**{page.name_of("SQL01: vCPUs"): "8"})
+
+    (saved,) = now(row).vms
+    assert (saved.vcpus, saved.memory_gib) == (8, 16.125)
+    assert [disk.size_gib for disk in saved.disks] == [80.125, 500]
+
+
+def test_import_replaces_vms_with_those_that_are_powered_on(page, row):
+    page = page.submit("Import", export=a_file())
+
+    assert (page.step, names(row)) == ("workload", ["SQL01", "WEB01"])
+    assert "Imported 2 VMs from vms.csv. Skipped 1 row for powered-off VMs" in page.text
+
+
+def test_unreadable_memory_is_imported_as_not_set_and_reported(page, row):
+    page = page.submit(export=a_file(EXPORT.replace(b"SQL01,8,64", b"SQL01,8,lots")))
+
+    assert [vm.memory_gib for vm in now(row).vms] == [None, 8]
+    assert 'memory for SQL01 ("lots" in the file)' in page.text
+
+
+def test_file_survives_error_in_another_field(one_page):
+    page = one_page.submit(export=a_file(), nodes_other="many")
+    assert "The 2 VMs in vms.csv will replace" in page.text
+
+    assert names(page.submit(nodes_other="").row) == ["SQL01", "WEB01"]
+
+
+def test_file_survives_review(web, edited):
+    review = open_step(web, edited, "workload").submit("Import", export=a_file())
+    assert "36 fewer VMs" in review.text
+
+    assert review.submit("Apply").step == "workload"
+    assert names(edited) == ["SQL01", "WEB01"]
+
+
+def test_discarded_file_is_not_imported(one_page):
+    page = one_page.submit("Import", export=a_file(), client="Contoso").submit("Discard the file")
+
+    assert now(page.submit().row) == quick_start({"client": "Contoso"})
+
+
+@pytest.mark.parametrize(
+    ("data", "message"),
+    [
+        (b"", "empty"),
+        (b"no list of anything", "No list of VMs was found"),
+        (EXPORT.replace(b",on", b",off"), "does not contain any powered-on VMs"),
+        (b"Name,vCPUs\nSQL01,8\n", "both a vCPU count and a memory size"),
+    ],
+)
+def test_unusable_file_is_explained_and_another_can_be_selected(page, row, data, message):
+    page = page.submit("Import", export=a_file(data))
+
+    assert message in page.errors["export"]
+    assert page.row.version == 1
+    page.apply("Import", export=a_file())
+    assert names(row) == ["SQL01", "WEB01"]
+
+
+def test_altered_copy_of_file_is_refused(page):
+    assert page.submit(held="made up").errors == {"export": "Select the file again"}
