@@ -16,29 +16,23 @@ from playwright.sync_api import Page, sync_playwright
 
 from bench.browser import ARGUMENTS, WAIT_S, chromium, run_temporary_server, set_up
 
-CLUSTER = {
-    "Windows Server": "Windows Server 2025",
-    "Nodes": "2",
-    "NIC ports": "4",
-    "Port speed": "25 Gbit/s",
-    "Storage type": "iSCSI",
-}
+# The wizard's defaults cover the rest: Windows Server 2025, iSCSI and four ports of 25 Gbit/s.
 FIRST = {
     "Client": "Contoso",
-    **CLUSTER,
+    "Small: quantity": "12",
+    "Small: disk": "80",
+    "Medium: quantity": "0",
+    "Large: quantity": "0",
+    "Number of nodes": "2 nodes",
     "Usable capacity": "10",
-    "Small VMs, quantity": "12",
-    "Small VMs, vCPUs": "2",
-    "Small VMs, memory": "8",
-    "Small VMs, disk": "80",
-    "Subnet": "10.20.10.0/24",
+    "Client subnet": "10.20.10.0/24",
     "Active Directory domain": "corp.contoso.com",
 }
 SECOND = FIRST | {
     "Client": "Fabrikam",
     "Usable capacity": "20",
-    "Small VMs, quantity": "30",
-    "Subnet": "10.30.10.0/24",
+    "Small: quantity": "30",
+    "Client subnet": "10.30.10.0/24",
     "Active Directory domain": "corp.fabrikam.com",
 }
 PRICE = "9,000"
@@ -59,8 +53,12 @@ class Hand:
     def enter(self, values: Mapping[str, str]) -> None:
         """Type or select each value in the field with the given label or label prefix."""
         for label, value in values.items():
-            field = self.page.get_by_label(label).first
-            if field.evaluate("field => field.matches('select')"):
+            group = self.page.get_by_role("group", name=label, exact=True)
+            field = group.or_(self.page.get_by_label(label)).first
+            tag = field.evaluate("field => field.localName")
+            if tag == "fieldset":
+                field.get_by_role("radio", name=value).check()
+            elif tag == "select":
                 field.select_option(label=value)
             else:
                 field.fill(value)
@@ -83,14 +81,15 @@ class Hand:
 
 
 def create_plan(hand: Hand, answers: Mapping[str, str]) -> None:
-    """Enter ``answers`` in the quick start form that the browser shows, and create the plan."""
+    """Create a plan from the wizard's first step, by entering ``answers`` on its one-page form."""
+    hand.press("Show all steps on one page")
     hand.enter(answers)
     hand.press("Create plan")
 
 
 def enter_prices(hand: Hand) -> None:
-    """Create a proposal for a new plan and enter its missing prices."""
-    hand.press("Open proposal")
+    """Create a proposal from the wizard's last step, and enter its missing prices."""
+    hand.press("Create a client proposal")
     hand.press("Create proposal")
     hand.complete(WORK)
     unpriced = hand.page.get_by_role("row").filter(has_text="Not priced")
@@ -118,7 +117,7 @@ def share(hand: Hand, client: str) -> str:
 def first_proposal(hand: Hand) -> None:
     """Create a team's first plan, then price, release and share its proposal.
 
-    The empty plan list already shows the quick start form.
+    The empty plan list already shows the wizard.
     """
     create_plan(hand, FIRST)
     enter_prices(hand)
@@ -129,7 +128,6 @@ def first_proposal(hand: Hand) -> None:
 def second_proposal(hand: Hand) -> None:
     """Create and share a proposal for a second client with more VMs and more storage."""
     hand.press("New plan")
-    hand.press("Get started")
     create_plan(hand, SECOND)
     enter_prices(hand)
     release(hand)
@@ -138,9 +136,11 @@ def second_proposal(hand: Hand) -> None:
 
 def change_of_design(hand: Hand) -> None:
     """Switch the plan from a storage array to local NVMe, and add five VMs."""
-    hand.press("Edit quick start answers")
-    hand.enter({"Storage": "Storage Spaces Direct", "Quantity for Small": "35"})
+    hand.press("Change Project")
+    hand.press("Show all steps on one page")
+    hand.enter({"Storage type": "Storage Spaces Direct", "Small: quantity": "35"})
     hand.press("Save changes")
+    hand.press("Apply and continue")
 
 
 @dataclass(frozen=True, slots=True)

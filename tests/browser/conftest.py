@@ -73,15 +73,15 @@ def scripted(browser, live_server):
     context.close()
 
 
-def sign_in(page, email):
-    """Sign the user in by setting a session cookie; the sign-in form has its own tests."""
+def sign_in(page, email, path="/plans/"):
+    """Sign the user in with a session cookie and open ``path``. The form has its own tests."""
     client = Client()
     client.force_login(User.objects.get(email=email))
     value = client.cookies["sessionid"].value
     page.context.add_cookies(
         [{"name": "sessionid", "value": value, "domain": "localhost", "path": "/"}]
     )
-    page.goto("/plans/")
+    page.goto(path)
 
 
 def find_message(page, text, **options):

@@ -1,7 +1,4 @@
-"""Browser test of a proposal's life cycle, starting from a plan made by the quick start form.
-
-The proposal is priced, released and then replaced by a newer release.
-"""
+"""Browser test of a proposal that is priced, released and then replaced by a newer release."""
 
 import io
 
@@ -11,9 +8,11 @@ import pytest
 
 from planner.models import Plan as PlanRow
 from planner.services import worker
+from planner.services.plans.saving import create_plan
+from planner.sizing.derivation import derive
 from tests.browser.conftest import sign_in, violations
-from tests.browser.test_quick_start import CHOSEN, TYPED
 from tests.browser.walk import press
+from tests.sizing.answer_sets import THREE_NODES
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
@@ -28,34 +27,27 @@ def create_and_download(page, button):
 
 
 def enter_prices(page):
-    """Fill in the empty fields of the proposal's price table, and return how many were filled.
+    """Fill in the empty fields of the proposal's price table.
 
     The day rate is entered last, so that the preview shows no complete total until all prices are
     in.
     """
     filled = {"[name=currency]": "EUR", "[name='days-2-A']": "4", "[name=day_rate]": "1,000"}
-    empty = page.locator("tr.is-open input:not([name^=owned])").all()
-    for field in empty:
+    for field in page.locator("tr.is-open input:not([name^=owned])").all():
         field.fill("1,000")
     for name, text in filled.items():
         page.fill(name, text)
-    return len(empty) + len(filled)
 
 
 @pytest.mark.very_slow
-def test_quick_start_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
+def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     page = scripted
-    sign_in(page, "alice@example.org")
-    typed = TYPED | {"subnet": "10.20.10.0/24"}
-    for name, text in typed.items():
-        page.fill(f"[name={name}]", text)
-    for name, value in CHOSEN.items():
-        page.select_option(f"[name={name}]", value)
-    press(page, page.get_by_role("button", name="Create plan"))
+    row = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
+    sign_in(page, alice.email, f"/plans/{row.code}/")
     press(page, page.get_by_role("link", name="Proposal", exact=True).first)
     press(page, page.get_by_role("button", name="Create proposal"))
 
-    assert len(typed) + len(CHOSEN) + enter_prices(page) <= 30
+    enter_prices(page)
     page.locator("#total-A .sum:not(.open)").wait_for()  # totals and preview update live
     total = page.locator("#total-A .sum").inner_text()
     pages = page.frame_locator("#pages")

@@ -34,11 +34,16 @@ def expect_step(page, turn, stage, step):
     """
     page.get_by_role("link", name="Plans", exact=True).first.click()
     line = page.get_by_role("row", name="Contoso")
-    expect(line).to_contain_text(f"{stage}{step}")
+    expect(line).to_contain_text(f"{stage} {step}")
     line.get_by_role("link").click()
     expect(page.get_by_role("region", name=step)).to_contain_text(f"{turn} since")
     stages = page.get_by_role("list", name="Deal stages").get_by_role("listitem")
     expect(stages.and_(page.locator("[aria-current=step]"))).to_contain_text(stage)
+
+
+def navigate(page, name):
+    """Follow a link in the navigation above the page's content."""
+    press(page, page.get_by_role("navigation").get_by_role("link", name=name, exact=True))
 
 
 def expect_no_barriers(phone, *widths_px):
@@ -91,10 +96,12 @@ def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     page, hand = scripted, Hand(scripted)
     sign_in(page, alice.email)
     create_plan(hand, FIRST)
+    hand.press("Open the full plan")
     hand.press("Add option")
-    hand.press("Edit quick start answers")
-    hand.enter({"Nodes": "3"})
-    hand.press("Save changes")
+    hand.press("Change Nodes")
+    hand.enter({"Number of nodes": "3 nodes"})
+    navigate(page, "Build plan")
+    hand.press("Apply and continue")
     enter_prices(hand)
     expect_step(page, "Action required", "Draft", "Send the proposal to Contoso")
 
@@ -111,7 +118,7 @@ def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     hand.press("Send reply")
     expect_step(page, "Waiting on Contoso", "Sent", "Decision from Contoso due by")
 
-    hand.press("Proposal")
+    navigate(page, "Proposal")
     hand.enter({"Day rate": "1,100"})
     hand.press("Save and preview")
     release(hand)
@@ -127,7 +134,7 @@ def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     hand.press("Mark as ordered")
     delivery = "Answer 12 questions once the hardware arrives"
     expect_step(page, "Waiting on the vendor", "Ordered", delivery)
-    hand.press("Build")
+    navigate(page, "Build")
     hand.press("Send link to On site")
     hand.press("Create question link")
     phone.goto(page.get_by_role("textbox", name="Link URL").input_value())
@@ -137,8 +144,8 @@ def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     hand.press("Save and continue")
     expect_step(page, "Waiting on the vendor", "Ordered", delivery)
 
-    hand.press("Build")
-    hand.press("Validation")
+    navigate(page, "Build")
+    navigate(page, "Validation")
     report = {"name": "report.htm", "mimeType": "text/html", "buffer": DATA}
     page.get_by_label("Test-Cluster report").set_input_files(report)
     hand.press("Upload report")

@@ -1,5 +1,7 @@
 """Helpers for browser tests that fill in and submit plan forms by field name."""
 
+import re
+
 APART = {"nics", "hbas", "interfaces", "drives", "iscsi_initiator", "disks", "ports", "addresses"}
 
 
@@ -78,3 +80,21 @@ def save(page, button="stay"):
     """Click a save button and assert that the next page reports no error."""
     press(page, page.locator(f"button[name='{button}']:not([aria-hidden])"))
     assert not page.title().startswith("Error"), page.locator(".error-summary").inner_text()
+
+
+def next_button(page):
+    return page.get_by_role("button", name="Next: ")
+
+
+def go_to_step(page, title):
+    """Select Next in the wizard until the step with this title is shown."""
+    current = page.locator(".steps [aria-current=step] b")
+    while (before := current.text_content()) != title:
+        press(page, next_button(page))
+        assert current.text_content() != before, page.get_by_role("main").inner_text()
+
+
+def choose(page, question, answer):
+    """Select the radio button whose label starts with ``answer`` in a question of the wizard."""
+    group = page.get_by_role("group", name=question, exact=True)
+    group.get_by_role("radio", name=re.compile(rf"^{re.escape(answer)}\b")).check()

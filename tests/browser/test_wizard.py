@@ -1,0 +1,221 @@
+"""Browser tests of the wizard's live updates, navigation and accessibility."""
+
+import pytest
+from django.urls import reverse
+from playwright.sync_api import expect
+
+from planner.models import Plan as PlanRow
+from planner.services.plans.saving import create_plan
+from planner.services.plans.stored_plan import snapshot
+from planner.sizing.default_answers import default_answers
+from planner.sizing.derivation import derive
+from planner.web.wizard.steps import LAST, STEPS
+from tests.browser.conftest import barriers, find_message, sign_in
+from tests.browser.walk import choose, go_to_step, next_button, press
+from tests.support.builders import example
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+
+with_script = pytest.mark.parametrize("page", ["script"], indirect=True)
+without_script = pytest.mark.parametrize("page", ["no script"], indirect=True)
+MAX_TABS = 60
+# axe does not report these, although a label then names the wrong field.
+REPEATED_IDS = """() => Array.from(document.querySelectorAll("[id]"), (each) => each.id)
+  .filter((id, index, all) => all.indexOf(id) < index)"""
+
+
+@pytest.fixture
+def row(alice, team):
+    return create_plan(team=team, plan=derive(default_answers()), by=alice)
+
+
+def open_step(page, row, slug):
+    sign_in(page, "alice@example.org", reverse("plan-wizard", args=[row.code, slug]))
+
+
+def drawing(page):
+    return page.locator("#drawing svg:visible").first
+
+
+def tab_to(page, control):
+    """Press Tab until the control has the focus."""
+    for _ in range(MAX_TABS):
+        page.keyboard.press("Tab")
+        if control.and_(page.locator(":focus")).count():
+            return
+    pytest.fail(f"The Tab key does not reach {control}")
+
+
+def press_enter(page):
+    with page.expect_navigation():
+        page.keyboard.press("Enter")
+
+
+@with_script
+def test_drawing_and_checks_follow_typing_without_moving_focus_or_saving(page, row):
+    open_step(page, row, "workload")
+    page.get_by_label("Small: quantity").fill("40")
+    expect(page.locator("#drawing .figures dd").first).to_have_text("48")
+    expect(page.get_by_label("Small: quantity")).to_be_focused()
+
+    open_step(page, row, "networking")
+    subnet, checks = page.get_by_label("Client subnet"), page.get_by_role("list", name="Checks")
+
+    subnet.fill("10.20.30.0/")
+    expect(checks).to_contain_text("Enter a subnet")
+    page.keyboard.type("24")
+    expect(drawing(page)).to_contain_text("10.20.30.0/24")
+    expect(checks).to_contain_text("iSCSI has dedicated NICs")
+    expect(subnet).to_be_focused()
+
+    choose(page, "NIC ports per node", "2")
+    for each in (checks, page.locator("#findings-said")):
+        expect(each).to_contain_text("carries both iSCSI and heartbeat traffic")
+    expect(page.locator("[name=nics][value='2']")).to_be_focused()
+    assert PlanRow.objects.get().version == row.version
+
+
+@with_script
+def test_wizard_can_be_completed_by_keyboard(page, alice, team):
+    sign_in(page, alice.email)
+    tab_to(page, page.get_by_label("Client (optional)"))
+    page.keyboard.type("Contoso")
+    press_enter(page)
+    for name in ("growth", "nodes", "storage", "nics", "server_1_status"):
+        tab_to(page, page.locator(f"[name={name}]:checked"))
+        page.keyboard.press("ArrowRight")
+        tab_to(page, next_button(page))
+        press_enter(page)
+    tab_to(page, page.get_by_role("button", name="Download PDF"))
+
+    plan = snapshot(PlanRow.objects.get())
+    assert (plan.client.name, plan.capacity.growth_percent_per_year) == ("Contoso", 20)
+    assert (len(plan.nodes), plan.storage.type) == (4, "fibre_channel")
+    assert (len(plan.nodes[0].nics), plan.nodes[0].certification.status) == (6, "certified")
+
+
+@without_script
+def test_dependent_questions_and_check_button_work_without_javascript(page, row):
+    open_step(page, row, "storage")
+    hba_ports = page.get_by_role("group", name="HBA ports per node")
+    drives, capacity = page.get_by_label("Drives per node"), page.get_by_label("Usable capacity")
+    shown = {}
+    for storage in ("iSCSI", "Storage Spaces Direct", "Fibre Channel"):
+        choose(page, "Storage type", storage)
+        shown[storage] = [each.is_visible() for each in (capacity, drives, hba_ports)]
+    assert shown == {
+        "iSCSI": [True, False, False],
+        "Storage Spaces Direct": [False, True, False],
+        "Fibre Channel": [True, False, True],
+    }
+
+    choose(page, "HBA ports per node", "4")
+    press(page, page.get_by_role("button", name="Check", exact=True))
+    expect(drawing(page)).to_contain_text("Fibre Channel")
+    assert PlanRow.objects.get().version == row.version
+
+    go_to_step(page, "Build plan")
+    assert len(snapshot(PlanRow.objects.get()).nodes[0].hbas) == 4
+
+
+@with_script
+def test_error_summary_leads_to_invalid_field_and_other_input_is_kept(page, row):
+    open_step(page, row, "networking")
+    page.get_by_label("Client subnet").fill("10.20.10.0/33")
+    page.get_by_label("Active Directory domain").fill("corp.contoso.com")
+    press(page, next_button(page))
+    assert barriers(page) == {}
+
+    page.get_by_role("link", name="Client subnet: Enter a subnet").click()
+    page.keyboard.press("ControlOrMeta+A")
+    page.keyboard.type("10.20.10.0/24")
+    press_enter(page)
+
+    plan = snapshot(PlanRow.objects.get())
+    assert plan.directory.domain == "corp.contoso.com"
+    assert plan.networks_for("management")[0].subnet == "10.20.10.0/24"
+
+
+@with_script
+def test_back_button_after_first_step_edits_the_same_plan(page, alice, team):
+    sign_in(page, alice.email)
+    page.get_by_label("Client (optional)").fill("Contoso")
+    go_to_step(page, "Workload")
+
+    page.go_back()
+    expect(page.get_by_label("Client (optional)")).to_have_value("Contoso")
+    choose(page, "Environment", "Lab")
+    go_to_step(page, "Workload")
+
+    plans = map(snapshot, PlanRow.objects.all())
+    assert [(each.client.name, each.environment) for each in plans] == [("Contoso", "lab")]
+
+
+@with_script
+def test_link_in_list_of_steps_saves_changed_answers(page, row):
+    open_step(page, row, "nodes")
+    choose(page, "Number of nodes", "4")
+
+    press(page, page.get_by_role("navigation", name="Steps").get_by_text("Certification"))
+
+    expect(page.get_by_role("heading", level=1)).to_have_text("Is the hardware certified?")
+    assert len(snapshot(PlanRow.objects.get()).nodes) == 4
+
+
+@with_script
+def test_selected_export_is_submitted_once_and_shows_progress(page, row):
+    open_step(page, row, "workload")
+    page.evaluate(
+        """window.sent = 0;
+        window.addEventListener("submit", (event) => {
+          window.sent += !event.defaultPrevented;
+          event.preventDefault();
+        })"""
+    )
+    page.get_by_text("Import from RVTools or a list").click()
+    export = {"name": "vms.csv", "mimeType": "text/csv", "buffer": b"Name,vCPUs"}
+
+    page.set_input_files("[name=export]", export)
+    expect(page.locator("#answers [role=status]")).to_contain_text("Importing vms.csv")
+    next_button(page).click()
+
+    assert page.evaluate("window.sent") == 1
+
+
+@pytest.mark.very_slow
+@with_script
+def test_every_step_is_accessible_and_shows_its_main_button_on_a_laptop(page, alice, team):
+    page.set_viewport_size({"width": 1366, "height": 768})
+    sign_in(page, alice.email)
+    download = page.get_by_role("button", name="Download PDF")
+    found = {}
+
+    for step in STEPS:
+        go_to_step(page, step.title)
+        assert page.evaluate("scrollY") == 0
+        expect(download if step is LAST else next_button(page)).to_be_in_viewport(ratio=1)
+        found[step.slug] = barriers(page)
+    page.goto(reverse("wizard-all"))
+    found["one page"] = barriers(page)
+    found["repeated IDs"] = page.evaluate(REPEATED_IDS)
+
+    assert {key: each for key, each in found.items() if each} == {}
+
+
+@pytest.mark.very_slow
+@with_script
+def test_review_of_redesign_is_accessible_and_saves_it_as_an_option(page, alice, team):
+    plan = example("iscsi-2node-2025")
+    row = create_plan(team=team, plan=plan, by=alice)
+    open_step(page, row, "storage")
+    choose(page, "Storage type", "Fibre Channel")
+    press(page, next_button(page))
+    expect(page.get_by_role("heading", level=1)).to_have_text("Review this change")
+    page.get_by_text("All changes to the design and findings").click()
+    assert barriers(page) == {}
+
+    press(page, page.get_by_role("button", name="Save as option B"))
+
+    expect(find_message(page, "Saved as option B.", exact=True)).to_be_visible()
+    types = [snapshot(each).storage.type for each in PlanRow.objects.order_by("pk")]
+    assert types == ["iscsi", "fibre_channel"]

@@ -1,0 +1,91 @@
+"""Four typical clusters, entered through the wizard on the oldest and the newest version."""
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from planner.models import Plan as PlanRow
+from planner.rules import Level, check
+from planner.services.plans.stored_plan import snapshot
+from tests.browser.conftest import sign_in
+from tests.browser.walk import choose, go_to_step
+
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
+
+
+@pytest.fixture(params=["2008r2", "2025"])
+def wizard(request, scripted, alice, team):
+    """Yield the wizard's first step with a version selected, and check that the plan keeps it."""
+    sign_in(scripted, alice.email)
+    scripted.get_by_label("Windows Server version").select_option(request.param)
+    yield scripted
+    assert saved_plan().windows_server == request.param
+
+
+def saved_plan():
+    return snapshot(PlanRow.objects.get())
+
+
+def shown_checks(page):
+    return page.get_by_role("list", name="Checks").get_by_role("listitem")
+
+
+def finish(page, heading):
+    """Go on to the last step, and return the rules that find the plan blocked or unsupported."""
+    go_to_step(page, "Build plan")
+    expect(page.get_by_role("heading", level=1)).to_have_text(heading)
+    grave = (Level.BLOCKER, Level.UNSUPPORTED)
+    return {each.rule.id for each in check(saved_plan()).findings if each.level in grave}
+
+
+def test_three_dedicated_nics_with_iscsi_are_sound(wizard):
+    go_to_step(wizard, "Storage")
+    choose(wizard, "Storage type", "iSCSI")
+    go_to_step(wizard, "Networking")
+    choose(wizard, "NIC ports per node", "3")
+    ports = wizard.get_by_role("table", name="Ports of each node").get_by_role("rowheader")
+
+    expect(ports).to_have_text(["NIC1", "NIC2", "NIC3"])  # a team would share a row
+    assert finish(wizard, "Your build plan is ready") == set()
+    plan = saved_plan()
+    assert (plan.storage.type, {len(node.nics) for node in plan.nodes}) == ("iscsi", {3})
+
+
+def test_two_nics_with_fibre_channel_are_sound(wizard):
+    go_to_step(wizard, "Storage")
+    choose(wizard, "Storage type", "Fibre Channel")
+    go_to_step(wizard, "Networking")
+    choose(wizard, "NIC ports per node", "2")
+
+    assert finish(wizard, "Your build plan is ready") == set()
+    plan = saved_plan()
+    assert plan.storage.type == "fibre_channel"
+    assert {(len(node.nics), len(node.hbas)) for node in plan.nodes} == {(2, 2)}
+
+
+def test_lab_with_two_nics_and_uncertified_hardware_is_flagged_but_acceptable(wizard):
+    choose(wizard, "Environment", "Lab")
+    go_to_step(wizard, "Networking")
+    choose(wizard, "NIC ports per node", "2")
+    expect(shown_checks(wizard).first).to_contain_text(
+        re.compile(r"(Unsupported|Risk)\s+iSCSI and heartbeats share a network or NIC")
+    )
+
+    go_to_step(wizard, "Certification")
+    for part in ("Server", "Network adapter", "Storage array"):
+        choose(wizard, f"{part}: certification", "Not certified")
+
+    assert "certification.not-certified" in finish(wizard, "Your build plan is ready")
+    expect(wizard.locator(".lede")).to_contain_text("acceptable for a lab")
+    assert check(saved_plan()).acceptable
+
+
+def test_uncertified_nic_in_certified_server_is_unsupported_in_production(wizard):
+    go_to_step(wizard, "Certification")
+    choose(wizard, "Server: certification", "Certified")
+    choose(wizard, "Network adapter: certification", "Not certified")
+
+    expect(shown_checks(wizard).filter(has_text="Unsupported")).to_contain_text("NIC")
+    assert finish(wizard, "Your build plan needs attention") == {"certification.not-certified"}
+    assert {node.certification.status for node in saved_plan().nodes} == {"certified"}
