@@ -59,10 +59,14 @@ class Answer:
 
 @dataclass(slots=True)
 class Browser:
-    """An HTTP client with one session and one connection, which it reopens after an error."""
+    """An HTTP client with one session and one connection, which it reopens after an error.
+
+    ``headers`` are added to every request.
+    """
 
     port: int
     cookies: dict[str, str]
+    headers: Mapping[str, str] = field(default_factory=dict)
     connection: HTTPConnection | None = None
     sending: bool = False
 
@@ -81,7 +85,8 @@ class Browser:
 
         ``self.sending`` is true while a request with a body, which may change data, is in flight.
         """
-        headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
+        cookies = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
+        headers = {**self.headers, "Cookie": cookies}
         if kind:
             headers["Content-Type"] = kind
         self.sending = body is not None

@@ -1,0 +1,188 @@
+"""Benchmark of the wizard's live drawing and checks: ``.venv/bin/python -m bench.wizard``.
+
+Starts the service as ``bin/serve`` does, and posts each step's form as htmx does while a user
+types. No two requests have the same answers, so that none is served from a cache, and most of them
+also change the design. Warm-up requests are not counted. Exits with status 1 if the 95th percentile
+of a step exceeds the limit for its workload.
+"""
+
+from __future__ import annotations
+
+import argparse
+import gzip
+import os
+import platform
+import sys
+import time
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from statistics import median, quantiles
+from typing import Any
+
+from bench.serving import Browser, Service, installation
+from planner.core.plan import Plan
+from planner.importers.vms.files import read_inventory
+from planner.schema import Vm
+from planner.sizing.answers import VmKind
+from planner.sizing.default_answers import default_answers
+from planner.sizing.derivation import derive
+from planner.sizing.vms import running_vms
+from tests.support.pages import form_data
+
+REQUESTS = 40
+MIN_REQUESTS = 20
+WARM_UP = 3
+HTMX = {"HX-Request": "true", "Accept-Encoding": "gzip"}
+THREE_SIZES = (
+    VmKind(name="Small", count=160, vcpus=2, memory_gib=8, disk_gib=100),
+    VmKind(name="Medium", count=32, vcpus=4, memory_gib=16, disk_gib=200),
+    VmKind(name="Large", count=8, vcpus=8, memory_gib=64, disk_gib=500),
+)
+Fields = dict[str, Any]
+
+
+def imported(count: int) -> tuple[Vm, ...]:
+    """Return the VMs of an imported list in which no two VMs have the same size."""
+    rows = (f"SRV-{n:04},{2 + n % 3 * 2},{4 + n % 13},{60 + n / 10:g}" for n in range(count))
+    text = "\n".join(["Name,vCPUs,Memory (GiB),Disk (GiB)", *rows])
+    return running_vms(read_inventory(text.encode()), "2025")
+
+
+@dataclass(frozen=True, slots=True)
+class Workload:
+    """The VMs and nodes of a plan, and the limit for its updates at the 95th percentile."""
+
+    name: str
+    vms: Callable[[], Sequence[VmKind | Vm]]
+    nodes: int
+    limit_ms: int
+
+    def plan(self) -> Plan:
+        return derive(default_answers(vms=tuple(self.vms()), nodes=self.nodes))
+
+
+WORKLOADS = (
+    Workload("200 VMs in three sizes", lambda: THREE_SIZES, 4, 200),
+    Workload("200 imported VMs", lambda: imported(200), 4, 300),
+    Workload("2,000 imported VMs", lambda: imported(2000), 32, 1500),
+)
+
+
+def in_turn(number: int, *values: Any) -> Any:
+    return values[number % len(values)]
+
+
+def project(shown: Fields, number: int) -> Fields:
+    return {"client": f"Client {number}", "windows_server": in_turn(number, "2025", "2022", "2019")}
+
+
+def workload(shown: Fields, number: int) -> Fields:
+    sizes = [name for name in shown if name.endswith("_memory_gib")]
+    memory = {name: float(shown[name][0]) + number / 100 for name in sizes}
+    return {**memory, "growth_other": 10 + number / 10}
+
+
+def nodes(shown: Fields, number: int) -> Fields:
+    return {
+        "nodes_other": int(shown["nodes"][0]) + number % 2,
+        "servers": "known",
+        "memory": float(shown["memory"][0]) + number,
+    }
+
+
+def storage(shown: Fields, number: int) -> Fields:
+    return {"storage": in_turn(number, "iscsi", "fibre_channel", "smb"), "capacity": 900 + number}
+
+
+def networking(shown: Fields, number: int) -> Fields:
+    subnet = f"10.{number // 256}.{number % 256}.0/24"
+    return {"nics": in_turn(number, 2, 3, 4, 6, 8), "subnet": subnet}
+
+
+def certification(shown: Fields, number: int) -> Fields:
+    status = in_turn(number, "certified", "not_certified")
+    return {"server_1_model": f"Model {number}", "nic_1_status": status}
+
+
+# For each step, a function from the form's present values and a request's number to its answers.
+STEPS = (project, workload, nodes, storage, networking, certification)
+
+
+def measure(
+    browser: Browser, path: str, answer: Callable[[Fields, int], Fields], count: int
+) -> Iterator[float]:
+    """Yield the milliseconds that each of ``count`` updates of the step at ``path`` takes."""
+    shown = form_data(browser.ask(path))
+    htmx = Browser(browser.port, browser.cookies, HTMX)
+    for number in range(1, WARM_UP + count + 1):
+        answers = answer(shown, number)
+        if unasked := answers.keys() - shown.keys():
+            raise SystemExit(f"{path} does not ask for {sorted(unasked)}")
+        start = time.perf_counter()
+        response = htmx.ask(path, shown | answers)
+        took_ms = 1000 * (time.perf_counter() - start)
+        if response.status != 200 or b"<svg" not in gzip.decompress(response.content):
+            raise SystemExit(f"{path} drew nothing for {answers} (status {response.status})")
+        if number > WARM_UP:
+            yield took_ms
+    htmx.close()
+
+
+def create_plans(workloads: Sequence[Workload]) -> tuple[dict[str, str], list[str]]:
+    """Create a user and a plan for each workload; return the session cookie and the plans' URLs."""
+    from django.conf import settings
+    from django.test import Client
+
+    from planner import models
+    from planner.services.plans.saving import create_plan
+
+    team = models.Team.objects.create(name="Bench")
+    user = models.User.objects.create(email="bench@example.com")
+    models.Membership.objects.create(team=team, user=user, role=models.Role.OWNER)
+    rows = [create_plan(team=team, plan=each.plan(), by=user) for each in workloads]
+    client = Client()
+    client.force_login(user)
+    name = settings.SESSION_COOKIE_NAME
+    return {name: client.cookies[name].value}, [f"/plans/{row.code}/" for row in rows]
+
+
+def report(browser: Browser, plan: str, load: Workload, count: int) -> bool:
+    """Print a row for each step of a plan, and return whether all of them are within the limit."""
+    is_within = True
+    for step in STEPS:
+        took_ms = list(measure(browser, f"{plan}wizard/{step.__name__}/", step, count))
+        p95_ms = quantiles(took_ms, n=20, method="inclusive")[-1]
+        is_within &= p95_ms <= load.limit_ms
+        figures = f"{median(took_ms):8.0f}{p95_ms:8.0f}{load.limit_ms:8}"
+        print(f"{load.name:24}{load.nodes:5}  {step.__name__:14}{figures}", flush=True)
+    return is_within
+
+
+def main() -> None:
+    """Run the benchmark, and print the response times in milliseconds."""
+    parser = argparse.ArgumentParser(description="Measure the wizard's live updates.")
+    parser.add_argument(
+        "--requests", type=int, default=REQUESTS, help=f"per step, at least {MIN_REQUESTS}"
+    )
+    count = max(MIN_REQUESTS, parser.parse_args().requests)
+    print(
+        f"Python {platform.python_version()}, {count} requests per step, {os.cpu_count()} "
+        f"processors, load {os.getloadavg()[0]:.1f} at the start. Times are in milliseconds.\n"
+    )
+    print(f"{'workload':24}{'nodes':>5}  {'step':14}{'median':>8}{'p95':>8}{'limit':>8}")
+    with installation():
+        cookies, plans = create_plans(WORKLOADS)
+        service = Service()
+        browser = Browser(service.port, cookies)
+        service.start()
+        try:
+            service.wait(browser, plans[0])
+            results = [report(browser, *each, count) for each in zip(plans, WORKLOADS, strict=True)]
+        finally:
+            browser.close()
+            service.end()
+    sys.exit(not all(results))
+
+
+if __name__ == "__main__":
+    main()
