@@ -116,6 +116,12 @@ class NetworkingForm(StepForm):
             ),
         )
 
+    def is_asked(self, name: str) -> bool:
+        if name != "layout":
+            return True
+        has_iscsi = self.sent.get("storage", self.plan.storage.type) == "iscsi"
+        return has_iscsi and self.entered("nics") == str(NICS_WITH_TWO_LAYOUTS)
+
     def clean(self) -> dict[str, Any]:
         """Require a speed for each type of port that has a number of ports, and the reverse."""
         super().clean()
@@ -125,13 +131,18 @@ class NetworkingForm(StepForm):
             count, speed = self.number(f"nics{suffix}"), self.number(f"speed{suffix}")
             if count and not speed:
                 self.add_error(f"speed{suffix}", "Enter the speed of these ports")
-            elif not count and (not suffix or self.has(f"speed{suffix}")) and speed:
+            elif not count and (not suffix or self._is_described(suffix)):
                 self.add_error(f"nics{suffix}", "Enter the number of these ports")
         if not self.errors and not 2 <= len(self._nics()) <= MAX_NICS:
             self.add_error(
                 self.field_for("nics"), f"Enter 2 to {MAX_NICS} NIC ports per node in all"
             )
         return self.cleaned_data
+
+    def _is_described(self, suffix: str) -> bool:
+        """Return whether the user entered a speed or an RDMA type for a type of port."""
+        names = (f"speed{suffix}", f"rdma{suffix}")
+        return any(self.has(name) and self.value(name) not in (None, "none") for name in names)
 
     @property
     def _has_changed_ports(self) -> bool:
@@ -167,7 +178,7 @@ class NetworkingForm(StepForm):
 
 
 def _count(label: str) -> AmountField:
-    return AmountField(label, limits=(1, MAX_NICS), example=2)
+    return AmountField(label, limits=(0, MAX_NICS), example=2)
 
 
 def _speed(label: str) -> AmountField:

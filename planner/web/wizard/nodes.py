@@ -14,7 +14,7 @@ from planner.core.hardware import model_name, split_vendor
 from planner.core.plan import Plan, at_least
 from planner.schema import Node
 from planner.sizing.answers import Answers, AnswersError
-from planner.sizing.answers_in_plan import answers_of, is_derived
+from planner.sizing.answers_in_plan import answers_of, common, is_derived
 from planner.sizing.default_answers import DEFAULTS, max_nodes
 from planner.sizing.derivation import sized_node
 from planner.web.wizard.fields import AmountField, Choice, Option, TextField
@@ -48,9 +48,8 @@ class NodesForm(StepForm):
         limits = (2, max_nodes(answers))
         other = AmountField("Another number", f"2 to {limits[1]}", limits=limits, example=6)
         self.ask("nodes_other", other)
-        vendors = {node.processor.vendor or "open" for node in plan.nodes}
-        vendor = vendors.pop() if len(vendors) == 1 else None
-        self.ask("processor_vendor", Choice("Processor vendor", VENDORS), vendor)
+        if vendor := common(node.processor.vendor or "open" for node in plan.nodes):
+            self.ask("processor_vendor", Choice("Processor vendor", VENDORS), vendor)
         self.are_alike = len({_hardware(node) for node in plan.nodes}) == 1
         if self.are_alike:
             self._ask_for_servers(plan.nodes[0])
@@ -82,6 +81,7 @@ class NodesForm(StepForm):
 
     def layout(self) -> Layout:
         features = [choice(name) for name in FEATURES if name in self.fields]
+        vendor = [choice("processor_vendor")] if "processor_vendor" in self.fields else []
         servers = stacked(
             choice("servers"),
             side_by_side("server", "processor", only="if-known"),
@@ -90,7 +90,7 @@ class NodesForm(StepForm):
         )
         return stacked(
             choice("nodes"),
-            side_by_side("nodes_other", choice("processor_vendor")),
+            side_by_side("nodes_other", *vendor),
             servers if self.are_alike else note(UNLIKE, "servers/", "Edit individual nodes"),
             MoreOptions(),
         )
@@ -101,6 +101,23 @@ class NodesForm(StepForm):
     def states(self, name: str) -> bool:
         """Include the sizes that are shown when the user selects "I have the servers"."""
         return self.has(name) or (name in SIZES and self.is_asked(name) and self.has("servers"))
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse a processor vendor that contradicts the processor model."""
+        super().clean()
+        if self.has("processor_vendor") and not self.errors:
+            for model in self._processor_models():
+                if processor_vendor(model) not in (None, self.value("processor_vendor")):
+                    message = f"Select the vendor of the {model}, or change the processor model"
+                    self.add_error("processor_vendor", message)
+                    break
+        return self.cleaned_data
+
+    def _processor_models(self) -> list[str | None]:
+        """Return the processor models that the nodes will have."""
+        if not self.are_alike:
+            return [node.processor.model for node in self.plan.nodes]
+        return [self.value("processor")] if self.is_asked("processor") else []
 
     def change(self, answers: Answers) -> Answers:
         if count := self.new_number("nodes"):
@@ -124,6 +141,8 @@ class NodesForm(StepForm):
             )
         if self.has("processor"):
             yield "processor", self.value("processor")
+            if self.answers.server.processor_vendor and processor_vendor(self.value("processor")):
+                yield "processor_vendor", processor_vendor(self.value("processor"))
         for name in filter(self.has, FEATURES):
             yield name, IS_CONFIRMED.get(self.value(name))
 

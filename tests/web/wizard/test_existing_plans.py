@@ -35,9 +35,8 @@ def changes(page, plan):
         return {"failures_other": failures}, replace_at(plan, place, failures)
     if page.step == "nodes" and "memory" in page.values:
         return {"memory": "1536"}, with_nodes(plan, ("memory_gib",), 1536)
-    if page.step == "nodes":
-        vendor = "intel" if page.values.get("processor_vendor") == "amd" else "amd"
-        return {"processor_vendor": vendor}, with_nodes(plan, ("processor", "vendor"), vendor)
+    if page.step == "nodes":  # which differ from each other
+        return {"nodes_other": len(plan.nodes) - 1}, replace(plan, nodes=plan.nodes[:-1])
     if page.step == "storage" and plan.storage.arrays:
         other = {"vendor": "HPE", "model": "MSA 2070", "certification": None}  # not looked up yet
         arrays = tuple(replace(array, **other) for array in plan.storage.arrays)
@@ -55,7 +54,8 @@ def changes(page, plan):
             return replace(part, vendor="Dell", model="R770") if is_like else part
 
         return {"server_1_model": "Dell R770"}, change_parts(plan, renamed)
-    return {}, plan
+    drives = (replace(plan.nodes[0].drives[0], count=12),)
+    return {"drive_count": "12"}, with_nodes(plan, ("drives",), drives)
 
 
 def without_proof(plan):
@@ -105,14 +105,14 @@ def test_redesign_is_saved_only_after_its_review(web, store, name, step, typed, 
 
 
 def test_redesign_keeps_manual_edits_and_assumptions(web, edited):
-    page = open_step(web, edited, "nodes").apply(nodes="4")
+    open_step(web, edited, "nodes").apply(nodes="4")
 
     saved = now(edited)
     assert (len(saved.nodes), saved.host.time_source) == (4, "ntp.fabrikam.com")
     assumed = assumed_places(saved)
     assert {"nodes/HV01/processor/dep", "nodes/HV04/processor/dep"} <= assumed.keys()
     assert "host/time_source" not in assumed
-    assert "4 nodes instead of 3" in page.text
+    assert edited.revisions.get(number=2).summary.endswith("4 nodes instead of 3")
 
 
 def test_servers_of_example_can_be_sized_for_the_workload(web, store):

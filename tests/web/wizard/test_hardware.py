@@ -9,7 +9,7 @@ from planner.core.assumptions import assumed_places
 from planner.schema import Certification
 from planner.sizing import quick_start
 from tests.support.stored import now
-from tests.web.wizard.pages import open_step, visit
+from tests.web.wizard.pages import example, open_step, visit
 
 pytestmark = pytest.mark.slow
 
@@ -28,6 +28,23 @@ def test_card_warns_of_node_count_with_too_little_memory(web, row):
 
     assert update.texts("//*[@id='nodes-3-detail']/*[@class='is-warning']") == ["Too little memory"]
     assert update.texts("//*[@id='nodes-4-detail']/*[@class='is-warning']") == []
+
+
+def test_vendor_and_processor_model_cannot_contradict_each_other(web, store):
+    row = store(example("iscsi-6node-2022"))
+    page = open_step(web, row, "nodes")
+    assert list(page.submit(processor_vendor="amd").errors) == ["processor_vendor"]
+
+    page.apply(processor="AMD EPYC 9124")
+
+    assert {node.processor.vendor for node in now(row).nodes} == {"amd"}
+
+
+def test_vendor_is_not_asked_if_nodes_have_different_ones(web, store):
+    page = open_step(web, store(example("broken-everything")), "nodes")
+
+    assert "processor_vendor" not in page.form.inputs
+    assert page.follow("Edit individual nodes").step == "servers"
 
 
 def test_old_link_presets_its_answers_without_saving(web, row):
@@ -53,7 +70,7 @@ def test_mixed_nic_types_can_be_entered_reopened_and_removed(web, row):
 
     page = open_step(web, row, "networking")
     assert typed.items() <= page.values.items()
-    page.apply(nics_2="")
+    page.apply(nics_2="0")
     assert now(row) == quick_start({"nics": "2 x 25, 1 x 1"})
 
 

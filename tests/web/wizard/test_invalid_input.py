@@ -28,7 +28,7 @@ KNOWN = {"servers": "known"}
             "nodes",
             KNOWN | {"processor": "AMD EPYC 9124", "processor_vendor": "intel"},
             "processor_vendor",
-            "from a different vendor",
+            "Select the vendor of the AMD EPYC 9124",
         ),
         ("storage", {"capacity": "0"}, "capacity", "from 0.1 to 10,000 TB, such as 40"),
         ("storage", {"capacity": "1,500"}, "capacity", "1,500 could mean 1500 or 1.5"),
@@ -36,6 +36,7 @@ KNOWN = {"servers": "known"}
         ("networking", {"nics_other": "1"}, "nics_other", "Enter 2 to 16 NIC ports"),
         ("networking", {"nics_2": "2"}, "speed_2", "Enter the speed"),
         ("networking", {"speed_2": "25"}, "nics_2", "Enter the number"),
+        ("networking", {"rdma_3": "iwarp"}, "nics_3", "Enter the number"),
         ("networking", {"subnet": "10.20.10.0/33"}, "subnet", SUBNET),
         ("networking", {"subnet": "10.20.10.0/30"}, "subnet", "too small"),
         ("networking", {"gateway": "fw01"}, "gateway", "such as 10.20.10.1"),
@@ -88,7 +89,7 @@ def test_conflict_with_answer_of_another_step_names_that_step(web, store):
 def test_hidden_fields_are_ignored(web, row):
     """A user can type into a field, and then select a choice that hides it."""
     page = open_step(web, row, "nodes").submit(server="Dell R660", memory="much")
-    page.submit(array="Dell ME5", capacity="lots", **POOL)
+    page.submit(array="Dell ME5", capacity="lots", **POOL).submit(layout="team")
 
     assert now(row) == quick_start({"storage": "S2D"})
 

@@ -85,7 +85,8 @@ def test_price_comes_from_price_list_and_is_hidden_from_guests(web, edited, team
 
     ours, theirs = (one_more_node(each, edited) for each in (web, browser_of(mallory)))
 
-    assert headline(ours) == "4 nodes instead of 3: EUR 16,000 more, no new risks."
+    # One server, and two licenses for 16 cores each.
+    assert headline(ours) == "4 nodes instead of 3: EUR 22,000 more, no new risks."
     assert headline(theirs) == "4 nodes instead of 3: no new risks."
     assert "EUR" not in theirs.text
     assert "Price" not in theirs.text
