@@ -7,6 +7,7 @@ from typing import Any
 
 from planner.core.plan import Plan
 from planner.rules.base import RULES, Level
+from planner.schema import CapacityPolicy
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,9 +42,13 @@ class TeamPolicy:
 
     def apply_to(self, plan: Plan) -> Plan:
         """Return the plan with its capacity policy tightened wherever the team's is stricter."""
-        policy = plan.capacity
+        stricter = self.tighten(plan.capacity)
+        return plan if stricter == plan.capacity else replace(plan, capacity=stricter)
+
+    def tighten(self, policy: CapacityPolicy) -> CapacityPolicy:
+        """Return a plan's capacity policy with the team's values, wherever those are stricter."""
         failures = max(policy.node_failures_to_tolerate, self.node_failures_to_tolerate or 0)
-        stricter = replace(
+        return replace(
             policy,
             node_failures_to_tolerate=failures,
             vcpus_per_core_limit=_min_or_none(
@@ -51,7 +56,6 @@ class TeamPolicy:
             ),
             volume_free_percent=max(policy.volume_free_percent, self.volume_free_percent or 0),
         )
-        return plan if stricter == policy else replace(plan, capacity=stricter)
 
     def silences(self, rule_id: str, level: Level) -> bool:
         """Return whether the policy suppresses a finding of this rule and level.

@@ -5,27 +5,34 @@ from dataclasses import replace
 from math import ceil
 from typing import Any
 
-from planner.core.derived_values import total_growth_percent
 from planner.core.plan import VERSIONS, at_least
 from planner.rules.checks.nodes.nodes import (
     MAX_NODES,
     MAX_NODES_IN_2008_R2,
     MAX_NODES_OF_A_POOL,
 )
+from planner.rules.team_policy import TeamPolicy
 from planner.schema.fields import Version
 from planner.sizing.answers import Answers, NicKind, StorageType, VmKind
+from planner.sizing.defaults import capacity_policy
 
 DOMAIN, SUBNET = "corp.example.com", "10.0.0.0/24"
 USUAL_NODES = 3
 USUAL_NIC_PORTS = 4
 # Beyond these loads per node, adding a node is preferred to a larger server.
-LARGE_NODE_GIB, LARGE_NODE_VCPUS = 900, 256
+LARGE_NODE_GIB, LARGE_NODE_CORES = 900, 64
 FIRST_VERSION: dict[StorageType, Version] = {
     "iscsi": "2008r2",
     "fibre_channel": "2008r2",
     "storage_spaces_direct": "2016",
     "smb": "2012",
     "sas": "2008r2",
+}
+DECIDE_THE_LAYOUT = ("windows_server", "environment", "storage", "nics")
+IN_CAPACITY_POLICY = {
+    "failures": "node_failures_to_tolerate",
+    "vcpus_per_core_limit": "vcpus_per_core_limit",
+    "volume_free_percent": "volume_free_percent",
 }
 
 
@@ -52,10 +59,12 @@ def _vms(answers: Answers) -> tuple[VmKind, ...]:
 
 
 def _nodes(answers: Answers) -> int:
-    growth = 1 + total_growth_percent(answers.growth_percent) / 100
+    policy = capacity_policy(answers)
+    growth = 1 + policy.growth_percent / 100
     memory_gib = sum(vm.count * (vm.memory_gib or 0) for vm in answers.vms)
     vcpus = sum(vm.count * (vm.vcpus or 0) for vm in answers.vms)
-    running = ceil(growth * max(memory_gib / LARGE_NODE_GIB, vcpus / LARGE_NODE_VCPUS))
+    cores = vcpus / (policy.vcpus_per_core_limit or 1)
+    running = ceil(growth * max(memory_gib / LARGE_NODE_GIB, cores / LARGE_NODE_CORES))
     return min(max(USUAL_NODES, max(running, 2) + answers.failures), max_nodes(answers))
 
 
@@ -100,9 +109,26 @@ def follow_defaults(before: Answers, after: Answers) -> Answers:
 
     For example, the default VMs get fewer vCPUs when the version changes to 2008 R2.
     """
-    return _with_defaults(
-        after, (name for name in after.defaults if getattr(before, name) == DEFAULTS[name](before))
-    )
+    if "layout" in after.defaults and any(
+        getattr(before, name) != getattr(after, name) for name in DECIDE_THE_LAYOUT
+    ):
+        after = replace(after, layout=None)
+    names = after.defaults & DEFAULTS.keys()
+    return _with_defaults(after, (e for e in names if getattr(before, e) == DEFAULTS[e](before)))
+
+
+def with_team_policy(answers: Answers, policy: TeamPolicy) -> Answers:
+    """Return the answers with the team's capacity requirements, wherever those are stricter."""
+    usual = capacity_policy(answers)
+    strict = policy.tighten(usual)
+    given = {
+        answer: getattr(strict, field)
+        for answer, field in IN_CAPACITY_POLICY.items()
+        if getattr(strict, field) != getattr(usual, field)
+    }
+    if "failures" in given:  # at least one node keeps running
+        given["failures"] = min(given["failures"], max_nodes(answers) - 1)
+    return follow_defaults(answers, answers.given(**given))
 
 
 def _with_defaults(answers: Answers, names: Iterable[str]) -> Answers:

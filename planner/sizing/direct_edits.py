@@ -1,9 +1,10 @@
 """Writes changed answers to the fields of a plan that hold them, and changes nothing else."""
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from ipaddress import ip_address, ip_network
+from itertools import chain
 from math import floor
 from typing import Any
 
@@ -11,12 +12,14 @@ from planner.core.derived_values import default_title, total_growth_percent
 from planner.core.plan import Plan
 from planner.core.positions import replace_at
 from planner.core.renaming import without_broken_references
-from planner.schema import Network, Nic, Node, Vm
+from planner.schema import Network, Nic, Node, Vm, VmNic
 from planner.schema.fields import same_name
 from planner.sizing.answers import Answers, AnswersError
 from planner.sizing.answers_in_plan import nic_kind
+from planner.sizing.defaults import capacity_policy
 from planner.sizing.nodes import with_fitting_size
 from planner.sizing.vms import make_vms
+from planner.sizing.volumes import place_vms, volume_loads
 
 # Where the answers are kept that need no conversion.
 IN_PLAN = {
@@ -27,6 +30,7 @@ IN_PLAN = {
     "failures": ("capacity", "node_failures_to_tolerate"),
     "growth_percent": ("capacity", "growth_percent_per_year"),
 }
+LIMITS = ("vcpus_per_core_limit", "volume_free_percent")  # which have a usual value
 IN_NODE = {
     "server.vendor": ("vendor",),
     "server.model": ("model",),
@@ -55,12 +59,16 @@ def edit_directly(plan: Plan, before: Answers, after: Answers) -> Plan:
     if "growth_percent" in changed:
         total = total_growth_percent(after.growth_percent)
         plan = replace_at(plan, ("capacity", "growth_percent"), total)
+    for name in changed.intersection(LIMITS):
+        plan = replace_at(plan, ("capacity", name), getattr(capacity_policy(after), name))
+    if "dns_servers" in changed:
+        plan = _with_dns_servers(plan, before.dns_servers, after.dns_servers)
     if "vms" in changed:
         plan = _with_vms(plan, before, after)
     if "nics" in changed:
         plan = replace(plan, nodes=tuple(_with_nic_kinds(each, after) for each in plan.nodes))
     if changed & {"subnet", "gateway", "vlan"}:
-        plan = _with_lan(plan, after, changed)
+        plan = _with_lan(plan, before, after)
     return _with_arrays(_with_servers(plan, before, after), before, after)
 
 
@@ -114,11 +122,13 @@ def _with_vms(plan: Plan, before: Answers, after: Answers) -> Plan:
     """Return the plan with the answered VM rows. Existing rows change only in the changed sizes."""
     was = {vm.name.casefold(): vm for vm in make_vms(before)}
     existing = {vm.name.casefold(): vm for vm in plan.vms}
+    shared = (each.name for each in plan.storage.volumes if each.purpose == "csv")
+    loads = volume_loads(after, plan.vms, shared)
     vms = []
     for vm in make_vms(after):
         key = vm.name.casefold()
         if key not in existing:
-            vms.append(_placed_like(vm, plan))
+            vms.append(_connected(place_vms(after, [vm], loads)[0] if loads else vm, plan))
         else:
             vms.append(existing[key] if was.get(key) == vm else _resized(existing[key], vm))
     return without_broken_references(replace(plan, vms=tuple(vms)))
@@ -131,12 +141,10 @@ def _resized(vm: Vm, like: Vm) -> Vm:
     return replace(vm, count=like.count, vcpus=like.vcpus, memory_gib=like.memory_gib, disks=disks)
 
 
-def _placed_like(vm: Vm, plan: Plan) -> Vm:
-    """Return a new VM row spread over the plan's shared volumes, and on its first VM's network."""
-    shared = [each.name for each in plan.storage.volumes if each.purpose == "csv"]
-    disks = tuple(replace(disk, volume=next(iter(shared), None)) for disk in vm.disks)
-    vm = replace(vm, disks=disks, more_volumes=tuple(shared[1 : vm.count]))
-    like = next((nic for each in plan.vms for nic in each.nics), None)
+def _connected(vm: Vm, plan: Plan) -> Vm:
+    """Return a new VM row on the network of the plan's first VM, or else on its first switch."""
+    switches = (VmNic(name="", virtual_switch=each.name) for each in plan.virtual_switches)
+    like = next(chain((nic for each in plan.vms for nic in each.nics), switches), None)
     if like is None:
         return vm
     nics = (
@@ -146,7 +154,15 @@ def _placed_like(vm: Vm, plan: Plan) -> Vm:
     return replace(vm, nics=tuple(nics))
 
 
-def _with_lan(plan: Plan, answers: Answers, changed: Collection[str]) -> Plan:
+def _with_dns_servers(plan: Plan, old: tuple[str, ...], new: tuple[str, ...]) -> Plan:
+    """Return the plan with the new DNS servers on the networks that listed the old ones."""
+    networks = (
+        replace(e, dns_servers=new) if e.dns_servers == old != () else e for e in plan.networks
+    )
+    return replace(plan, networks=tuple(networks))
+
+
+def _with_lan(plan: Plan, before: Answers, answers: Answers) -> Plan:
     """Return the plan with the answers about the client's network on its management network."""
     lan = next(iter(plan.networks_for("management")), None)
     if lan is None:
@@ -154,16 +170,18 @@ def _with_lan(plan: Plan, answers: Answers, changed: Collection[str]) -> Plan:
         if lan.name.casefold() in plan.network_by_name:
             raise AnswersError("subnet", "First give a network the traffic type “Management”.")
         plan = replace(plan, networks=(lan, *plan.networks))
+    changed = answers.changed_from(before)
     index, new = plan.networks.index(lan), lan
     if "subnet" in changed:
-        move = partial(move_address, old=lan.subnet or answers.subnet, new=answers.subnet)
+        move = partial(move_address, old=before.subnet, new=answers.subnet)
         plan = _with_moved_addresses(plan, lan, move)
         new = replace(new, subnet=answers.subnet, gateway=move(lan.gateway))
     if "gateway" in changed:
         new = replace(new, gateway=answers.gateway or str(ip_network(answers.subnet)[1]))
     if "vlan" in changed:
         new = replace(new, vlan=answers.vlan)
-        plan = _with_vm_vlan(plan, lan, answers.vlan)
+        if lan.vlan is not None:
+            plan = _with_vm_vlan(plan, before.vlan, answers.vlan)
     return replace(plan, networks=(*plan.networks[:index], new, *plan.networks[index + 1 :]))
 
 
@@ -177,7 +195,7 @@ def move_address(address: str | None, old: str, new: str) -> str | None:
         return address
     number = int(ip_address(address)) - int(source.network_address)
     if number >= target.num_addresses - 1:
-        raise AnswersError("subnet", f"{target} has no room for {address}. Enter a larger subnet.")
+        raise AnswersError("subnet", f"{target} is too small for {address}. Enter a larger subnet.")
     return str(target[number])
 
 
@@ -202,11 +220,11 @@ def _with_moved_addresses(
     )
 
 
-def _with_vm_vlan(plan: Plan, lan: Network, vlan: int) -> Plan:
+def _with_vm_vlan(plan: Plan, old: int, new: int) -> Plan:
     """Return the plan with the VMs and VM networks that are on the LAN's VLAN moved along."""
 
     def moved(each: Any) -> Any:
-        return replace(each, vlan=vlan) if each.vlan == lan.vlan is not None else each
+        return replace(each, vlan=new) if each.vlan == old else each
 
     return replace(
         plan,

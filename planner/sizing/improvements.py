@@ -1,6 +1,8 @@
 """Finds out whether one more node or more NIC ports would resolve a plan's findings."""
 
 from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from itertools import islice
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
@@ -9,7 +11,7 @@ from planner.sizing.answer_checks import MAX_NICS
 from planner.sizing.answers import Answers, AnswersError
 from planner.sizing.answers_in_plan import answers_of, is_derived
 from planner.sizing.changed_answers import change_answers
-from planner.sizing.vms import in_few_rows
+from planner.sizing.vms import in_few_rows, is_sized
 
 FAULTS = (Level.BLOCKER, Level.UNSUPPORTED, Level.RISK)
 VERDICTS = ("supported", "incomplete", "unsupported", "not_buildable")  # best first
@@ -23,7 +25,9 @@ def with_one_more_node(plan: Plan) -> Answers | None:
 
     Return None if the extra node would not improve the verdict or findings.
     """
-    return _best(plan, lambda now: [now.given(nodes=now.nodes + 1)])
+    smaller = in_few_rows(plan) if len(plan.vms) > MANY_VMS else plan
+    answers = _best(smaller, lambda now: [now.given(nodes=now.nodes + 1)])
+    return answers and answers_of(plan).given(nodes=answers.nodes)
 
 
 @once_per_plan
@@ -34,7 +38,10 @@ def with_more_nics(plan: Plan) -> Answers | None:
         for more in range(1, min(MAX_NICS_TO_ADD, MAX_NICS - len(now.nics)) + 1):
             yield now.given(nics=now.nics + now.nics[-1:] * more)
 
-    return _best(plan, choices)
+    sized = islice(filter(is_sized, plan.vms), 1)
+    one_vm = tuple(replace(vm, depends_on=()) for vm in sized)
+    answers = _best(replace(plan, vms=one_vm), choices)  # the workload does not affect the ports
+    return answers and answers_of(plan).given(nics=answers.nics)
 
 
 def _best(plan: Plan, choices: Callable[[Answers], Iterable[Answers]]) -> Answers | None:
@@ -43,14 +50,10 @@ def _best(plan: Plan, choices: Callable[[Answers], Iterable[Answers]]) -> Answer
     ``choices`` takes the current answers and yields the variants to try. Return None if no variant
     improves the verdict or findings.
     """
-    if not is_derived(plan) or _weakness(check(plan, stage="proposal")) == (0, 0):
+    if not is_derived(plan) or (now := _weakness(check(plan, stage="proposal"))) == (0, 0):
         return None
-    if len(plan.vms) > MANY_VMS:
-        plan = in_few_rows(plan)
-    answers = answers_of(plan)
-    now = _weakness(check(plan, stage="proposal"))
     best: Answers | None = None
-    for each in choices(answers):
+    for each in choices(answers_of(plan)):
         try:
             then = _weakness(check(change_answers(plan, each), stage="proposal"))
         except AnswersError:

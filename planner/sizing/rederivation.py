@@ -5,9 +5,11 @@ from dataclasses import replace
 
 from planner.analysis.network_layout.new_numbers import with_new_numbers
 from planner.analysis.several_clusters import names_in_use
+from planner.core.assumptions import assumed_places
 from planner.core.merge import Conflict, Side, merge
 from planner.core.name_series import extend_names
 from planner.core.plan import Plan, names_in, path
+from planner.core.positions import part_at, replace_at
 from planner.core.references import reference_faults
 from planner.core.rename_detection import LISTS, apply_renames, items_at, moved_paths
 from planner.core.renaming import (
@@ -17,8 +19,13 @@ from planner.core.renaming import (
 )
 from planner.sizing.answers import Answers
 from planner.sizing.answers_in_plan import answers_of, has_like_nics
+from planner.sizing.defaults import capacity_policy
 from planner.sizing.derivation import derive
+from planner.sizing.direct_edits import SIZES_IN_NODE
+from planner.sizing.network_redesign import with_former_addresses
 from planner.sizing.nodes import with_known_hardware
+from planner.sizing.vms import make_vms
+from planner.sizing.volumes import OwnVolumes, needed_gib
 
 SERVER_SIZES = ("memory_gib", "sockets", "cores_per_socket")
 STRUCTURE = ("nodes", "nics", "storage")
@@ -30,12 +37,13 @@ def rederive(plan: Plan, before: Answers, after: Answers) -> Plan | None:
     The edits are the differences between ``plan`` and the plan for its answers, ``before``. Return
     None if they keep the new answers from taking effect.
     """
-    old, new = (_with_names_of(plan, derive(each), after.others) for each in (before, after))
+    old, new = (_with_names_of(plan, e, after.others) for e in _derive_both(plan, before, after))
     old, new = _apply_plan_renames(plan, old, new)
     old, new = (replace(each, assumed=plan.assumed) for each in (old, new))
     merged = merge(old, new, plan)
     sides: dict[str, Side] = {each.key: "mine" for each in merged.clashes if _answer_wins(each)}
     changed = without_broken_references((merge(old, new, plan, sides) if sides else merged).plan)
+    changed = with_former_addresses(_with_confirmed_sizes(changed, plan, before, after), plan)
     changed = with_new_numbers(with_known_hardware(changed, plan), plan, after.others)
     if reference_faults(changed) or not has_like_nics(changed):
         return None
@@ -43,10 +51,44 @@ def rederive(plan: Plan, before: Answers, after: Answers) -> Plan | None:
     return changed if all(getattr(now, e) == getattr(after, e) for e in STRUCTURE) else None
 
 
+def _derive_both(plan: Plan, before: Answers, after: Answers) -> tuple[Plan, Plan]:
+    """Return the plans for both sets of answers, with the plan's volumes if they are its own.
+
+    They are its own once somebody has changed or confirmed their sizes, or has changed the VMs on
+    them. Such volumes keep their VMs, and only grow if the answers call for more space.
+    """
+    own, usual = OwnVolumes.of(plan), derive(before)
+    assumed = assumed_places(plan)
+    is_assumed = all(path("storage", "volumes", e, "size_gib") in assumed for e, _ in own.sizes)
+    if not own.sizes or (is_assumed and own == OwnVolumes.of(usual)):
+        return usual, derive(after)
+    was, now = (needed_gib(e, make_vms(e), capacity_policy(e)) for e in (before, after))
+    may_grow = now > was or after.usable_gib != before.usable_gib
+    return derive(before, own), derive(after, own._replace(may_grow=may_grow))
+
+
+def _with_confirmed_sizes(changed: Plan, plan: Plan, before: Answers, after: Answers) -> Plan:
+    """Return ``changed`` with no node smaller than before, if any node's size was confirmed.
+
+    Only sizes that are entirely assumed shrink with the workload.
+    """
+    assumed = assumed_places(plan)
+    for name, place in SIZES_IN_NODE.items():
+        is_calculated = before.by_name()[name] is None and after.by_name()[name] is None
+        if not is_calculated or all(path("nodes", e.name, *place) in assumed for e in plan.nodes):
+            continue
+        former = {node.name: part_at(node, place) or 0 for node in plan.nodes}
+        for index, node in enumerate(changed.nodes):
+            size = former.get(node.name, min(former.values()))
+            if size > (part_at(node, place) or 0):
+                changed = replace_at(changed, ("nodes", index, *place), size)
+    return changed
+
+
 def _answer_wins(clash: Conflict) -> bool:
     """Return whether a changed answer overrides a conflicting manual edit.
 
-    The answer wins for server sizes, for removed objects and for volumes that have to grow.
+    The answer wins for server sizes, for removed objects and for disks that have to grow.
     """
     if clash.field == "size_gib":
         return (clash.mine or 0) > (clash.theirs or 0)

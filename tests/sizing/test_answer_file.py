@@ -4,6 +4,7 @@ import pytest
 
 from planner.sizing.answer_file import read_answers
 from planner.sizing.answers import AnswersError, Server
+from planner.sizing.default_answers import default_answers
 from tests.sizing.answer_sets import DATA, SETS
 
 ANSWERS = SETS["2022-known-server"]["answers"]
@@ -133,7 +134,6 @@ def test_blank_or_to_be_chosen_server_answer_leaves_server_specification_unset(t
 @pytest.mark.parametrize(
     ("answer", "value"),
     [
-        ("client", ""),
         ("windows_server", "2023"),
         ("windows_server", "2022 home"),
         ("environment", "test"),
@@ -152,6 +152,9 @@ def test_blank_or_to_be_chosen_server_answer_leaves_server_specification_unset(t
         ("vms", "file:answer-sets.json"),
         ("lan", "10.20.10.0"),
         ("lan", "10.20.10.0/24, router 10.20.10.1"),
+        ("layout", "team"),
+        ("certification", "server fine"),
+        ("certification", "NIC certified, checked on yesterday"),
         ("colour", "blue"),
     ],
 )
@@ -159,6 +162,27 @@ def test_unparsable_answer_raises_error_naming_field(answer, value):
     with pytest.raises(AnswersError) as refused:
         read(**{answer: value})
     assert refused.value.field == answer
+
+
+def test_empty_answer_file_gives_the_defaults():
+    assert read_answers("{}", None) == default_answers()
+
+
+def test_layout_controllers_and_certification_are_parsed():
+    lookups = "server certified, NIC Intel E810 not certified, checked on 2026-03-01"
+
+    answers = read(
+        nics="3 x 10", layout="Team", storage="iSCSI, 1 controller", certification=lookups
+    )
+
+    known = answers.certifications
+    assert (answers.layout, answers.controllers, answers.nic_model) == ("team", 1, "Intel E810")
+    assert (known.server.status, known.nic.status, known.array) == (
+        "certified",
+        "not_certified",
+        None,
+    )
+    assert known.nic.checked_on == "2026-03-01"
 
 
 @pytest.mark.parametrize("text", [b"{", b"[]", b"\xff", b"[" * 100_000])

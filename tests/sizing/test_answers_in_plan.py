@@ -7,7 +7,7 @@ import pytest
 from planner import plan_json
 from planner.core.assumptions import assumed_places, confirm
 from planner.sizing.answers import VmKind
-from planner.sizing.answers_in_plan import answers_of
+from planner.sizing.answers_in_plan import answers_of, is_derived
 from planner.sizing.derivation import derive
 from tests.sizing import answer_sets
 from tests.support.builders import EXAMPLES
@@ -60,16 +60,23 @@ def test_assumed_values_that_user_confirmed_are_recovered_as_quick_start_answers
 
     assert answers_of(plan).server.memory_gib is None
     assert found.server.memory_gib == plan.nodes[0].memory_gib
-    assert [vm.count for vm in found.vms] == [30, 1, 1]  # single VMs and a split row look the same
+    assert [vm.count for vm in found.vms] == [30, 2]
 
 
 @pytest.mark.parametrize("file", sorted(EXAMPLES.glob("*.json")), ids=lambda file: file.stem)
-def test_example_plans_yield_no_quick_start_answers(file):
-    assert answers_of(plan_json.loads(file.read_bytes())) is None
+def test_example_plans_have_answers_but_do_not_count_as_derived(file):
+    plan = plan_json.loads(file.read_bytes())
+
+    found = answers_of(plan)
+
+    assert (found.nodes, found.storage) == (len(plan.nodes), plan.storage.type)
+    assert [vm.name for vm in found.vms] == [vm.name for vm in plan.vms]
+    assert not is_derived(plan)
 
 
-def test_quick_start_answers_cannot_be_recovered_from_plan_whose_nodes_have_different_nics():
+def test_plan_whose_nodes_have_different_nics_does_not_count_as_derived():
     plan = derive(answer_sets.THREE_NODES)
     first, *others = plan.nodes
 
-    assert answers_of(replace(plan, nodes=(replace(first, nics=first.nics[:3]), *others))) is None
+    assert is_derived(plan)
+    assert not is_derived(replace(plan, nodes=(replace(first, nics=first.nics[:3]), *others)))

@@ -9,19 +9,19 @@ from planner import plan_json
 from planner.core.assumptions import assumed_places, confirm, confirm_edited
 from planner.core.references import reference_faults
 from planner.core.renaming import rename_own_nics, rename_references
+from planner.core.vms import volumes_of
 from planner.rules import Level, check
 from planner.schema import Certification
-from planner.sizing import changed_answers
+from planner.sizing import improvements
 from planner.sizing.answers import AnswersError, Server, VmKind
-from planner.sizing.changed_answers import (
-    answers_of,
-    change_answers,
-    with_more_nics,
-    with_one_more_node,
-)
+from planner.sizing.answers_in_plan import answers_of
+from planner.sizing.changed_answers import change_answers
 from planner.sizing.derivation import derive
+from planner.sizing.improvements import with_more_nics, with_one_more_node
 from tests.sizing import answer_sets
 from tests.sizing.answer_sets import THREE_NODES
+
+NEW_VM = VmKind(count=1, vcpus=2, memory_gib=4, disk_gib=60)
 
 
 @pytest.fixture(scope="module")
@@ -56,7 +56,7 @@ def test_added_node_matches_existing_nodes_and_adds_no_finding(name):
 
     found = changed(plan, nodes=len(plan.nodes) + 1)
 
-    first, last = plan.nodes[0], found.nodes[-1]
+    first, last = found.nodes[0], found.nodes[-1]
     assert len(found.nodes) == len(plan.nodes) + 1
     assert (last.processor, last.memory_gib) == (first.processor, first.memory_gib)
     assert last.drives == first.drives
@@ -106,6 +106,38 @@ def test_changing_answers_keeps_assumed_values_assumed_and_confirmed_values_conf
     assert assumed.keys().isdisjoint({"nodes/HV01/memory_gib", "cluster/name"})
 
 
+def test_assumed_server_sizes_shrink_but_a_confirmed_size_does_not(plan):
+    def memory(plan):
+        return [node.memory_gib for node in plan.nodes]
+
+    assert memory(plan) == [384] * 3
+    assert memory(changed(edited(plan, rack="R7"), nodes=5)) == [192] * 5
+    assert memory(changed(edited(plan, memory_gib=1024), nodes=5)) == [384, 1024, 384, 384, 384]
+
+
+def test_private_networks_follow_the_lan_until_they_are_confirmed(plan):
+    ours = edited(plan, rack="R7")
+    confirmed = confirm(ours, {"networks/Heartbeat/subnet"})
+    lan = {"subnet": "172.16.10.0/24", "gateway": "172.16.10.1"}
+
+    assert changed(ours, **lan).networks == changed(plan, **lan).networks
+    assert changed(confirmed, **lan).networks[1:] == plan.networks[1:]
+    assert changed(confirmed, **lan).nodes[0].interfaces[0].address == "172.16.10.11"
+
+
+def test_vms_that_were_placed_manually_stay_on_their_volume_which_grows_with_them(plan):
+    small, large = plan.vms
+    ours = replace(plan, vms=(replace(small, more_volumes=()), large))
+    answers = answers_of(ours)
+    more = (replace(answers.vms[0], count=60), answers.vms[1], NEW_VM)
+
+    found = changed(ours, vms=more, nodes=4)
+
+    assert [volumes_of(vm) for vm in found.vms[:2]] == [volumes_of(vm) for vm in ours.vms]
+    assert found.volume_by_name.keys() == ours.volume_by_name.keys()
+    assert not faults_of(found)
+
+
 def test_added_node_continues_edited_naming_pattern(plan):
     ours = plan
     for number in (1, 2, 3):
@@ -130,6 +162,14 @@ def test_added_node_gets_addresses_in_edited_subnets(plan):
         "10.30.10.14",
         *(f"10.77.{octet}.14" for octet in range(11, 15)),
     ]
+
+
+def test_edited_addresses_stay_when_their_network_moves_to_another_nic(plan):
+    moved = plan_json.loads(re.sub(r"10\.30\.(1[1-4])\.", r"10.77.\1.", plan_json.dumps(plan)))
+
+    found = changed(moved, nics=((25, "none"),) * 6)
+
+    assert [each.address for each in found.addresses] == [each.address for each in moved.addresses]
 
 
 def test_added_networks_avoid_manually_assigned_vlans():
@@ -241,12 +281,7 @@ def test_unchanged_answers_return_same_plan_object(plan):
 def test_changing_answers_of_unedited_plan_gives_same_plan_as_new_quick_start(plan, answers):
     found = changed(plan, **answers)
 
-    node = found.nodes[0]
-    size = Server(cores_per_socket=node.processor.cores_per_socket, memory_gib=node.memory_gib)
-    sized = derive(replace(THREE_NODES, server=size, **answers))
-    assert replace(found, assumed=()) == replace(sized, assumed=())
-    assumed = assumed_places(derive(replace(THREE_NODES, **answers)))
-    assert assumed_places(found).keys() == assumed.keys()
+    assert found == derive(replace(THREE_NODES, **answers))
 
 
 def test_more_nics_are_suggested_only_when_they_fix_findings(plan):
@@ -278,11 +313,11 @@ def test_identical_vms_of_large_plan_are_grouped_when_evaluating_extra_node_sugg
     )
     server = Server(memory_gib=512, sockets=2, cores_per_socket=32)
     tight = derive(replace(THREE_NODES, vms=vms, nodes=2, server=server))
-    monkeypatch.setattr(changed_answers, "MANY_VMS", 10)
+    monkeypatch.setattr(improvements, "MANY_VMS", 10)
     monkeypatch.setattr(
-        changed_answers, "answers_of", lambda plan: seen.append(plan) or answers_of(plan)
+        improvements, "answers_of", lambda plan: seen.append(plan) or answers_of(plan)
     )
     seen = []
 
     assert with_one_more_node(tight).nodes == 3
-    assert [vm.count for vm in seen[1].vms] == [1, 20, 19]
+    assert [vm.count for vm in seen[0].vms] == [1, 20, 19]

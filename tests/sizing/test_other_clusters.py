@@ -9,7 +9,8 @@ from planner.analysis.several_clusters import addresses_used_twice, names_used_t
 from planner.core.assumptions import confirm_edited
 from planner.rules import check
 from planner.sizing.answers import AnswersError
-from planner.sizing.changed_answers import answers_of, change_answers
+from planner.sizing.answers_in_plan import answers_of
+from planner.sizing.changed_answers import change_answers
 from planner.sizing.derivation import derive
 from planner.sizing.server_choice import compare_servers
 from planner.sizing.whole_plan import Site, with_whole_plan

@@ -5,9 +5,11 @@ import pytest
 from planner import plan_json
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.core.assumptions import assumed_places
+from planner.core.vms import volumes_of
 from planner.rules import check
 from planner.sizing.answers import AnswersError, Server, VmKind
 from planner.sizing.assumptions import iter_set_values
+from planner.sizing.default_answers import default_answers
 from planner.sizing.derivation import derive
 from planner.sizing.reasons import REASONS
 from tests.sizing.answer_sets import SETS, THREE_NODES, answers_of
@@ -48,7 +50,8 @@ def test_every_value_in_generated_plan_comes_from_answer_or_is_marked_as_assumed
 
 
 def test_every_field_that_quick_start_can_assume_is_assumed_in_some_sample_plan(plans):
-    assert {each.field for plan in plans.values() for each in plan.assumed} == set(REASONS)
+    samples = (*plans.values(), derive(default_answers()))
+    assert {each.field for plan in samples for each in plan.assumed} == set(REASONS)
 
 
 def test_answered_values_are_not_marked_as_assumed():
@@ -65,6 +68,13 @@ def test_pasted_names_keep_unicode_but_normalize_no_break_spaces():
     plan = derive(replace(THREE_NODES, client="Contoso\u00a0AG", title="\u201eHV\u201c 👩\u200d💻"))
 
     assert (plan.client.name, plan.title) == ("Contoso AG", "\u201eHV\u201c 👩\u200d💻")
+
+
+@pytest.mark.parametrize("client", ["", " ", "\u200b"])
+def test_blank_client_gives_plan_without_client(client):
+    plan = derive(replace(THREE_NODES, client=client))
+
+    assert (plan.client.name, plan.title) == (None, "Hyper-V cluster")
 
 
 def test_unanswered_gateway_defaults_to_first_subnet_address():
@@ -127,13 +137,13 @@ def test_vms_fit_on_generated_nodes_but_not_if_node_memory_is_halved():
 def test_identical_vms_are_spread_over_all_volumes_and_total_vm_count_is_unchanged():
     plan = derive(THREE_NODES)
     assert sum(vm.count for vm in plan.vms) == 32
-    assert {disk.volume for vm in plan.vms for disk in vm.disks} == {"CSV01", "CSV02", "CSV03"}
+    assert {name for vm in plan.vms for name in volumes_of(vm)} == {"CSV01", "CSV02", "CSV03"}
 
 
 def test_every_csv_in_generated_plan_holds_at_least_one_vm():
     vms = (VmKind(count=2, vcpus=8, memory_gib=64, disk_gib=20_000),)
     plan = derive(replace(THREE_NODES, vms=vms, usable_gib=100_000))
-    assert {disk.volume for vm in plan.vms for disk in vm.disks} == {"CSV01", "CSV02"}
+    assert {name for vm in plan.vms for name in volumes_of(vm)} == {"CSV01", "CSV02"}
     assert [each.name for each in plan.storage.volumes if each.purpose == "csv"] == [
         "CSV01",
         "CSV02",
@@ -163,20 +173,9 @@ def test_nodes_get_one_logical_processor_per_vcpu_of_largest_vm():
     assert derive(replace(THREE_NODES, vms=vms)).nodes[0].processor.logical_processors == 64
 
 
-def test_vm_names_stay_unique_when_group_of_identical_vms_is_split_across_volumes():
-    vms = (
-        VmKind(name="APP", count=9, vcpus=2, memory_gib=8, disk_gib=100),
-        VmKind(name="APP1", count=1, vcpus=2, memory_gib=8, disk_gib=100),
-    )
-    names = [vm.name for vm in derive(replace(THREE_NODES, vms=vms)).vms]
-    assert len(set(names)) == len(names)
-
-
 @pytest.mark.parametrize(
     ("field", "changes"),
     [
-        ("client", {"client": " "}),
-        ("client", {"client": "\u200b"}),
         ("client", {"client": "Fabri\x00kam"}),
         ("server", {"server": Server(model="R760\u202e")}),
         ("title", {"title": "x" * 201}),
