@@ -136,8 +136,7 @@ def second_proposal(hand: Hand) -> None:
 
 def change_of_design(hand: Hand) -> None:
     """Switch the plan from a storage array to local NVMe, and add five VMs."""
-    hand.press("Change Project")
-    hand.press("Show all steps on one page")
+    hand.press("Change several answers")
     hand.enter({"Storage type": "Storage Spaces Direct", "Small: quantity": "35"})
     hand.press("Save changes")
     hand.press("Apply and continue")
@@ -161,7 +160,7 @@ class Task:
 TASKS = (
     Task("From nothing to a sent proposal", first_proposal, 30, 10),
     Task("The second proposal of a team", second_proposal, 15),
-    Task("Local NVMe instead of the array, 5 more VMs", change_of_design, 4, 2, "Fabrikam"),
+    Task("Local NVMe instead of the array, 5 more VMs", change_of_design, 4, 3, "Fabrikam"),
 )
 
 
