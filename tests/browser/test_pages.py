@@ -204,7 +204,7 @@ def test_quorum_form_shows_only_fields_of_selected_witness_type(scripted, team, 
 
 
 @pytest.mark.slow
-def test_cluster_diagram_fits_plan_page_without_scrolling(scripted, team, alice):
+def test_cluster_drawing_fits_plan_page_without_scrolling(scripted, team, alice):
     plan = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     row = create_plan(team=team, plan=plan, by=alice)
     scripted.set_viewport_size({"width": 1440, "height": 900})
@@ -212,13 +212,9 @@ def test_cluster_diagram_fits_plan_page_without_scrolling(scripted, team, alice)
 
     scripted.goto(f"/plans/{row.code}/")
 
-    assert (
-        scripted.evaluate(
-            "(({scrollWidth, clientWidth}) => scrollWidth - clientWidth)"
-            "(document.querySelector('.pic-scroll'))"
-        )
-        <= 0
-    )
+    board = scripted.locator(".board-art")
+    drawing = board.locator("svg:visible").first
+    assert 0 < drawing.bounding_box()["width"] <= board.bounding_box()["width"]
 
 
 @pytest.mark.slow

@@ -1,25 +1,6 @@
-"""Helpers for browser tests that fill in and submit plan forms by field name."""
+"""Helpers for browser tests that fill in and submit the forms of a plan."""
 
 import re
-
-APART = {"nics", "hbas", "interfaces", "drives", "iscsi_initiator", "disks", "ports", "addresses"}
-
-
-def answers(part, skip=APART):
-    """Flatten ``part``, a plan object as a nested dict, into form field names and values.
-
-    Nested keys are joined with an underscore. Empty values and the keys in ``skip`` are left out.
-    """
-    found = {}
-    for key, value in part.items():
-        if key in skip or value in (None, []):
-            continue
-        if isinstance(value, dict):
-            found.update({f"{key}_{inner}": each for inner, each in answers(value, skip).items()})
-        else:
-            found[key] = value
-    return found
-
 
 # Filling all fields of an object in one call is faster. Each field still has to exist and be
 # visible and enabled, as it would for a user.
@@ -60,14 +41,6 @@ def fill(page, prefix, values):
     """Fill in the form fields named ``<prefix>-<key>`` from ``values``, for any input type."""
     open_more(page)
     page.evaluate(ANSWER, [prefix, values])
-
-
-def fill_rows(page, name, rows):
-    """Fill in the rows of the formset ``name``, clicking its add button for each missing row."""
-    for index, row in enumerate(rows):
-        if not page.locator(f"[name='{name}-{index}-was']").count():
-            press(page, page.locator(f"button[name='add-{name}']"))
-        fill(page, f"{name}-{index}", answers(row, skip=()))
 
 
 def press(page, button):
