@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def quick_start(answers: Mapping[str, Any], folder: FilePath | None = None) -> Plan:
-    """Create a complete plan from the answers to the twelve quick start questions.
+    """Create a complete plan from the answers to the wizard's questions, which are all optional.
 
     ``answers`` is the same input that the ``clusterwright quick-start`` command takes. The answer
     ``"vms": "file:export.xlsx"`` reads a VM export from ``folder``. If ``folder`` is not given, no

@@ -21,7 +21,7 @@ PLAN = example("article-fc")
         (lambda: clusterwright.capacity(PLAN, -1), "failures", "Enter 0 or more"),
         (lambda: clusterwright.fail(PLAN, "node:HV99"), "", "FHV01"),
         (lambda: clusterwright.price(PLAN, {"Server": "12,5"}), "prices[Server]", "14000"),
-        (lambda: clusterwright.quick_start({"nodes": 3}), "client", "This answer is required"),
+        (lambda: clusterwright.quick_start({"nodes": 1}), "nodes", "from 2 to 64"),
         (lambda: clusterwright.read(b'{"format": 1}'), "format", "cluster-plan/1"),
         (lambda: clusterwright.size(b"", SERVERS, storage="nas"), "storage", "s2d"),
         (lambda: clusterwright.size(b"", SERVERS, growth=-1), "growth", "must be 0 or greater"),

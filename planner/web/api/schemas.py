@@ -256,24 +256,30 @@ Answer = int | float | str
 
 
 class QuickStartAnswers(Schema):
-    """The answers to the quick start questions.
+    """The answers to the wizard's questions, each of which is a number or free text.
 
-    Each answer is a number or free text, written as you would enter it in the quick start form.
+    A missing answer gets a default, which the plan lists as assumed.
     """
 
     # This schema is documentation only. ``read_answers`` parses the answers, as it does for the
     # command line.
     model_config = ConfigDict(extra="forbid")
 
-    client: Answer = Field(examples=["Fabrikam: Hyper-V cluster"])
-    windows_server: Answer = Field(examples=["2025", "2022 datacenter"])
-    nodes: Answer = Field(examples=[3])
-    nics: Answer = Field(examples=["4 x 25"])
-    storage: Answer = Field(examples=["iSCSI, 40 TB", "S2D"])
-    vms: Answer = Field(examples=["30 x 2/8/80, 4 x 8/64/500"])
-    domain: Answer = Field(examples=["fabrikam.com, DNS 10.20.10.5"])
-    lan: Answer = Field(examples=["10.20.10.0/24, gateway 10.20.10.1, VLAN 10"])
+    client: Answer | None = Field(None, examples=["Fabrikam: Hyper-V cluster"])
+    windows_server: Answer | None = Field(None, examples=["2025", "2022 datacenter"])
+    nodes: Answer | None = Field(None, examples=[3])
+    nics: Answer | None = Field(None, examples=["4 x 25"])
+    storage: Answer | None = Field(None, examples=["iSCSI, 40 TB", "S2D"])
+    vms: Answer | None = Field(None, examples=["30 x 2/8/80, 4 x 8/64/500"])
+    domain: Answer | None = Field(None, examples=["fabrikam.com, DNS 10.20.10.5"])
+    lan: Answer | None = Field(None, examples=["10.20.10.0/24, gateway 10.20.10.1, VLAN 10"])
     environment: Answer | None = Field(None, examples=["production"])
     server: Answer | None = Field(None, examples=["Dell PowerEdge R660, 2 x 16 cores, 512 GB"])
     failures: Answer | None = Field(None, examples=[1])
     growth: Answer | None = Field(None, examples=["10%", 10])
+    layout: Answer | None = Field(
+        None, description="Only for three NIC ports with iSCSI.", examples=["dedicated", "team"]
+    )
+    certification: Answer | None = Field(
+        None, examples=["server certified, NIC Intel E810 not certified, checked on 2026-03-01"]
+    )
