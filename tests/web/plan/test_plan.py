@@ -167,6 +167,16 @@ def test_sales_pipeline_appears_once_proposal_exists(web, hub):
         assert (text in before.text, text in after.text) == (False, True)
 
 
+def test_plan_without_proposal_says_since_when_it_has_been_in_its_stage(web, team, alice):
+    row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
+    release = release_plan(row=row, by=alice, status="as_built")
+
+    page = web.get(reverse("plan", args=[row.code])).text
+
+    assert f'Built since <time datetime="{release.issued_at:%Y-%m-%d}' in page
+    assert "Deal stages" not in page
+
+
 def next_title(web, row):
     return web.get(reverse("plan", args=[row.code])).context["next"].title
 
