@@ -51,6 +51,11 @@ class Model:
         """Return the status for the version that the parts run, or None if it varies."""
         return common(map(self._status, self.like.parts.values()))
 
+    @property
+    def is_unchecked(self) -> bool:
+        """Return whether any of the parts has yet to be looked up."""
+        return "unknown" in map(self._status, self.like.parts.values())
+
     def _status(self, part: Any) -> str:
         known = part.certification
         if known is None or known.windows_server not in (None, self.like.version):

@@ -101,7 +101,7 @@ def _certification(report: Report) -> Iterator[str]:
 
 def unchecked(plan: Plan) -> str:
     """Return sentences on the models that nobody has looked up yet, or "" if there are none."""
-    models = [each for each in models_of(plan) if each.status == "unknown"]
+    models = [each for each in models_of(plan) if each.is_unchecked]
     if not models:
         return ""
     return (

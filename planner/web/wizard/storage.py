@@ -42,7 +42,7 @@ TYPES = (
 )
 ABOUT_ARRAYS = ("capacity", "array", "controllers")
 ABOUT_DRIVES = ("drive_count", "drive_size")
-SEVERAL = "This storage spans several arrays or sites, so its type cannot be changed here."
+SEVERAL = "This storage spans several types, arrays or sites, so its type cannot be changed here."
 
 
 class StorageForm(StepForm):
@@ -70,7 +70,8 @@ class StorageForm(StepForm):
         is_known = not arrays or any(port.controller for port in arrays[0].ports)
         self.ask("controllers", controllers, answers.controllers if is_known else None)
         ports = Choice("HBA ports per node", number_options((1, 2, 4), answers.hba_ports))
-        self.ask("hba_ports", ports, answers.hba_ports)
+        lacks_hbas = plan.storage.type == "fibre_channel" and not any(e.hbas for e in plan.nodes)
+        self.ask("hba_ports", ports, None if lacks_hbas else answers.hba_ports)
         if all(len(node.drives) <= 1 for node in plan.nodes):
             count, size_gib = answers.drives or (None, None)
             drives = AmountField("Drives per node", limits=(1, 4 * MAX_DRIVES), example=8)

@@ -14,6 +14,8 @@ from django.urls import reverse
 
 from planner import rules
 from planner.models import Guest, Membership, Plan as PlanRow, Team, User
+from planner.offers.schema import Offer, Option
+from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.validation.draft_plan import MISSING
@@ -62,7 +64,7 @@ def test_viewer_without_plans_sees_empty_state(web, alice):
     assert "<table" not in page
 
 
-def test_plan_list_shows_deal_stage_and_next_step_and_shows_verdict_only_if_it_is_bad(web, stored):
+def test_plan_list_shows_verdict_and_next_step_of_plans_without_proposal(web, stored):
     half, broken = stored(), stored("broken-everything")
 
     page = web.get(reverse("plans"))
@@ -74,8 +76,19 @@ def test_plan_list_shows_deal_stage_and_next_step_and_shows_verdict_only_if_it_i
         (broken.title, "Draft", "Resolve 16 findings"),
         (half.title, "Draft", "Answer 31 questions"),
     ]
-    assert re.findall(r'data-verdict="(\w+)"', page.text) == ["not_buildable"]
+    assert re.findall(r'data-verdict="(\w+)"', page.text) == ["not_buildable", "incomplete"]
+    assert 'class="stage"' not in page.text
     assert half.client_name in page.text
+
+
+def test_plan_list_shows_deal_stage_instead_of_verdict_unless_that_is_bad(web, stored, alice):
+    for row in (stored(), stored("broken-everything")):
+        create_offer(row=row, offer=Offer(options=(Option(key="A", plan=str(row.code)),)), by=alice)
+
+    page = web.get(reverse("plans"))
+
+    assert page.text.count('class="stage"') == 2
+    assert re.findall(r'data-verdict="(\w+)"', page.text) == ["not_buildable"]
 
 
 def test_guest_sees_neither_deal_stage_nor_price(web, sign_in, stored, mallory, alice):

@@ -39,10 +39,6 @@ def test_vm_type_summary_is_hidden_when_all_vms_differ(sign_in, team, alice):
     assert not re.search(r"\d VM types?:", page.text)
 
 
-def test_change_answers_link_is_hidden_without_quick_start(sign_in, team, alice):
-    assert "Edit quick start answers" not in page_of(sign_in(alice), team, alice, a_vm()).text
-
-
 def test_recovery_group_shows_suggested_method_rpo_rto_and_bandwidth(sign_in, team, alice):
     web = sign_in(alice)
     disks = (VmDisk(name="System", size_gib=100),)

@@ -1,10 +1,12 @@
 """Permissions for the wizard's routes; see ``support.policy_row``."""
 
+from dataclasses import replace
+
 from tests.support.policy_row import EDIT, READ, plan, signed_in
 
 ROUTES = {
     "wizard": signed_in(302, 302),
-    "wizard-all": signed_in(200, 302),
+    "wizard-all": replace(signed_in(200, 302), read_only=302),
     "plan-wizard": plan(READ, EDIT, read_only=302),
     "plan-wizard-all": plan(READ, EDIT, read_only=302),
     "plan-wizard-result": plan(READ),

@@ -108,6 +108,15 @@ def test_passed_check_is_withdrawn_if_untrue_or_unknown(web, store, step, passed
     assert passed not in open_step(web, store(replace_at(plan, place, value)), step).passed
 
 
+def test_model_that_is_checked_only_on_some_nodes_is_an_open_question(web, store):
+    plan = quick_start({"certification": "server certified, NIC certified, array certified"})
+    row = store(replace_at(plan, ("nodes", 1, "certification"), None))
+
+    checks = dict(open_step(web, row, "certification").checks)
+
+    assert checks["Open question"].startswith("The server has not been checked")
+
+
 def test_last_step_claims_only_failures_that_the_cluster_survives(web, store):
     sound, weak = (
         open_step(web, store(quick_start({"storage": each})), "build-plan").passed

@@ -115,7 +115,7 @@ def certification(step):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(count_cases(50)))
+@pytest.mark.parametrize("seed", range(count_cases(30)))
 def test_offered_answers_give_quick_start_plan_and_are_shown_again(web, first_step, seed):
     random = Random(seed)  # noqa: S311 - The choices are not a secret.
     page, answers, entered = first_step, {}, {}

@@ -6,6 +6,7 @@ import pytest
 from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
+from planner.core.positions import replace_at
 from planner.schema import Certification
 from planner.sizing import quick_start
 from tests.support.stored import now
@@ -45,6 +46,17 @@ def test_vendor_is_not_asked_if_nodes_have_different_ones(web, store):
 
     assert "processor_vendor" not in page.form.inputs
     assert page.follow("Edit individual nodes").step == "servers"
+
+
+def test_controllers_and_hbas_that_plan_lacks_can_be_answered(web, store):
+    plan = replace_at(example("half-done-2019"), ("storage", "type"), "fibre_channel")
+    row = store(replace(plan, nodes=tuple(replace(node, hbas=()) for node in plan.nodes)))
+    page, typed = open_step(web, row, "storage"), {"controllers": "2", "hba_ports": "2"}
+    assert page.values.keys().isdisjoint(typed)
+
+    page.apply(**typed)
+
+    assert typed.items() <= open_step(web, row, "storage").values.items()
 
 
 def test_old_link_presets_its_answers_without_saving(web, row):

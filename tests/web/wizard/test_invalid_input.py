@@ -78,6 +78,7 @@ def test_conflicting_answers_on_one_page_report_one_field(one_page):
     assert list(one_page.submit(nodes="2", failures="2").errors) == ["failures"]
 
 
+@pytest.mark.slow
 def test_conflict_with_answer_of_another_step_names_that_step(web, store):
     page = open_step(web, store(quick_start({"failures": 2})), "nodes").submit(nodes_other="2")
 
@@ -86,6 +87,7 @@ def test_conflict_with_answer_of_another_step_names_that_step(web, store):
     )
 
 
+@pytest.mark.slow
 def test_hidden_fields_are_ignored(web, row):
     """A user can type into a field, and then select a choice that hides it."""
     page = open_step(web, row, "nodes").submit(server="Dell R660", memory="much")
