@@ -25,14 +25,14 @@ FIRST = {
     "Large: quantity": "0",
     "Number of nodes": "2 nodes",
     "Usable capacity": "10",
-    "Client subnet": "10.20.10.0/24",
+    "LAN subnet": "10.20.10.0/24",
     "Active Directory domain": "corp.contoso.com",
 }
 SECOND = FIRST | {
     "Client": "Fabrikam",
     "Usable capacity": "20",
     "Small: quantity": "30",
-    "Client subnet": "10.30.10.0/24",
+    "LAN subnet": "10.30.10.0/24",
     "Active Directory domain": "corp.fabrikam.com",
 }
 PRICE = "9,000"

@@ -12,6 +12,7 @@ from planner.rules.checks.nodes.nodes import (
     MAX_NODES_OF_A_POOL,
 )
 from planner.rules.team_policy import TeamPolicy
+from planner.schema import Vm
 from planner.schema.fields import Version
 from planner.sizing.answers import Answers, NicKind, StorageType, VmKind
 from planner.sizing.defaults import capacity_policy
@@ -74,6 +75,13 @@ def _nics(answers: Answers) -> tuple[NicKind, ...]:
     return ((speed_gbps, "iwarp" if uses_rdma else "none"),) * USUAL_NIC_PORTS
 
 
+def _subnet(answers: Answers) -> str:
+    """Return an example subnet that has no address of an imported VM."""
+    addresses = (nic.address for vm in answers.vms if isinstance(vm, Vm) for nic in vm.nics)
+    taken = {each.rpartition(".")[0] for each in addresses if each}
+    return next((f"10.{n}.0.0/24" for n in range(256) if f"10.{n}.0" not in taken), SUBNET)
+
+
 # Each default comes after the answers that it depends on.
 DEFAULTS: dict[str, Callable[[Answers], Any]] = {
     "windows_server": lambda _: VERSIONS[-1],
@@ -85,7 +93,7 @@ DEFAULTS: dict[str, Callable[[Answers], Any]] = {
     "nodes": _nodes,
     "nics": _nics,
     "domain": lambda _: DOMAIN,
-    "subnet": lambda _: SUBNET,
+    "subnet": _subnet,
 }
 
 

@@ -8,6 +8,7 @@ from itertools import chain
 from math import floor
 from typing import Any
 
+from planner.core.copies import copy_as
 from planner.core.derived_values import default_title, total_growth_percent
 from planner.core.plan import Plan
 from planner.core.positions import replace_at
@@ -138,6 +139,8 @@ def _resized(vm: Vm, like: Vm) -> Vm:
     disks = vm.disks or like.disks
     if len(disks) == len(like.disks) == 1:
         disks = (replace(disks[0], size_gib=like.disks[0].size_gib),)
+    if like.count > 1 == vm.count:  # several VMs cannot share an IP address or a WWPN
+        vm = copy_as(vm, vm.name)
     return replace(vm, count=like.count, vcpus=like.vcpus, memory_gib=like.memory_gib, disks=disks)
 
 

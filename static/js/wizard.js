@@ -2,6 +2,9 @@
 "use strict";
 
 (() => {
+  // A page that was posted cannot be fetched again, so make Back and Reload open the step itself.
+  window.history.replaceState(null, "", window.location.href);
+
   const form = document.getElementById("answers");
   if (!form) {
     return;
@@ -19,6 +22,21 @@
         radio.checked = false;
       });
     }
+  });
+
+  // The questions that an answer reveals must not stay hidden behind the pinned buttons.
+  const visibleRows = () => [...form.querySelectorAll(".row-of")].filter((row) => row.offsetParent);
+  let rows = visibleRows();
+  form.addEventListener("change", () => {
+    const revealed = visibleRows().filter((row) => !rows.includes(row));
+    rows = visibleRows();
+    revealed.at(-1)?.scrollIntoView({ block: "nearest" });
+  });
+  form.addEventListener("toggle", () => { rows = visibleRows(); }, true);
+
+  // A VMware export starts a plan of its own, which gets the client's name from here.
+  document.getElementById("from-export")?.addEventListener("click", ({ target }) => {
+    target.search = new URLSearchParams({ client: form.elements.client.value });
   });
 
   form.elements.export?.addEventListener("change", () => document.getElementById("import").click());

@@ -59,7 +59,7 @@ def test_drawing_and_checks_follow_typing_without_moving_focus_or_saving(page, r
     expect(page.get_by_label("Small: quantity")).to_be_focused()
 
     open_step(page, row, "networking")
-    subnet, checks = page.get_by_label("Client subnet"), page.get_by_role("list", name="Checks")
+    subnet, checks = page.get_by_label("LAN subnet"), page.get_by_role("list", name="Checks")
 
     subnet.fill("10.20.30.0/")
     expect(checks).to_contain_text("Enter a subnet")
@@ -121,12 +121,12 @@ def test_dependent_questions_and_check_button_work_without_javascript(page, row)
 @with_script
 def test_error_summary_leads_to_invalid_field_and_other_input_is_kept(page, row):
     open_step(page, row, "networking")
-    page.get_by_label("Client subnet").fill("10.20.10.0/33")
+    page.get_by_label("LAN subnet").fill("10.20.10.0/33")
     page.get_by_label("Active Directory domain").fill("corp.contoso.com")
     press(page, next_button(page))
     assert barriers(page) == {}
 
-    page.get_by_role("link", name="Client subnet: Enter a subnet").click()
+    page.get_by_role("link", name="LAN subnet: Enter a subnet").click()
     page.keyboard.press("ControlOrMeta+A")
     page.keyboard.type("10.20.10.0/24")
     press_enter(page)
@@ -134,6 +134,9 @@ def test_error_summary_leads_to_invalid_field_and_other_input_is_kept(page, row)
     plan = snapshot(PlanRow.objects.get())
     assert plan.directory.domain == "corp.contoso.com"
     assert plan.networks_for("management")[0].subnet == "10.20.10.0/24"
+
+    page.go_back()  # to the page that showed the error, which was the response to a POST
+    expect(page.get_by_label("LAN subnet")).to_have_value("10.20.10.0/24")
 
 
 @with_script

@@ -7,6 +7,7 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.core.assumptions import assumed_places
 from planner.core.vms import volumes_of
 from planner.rules import check
+from planner.schema import Vm, VmNic
 from planner.sizing.answers import AnswersError, Server, VmKind
 from planner.sizing.assumptions import iter_set_values
 from planner.sizing.default_answers import default_answers
@@ -215,3 +216,15 @@ def test_three_nodes_get_witness_only_with_dynamic_witness_support(version, witn
 
     assert plan.quorum.witness.type == witness
     assert not {f.rule.id for f in check(plan).findings if f.rule.id.startswith("quorum.")}
+
+
+def test_example_subnet_avoids_addresses_of_imported_vms():
+    vms = tuple(
+        Vm(name=f"VM{n}", vcpus=1, memory_gib=1, nics=(VmNic(name="NIC", address=f"10.0.0.{n}"),))
+        for n in range(2, 255)
+    )
+
+    plan = derive(default_answers(vms=vms))
+
+    assert plan.networks_for("management")[0].subnet == "10.1.0.0/24"
+    assert all(each.address for node in plan.nodes for each in node.interfaces)

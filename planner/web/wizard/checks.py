@@ -5,14 +5,23 @@ from dataclasses import dataclass, replace
 
 from planner.core.formatting import pluralize
 from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.core.plan import Plan, names_in
 from planner.rules import Finding, Level, Report, Rule
+from planner.sizing.answers_in_plan import common
 from planner.sizing.improvements import FAULTS, with_more_nics, with_one_more_node
 from planner.web.findings.fix_buttons import fix_buttons_for
 from planner.web.wizard import passed_checks
 from planner.web.wizard.steps import LAST, Step
 
 MAX_SHOWN = 3
+NOUNS = {  # by the name of the plan's list
+    "nodes": "node",
+    "nics": "NIC port",
+    "hbas": "HBA port",
+    "vms": "VM",
+    "volumes": "volume",
+    "networks": "network",
+}
 # The steps that can resolve a rule's findings, by the first part of its ID or else by its package.
 STEPS_OF_RULES = {
     "lifecycle": ("project",),
@@ -96,9 +105,8 @@ def checks_for(step: Step, report: Report) -> Checks:
 def _line(findings: list[Finding], plan: Plan) -> Check:
     first = findings[0]
     others = len({each.subject for each in findings}) - 1
-    text = first.message + (
-        f" The same applies in {pluralize(others, 'other place')}." if others else ""
-    )
+    text = f"{first.title} ({first.place})." if first.missing and first.subject else first.message
+    text += f" The same applies to {pluralize(others, _other(findings))}." if others else ""
     if plan.environment == "lab" and first.level is Level.UNSUPPORTED and first.policy != "refused":
         text += " This is acceptable for a lab."
     fix = next(iter(fix_buttons_for(findings, plan)), None)
@@ -108,6 +116,13 @@ def _line(findings: list[Finding], plan: Plan) -> Check:
         title="" if first.level is Level.UNKNOWN else f"{first.rule.title}.",
         button=Button(f"{fix.fix.title} …", "fix", fix.token) if fix else None,
     )
+
+
+def _other(findings: list[Finding]) -> str:
+    """Return what to call one more of the objects that the findings are about."""
+    lists = ([name for name in names_in(each.subject)[:-1] if name in NOUNS] for each in findings)
+    kind = common(names[-1] if names else "" for names in lists)
+    return f"other {NOUNS.get(kind or '', 'item')}"
 
 
 def _better_answer(step: Step, plan: Plan) -> Button | None:

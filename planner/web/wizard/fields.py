@@ -152,8 +152,14 @@ class AmountField(forms.CharField):
 
 
 def read_subnet(text: str) -> str:
+    address = (text := "".join(text.split())).partition("/")[0]
     try:
-        subnet = ip_network("".join(text.split()), strict=False)
+        ip_address(address)
+    except ValueError:
+        message = f"{address} is not an IP address. Enter a subnet such as 10.20.10.0/24"
+        raise ValidationError(message) from None
+    try:
+        subnet = ip_network(text, strict=False)
     except ValueError:
         raise ValidationError(WRONG_SUBNET) from None
     if subnet.prefixlen < 8 or subnet.num_addresses < 4:

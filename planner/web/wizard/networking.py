@@ -36,11 +36,20 @@ from planner.web.wizard.step_form import (
 )
 
 LAYOUTS = (
-    Option("dedicated", "Dedicated NICs", "One each for the LAN, the heartbeat and iSCSI."),
-    Option("team", "A team and iSCSI", "Two teamed NICs carry everything except iSCSI."),
+    Option(
+        "dedicated",
+        "Dedicated NICs",
+        "One each for the LAN, the heartbeat and iSCSI. None has a spare.",
+    ),
+    Option(
+        "team",
+        "A team and iSCSI",
+        "Two teamed NICs carry all but iSCSI, and either of them can fail.",
+    ),
 )
 RDMA = {"none": "None", "iwarp": "iWARP", "roce_v2": "RoCE"}
 GROUPS = ("", "_2", "_3")  # the suffixes of the fields for each type of port
+MIXED = "If the nodes also have NICs of another speed or RDMA type, add those ports here."
 UNLIKE = "The nodes have different NICs, or more types of NIC than this step can show."
 
 
@@ -55,7 +64,7 @@ class NetworkingForm(StepForm):
         if self.are_alike:
             self._ask_for_ports()
         lan = next(iter(plan.networks_for("management")), None)
-        subnet = TextField("Client subnet", read=read_subnet, needed=WRONG_SUBNET)
+        subnet = TextField("LAN subnet", read=read_subnet, needed=WRONG_SUBNET)
         self.ask("subnet", subnet, lan.subnet if lan else None)
         domain = TextField("Active Directory domain", read=read_domain, needed=WRONG_DOMAIN)
         self.ask("domain", domain, plan.directory.domain)
@@ -81,14 +90,15 @@ class NetworkingForm(StepForm):
         self.ask("speed_other", _speed("Another speed (Gbit/s)"))
         for index, suffix in enumerate(GROUPS[1:], 1):
             (speed, rdma), count = self.groups[index] if index < len(self.groups) else empty
-            name = ("Second", "Third")[index - 1]
-            self.ask(f"nics{suffix}", _count(f"{name} type: ports"), count)
-            self.ask(f"speed{suffix}", _speed(f"{name} type: Gbit/s"), speed or None)
-            self.ask(f"rdma{suffix}", select(f"{name} type: RDMA", _rdma_choices(rdma)), rdma)
+            self.ask(f"nics{suffix}", _count(f"Ports of type {index + 1}"), count)
+            self.ask(f"speed{suffix}", _speed(f"Speed of type {index + 1} (Gbit/s)"), speed or None)
+            self.ask(
+                f"rdma{suffix}", select(f"RDMA of type {index + 1}", _rdma_choices(rdma)), rdma
+            )
 
     def layout(self) -> Layout:
-        lan = side_by_side("subnet", "domain")
-        more: list[Any] = [side_by_side("gateway", "vlan"), "dns_servers"]
+        lan = side_by_side("subnet", "vlan", "domain")
+        more: list[Any] = [side_by_side("gateway", "dns_servers")]
         table = Include("wizard/_port_table.html")
         if not self.are_alike:
             return stacked(note(UNLIKE, "networks/nics/", "Edit the NICs"), lan, MoreOptions(*more))
@@ -112,6 +122,7 @@ class NetworkingForm(StepForm):
                 *more,
                 *[choice("rdma")] * (not needs_rdma),
                 side_by_side("nics_other", "speed_other"),
+                Include("wizard/_hint.html", text=MIXED) if folded else None,
                 *folded,
             ),
         )

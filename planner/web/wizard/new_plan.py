@@ -18,7 +18,7 @@ from planner.sizing.default_answers import default_answers, with_team_policy
 from planner.sizing.derivation import derive
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import recoverable_form_page
-from planner.web.wizard import saving
+from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.page import live_parts, navigation, sections
 from planner.web.wizard.project import ProjectForm
@@ -74,17 +74,18 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     cast(ProjectForm, draft.form(ProjectForm)).ask_for_team(teams)
     if draft.plan and wants_to_save(request):
         row = saving.create(request, draft, draft.plan, team)
+        first_run.begin(request, row)
         if key:
             started = [*request.session.get(STARTED, ()), (key, str(row.code))]
             request.session[STARTED] = started[-MAX_STARTED:]
         return redirect(destination(request, row.code, steps))
     plan = draft.plan or draft.base
     report = check(plan, *verdict_terms(PlanRow(team=team), plan))
-    context = {"is_default": plan == draft.base, **live_parts(draft, report, is_drafted=True)}
+    context = {"is_default": plan == draft.base, **live_parts(draft, report, is_first_run=True)}
     if wants_fragment(request):
         return render(request, "wizard/_live.html", context)
     context |= {
-        **(navigation(FIRST, plan) if len(steps) == 1 else {}),
+        **(navigation(FIRST, plan, is_first_run=True) if len(steps) == 1 else {}),
         "sections": sections(draft, context),
         "version": 1,  # of the plan that a repeated submission is passed on to
         "action": f"{request.path}?{urlencode({'start': key})}" if key else request.path,

@@ -22,7 +22,7 @@ from planner.web.wizard.step_form import MoreOptions, StepForm, choice, note, si
 
 VENDORS = (Option("intel", "Intel"), Option("amd", "AMD"), Option("open", "Not decided"))
 SERVERS = (
-    Option("sized", "Size them for me", "They follow the workload."),
+    Option("sized", "Size them for me", "Use the sizes above."),
     Option("known", "I have the servers", "Enter their model and size."),
 )
 CONFIRMATION = (Option("yes", "Yes"), Option("no", "No"), Option("open", "Not checked"))
@@ -46,7 +46,9 @@ class NodesForm(StepForm):
         options = (Option(str(each), pluralize(each, "node")) for each in self.counts)
         self.ask("nodes", Choice("Number of nodes", options, "row"), len(plan.nodes) or None)
         limits = (2, max_nodes(answers))
-        other = AmountField("Another number", f"2 to {limits[1]}", limits=limits, example=6)
+        other = AmountField(
+            "Another number of nodes", f"2 to {limits[1]}", limits=limits, example=6
+        )
         self.ask("nodes_other", other)
         if vendor := common(node.processor.vendor or "open" for node in plan.nodes):
             self.ask("processor_vendor", Choice("Processor vendor", VENDORS), vendor)
@@ -84,8 +86,8 @@ class NodesForm(StepForm):
         vendor = [choice("processor_vendor")] if "processor_vendor" in self.fields else []
         servers = stacked(
             choice("servers"),
-            side_by_side("server", "processor", only="if-known"),
             side_by_side(*SIZES, only="if-known is-narrow"),
+            side_by_side("server", "processor", only="if-known"),
             side_by_side(*features, only="if-known"),
         )
         return stacked(

@@ -16,36 +16,39 @@ from planner.web.wizard.port_table import port_rows
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import LAST, STEPS, Step
 from planner.web.wizard.storage import StorageForm, describe_need
+from planner.web.wizard.summaries import Summary
 
 GIB_PER_TIB = 1024
 
 
 class Stop(NamedTuple):
-    """A step in the list of steps. One that comes before the current step has a summary."""
+    """A step in the list of steps. ``summary`` is None for one that is current or still ahead."""
 
     step: Step
     is_current: bool
-    summary: str
+    summary: Summary | None
 
 
-def navigation(step: Step, plan: Plan) -> dict[str, Any]:
+def navigation(step: Step, plan: Plan, *, is_first_run: bool) -> dict[str, Any]:
     index = STEPS.index(step)
+    answered = STEPS[:index] if is_first_run else [each for each in STEPS if each is not step]
     return {
         "step": step,
         "number": index + 1,
+        "lesson": step.lesson_for(plan),
         "previous": STEPS[index - 1] if index else None,
         "next": STEPS[index + 1] if step is not LAST else None,
         "stops": [
-            Stop(each, each is step, each.summary(plan).brief if each.summary and n < index else "")
-            for n, each in enumerate(STEPS)
+            Stop(e, e is step, e.summary(plan) if e.summary and e in answered else None)
+            for e in STEPS
         ],
     }
 
 
-def live_parts(draft: Draft, report: Report, *, is_drafted: bool) -> dict[str, Any]:
+def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str, Any]:
     """Return the context for everything that changes while the user types.
 
-    While a plan ``is_drafted``, the drawing fades what later steps decide.
+    On the first run, the drawing fades what later steps decide.
     """
     plan = report.plan
     step = draft.steps[0] if len(draft.steps) == 1 else LAST
@@ -53,8 +56,8 @@ def live_parts(draft: Draft, report: Report, *, is_drafted: bool) -> dict[str, A
     return {
         "draft": draft,
         "plan": plan,
-        "upto": step.drawn_upto if is_drafted else "",
-        "is_drafted": is_drafted,
+        "upto": step.drawn_upto if is_first_run else "",
+        "is_first_run": is_first_run,
         "checks": checks_for(step, report),
         "marks": step.slug in ("certification", LAST.slug),
         "totals": list(_totals(plan)) if step.slug == "workload" else (),

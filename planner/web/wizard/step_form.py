@@ -170,7 +170,7 @@ class MoreOptions(LayoutObject):
     """The step's teaching note, followed by its less common fields, folded unless one changed."""
 
     def __init__(self, *fields: Any) -> None:
-        self.fields = list(fields)
+        self.fields = [each for each in fields if each is not None]
 
     def render(self, form: Any, context: Context, **options: Any) -> str:
         names = [each.name for each in self.get_field_names()]  # type: ignore[no-untyped-call]

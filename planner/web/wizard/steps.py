@@ -39,8 +39,13 @@ class Step:
     form: type[StepForm] | None = None
     summary: Callable[[Plan], summaries.Summary] | None = None
     lesson: Lesson | None = None
+    lesson_for_smb: Lesson | None = None
     details: tuple[str, str] | None = None
     drawn_upto: str = ""
+
+    def lesson_for(self, plan: Plan) -> Lesson | None:
+        uses_smb = plan.has_storage("storage_spaces_direct", "smb")
+        return self.lesson_for_smb if uses_smb and self.lesson_for_smb else self.lesson
 
     @property
     def path(self) -> str:
@@ -116,7 +121,7 @@ STEPS = (
         slug="networking",
         title="Networking",
         heading="How are the nodes connected?",
-        lede="Choose the NIC ports. Roles, VLANs and addresses follow from them.",
+        lede="Choose the NIC ports. The cluster's private networks follow from them.",
         form=NetworkingForm,
         summary=summaries.networking,
         lesson=Lesson(
@@ -124,6 +129,13 @@ STEPS = (
             "iSCSI needs NICs of its own, so that storage traffic never delays the heartbeat. That "
             "makes at least three with iSCSI, and two otherwise. More ports add redundancy.",
             source("W-CREQ"),
+        ),
+        lesson_for_smb=Lesson(
+            "Why RDMA?",
+            "This storage runs over the nodes' Ethernet ports. RDMA lowers its latency and spares "
+            "the processors. iWARP works on ordinary switches, while RoCE needs Data Center "
+            "Bridging on each of them.",
+            source("W-S2DHW"),
         ),
         details=("networks/", "Edit networks and addresses"),
     ),

@@ -5,7 +5,7 @@ from typing import Any, ClassVar
 from crispy_forms.layout import Div, Layout
 
 from planner.analysis.capacity.volume_space import volume_spaces
-from planner.core.formatting import gib_to_tb, number
+from planner.core.formatting import choice as choice_label, gib_to_tb, number, pluralize
 from planner.core.hardware import model_name, split_vendor
 from planner.core.plan import Plan
 from planner.sizing.answers import GIB_PER_TB, Answers
@@ -134,12 +134,32 @@ class StorageForm(StepForm):
 
 
 def describe_need(plan: Plan) -> str:
-    """Return a sentence on the space that the VMs need, or "" if that is not known."""
-    needed_gib = sum(each.taken_gib + each.growth_gib for each in volume_spaces(plan))
-    if not needed_gib:
+    """Return sentences on the space that the VMs need, and on the drives that provide it."""
+    spaces = volume_spaces(plan)
+    disks_gib = sum(each.taken_gib for each in spaces)
+    if not disks_gib:
         return ""
-    room_gib = needed_gib / (1 - min(plan.capacity.volume_free_percent, 99) / 100)
-    return f"Your VMs need {number(round(gib_to_tb(room_gib), 1))} TB, with growth and free space."
+    free = min(plan.capacity.volume_free_percent, 99) / 100
+    needed_gib = (disks_gib + sum(each.growth_gib for each in spaces)) / (1 - free)
+    return (
+        f"At their full size, the virtual disks take {_tb(disks_gib)}. With growth and free space, "
+        f"they need {_tb(needed_gib)}.{_describe_drives(plan)}"
+    )
+
+
+def _describe_drives(plan: Plan) -> str:
+    drives = common(node.drives for node in plan.nodes) or ()
+    resiliency = common(each.resiliency for each in plan.storage.volumes)
+    if len(drives) != 1 or not (drives[0].count and drives[0].size_gib and resiliency):
+        return ""
+    return (
+        f" Each node has {pluralize(drives[0].count, 'drive')} of {_tb(drives[0].size_gib, 2)}, "
+        f"used as a {choice_label(resiliency, 'Volume.resiliency').lower()}."
+    )
+
+
+def _tb(size_gib: float, digits: int = 1) -> str:
+    return f"{number(round(gib_to_tb(size_gib), digits))} TB"
 
 
 def _terabytes(label: str, example: float) -> AmountField:

@@ -22,8 +22,11 @@ NOT_SET = "Not set"
 
 
 class Summary(NamedTuple):
+    """``is_open`` means that the step still needs an answer."""
+
     brief: str
     line: str
+    is_open: bool = False
 
 
 def _join(*parts: object) -> str:
@@ -38,12 +41,13 @@ def project(plan: Plan) -> Summary:
 
 def workload(plan: Plan) -> Summary:
     if not plan.vms:
-        return Summary("No VMs", "No VMs yet")
+        return Summary("No VMs", "No VMs yet", is_open=True)
     memory_gib = sum(vm.count * (vm.memory_gib or 0) for vm in plan.vms)
     vms = pluralize(sum(vm.count for vm in plan.vms), "VM")
     brief = _join(vms, memory_gib and gib(round(memory_gib)))
     per_year, total = plan.capacity.growth_percent_per_year, plan.capacity.growth_percent
-    growth = f"{percent(per_year)} growth per year" if per_year else f"{percent(total)} growth"
+    is_rate = per_year and per_year == round(per_year, 1)  # and not worked out from the total
+    growth = f"{percent(per_year)} growth per year" if is_rate else f"{percent(total)} growth"
     return Summary(brief, _join(brief, growth if total else "no growth"))
 
 
@@ -63,7 +67,7 @@ def nodes(plan: Plan) -> Summary:
 
 def storage(plan: Plan) -> Summary:
     if plan.storage.type is None:
-        return Summary(NOT_SET, NOT_SET)
+        return Summary(NOT_SET, NOT_SET, is_open=True)
     shared = [each for each in plan.storage.volumes if each.purpose == "csv"]
     size_gib = common(each.usable_gib for each in plan.storage.arrays) or sum(
         each.size_gib or 0 for each in shared
@@ -98,10 +102,11 @@ def certification(plan: Plan) -> Summary:
     counts = Counter(model.status or "mixed" for model in models_of(plan))
     total, certified = counts.total(), counts["certified"]
     if counts["unknown"] == total:
-        return Summary("Not checked", "Not checked yet")
+        return Summary("Not checked", "Not checked yet", is_open=True)
     brief = f"{certified} of {total} certified"
     if certified == total:
         return Summary(brief, f"All {total} models certified" if total > 1 else "Certified")
     labels = {"not_certified": "not certified", "unknown": "not checked", "mixed": "mixed"}
     rest = (f"{counts[status]} {label}" for status, label in labels.items() if counts[status])
-    return Summary(brief, _join(f"{certified} of {pluralize(total, 'model')} certified", *rest))
+    line = _join(f"{certified} of {pluralize(total, 'model')} certified", *rest)
+    return Summary(brief, line, is_open=True)

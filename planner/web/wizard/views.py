@@ -26,12 +26,12 @@ from planner.web.plan_access import (
     read_version,
     recoverable_form_page,
 )
-from planner.web.wizard import saving
+from planner.web.wizard import first_run, saving
 from planner.web.wizard.checks import checks_for
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.page import live_parts, navigation, sections
 from planner.web.wizard.rebasing import rebase
-from planner.web.wizard.review import Review, is_being_drafted
+from planner.web.wizard.review import Review
 from planner.web.wizard.steps import BY_SLUG, LAST, WITH_QUESTIONS, Step
 from planner.web.wizard.submission import destination, read_input, wants_to_save
 
@@ -59,8 +59,9 @@ def build_plan(request: PageRequest, code: UUID) -> HttpResponse:
     """Show the last step, with the verdict, the build plan and a summary of every answer."""
     opened = open_plan(request, code)
     row, report = opened.row, opened.report
+    first_run.end(request, row)
     context = {
-        **navigation(LAST, opened.plan),
+        **navigation(LAST, opened.plan, is_first_run=False),
         "row": row,
         "plan": opened.plan,
         "report": report,
@@ -145,11 +146,12 @@ def _render(
     plan = draft.plan or draft.base
     report = opened.report if plan is opened.plan else check(plan, *opened.terms)
     is_single = len(draft.steps) == 1
-    context = {**live_parts(draft, report, is_drafted=is_being_drafted(opened)), "row": opened.row}
+    is_first_run = first_run.is_on(request, opened.row)
+    context = {**live_parts(draft, report, is_first_run=is_first_run), "row": opened.row}
     if wants_fragment(request):
         return render(request, "wizard/_live.html", context)
     context |= {
-        **(navigation(draft.steps[0], draft.base) if is_single else {}),
+        **(navigation(draft.steps[0], draft.base, is_first_run=is_first_run) if is_single else {}),
         "sections": sections(draft, context),
         "version": opened.row.version,
         "letter": letter_to_add(opened.row) if opened.edits_for_team else "",

@@ -1,6 +1,7 @@
 """The wizard's second step: the VMs, their growth and the node failures to survive."""
 
 import hashlib
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, cast
@@ -9,11 +10,12 @@ from crispy_forms.layout import Layout
 from django import forms
 from django.core import signing
 
-from planner.core.formatting import pluralize
+from planner.core.formatting import number as format_number, pluralize
 from planner.importers.vms.files import NotAnExportError
 from planner.schema import Vm
 from planner.sizing.answer_checks import MAX_GROWTH_PERCENT
 from planner.sizing.answers import Answers, VmKind
+from planner.sizing.changed_answers import is_as_derived
 from planner.sizing.vms import make_vms
 from planner.web.wizard.fields import AmountField, Choice, TextField, number_options
 from planner.web.wizard.step_form import (
@@ -94,6 +96,8 @@ class WorkloadForm(StepForm):
         name = row.vm.name if row.vm else "New size"
         if row.vm is None:
             self.ask(row.field("name"), TextField(f"{name}: name", placeholder="Name"))
+        elif isinstance(row.vm, VmKind) and is_as_derived(self.plan):  # so nothing refers to it
+            self.ask(row.field("name"), TextField(f"{name}: name", needed="Enter a name"), name)
         for column, value in row.sizes.items():
             label, limits, unit, example = COLUMNS[column]
             field = AmountField(
@@ -132,8 +136,10 @@ class WorkloadForm(StepForm):
         for row in self.rows:
             cells: list[Any] = [self[row.field(column)] for column in row.sizes]
             if isinstance(row.vm, Vm) and "disk_gib" not in row.sizes:
-                cells.append(sum(disk.size_gib or 0 for disk in row.vm.disks))
-            yield row, None if row.vm else self[row.field("name")], cells
+                total = format_number(sum(disk.size_gib or 0 for disk in row.vm.disks))
+                cells.append(f"{total} in {pluralize(len(row.vm.disks), 'disk')}")
+            name = row.field("name")
+            yield row, self[name] if name in self.fields else None, cells
 
     @property
     def cell_errors(self) -> list[forms.BoundField]:
@@ -164,15 +170,15 @@ class WorkloadForm(StepForm):
         super().clean()
         if self.errors or not self._has_changed_rows:
             return self.cleaned_data
-        names = [row.vm.name.casefold() for row in self.rows if row.vm and self._is_kept(row)]
         for row in filter(self._is_added, self.rows):
             for cell in map(row.field, COLUMNS):
                 if self.value(cell) is None:
                     self.add_error(cell, cast(AmountField, self.fields[cell]).wrong)
-            name = (self.value(row.field("name")) or "").casefold()
-            if name and name in names:
+        names = Counter(self._name(row).casefold() for row in filter(self._is_kept, self.rows))
+        for row in self.rows:
+            name = self._name(row).casefold()
+            if name and names[name] > 1 and self.has(row.field("name")):
                 self.add_error(row.field("name"), "Enter a name that no other row has")
-            names.append(name)
         if not self.errors and not any(map(self._is_kept, self.rows)):
             self.add_error(self.rows[0].field("count"), "Enter at least one VM")
         return self.cleaned_data
@@ -220,10 +226,15 @@ class WorkloadForm(StepForm):
             answers = answers.given(failures=int(failures))
         return answers
 
+    def _name(self, row: Row) -> str:
+        if row.vm and not self.has(row.field("name")):
+            return row.vm.name
+        return self.value(row.field("name")) or ""
+
     def _vm(self, row: Row) -> VmKind | Vm:
         sizes = {e: self.value(row.field(e)) for e in row.sizes if self.has(row.field(e))}
         if row.vm is None:
-            return VmKind(name=self.value(row.field("name")) or "", **sizes)
+            return VmKind(name=self._name(row), **sizes)
         if isinstance(row.vm, Vm) and "disk_gib" in sizes:
             sizes["disks"] = (replace(row.vm.disks[0], size_gib=sizes.pop("disk_gib")),)
-        return replace(row.vm, **sizes)
+        return replace(row.vm, name=self._name(row), **sizes)

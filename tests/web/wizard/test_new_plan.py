@@ -191,3 +191,19 @@ def test_new_plan_page_lists_wizard_before_blank_plan(web):
     page = web.get(reverse("plan-new")).text
 
     assert page.index(reverse("wizard")) < page.index("Blank plan")
+
+
+@pytest.mark.slow
+def test_later_steps_are_marked_as_answered_only_after_the_first_run(web, first_step):
+    def done(page):
+        return page.texts("//nav[@class='steps']//a[@class='done']/b")
+
+    workload = first_step.submit()
+    assert done(workload) == ["Project"]
+
+    open_step(web, workload.row, "build-plan")
+
+    reopened = open_step(web, workload.row, "workload")
+    assert done(reopened) == ["Project", "Nodes", "Storage", "Networking"]  # nothing is certified
+    assert reopened.submit("Save and close", growth="5").path == f"/plans/{workload.row.code}/"
+    assert now(workload.row).capacity.growth_percent_per_year == 5

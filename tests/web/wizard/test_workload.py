@@ -4,12 +4,13 @@ from dataclasses import replace
 
 import pytest
 
+from planner.rules import check
 from planner.schema import Vm, VmDisk
 from planner.sizing import quick_start
 from planner.sizing.derivation import derive
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.stored import now
-from tests.web.wizard.pages import EXPORT, a_file, open_step
+from tests.web.wizard.pages import EXPORT, a_file, example, open_step
 
 pytestmark = pytest.mark.slow
 
@@ -81,7 +82,7 @@ def test_changing_vcpus_keeps_sizes_of_vm_with_several_disks(web, store):
     vm = Vm(name="SQL01", vcpus=4, memory_gib=16.125, disks=disks)
     row = store(derive(replace(THREE_NODES, vms=(vm,))))
     page = open_step(web, row, "workload")
-    assert "580.13" in page.text
+    assert "580.12 in 2 disks" in page.text
 
     page.apply(**{page.name_of("SQL01: vCPUs"): "8"})
 
@@ -145,3 +146,27 @@ def test_unusable_file_is_explained_and_another_can_be_selected(page, row, data,
 
 def test_altered_copy_of_file_is_refused(page):
     assert page.submit(held="made up").errors == {"export": "Select the file again"}
+
+
+@pytest.mark.slow
+def test_size_of_plan_without_edits_can_be_renamed_but_not_to_another_rows_name(web, row):
+    page = open_step(web, row, "workload")
+    name = page.name_of("Large: name")
+
+    refused = page.submit(**{name: "small"})
+    page.apply(**{name: "SQL"})
+
+    assert list(refused.errors) == [name]
+    assert [vm.name for vm in now(row).vms] == ["Small", "Medium", "SQL"]
+
+
+@pytest.mark.slow
+def test_single_vm_that_becomes_several_loses_its_ip_address(web, store):
+    row = store(example("iscsi-2node-2025"))
+    page = open_step(web, row, "workload")
+
+    page.apply(**{page.name_of("APP02: quantity"): "3"})
+
+    addresses = {vm.name: [nic.address for nic in vm.nics] for vm in now(row).vms}
+    assert (all(addresses["APP01"]), any(addresses["APP02"])) == (True, False)
+    assert not check(now(row)).at("blocker")
