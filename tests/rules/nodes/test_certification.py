@@ -37,8 +37,8 @@ PARTS = pytest.mark.parametrize(
     ("part", "subject", "name"),
     [
         ("node", NODE, "Server HV01"),
-        ("nic", NIC, "NIC NIC1 on HV01"),
-        ("hba", HBA, "HBA HBA1 on HV01"),
+        ("nic", NIC, "NIC1 on HV01"),
+        ("hba", HBA, "HBA1 on HV01"),
         ("array", ARRAY, "Storage array SAN01"),
     ],
     ids=["node", "NIC", "HBA", "array"],
@@ -65,7 +65,7 @@ def test_uncertified_server_nic_hba_or_array_is_reported(part, subject, name):
 def test_nic_marked_not_certified_is_reported_even_if_no_windows_version_is_given():
     plan = a_certified_plan(nic=refused())
 
-    expected = [Problem(NIC, "NIC NIC1 on HV01 is not certified for Windows Server 2019.")]
+    expected = [Problem(NIC, "NIC1 on HV01 is not certified for Windows Server 2019.")]
     assert findings(plan) == (expected, [], [])
 
 
@@ -83,3 +83,14 @@ def test_array_must_be_certified_for_every_windows_version_in_use():
         "Storage array SAN01 is certified for Windows Server 2019 but not for Windows Server 2022."
     )
     assert list(certified_for_another_version(plan)) == [Problem(ARRAY, message)]
+
+
+@pytest.mark.parametrize(
+    ("name", "shown"), [("nic 2", "nic 2"), ("SMB1", "NIC SMB1"), ("Nickel", "NIC Nickel")]
+)
+def test_nic_is_called_a_nic_unless_its_name_already_says_so(name, shown):
+    plan = a_plan(a_node(nics=(a_nic(name=name, certification=refused()),)))
+
+    (problem,) = not_certified(plan)
+
+    assert problem.message.startswith(f"{shown} on HV01 is not certified")
