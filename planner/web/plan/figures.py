@@ -74,6 +74,4 @@ def _findings(report: Report) -> Figure:
     label = "finding" if count == 1 else "findings"
     if report.question_count:
         label += f", {pluralize(report.question_count, 'open question')}"
-    elif report.later_count:
-        label += f", {pluralize(report.later_count, 'question')} for later"
     return Figure(str(count), label, "plan-findings")

@@ -7,12 +7,13 @@ from urllib.parse import urljoin
 from uuid import UUID
 
 import pytest
+from django.template import Context, Template
 from django.urls import reverse
 
 from planner import rules
 from planner.core.formatting import pluralize
 from planner.models import Guest, Membership
-from planner.schema import CapacityPolicy
+from planner.schema import CapacityPolicy, Certification, Storage
 from planner.services.approval import request_review
 from planner.services.comments import start_thread
 from planner.services.deals import deal_of
@@ -21,12 +22,14 @@ from planner.services.plans.verdicts import settle_verdicts
 from planner.services.releases import release_plan
 from planner.sizing.answers import Answers, VmKind
 from planner.sizing.derivation import derive
+from planner.web.findings.findings import verdict_sentence
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import questions_of
 from planner.web.grid.memory_chart import chart_memory
 from planner.web.places import PLACES
 from planner.web.plan.next_step import next_step
-from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm, example
+from planner.web.sharing.plan_overview import verdict_text
+from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm, an_array, example
 
 NAMES = sorted(file.stem for file in EXAMPLES.glob("*.json"))
 CODE = UUID(int=7)
@@ -98,7 +101,10 @@ def test_verdict_ignores_open_questions_that_are_due_only_at_later_project_stage
         "certified in the Windows Server Catalog."
     ) in " ".join(answer.text.split())
     assert answer.context["next"].title.startswith("Send the proposal to ")
-    assert figures(answer)[-1].endswith(", 1 question for later")
+    assert "certification still needs to be checked" in answer.context["next"].text
+    assert answer.context["next"].alternative.url == wizard_url(answer, "certification")
+    assert "The design is complete" not in answer.text
+    assert "question" not in figures(answer)[-1]
 
 
 def test_verdict_and_figures_show_same_question_count(hub):
@@ -226,6 +232,66 @@ def test_suggested_nic_ports_link_to_wizard_with_preset(hub):
     assumptions = f"{reverse('plan-questions', args=[answer.context['row'].code])}#assumptions"
     for url in (wizard_url(answer, "networking", nics=4), assumptions):
         assert f'href="{url}"' in answer.text, url
+
+
+@pytest.mark.slow
+def test_next_step_names_uncertified_component_and_keeps_suggestion_apart(hub):
+    plan = derive(
+        Answers(
+            client="Contoso",
+            windows_server="2022",
+            domain="contoso.com",
+            subnet="10.20.10.0/24",
+            nodes=2,
+            nics=((25, "none"),) * 2,
+            storage="iscsi",
+            vms=(VmKind(count=20, vcpus=4, memory_gib=16, disk_gib=100),),
+        )
+    )
+    refused = Certification(status="not_certified")
+    nodes = tuple(replace(node, certification=refused) for node in plan.nodes)
+
+    page = hub(replace(plan, nodes=nodes)).text
+
+    step, rest = page.partition('<section class="turn"')[2].split("</section>", 1)
+    assert re.search(r"Server HV01 is not certified .* The same applies in 1 other place", step)
+    assert ("would improve" in step, "would improve" in rest) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("nodes", "start"),
+    [((), "The plan has no nodes yet"), ((a_node(),), "The plan is not complete")],
+)
+def test_unfinished_unsupported_plan_is_not_said_to_be_buildable(nodes, start):
+    array = an_array(certification=Certification(status="not_certified"))
+    report = rules.check(a_plan(*nodes, storage=Storage(arrays=(array,))), stage="proposal")
+
+    assert report.verdict == "unsupported"
+    assert verdict_sentence(report).startswith(start)
+    assert "can be built" not in verdict_text(report)
+
+
+@pytest.mark.parametrize("is_checked", [True, False])
+def test_supported_badge_states_its_condition_until_certification_is_checked(web, hub, is_checked):
+    plan = an_example("iscsi-2node-2025")
+    if not is_checked:
+        plan = replace(plan, nodes=tuple(replace(n, certification=None) for n in plan.nodes))
+    badge = Template("{% load plan_pages %}{% verdict_badge checked %}")
+
+    answer = hub(plan)
+
+    for name in ("row", "report"):
+        shown = badge.render(Context({"checked": answer.context[name]}))
+        assert ("if the hardware is certified" in shown) is not is_checked
+    assert "if the hardware is certified" not in answer.text
+    clients = web.get(reverse("team-clients", args=[answer.context["row"].team_id]))
+    assert ("if the hardware is certified" in clients.text) is not is_checked
+
+
+def test_plan_list_links_to_examples(web, hub):
+    hub(a_plan())
+
+    assert f'href="{reverse("plan-new")}#examples"' in web.get(reverse("plans")).text
 
 
 @pytest.mark.parametrize(("vms", "step"), [((), "workload"), ((a_vm(),), "nodes")])

@@ -530,7 +530,7 @@ def test_new_plan_page_lists_typical_examples_first_and_2008_r2_article_examples
     assert [name.startswith("article-") for name in names] == [False] * (len(names) - 3) + [
         True
     ] * 3
-    assert page.count("Original article, Windows Server 2008 R2") == 3
+    assert page.count('<span class="muted">Windows Server 2008 R2</span>') == 3
 
 
 @pytest.mark.slow
