@@ -93,6 +93,12 @@ def test_unnamed_proposal_options_get_names_that_describe_how_they_differ(assume
 
     assert names(assumed, local) == ["With a storage array", "With local storage"]
     assert names(assumed, fewer) == ["With three servers", "With two servers"]
+    fibre = {**ANSWERS, "storage": "FC"}
+    assert names(assumed, quick_start(fibre))[1] == "With Fibre Channel storage"
+    assert names(assumed, quick_start({**fibre, "nodes": 4})) == [
+        "With three servers and iSCSI storage",
+        "With four servers and Fibre Channel storage",
+    ]
     assert names(assumed, assumed) == [None, None]
     assert names(assumed, local, first="Small") == ["Small", None]
 
