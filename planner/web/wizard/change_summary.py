@@ -1,8 +1,9 @@
 """Summarizes how changed answers affect hardware, risks, price and dates."""
 
 import datetime
+import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from planner.core.formatting import TIMES, and_list, pluralize
@@ -11,16 +12,16 @@ from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
 from planner.offers.pieces import pieces
-from planner.offers.schema import Offer, Piece
+from planner.offers.schema import Offer
 from planner.services.deals import deal_of
 from planner.services.move_overview import calendar_of_draft
 from planner.services.offer_defaults import find_list_price
 from planner.services.offers.released import released_calendar
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.prices import price_list
-from planner.sizing.improvements import FAULTS
 from planner.web.findings.change_preview import ChangePreview
-from planner.web.findings.findings import FoldedFindings
+from planner.web.wizard.finding_effects import FindingEffects, finding_effects
+from planner.web.wizard.hardware_changes import describe_hardware, describe_licenses
 
 TEXTS = LANGUAGES["en"].texts
 
@@ -68,22 +69,20 @@ class DateChange:
 class ChangeSummary:
     """The effects of a change of requirements on hardware, risks, price and dates.
 
-    ``added`` and ``removed`` list hardware and licenses. Only findings of level Risk or worse are
-    included.
+    ``hardware`` and ``licenses`` hold one sentence for each difference.
     """
 
     asked: str
-    added: list[str]
-    removed: list[str]
-    new_risks: list[FoldedFindings]
-    former_risks: list[FoldedFindings]
+    hardware: list[str]
+    licenses: list[str]
+    findings: FindingEffects
     price: PriceChange | None
     dates: DateChange | None
 
     @property
     def effect(self) -> str:
         parts = [self.price.text] if self.price else []
-        return ", ".join([*parts, *_risks(self.new_risks, self.former_risks)])
+        return ", ".join([*parts, self.findings.text])
 
     @property
     def headline(self) -> str:
@@ -99,18 +98,16 @@ def summarize_change(
     the change. Price and dates are only for team members, and are included only if ``with_price``
     is true.
     """
-    before, after = (Counter(pieces(each.plan)) for each in (preview.before, preview.after))
-    names = TEXTS.price_names({**before, **after})
+    before, after = preview.before.plan, preview.after.plan
     price = dates = None
     if with_price:
-        price = _price_change(row, _prices(row, preview.before.plan), before, after, names)
+        price = _price_change(row, before, after)
         dates = _date_change(row.option_of or row)
     return ChangeSummary(
         asked=and_list(answers),
-        added=_format_quantities(after - before, names),
-        removed=_format_quantities(before - after, names),
-        new_risks=_grave(preview.come),
-        former_risks=_grave(preview.gone),
+        hardware=describe_hardware(before, after),
+        licenses=describe_licenses(before, after),
+        findings=finding_effects(preview),
         price=price,
         dates=dates,
     )
@@ -128,21 +125,6 @@ def _date_change(first: PlanRow) -> DateChange | None:
     return DateChange(was.end, now.end) if was and now and was.end != now.end else None
 
 
-def _grave(folds: Iterable[FoldedFindings]) -> list[FoldedFindings]:
-    return [fold for fold in folds if fold.level in FAULTS]
-
-
-def _risks(new: Sequence[FoldedFindings], former: Sequence[FoldedFindings]) -> Iterator[str]:
-    if new or not former:
-        yield f"{pluralize(len(new), 'new risk')}" if new else "no new risks"
-    if former:
-        yield f"{pluralize(len(former), 'risk')} resolved"
-
-
-def _format_quantities(counts: Counter[Piece], names: Mapping[Piece, str]) -> list[str]:
-    return [f"{count} {TIMES} {names[piece]}" for piece, count in counts.items()]
-
-
 def _prices(row: PlanRow, plan: Plan) -> Offer:
     """Return the proposal's offer with a price line for each item that ``plan`` needs.
 
@@ -152,21 +134,19 @@ def _prices(row: PlanRow, plan: Plan) -> Offer:
     return with_pieces(read_offer(stored) if stored else Offer(), {"": plan}, TEXTS)
 
 
-def _price_change(
-    row: PlanRow,
-    offer: Offer,
-    before: Counter[Piece],
-    after: Counter[Piece],
-    names: Mapping[Piece, str],
-) -> PriceChange:
-    """Return the net price difference between two bills of materials.
+def _price_change(row: PlanRow, old: Plan, new: Plan) -> PriceChange | None:
+    """Return the net price difference between two plans, or None if no price was ever entered.
 
-    ``before`` and ``after`` count the hardware items and licenses, and ``names`` maps each item to
-    its display name. Prices come from ``offer``, or else from the team's price list. An offer line
-    priced at 0 means that the client already owns the item. That price is not used for additional
-    units, because they have to be bought.
+    Prices come from the proposal, or else from the team's price list. An offer line priced at 0
+    means that the client already owns the item. That price is not used for additional units,
+    because they have to be bought.
     """
-    listed = price_list(row.team)
+    offer, listed = _prices(row, old), price_list(row.team)
+    entered = [*(e.unit_price_cents for e in offer.prices or ()), *(e.cents for e in listed)]
+    if all(each is None for each in entered):
+        return None
+    before, after = Counter(pieces(old)), Counter(pieces(new))
+    names = TEXTS.price_names({**before, **after})
     currency = offer.currency or next((each.currency for each in listed), "")
     lines = [line for line in offer.prices or () if not line.is_extra]
     owned = {line.piece for line in lines if line.unit_price_cents == 0}
@@ -184,7 +164,7 @@ def _price_change(
         ):
             price = entry.cents
         if price is None:
-            missing.append(name)
+            missing.append(re.sub(r"(?<=\d) x ", f" {TIMES} ", name))
         else:
             cents += number * price
     return PriceChange(None if missing else cents, currency, tuple(missing))

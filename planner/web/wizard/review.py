@@ -24,14 +24,14 @@ REDESIGNS = frozenset({"nodes", "nics", "layout", "storage", "controllers", "hba
 
 
 def is_being_drafted(opened: OpenedPlan) -> bool:
-    """Return whether a plan holds only answers, and has neither a proposal nor other options.
+    """Return whether a plan holds only answers, and has no proposal, published version or option.
 
     Such a plan has nothing to lose, so the live drawing and checks are preview enough.
     """
     row, plan = opened.row, opened.plan
     if row.option_of_id or row.letter or row.cluster or current_offer(row):
         return False
-    return is_bare(plan) or is_as_derived(plan)
+    return not row.releases.exists() and (is_bare(plan) or is_as_derived(plan))
 
 
 @dataclass(frozen=True)
@@ -86,7 +86,8 @@ class Review:
             return False
         changed, summary = self.answers.changed_from(self.draft.before), self.summary
         is_redesign = bool(changed & REDESIGNS) or "vms" in changed
-        return bool(is_redesign or summary.added or summary.removed or summary.new_risks)
+        is_worse = summary.findings.new or summary.findings.spread
+        return bool(is_redesign or summary.hardware or summary.licenses or is_worse)
 
     def context(self) -> dict[str, Any]:
         opened, with_price = self.opened, not self.opened.is_guest

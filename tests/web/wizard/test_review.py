@@ -15,7 +15,9 @@ from planner.offers.schedule import with_dates
 from planner.offers.schema import Offer, Option, Price
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.storing import create_offer, save_offer
+from planner.services.releases import release_plan
 from planner.sizing import quick_start
+from tests.support.builders import example
 from tests.support.deals import release
 from tests.support.stored import now
 from tests.web.wizard.pages import browser_of, open_step
@@ -26,6 +28,10 @@ pytestmark = pytest.mark.slow
 def headline(page):
     assert page.is_review
     return page.texts("//*[@class='lede']")[0]
+
+
+def effects(page):
+    return page.texts("//*[@class='effects']//p")
 
 
 def one_more_node(web, row):
@@ -40,7 +46,7 @@ def offer_with(row, prices, by):
 def test_review_names_new_risks(web, edited):
     page = open_step(web, edited, "networking").submit(nics="2")
 
-    assert headline(page).startswith("2 NIC ports per node instead of 4: price change not yet")
+    assert headline(page).startswith("2 NIC ports per node instead of 4: 1 new unsupported conf")
     assert "Unsupported" in page.texts("//*[@class='effects']//*[@class='level']")
     assert "Assumed value" not in page.text
 
@@ -50,11 +56,55 @@ def test_review_names_changes_and_hardware_to_add(web, edited):
 
     page = page.submit(nodes="4", **{page.name_of("Small: quantity"): " 35 "})
 
-    assert headline(page) == (
-        "5 more VMs and 4 nodes instead of 3: price change not yet known, no new risks."
+    assert headline(page) == "5 more VMs and 4 nodes instead of 3: no new risks."
+    assert effects(page)[0].startswith("Add 1 server (")
+    assert "VAT" not in page.text
+
+
+def test_review_explains_new_finding_when_hardware_stays_the_same(web, store):
+    page = open_step(web, store(example("iscsi-2node-2025")))
+
+    page = page.submit(**{page.name_of("APP02: memory"): "300"})
+
+    assert any(
+        each.startswith("Risk Not enough memory after a node failure. With 1 node down, only")
+        for each in effects(page)
     )
-    assert f"1 {TIMES} Server" in page.text
-    assert "Not yet priced: Server" in page.text
+    assert effects(page)[0] == "The hardware stays the same."
+
+
+def test_finding_on_more_or_fewer_nodes_is_neither_new_nor_resolved(web, edited):
+    open_step(web, edited, "certification").apply(nic_1_status="not_certified")
+
+    more, fewer = (open_step(web, edited, "nodes").submit(nodes=each) for each in "42")
+
+    assert headline(more) == "4 nodes instead of 3: no new risks."
+    assert "“Component not certified” now applies in more places" in effects(more)[-1]
+    assert "Component not certified" not in " ".join(effects(fewer))
+
+
+@pytest.mark.parametrize(("status", "is_resolved"), [("certified", True), ("unknown", False)])
+def test_finding_is_resolved_only_by_an_answer(web, edited, status, is_resolved):
+    open_step(web, edited, "certification").apply(nic_1_status="not_certified")
+
+    page = open_step(web, edited, "certification").submit(nic_1_status=status, nic_1_model="X710")
+
+    assert headline(page).endswith("1 unsupported configuration resolved.") == is_resolved
+    assert effects(page)[0].startswith("Replace the NICs in each of the 3 servers")
+
+
+def test_blocker_is_not_called_a_risk(web, store):
+    page = open_step(web, store(example("iscsi-2node-2025")))
+
+    page = page.submit(**{page.name_of("APP02: memory"): "2048"})
+
+    assert "new blocker" in headline(page)
+
+
+def test_change_to_published_plan_needs_review(web, row, alice):
+    release_plan(row=row, by=alice, status="approval")
+
+    assert one_more_node(web, row).is_review
 
 
 @pytest.mark.parametrize(
@@ -101,6 +151,8 @@ def test_zero_price_does_not_apply_to_additional_servers(web, row, alice):
     offer_with(row, prices, alice)
 
     assert "price change not yet known" in headline(one_more_node(web, row))
+    unpriced = effects(open_step(web, row, "storage").submit(storage="fibre_channel"))[-1]
+    assert f"2 {TIMES} HBA" in unpriced
 
 
 def test_prices_in_older_proposal_are_found_by_item_name(web, store, alice):

@@ -1,0 +1,77 @@
+"""Works out which blockers, unsupported configurations and risks a change causes or resolves."""
+
+from collections import Counter
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from planner.core.formatting import and_list, pluralize
+from planner.rules import Finding, Level, Report
+from planner.web.findings.change_preview import ChangePreview
+
+NOUNS = {
+    Level.BLOCKER: "blocker",
+    Level.UNSUPPORTED: "unsupported configuration",
+    Level.RISK: "risk",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class FindingEffects:
+    """The rules that a change affects, each represented by its worst finding.
+
+    A rule is ``new`` if it had no finding that was as severe, and has ``spread`` if it only has
+    more findings than before. It is ``resolved`` once its last finding is gone.
+    """
+
+    new: list[Finding]
+    spread: list[Finding]
+    resolved: list[Finding]
+
+    @property
+    def text(self) -> str:
+        """Return a phrase such as "1 new blocker and 2 new risks, 1 risk resolved"."""
+        new = [_count(self.new, "new ")] if self.new else []
+        resolved = [f"{_count(self.resolved)} resolved"] if self.resolved else []
+        return ", ".join([*new, *resolved]) or "no new risks"
+
+
+def finding_effects(preview: ChangePreview) -> FindingEffects:
+    was, now = _by_rule(preview.before), _by_rule(preview.after)
+    new, spread = [], []
+    for rule, findings in now.items():
+        worst = findings[0]
+        if worst.level not in NOUNS:
+            continue
+        if rule not in was or worst.level.rank < was[rule][0].level.rank:
+            new.append(worst)
+        elif len(findings) > len(was[rule]):
+            spread.append(worst)
+    # A finding that has given way to an open question about the same object is not resolved.
+    asked = {subject for subject, _ in _questions(preview.after) - _questions(preview.before)}
+    remaining = {*now, *(each.rule.id for each in preview.changed)}
+    resolved = [
+        findings[0]
+        for rule, findings in was.items()
+        if rule not in remaining and findings[0].level in NOUNS
+        if asked.isdisjoint(each.subject for each in findings)
+    ]
+    return FindingEffects(new, spread, resolved)
+
+
+def _questions(report: Report) -> set[tuple[str, str]]:
+    """Return the (object, missing value) of each open question about a particular object."""
+    return {(e.subject, e.missing) for e in report.all_findings if e.subject and e.missing}
+
+
+def _by_rule(report: Report) -> dict[str, list[Finding]]:
+    """Group a report's findings by rule ID, worst first and without the open questions."""
+    groups: dict[str, list[Finding]] = {}
+    for each in sorted(report.findings, key=lambda finding: finding.level.rank):
+        if each.level is not Level.UNKNOWN:
+            groups.setdefault(each.rule.id, []).append(each)
+    return groups
+
+
+def _count(findings: Iterable[Finding], adjective: str = "") -> str:
+    counts = Counter(each.level for each in findings)
+    return and_list(pluralize(count, adjective + NOUNS[level]) for level, count in counts.items())

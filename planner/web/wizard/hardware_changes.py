@@ -1,0 +1,262 @@
+"""Describes the hardware and licenses that a change adds, replaces or removes, for a client.
+
+The price table treats a server with another card as another item. These sentences name the card.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from typing import TypeVar
+
+from planner.core.formatting import TIMES, and_list, choice, gbps, gib, gib_to_tb, number, pluralize
+from planner.core.hardware import model_name
+from planner.core.plan import Plan
+from planner.documents.proposal.english.pieces import SWITCHES, price_name
+from planner.offers.licences import CORES_IN_A_PACK, DESKTOPS, is_pack
+from planner.offers.pieces import BUSES, MEDIA, has_pool, pieces
+from planner.offers.schema import Piece
+from planner.schema import Hba, Nic, Node, StorageArray
+
+Part = TypeVar("Part", bound=Node | StorageArray)
+Parts = Counter[str]  # the number of parts with each description
+
+
+def describe_hardware(before: Plan, after: Plan) -> list[str]:
+    """Return a sentence for each difference in servers, arrays and switches."""
+    return [*_servers(before, after), *_arrays(before, after), *_switches(before, after)]
+
+
+def describe_licenses(before: Plan, after: Plan) -> list[str]:
+    """Return a sentence for each difference in the licenses that the two plans need."""
+    was, now = _pieces(before, "licences"), _pieces(after, "licences")
+    if was == now:
+        return []
+    if any(each.lacks for each in now):
+        return ["The number of Windows Server licenses is not yet known."]
+    if any(each.lacks for each in was):
+        return [f"The design needs {_licenses(now)}."] if now else []
+    added, removed = now - was, was - now
+    if added and removed:
+        return [f"Replace {_licenses(removed)} with {_licenses(added)}."]
+    return [f"{'Add' if added else 'Remove'} {_licenses(added or removed)}."]
+
+
+def _licenses(counts: Counter[Piece]) -> str:
+    def describe(piece: Piece, count: int) -> str:
+        if piece.model == DESKTOPS:
+            return f"Windows desktop licenses for {_join(*piece.inside)}"
+        unit = f"{TIMES} {CORES_IN_A_PACK}-core license" if is_pack(piece) else "license"
+        return f"{pluralize(count, unit)} for {price_name(piece)}"
+
+    return and_list(describe(*each) for each in counts.items())
+
+
+def _pieces(plan: Plan, kind: str) -> Counter[Piece]:
+    counts: Counter[Piece] = Counter()
+    for piece, count in pieces(plan).items():
+        if piece.kind == kind:
+            counts[replace(piece, cluster="")] += count
+    return counts
+
+
+def _match(
+    before: Sequence[Part], after: Sequence[Part]
+) -> tuple[list[tuple[Part, Part]], list[Part], list[Part]]:
+    """Return the kept (old, new) pairs, the added parts and the removed parts.
+
+    Parts are matched by name and then in order, so that renaming one does not replace it.
+    """
+    old, new = ({each.name: each for each in parts} for parts in (before, after))
+    gone = [each for each in before if each.name not in new]
+    come = [each for each in after if each.name not in old]
+    kept = [(each, new[each.name]) for each in before if each.name in new]
+    return [*kept, *zip(gone, come, strict=False)], come[len(gone) :], gone[len(come) :]
+
+
+def _join(*details: str | None, separator: str = ", ") -> str:
+    return separator.join(filter(None, details))
+
+
+def _with_details(text: str, details: str) -> str:
+    return f"{text} ({details})" if details else text
+
+
+def _add_or_remove(verb: str, noun: str, details: Iterable[str]) -> Iterator[str]:
+    for each, count in Counter(details).items():
+        yield f"{verb} {_with_details(pluralize(count, noun), each)}."
+
+
+def _change(subject: str, was: str, now: str, verb: str = "Change") -> Iterator[str]:
+    if was and now and was != now:
+        yield f"{verb} {subject} from {was} to {now}."
+    elif was != now:
+        yield f"Set {subject} to {now}." if now else f"Leave {subject} unspecified."
+
+
+def _resize_verb(was: float | None, now: float | None) -> str:
+    return "Increase" if (now or 0) > (was or 0) else "Reduce"
+
+
+def _servers(before: Plan, after: Plan) -> Iterator[str]:
+    kept, added, removed = _match(before.nodes, after.nodes)
+    yield from _add_or_remove("Add", "server", (_server(after, each) for each in added))
+    if removed:
+        names = and_list(each.name for each in removed)
+        yield f"Remove {pluralize(len(removed), 'server')} ({names})."
+
+    def changes(old: Node, new: Node, count: int, where: str) -> Iterator[str]:
+        yield from _change(f"the model of {where}", model_name(old), model_name(new))
+        yield from _change(f"the processors in {where}", _processors(old), _processors(new))
+        verb = _resize_verb(old.memory_gib, new.memory_gib)
+        yield from _change(f"the memory in {where}", _memory(old), _memory(new), verb)
+        yield from _ports("NIC", old.nics, new.nics, count, where)
+        yield from _ports("HBA", old.hbas, new.hbas, count, where)
+        yield from _parts("drive", _drives(before, old), _drives(after, new), count, where)
+
+    alike: dict[tuple[str, ...], list[tuple[Node, Node]]] = {}
+    for old, new in kept:
+        alike.setdefault(tuple(changes(old, new, 1, "")), []).append((old, new))
+    for group in alike.values():
+        where = and_list(new.name for _, new in group)
+        if len(group) == len(kept) > 1:
+            which = "existing " if added else "remaining " if removed else ""
+            where = f"the {len(group)} {which}servers"
+        yield from changes(*group[0], len(group), f"each of {where}" if group[1:] else where)
+
+
+def _server(plan: Plan, node: Node) -> str:
+    counts = {
+        "NIC port": len(node.nics),
+        "HBA port": len(node.hbas),
+        "drive": _drives(plan, node).total(),
+    }
+    return _join(
+        model_name(node),
+        _processors(node),
+        _memory(node) and f"{_memory(node)} of memory",
+        *(pluralize(count, noun) for noun, count in counts.items() if count),
+    )
+
+
+def _processors(node: Node) -> str:
+    each = node.processor
+    name = each.model or (each.vendor and choice(each.vendor, "Processor.vendor"))
+    cores = f"{each.cores_per_socket}-core" if each.cores_per_socket else ""
+    text = _join(cores, name, separator=" ")
+    if not each.sockets:
+        return text
+    return pluralize(each.sockets, f"{TIMES} {text} CPU" if text else "CPU")
+
+
+def _memory(node: Node) -> str:
+    return gib(node.memory_gib) if node.memory_gib else ""
+
+
+def _drives(plan: Plan, node: Node) -> Parts:
+    counts: Parts = Counter()
+    for each in node.drives if has_pool(plan) else ():
+        size = f"{number(gib_to_tb(each.size_gib))} TB" if each.size_gib else ""
+        media = BUSES.get(each.bus or ""), MEDIA.get(each.media or "")
+        counts[_join(size, *media, each.model, separator=" ") or "drive"] += each.count or 0
+    return +counts
+
+
+def _port(port: Nic | Hba) -> str:
+    if isinstance(port, Nic):
+        protocol = "" if port.rdma in (None, "none") else choice(port.rdma, "Nic.rdma")
+    else:
+        protocol = choice(port.kind, "Hba.kind") if port.kind else ""
+    speed = gbps(port.speed_gbps) if port.speed_gbps else ""
+    return _join(speed, protocol, port.model, separator=" ") or "port"
+
+
+def _ports(
+    card: str, old: Sequence[Nic | Hba], new: Sequence[Nic | Hba], servers: int, where: str
+) -> Iterator[str]:
+    """Describe how the ports of each of ``servers`` identical servers change.
+
+    Entering a model that was not set only names the card, unless the card was not certified.
+    """
+    was, now = Counter(map(_port, old)), Counter(map(_port, new))
+    named = [
+        port if _is_identified(port) else replace(port, model=other.model)
+        for port, other in zip(old, new, strict=False)
+    ]
+    if was != now and len(old) == len(new) and Counter(map(_port, named)) == now:
+        models = dict.fromkeys(b.model or "" for a, b in zip(old, new, strict=True) if not a.model)
+        yield f"Use {and_list(filter(None, models))} {card}s in {where}."
+    else:
+        yield from _parts(f"{card} port", was, now, servers, where)
+
+
+def _is_identified(port: Nic | Hba) -> bool:
+    return bool(port.model or (port.certification and port.certification.status == "not_certified"))
+
+
+def _parts(noun: str, was: Parts, now: Parts, servers: int, where: str) -> Iterator[str]:
+    added, removed = now - was, was - now
+    if added and removed:
+        things = f"{noun.removesuffix(' port')}s"
+        yield f"Replace the {things} in {where}: {_list(added)} instead of {_list(removed)}."
+    elif parts := added or removed:
+        total = pluralize(parts.total() * servers, noun)
+        verb, preposition = ("Add", "in") if added else ("Remove", "from")
+        yield f"{verb} {total}: {_list(parts)} {preposition} {where}."
+
+
+def _list(parts: Parts) -> str:
+    return and_list(f"{count} {TIMES} {name}" for name, count in parts.items())
+
+
+def _arrays(before: Plan, after: Plan) -> Iterator[str]:
+    kept, added, removed = _match(before.storage.arrays, after.storage.arrays)
+    for each in added:
+        yield f"Add {_array(after, each)}."
+    for each in removed:
+        yield f"Remove {_array(before, each)}."
+    for old, new in kept:
+        if _array_noun(before, old) != _array_noun(after, new):
+            yield f"Replace {_array(before, old)} with {_array(after, new)}."
+            continue
+        name = f"the {_array_noun(after, new)}" if len(after.storage.arrays) == 1 else new.name
+        types = _array_type(before, old), _array_type(after, new)
+        yield from _change(name if all(types) else f"the type of {name}", *types)
+        yield from _change(f"the model of {name}", model_name(old), model_name(new))
+        verb = _resize_verb(old.usable_gib, new.usable_gib)
+        yield from _change(f"the usable capacity of {name}", _capacity(old), _capacity(new), verb)
+        was, now = (str(len(each.ports) or "") for each in (old, new))
+        yield from _change(f"the number of ports on {name}", was, now)
+
+
+def _array(plan: Plan, array: StorageArray) -> str:
+    usable = _capacity(array) and f"{_capacity(array)} usable"
+    details = _join(model_name(array), _array_type(plan, array), usable)
+    return _with_details(f"1 {_array_noun(plan, array)}", details)
+
+
+def _array_noun(plan: Plan, array: StorageArray) -> str:
+    return "file server" if plan.type_of(array) == "smb" else "storage array"
+
+
+def _array_type(plan: Plan, array: StorageArray) -> str:
+    kind = plan.type_of(array)
+    return choice(kind, "Storage.type") if kind else ""
+
+
+def _capacity(array: StorageArray) -> str:
+    return f"{number(gib_to_tb(array.usable_gib))} TB" if array.usable_gib else ""
+
+
+def _switches(before: Plan, after: Plan) -> Iterator[str]:
+    was, now = _pieces(before, "switch"), _pieces(after, "switch")
+    for kind in dict.fromkeys(each.type for each in (*now, *was)):
+        added, removed = (
+            [_join(e.model, *e.inside) for e in counts.elements() if e.type == kind and not e.lacks]
+            for counts in (now - was, was - now)
+        )
+        noun = SWITCHES.get(kind, "switch")
+        for (old, new), count in Counter(zip(removed, added, strict=False)).items():
+            subject = f"the specification of {pluralize(count, noun)}"
+            yield from _change(subject, old.replace(", ", " at "), new.replace(", ", " at "))
+        yield from _add_or_remove("Add", noun, added[len(removed) :])
+        yield from _add_or_remove("Remove", noun, removed[len(added) :])
