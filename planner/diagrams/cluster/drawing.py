@@ -37,7 +37,8 @@ def draw_cluster(plan: Plan, options: DrawingOptions | None = None) -> Drawing:
     """Draw a plan's nodes, VMs, switches, cables and storage."""
     options = options or DrawingOptions()
     most_ports = max((len(set(map(physical_port, ports(node)))) for node in plan.nodes), default=0)
-    cluster = read_cluster(plan, options, columns_for(options, most_ports, site_count(plan)))
+    columns = columns_for(options, len(plan.nodes), most_ports, site_count(plan))
+    cluster = read_cluster(plan, options, columns)
     layout = Layout(cluster, options)
     shapes = layout.shapes()
     title = "Cluster drawing"

@@ -6,7 +6,12 @@ from itertools import pairwise
 
 from planner.diagrams.cluster.labels import BADGE, LABEL, fit
 from planner.diagrams.cluster.model import CLIENT_NETWORK, Cluster, Part, Site, Store
-from planner.diagrams.cluster.node_shapes import node_port_shapes, node_shape, node_style
+from planner.diagrams.cluster.node_shapes import (
+    badge_text,
+    node_port_shapes,
+    node_shape,
+    node_style,
+)
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.part_shapes import (
     StoreShape,
@@ -89,7 +94,7 @@ class Layout:
         widths, cluster = self._widths, self._cluster
         frames = [(site.part, widths.sites[index]) for index, site in band if site.part]
         header = max((site_header_height(part, span.width) for part, span in frames), default=0)
-        has_badges = self._options.links or any(e.count > 1 or e.state for e in cluster.servers)
+        has_badges = self._options.links or any(map(badge_text, cluster.servers))
         y = self._place_nodes(band, top + header + (BADGE_ROOM if has_badges else 0))
         has_switches = any(site.switches for _, site in band)
         share = TIGHTER_IN_SITES if frames and not self._options.narrow else 1

@@ -1,27 +1,34 @@
-"""Draws a node's usable memory as a grid, with a tile for each VM that is as wide as its memory."""
+"""Draws a node's usable memory as a grid, with one tile for each VM, sized by its memory."""
 
 import math
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple, get_args
 
+from planner.core.formatting import gib, pluralize
 from planner.core.grouping import by_key
+from planner.core.name_ranges import abbreviate_names, natural_sorted
 from planner.diagrams.cluster.model import Server, Vm, VmState
+from planner.diagrams.cluster.packing import ROUNDING, Place, pack
 from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, short
 
 GAPS = {4: 3.0, 6: 2.0, 8: 1.5}  # between the tiles, by the number of rows
 COMFORTABLE_TILE = 8  # widths include the gap
 MIN_TILE = 3.5
 MAX_TILES = 150  # on one node
+MAX_TOOLTIPS = 40  # on a node with more tiles, those of the same size share a tooltip
+MAX_NAMES = 3  # in a shared tooltip
 ORDER: tuple[VmState, ...] = get_args(VmState)
-ROUNDING = 1e-6
 
 
-class Piece(NamedTuple):
-    """A stretch of one row. ``start`` and ``length`` are fractions of the row."""
+class Tile(NamedTuple):
+    """One VM, or the block for the VMs of one state that have no tiles of their own."""
 
-    row: int
-    start: float
-    length: float
+    vms: Sequence[Vm]
+    style: str = ""
+
+    @property
+    def memory_gib(self) -> float:
+        return sum(vm.memory_gib for vm in self.vms)
 
 
 def grid_rows(servers: Sequence[Server], width: float) -> int:
@@ -48,54 +55,66 @@ def memory_grid(server: Server, area: Rect, rows: int) -> list[Shape]:
     gap = GAPS[rows]
     width, step = area.width + gap, (area.height + gap) / rows
     per_row = _capacity(server) / rows
-    used = [0.0] * rows
 
-    def rect(piece: Piece) -> Rect:
-        x, y = area.x + piece.start * width, area.y + (rows - 1 - piece.row) * step
-        return Rect(x, y, max(2, piece.length * width - gap), step - gap, radius=min(gap, 2.5))
+    def rect(place: Place, style: str = "") -> Rect:
+        x, y = area.x + place.start * width, area.y + (rows - place.rows - place.row) * step
+        size = max(2, place.length * width - gap), place.rows * step - gap
+        return Rect(x, y, *size, style, min(gap, 2.5))
 
-    shapes: list[Shape] = []
     least = MIN_TILE / width * per_row if len(server.vms) <= MAX_TILES else math.inf
-    by_state = by_key((vm.state, vm) for vm in server.vms)
-    for state in sorted(by_state, key=ORDER.index):
-        tiles = [
-            ([rect(piece) for piece in _take(used, memory / per_row)], style)
-            for memory, style in _tiles(by_state[state], least)
-        ]
-        own = [each[0] if len(each) == 1 and not s else Group(each, s) for each, s in tiles]
-        shapes.append(Group(own, f"d-vm is-{state}"))
+    tiles = list(_tiles(server.vms, least))
+    places = pack([tile.memory_gib / per_row for tile in tiles], rows, COMFORTABLE_TILE / width)
+    by_state = by_key(
+        (tile.vms[0].state, (tile, rect(place, tile.style)))
+        for tile, place in zip(tiles, places, strict=True)
+    )
+    shapes: list[Shape] = []
+    for state, own in by_state.items():
+        named = _with_tooltips(own, shared=len(tiles) > MAX_TOOLTIPS)
+        shapes.append(Group(list(named), f"d-vm is-{state}"))
         if state == "down":
-            crosses = "".join(_cross(piece) for pieces, _ in tiles for piece in pieces)
-            shapes.append(Path(crosses, "d-cross"))
-    cells = [rect(piece) for piece in _free_cells(used, round(width / step))]
+            shapes.append(Path("".join(_cross(box) for _, box in own), "d-cross"))
+    cells = [rect(place) for place in _free_cells(places, rows, round(width / step))]
     free = "".join(_inset_outline(cell) for cell in cells if cell.width > 3)
     return [Path(free, "d-cell"), *shapes] if free else shapes
 
 
-def _tiles(vms: Sequence[Vm], least: float) -> Iterator[tuple[float, str]]:
-    """Yield the memory and style of each tile, with one block for the VMs below ``least`` GiB."""
-    sizes = sorted((vm.memory_gib for vm in vms), reverse=True)
-    yield from ((size, "") for size in sizes if size >= least)
-    if small := sum(size for size in sizes if size < least):
-        yield small, "is-many"
+def _tiles(vms: Sequence[Vm], least: float) -> Iterator[Tile]:
+    """Yield the tiles by state and size, with a block per state for the VMs below ``least`` GiB."""
+    ordered = sorted(vms, key=lambda vm: (ORDER.index(vm.state), -vm.memory_gib))
+    for same in by_key((vm.state, vm) for vm in ordered).values():
+        yield from (Tile([vm]) for vm in same if vm.memory_gib >= least)
+        block = Tile([vm for vm in same if vm.memory_gib < least], "is-many")
+        if block.memory_gib:
+            yield block
 
 
-def _take(used: list[float], length: float) -> Iterator[Piece]:
-    """Reserve ``length`` rows, in one piece if any row has room for it."""
-    whole = next((row for row, taken in enumerate(used) if taken + length <= 1 + ROUNDING), None)
-    for row in range(len(used)) if whole is None else [whole]:
-        part = min(length, 1 - used[row])
-        if part > ROUNDING:
-            yield Piece(row, used[row], part)
-            used[row] += part
-            length -= part
+def _with_tooltips(tiles: Sequence[tuple[Tile, Rect]], *, shared: bool) -> Iterator[Shape]:
+    alike = by_key(
+        ((tile.memory_gib, tile.style) if shared else index, (tile, box))
+        for index, (tile, box) in enumerate(tiles)
+    )
+    for same in alike.values():
+        title = _tooltip([vm for tile, _ in same for vm in tile.vms])
+        boxes = [box for _, box in same]
+        yield Group(boxes, title=title) if len(boxes) > 1 else boxes[0]._replace(title=title)
 
 
-def _free_cells(used: Sequence[float], columns: int) -> Iterator[Piece]:
-    for row, taken in enumerate(used):
+def _tooltip(vms: Sequence[Vm]) -> str:
+    if len(vms) == 1:
+        return f"{vms[0].name}, {gib(vms[0].memory_gib)}"
+    names = abbreviate_names(natural_sorted(vm.name for vm in vms), MAX_NAMES)
+    sizes = [vm.memory_gib for vm in vms]
+    memory = f"{gib(sizes[0])} each" if len(set(sizes)) == 1 else f"{gib(sum(sizes))} in total"
+    return f"{pluralize(len(vms), 'VM')} with {memory}: {names}"
+
+
+def _free_cells(places: Sequence[Place], rows: int, columns: int) -> Iterator[Place]:
+    for row in range(rows):
+        taken = sum(place.length for place in places if place.row <= row < place.row + place.rows)
         for column in range(int(taken * columns), columns):
             start = max(taken, column / columns)
-            yield Piece(row, start, (column + 1) / columns - start)
+            yield Place(row, start, (column + 1) / columns - start)
 
 
 def _inset_outline(cell: Rect) -> str:

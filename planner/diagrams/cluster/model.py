@@ -21,6 +21,7 @@ CLIENT_NETWORK = "client-network"  # the far end of an uplink
 class Vm(NamedTuple):
     """A VM on a node. A ``gone`` VM ran there before the failure, and now runs elsewhere."""
 
+    name: str
     memory_gib: float
     state: VmState
 
@@ -52,7 +53,10 @@ class Cable:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """A node, or a stack of ``count`` nodes with the ports and VMs of the one in front."""
+    """A node, or a stack of ``count`` nodes with the ports and VMs of the one in front.
+
+    ``arrivals`` counts the VMs that restart on, or live migrate to, any of its nodes.
+    """
 
     id: str
     title: str
@@ -64,6 +68,7 @@ class Server:
     usable_gib: float
     vms: tuple[Vm, ...]
     pooled: bool
+    arrivals: int = 0
     mark: Mark | None = None
     nic_mark: Mark | None = None
     hba_mark: Mark | None = None

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from planner.core.formatting import pluralize
 from planner.diagrams.cluster.labels import NAME, SPEC, Block, fit
 from planner.diagrams.cluster.memory_grid import grid_rows, memory_grid
 from planner.diagrams.cluster.model import Server
@@ -64,14 +65,21 @@ def node_shape(server: Server, x: float, y: float, style: NodeStyle) -> Group:
         *_bays(server, chassis, style.bays),
         *mark(chassis.right - 5, chassis.y - 1, server.mark),
     ]
-    if server.state:
-        text = f"{server.count} {server.state}" if server.count > 1 else server.state.capitalize()
-        shapes += badge(outline.center, y - 5, text, f"is-{server.state}")
-    else:
+    if text := badge_text(server):
+        shapes += badge(outline.center, y - 5, text, f"is-{server.state}" if server.state else "")
+    if not server.state:
         shapes.append(light(chassis.right - 12, chassis.y + 14))
-    if server.count > 1 and not server.state:
-        shapes += badge(outline.center, y - 5, f"\u00d7 {server.count}", "")
     return Group(shapes, part=server.id, component=server.component)
+
+
+def badge_text(server: Server) -> str:
+    """Return the text above a node: its state, the VMs that it gains, or the size of its stack."""
+    is_stack = server.count > 1
+    if server.state:
+        return f"{server.count} {server.state}" if is_stack else server.state.capitalize()
+    if count := server.arrivals:
+        return f"+{count:,} in total" if is_stack else f"+{pluralize(count, 'VM')}"
+    return f"\u00d7 {server.count}" if is_stack else ""
 
 
 def _bays(server: Server, chassis: Rect, count: int) -> list[Shape]:

@@ -1,6 +1,6 @@
 """Reads the nodes of a plan, and the VMs that the placement analysis puts on each of them."""
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
@@ -35,6 +35,7 @@ def read_servers(
     parts = options.failure.parts if options.failure else ()
     selected = {part.names[0] for part in parts if part.kind in ("node", "nic", "hba", "card")}
     vms = _vms_by_node(plan, options.failure)
+    arrivals = _arrivals(options.failure)
 
     def traits(node: Node) -> tuple[Hashable, ...]:
         cabling = tuple((port.switch or "").casefold() for port in ports(node))
@@ -44,7 +45,18 @@ def read_servers(
         front = max(stack, key=lambda node: _affected_gib(vms[node.name]))
         ordered = (front, *(node for node in stack if node is not front))
         server = _server(plan, ordered, vms[front.name], options, damage)
+        server = replace(server, arrivals=sum(arrivals[node.name] for node in stack))
+        if server.arrivals and len(stack) > 1:
+            name = f"server {plan.nodes.index(front) + 1}" if options.anonymous else front.name
+            server = replace(server, note=f"Showing {name} (+{arrivals[front.name]:,})")
         yield front, _with_marks(plan, stack, server) if options.marks else server
+
+
+def _arrivals(failure: FailureResult | None) -> Counter[str]:
+    """Count the VMs that restart on, or live migrate to, each node."""
+    if failure is None:
+        return Counter()
+    return Counter(failure.hosts[name] for name in {*failure.restarted, *failure.moved})
 
 
 def _affected_gib(vms: Sequence[Vm]) -> float:
@@ -110,9 +122,9 @@ def _vms_by_node(plan: Plan, failure: FailureResult | None) -> Mapping[str, list
         first = before.get(name)
         host = first if state == "down" else after.get(name, first)
         if host:
-            by_node[host].append(Vm(memory, state))
+            by_node[host].append(Vm(name, memory, state))
         if first and first != host and first in emptied:
-            by_node[first].append(Vm(memory, "gone"))
+            by_node[first].append(Vm(name, memory, "gone"))
     return by_node
 
 

@@ -18,6 +18,7 @@ class Rect(NamedTuple):
     height: float
     style: str = ""
     radius: float = 0
+    title: str = ""  # the tooltip
 
     @property
     def right(self) -> float:

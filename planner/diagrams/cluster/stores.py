@@ -16,6 +16,7 @@ from planner.diagrams.failure_overlay import FailureOverlay
 from planner.schema import StorageArray, Volume
 
 WITNESS_ID = "quorum/witness"
+LEAST_TB = 0.1  # a smaller volume, such as the witness disk, is labeled in GiB
 PROTOCOLS = {
     "iscsi": "iSCSI",
     "fibre_channel": "Fibre Channel",
@@ -162,8 +163,8 @@ def _size(volumes: Sequence[Volume]) -> str:
     if any(volume.size_gib is None for volume in volumes):
         return "Not sized"
     total = sum(volume.size_gib or 0 for volume in volumes)
-    if total >= 1000:
-        return f"{total / 1024:,.1f}{NARROW}TiB"
+    if gib_to_tb(total) >= LEAST_TB:
+        return _terabytes(total)
     return f"{format_rounded(total)}{NARROW}GiB"
 
 

@@ -85,11 +85,13 @@ class _Writer:
 
     def _shape(self, shape: Shape) -> str:
         if isinstance(shape, Rect):
-            x, y, width, height, style, radius = shape
+            x, y, width, height, style, radius, title = shape
             corner = f' rx="{radius:g}"' if radius else ""
+            tooltip = self._tooltip(title)
+            end = f">{tooltip}</rect>" if tooltip else "/>"
             return (
                 f'<rect x="{short(x)}" y="{short(y)}" width="{short(width)}" '
-                f'height="{short(height)}"{corner}{self._style(style)}/>'
+                f'height="{short(height)}"{corner}{self._style(style)}{end}'
             )
         if isinstance(shape, Path):
             return f'<path d="{shape.data}"{self._style(shape.style)}/>'
@@ -110,8 +112,11 @@ class _Writer:
         links = self.options.links
         if links and group.component and (url := links(group.component)):
             return self._link(group.component, url, attributes, body)
-        title = f"<title>{_clean(group.title)}</title>" if group.title else ""
-        return f"<g{attributes}>{title}{body}</g>"
+        return f"<g{attributes}>{self._tooltip(group.title)}{body}</g>"
+
+    def _tooltip(self, text: str) -> str:
+        is_shown = text and not self.background and not self.options.anonymous
+        return f"<title>{_clean(text)}</title>" if is_shown else ""
 
     def _link(self, component: Component, url: str, attributes: str, body: str) -> str:
         """Return a link with a stable ID, so that it keeps the focus when htmx swaps the page.

@@ -56,12 +56,16 @@ def format_of(options: DrawingOptions) -> Format:
     return NARROW if options.narrow else WIDE
 
 
-def columns_for(options: DrawingOptions, ports: int, sites: int) -> int:
-    """Return how many nodes fit in the drawing if each has this many ``ports``."""
+def columns_for(options: DrawingOptions, nodes: int, ports: int, sites: int) -> int:
+    """Return how many of the ``nodes`` fit in the drawing if each has this many ``ports``.
+
+    Failures affect each node differently, so a phone then shows three nodes without a stack.
+    """
     form, gap = format_of(options), NODE_GAPS.least
     node_width = ports * (TARGET if options.links else MIN_PITCH) + 4
     fitting = int((form.width - 2 * form.margin + gap) // (node_width + gap))
-    columns = max(1, min(form.columns, fitting))
+    all_three = nodes == 3 and sites <= 1 and (options.failure or options.links)
+    columns = max(1, min(nodes if all_three else form.columns, fitting))
     return columns * max(1, sites) if options.narrow else columns
 
 

@@ -107,7 +107,8 @@ def texts(root):
 
 
 def tiles(root, state=None):
-    return [tile for group in having(root, "d-vm", *filter(None, [state])) for tile in group]
+    groups = having(root, "d-vm", *filter(None, [state]))
+    return [tile for group in groups for tile in group.iter("rect")]
 
 
 def shown_nodes(plan, svg):

@@ -94,11 +94,10 @@ def memory_of_tiles(plan, node, shape):
     """Yield the memory that each tile stands for, measured against the node's whole grid."""
     left, top, right, bottom = frame(having(shape, "d-tray")[-1])
     for tile in tiles(shape):
-        pieces = [frame(rect) for rect in tile.iter("rect")]
-        height = pieces[0][3] - pieces[0][1]
-        rows = min(GAPS, key=lambda n: abs((bottom - top - 20 + GAPS[n]) / n - GAPS[n] - height))
-        length = sum(piece[2] - piece[0] + GAPS[rows] for piece in pieces)
-        share = length / (rows * (right - left - 16 + GAPS[rows]))
+        gap = min(GAPS.values(), key=lambda gap: abs(gap - float(tile.get("rx")) - 0.1))
+        x, y, end_x, end_y = frame(tile)
+        grid = (right - left - 16 + gap) * (bottom - top - 20 + gap)
+        share = (end_x - x + gap) * (end_y - y + gap) / grid
         yield share * node_memory(plan, node).usable_gib
 
 
@@ -162,6 +161,16 @@ def test_thousands_of_vms_fill_the_grid_by_memory():
 
     assert [classes(tile) for tile in tiles(svg)] == [{"is-many"}] * 4
     assert_vms_as_placed(plan, svg)
+
+
+def test_volumes_use_the_unit_of_their_array():
+    plan = example("article-3nic-iscsi")
+    volumes = (replace(each, size_gib=931.3) for each in plan.storage.volumes)
+
+    svg = svg_of(replace(plan, storage=replace(plan.storage, volumes=tuple(volumes))))
+
+    labels = texts(parts(svg)["storage/volumes/" + plan.storage.volumes[1].name])
+    assert labels[-1] == "1 TB"
 
 
 def test_vms_without_a_node_are_counted():
