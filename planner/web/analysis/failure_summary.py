@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from itertools import islice
+from typing import NamedTuple
 
 from planner.analysis.failures import FailureMatrix, FailureResult
 from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNNOTICED
@@ -17,33 +18,48 @@ NOT_KNOWN = "The impact on the VMs is not known yet"
 RESTART = "Their users lose unsaved work and can usually reconnect within minutes."
 
 
-def intact_summary(plan: Plan, intact: FailureResult, matrix: FailureMatrix) -> tuple[str, str]:
-    """Return a headline and a sentence on the worst that a single failure can do.
+class Summary(NamedTuple):
+    """A headline, a sentence that explains it, and the effect it describes ("" if unknown)."""
+
+    title: str
+    answer: str
+    effect: str
+
+
+def intact_summary(plan: Plan, intact: FailureResult, matrix: FailureMatrix) -> Summary:
+    """Sum up the worst that a single failure can do.
 
     ``intact`` is the state without any failure. If VMs are down even then, that is said instead.
     """
     if intact.effect == OUTAGE:
-        return headline(plan, intact), intact.why
+        return Summary(headline(plan, intact), intact.why, OUTAGE)
     if down := intact.vms_not_placed:
-        return (
+        return Summary(
             f"{pluralize(len(down), 'VM')} cannot run, even without a failure",
             f"The results exclude {names_text(down)}, which cannot be placed on any node.",
+            OUTAGE,
         )
     outages = [row.title for row in matrix.singles if row.loss.effect == OUTAGE]
     if outages:
-        return (
+        return Summary(
             "A single failure can stop all VMs",
             f"Single points of failure: {'; '.join(outages)}.",
+            OUTAGE,
         )
     if place_all(plan).undecided:
-        return NOT_KNOWN, "The VMs cannot be placed on the nodes until the missing values are set."
-    if any(row.loss.effect == DEGRADED for row in matrix.singles):
-        return "No single failure stops all VMs", (
-            "Some failures leave VMs, networks or paths offline until the part is repaired."
+        return Summary(
+            NOT_KNOWN, "The VMs cannot be placed on the nodes until the missing values are set.", ""
         )
-    return (
+    if any(row.loss.effect == DEGRADED for row in matrix.singles):
+        return Summary(
+            "No single failure stops all VMs",
+            "Some failures leave VMs, networks or paths offline until the part is repaired.",
+            DEGRADED,
+        )
+    return Summary(
         "The cluster survives any single failure",
         "No VM stays down if any one of the parts listed in the plan fails.",
+        UNNOTICED,
     )
 
 

@@ -4,6 +4,7 @@ import pytest
 
 from planner.analysis.failures import failure_matrix, parse_components, simulate_failure
 from planner.schema import Quorum, Witness
+from planner.web.analysis.failure_outcome import intact_outcome
 from planner.web.analysis.failure_summary import explanation, figures, headline, intact_summary
 from tests.support.builders import a_node, a_plan, a_vm, example
 
@@ -104,3 +105,13 @@ def test_intact_summary_states_the_worst_single_failure(memory_gib, title):
     plan = cluster(a_vm("WEB", count=3, memory_gib=memory_gib))
 
     assert intact_headline(plan) == title
+
+
+@pytest.mark.parametrize(
+    ("nodes", "memory_gib", "sign"),
+    [(3, 8, "pass"), (3, 60, "warn"), (1, 8, "fail"), (3, 500, "fail"), (3, None, "")],
+)
+def test_color_of_intact_summary_follows_the_worst_single_failure(nodes, memory_gib, sign):
+    plan = cluster(a_vm("WEB", count=3, memory_gib=memory_gib), nodes=nodes)
+
+    assert intact_outcome(plan, failure_matrix(plan))["sign"] == sign
