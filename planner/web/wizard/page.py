@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple, cast
 
 from planner.core.derived_values import YEARS_OF_GROWTH
-from planner.core.formatting import gib, number, pluralize
+from planner.core.formatting import gib, gib_to_tb, number, pluralize
 from planner.core.plan import Plan
 from planner.rules import Report
 from planner.web.wizard.checks import checks_for
@@ -17,8 +17,6 @@ from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import LAST, STEPS, Step
 from planner.web.wizard.storage import StorageForm, describe_need
 from planner.web.wizard.summaries import Summary
-
-GIB_PER_TIB = 1024
 
 
 class Stop(NamedTuple):
@@ -87,5 +85,8 @@ def _totals(plan: Plan) -> Iterator[tuple[str, str]]:
     has_rate = plan.capacity.growth_percent_per_year is not None
     when = f"in {YEARS_OF_GROWTH} years" if has_rate else "with growth"
     yield gib(round(memory_gib * (1 + plan.capacity.growth.memory / 100))), f"memory {when}"
-    in_tib = f"{number(round(disks_gib / GIB_PER_TIB, 1))} TiB"
-    yield in_tib if disks_gib >= GIB_PER_TIB else gib(round(disks_gib)), "virtual disks today"
+    in_tb = gib_to_tb(disks_gib)
+    yield (
+        f"{number(round(in_tb, 1))} TB" if in_tb >= 1 else gib(round(disks_gib)),
+        "virtual disks today",
+    )
