@@ -66,8 +66,9 @@ def test_private_networks_are_on_the_uplinks_only_if_no_link_joins_their_switche
 
 def test_switch_with_the_only_uplink_is_a_single_point_of_failure():
     sound = example("iscsi-2node-2025")
-    plan = with_switch_values(sound, LAN_B, uplink_cables=None)
+    plan = with_switch_values(sound, LAN_B, uplink_cables=0)
 
+    assert not single_switch(with_switch_values(sound, LAN_B, uplink_cables=None))
     assert not lose_switch(sound, LAN_A).cut_off
     assert not lose_switch(plan, LAN_B).cut_off
     assert lose_switch(plan, LAN_A).cut_off

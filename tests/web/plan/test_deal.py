@@ -82,7 +82,7 @@ def state(web, row):
     stage = re.search(
         r'(?:aria-current="step">|class="plan-saved">(?!Revision))([^<·]+)', page.text
     )
-    stage = stage[1].strip()
+    stage = stage[1].strip().removesuffix(" since")
     step = page.context["next"].title
     ((group, number, (line,)),) = web.get(reverse("plans")).context["groups"]
     assert (number, line.deal.title, line.step) == (1, stage, step)
