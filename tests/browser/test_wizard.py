@@ -131,6 +131,7 @@ def test_error_summary_leads_to_invalid_field_and_other_input_is_kept(page, row)
     page.keyboard.type("10.20.10.0/24")
     press_enter(page)
 
+    assert page.url.endswith("/certification/")
     plan = snapshot(PlanRow.objects.get())
     assert plan.directory.domain == "corp.contoso.com"
     assert plan.networks_for("management")[0].subnet == "10.20.10.0/24"

@@ -68,7 +68,7 @@ def test_switch_with_the_only_uplink_is_a_single_point_of_failure():
     sound = example("iscsi-2node-2025")
     plan = with_switch_values(sound, LAN_B, uplink_cables=0)
 
-    assert not single_switch(with_switch_values(sound, LAN_B, uplink_cables=None))
+    assert not list(single_switch(with_switch_values(sound, LAN_B, uplink_cables=None)))
     assert not lose_switch(sound, LAN_A).cut_off
     assert not lose_switch(plan, LAN_B).cut_off
     assert lose_switch(plan, LAN_A).cut_off
