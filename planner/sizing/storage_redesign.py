@@ -47,7 +47,7 @@ def with_storage_type(plan: Plan, answers: Answers) -> Plan:
         message = "This storage has several types, arrays or sites. Change it on the Storage page."
         raise AnswersError("storage", message)
     if vm := next((each for each in plan.vms if each.virtual_fibre_channel or each.hbas), None):
-        message = f"{vm.name} uses virtual Fibre Channel. Remove that from the VM first."
+        message = f"{vm.name} uses virtual Fibre Channel. Remove its virtual HBAs first."
         raise AnswersError("storage", message)
     # The plan counts as another cluster, so that the new switches avoid the names of its own.
     only_switches = Plan(

@@ -9,6 +9,7 @@ from planner.core.assumptions import assumed_places
 from planner.core.plan import Plan
 from planner.core.positions import replace_at
 from planner.rules import Level, check
+from planner.schema import Vm, VmDisk, VmNic
 from planner.sizing.answers import AnswersError, VmKind
 from planner.sizing.answers_in_plan import answers_of
 from planner.sizing.assumptions import iter_set_values
@@ -211,3 +212,17 @@ def test_imported_vms_get_a_design_that_later_answers_change():
     assert [vm.name for vm in found.vms] == [vm.name for vm in vms]
     assert "nodes/HV04/memory_gib" in assumed_places(found)
     assert not faults(found, (Level.BLOCKER, Level.UNSUPPORTED))
+
+
+def test_default_design_keeps_the_settings_of_existing_vms():
+    disk, nic = VmDisk(name="Data", size_gib=100, kind="dynamic"), VmNic(name="NIC", sr_iov=True)
+    first = Vm(name="SQL", vcpus=4, memory_gib=16, disks=(disk,), nics=(nic,))
+    vms = (first, replace(first, name="APP", depends_on=("SQL",)))
+    bare = Plan(title="Import", environment="production", windows_server="2022", vms=vms)
+
+    plan = with_design(bare)
+
+    app = plan.vms[1]
+    assert (app.depends_on, app.disks[0].kind, app.nics[0].sr_iov) == (("SQL",), "dynamic", True)
+    assert app.disks[0].volume
+    assert "vms/APP/disks/Data/kind" not in assumed_places(plan)

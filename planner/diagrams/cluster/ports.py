@@ -54,7 +54,7 @@ def _node_port(
     return Port(
         port_id,
         f"{' and '.join(each.name for each in adapters)} on {node.name}",
-        "storage" if isinstance(adapters[-1], Hba) else _role(traffic),
+        "storage" if isinstance(adapters[-1], Hba) else traffic_role(traffic),
         traffic,
         failed=failure is not None and socket in failure.broken.sockets,
         component=next(selected, components[0]),
@@ -77,7 +77,7 @@ def _traffic(plan: Plan, port: CabledPort) -> frozenset[str]:
     return frozenset(traffic)
 
 
-def _role(traffic: frozenset[str]) -> Role:
+def traffic_role(traffic: frozenset[str]) -> Role:
     if not traffic:
         return "spare"
     if traffic & STORAGE_TRAFFIC:

@@ -8,11 +8,10 @@ from planner.core.formatting import (
     choice,
     gbps,
     gib,
-    gib_to_tb,
     join_names,
-    number,
     percent,
     pluralize,
+    tb,
 )
 from planner.core.labels import lower_first, version_name
 from planner.sizing.answers import Answers, NicKind
@@ -82,7 +81,7 @@ def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
     if after.storage != before.storage:
         yield " instead of ".join(choice(e.storage, "Storage.type") for e in (after, before))
     if "usable_gib" in changed and after.usable_gib:
-        yield f"{number(round(gib_to_tb(after.usable_gib), 2))} TB of usable capacity"
+        yield f"{tb(after.usable_gib, 2)} of usable capacity"
     elif "usable_gib" in changed and after.storage == before.storage:
         yield "capacity sized for the VMs"
     if len(after.nics) != len(before.nics):

@@ -11,6 +11,8 @@ from planner.sizing.answers_in_plan import answers_of
 from planner.sizing.changed_answers import change_answers
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import WITH_QUESTIONS, Step
+from planner.web.wizard.vm_export import Export
+from planner.web.wizard.workload import WorkloadForm
 
 Form = TypeVar("Form", bound=StepForm)
 FOLLOWING = ("nodes", "speed", "rdma")  # the choices whose defaults depend on earlier steps
@@ -44,6 +46,12 @@ class Draft:
 
     def form(self, kind: type[Form]) -> Form | None:
         return next((each for each in self.forms if isinstance(each, kind)), None)
+
+    @property
+    def export(self) -> Export | None:
+        """Return the VM export that the user uploaded, if any."""
+        form = self.form(WorkloadForm)
+        return form.imported if form and self.plan else None
 
     @property
     def answers(self) -> Answers | None:

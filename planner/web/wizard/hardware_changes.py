@@ -8,7 +8,15 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TypeVar
 
-from planner.core.formatting import TIMES, and_list, choice, gbps, gib, gib_to_tb, number, pluralize
+from planner.core.formatting import (
+    TIMES,
+    and_list,
+    choice,
+    gbps,
+    gib,
+    pluralize,
+    tb,
+)
 from planner.core.hardware import model_name
 from planner.core.plan import Plan
 from planner.documents.proposal.english.pieces import SWITCHES, price_name
@@ -155,7 +163,7 @@ def _memory(node: Node) -> str:
 def _drives(plan: Plan, node: Node) -> Parts:
     counts: Parts = Counter()
     for each in node.drives if has_pool(plan) else ():
-        size = f"{number(gib_to_tb(each.size_gib))} TB" if each.size_gib else ""
+        size = tb(each.size_gib, 2) if each.size_gib else ""
         media = BUSES.get(each.bus or ""), MEDIA.get(each.media or "")
         counts[_join(size, *media, each.model, separator=" ") or "drive"] += each.count or 0
     return +counts
@@ -244,7 +252,7 @@ def _array_type(plan: Plan, array: StorageArray) -> str:
 
 
 def _capacity(array: StorageArray) -> str:
-    return f"{number(gib_to_tb(array.usable_gib))} TB" if array.usable_gib else ""
+    return tb(array.usable_gib, 2) if array.usable_gib else ""
 
 
 def _switches(before: Plan, after: Plan) -> Iterator[str]:

@@ -39,12 +39,12 @@ LAYOUTS = (
     Option(
         "dedicated",
         "Dedicated NICs",
-        "One each for the LAN, the heartbeat and iSCSI. None has a spare.",
+        "One each for the LAN, the heartbeat and iSCSI, without NIC redundancy.",
     ),
     Option(
         "team",
         "A team and iSCSI",
-        "Two teamed NICs carry all but iSCSI, and either of them can fail.",
+        "Two teamed NICs carry all traffic except iSCSI, and either can fail.",
     ),
 )
 RDMA = {"none": "None", "iwarp": "iWARP", "roce_v2": "RoCE"}
@@ -90,10 +90,10 @@ class NetworkingForm(StepForm):
         self.ask("speed_other", _speed("Another speed (Gbit/s)"))
         for index, suffix in enumerate(GROUPS[1:], 1):
             (speed, rdma), count = self.groups[index] if index < len(self.groups) else empty
-            self.ask(f"nics{suffix}", _count(f"Ports of type {index + 1}"), count)
-            self.ask(f"speed{suffix}", _speed(f"Speed of type {index + 1} (Gbit/s)"), speed or None)
+            self.ask(f"nics{suffix}", _count(f"Ports (NIC type {index + 1})"), count)
+            self.ask(f"speed{suffix}", _speed(f"Gbit/s (NIC type {index + 1})"), speed or None)
             self.ask(
-                f"rdma{suffix}", select(f"RDMA of type {index + 1}", _rdma_choices(rdma)), rdma
+                f"rdma{suffix}", select(f"RDMA (NIC type {index + 1})", _rdma_choices(rdma)), rdma
             )
 
     def layout(self) -> Layout:
@@ -146,7 +146,7 @@ class NetworkingForm(StepForm):
                 self.add_error(f"nics{suffix}", "Enter the number of these ports")
         if not self.errors and not 2 <= len(self._nics()) <= MAX_NICS:
             self.add_error(
-                self.field_for("nics"), f"Enter 2 to {MAX_NICS} NIC ports per node in all"
+                self.field_for("nics"), f"Enter a total of 2 to {MAX_NICS} NIC ports per node"
             )
         return self.cleaned_data
 

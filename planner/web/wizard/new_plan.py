@@ -66,10 +66,11 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     if not teams:
         return redirect("plan-new")  # which explains how to get a team
     sent = read_input(request)
-    team = next((each for each in teams if str(each.pk) == sent.get("team")), teams[0])
+    by_key = {str(each.pk): each for each in teams}
+    team, shown = (by_key.get(sent.get(name, ""), teams[0]) for name in ("team", "defaults_of"))
     base = _default_plan(team)
-    if team != teams[0]:  # whose defaults the page showed at first
-        sent = rebase(steps, sent, _default_plan(teams[0]), base).sent
+    if team != shown:  # whose defaults the page was showing
+        sent = rebase(steps, sent, _default_plan(shown), base).sent
     draft = Draft(steps, base, sent, request.FILES)
     cast(ProjectForm, draft.form(ProjectForm)).ask_for_team(teams)
     if draft.plan and wants_to_save(request):
@@ -87,6 +88,7 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     context |= {
         **(navigation(FIRST, plan, is_first_run=True) if len(steps) == 1 else {}),
         "sections": sections(draft, context),
+        "defaults_of": team.pk,
         "version": 1,  # of the plan that a repeated submission is passed on to
         "action": f"{request.path}?{urlencode({'start': key})}" if key else request.path,
         "restored": "restore" in request.GET,

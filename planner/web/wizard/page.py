@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple, cast
 
 from planner.core.derived_values import YEARS_OF_GROWTH
-from planner.core.formatting import gib, gib_to_tb, number, pluralize
+from planner.core.formatting import gib, gib_to_tb, pluralize, tb
 from planner.core.plan import Plan
 from planner.rules import Report
 from planner.web.wizard.checks import checks_for
@@ -85,8 +85,7 @@ def _totals(plan: Plan) -> Iterator[tuple[str, str]]:
     has_rate = plan.capacity.growth_percent_per_year is not None
     when = f"in {YEARS_OF_GROWTH} years" if has_rate else "with growth"
     yield gib(round(memory_gib * (1 + plan.capacity.growth.memory / 100))), f"memory {when}"
-    in_tb = gib_to_tb(disks_gib)
     yield (
-        f"{number(round(in_tb, 1))} TB" if in_tb >= 1 else gib(round(disks_gib)),
+        tb(disks_gib) if gib_to_tb(disks_gib) >= 1 else gib(round(disks_gib)),
         "virtual disks today",
     )

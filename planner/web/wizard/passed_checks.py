@@ -106,7 +106,7 @@ def unchecked(plan: Plan) -> str:
         return ""
     return (
         f"{_names(models)} {'has' if len(models) == 1 else 'have'} not been checked in the "
-        "catalog. You can print the plan now, and confirm this before you order."
+        "catalog. You can print the plan now, but check the certification before you order."
     )
 
 

@@ -6,6 +6,7 @@ from typing import NamedTuple
 from planner.core.grouping import by_key
 from planner.core.labels import choices, lower_first
 from planner.core.plan import Plan
+from planner.diagrams.cluster.ports import traffic_role
 from planner.schema import Nic, Node
 
 TRAFFIC = {
@@ -36,7 +37,7 @@ def port_rows(plan: Plan) -> Iterator[PortRow]:
             text = f"Team: {carries}" if nics[0].team else carries
             yield PortRow(
                 ", ".join(nic.name for nic in nics),
-                _role(purposes),
+                traffic_role(frozenset(purposes)),
                 text if text.startswith("iSCSI") else text[0].upper() + text[1:],
                 _switches(nics),
             )
@@ -58,14 +59,6 @@ def _traffic_names(purposes: set[str]) -> list[str]:
     others = sorted(purposes - TRAFFIC.keys())
     names = [name for purpose, name in TRAFFIC.items() if purpose in purposes]
     return names + [lower_first(choices("Network", "purposes").get(e, e)) for e in others]
-
-
-def _role(purposes: set[str]) -> str:
-    if not purposes:
-        return "spare"
-    if purposes & {"iscsi", "smb"}:
-        return "storage"
-    return "cluster" if purposes <= {"cluster", "live_migration"} else "lan"
 
 
 def _switches(nics: list[Nic]) -> str:

@@ -26,7 +26,7 @@ class ProjectForm(StepForm):
         version = select("Windows Server version", versions)
         self.ask("windows_server", version, answers.windows_server)
         self.ask("environment", Choice("Environment", ENVIRONMENTS, "row"), answers.environment)
-        title = TextField("Title of the plan", placeholder=default_title(answers.client))
+        title = TextField("Plan title", placeholder=default_title(answers.client))
         self.ask("title", title, answers.title)
 
     def ask_for_team(self, teams: QuerySet[Team]) -> None:

@@ -26,6 +26,7 @@ def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan)
         for name, text in mine.shown.items():
             kept[name] = mine.data[name] if mine.states(name) else theirs.shown.get(name, text)
         conflicts += _conflicts(mine, theirs, kind(new, kept))
+    kept.pop("add_size", None)  # its row is among the kept fields now
     return Rebased(kept, list(dict.fromkeys(conflicts)))
 
 

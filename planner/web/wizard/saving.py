@@ -19,7 +19,6 @@ from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.review import Review, is_being_drafted
-from planner.web.wizard.workload import WorkloadForm
 
 MEANWHILE = (
     "Nothing was saved because someone saved the plan at the same moment. Your answers are still "
@@ -135,15 +134,14 @@ def _save_in_options(request: PageRequest, review: Review, plan: Plan, summary: 
 def _tell_followed_defaults(request: PageRequest, draft: Draft, plan: Plan) -> None:
     """Name the choices that were saved differently from how the page with all steps showed them."""
     if len(draft.steps) > 1 and (phrases := draft.followed_defaults(plan)):
-        messages.info(request, f"Some defaults followed your other answers. {'. '.join(phrases)}.")
+        text = "Some defaults were adjusted to match your other answers."
+        messages.info(request, f"{text} {'. '.join(phrases)}.")
 
 
 def _keep_export(request: PageRequest, draft: Draft, row: PlanRow) -> None:
     """Store the uploaded export, if there is one, for the plan's migration pages."""
-    form = draft.form(WorkloadForm)
-    if form is None or form.imported is None:
+    if (export := draft.export) is None:
         return
-    export = form.imported
     store_vm_export(row, pack_inventory(export.inventory), export.name)
     messages.success(request, export.description)
     if export.unset:

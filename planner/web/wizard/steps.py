@@ -110,8 +110,9 @@ STEPS = (
         summary=summaries.storage,
         lesson=Lesson(
             "Why shared?",
-            "A VM can restart on another node only if that node can reach its disks. Two paths and "
-            "two controllers keep them available when a cable or a controller fails.",
+            "A VM can restart on another node only if that node can reach its disks. Redundant "
+            "paths, and a second controller or mirrored drives, keep them available when a part "
+            "fails.",
             source("W-CREQ"),
         ),
         details=("storage/", "Edit arrays and volumes"),
@@ -132,8 +133,8 @@ STEPS = (
         ),
         lesson_for_smb=Lesson(
             "Why RDMA?",
-            "This storage runs over the nodes' Ethernet ports. RDMA lowers its latency and spares "
-            "the processors. iWARP works on ordinary switches, while RoCE needs Data Center "
+            "This storage runs over the nodes' Ethernet ports. RDMA reduces latency and CPU load. "
+            "iWARP works on ordinary switches, while RoCE needs Data Center "
             "Bridging on each of them.",
             source("W-S2DHW"),
         ),
@@ -153,7 +154,7 @@ STEPS = (
             "and is fine for a lab.",
             source("S-POLICY"),
         ),
-        details=("servers/library/", "Take models from the team library"),
+        details=("servers/library/", "Use models from the hardware library"),
     ),
     Step(slug="build-plan", title="Build plan"),
 )

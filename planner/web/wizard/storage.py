@@ -5,7 +5,7 @@ from typing import Any, ClassVar
 from crispy_forms.layout import Div, Layout
 
 from planner.analysis.capacity.volume_space import volume_spaces
-from planner.core.formatting import choice as choice_label, gib_to_tb, number, pluralize
+from planner.core.formatting import choice as choice_label, pluralize, tb
 from planner.core.hardware import model_name, split_vendor
 from planner.core.plan import Plan
 from planner.sizing.answers import GIB_PER_TB, Answers
@@ -38,7 +38,7 @@ TYPES = (
         "Local drives pooled across the nodes. Requires Datacenter edition.",
     ),
     Option("smb", "SMB 3 file server", "VMs on a highly available file share."),
-    Option("sas", "Shared SAS", "An enclosure cabled directly to two to four nodes."),
+    Option("sas", "Shared SAS", "An enclosure with direct SAS cables, for up to four nodes."),
 )
 ABOUT_ARRAYS = ("capacity", "array", "controllers")
 ABOUT_DRIVES = ("drive_count", "drive_size")
@@ -142,8 +142,8 @@ def describe_need(plan: Plan) -> str:
     free = min(plan.capacity.volume_free_percent, 99) / 100
     needed_gib = (disks_gib + sum(each.growth_gib for each in spaces)) / (1 - free)
     return (
-        f"At their full size, the virtual disks take {_tb(disks_gib)}. With growth and free space, "
-        f"they need {_tb(needed_gib)}.{_describe_drives(plan)}"
+        f"At their full size, the virtual disks take {tb(disks_gib)}. With growth and free space, "
+        f"they need {tb(needed_gib)}.{_describe_drives(plan)}"
     )
 
 
@@ -153,13 +153,9 @@ def _describe_drives(plan: Plan) -> str:
     if len(drives) != 1 or not (drives[0].count and drives[0].size_gib and resiliency):
         return ""
     return (
-        f" Each node has {pluralize(drives[0].count, 'drive')} of {_tb(drives[0].size_gib, 2)}, "
+        f" Each node has {pluralize(drives[0].count, 'drive')} of {tb(drives[0].size_gib, 2)}, "
         f"used as a {choice_label(resiliency, 'Volume.resiliency').lower()}."
     )
-
-
-def _tb(size_gib: float, digits: int = 1) -> str:
-    return f"{number(round(gib_to_tb(size_gib), digits))} TB"
 
 
 def _terabytes(label: str, example: float) -> AmountField:

@@ -8,10 +8,9 @@ from planner.core.formatting import (
     choice,
     gbps,
     gib,
-    gib_to_tb,
-    number,
     percent,
     pluralize,
+    tb,
 )
 from planner.core.labels import version_name
 from planner.core.plan import Plan
@@ -72,7 +71,7 @@ def storage(plan: Plan) -> Summary:
     size_gib = common(each.usable_gib for each in plan.storage.arrays) or sum(
         each.size_gib or 0 for each in shared
     )
-    size = size_gib and f"{number(round(gib_to_tb(size_gib), 1))} TB"
+    size = size_gib and tb(size_gib)
     brief = _join(choice(plan.storage.type, "Storage.type"), size)
     volumes = shared and pluralize(len(shared), "share" if plan.storage.type == "smb" else "CSV")
     kind = plan.quorum.witness.type

@@ -83,7 +83,7 @@ def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) 
     if conflict and not request.htmx:
         draft.general_errors.append(conflict)
     elif draft.plan and draft.answers and wants_to_save(request):
-        if draft.plan == opened.plan and "as_option" not in request.POST:
+        if draft.plan == opened.plan and not ("as_option" in request.POST or draft.export):
             return redirect(destination(request, opened.row.code, steps))
         review = Review(request, opened, draft, draft.answers, draft.plan)
         result = _save_or_ask(request, review)

@@ -85,11 +85,14 @@ class WorkloadForm(StepForm):
 
     def _rows(self) -> Iterator[Row]:
         """Yield the plan's rows under keys that outlast a colleague's edits, and then new rows."""
-        for vm, named in zip(self.answers.vms, make_vms(self.answers), strict=True):
+        own = zip(self.answers.vms, make_vms(self.answers), strict=True) if self.plan.vms else ()
+        for vm, named in own:
             key = hashlib.sha256(named.name.casefold().encode()).hexdigest()[:8]
             yield Row(key, replace(vm, name=named.name))
         added = sum(f"vm_new{number}_name" in self.sent for number in range(MAX_ROWS))
-        for number in range(min(MAX_ROWS, added + ("add_size" in self.sent))):
+        for number in range(
+            min(MAX_ROWS, max(added, not self.plan.vms) + ("add_size" in self.sent))
+        ):
             yield Row(f"new{number}")
 
     def _ask_for_row(self, row: Row) -> None:

@@ -207,3 +207,14 @@ def test_later_steps_are_marked_as_answered_only_after_the_first_run(web, first_
     assert done(reopened) == ["Project", "Nodes", "Storage", "Networking"]  # nothing is certified
     assert reopened.submit("Save and close", growth="5").path == f"/plans/{workload.row.code}/"
     assert now(workload.row).capacity.growth_percent_per_year == 5
+
+
+@pytest.mark.slow
+def test_answer_that_equals_another_teams_default_is_kept(team, other_team, one_page):
+    team.policy = {"node_failures_to_tolerate": 2}
+    team.save()
+    page = one_page.submit("Check", team=other_team.pk).submit("Check", failures="1")
+
+    created = page.submit(failures="2")
+
+    assert now(created.row).capacity.node_failures_to_tolerate == 2

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.models import Move
 from planner.rules import check
 from planner.schema import Vm, VmDisk
 from planner.sizing import quick_start
@@ -170,3 +171,33 @@ def test_single_vm_that_becomes_several_loses_its_ip_address(web, store):
     addresses = {vm.name: [nic.address for nic in vm.nics] for vm in now(row).vms}
     assert (all(addresses["APP01"]), any(addresses["APP02"])) == (True, False)
     assert not check(now(row)).at("blocker")
+
+
+def test_plan_without_vms_offers_one_empty_row(web, store):
+    row = store(replace(example("article-fc"), vms=()))
+    page = open_step(web, row, "workload")
+    assert "Small" not in page.text
+
+    page.apply(**new_row(**WEB))
+
+    assert names(row) == ["Web"]
+
+
+def test_newer_export_is_stored_even_if_its_vms_are_the_same(web, page, row):
+    page.submit("Import", export=a_file())
+    Move.objects.all().delete()
+
+    again = open_step(web, row, "workload").submit("Import", export=a_file())
+
+    assert "Imported" in again.text
+    assert Move.objects.filter(plan=row).exists()
+
+
+def test_add_a_size_adds_one_row_after_a_colleagues_save(web, page, row):
+    open_step(web, row, "nodes").apply(nodes="4")
+
+    added = page.submit("Add a size")
+
+    assert [name for name in added.values if name.startswith("vm_new") and "name" in name] == [
+        "vm_new0_name"
+    ]
