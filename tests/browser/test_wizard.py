@@ -14,7 +14,7 @@ from tests.browser.conftest import barriers, find_message, sign_in
 from tests.browser.walk import choose, go_to_step, next_button, press
 from tests.support.builders import example
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 with_script = pytest.mark.parametrize("page", ["script"], indirect=True)
 without_script = pytest.mark.parametrize("page", ["no script"], indirect=True)
@@ -186,7 +186,6 @@ def test_selected_export_is_submitted_once_and_shows_progress(page, row):
     assert page.evaluate("window.sent") == 1
 
 
-@pytest.mark.very_slow
 @with_script
 def test_every_step_is_accessible_and_shows_its_main_button_on_a_laptop(page, alice, team):
     page.set_viewport_size({"width": 1366, "height": 768})
@@ -206,7 +205,6 @@ def test_every_step_is_accessible_and_shows_its_main_button_on_a_laptop(page, al
     assert {key: each for key, each in found.items() if each} == {}
 
 
-@pytest.mark.very_slow
 @with_script
 def test_review_of_redesign_is_accessible_and_saves_it_as_an_option(page, alice, team):
     plan = example("iscsi-2node-2025")

@@ -11,7 +11,7 @@ from planner.web.wizard.checks import steps_of
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.very_slow
 
 LEVELS = ["Blocker", "Unsupported", "Risk", "Recommendation", "Open question", "Passed"]
 KNOWN = {"servers": "known"}

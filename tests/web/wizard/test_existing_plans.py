@@ -15,7 +15,7 @@ from tests.support.builders import EXAMPLES
 from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, example, open_step
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.very_slow
 
 NAMES = sorted(each.stem for each in EXAMPLES.glob("*.json"))
 

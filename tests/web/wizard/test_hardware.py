@@ -12,7 +12,7 @@ from planner.sizing import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step, visit
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.very_slow
 
 
 def test_entered_memory_is_no_assumption_until_servers_are_sized_again(web, row):

@@ -22,7 +22,7 @@ from tests.support.deals import release
 from tests.support.stored import now
 from tests.web.wizard.pages import browser_of, open_step
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.very_slow
 
 
 def headline(page):

@@ -13,7 +13,7 @@ from tests.sizing.answer_sets import THREE_NODES
 from tests.support.stored import now
 from tests.web.wizard.pages import EXPORT, a_file, example, open_step
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.very_slow
 
 WEB = {"name": "Web", "count": "3", "vcpus": "2", "memory_gib": "4", "disk_gib": "1 TiB"}
 
@@ -149,7 +149,6 @@ def test_altered_copy_of_file_is_refused(page):
     assert page.submit(held="made up").errors == {"export": "Select the file again"}
 
 
-@pytest.mark.slow
 def test_size_of_plan_without_edits_can_be_renamed_but_not_to_another_rows_name(web, row):
     page = open_step(web, row, "workload")
     name = page.name_of("Large: name")
@@ -161,7 +160,6 @@ def test_size_of_plan_without_edits_can_be_renamed_but_not_to_another_rows_name(
     assert [vm.name for vm in now(row).vms] == ["Small", "Medium", "SQL"]
 
 
-@pytest.mark.slow
 def test_single_vm_that_becomes_several_loses_its_ip_address(web, store):
     row = store(example("iscsi-2node-2025"))
     page = open_step(web, row, "workload")
