@@ -33,7 +33,12 @@ KNOWN = {"servers": "known"}
         ("storage", {"capacity": "0"}, "capacity", "from 0.1 to 10,000 TB, such as 40"),
         ("storage", {"capacity": "1,500"}, "capacity", "1,500 could mean 1500 or 1.5"),
         ("storage", POOL | {"drive_count": "8"}, "drive_size", "Enter both"),
-        ("networking", {"nics_other": "1"}, "nics_other", "Enter 2 to 16 NIC ports"),
+        (
+            "networking",
+            {"nics_other": "1"},
+            "nics_other",
+            "Enter a total of 2 to 16 NIC ports per node",
+        ),
         ("networking", {"nics_2": "2"}, "speed_2", "Enter the speed"),
         ("networking", {"speed_2": "25"}, "nics_2", "Enter the number"),
         ("networking", {"rdma_3": "iwarp"}, "nics_3", "Enter the number"),
