@@ -15,17 +15,20 @@ class Rebased(NamedTuple):
     conflicts: list[str]
 
 
-def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan) -> Rebased:
+def rebase(
+    steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan, files: Any = None
+) -> Rebased:
     """Move input that was entered for the plan ``old`` onto ``new``.
 
     The fields that the user left alone take the colleague's values.
     """
     kept, conflicts = dict(sent), list[str]()
     for kind in (step.form for step in steps if step.form):
-        mine, theirs = kind(old, sent), kind(new, {})
+        mine, theirs = kind(old, sent, files), kind(new, {})
         for name, text in mine.shown.items():
             kept[name] = mine.data[name] if mine.states(name) else theirs.shown.get(name, text)
         conflicts += _conflicts(mine, theirs, kind(new, kept))
+        conflicts += mine.upload_conflicts(theirs.answers)
     kept.pop("add_size", None)  # its row is among the kept fields now
     return Rebased(kept, list(dict.fromkeys(conflicts)))
 

@@ -51,9 +51,11 @@ class StepForm(UploadForm):
         self.fields[name], self.shown[name] = field, plain_text(value)
 
     def questions(self) -> None:
+        """Add the step's fields with ``ask``. Every subclass implements this."""
         raise NotImplementedError
 
     def layout(self) -> Layout:
+        """Return the arrangement of the fields. Every subclass implements this."""
         raise NotImplementedError
 
     def change(self, answers: Answers) -> Answers:
@@ -84,6 +86,10 @@ class StepForm(UploadForm):
     def contested_by(self, name: str) -> tuple[str, ...]:
         """Return the fields in which a colleague's change conflicts with an answer in this one."""
         return (name.removesuffix("_other"),)
+
+    def upload_conflicts(self, newer: Answers) -> list[str]:
+        """Describe the changes in the ``newer`` answers that an uploaded file would overwrite."""
+        return []
 
     def entered(self, name: str) -> str:
         """Return a field's text. For a choice, its "Another number" field takes precedence."""

@@ -103,7 +103,7 @@ def _read_draft(
     version = _version_seen(request, opened, sent.get("version", ""))
     if version != row.version:
         seen = with_design(plan_as_of(row, version, opened.plan), others)
-        sent, conflicts = rebase(steps, sent, seen, base)
+        sent, conflicts = rebase(steps, sent, seen, base, request.FILES)
         if conflicts:
             conflict = (
                 f"While you were editing, {row.changed_by or 'someone'} changed the same answers: "

@@ -161,6 +161,12 @@ class WorkloadForm(StepForm):
     def field_for(self, answer: str) -> str | None:
         return "export" if answer == "vms" and self.imported else super().field_for(answer)
 
+    def upload_conflicts(self, newer: Answers) -> list[str]:
+        has_export = "export" in self.files or (
+            self.has("held") and "discard_file" not in self.sent
+        )
+        return ["The VM list has changed"] if has_export and newer.vms != self.answers.vms else []
+
     def add_error(self, field: str | None, error: Any) -> None:
         """Add the error. An export that is refused is dropped, so that another can be selected."""
         super().add_error(field, error)
