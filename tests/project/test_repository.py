@@ -83,18 +83,33 @@ def test_templates_have_no_inline_code_and_escape_everything():
     assert {name: each for name, each in found.items() if each} == {}
 
 
-def test_command_scripts_are_executable_in_git():
-    listed = subprocess.run(
-        ["git", "ls-files", "-s", "bin", ".ci/run"],  # noqa: S607 - git is where PATH says
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        check=True,
-    ).stdout
+def git(*arguments):
+    return subprocess.check_output(["git", *arguments], cwd=ROOT, text=True)  # noqa: S607
 
-    modes = {line.split()[-1]: line.split()[0] for line in listed.splitlines()}
+
+def file_modes():
+    lines = git("ls-files", "--stage").splitlines()
+    return {line.partition("\t")[2]: line.split()[0] for line in lines}
+
+
+def test_command_scripts_are_executable_in_git():
+    modes = file_modes()
+
     for command in ("bin/serve", "bin/test", "bin/plan", ".ci/run"):
         assert modes[command] == "100755"
+
+
+def test_repository_has_no_symbolic_links():
+    """Git for Windows checks out a link as a text file that contains the target's path."""
+    assert [name for name, mode in file_modes().items() if mode == "120000"] == []
+
+
+def test_checkout_with_windows_defaults_keeps_unix_line_endings(tmp_path):
+    names = ["bin/serve", "bin/_environment", "manage.py", "contrib/nginx.conf"]
+
+    git("-c", "core.autocrlf=true", "checkout-index", f"--prefix={tmp_path}/", *names)
+
+    assert [name for name in names if b"\r" in (tmp_path / name).read_bytes()] == []
 
 
 def imported_packages():
