@@ -4,6 +4,7 @@ An object in place of a list changes the list's members by name, as in ``{"nodes
 {"memory_gib": 512}, "HV02": null}}``. A list in the patch still replaces the whole list.
 """
 
+from collections.abc import Mapping
 from typing import Any
 
 from planner.core.references import KEYS
@@ -22,25 +23,31 @@ class PatchError(ValueError):
         super().__init__(f"{place}: {message}")
 
 
-def apply_patch(document: Any, patch: Any, place: str = "") -> Any:
+def apply_patch(
+    document: Any, patch: Any, place: str = "", renamed: Mapping[str, str] | None = None
+) -> Any:
     """Return ``document`` with ``patch`` applied, or raise ``PatchError`` if that is impossible.
 
-    ``place`` is the dotted path of ``document`` within the outermost JSON document.
+    ``place`` is the dotted path of ``document`` within the outermost JSON document. ``renamed``
+    maps the former paths of list members, casefolded, to the members' current names.
     """
     if not isinstance(patch, dict):
         return patch
     if isinstance(document, list):
-        return _patch_list(document, patch, place)
+        return _patch_list(document, patch, place, renamed or {})
     changed = dict(document) if isinstance(document, dict) else {}
     for key, value in patch.items():
         if value is None:
             changed.pop(key, None)
         else:
-            changed[key] = apply_patch(changed.get(key), value, f"{place}.{key}".lstrip("."))
+            inside = f"{place}.{key}".lstrip(".")
+            changed[key] = apply_patch(changed.get(key), value, inside, renamed)
     return changed
 
 
-def _patch_list(members: list[Any], patch: dict[str, Any], place: str) -> list[Any]:
+def _patch_list(
+    members: list[Any], patch: dict[str, Any], place: str, renamed: Mapping[str, str]
+) -> list[Any]:
     key = _key(place)
     if key is None or not all(isinstance(each, dict) for each in members):
         raise PatchError(place, "contains items that have no name. Send the entire list instead.")
@@ -56,6 +63,8 @@ def _patch_list(members: list[Any], patch: dict[str, Any], place: str) -> list[A
             changed[there[0]] = apply_patch(changed[there[0]], value, inside)
         elif isinstance(value, dict) and _has_name(value, key, name):
             changed.append(apply_patch({}, value, inside))
+        elif current := renamed.get(inside.casefold()):
+            changed = _patch_list(changed, {current: value}, place, {})
         else:
             raise PatchError(
                 inside, f'does not exist. To add the item, include its "{key}" property.'

@@ -9,6 +9,7 @@ from typing import Any
 
 from planner.core.faults import ArgumentError
 from planner.core.plan import Plan
+from planner.documents.proposal.english.pieces import former_price_names
 from planner.documents.proposal.hardware_prices import plan_prices
 from planner.documents.proposal.languages import LANGUAGES
 from planner.offers import prices
@@ -54,8 +55,11 @@ def price_plan(plan: Plan, price_list: Mapping[str, float | str]) -> PlanPrice:
     listed = {name.casefold(): _cents(name, amount) for name, amount in price_list.items()}
 
     def apply_list_price(line: Price) -> Price:
-        known = line.piece is not None and not line.piece.lacks
-        return replace(line, unit_price_cents=listed.get(line.name.casefold()) if known else None)
+        if line.piece is None or line.piece.lacks:
+            return line
+        names = map(str.casefold, (line.name, *former_price_names(line.name, line.piece)))
+        cents = next((listed[name] for name in names if name in listed), None)
+        return replace(line, unit_price_cents=cents)
 
     offer = Offer(prices=tuple(map(apply_list_price, plan_prices({ONLY: plan}, texts))))
     lines = tuple(

@@ -5,7 +5,7 @@ Unchanged documents are not sent again, and concurrent changes are not overwritt
 
 import json
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Annotated, Any
 
 from django.http import HttpResponse
@@ -103,7 +103,9 @@ def complete_document(kind: type, part: object) -> dict[str, Any]:
     return document
 
 
-def apply_merge_patch_body(document: Any, body: bytes) -> str:
+def apply_merge_patch_body(
+    document: Any, body: bytes, renamed: Mapping[str, str] | None = None
+) -> str:
     """Apply the JSON Merge Patch in ``body`` to a document and return the result as JSON text."""
     try:
         patch = json.loads(body)
@@ -116,7 +118,7 @@ def apply_merge_patch_body(document: Any, body: bytes) -> str:
             "change.",
         )
     try:
-        return json.dumps(apply_patch(document, patch))
+        return json.dumps(apply_patch(document, patch, renamed=renamed))
     except PatchError as error:
         raise refuse(error.place, error.message) from None
 

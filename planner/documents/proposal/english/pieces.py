@@ -118,13 +118,25 @@ def is_name_of(text: str, piece: Piece) -> bool:
     )
 
 
+def former_price_names(name: str, piece: Piece) -> list[str]:
+    """Return what earlier versions called the item that ``price_names`` calls ``name``."""
+    if piece.kind == "storage" and piece.size_gib:
+        return [
+            name.replace(", ".join(_name(piece)), each) for each in _former_storage_names(piece)
+        ]
+    for former, current in FORMER_WORDING.items():
+        name = name.replace(current, former, 1)
+    return [name]
+
+
 def _former_storage_names(piece: Piece) -> list[str]:
+    """Return an array's former names, starting with the rounder size that version 1.0.0 chose."""
     size_gib = piece.size_gib or 0
     sizes = (size_gib / GIB_IN_A_TIB, "TiB"), (gib_to_tb(size_gib), "TB")
     return [
         f"{f'{noun} {piece.model}'.rstrip()}, {format_rounded(size)} {unit} usable"
         for noun in ("Storage system", "Storage array")
-        for size, unit in sizes
+        for size, unit in sorted(sizes, key=lambda each: abs(each[0] - round(each[0])))
     ]
 
 
