@@ -82,13 +82,19 @@ def plans_of_batches(
 
 
 def shared_changes(
-    change: PlanChange, by: User, *, undoes: int | None = None, is_derived: bool = False
+    change: PlanChange,
+    by: User,
+    *,
+    undoes: int | None = None,
+    is_derived: bool = False,
+    all_options: bool = True,
 ) -> list[PlanChange]:
     """Return a ``PlanChange`` for each other plan of the project that the save ``change`` affects.
 
     If the save undoes the revision ``undoes``, each option gets back what it had before that
     revision. Raise ``SharedChangeError`` if later changes to an option prevent that. ``is_derived``
-    means that the wizard sized the plan for its workload, and has it size the options too.
+    means that the wizard sized the plan for its workload, and has it size the options too. If
+    ``all_options`` is false, the other options keep their title and workload.
     """
     row, old, new = change.row, change.old, change.new
     new_client, new_list = old.client != new.client, old.requirements != new.requirements
@@ -97,7 +103,7 @@ def shared_changes(
     )
     if not (new_client or new_list or reaches_options):
         return []
-    options = open_options(row, by)
+    options = open_options(row, by) if all_options else []
     undone = row.revisions.get(number=undoes) if undoes and options else None
     changes = []
     others = PlanRow.objects.of_deal(row).exclude(pk=row.pk).order_by("pk")

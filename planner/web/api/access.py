@@ -1,11 +1,12 @@
 """Shared helpers for API endpoints: plan lookup, permissions, rate limits and audit logging."""
 
-from typing import cast
+from typing import Annotated, cast
 from uuid import UUID
 
 from django.forms import BaseForm
 from django.http import Http404, HttpRequest
 from django.urls import reverse
+from ninja import Query
 from ninja.errors import Throttled, ValidationError
 
 from planner.models import Action, ApiToken, Plan as PlanRow, Team, User
@@ -20,6 +21,17 @@ from planner.services.plans.stored_plan import load_stored_plan
 from planner.web.http import PageRequest, public_url
 from planner.web.plan_access import OpenedPlan
 from planner.web.rate_limits import longest_wait, within_limit
+
+AllOptions = Annotated[
+    bool | None,
+    Query(
+        description=(
+            "Whether changes to the title or workload also apply to the project's other open "
+            "options. The default is `true`, unless the token was created before the server was "
+            "upgraded from Clusterwright 1.0.0."
+        )
+    ),
+]
 
 
 def user_of(request: HttpRequest) -> User:
@@ -79,6 +91,12 @@ def may_write(request: HttpRequest) -> bool:
     """Return whether the request's API token has write access."""
     token: ApiToken = vars(request)["auth"]
     return token.scope == ApiToken.Scope.WRITE
+
+
+def changes_all_options(request: HttpRequest, *, stated: bool | None) -> bool:
+    """Return the ``all_options`` parameter, or the token's default if it was not stated."""
+    token: ApiToken = vars(request)["auth"]
+    return token.changes_all_options if stated is None else stated
 
 
 def as_page(request: HttpRequest) -> PageRequest:

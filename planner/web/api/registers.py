@@ -16,7 +16,15 @@ from planner.models import Action
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import save_plan
 from planner.services.registers import read_registers
-from planner.web.api.access import check_limit, log_api_download, open_plan, refuse, user_of
+from planner.web.api.access import (
+    AllOptions,
+    changes_all_options,
+    check_limit,
+    log_api_download,
+    open_plan,
+    refuse,
+    user_of,
+)
 from planner.web.api.comparison import ValueChange
 from planner.web.api.schemas import gives_file
 from planner.web.build.registers import MAX_BYTES, TOO_LARGE, register_response
@@ -77,6 +85,7 @@ def import_registers(
             description="Import the workbook even if it was created for a different plan or client."
         ),
     ] = False,
+    all_options: AllOptions = None,
 ) -> ImportedRegisters:
     """Import a completed build workbook, or preview the changes that the import would make."""
     opened = open_plan(request, code, Action.EDIT)
@@ -94,7 +103,12 @@ def import_registers(
         summary = f"Build workbook imported from {file.name}"
         try:
             row = save_plan(
-                row=row, plan=plan, version=row.version, by=user_of(request), summary=summary
+                row=row,
+                plan=plan,
+                version=row.version,
+                by=user_of(request),
+                summary=summary,
+                all_options=changes_all_options(request, stated=all_options),
             )
         except StaleSaveError as error:
             raise HttpError(409, str(error)) from None
