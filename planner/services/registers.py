@@ -22,14 +22,16 @@ def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[Filled, str]:
 
     ``data`` is the workbook file, and ``plan`` is the current content of ``row``. Cells are
     compared with the revision that the workbook was generated from. The warning is empty unless the
-    workbook was made for another plan or client. Raise ``NoRegisterError`` if the file is not a
-    build workbook.
+    workbook was made for another project, cluster or client. Raise ``NoRegisterError`` if the file
+    is not a build workbook.
     """
     sheets = read_workbook(data)
     before, warning = plan, ""
     if origin := read_origin(sheets):
         source = _source_revision(row, origin)
-        if source is None or _is_for_former_client(source, row, plan):
+        if source is None:
+            warning = "" if _is_from_other_option(row, plan, origin) else _warning(origin)
+        elif _is_for_former_client(source, row, plan):
             warning = _warning(origin)
         elif origin.revision is not None:
             before = revision_plan(source)
@@ -58,6 +60,16 @@ def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
             return revision
         checked.add(names)
     return None
+
+
+def _is_from_other_option(row: PlanRow, plan: Plan, origin: Origin) -> bool:
+    """Return whether a workbook was made for another option of the same project and client."""
+    for option in (
+        PlanRow.objects.of_deal(row).filter(cluster=None).exclude(pk=row.pk).order_by("pk")
+    ):
+        if source := _source_revision(option, origin):
+            return not _is_for_former_client(source, option, plan)
+    return False
 
 
 def _was_split_off(row: PlanRow, origin: Origin) -> bool:

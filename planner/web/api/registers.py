@@ -82,7 +82,7 @@ def import_registers(
     confirmed: Annotated[
         bool,
         Query(
-            description="Import the workbook even if it was created for a different plan or client."
+            description="Import the workbook even if it is for another project, cluster or client."
         ),
     ] = False,
     all_options: AllOptions = None,
