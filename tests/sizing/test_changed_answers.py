@@ -322,3 +322,24 @@ def test_identical_vms_of_large_plan_are_grouped_when_evaluating_extra_node_sugg
 
     assert with_one_more_node(tight).nodes == 3
     assert [vm.count for vm in seen[0].vms] == [1, 20, 19]
+
+
+def test_suggested_addresses_of_edited_plan_avoid_dns_servers_and_gateway(plan):
+    servers, gateway = ("192.168.1.10", "192.168.1.11"), "192.168.1.12"
+    own = edited(plan, memory_gib=512)
+
+    found = changed(own, subnet="192.168.1.0/24", dns_servers=servers, gateway=gateway)
+
+    addresses = [*servers, *(each.address for each in found.host_addresses)]
+    assert len(set(addresses)) == len(addresses) == len(own.host_addresses) + len(servers)
+    assert gateway in addresses
+    assert faults_of(found) <= faults_of(own)
+
+
+def test_confirmed_address_of_a_dns_server_is_kept_and_blocks_the_plan(plan):
+    own = confirm(plan, assumed_places(plan))
+
+    found = changed(own, dns_servers=(own.cluster.addresses[0].address,))
+
+    assert found.cluster == own.cluster
+    assert check(found).verdict == "not_buildable"
