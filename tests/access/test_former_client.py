@@ -7,7 +7,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner import plan_json
-from planner.models import Guest, Role
+from planner.models import Action, Guest, Plan as PlanRow, Role
 from planner.schema import Client
 from planner.services import approval, build_records, cluster_reports, validation
 from planner.services.plans.saving import create_plan, save_plan
@@ -203,3 +203,17 @@ def test_team_member_but_not_guest_can_replace_approval_request_made_for_former_
     assert "Alice already has a pending approval request" in refused.json()["faults"][0]["message"]
     assert ask(bob, *request).status_code == 201
     assert row.reviews.get().revision.number == 2
+
+
+def test_former_clients_guest_loses_every_permission(
+    row, change_client, mallory, django_user_model
+):
+    former = django_user_model.objects.create(email="guest@contoso.example")
+    Guest.objects.create(plan=row, user=former, role=Role.EDITOR)
+    assert row in PlanRow.objects.allowed(former, Action.EDIT)
+
+    change_client()
+
+    assert [action for action in Action if PlanRow.objects.allowed(former, action)] == []
+    assert PlanRow.objects.with_roles_of(former).get(pk=row.pk).guest_role is None
+    assert row in PlanRow.objects.allowed(mallory, Action.EDIT)
