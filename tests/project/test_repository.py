@@ -37,20 +37,28 @@ def pins(lock):
     }
 
 
+def declared_requirements(extras):
+    """Yield what ``pyproject.toml`` requires with these extras, and the extras they include."""
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
+    optional = [each for extra in extras for each in project["optional-dependencies"][extra]]
+    for requirement in map(Requirement, [*project["dependencies"], *optional]):
+        if requirement.name == project["name"]:
+            yield from declared_requirements(requirement.extras)
+        else:
+            yield requirement
+
+
 def test_development_lock_contains_every_production_pin():
     assert pins("requirements.txt").items() <= pins("requirements-dev.txt").items()
 
 
 @pytest.mark.parametrize(
     ("lock", "extras"),
-    [("requirements.txt", ("postgres", "s3")), ("requirements-dev.txt", ("postgres", "s3", "dev"))],
+    [("requirements.txt", ("postgres", "s3")), ("requirements-dev.txt", ("dev",))],
 )
 def test_lock_file_matches_pyproject_dependencies_exactly(lock, extras):
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
-    optional = project["optional-dependencies"]
-    wanted = [*project["dependencies"], *(each for extra in extras for each in optional[extra])]
     pinned, found = pins(lock), set()
-    waiting = [Requirement(each) for each in wanted]
+    waiting = list(declared_requirements(extras))
     while waiting:
         asked = waiting.pop()
         name = canonicalize_name(asked.name)
@@ -125,14 +133,14 @@ def imported_packages():
 
 
 @pytest.mark.slow
-def test_every_imported_package_is_pinned_in_production_lock():
-    pinned = set(re.findall(r"^([\w.\-]+)==", (ROOT / LOCKS[0]).read_text(), re.MULTILINE))
+def test_every_imported_package_is_declared():
+    declared = {canonicalize_name(each.name) for each in declared_requirements(["postgres", "s3"])}
     homes = packages_distributions()
 
     missing = [
         name
         for name in sorted(imported_packages())
-        if not {re.sub(r"[_.]", "-", each).lower() for each in homes[name]} & pinned
+        if declared.isdisjoint(map(canonicalize_name, homes[name]))
     ]
 
     assert missing == []

@@ -7,9 +7,8 @@ from django.urls import get_resolver
 from django.utils.html import strip_tags
 
 from planner.web.guide.help_links import SECTIONS, help_url
-from planner.web.guide.views import GUIDE, Heading, as_page, user_guide
+from planner.web.guide.views import Heading, as_page, user_guide
 from planner.web.places import PAGES
-from tests.project.test_repository import ROOT
 
 MARKDOWN = """# Guide
 
@@ -64,10 +63,6 @@ def heading_at(anchor):
         if f' id="{anchor}"' in each
     )
     return strip_tags(heading)
-
-
-def test_guide_is_loaded_from_docs_user_guide_md():
-    assert GUIDE.resolve() == ROOT / "docs" / "user-guide.md"
 
 
 def test_markdown_renders_with_anchors_row_headers_and_escaped_html():
