@@ -7,7 +7,6 @@ import argparse
 import json
 import sys
 from collections.abc import Iterable, Iterator
-from pathlib import Path
 
 from planner import plan_json
 from planner.as_built import (
@@ -18,7 +17,7 @@ from planner.as_built import (
     compare_with_cluster,
     summary,
 )
-from planner.cli.files import UnusableError, read_bytes, read_plan
+from planner.cli.files import UnusableError, read_bytes, read_plan, write_output
 from planner.core.formatting import LEVEL_WORDS
 from planner.core.plan import Plan
 from planner.importers.cluster_report import (
@@ -75,15 +74,7 @@ def run_read(options: argparse.Namespace) -> int:
             plan = _draft_from(data) if may_be_report(data) else new_plan(_report_in(data))
     except NotAClusterReportError as error:
         raise UnusableError(str(error)) from None
-    text = plan_json.dumps(plan)
-    if options.output is None:
-        sys.stdout.write(text)
-        return AS_PLANNED
-    try:
-        Path(options.output).write_text(text, encoding="utf-8")
-    except OSError as error:
-        options.file = options.output
-        raise UnusableError(f"cannot write the file: {error.strerror or error}") from None
+    write_output(options.output, plan_json.dumps(plan))
     return AS_PLANNED
 
 

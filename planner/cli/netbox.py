@@ -6,10 +6,9 @@ import sys
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
-from pathlib import Path
 from typing import TYPE_CHECKING
 
-from planner.cli.files import UnusableError, read_plan
+from planner.cli.files import UnusableError, read_plan, write_output
 
 if TYPE_CHECKING:
     from planner.documents.netbox.comparison import Change, Result
@@ -78,10 +77,7 @@ def run_netbox(options: argparse.Namespace) -> int:
         from planner.documents.netbox.files import netbox_zip  # keeps startup fast
 
         made = netbox_zip(read_plan(options.file), every=options.all, base_unit=options.base_unit)
-        try:
-            Path(options.output).write_bytes(made)
-        except OSError as error:
-            raise UnusableError(f"cannot write {options.output}: {error.strerror}") from None
+        write_output(options.output, made)
     return _write_to_netbox(options) if options.url else 0
 
 

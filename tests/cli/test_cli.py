@@ -309,3 +309,17 @@ def test_repeated_lose_options_add_up(capsys):
     cli.main(["survive", plan, "--lose", first, "--lose", second])
 
     assert capsys.readouterr().out == together != ""
+
+
+@pytest.mark.parametrize(("command", "start"), [("quick-start", b"{"), ("netbox", b"PK")])
+def test_dash_as_output_file_means_standard_output(
+    command, start, tmp_path, monkeypatch, capsysbinary
+):
+    monkeypatch.chdir(tmp_path)
+    answers = tmp_path / "answers.json"
+    answers.write_text("{}")
+    source = answers if command == "quick-start" else EXAMPLES / "iscsi-2node-2025.json"
+
+    assert cli.main([command, str(source), "-o", "-"]) == 0
+    assert capsysbinary.readouterr().out.startswith(start)
+    assert list(tmp_path.iterdir()) == [answers]
