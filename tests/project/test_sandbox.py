@@ -1,4 +1,3 @@
-import os
 import signal
 import subprocess
 import sys
@@ -138,12 +137,37 @@ def test_timeout_also_kills_children_of_subprocess(run, tmp_path):
     assert not _runs(pid)
 
 
+@pytest.mark.slow
+def test_busy_subprocess_cleans_up_and_exits_when_parent_is_killed(tmp_path):
+    (tmp_path / "orphan.py").write_text(
+        f"import os, pathlib, sys; sys.path.insert(0, {str(sandbox.ROOT)!r})\n"
+        "from planner import sandbox\n"
+        "def work(request):\n"
+        "    pathlib.Path('note').write_text(f'{os.getpid()} {os.getenv(\"TMPDIR\")}')\n"
+        "    os.kill(os.getppid(), 9)\n"
+        "    while True: pass\n"
+        "sandbox.serve(work)\n"
+    )
+    code = (
+        f"from planner import sandbox; sandbox.ROOT = {str(tmp_path)!r}; "
+        "sandbox.run('orphan', b'', sandbox.Limits(seconds=30))"
+    )
+
+    subprocess.run([sys.executable, "-c", code], cwd=sandbox.ROOT, check=False)
+
+    pid, folder = (tmp_path / "note").read_text().split(maxsplit=1)
+    deadline = time.monotonic() + 20
+    while time.monotonic() < deadline and _runs(int(pid)):
+        time.sleep(0.05)
+    assert not _runs(int(pid))
+    assert not Path(folder).exists()
+
+
 def _runs(pid):
     try:
-        os.kill(pid, 0)
-    except ProcessLookupError:
+        return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
+    except (FileNotFoundError, ProcessLookupError):
         return False
-    return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
 
 
 def test_subprocess_crash_is_logged_but_hidden_from_user(run, caplog):
