@@ -21,9 +21,11 @@ from planner.env import (
     env_secret,
     env_teams,
     env_text,
+    refuse_server_on_windows,
 )
 from planner.paths import ROOT
 
+refuse_server_on_windows()
 django_stubs_ext.monkeypatch()
 
 BASE_DIR = ROOT

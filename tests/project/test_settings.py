@@ -1,11 +1,13 @@
 """Tests for the settings that are derived from environment variables."""
 
 import runpy
+import sys
 from pathlib import Path
 
 import pytest
 from django.test import Client
 
+from planner.env import env_secret
 from planner.services.comment_notifications import absolute_url
 
 FILE = Path(__file__).resolve().parent.parent.parent / "planner" / "settings.py"
@@ -51,3 +53,26 @@ def test_hsts_covers_subdomains_only_when_configured(told, variables, header):
 
 def test_absolute_urls_use_configured_server_port(told):
     assert told(PORT="8123") == [None, "http://127.0.0.1:8123/plans/"]
+
+
+def test_runserver_gets_the_same_settings_as_production(tmp_path, monkeypatch):
+    monkeypatch.setenv("VAR_DIR", str(tmp_path))
+    monkeypatch.setenv("PUBLIC_URL", "https://plans.example.com")
+
+    def settings_of(command):
+        monkeypatch.setattr(sys, "argv", ["manage.py", command])
+        return {name: value for name, value in runpy.run_path(str(FILE)).items() if name.isupper()}
+
+    assert settings_of("runserver") == settings_of("serve")
+
+
+@pytest.mark.parametrize("content", ["", "\r\n"])
+def test_empty_key_file_gets_a_lasting_private_key(tmp_path, content):
+    file = tmp_path / "key"
+    file.write_text(content)
+
+    key = env_secret("UNSET_KEY", file)
+
+    assert len(key) > 50
+    assert env_secret("UNSET_KEY", file) == key
+    assert file.stat().st_mode & 0o777 == 0o600

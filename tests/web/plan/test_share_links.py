@@ -14,8 +14,8 @@ from planner.services import jobs, sharing
 from planner.services.documents import exports
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.releases import release_plan
-from planner.web import request_log
 from planner.web.request_log import NoSecrets
+from planner.web_server import ServerLog
 from tests.support.builders import EXAMPLES, a_node, a_plan
 
 pytestmark = pytest.mark.django_db
@@ -480,7 +480,7 @@ def test_gunicorn_logs_redact_link_tokens(tmp_path):
     config = Config()
     config.set("accesslog", str(tmp_path / "access"))
     config.set("errorlog", str(tmp_path / "errors"))
-    log = request_log.ServerLog(config)
+    log = ServerLog(config)
 
     log.access_log.info('"GET /s/%s/ HTTP/1.1" 200 "http://h/ask/%s/"', "a" * 43, "b" * 43)
     log.exception("Error handling request %s %s", "GET", f"/s/{'a' * 43}/")
