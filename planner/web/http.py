@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from django.conf import settings
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
 from django.utils.http import content_disposition_header
 
 from planner.schema.fields import one_line
@@ -93,3 +93,12 @@ def public_url(request: HttpRequest, path: str) -> str:
     return (
         f"{settings.PUBLIC_URL}{path}" if settings.PUBLIC_URL else request.build_absolute_uri(path)
     )
+
+
+def banner_response(text: str, status: int) -> HttpResponse:
+    """Refuse an htmx request with a message for the page's connection banner.
+
+    The header tells ``app.js`` that the message is ours, and not a proxy's error page.
+    """
+    headers = {"Content-Type": "text/plain; charset=utf-8", "Clusterwright-Banner": "true"}
+    return HttpResponse(text, status=status, headers=headers)

@@ -157,17 +157,26 @@
   };
   const LOST = "The server cannot be reached. Your input is still on this page and will be checked when the connection is restored.";
   const NOT_SAVED = "Your changes were not saved because the server cannot be reached. They are still on this page, so save again when the connection is restored.";
+  const SERVER_DOWN = [502, 503, 504]; // what a proxy responds with in place of the server
+  const isReachable = () => fetch("/healthz", { redirect: "manual" }).then(({ status }) => !SERVER_DOWN.includes(status), () => false);
   let lost = false;
-  document.addEventListener("htmx:sendError", () => {
+  const reportLostConnection = () => {
     lost = true;
     // A check that fails after a failed save must not hide that nothing was saved.
     if (connection?.textContent !== NOT_SAVED) {
       say(LOST);
     }
-  });
+  };
+  document.addEventListener("htmx:sendError", reportLostConnection);
   document.addEventListener("htmx:responseError", (event) => {
     const { xhr } = event.detail;
-    say([401, 429, 503].includes(xhr.status) ? xhr.responseText : "The server could not process the request. Your input has not been lost. Save the page to try again.");
+    if (xhr.getResponseHeader("Clusterwright-Banner")) {
+      say(xhr.responseText);
+    } else if (SERVER_DOWN.includes(xhr.status)) {
+      reportLostConnection();
+    } else {
+      say("The server could not process the request. Your input has not been lost. Save the page to try again.");
+    }
   });
   document.addEventListener("htmx:afterOnLoad", (event) => {
     if (event.detail.xhr.status < 400) {
@@ -214,6 +223,7 @@
   if (answers) {
     let unsaved = answers.hasAttribute("data-unsaved");
     let sending = false;
+    let probing = false;
     let reached = false; // just now, also where the browser takes itself for offline
     const change = () => {
       unsaved = true;
@@ -222,19 +232,26 @@
     answers.addEventListener("input", change);
     answers.addEventListener("change", change);
     answers.addEventListener("submit", async (event) => {
-      if (reached || (!lost && navigator.onLine)) {
+      // The server may have stopped since the last check, so unsaved input always waits for a probe.
+      if (reached || (!unsaved && !lost && navigator.onLine)) {
         sending = true;
         return;
       }
       event.preventDefault();
+      if (probing) {
+        return;
+      }
       const button = event.submitter;
-      try {
-        await fetch(window.location.href, { method: "HEAD" });
-      } catch {
+      probing = true;
+      reached = await isReachable();
+      probing = false;
+      if (!reached) {
         say(NOT_SAVED);
         return;
       }
-      reached = true;
+      if (button && !button.isConnected) { // a check has replaced it in the meantime
+        answers.append(Object.assign(button, { hidden: true }));
+      }
       say("");
       answers.requestSubmit(button);
       reached = false;

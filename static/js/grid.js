@@ -139,6 +139,9 @@
     if (answer.redirected) {
       throw new Error("You have been signed out. Save the page to sign in again. Your changes will be kept.");
     }
+    if ([502, 503, 504].includes(answer.status)) {
+      throw new TypeError(answer.statusText); // as fetch does when the connection is lost
+    }
     if (!answer.ok) {
       throw new Error("The server could not process the request. Your changes are still on this page. Save them, then paste again.");
     }

@@ -163,6 +163,31 @@ def test_offline_save_shows_error_and_keeps_input(scripted, plan):
     assert snapshot(PlanRow.objects.get()).cluster.name == "CLUSTER01"
 
 
+@pytest.mark.parametrize("status", [502, 503, 504])
+def test_proxy_error_page_counts_as_lost_connection(scripted, plan, status):
+    sign_in(scripted, "alice@example.org", f"/plans/{plan.code}/cluster/platform/")
+    scripted.route("**/*", lambda route: route.fulfill(status=status, body="<h1>Starting</h1>"))
+
+    scripted.fill("[name=cluster-name]", "CLUSTER01")
+
+    expect(scripted.locator("#connection")).to_contain_text("The server cannot be reached.")
+
+
+def test_save_keeps_input_if_server_stops_after_last_check(scripted, plan):
+    sign_in(scripted, "alice@example.org", f"/plans/{plan.code}/cluster/platform/")
+    scripted.fill("[name=cluster-name]", "CLUSTER01")
+    scripted.locator("#findings").get_by_text(TOO_LONG).wait_for(state="hidden")
+    scripted.route("**/*", lambda route: route.fulfill(status=503, body="<h1>Starting</h1>"))
+    save = scripted.locator("button[name=stay]:not([aria-hidden])")
+
+    save.click()
+
+    expect(scripted.locator("#connection")).to_contain_text("Your changes were not saved")
+    scripted.unroute("**/*")
+    press(scripted, save)
+    assert snapshot(PlanRow.objects.get()).cluster.name == "CLUSTER01"
+
+
 def test_not_saved_message_stays_when_findings_refresh_also_fails_offline(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/platform/")
