@@ -4,6 +4,7 @@ Gunicorn adds the current directory to the import path, so a folder named ``plan
 in the directory from which the server was started would be run in place of the installed code.
 """
 
+import gc
 import sys
 from pathlib import Path
 
@@ -21,4 +22,5 @@ class Server(WSGIApplication):
 
 
 if __name__ == "__main__":
+    gc.disable()  # Startup creates little garbage. ``web_server.when_ready`` enables it again.
     Server().run()  # type: ignore[no-untyped-call]  # gunicorn has no type annotations

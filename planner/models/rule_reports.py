@@ -1,4 +1,7 @@
-"""Runs the rules on stored plans, with a per-process cache of the reports."""
+"""Runs the rules on stored plans, with a per-process cache of the reports.
+
+The rules are imported on first use, because every management command loads the models.
+"""
 
 from __future__ import annotations
 
@@ -7,18 +10,17 @@ from typing import TYPE_CHECKING, cast
 
 from django.utils import timezone
 
-from planner import rules
 from planner.core.lifecycle import last_lifecycle_change
 from planner.core.plan import Plan
 from planner.models.sections import ContentKey, plan_of
-from planner.rules import Report, TeamPolicy
-from planner.rules.stages import Stage
 
 if TYPE_CHECKING:
     from planner.models.plans import Plan as PlanRow
+    from planner.rules import Report, TeamPolicy
+    from planner.rules.stages import Stage
 
 KEPT = 8  # cached reports per process
-Terms = tuple[TeamPolicy, str, Stage]  # the arguments of ``rules.check`` after the plan
+Terms = tuple["TeamPolicy", str, "Stage"]  # the arguments of ``rules.check`` after the plan
 
 
 def verdict_terms(row: PlanRow, plan: Plan) -> Terms:
@@ -28,10 +30,12 @@ def verdict_terms(row: PlanRow, plan: Plan) -> Terms:
     date on which a Windows Server version's support status changed, because findings have been the
     same since then.
     """
+    from planner.rules import TeamPolicy
+
     today = timezone.localdate().isoformat()
     ends = any(each.until for each in plan.accepted)
     day = today if ends else last_lifecycle_change(today)
-    return TeamPolicy.from_json(row.team.policy or {}), day, cast(Stage, row.stage)
+    return TeamPolicy.from_json(row.team.policy or {}), day, cast("Stage", row.stage)
 
 
 @lru_cache(maxsize=KEPT)
@@ -41,4 +45,6 @@ def report_on(content: ContentKey, terms: Terms) -> Report:
     ``content`` is the tuple of section digests that identifies the plan. ``terms`` holds the team
     policy, date and project stage to check it with.
     """
+    from planner import rules
+
     return rules.check(plan_of(content), *terms)

@@ -217,3 +217,17 @@ def test_child_processes_exit_when_supervisor_is_killed(together):
     process.kill()
 
     wait_until(lambda: not any(map(is_there, children())))
+
+
+@pytest.mark.slow
+def test_supervisor_starts_without_loading_rules_or_proposals():
+    """The web server starts only after this process, so every import here delays a restart."""
+    code = (
+        "import sys, django; django.setup(); import planner.management.commands.serve; "
+        "print(*sys.modules)"
+    )
+
+    loaded = set(subprocess.check_output([sys.executable, "-c", code], text=True).split())
+
+    assert "planner.models" in loaded
+    assert loaded.isdisjoint({"planner.rules", "planner.documents.proposal"})
