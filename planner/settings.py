@@ -51,8 +51,6 @@ INSTALLED_APPS = [
     "django.contrib.contenttypes",
     "django.contrib.sessions",
     "django.contrib.messages",
-    "whitenoise.runserver_nostatic",
-    "django.contrib.staticfiles",
     "django.contrib.humanize",
     "allauth",
     "allauth.account",
@@ -66,6 +64,7 @@ INSTALLED_APPS = [
     "django_htmx",
     "ninja",
     "planner",
+    "django.contrib.staticfiles",  # after planner, whose runserver command extends this app's
 ]
 
 MIDDLEWARE = [
@@ -325,6 +324,7 @@ LOGGING = {
     },
     "root": {"handlers": ["console"], "level": "WARNING"},
     "loggers": {
+        "django.server": {"handlers": ["console"], "level": "INFO", "propagate": False},
         "planner.services.sign_ins": {"level": "INFO"},
         "clusterwright.access": {
             "level": "INFO" if env_bool("ACCESS_LOG", default=False) else "WARNING"
