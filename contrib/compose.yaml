@@ -35,7 +35,7 @@ services:
   worker: # more of them: docker compose up --detach --scale worker=3
     <<: *clusterwright
     command: [worker]
-    stop_grace_period: 2m
+    stop_grace_period: 300s # as in clusterwright-worker@.service
     depends_on:
       web: {condition: service_healthy}
 
