@@ -35,7 +35,7 @@ def authorize(
     """
     rows = PlanRow.objects.with_roles_of(user)
     row = rows.visible_to(user).select_related("team", "changed_by", "option_of").get(code=code)
-    reached = [row, *rows.filter(pk__in=[each.pk for each in others])]
+    reached = [row, *rows.filter(pk__in=[each.pk for each in others])] if others else [row]
     if not all(action in allowed_actions(each, for_team=for_team) for each in reached):
         raise NotAllowedError(is_guest=not is_member(row))
     return row

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from django.db.models import Exists, OuterRef, Q
 from django.urls import reverse
 
-from planner.models import ClientReply, Plan as PlanRow, Team, User
+from planner.models import ClientReply, Plan as PlanRow, Review, Team, UnseenMention, User
 from planner.services.approval import reviews_waiting_for
 from planner.services.clients.client_change import of_present_client
 from planner.services.mentions import unseen_mentions
@@ -29,8 +29,20 @@ class InboxItem:
 
 
 def inbox_of(user: User) -> list[InboxItem]:
-    """Return what is waiting for the user, with one query for each kind."""
-    return [*_client_questions(user), *_approval_requests(user), *_mentions(user)]
+    """Return what is waiting for the user.
+
+    The queries that check permissions take long to build, and the inbox is usually empty. A simple
+    query for each kind therefore checks first whether there is anything to look at.
+    """
+    items: list[InboxItem] = []
+    unread = ClientReply.objects.filter(kind=ClientReply.Kind.QUESTION, read_at=None)
+    if unread.filter(link__plan__team__in=Team.objects.of(user)).exists():
+        items += _client_questions(user)
+    if Review.objects.filter(reviewer=user, answer=Review.Answer.NONE).exists():
+        items += _approval_requests(user)
+    if UnseenMention.objects.filter(user=user).exists():
+        items += _mentions(user)
+    return items
 
 
 def _client_questions(user: User) -> Iterator[InboxItem]:
