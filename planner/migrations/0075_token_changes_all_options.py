@@ -31,6 +31,7 @@ def mark_former_tokens(apps, schema_editor):
         last_save = saves.aggregate(last=models.Max("made_at"))["last"] or RELEASE_DATE_1_1
         tokens = tokens.exclude(created_at__gt=last_save, created_at__lt=table_created)
     tokens.update(changes_all_options=False)
+    schema_editor.connection.check_constraints()  # PostgreSQL alters no table with pending checks
 
 
 class Migration(migrations.Migration):
