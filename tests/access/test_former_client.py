@@ -7,10 +7,13 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner import plan_json
+from planner.importers.vms.files import read_inventory
 from planner.models import Action, Guest, Plan as PlanRow, Role
 from planner.schema import Client
-from planner.services import approval, build_records, cluster_reports, validation
+from planner.services import approval, build_records, cluster_reports, import_vms, moves, validation
+from planner.services.clients.client_periods import confirm_same_client
 from planner.services.plans.saving import create_plan, save_plan
+from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.validation.report_files.reader import report_from_file
 from tests.services.test_validation_files import DATA, REPORT
@@ -217,3 +220,36 @@ def test_former_clients_guest_loses_every_permission(
     assert [action for action in Action if PlanRow.objects.allowed(former, action)] == []
     assert PlanRow.objects.with_roles_of(former).get(pk=row.pk).guest_role is None
     assert row in PlanRow.objects.allowed(mallory, Action.EDIT)
+
+
+def import_inventory(row, user, name):
+    """Import an inventory file with one VM, and return the plan's migration data."""
+    inventory = read_inventory(f"VM,CPUs,Memory,Powerstate\n{name},2,4096,poweredOn\n".encode())
+    import_vms.add_export(row=row, by=user, inventory=inventory, file_name=f"{name}.csv")
+    row.refresh_from_db()
+    return moves.stored_move(row)
+
+
+def test_guests_import_keeps_former_clients_inventory_file(row, change_client, alice, mallory):
+    original = import_inventory(row, alice, "erp")
+    change_client()
+
+    current = import_inventory(row, mallory, "shop")
+    former = split_plan(row=row, by=alice)
+
+    assert [each.name for each in current.inventory.machines] == ["shop"]
+    assert moves.stored_move(former) == original
+    assert moves.stored_move(PlanRow.objects.get(pk=row.pk)) == current
+
+
+def test_saving_migration_settings_keeps_former_clients_inventory_file(row, change_client, alice):
+    original = import_inventory(row, alice, "erp")
+    change_client()
+
+    moves.change_settings(row, lambda settings: settings)
+    assert not moves.has_export(row)
+
+    confirm_same_client(row=row, by=alice)
+    row.refresh_from_db()
+    assert moves.stored_move(row).inventory == original.inventory
+    assert import_inventory(row, alice, "shop").file_name == "shop.csv"
