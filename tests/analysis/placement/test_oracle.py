@@ -49,7 +49,6 @@ def check(seeds):
     assert missed <= feasible / 100
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("failures", [1, 2])
 def test_node_failure_tolerance_matches_solver_that_tries_every_set_of_failed_nodes(failures):
     """The analysis skips failures of identical or smaller nodes, yet gets the same result."""
@@ -61,7 +60,6 @@ def test_node_failure_tolerance_matches_solver_that_tries_every_set_of_failed_no
         assert found.fits == all(fits(plan, nodes) for nodes in sets), seed
 
 
-@pytest.mark.slow
 def test_placement_agrees_with_exact_solver():
     check(range(200))
 
