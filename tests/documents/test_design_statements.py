@@ -195,9 +195,13 @@ def test_network_table_names_the_other_networks_that_carry_cluster_traffic():
 
 
 def test_migrated_vms_are_not_said_to_need_new_addresses():
-    plan = replace(plan_named("answers:2019-sas"), scenario="vmware_migration")
+    def about_network(plan):
+        texts = texts_of(key_assumptions(plan, check(plan)))
+        return [text for text in texts if "VLAN" in text or "address" in text]
 
-    assert "new IP address" not in text_of(key_assumptions(plan, check(plan)))
+    plan = plan_named("answers:2019-sas")
+
+    assert about_network(replace(plan, scenario="vmware_migration")) == about_network(plan) != []
 
 
 def test_wizard_picks_memory_that_two_processors_can_share_evenly():

@@ -181,8 +181,7 @@ def test_summary_mentions_volumes_that_are_too_small():
     sound = plan_named(TWO_NODES)
     plan = replace(sound, capacity=replace(sound.capacity, volume_free_percent=90))
 
-    assert "volume is too small" not in summary_of(sound)
-    assert "too small to hold the VMs and the planned spare capacity" in summary_of(plan)
+    assert ["too small" in summary_of(each) for each in (sound, plan)] == [False, True]
 
 
 def test_double_failures_get_no_chapter_that_only_repeats_the_summary():

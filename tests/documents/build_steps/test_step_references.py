@@ -80,4 +80,4 @@ def test_write_cache_step_states_when_the_volumes_are_unprotected():
     how = by_key(plan)["protect-write-cache"].how
 
     assert "30 minutes" in how
-    assert "prevents data loss" not in how
+    assert "can cause data loss" in how

@@ -195,7 +195,7 @@ def test_install_step_names_planned_windows_product():
     fresh = tuple(replace(node, update_level="RTM") for node in hyper_v.nodes)
 
     assert "Install Hyper-V Server 2019, Server Core" in titles(hyper_v)
-    assert "Install Windows Server." not in how(half_done, "Install Windows Server 2019")
+    assert "Install Windows Server 2019" in titles(half_done)
     assert "RTM" not in how(replace(hyper_v, nodes=fresh), "Install updates")
 
 

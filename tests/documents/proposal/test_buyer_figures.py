@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.analysis.capacity.volume_space import used_gib_by_volume
-from planner.documents.content.blocks import Figure, Table
+from planner.documents.content.blocks import Callout, Figure, Table
 from planner.documents.proposal.english.risks import CONSEQUENCE_OF
 from planner.documents.proposal.preparation import prepare
 from planner.offers.schema import Duties, Option, Situation
@@ -30,7 +30,7 @@ def test_extended_security_updates_are_not_offered_as_a_way_out_after_they_have_
 
     assert "Extended Security Updates ended on 13 October 2026" in over
     assert "extended support agreement" not in over
-    assert "have not received" not in over
+    assert ["no longer receive" in each for each in (over, ahead)] == [True, False]
     assert "extended support agreement" in ahead
 
 
@@ -95,11 +95,12 @@ def test_recommendation_gives_a_reason_instead_of_repeating_when_to_choose_the_o
     options = (Option(key="A", suits="If you want separate storage"), Option(key="B"))
     longer = tuple(replace(e, days={"A": 1, "B": 2}) for e in offer_for(plans).phases)
 
-    text = text_of(*sections(plans, options=options, phases=longer)["Comparison of options"])
+    blocks = sections(plans, options=options, phases=longer)["Comparison of options"]
 
-    assert "Option A has the lower purchase price." in text
-    assert "can run all of your VMs" not in text
-    assert text.count("you want separate storage") == 1
+    (advice,) = (each.text for each in blocks if isinstance(each, Callout))
+    assert "lower purchase price" in advice
+    assert "VMs" not in advice  # Both options run the same VMs, so that is no reason.
+    assert text_of(*blocks).count("you want separate storage") == 1
 
 
 @pytest.mark.parametrize(
@@ -184,4 +185,6 @@ def test_pool_capacity_is_given_both_raw_and_usable():
 
 
 def test_passed_and_open_checks_are_not_presented_as_all_checks():
-    assert "remaining checks" not in whole(sections(sixty_vms()))
+    plans = (sixty_vms(), example("iscsi-6node-2022"))  # with and without open questions
+
+    assert ["issues so far" in whole(sections(plan)) for plan in plans] == [True, False]
