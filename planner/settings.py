@@ -242,7 +242,7 @@ STORAGES = {
             "directory_permissions_mode": 0o700,
         },
     },
-    "staticfiles": {"BACKEND": "whitenoise.storage.CompressedManifestStaticFilesStorage"},
+    "staticfiles": {"BACKEND": "planner.web.static_storage.StaticStorage"},
 }
 _bucket = env_bucket("DOCUMENTS_S3")
 if _bucket:
