@@ -132,14 +132,21 @@ class Service:
     port: int = field(default_factory=lambda: free_port())
     process: subprocess.Popen[bytes] | None = None
     log: Path = field(default_factory=lambda: Path(os.environ["VAR_DIR"], "service.log"))
+    checkout: Path = ROOT
+    python: str = sys.executable
 
     def start(self) -> None:
         """Start the service as a service manager would, without waiting until it is ready."""
-        command = [sys.executable, "manage.py", "serve", "--bind", HOST, "--port", str(self.port)]
+        command = [self.python, "manage.py", "serve", "--bind", HOST, "--port", str(self.port)]
         compiled = os.environ | {"PYTHONDONTWRITEBYTECODE": ""}  # as in ``bin/serve``
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(  # noqa: S603 - our own command
-                command, cwd=ROOT, env=compiled, stdout=log, stderr=log, start_new_session=True
+                command,
+                cwd=self.checkout,
+                env=compiled,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
             )
 
     def wait(self, browser: Browser, path: str) -> None:
