@@ -23,6 +23,7 @@ class Command(runserver.Command):
 
     help = "Start a development server and a document worker that restart when the code changes."
     default_port = str(settings.PORT)
+    addr: str  # set by Django
 
     def run(self, **options: Any) -> None:
         """Serve until the server is stopped or reloaded, and then stop its workers."""
