@@ -27,9 +27,8 @@ def test_role_permissions_match_access_policy():
     assert other_rights() == {}
 
 
-@pytest.mark.parametrize("step", [6, pytest.param(1, marks=pytest.mark.slow)])
-def test_sampled_routes_enforce_permission_matrix(step):
-    routes = list(ROUTES)[::step]
+def test_sampled_routes_enforce_permission_matrix():
+    routes = list(ROUTES)[::6]
     picked = [cell for turn, route in enumerate(routes) for cell in sample(route, turn)]
 
     there = world.build()
@@ -41,9 +40,8 @@ def test_sampled_routes_enforce_permission_matrix(step):
 
 
 @pytest.mark.very_slow
-@pytest.mark.parametrize("part", range(4))
-def test_all_routes_enforce_permission_matrix(part):
-    picked = [cell for route in list(ROUTES)[part::4] for cell in select_cells(route)]
+def test_all_routes_enforce_permission_matrix():
+    picked = [cell for route in ROUTES for cell in select_cells(route)]
 
     assert "\n".join(wrong_among(world.build(), picked)) == ""
 

@@ -2,6 +2,7 @@
 
 import hashlib
 import re
+from collections import defaultdict
 from functools import cache
 from unittest import mock
 from urllib.parse import urljoin, urlsplit
@@ -18,6 +19,7 @@ from planner.services.documents import exports
 from planner.services.documents.exports import ExportOptions
 from tests.support import world
 from tests.support.builders import EXAMPLES
+from tests.support.generated import EXHAUSTIVE
 from tests.support.matrix import ACCOUNTS
 from tests.support.pages import forms_of
 from tests.support.policy import GRIDS, ROUTES
@@ -95,14 +97,17 @@ def test_foreign_ids_in_query_string_reveal_no_data(there, at_once):
     """Put another team's IDs into every query parameter that a page reads.
 
     If ``at_once`` is true, all of a page's parameters are sent in one URL, and only numeric IDs are
-    tried. Otherwise, each parameter is sent on its own.
+    tried. Otherwise, each parameter is sent on its own, once for each view that reads it.
     """
     ids = [each for each in ids_of(there.theirs) if each.isdigit() or not at_once]
-    asked = set()
+    asked, tried = set(), defaultdict(set)
     for page in [*PAGES, *PAGES_OF_WIZARD]:
         url = there.address(page, OWNER, "own")
         names = parameters_read(there, url)
         asked |= names
+        if not (at_once or EXHAUSTIVE):
+            names -= tried[view_of(url)]
+            tried[view_of(url)] |= names
         for some in ([names] if at_once else [[name] for name in names]) if names else ():
             for value in ids:
                 answer = there.ask(OWNER, "GET", url, dict.fromkeys(some, value))
@@ -119,6 +124,12 @@ def test_document_request_rejects_release_of_another_plan(there):
         exports.request_document(
             row=ours, by=there.ours.owner, options=ExportOptions(release=theirs.releases.first())
         )
+
+
+def view_of(url):
+    """Return the name of a URL's view, which the tabs of a page share."""
+    view = resolve(url).func
+    return view.__module__, view.__qualname__
 
 
 def forms(there, pages):

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import cache
 from itertools import product
 
 from django.http import HttpResponse
@@ -9,6 +10,13 @@ from django.test import Client
 
 from planner.models import Plan as PlanRow, Team, User
 from planner.services.api_tokens import create_token
+from planner.web.api.api import api
+
+
+@cache
+def _readable_paths() -> list[str]:
+    paths = api.get_openapi_schema()["paths"]
+    return sorted(path for path, methods in paths.items() if "get" in methods)
 
 
 def api_answers(
@@ -22,8 +30,7 @@ def api_answers(
     _, token = create_token(user=user, name="Test", scope=scope, days=1)
     client = Client(headers={"Authorization": f"Bearer {token}"}, raise_request_exception=False)
     plans, search_terms = list(plans), list(queries) or ["a"]
-    paths = client.get("/api/openapi.json").json()["paths"]
-    for path in sorted(path for path, methods in paths.items() if "get" in methods):
+    for path in _readable_paths():
         for page in _addresses(path, plans):
             for query in search_terms if "search" in path else [""]:
                 yield f"{page} {query}", client.get(page, {"query": query} if query else None)
