@@ -22,7 +22,6 @@ def test_unknown_step_gets_404(web, row):
     assert web.get(reverse("plan-wizard", args=[row.code, "cooling"])).status_code == 404
 
 
-@pytest.mark.slow
 def test_viewer_sees_build_plan_but_cannot_save(row, bob):
     page = open_step(browser_of(bob), row, "nodes")
     Membership.objects.filter(user=bob).update(role="viewer")
@@ -35,7 +34,6 @@ def test_viewer_sees_build_plan_but_cannot_save(row, bob):
     assert not result.tree.xpath("//*[contains(@class, 'design-summary')]//a")
 
 
-@pytest.mark.slow
 def test_guest_changes_only_their_plan_and_cannot_add_option(row, alice, mallory):
     option = add_option(row=row, by=alice)
     Guest.objects.create(plan=row, user=mallory, role="editor")
@@ -52,7 +50,6 @@ def test_guest_changes_only_their_plan_and_cannot_add_option(row, alice, mallory
     assert "proposal" not in open_step(page.client, row, "build-plan").text
 
 
-@pytest.mark.slow
 def test_closed_option_is_read_only(web, team, alice):
     plans = a_deal(team, alice)
     page = open_step(web, plans["B"], "nodes")

@@ -11,8 +11,6 @@ from planner.web.wizard.checks import steps_of
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step
 
-pytestmark = pytest.mark.very_slow
-
 LEVELS = ["Blocker", "Unsupported", "Risk", "Recommendation", "Open question", "Passed"]
 KNOWN = {"servers": "known"}
 

@@ -114,7 +114,7 @@ def certification(step):
     return {"certification": joined(*lookups, f"checked on {timezone.localdate()}")}
 
 
-@pytest.mark.slow
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(count_cases(30)))
 def test_offered_answers_give_quick_start_plan_and_are_shown_again(web, first_step, seed):
     random = Random(seed)  # noqa: S311 - The choices are not a secret.

@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-import pytest
 from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
@@ -11,8 +10,6 @@ from planner.schema import Certification
 from planner.sizing import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step, visit
-
-pytestmark = pytest.mark.very_slow
 
 
 def test_entered_memory_is_no_assumption_until_servers_are_sized_again(web, row):

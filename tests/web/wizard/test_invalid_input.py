@@ -64,7 +64,6 @@ def test_invalid_answer_is_explained_at_its_field_and_kept(web, row, step, typed
     assert page.row.version == 1
 
 
-@pytest.mark.slow
 def test_one_page_explains_every_error_and_keeps_all_input(one_page):
     cell = one_page.name_of("Small: memory")
     wrong = {cell: "", "nodes_other": "many", "vlan": "-1"}
@@ -77,13 +76,11 @@ def test_one_page_explains_every_error_and_keeps_all_input(one_page):
     assert not PlanRow.objects.exists()
 
 
-@pytest.mark.slow
 def test_conflicting_answers_on_one_page_report_one_field(one_page):
     assert list(one_page.submit(windows_server="2012", **POOL).errors) == ["storage"]
     assert list(one_page.submit(nodes="2", failures="2").errors) == ["failures"]
 
 
-@pytest.mark.slow
 def test_conflict_with_answer_of_another_step_names_that_step(web, store):
     page = open_step(web, store(quick_start({"failures": 2})), "nodes").submit(nodes_other="2")
 
@@ -92,7 +89,6 @@ def test_conflict_with_answer_of_another_step_names_that_step(web, store):
     )
 
 
-@pytest.mark.slow
 def test_hidden_fields_are_ignored(web, row):
     """A user can type into a field, and then select a choice that hides it."""
     page = open_step(web, row, "nodes").submit(server="Dell R660", memory="much")
@@ -101,7 +97,6 @@ def test_hidden_fields_are_ignored(web, row):
     assert now(row) == quick_start({"storage": "S2D"})
 
 
-@pytest.mark.slow
 def test_invalid_value_that_plan_already_has_does_not_block_next(web, store):
     row = store(example("broken-everything"))
 
@@ -122,7 +117,6 @@ def after_session_expiry(page, user, **typed):
     return visit(page.client, *parse_qs(urlsplit(response.url).query)["next"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("start", ["first_step", "one_page"])
 def test_input_for_new_plan_survives_session_expiry(request, alice, start):
     before, typed = request.getfixturevalue(start), {"client": "Kept", "environment": "lab"}
@@ -134,7 +128,6 @@ def test_input_for_new_plan_survives_session_expiry(request, alice, start):
     assert not PlanRow.objects.exists()
 
 
-@pytest.mark.slow
 def test_recovered_input_is_explained_and_keeps_what_was_saved_meanwhile(web, row, alice):
     before = open_step(web, row, "networking")
     before.submit(domain="corp.contoso.com")

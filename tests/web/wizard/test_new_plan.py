@@ -16,7 +16,6 @@ from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, open_step, visit
 
 
-@pytest.mark.slow
 def test_next_six_times_gives_sound_plan_whose_defaults_are_assumptions(first_step):
     page = first_step
     for step in (*STEPS[1:], "build-plan"):
@@ -39,7 +38,6 @@ def test_entered_answer_is_no_longer_an_assumption(web, row):
     assert any(place.endswith("/subnet") for place in assumed)
 
 
-@pytest.mark.slow
 def test_one_page_gives_same_plan_as_quick_start(one_page):
     page = one_page.submit(
         client="Contoso",
@@ -82,7 +80,6 @@ def test_one_page_gives_same_plan_as_quick_start(one_page):
     )
 
 
-@pytest.mark.slow
 def test_one_page_names_defaults_that_followed_other_answers(one_page):
     page = one_page.submit(**{one_page.name_of("Large: quantity"): "30"})
 
@@ -91,7 +88,6 @@ def test_one_page_names_defaults_that_followed_other_answers(one_page):
     assert f"Number of nodes is now {count} nodes" in page.text
 
 
-@pytest.mark.slow
 def test_returning_to_first_step_reopens_the_plan_it_created(web, first_step):
     row = first_step.submit(client="Contoso").row
     visit(web, reverse("wizard")).submit(client="In another tab")
@@ -129,7 +125,6 @@ def test_plan_cannot_be_created_in_foreign_team(web, mallory):
     assert not PlanRow.objects.exists()
 
 
-@pytest.mark.slow
 def test_new_plan_follows_policy_of_selected_team(other_team, one_page):
     other_team.policy = {"node_failures_to_tolerate": 2}
     other_team.save()
@@ -141,7 +136,6 @@ def test_new_plan_follows_policy_of_selected_team(other_team, one_page):
     assert page.texts("//h1") == ["Your build plan is ready"]
 
 
-@pytest.mark.slow
 def test_checks_of_new_plan_use_policy_of_selected_team(other_team, one_page):
     other_team.policy = {"refused": ["certification.not-certified"]}
     other_team.save()
@@ -153,7 +147,6 @@ def test_checks_of_new_plan_use_policy_of_selected_team(other_team, one_page):
     assert "acceptable for a lab" not in strict.text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_saved", [False, True])
 def test_matching_certification_is_copied_from_hardware_library(web, team, alice, store, is_saved):
     known = Certification(status="certified", windows_server="2025", checked_on="2026-03-01")
@@ -193,7 +186,6 @@ def test_new_plan_page_lists_wizard_before_blank_plan(web):
     assert page.index(reverse("wizard")) < page.index("Blank plan")
 
 
-@pytest.mark.slow
 def test_later_steps_are_marked_as_answered_only_after_the_first_run(web, first_step):
     def done(page):
         return page.texts("//nav[@class='steps']//a[@class='done']/b")
@@ -209,7 +201,6 @@ def test_later_steps_are_marked_as_answered_only_after_the_first_run(web, first_
     assert now(workload.row).capacity.growth_percent_per_year == 5
 
 
-@pytest.mark.slow
 def test_answer_that_equals_another_teams_default_is_kept(team, other_team, one_page):
     team.policy = {"node_failures_to_tolerate": 2}
     team.save()

@@ -13,8 +13,6 @@ from tests.sizing.answer_sets import THREE_NODES
 from tests.support.stored import now
 from tests.web.wizard.pages import EXPORT, a_file, example, open_step
 
-pytestmark = pytest.mark.very_slow
-
 WEB = {"name": "Web", "count": "3", "vcpus": "2", "memory_gib": "4", "disk_gib": "1 TiB"}
 
 
@@ -66,6 +64,7 @@ def test_last_row_cannot_be_removed(page):
     assert list(page.submit(**cells).errors.values()) == ["Small: quantity. Enter at least one VM"]
 
 
+@pytest.mark.slow
 def test_unnamed_sizes_can_be_resized(web, store):
     row = store(derive(THREE_NODES))
     page, before = open_step(web, row, "workload"), names(row)
@@ -78,6 +77,7 @@ def test_unnamed_sizes_can_be_resized(web, store):
     assert row.revisions.get(number=2).summary.endswith(f"New sizes for {before[0]}")
 
 
+@pytest.mark.slow
 def test_changing_vcpus_keeps_sizes_of_vm_with_several_disks(web, store):
     disks = (VmDisk(name="System", size_gib=80.125), VmDisk(name="Data", size_gib=500))
     vm = Vm(name="SQL01", vcpus=4, memory_gib=16.125, disks=disks)
@@ -99,6 +99,7 @@ def test_import_replaces_vms_with_those_that_are_powered_on(page, row):
     assert "Imported 2 VMs from vms.csv. The sizing excludes 1 powered-off VM" in page.text
 
 
+@pytest.mark.slow
 def test_unreadable_memory_is_imported_as_not_set_and_reported(page, row):
     page = page.submit(export=a_file(EXPORT.replace(b"SQL01,8,64", b"SQL01,8,lots")))
     assert "Columns used" in page.text
@@ -111,6 +112,7 @@ def test_unreadable_memory_is_imported_as_not_set_and_reported(page, row):
     assert 'memory for SQL01 ("lots" in the file)' in page.text
 
 
+@pytest.mark.slow
 def test_file_survives_error_in_another_field(one_page):
     page = one_page.submit(export=a_file(), nodes_other="many")
     assert "The 2 VMs in vms.csv will replace" in page.text
@@ -118,6 +120,7 @@ def test_file_survives_error_in_another_field(one_page):
     assert names(page.submit(nodes_other="").row) == ["SQL01", "WEB01"]
 
 
+@pytest.mark.slow
 def test_file_survives_review(web, edited):
     review = open_step(web, edited, "workload").submit(export=a_file()).submit("Import 2 VMs")
     assert "36 fewer VMs" in review.text
@@ -126,6 +129,7 @@ def test_file_survives_review(web, edited):
     assert names(edited) == ["SQL01", "WEB01"]
 
 
+@pytest.mark.slow
 def test_discarded_file_is_not_imported(one_page):
     page = one_page.submit("Import", export=a_file(), client="Contoso").submit("Discard the file")
 
@@ -141,6 +145,7 @@ def test_discarded_file_is_not_imported(one_page):
         (b"Name,vCPUs\nSQL01,8\n", "both a vCPU count and a memory size"),
     ],
 )
+@pytest.mark.slow
 def test_unusable_file_is_explained_and_another_can_be_selected(page, row, data, message):
     page = page.submit("Import", export=a_file(data))
 
@@ -150,10 +155,12 @@ def test_unusable_file_is_explained_and_another_can_be_selected(page, row, data,
     assert names(row) == ["SQL01", "WEB01"]
 
 
+@pytest.mark.slow
 def test_altered_copy_of_file_is_refused(page):
     assert page.submit(held="made up").errors == {"export": "Select the file again"}
 
 
+@pytest.mark.slow
 def test_size_of_plan_without_edits_can_be_renamed_but_not_to_another_rows_name(web, row):
     page = open_step(web, row, "workload")
     name = page.name_of("Large: name")
@@ -165,6 +172,7 @@ def test_size_of_plan_without_edits_can_be_renamed_but_not_to_another_rows_name(
     assert [vm.name for vm in now(row).vms] == ["Small", "Medium", "SQL"]
 
 
+@pytest.mark.slow
 def test_single_vm_that_becomes_several_loses_its_ip_address(web, store):
     row = store(example("iscsi-2node-2025"))
     page = open_step(web, row, "workload")
@@ -186,6 +194,7 @@ def test_plan_without_vms_offers_one_empty_row(web, store):
     assert names(row) == ["Web"]
 
 
+@pytest.mark.slow
 def test_newer_export_is_stored_even_if_its_vms_are_the_same(web, page, row):
     page.submit("Import", export=a_file()).submit()
     Move.objects.all().delete()
@@ -196,6 +205,7 @@ def test_newer_export_is_stored_even_if_its_vms_are_the_same(web, page, row):
     assert Move.objects.filter(plan=row).exists()
 
 
+@pytest.mark.slow
 def test_add_a_size_adds_one_row_after_a_colleagues_save(web, page, row):
     open_step(web, row, "nodes").apply(nodes="4")
 
