@@ -6,7 +6,9 @@ from itertools import count
 
 import pytest
 
+from clusterwright import fail
 from planner import plan_json
+from planner.analysis.connections.cables import cables
 from planner.analysis.connections.racks import racks
 from planner.analysis.fault_domains import fault_domains
 from planner.analysis.preferred_site import preferred_site
@@ -18,7 +20,9 @@ from planner.documents.build_plan import build_plan
 from planner.documents.netbox.mapping import netbox_objects
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.rules import RULES, check
+from planner.rules.queries.network import highest_weights
 from planner.schema import SiteLink
+from planner.sizing.node_count import site_count
 from planner.web.rules.examples import examples
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
@@ -85,6 +89,29 @@ def test_results_ignore_the_case_of_site_references(plans, result):
     plan, respelled = plans
 
     assert texts(respelled) == texts(in_lowercase(plan))
+
+
+@pytest.mark.parametrize("sites", [1, 2])
+def test_analyses_ignore_the_case_of_the_sites_of_nodes_and_networks(plans, sites):
+    def results(plan):
+        findings = {each.rule.id for each in check(plan).findings}
+        weights = [highest_weights(plan, each) for each in plan.virtual_switches]
+        found = (
+            sorted(findings),
+            weights,
+            site_count(plan),
+            cables(plan),
+            [fail(plan, f"site:{each.name}").as_json() for each in plan.sites],
+        )
+        return repr(found).casefold()
+
+    plan, _ = plans
+    site = plan.nodes[0].site
+    networks = (replace(each, site=site, bandwidth_weight=10) for each in plan.networks)
+    nodes = (replace(each, site=site) if sites == 1 else each for each in plan.nodes)
+    plan = replace(plan, networks=tuple(networks), nodes=tuple(nodes))
+
+    assert results(respell(plan, count())) == results(in_lowercase(plan))
 
 
 def test_rules_ignore_the_case_of_site_references_in_their_examples():
