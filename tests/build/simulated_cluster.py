@@ -24,11 +24,12 @@ DOMAIN_CONTROLLER = "DC"
 # The target that the array offers if the plan has no target name.
 ONLY_TARGET = "iqn.2001-05.com.example:array"
 # PowerShell checks for updates and sends telemetry by default. Profile-guided optimization in .NET
-# takes a fifth of the time of these short runs.
+# takes a fifth of the time of these short runs, and write protection slows down its compiler.
 SETTINGS = {
     "POWERSHELL_TELEMETRY_OPTOUT": "1",
     "POWERSHELL_UPDATECHECK": "Off",
     "DOTNET_TieredPGO": "0",
+    "DOTNET_EnableWriteXorExecute": "0",
 }
 
 

@@ -16,8 +16,14 @@ from tests.support.generated import EXHAUSTIVE
 
 # The simulator supports neither DHCP leases nor servers that are in a cluster before the build.
 NOT_SIMULATED = {"free_hypervisor_2019", "upgrading_2019"}
-# These designs differ from the others mainly in size, and take a third of the time.
-LARGE = set() if EXHAUSTIVE else {"desktops", "sixteen_nodes_2022", "eight_nodes_2012"}
+# Only exhaustive runs build these. They differ from a kit or another design mainly in size.
+SIMILAR = {
+    *("desktops", "sixteen_nodes_2022", "eight_nodes_2012", "twelve_nodes_2008r2"),
+    *("blades_2012r2", "converged_2012r2", "set_with_iscsi", "file_server_2016"),
+    *("direct_fibre_2022", "roce_on_three_nodes_2022", "shared_sas_2012"),
+    *("vendor_team_2008r2", "workgroup_2025"),
+}
+SKIPPED = NOT_SIMULATED if EXHAUSTIVE else NOT_SIMULATED | SIMILAR
 
 
 def left_the_plan(cluster):
@@ -84,7 +90,7 @@ def test_build_node_script_builds_planned_cluster_idempotently(delivered, kit):
 
 
 @pytest.mark.very_slow
-@pytest.mark.parametrize("design", sorted(DESIGNS.keys() - NOT_SIMULATED - LARGE))
+@pytest.mark.parametrize("design", sorted(DESIGNS.keys() - SKIPPED))
 def test_build_scripts_of_every_design_produce_planned_cluster(delivered, design):
     plan = DESIGNS[design]()
     cluster = delivered(plan)
