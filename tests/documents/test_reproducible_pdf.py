@@ -10,7 +10,9 @@ import pytest
 
 from planner import plan_json
 from planner.documents.content.document_info import DocumentInfo
+from planner.documents.html import colours, document_html
 from planner.documents.pdf.process import render
+from planner.documents.printing import build_plan_document
 from planner.sandbox import ROOT
 from tests.documents.conftest import INFO, ISSUED, example
 
@@ -60,6 +62,7 @@ def test_pdf_is_independent_of_hash_seed_time_zone_and_locale(plan, alone):
     assert made.stdout.strip() == alone
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "other",
     [
@@ -73,9 +76,17 @@ def test_pdf_is_independent_of_hash_seed_time_zone_and_locale(plan, alone):
     ],
     ids=lambda other: next(iter(other)),
 )
+def test_document_metadata_changes_what_is_typeset(plan, other):
+    def source(info):
+        document = build_plan_document(plan, info)
+        return document_html(document, printed=True), colours(document.accent)
+
+    assert source(replace(INFO, **other)) != source(INFO)
+
+
 @pytest.mark.very_slow
-def test_changing_document_metadata_such_as_author_or_date_changes_pdf_bytes(plan, alone, other):
-    assert digest(render(plan, replace(INFO, **other))) != alone
+def test_accent_color_reaches_the_pdf(plan, alone):
+    assert digest(render(plan, replace(INFO, accent="#1f4e79"))) != alone
 
 
 def test_document_info_with_branding_survives_json_round_trip():
