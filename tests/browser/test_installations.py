@@ -51,6 +51,7 @@ def serving(browser, folder, *command):
 
 
 def check_help_and_first_pdf(page):
+    assert "Inter" in page.evaluate("getComputedStyle(document.body).fontFamily")
     assert "Importing VMs" in page.request.get("/guide/").text()
     go_to_step(page, "Build plan")
     with page.expect_download() as download:

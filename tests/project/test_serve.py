@@ -1,7 +1,6 @@
 """Tests for the startup steps of ``bin/serve`` and its supervision of child processes."""
 
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -13,7 +12,6 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection, transaction
 
-from bench.serving import Browser, Service
 from planner.management.commands import serve
 
 
@@ -51,26 +49,6 @@ def test_half_written_static_file_is_collected_again(installed, settings):
     serve.collect_static()
 
     assert made.read_text() == "a {}"
-
-
-@pytest.mark.slow
-def test_first_start_serves_setup_page_with_style_sheet(monkeypatch, tmp_path):
-    """Static files are discovered when the application loads, so they must be collected first."""
-    for name, value in {"VAR_DIR": tmp_path, "DATABASE_URL": "", "DOCUMENT_WORKERS": 0}.items():
-        monkeypatch.setenv(name, str(value))
-    service = Service(log=tmp_path / "log")
-    browser = Browser(service.port, {})
-    service.start()
-    try:
-        service.wait(browser, "/setup/")
-        sheet = re.search(rb'href="(/static/[^"]+\.css)"', browser.ask("/setup/").content)[1]
-        found = browser.ask(sheet.decode())
-    finally:
-        browser.close()
-        service.end()
-
-    assert found.status == 200
-    assert b"{" in found.content
 
 
 @pytest.mark.django_db
