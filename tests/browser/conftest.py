@@ -4,13 +4,14 @@ A test that uses ``page`` fails if the page violates the Content Security Policy
 """
 
 import os
-import shutil
+from pathlib import Path
 
 import pytest
 from axe_playwright_python.sync_playwright import Axe
 from django.test import Client
 from django.urls import reverse
 
+from bench.browser import chromium
 from planner.models import User
 
 os.environ.setdefault("DJANGO_ALLOW_ASYNC_UNSAFE", "true")
@@ -29,9 +30,10 @@ REPLACED = ("htmx:afterRequest,", "htmx:sendAbort,")
 
 
 @pytest.fixture(scope="session")
-def browser_type_launch_args():
-    names = ("chromium-headless-shell", "chromium", "chromium-browser")  # the quickest first
-    path = next(filter(None, map(shutil.which, names)), None)
+def browser_type_launch_args(browser_type):
+    path = chromium() or browser_type.executable_path
+    if not Path(path).exists():
+        pytest.skip("Chromium is missing. Run bin/test or 'playwright install chromium'.")
     return {"executable_path": path, "args": ARGUMENTS, "headless": True}
 
 

@@ -8,6 +8,13 @@ SLOW_MARKERS = ("slow", "very_slow")
 OUTPUT_KEY = "slow_tests_left_out"
 
 
+def default_to_everyday_tests(config):
+    """Make a plain ``pytest`` run the same tests as ``bin/test``."""
+    names_files = config.args_source == pytest.Config.ArgsSource.ARGS
+    if not (names_files or config.option.markexpr or config.option.keyword):
+        config.option.markexpr = "not slow and not package"
+
+
 def is_slow(item):
     return any(map(item.get_closest_marker, SLOW_MARKERS))
 
