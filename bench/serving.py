@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import signal
 import socket
 import subprocess
@@ -32,10 +33,13 @@ def installation(**settings: str) -> Iterator[None]:
     """Set up Django with a temporary data folder for the duration of the ``with`` block.
 
     ``settings`` are extra environment variables. The database is SQLite unless DATABASE_URL is set.
+    BENCH_EMPTY_DATABASE can name a SQLite file to start from, which saves creating the tables.
     Exit the program if the database already has users, because its data would be at risk.
     """
     with tempfile.TemporaryDirectory(prefix="clusterwright-bench-") as folder:
         os.environ |= {"DJANGO_SETTINGS_MODULE": "planner.settings", "VAR_DIR": folder, **settings}
+        if empty := os.environ.get("BENCH_EMPTY_DATABASE"):
+            shutil.copy(empty, Path(folder, "clusterwright.sqlite3"))
         import django
 
         django.setup()

@@ -97,15 +97,17 @@ def test_foreign_ids_in_query_string_reveal_no_data(there, at_once):
     """Put another team's IDs into every query parameter that a page reads.
 
     If ``at_once`` is true, all of a page's parameters are sent in one URL, and only numeric IDs are
-    tried. Otherwise, each parameter is sent on its own, once for each view that reads it.
+    tried. Otherwise, each parameter is sent on its own. Pages that share a view are tried once.
     """
     ids = [each for each in ids_of(there.theirs) if each.isdigit() or not at_once]
+    if not (at_once or EXHAUSTIVE):  # The other numbers are tried with all parameters at once.
+        ids = [each for each in ids if not each.isdigit() or each == id_of(Team, there.theirs)]
     asked, tried = set(), defaultdict(set)
     for page in [*PAGES, *PAGES_OF_WIZARD]:
         url = there.address(page, OWNER, "own")
         names = parameters_read(there, url)
         asked |= names
-        if not (at_once or EXHAUSTIVE):
+        if not EXHAUSTIVE:
             names -= tried[view_of(url)]
             tried[view_of(url)] |= names
         for some in ([names] if at_once else [[name] for name in names]) if names else ():

@@ -9,6 +9,13 @@ import pytest
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture(autouse=True)
+def _skip_first_migration(empty_database, monkeypatch):
+    monkeypatch.setenv("BENCH_EMPTY_DATABASE", str(empty_database))
+
 
 def printed(name, *options):
     """Run the stress test ``bench.<name>`` on SQLite, and return the results that it prints.

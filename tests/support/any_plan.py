@@ -6,7 +6,7 @@ from hypothesis import HealthCheck, Phase, given, settings
 from planner import plan_json
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES
-from tests.support.generated import count_cases
+from tests.support.generated import EXHAUSTIVE, count_cases
 from tests.support.strategies import bent_plans, plans
 
 SOUND = tuple(build() for build in DESIGNS.values())
@@ -21,7 +21,7 @@ def handy(plans):
     return [plan for plan in plans if len(plan.nodes) <= 6 and len(plan.vms) <= 30]
 
 
-EVERYDAY_CASES = 3
+EVERYDAY_CASES, MAX_SLOW_CASES = 3, 50
 INVENTED = plans()
 BENT = bent_plans(handy(REAL))
 
@@ -32,7 +32,7 @@ def for_any(strategy, few, many):
     The normal run tries at most ``few`` cases. The second run is marked as slow and tries more, up
     to ``many`` if ``TEST_EXHAUSTIVE=1`` is set.
     """
-    more = max(count_cases(many), 2 * few)
+    more = max(many if EXHAUSTIVE else min(count_cases(many), MAX_SLOW_CASES), 2 * few)
     counts = [min(few, EVERYDAY_CASES), pytest.param(more, marks=pytest.mark.very_slow)]
 
     def decorate(test):

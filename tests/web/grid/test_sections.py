@@ -18,6 +18,7 @@ from planner.web.grid.sections import PLAN_SECTIONS
 from planner.web.places import PAGES
 from tests.conftest import PASSWORD
 from tests.support.builders import EXAMPLES, a_plan, example
+from tests.support.generated import EXHAUSTIVE
 from tests.support.pages import form_data, tab_url
 from tests.support.stored import now
 
@@ -45,14 +46,16 @@ def item_url(row, slug, kind, number):
 def pages_of(row):
     """Yield the URL of every tab of the plan's sections, and of a sample of its item pages.
 
-    For each list, such as the nodes or VMs, the sample is the first, second, middle and last item.
+    For each list, such as the nodes or VMs, the sample is the first and last item. Exhaustive runs
+    add the second and the middle one.
     """
     plan = snapshot(row)
     for step in PLAN_SECTIONS:
         yield from (step.url(row.code, tab) for tab in step.tabs)
         for table in step.lists:
             count = len(table.items(plan))
-            for number in sorted({1, 2, count // 2, count} & set(range(1, count + 1))):
+            sample = {1, 2, count // 2, count} if EXHAUSTIVE else {1, count}
+            for number in sorted(sample & set(range(1, count + 1))):
                 yield item_url(row, step.page, table.slug, number)
 
 
