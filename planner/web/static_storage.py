@@ -1,17 +1,25 @@
 """The storage that hashes and compresses static files."""
 
+from pathlib import Path
 from typing import Any
 
 from whitenoise.compress import Compressor
 from whitenoise.storage import CompressedManifestStaticFilesStorage
 
+MAX_BROTLI_BYTES = 150_000
+
+
+class QuickCompressor(Compressor):
+    """Uses only gzip for large files, such as Swagger UI, on which Brotli takes many seconds."""
+
+    def compress(self, path: str) -> Any:
+        if Path(path).stat().st_size > MAX_BROTLI_BYTES:
+            return Compressor(use_brotli=False, quiet=True).compress(path)
+        return super().compress(path)
+
 
 class StaticStorage(CompressedManifestStaticFilesStorage):
-    """WhiteNoise's storage, limited to gzip.
-
-    WhiteNoise would also use Brotli, which WeasyPrint installs. That saves a few kilobytes on a
-    user's first visit, but delays the server's first start after every update by many seconds.
-    """
+    """WhiteNoise's storage with quicker compression, for which the server's start has to wait."""
 
     def create_compressor(self, **kwargs: Any) -> Compressor:
-        return Compressor(use_brotli=False, **kwargs)
+        return QuickCompressor(**kwargs)
