@@ -15,11 +15,11 @@ class QuickCompressor(Compressor):
     def compress(self, path: str) -> Any:
         if Path(path).stat().st_size > MAX_BROTLI_BYTES:
             return Compressor(use_brotli=False, quiet=True).compress(path)
-        return super().compress(path)
+        return super().compress(path)  # type: ignore[no-untyped-call]  # WhiteNoise is untyped
 
 
 class StaticStorage(CompressedManifestStaticFilesStorage):
     """WhiteNoise's storage with quicker compression, for which the server's start has to wait."""
 
     def create_compressor(self, **kwargs: Any) -> Compressor:
-        return QuickCompressor(**kwargs)
+        return QuickCompressor(**kwargs)  # type: ignore[no-untyped-call]
