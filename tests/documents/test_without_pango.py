@@ -1,5 +1,6 @@
 """Tests that creating a PDF without Pango fails with a message naming the packages to install."""
 
+import os
 import subprocess
 import sys
 
@@ -20,15 +21,20 @@ def without_pango(load, position):
 
 ctypes.CDLL.__init__ = without_pango(ctypes.CDLL.__init__, 1)
 cffi.FFI.dlopen = without_pango(cffi.FFI.dlopen, 1)
-sys.argv = ["child", "2048", "60"]
 runpy.run_module("planner.documents.pdf.child", run_name="__main__")
 """
 
 
 @pytest.mark.slow
-def test_missing_pango_error_names_packages_to_install():
+def test_missing_pango_error_names_packages_to_install(tmp_path):
+    arguments = ["2048", "60", str(os.getpid()), tmp_path]
+
     child = subprocess.run(
-        [sys.executable, "-c", WITHOUT_PANGO], input="", capture_output=True, text=True, check=False
+        [sys.executable, "-c", WITHOUT_PANGO, *arguments],
+        input="",
+        capture_output=True,
+        text=True,
+        check=False,
     )
 
     assert (child.returncode, child.stderr) == (sandbox.REFUSED, "")
