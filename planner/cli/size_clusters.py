@@ -6,10 +6,10 @@ from typing import Any
 
 from planner.core.formatting import pluralize
 from planner.core.grouping import by_key
-from planner.sizing.clusters import group_names
 from planner.sizing.export_sizing import ExportSizing
-from planner.sizing.move_settings import Pools, SplitBy
 from planner.sizing.server_choice import ServerChoice
+from planner.vmware.clusters import group_names
+from planner.vmware.move_settings import Pools, SplitBy
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,8 +11,8 @@ from planner.services.move_overview import move_overview
 from planner.services.moves import copy_move
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import load_stored_plan
-from planner.sizing.clusters import plan_of_cluster, split_export
-from planner.sizing.move_settings import ClusterSplit
+from planner.vmware.clusters import plan_of_cluster, split_export
+from planner.vmware.move_settings import ClusterSplit
 
 
 def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:

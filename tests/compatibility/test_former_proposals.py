@@ -15,8 +15,8 @@ from planner.offers.schema import Goal, Offer, Phase, Piece
 from planner.services.offer_defaults import find_list_price, new_offer
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan
-from planner.sizing.costs import ITEMS
-from planner.sizing.team_prices import find_listed_cost
+from planner.vmware.costs import ITEMS
+from planner.vmware.team_prices import find_listed_cost
 from tests.compatibility.former_wording import former
 from tests.documents.conftest import INFO
 from tests.support.builders import example

@@ -42,9 +42,9 @@ from planner.schema import Client
 from planner.schema.fields import one_line, printable_text
 from planner.services import mail
 from planner.services.plans.saving import create_plan
-from planner.sizing.schedule import ScheduledWave
-from planner.sizing.wave_export import wave_calendar
-from planner.sizing.waves import MoveRules, Wave
+from planner.vmware.schedule import ScheduledWave
+from planner.vmware.wave_export import wave_calendar
+from planner.vmware.waves import MoveRules, Wave
 from planner.web.design.failure_chart import Drawing
 from planner.web.http import file_headers
 from planner.web.request_log import LineFormatter, NoSecrets

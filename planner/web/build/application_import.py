@@ -9,7 +9,7 @@ from planner.core.grouping import by_key
 from planner.importers.application_list import MAX_NAMED, ApplicationList
 from planner.importers.import_report import ImportRemark
 from planner.models import Plan as PlanRow
-from planner.sizing.move_overview import MoveOverview
+from planner.vmware.move_overview import MoveOverview
 from planner.web.list_preview import ListPreview
 
 

@@ -10,11 +10,11 @@ from django.http import QueryDict
 
 from planner.importers.application_list import ApplicationList, read_applications
 from planner.importers.hardware_list import FaultyListError
-from planner.sizing.move_groups import Application
-from planner.sizing.move_methods import methods_for
-from planner.sizing.move_settings import WaveSettings
-from planner.sizing.schedule import USUAL_INTERVAL
-from planner.sizing.waves import MoveRules
+from planner.vmware.move_groups import Application
+from planner.vmware.move_methods import methods_for
+from planner.vmware.move_settings import WaveSettings
+from planner.vmware.schedule import USUAL_INTERVAL
+from planner.vmware.waves import MoveRules
 from planner.web.forms.fields import DayField, ParsedField, integer_field, show_number
 from planner.web.forms.upload_form import UploadForm
 from planner.web.move.forms import MAX_FAULTS, parse_positive_number

@@ -8,9 +8,9 @@ from itertools import pairwise
 
 from planner.core.formatting import date, format_rounded, pluralize
 from planner.offers.schedule import Calendar
-from planner.sizing.move_overview import MoveOverview
-from planner.sizing.schedule import ScheduledWave
-from planner.sizing.waves import USUAL_WAVES
+from planner.vmware.move_overview import MoveOverview
+from planner.vmware.schedule import ScheduledWave
+from planner.vmware.waves import USUAL_WAVES
 
 MOSTLY = 0.7  # above this share of window time, copy speed determines the number of waves
 

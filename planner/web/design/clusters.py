@@ -12,9 +12,9 @@ from django.views.decorators.http import require_http_methods, require_POST
 from planner.core.formatting import and_list, pluralize
 from planner.services.clusters import create_clusters
 from planner.services.moves import change_settings
-from planner.sizing.clusters import DATABASES
-from planner.sizing.move_overview import MoveOverview
-from planner.sizing.move_settings import ClusterSplit, SplitBy
+from planner.vmware.clusters import DATABASES
+from planner.vmware.move_overview import MoveOverview
+from planner.vmware.move_settings import ClusterSplit, SplitBy
 from planner.web.http import PageRequest
 from planner.web.move.overview import overview_of, page_context
 from planner.web.plan_access import open_plan, plan_page, recoverable_form_page

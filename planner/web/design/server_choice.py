@@ -24,12 +24,12 @@ from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_derived_plan, save_plan
 from planner.sizing.answers import AnswersError
 from planner.sizing.measured_use import USE_NOTE
-from planner.sizing.move_overview import MoveOverview
 from planner.sizing.restarts import Restarts, restarts, with_servers
 from planner.sizing.server_choice import ServerChoice
 from planner.sizing.standard_servers import standard_servers
 from planner.sizing.vms import is_sized
 from planner.sizing.whole_plan import Site, drives_of_nodes, is_bare, with_whole_plan
+from planner.vmware.move_overview import MoveOverview
 from planner.web.design.failure_chart import failure_chart
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done

@@ -21,9 +21,9 @@ from planner.importers.table_export import csv_text
 from planner.importers.vms.inventory import SourceVm
 from planner.schema import CapacityPolicy
 from planner.sizing.measured_use import BASES, measured_uses
-from planner.sizing.move_settings import CostSettings, MoveSettings, Pools
 from planner.sizing.node_count import USUAL_RATIOS
 from planner.sizing.prices import DATACENTER, STANDARD, Price
+from planner.vmware.move_settings import CostSettings, MoveSettings, Pools
 from planner.web.forms.fields import ParsedField, amount_field, integer_field, show_number
 from planner.web.forms.part_form import render_unit_label
 from planner.web.forms.upload_form import UploadForm

@@ -4,7 +4,7 @@ from typing import Any
 
 from planner.services.move_overview import move_overview
 from planner.services.moves import StoredMove
-from planner.sizing.move_overview import MoveOverview
+from planner.vmware.move_overview import MoveOverview
 from planner.web.plan_access import OpenedPlan
 
 

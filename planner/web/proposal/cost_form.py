@@ -8,7 +8,8 @@ from django.http import QueryDict
 from django.utils import timezone
 
 from planner.core.formatting import date, pluralize
-from planner.sizing.costs import (
+from planner.sizing.prices import MIN_ORDER_PAGE, Price
+from planner.vmware.costs import (
     ITEMS,
     LINES,
     MIN_CORES_PER_ORDER,
@@ -18,9 +19,8 @@ from planner.sizing.costs import (
     RunningCosts,
     cores_billed,
 )
-from planner.sizing.move_overview import MoveOverview
-from planner.sizing.move_settings import MoveSettings
-from planner.sizing.prices import MIN_ORDER_PAGE, Price
+from planner.vmware.move_overview import MoveOverview
+from planner.vmware.move_settings import MoveSettings
 from planner.web.forms.fields import DayField, amount_field, integer_field
 
 ASSUMPTIONS = (

@@ -21,14 +21,10 @@ from planner.services.offers.accepted import accepted_order
 from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.stored_plan import load_stored_plan
-from planner.sizing.costs import (
-    ITEMS,
-    LINES,
-    of_years,
-)
-from planner.sizing.move_overview import MoveOverview
 from planner.sizing.restarts import with_servers
-from planner.sizing.team_prices import prices_from_settings
+from planner.vmware.costs import ITEMS, LINES, of_years
+from planner.vmware.move_overview import MoveOverview
+from planner.vmware.team_prices import prices_from_settings
 from planner.web.http import PageRequest
 from planner.web.proposal.access import OpenedProposal
 from planner.web.proposal.cost_form import CostForm

@@ -19,20 +19,20 @@ from planner.services.import_vms import add_physical_servers, count_vms
 from planner.services.moves import change_settings
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import load_stored_plan
-from planner.sizing.costs import cores_billed
-from planner.sizing.existing_vms import CountRules, is_vmware_own, used_gib
 from planner.sizing.measured_use import idle, too_large
-from planner.sizing.move_overview import MoveOverview
-from planner.sizing.move_settings import MoveSettings
-from planner.sizing.obstacles import (
+from planner.sizing.totals import vms_of_totals
+from planner.sizing.vms import POWERED_OFF
+from planner.vmware.costs import cores_billed
+from planner.vmware.existing_vms import CountRules, is_vmware_own, used_gib
+from planner.vmware.move_overview import MoveOverview
+from planner.vmware.move_settings import MoveSettings
+from planner.vmware.obstacles import (
     OBSTACLES,
     FoundObstacle,
     ObstacleLevel,
     obstacles_of,
     summarize_obstacles,
 )
-from planner.sizing.totals import vms_of_totals
-from planner.sizing.vms import POWERED_OFF
 from planner.web.grid.items import save_from_button
 from planner.web.grid.tab_links import tab_links
 from planner.web.grid.undo import message_done

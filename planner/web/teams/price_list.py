@@ -20,8 +20,8 @@ from planner.importers.dates import read_date
 from planner.importers.table_export import CONTENT_TYPES, ExportTable, write_table
 from planner.models import Team
 from planner.services import prices
-from planner.sizing.costs import ITEMS
 from planner.sizing.prices import DAYS_CURRENT
+from planner.vmware.costs import ITEMS
 from planner.web.forms.fields import ParsedField, read_whole, show_number
 from planner.web.grid.row_form import RowForm
 from planner.web.grid.row_grid import RowGrid

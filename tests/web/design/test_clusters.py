@@ -14,7 +14,7 @@ from planner.services.import_vms import add_export, count_vms
 from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.sizing.existing_vms import CountRules
+from planner.vmware.existing_vms import CountRules
 
 pytestmark = pytest.mark.django_db
 SERVER = ServerOffer(name="R760", cores=32, memory_gib=512, price=14_000)

@@ -17,7 +17,7 @@ from planner.services.moves import change_settings, stored_move
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.prices import list_digest, save_price_list
-from planner.sizing.move_settings import WaveSettings
+from planner.vmware.move_settings import WaveSettings
 from tests.support.builders import EXAMPLES, a_plan
 from tests.support.deals import accept, release
 from tests.support.exports import HOSTS, INFO, rvtools, vm_row

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from planner.core.formatting import hours
-from planner.sizing.move_methods import MoveMethod
-from planner.sizing.schedule import ScheduledWave
+from planner.vmware.move_methods import MoveMethod
+from planner.vmware.schedule import ScheduledWave
 
 DAYS_OF_NOTICE = 7
 MINUTES_APART = 15  # granularity of cutover times, which are only estimates

@@ -14,10 +14,10 @@ from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.schema import Directory, Storage, Vm
 from planner.sizing.licences import LicencePrices
-from planner.sizing.move_settings import ClusterSplit, Pools, SplitBy
 from planner.sizing.node_count import Workload
 from planner.sizing.server_choice import ServerChoice, ServerComparison, compare_servers
 from planner.sizing.standard_servers import standard_servers
+from planner.vmware.move_settings import ClusterSplit, Pools, SplitBy
 
 DATABASES, OTHERS = "Databases", "Other VMs"
 NOWHERE = {"cluster": "Without a cluster", "site": "Without a datacenter"}

@@ -13,27 +13,12 @@ from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import SourceHost
 from planner.schema import Node, Processor, Storage
 from planner.sizing.alternatives import Alternative, SizedByUse, alternatives, sizes_by_use
-from planner.sizing.clusters import (
-    ClusterComparison,
-    ClusterPart,
-    best_of,
-    possible_splits,
-    size_cluster,
-    split_vms,
-)
-from planner.sizing.costs import CostFacts, RunningCosts, cores_billed, vmware_cores
 from planner.sizing.counted_vms import CountedVms
-from planner.sizing.existing_vms import ExistingVms
 from planner.sizing.licences import LicencePrices
 from planner.sizing.measured_use import measured_uses
-from planner.sizing.move_groups import propose_groups
-from planner.sizing.move_methods import METHODS
-from planner.sizing.move_settings import ClusterSplit, MoveSettings, SplitBy
 from planner.sizing.node_count import Workload
-from planner.sizing.obstacles import ObstacleLevel, summarize_obstacles
 from planner.sizing.prices import DATACENTER, STANDARD
 from planner.sizing.restarts import Restarts, restarts, with_servers
-from planner.sizing.schedule import DAYS_PER_MONTH, MovePeriod, ScheduledWave, months_of, schedule
 from planner.sizing.server_choice import (
     ServerChoice,
     ServerComparison,
@@ -42,7 +27,22 @@ from planner.sizing.server_choice import (
     compare_servers,
 )
 from planner.sizing.vms import is_sized
-from planner.sizing.waves import VMS_IN_WAVE, MoveRules, plan_waves
+from planner.vmware.clusters import (
+    ClusterComparison,
+    ClusterPart,
+    best_of,
+    possible_splits,
+    size_cluster,
+    split_vms,
+)
+from planner.vmware.costs import CostFacts, RunningCosts, cores_billed, vmware_cores
+from planner.vmware.existing_vms import ExistingVms
+from planner.vmware.move_groups import propose_groups
+from planner.vmware.move_methods import METHODS
+from planner.vmware.move_settings import ClusterSplit, MoveSettings, SplitBy
+from planner.vmware.obstacles import ObstacleLevel, summarize_obstacles
+from planner.vmware.schedule import DAYS_PER_MONTH, MovePeriod, ScheduledWave, months_of, schedule
+from planner.vmware.waves import VMS_IN_WAVE, MoveRules, plan_waves
 
 FEW_VMS, FEW_SHARE = 10, 0.25  # negligible number, or share, of VMs left on the old hosts
 

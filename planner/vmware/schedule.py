@@ -8,8 +8,8 @@ from itertools import accumulate
 
 from planner.core.formatting import and_list
 from planner.core.labels import PILOT
-from planner.sizing.move_settings import WaveSettings
-from planner.sizing.waves import MoveGroup, Wave, room_after_waves
+from planner.vmware.move_settings import WaveSettings
+from planner.vmware.waves import MoveGroup, Wave, room_after_waves
 
 NOTICE_DAYS = 28  # default lead time from today to the first wave
 THURSDAY, SATURDAY = 3, 5

@@ -8,8 +8,8 @@ from planner.core.formatting import format_rounded
 from planner.core.price_list import HARDWARE, ListedPrice, plain_name
 from planner.importers.server_list import ServerOffer
 from planner.sizing.licences import CORES_PRICED
-from planner.sizing.move_settings import MoveSettings
 from planner.sizing.prices import Price
+from planner.vmware.move_settings import MoveSettings
 
 LICENCES = {"windows server standard": "standard", "windows server datacenter": "datacenter"}
 

@@ -13,9 +13,9 @@ from planner.core.formatting import and_list, pluralize
 from planner.core.price_list import ListedPrice
 from planner.importers.vms.inventory import SourceHost
 from planner.sizing.licences import exact, round_half_up
-from planner.sizing.move_settings import CostSettings, Renewal
 from planner.sizing.prices import VMWARE, Price
-from planner.sizing.team_prices import find_listed_cost
+from planner.vmware.move_settings import CostSettings, Renewal
+from planner.vmware.team_prices import find_listed_cost
 
 MIN_CORES_PER_PROCESSOR = 16  # knowledge.broadcom.com/external/article/313548
 MIN_CORES_PER_ORDER = 72  # from an adviser's report, disputed: prices.MIN_ORDER_PAGE

@@ -17,16 +17,7 @@ from planner.offers.move_costs import (
 from planner.offers.offer_json import InvalidOfferError, dumps, loads
 from planner.offers.schema import DESIGN, Migration, MoveCost, Offer, Phase, Piece, Price
 from planner.services.move_overview import running_costs
-from planner.sizing.costs import (
-    LINES,
-    TERMS,
-    CostFacts,
-    RunningCosts,
-    cores_billed,
-    vmware_cores,
-)
 from planner.sizing.licences import LicencePrices
-from planner.sizing.move_settings import CostSettings
 from planner.sizing.prices import (
     CLOUD_FOUNDATION,
     DATACENTER,
@@ -35,6 +26,8 @@ from planner.sizing.prices import (
     Price as CostPrice,
 )
 from planner.sizing.server_choice import compare_servers
+from planner.vmware.costs import LINES, TERMS, CostFacts, RunningCosts, cores_billed, vmware_cores
+from planner.vmware.move_settings import CostSettings
 from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
 from tests.sizing.worked_examples import LARGE as LARGE_VMS
 

@@ -1,0 +1,1 @@
+"""The obstacles, waves, schedule and costs of a migration from VMware."""
