@@ -21,11 +21,11 @@ from typing import Any
 
 from bench.serving import Browser, Service, installation
 from planner.core.plan import Plan
+from planner.designer.answering import derive
+from planner.designer.questions.answers import default_answers
+from planner.designer.stages.vms import vm_row
 from planner.importers.vms.files import read_inventory
 from planner.schema import Vm
-from planner.sizing.answers import VmKind
-from planner.sizing.default_answers import default_answers
-from planner.sizing.derivation import derive
 from planner.sizing.vms import running_vms
 from tests.support.pages import form_data
 
@@ -34,9 +34,9 @@ MIN_REQUESTS = 20
 WARM_UP = 3
 HTMX = {"HX-Request": "true", "Accept-Encoding": "gzip"}
 THREE_SIZES = (
-    VmKind(name="Small", count=160, vcpus=2, memory_gib=8, disk_gib=100),
-    VmKind(name="Medium", count=32, vcpus=4, memory_gib=16, disk_gib=200),
-    VmKind(name="Large", count=8, vcpus=8, memory_gib=64, disk_gib=500),
+    vm_row(name="Small", count=160, vcpus=2, memory_gib=8, disk_gib=100),
+    vm_row(name="Medium", count=32, vcpus=4, memory_gib=16, disk_gib=200),
+    vm_row(name="Large", count=8, vcpus=8, memory_gib=64, disk_gib=500),
 )
 Fields = dict[str, Any]
 
@@ -53,7 +53,7 @@ class Workload:
     """The VMs and nodes of a plan, and the limit for its updates at the 95th percentile."""
 
     name: str
-    vms: Callable[[], Sequence[VmKind | Vm]]
+    vms: Callable[[], Sequence[Vm]]
     nodes: int
     limit_ms: int
 

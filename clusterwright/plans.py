@@ -10,8 +10,8 @@ from clusterwright.files import FilePath, content, path_of, written
 from planner import plan_json, sizing
 from planner.core.faults import ArgumentError
 from planner.core.plan import Plan
-from planner.sizing.answer_file import ANSWERS
-from planner.sizing.answers import AnswersError
+from planner.designer.questions.answer_file import ANSWERS
+from planner.designer.questions.question import AnswersError
 
 if TYPE_CHECKING:
     from planner.sizing.export_sizing import SizedStorage

@@ -1,6 +1,6 @@
 """The values that are spelled out from other values of a plan, such as an IQN from a node name.
 
-Design decisions, such as the size of the servers, are not among them. Only a redesign changes
+Design decisions, such as the size of the servers, are not among them. Only the designer changes
 those.
 """
 

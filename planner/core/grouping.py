@@ -1,4 +1,4 @@
-"""A helper that groups key-value pairs into a dictionary of lists."""
+"""Helpers that group values, and that find the value which a group shares."""
 
 from collections.abc import Hashable, Iterable
 from typing import TypeVar
@@ -13,3 +13,9 @@ def by_key(pairs: Iterable[tuple[K, V]]) -> dict[K, list[V]]:
     for key, value in pairs:
         groups.setdefault(key, []).append(value)
     return groups
+
+
+def common(values: Iterable[K]) -> K | None:
+    """Return the value that all items share, or None if they differ or there are none."""
+    distinct = set(values)
+    return distinct.pop() if len(distinct) == 1 else None

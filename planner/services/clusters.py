@@ -10,20 +10,8 @@ from planner.services.import_vms import finish_import, imported_vms
 from planner.services.move_overview import move_overview
 from planner.services.moves import copy_move
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.vmware.clusters import plan_of_cluster, split_export
 from planner.vmware.move_settings import ClusterSplit
-
-
-def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
-    """Return the other plans that resulted from splitting one plan into several clusters.
-
-    ``row`` is the plan of one of these clusters. Plans that the user may not read are left out.
-    """
-    if not row.cluster:
-        return ()
-    rows = PlanRow.objects.visible_to(user).of_deal(row).exclude(pk=row.pk)
-    return tuple(map(load_stored_plan, rows.exclude(cluster=None).order_by("pk")))
 
 
 @transaction.atomic

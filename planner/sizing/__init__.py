@@ -23,8 +23,8 @@ def quick_start(
     ``AnswersError``, a ``ValueError``, which names the invalid answer. Remarks on the export are
     issued as one ``UserWarning``, with the ``stacklevel`` of ``warnings.warn``.
     """
-    from planner.sizing.answer_file import read_answers  # lazy, so that submodules load neither
-    from planner.sizing.derivation import derive
+    from planner.designer.answering import derive
+    from planner.designer.questions.answer_file import read_answers  # lazy: it imports this package
 
     reports: list[ImportReport] = []
     plan = derive(read_answers(json.dumps(dict(answers)), folder, reports))

@@ -3,11 +3,10 @@
 from dataclasses import replace
 
 from planner.core.plan import Plan
-from planner.sizing.answers import AnswersError
-from planner.sizing.answers_in_plan import answers_of
-from planner.sizing.derivation import sized_node
+from planner.schema import Node, Processor
 from planner.sizing.licences import LicencePrices
-from planner.sizing.node_count import Workload
+from planner.sizing.node_count import THREADS_PER_CORE, Workload
+from planner.sizing.node_size import SOCKETS, VCPUS_PER_CORE, sized_node, usual_node_count
 from planner.sizing.server_choice import ServerChoice, choice_of_nodes
 
 
@@ -16,11 +15,12 @@ def standard_servers(plan: Plan) -> ServerChoice | str:
 
     The plan has no nodes, and all of its VMs have a size.
     """
-    try:
-        answers = answers_of(plan)
-        node = sized_node(answers)
-    except AnswersError as error:
-        return error.message
-    nodes = tuple(replace(node, name=str(number)) for number in range(answers.nodes))
+    count, ratio = usual_node_count(plan), plan.capacity.vcpus_per_core_limit or VCPUS_PER_CORE
+    if plan.capacity.node_failures_to_tolerate >= count:
+        return "At least one node must keep running. Reduce the node failures to tolerate."
+    processor = Processor(sockets=SOCKETS, threads_per_core=THREADS_PER_CORE)
+    limited = replace(plan, capacity=replace(plan.capacity, vcpus_per_core_limit=ratio))
+    node = sized_node(limited, Node(name="", processor=processor, numa_nodes=SOCKETS), count)
+    nodes = tuple(replace(node, name=str(number)) for number in range(count))
     work, prices = Workload.of_vms(plan.vms), LicencePrices(None, None)
     return choice_of_nodes(replace(plan, nodes=nodes), work, prices) or "There are no VMs."

@@ -6,10 +6,10 @@ import docx
 import pypdf
 import pytest
 
+from planner.designer.answering import derive
 from planner.models import Plan as PlanRow
 from planner.services import worker
 from planner.services.plans.saving import create_plan
-from planner.sizing.derivation import derive
 from tests.browser.conftest import sign_in, violations
 from tests.browser.walk import press
 from tests.sizing.answer_sets import THREE_NODES

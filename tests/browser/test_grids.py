@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import expect
 
+from planner.designer.answering import derive
 from planner.models import Plan as PlanRow
 from planner.schema import Vm
 from planner.services.plans.saving import create_plan
-from planner.sizing.derivation import derive
 from planner.web.grid.sections import BY_SLUG
 from tests.browser.conftest import sign_in
 from tests.browser.walk import press, save

@@ -4,11 +4,11 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
+from planner.designer.answering import derive
+from planner.designer.questions.answers import default_answers
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.sizing.default_answers import default_answers
-from planner.sizing.derivation import derive
 from planner.web.wizard.steps import LAST, STEPS
 from tests.browser.conftest import barriers, find_message, sign_in
 from tests.browser.walk import choose, go_to_step, next_button, press

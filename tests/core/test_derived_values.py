@@ -7,11 +7,11 @@ import pytest
 
 from planner.core.assumptions import assumed_places, confirm, confirm_edited, follow_assumed
 from planner.core.derived_values import DERIVATIONS
+from planner.core.parts import iter_set_values
 from planner.core.rename_detection import LISTS, apply_renames
+from planner.designer.answering import derive
+from planner.designer.reasons import REASONS
 from planner.rules.fixes.edits import change_part
-from planner.sizing.assumptions import iter_set_values
-from planner.sizing.derivation import derive
-from planner.sizing.reasons import REASONS
 from planner.web.grid.list_actions import with_copies
 from planner.web.grid.lists import NODES
 from tests.sizing.answer_sets import THREE_NODES

@@ -8,12 +8,12 @@ from dataclasses import replace
 import pytest
 
 from planner.core.assumptions import assumed_places, confirm
+from planner.designer.answering import derive
+from planner.designer.topic_values import guests
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.assumptions import tables_to_confirm
 from planner.rules import check
 from planner.schema import Assumption
-from planner.sizing.derivation import derive
-from planner.sizing.topic_values import guests
 from tests.documents.conftest import INFO, ISSUED, example, html_of
 from tests.documents.corpus import plan_named
 from tests.sizing.answer_sets import THREE_NODES

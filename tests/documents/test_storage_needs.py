@@ -4,18 +4,18 @@ from dataclasses import replace
 
 from planner.analysis.capacity.storage_need import needed_array_gib
 from planner.analysis.capacity.volume_space import volume_spaces
+from planner.designer.answering import derive
+from planner.designer.stages.vms import vm_row
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.offers.bill_of_materials import TOO_SMALL, bill_of_materials
-from planner.sizing.answers import VmKind
-from planner.sizing.derivation import derive
 from tests.sizing.answer_sets import THREE_NODES
 
 UNEVEN = replace(
     THREE_NODES,
     nodes=4,
     vms=(
-        VmKind(count=21, vcpus=4, memory_gib=8, disk_gib=200),
-        VmKind(count=2, vcpus=8, memory_gib=32, disk_gib=700),
+        vm_row(count=21, vcpus=4, memory_gib=8, disk_gib=200),
+        vm_row(count=2, vcpus=8, memory_gib=32, disk_gib=700),
     ),
 )
 

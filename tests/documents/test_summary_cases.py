@@ -8,6 +8,7 @@ import pytest
 from planner.analysis.capacity.memory import memory_with_nodes_down
 from planner.analysis.failures import failure_matrix
 from planner.analysis.failures.failed_components import failed_components
+from planner.core.parts import map_parts
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.appendix import appendix, remediations
 from planner.documents.chapters.decisions import decisions
@@ -91,7 +92,9 @@ def test_no_double_failure_is_dropped_without_a_note(name):
 
 
 def test_rack_failure_is_not_called_harmless_at_best():
-    text = text_of((failure_table(plan_named(SAS)),))
+    plan = map_parts(plan_named(SAS), "switches/*/rack", lambda at, _: f"Rack of {at[1]}")
+
+    text = text_of((failure_table(plan),))
 
     assert "HV01 to HV04 and SAN01. At worst, the failure causes an outage." in text
 

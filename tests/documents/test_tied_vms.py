@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.answering import derive
+from planner.designer.questions.answers import default_answers
 from planner.documents.build_plan import build_plan
 from planner.documents.content.document_info import DocumentInfo
 from planner.rules import check
-from planner.sizing.default_answers import default_answers
-from planner.sizing.derivation import derive
 from tests.documents.corpus import texts_of
 
 

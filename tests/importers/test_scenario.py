@@ -7,11 +7,10 @@ import pytest
 from planner import plan_json
 from planner.as_built.process import plan_as_read
 from planner.core.plan_templates import for_other_clients
+from planner.designer.answering import answers_of, change_answers
 from planner.importers.vms.merge import merge_inventory
 from planner.importers.vms.selection import ImportChoices
 from planner.sizing import quick_start
-from planner.sizing.answers_in_plan import answers_of
-from planner.sizing.changed_answers import change_answers
 from tests.importers.test_hypervtoolsx import SHEETS
 from tests.importers.test_vm_exports import read
 from tests.support.builders import a_plan, example

@@ -3,8 +3,9 @@
 import json
 from pathlib import Path
 
-from planner.sizing.answer_file import read_answers
-from planner.sizing.answers import Answers, VmKind
+from planner.designer.questions.answer_file import read_answers
+from planner.designer.questions.answers import Answers
+from planner.designer.stages.vms import vm_row
 
 DATA = Path(__file__).parents[1] / "data" / "quick_start"
 SETS = json.loads((DATA / "answer-sets.json").read_text())
@@ -17,8 +18,8 @@ THREE_NODES = Answers(
     storage="iscsi",
     usable_gib=37_000,
     vms=(
-        VmKind(count=30, vcpus=2, memory_gib=8, disk_gib=80),
-        VmKind(count=2, vcpus=8, memory_gib=64, disk_gib=1000),
+        vm_row(count=30, vcpus=2, memory_gib=8, disk_gib=80),
+        vm_row(count=2, vcpus=8, memory_gib=64, disk_gib=1000),
     ),
     domain="corp.fabrikam.com",
     dns_servers=("10.30.4.11", "10.30.4.12"),

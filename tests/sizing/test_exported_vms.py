@@ -2,10 +2,10 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.answering import derive
+from planner.designer.questions.question import AnswersError
 from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.rules import check
-from planner.sizing.answers import AnswersError
-from planner.sizing.derivation import derive
 from planner.sizing.vms import running_vms, unset_sizes
 from tests.sizing.answer_sets import THREE_NODES
 

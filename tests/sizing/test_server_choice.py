@@ -10,6 +10,7 @@ from time import process_time
 import pytest
 
 from planner.core.plan import Plan
+from planner.designer.chosen_servers import Site, with_whole_plan
 from planner.importers.server_list import ServerOffer
 from planner.schema import CapacityPolicy, Storage
 from planner.sizing.licences import LicencePrices, licences_by_placement
@@ -22,7 +23,7 @@ from planner.sizing.node_count import (
     nodes_needed,
 )
 from planner.sizing.server_choice import as_node, compare_servers
-from planner.sizing.whole_plan import Site, drives_of_nodes, with_whole_plan
+from planner.sizing.volumes import drives_for
 from tests.analysis.placement.cases import solved
 from tests.sizing.worked_examples import WITH_GIANT
 from tests.support.builders import a_vm, a_vm_disk
@@ -276,7 +277,7 @@ def test_drives_of_server_choice_match_generated_plan():
     plan = replace(a_cluster(growth=20, storage="storage_spaces_direct"), vms=vms)
     (choice,) = compare_servers(plan, Workload.of_vms(vms), [a_server()], PRICES).choices
 
-    (drives,) = drives_of_nodes(plan, choice)
+    drives = drives_for(plan, choice.nodes)
 
     assert (choice.nodes, drives.count, drives.size_gib) == (2, 4, 3576)
     assert with_whole_plan(plan, choice, Site()).nodes[0].drives == (drives,)

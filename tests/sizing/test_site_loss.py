@@ -3,11 +3,10 @@
 from dataclasses import replace
 
 from planner.analysis.placement.site_loss import worst_site_loss
+from planner.designer.answering import answers_of, change_answers
 from planner.importers.server_list import ServerOffer
 from planner.schema import Site
 from planner.sizing import quick_start
-from planner.sizing.answers_in_plan import answers_of
-from planner.sizing.changed_answers import change_answers
 from planner.sizing.node_count import Workload
 from planner.sizing.prices import LICENCE_PRICES
 from planner.sizing.restarts import restarts, with_servers

@@ -1,13 +1,10 @@
 """Tests of how a generated plan spreads its VMs across volumes."""
 
-from dataclasses import replace
-
 import pytest
 
 from planner.core.vms import split_by_volume
-from planner.schema import CapacityPolicy, Vm, VmDisk
-from planner.sizing.volumes import make_volumes
-from tests.sizing.answer_sets import THREE_NODES
+from planner.schema import Vm, VmDisk
+from planner.sizing.vm_volumes import place_vms
 
 
 def place(*rows):
@@ -16,7 +13,7 @@ def place(*rows):
         Vm(name=name, count=count, disks=(VmDisk(name="Disk 1", size_gib=size_gib),))
         for name, count, size_gib in rows
     )
-    return make_volumes(replace(THREE_NODES, nodes=4), vms, CapacityPolicy())
+    return place_vms(vms, dict.fromkeys(("CSV01", "CSV02", "CSV03", "CSV04"), 0))
 
 
 def spread(vm):
@@ -24,7 +21,7 @@ def spread(vm):
 
 
 def test_rows_keep_their_names_counts_and_order_and_are_spread_evenly():
-    _, vms = place(("Small", 60, 100), ("Medium", 12, 250), ("Large", 4, 500))
+    vms = place(("Small", 60, 100), ("Medium", 12, 250), ("Large", 4, 500))
 
     assert [(vm.name, vm.count) for vm in vms] == [("Small", 60), ("Medium", 12), ("Large", 4)]
     assert [spread(vm) for vm in vms] == [
@@ -42,12 +39,12 @@ def test_rows_keep_their_names_counts_and_order_and_are_spread_evenly():
     ids=["remainder on the emptiest", "not beside a huge VM", "single VM on the emptiest"],
 )
 def test_next_row_evens_out_the_volumes(first, second, expected):
-    _, vms = place(("A", *first), ("B", *second))
+    vms = place(("A", *first), ("B", *second))
 
     assert spread(vms[1]) == expected
 
 
 def test_huge_vms_do_not_share_a_volume_while_another_is_empty():
-    _, vms = place(("Huge", 2, 9000), ("Small", 2, 10))
+    vms = place(("Huge", 2, 9000), ("Small", 2, 10))
 
     assert [spread(vm) for vm in vms] == [{"CSV01": 1, "CSV02": 1}, {"CSV03": 1, "CSV04": 1}]

@@ -6,10 +6,10 @@ import pytest
 from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
+from planner.designer.answering import derive
 from planner.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.plans.saving import create_plan, save_plan
-from planner.sizing.derivation import derive
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.pages import form_data
 from tests.support.stored import now

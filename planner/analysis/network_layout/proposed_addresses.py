@@ -5,16 +5,22 @@ and the next node has the next number.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from ipaddress import ip_address, ip_network
 from itertools import pairwise
 
-from planner.analysis.connections.subnets import Address, AddressRange, Subnet, free_ranges
+from planner.analysis.connections.subnets import (
+    Address,
+    AddressRange,
+    Subnet,
+    addresses_in_use,
+    free_ranges,
+)
 from planner.analysis.network_layout.free_ranges import CLUSTER_AT, NODES_AT, SMALL, STORAGE_AT
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.core.positions import Place, part_at
+from planner.core.positions import Place, part_at, replace_at
 from planner.schema import Hba, Interface
 
 ROUTER_AT = 1
@@ -34,6 +40,7 @@ class _Series:
 
     subnet: Subnet
     start: int
+    leads: bool = True  # whether a series without any address may copy its host numbers
     known: Offsets = field(default_factory=dict)
     missing: dict[int, Place] = field(default_factory=dict)
 
@@ -50,13 +57,39 @@ def proposed_addresses(plan: Plan) -> Mapping[Place, str]:
 
     The result is keyed by location in the plan.
     """
+    return _propose(plan, lambda _: True, ())
+
+
+def with_addresses(
+    plan: Plan, is_wanted: Callable[[Place], bool], others: Sequence[Plan] = ()
+) -> Plan:
+    """Fill in the wanted empty address fields, avoiding the addresses of ``others`` too."""
+    if others:  # The cluster comes first, or the nodes would leave no address free below them.
+        first = _propose(plan, lambda place: place[0] == "cluster" and is_wanted(place), others)
+        plan = _with_values(plan, first)
+    return _with_values(plan, _propose(plan, is_wanted, others))
+
+
+def _with_values(plan: Plan, addresses: Mapping[Place, str]) -> Plan:
+    for place, address in addresses.items():
+        plan = replace_at(plan, place, address)
+    return plan
+
+
+def _propose(
+    plan: Plan, is_wanted: Callable[[Place], bool], clusters: Sequence[Plan]
+) -> dict[Place, str]:
     found: dict[Place, str] = {}
     free: dict[Subnet, tuple[AddressRange, ...]] = {}
-    taken: set[int] = set()
+    taken = {int(address) for each in clusters for address in addresses_in_use(each)}
     for alike in _kinds(plan):
         for series in alike:
-            others = [each.known for each in alike if each is not series]
+            others = [
+                each.known for each in alike if each is not series and (series.known or each.leads)
+            ]
             for index, place in series.missing.items():
+                if not is_wanted(place):
+                    continue
                 if series.subnet not in free:
                     free[series.subnet] = free_ranges(plan, series.subnet)
                 wanted = _predict_offset(index, series, others)
@@ -126,7 +159,7 @@ def _controllers(plan: Plan) -> Iterator[_Series]:
     address = ip_address(known)
     around = ip_network((known, BMC_PREFIX[address.version]), strict=False)
     subnet = next((each for each in _subnets(plan).values() if address in each), around)
-    series = _Series(subnet, NODES_AT)
+    series = _Series(subnet, NODES_AT, leads=False)
     for index, node in enumerate(plan.nodes):
         series.add(index, ("nodes", index, "management_address"), node.management_address)
     yield series

@@ -8,7 +8,9 @@ from django.db import transaction
 from planner.core.assumptions import confirm_edited, follow_assumed
 from planner.core.plan import Plan, names_in, path
 from planner.core.rename_detection import apply_renames, moved_paths
+from planner.designer.shared_workload import follow_workload, has_same_workload
 from planner.models import Plan as PlanRow, User
+from planner.services.plans.designing import is_committed
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import store_together
 from planner.services.plans.shared_changes import (
@@ -18,7 +20,6 @@ from planner.services.plans.shared_changes import (
     with_title_of,
 )
 from planner.services.plans.stored_plan import load_stored_plan, snapshot
-from planner.sizing.shared_workload import has_same_workload, with_workload_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,23 +52,25 @@ def group_options(
 def align_workload(*, row: PlanRow, by: User) -> list[PlanRow]:
     """Give the other open options the workload of ``row``, and return those that changed."""
 
-    def aligned(plan: Plan, source: Plan) -> Plan:
-        return plan if has_same_workload(plan, source) else with_workload_of(plan, source)
+    def aligned(option: PlanRow, plan: Plan, source: Plan) -> Plan:
+        if has_same_workload(plan, source):
+            return plan
+        return follow_workload(plan, plan, source, resize=not is_committed(option))
 
     return _align(row, by, aligned)
 
 
 def align_title(*, row: PlanRow, by: User) -> list[PlanRow]:
     """Give the other open options the title of ``row``, and return those that changed."""
-    return _align(row, by, with_title_of)
+    return _align(row, by, lambda _, plan, source: with_title_of(plan, source))
 
 
 @transaction.atomic
-def _align(row: PlanRow, by: User, aligned: Callable[[Plan, Plan], Plan]) -> list[PlanRow]:
+def _align(row: PlanRow, by: User, aligned: Callable[[PlanRow, Plan, Plan], Plan]) -> list[PlanRow]:
     lock_project(row)
     source = snapshot(row)
     plans = {each: load_stored_plan(each) for each in open_options(row, by) if each != row}
-    changes = [PlanChange(each, plan, aligned(plan, source)) for each, plan in plans.items()]
+    changes = [PlanChange(each, plan, aligned(each, plan, source)) for each, plan in plans.items()]
     return store_together(changes, by)
 
 

@@ -6,7 +6,8 @@ from dataclasses import dataclass, field
 
 from planner import plan_json
 from planner.core import sections
-from planner.core.merge import Conflict, Side, merge
+from planner.core.edit_merge import merge_edits
+from planner.core.merge import Conflict, Side
 from planner.core.plan import Plan
 from planner.core.references import ReferenceFault, reference_faults
 from planner.core.renaming import canonical
@@ -90,17 +91,17 @@ def plan_to_store(
     plan, base = canonical(plan), digests_of(row, version)
     mine = {each: section_document(plan, each)[0] for each in sections.TOP_KEYS}
     joined = _merge_sections(base, (mine, plan), (row.digests, current))
-    if joined is not None:
+    if joined is not None and plan.assumed == current.assumed:
         return joined
     before = plan_with(base)
     sides = _valid_choices(row, current, plan, before, choices or ConflictChoices())
-    merged = merge(before, plan, current, sides)
+    merged = merge_edits(before, plan, current, sides)
     if merged.open:
         last = last_change(
             row, {sections.section_of(each.place[::2]) for each in merged.open}, version
         )
         own: dict[str, Side] = {each.key: "mine" for each in merged.open}
-        both = merge(before, plan, current, {**sides, **own})
+        both = merge_edits(before, plan, current, {**sides, **own})
         raise StaleSaveError(
             merged.clashes,
             merged.open,
@@ -156,7 +157,7 @@ def _valid_choices(
         return choices.sides
     if not 1 <= choices.seen < row.version:
         return {}
-    shown = merge(before, plan, plan_as_of(row, choices.seen, current)).clashes
-    now = {each.key: each for each in merge(before, plan, current).clashes}
+    shown = merge_edits(before, plan, plan_as_of(row, choices.seen, current)).clashes
+    now = {each.key: each for each in merge_edits(before, plan, current).clashes}
     same = {each.key for each in shown if now.get(each.key) == each}
     return {key: side for key, side in choices.sides.items() if key in same}

@@ -8,16 +8,17 @@ from dataclasses import dataclass, replace
 from uuid import UUID
 
 from planner.core.assumptions import assumed_places, confirm, follow_assumed
+from planner.core.edit_merge import merge_edits
 from planner.core.formatting import join_names
 from planner.core.grouping import by_key
-from planner.core.merge import merge
 from planner.core.plan import Plan
 from planner.core.shared_requirements import follow_requirements
+from planner.designer.shared_workload import follow_workload, may_affect_workload
 from planner.models import Action, Plan as PlanRow, Revision, User
 from planner.services.permissions import NotAllowedError, authorize
+from planner.services.plans.designing import is_committed
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import load_stored_plan
-from planner.sizing.shared_workload import follow_workload, may_affect_workload
 
 
 class SharedChangeError(Exception):
@@ -87,14 +88,15 @@ def shared_changes(
     *,
     undoes: int | None = None,
     is_derived: bool = False,
+    designs: bool = False,
     all_options: bool = True,
 ) -> list[PlanChange]:
     """Return a ``PlanChange`` for each other plan of the project that the save ``change`` affects.
 
     If the save undoes the revision ``undoes``, each option gets back what it had before that
-    revision. Raise ``SharedChangeError`` if later changes to an option prevent that. ``is_derived``
-    means that the wizard sized the plan for its workload, and has it size the options too. If
-    ``all_options`` is false, the other options keep their title and workload.
+    revision. Raise ``SharedChangeError`` if later changes to an option prevent that. With
+    ``designs``, the options that are not committed are sized for a new workload, and with
+    ``is_derived`` all are. Without ``all_options``, they keep their title and workload.
     """
     row, old, new = change.row, change.old, change.new
     new_client, new_list = old.client != new.client, old.requirements != new.requirements
@@ -120,7 +122,8 @@ def shared_changes(
             changed = follow_requirements(changed, old, new, before)
         # An option that is newer than the undone save has inherited its changes.
         if other in options and (undone is None or other.created_at > undone.made_at):
-            changed = _follow_title(follow_workload(changed, old, new, resize=is_derived), old, new)
+            resize = is_derived or (designs and not is_committed(other))
+            changed = _follow_title(follow_workload(changed, old, new, resize=resize), old, new)
         changes.append(PlanChange(other, plan, changed))
     return [each for each in changes if each.old != each.new]
 
@@ -145,7 +148,9 @@ def _reverted(row: PlanRow, plan: Plan, undone: Revision) -> PlanChange | None:
     own = revisions.first() if undone.batch else None
     if own is None:
         return None
-    merged = merge(plan_as_of(row, own.number, plan), plan_as_of(row, own.number - 1, plan), plan)
+    merged = merge_edits(
+        plan_as_of(row, own.number, plan), plan_as_of(row, own.number - 1, plan), plan
+    )
     if merged.open:
         values = join_names(each.description for each in merged.open)
         raise SharedChangeError(f"The same values were edited later in {row.part}: {values}.")

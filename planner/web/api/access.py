@@ -22,6 +22,15 @@ from planner.web.http import PageRequest, public_url
 from planner.web.plan_access import OpenedPlan
 from planner.web.rate_limits import longest_wait, within_limit
 
+Design = Annotated[
+    bool,
+    Query(
+        description=(
+            "Whether the plan's assumed values follow the change, as they do in the browser. They "
+            "stay as they are in a plan that is published, accepted or being built."
+        )
+    ),
+]
 AllOptions = Annotated[
     bool | None,
     Query(

@@ -21,6 +21,7 @@ from planner.services import cluster_reports
 from planner.services.jobs import live_workers
 from planner.services.move_overview import migration_waves
 from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.saving import save_plan
 from planner.web.build.report_upload import take_report
 from planner.web.findings.plan_pages import plan_page_context
 from planner.web.grid.items import save_from_button
@@ -177,7 +178,7 @@ def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpRes
         return redirect("plan-validation-as-built-report", code, cluster_report)
     what = "all values" if values is None else "1 difference"
     description = f"Updated the plan with {what} from cluster {result.cluster}"
-    row = save_from_button(request, opened, plan, summary=description)
+    row = save_from_button(request, opened, plan, summary=description, save=save_plan)
     if row is not None:
         message_done(request, row, f"{description}.")
         if cluster_reports.is_outdated(shown, row):

@@ -12,12 +12,12 @@ from django.views.decorators.http import require_POST
 from planner.core.assumptions import confirm
 from planner.core.formatting import join_names, pluralize
 from planner.core.plan import Plan
+from planner.designer.reasons import Sort
+from planner.designer.topics import assumed_topics
 from planner.plan_json import InvalidPlanError
 from planner.rules.stages import STAGE_TITLES
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import save_plan
-from planner.sizing.reasons import Sort
-from planner.sizing.topics import assumed_topics
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.grid.undo import with_changed_options
 from planner.web.http import PageRequest

@@ -15,20 +15,22 @@ from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.core.formatting import growth_text, join_names, number, pluralize
 from planner.core.plan import Plan
+from planner.designer.answering import is_bare
+from planner.designer.chosen_servers import Site, with_whole_plan
+from planner.designer.questions.question import AnswersError
 from planner.models import Action
 from planner.schema import Drive
 from planner.schema.fields import Edition, one_line
-from planner.services.clusters import other_clusters
 from planner.services.moves import change_settings
+from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_derived_plan, save_plan
-from planner.sizing.answers import AnswersError
 from planner.sizing.measured_use import USE_NOTE
 from planner.sizing.restarts import Restarts, restarts, with_servers
 from planner.sizing.server_choice import ServerChoice
 from planner.sizing.standard_servers import standard_servers
 from planner.sizing.vms import is_sized
-from planner.sizing.whole_plan import Site, drives_of_nodes, is_bare, with_whole_plan
+from planner.sizing.volumes import drives_for
 from planner.vmware.move_overview import MoveOverview
 from planner.web.design.failure_chart import failure_chart
 from planner.web.grid.items import save_from_button
@@ -189,7 +191,7 @@ def _build_shown_choices(overview: MoveOverview) -> Iterator[ShownChoice]:
         shown = _with_failure_results(rank, choice, plan, failures, with_names=rank == RANKS[0])
         has_pool = overview.to_size.storage.type == "storage_spaces_direct"
         has_drives = has_pool and is_bare(overview.plan)
-        yield replace(shown, drives=drives_of_nodes(plan, choice)) if has_drives else shown
+        yield replace(shown, drives=(drives_for(plan, choice.nodes),)) if has_drives else shown
 
 
 def _current(overview: MoveOverview) -> ShownChoice | None:

@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
-from planner.sizing.storage_redesign import has_simple_storage
+from planner.designer.stages.storage import has_simple_storage
 from planner.web.design.summaries.page import summary_view
 from planner.web.design.summaries.storage import summarize
 from planner.web.grid.section import tab_page

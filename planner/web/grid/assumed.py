@@ -14,8 +14,8 @@ from django.utils.html import format_html
 from planner.core.assumptions import assumed_places, confirm
 from planner.core.plan import Plan, path
 from planner.core.references import member_name
+from planner.designer.current_reasons import current_reason
 from planner.schema import Assumption
-from planner.sizing.current_reasons import current_reason
 from planner.web.findings.fix_links import section_of
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.grid import GridRow

@@ -13,7 +13,7 @@ from planner.core.positions import position_text
 from planner.models import Plan as PlanRow
 from planner.plan_json import InvalidPlanError
 from planner.services.plans.merging import StaleSaveError
-from planner.services.plans.saving import save_plan
+from planner.services.plans.saving import save_edit
 from planner.web.grid.list_actions import references_from_elsewhere, with_copies, without_item
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.section import item_position, list_or_404
@@ -90,7 +90,7 @@ def save_from_button(
     opened: OpenedPlan,
     plan: Plan,
     summary: str = "",
-    save: Callable[..., PlanRow] = save_plan,
+    save: Callable[..., PlanRow] = save_edit,
 ) -> PlanRow | None:
     """Save ``plan`` after a one-click action, such as copying an item, and return its ``PlanRow``.
 

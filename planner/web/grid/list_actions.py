@@ -1,17 +1,17 @@
 """Operations on a plan's lists: copying and removing items, and copying values between them."""
 
-from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
 from typing import Any, TypeVar, get_args
 
-from planner.analysis.network_layout.proposed_addresses import proposed_addresses
+from planner.analysis.network_layout.proposed_addresses import with_addresses
 from planner.core.accepted_findings import remove_accepted
 from planner.core.copies import copy_as
 from planner.core.field_paths import leaves
 from planner.core.name_series import next_name
 from planner.core.plan import Plan, path
-from planner.core.positions import Place, part_at, replace_at
+from planner.core.positions import Place, part_at
 from planner.core.references import field_annotations, part_of, references_to
 from planner.core.renaming import remove_references
 from planner.schema import DynamicMemory, Hba, Interface, Nic, Node
@@ -25,18 +25,14 @@ def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
     """Return the plan with ``count`` copies of an item appended to its list.
 
     The copies' names continue the item's numbering. Unique values, such as a serial number, are
-    left empty. A copied node gets IP addresses that continue the plan's addressing pattern.
+    left empty. The designer gives a copied node its addresses when the plan is saved.
     """
-    before = len(spec.items(plan))
-    model = spec.items(plan)[index]
-    item = model
+    item = spec.items(plan)[index]
     for _ in range(count):
         items = spec.items(plan)
         name = next_name(item.name, [each.name for each in items])
         item = copy_as(item, name)
         plan = spec.with_items(plan, (*items, item))
-    if isinstance(model, Node):
-        plan = _with_addresses(plan, model, range(before, before + count))
     return plan
 
 
@@ -131,20 +127,11 @@ def copy_network_layout(plan: Plan, index: int) -> Plan:
         node if node_index == index else _with_adapters_of(node, model)
         for node_index, node in enumerate(plan.nodes)
     )
-    others = [node_index for node_index in range(len(nodes)) if node_index != index]
-    model = replace(model, management_address=None)
-    return _with_addresses(replace(plan, nodes=nodes), model, others)
 
+    def is_wanted(place: Place) -> bool:
+        return place[0] == "nodes" and place[-1] == "address" and bool(part_at(model, place[2:]))
 
-def _with_addresses(plan: Plan, model: Node, positions: Container[int | str]) -> Plan:
-    """Return the plan with free IP addresses assigned to the nodes at ``positions``.
-
-    An address is assigned only where the node has none and the ``model`` node has one.
-    """
-    for place, address in proposed_addresses(plan).items():
-        if place[0] == "nodes" and place[1] in positions and part_at(model, place[2:]):
-            plan = replace_at(plan, place, address)
-    return plan
+    return with_addresses(replace(plan, nodes=nodes), is_wanted)
 
 
 def _with_adapters_of(node: Node, model: Node) -> Node:

@@ -9,12 +9,13 @@ from django.urls import reverse
 
 from planner import rules
 from planner.analysis.connections.cables import cables
-from planner.core.assumptions import follow_assumed
 from planner.core.labels import choices
 from planner.core.plan import Plan
+from planner.designer.design import as_entered
 from planner.models import Action, Team
 from planner.rules import Level, Report
 from planner.schema import AcceptedFinding
+from planner.services.plans.designing import with_what_follows
 from planner.services.teams.teams import cable_pattern
 from planner.web.findings.change_preview import preview_changes
 from planner.web.findings.findings import fold_findings, level_counts
@@ -184,7 +185,8 @@ def findings_response(
     because the form may predate a finding that was just accepted in the panel.
     """
     readable = form.is_valid()
-    edited = follow_assumed(opened.plan, form.apply_changes()) if readable else opened.plan
+    edited = as_entered(opened.plan, form.apply_changes()) if readable else opened.plan
+    edited = with_what_follows(opened.row, opened.plan, edited, request.user)
     plan = replace(edited, accepted=accepted)
     context = findings_of(request, opened, location, plan, rules.check(plan, *opened.terms), form)
     still_named = len(form.in_the_way)

@@ -86,6 +86,7 @@ def save_section(
             version=sent.version,
             by=request.user,
             choices=sent.choices,
+            designs=True,
             is_checked=True,
             client_change=_read_client_change(request.POST, plan.client.name),
         )

@@ -13,10 +13,13 @@ from django.views.decorators.http import require_POST
 
 from planner.core.formatting import and_list, join_names
 from planner.core.positions import position_text
+from planner.designer.followed import describe_followed
 from planner.models import Plan as PlanRow, User
 from planner.services.clients.client_choice import ClientChange
 from planner.services.plans.alignment import offered_renames
+from planner.services.plans.designing import held_back, is_committed
 from planner.services.plans.merging import FaultyPlanError, StaleSaveError
+from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import Saved
 from planner.services.plans.shared_changes import SharedChangeError, saved_together
 from planner.services.plans.stored_plan import load_stored_plan
@@ -65,19 +68,35 @@ def message_saved(request: PageRequest, saved: Saved) -> None:
         messages.add_message(request, messages.WARNING if is_different else messages.SUCCESS, text)
 
 
-def message_done(request: PageRequest, row: PlanRow, message: str, undo: str = "Undo") -> None:
+def message_done(request: PageRequest, row: PlanRow, message: str, undo: str = "") -> None:
     """Add a success message with a button that undoes the newest revision of the plan ``row``.
 
-    ``undo`` is the button's label. The message names the other options that the save changed, and
-    a second one offers to repeat any renames in them.
+    The message says what followed and which other options changed. Further messages offer what
+    was held back, and to repeat any renames. ``undo`` labels the button after an undo or a redo.
     """
-    message_with_undo(request, row, with_changed_options(request, row, message), undo)
+    plan = load_stored_plan(row)
+    is_edit = not undo and row.version > max(1, row.client_since)
+    before = plan_as_of(row, row.version - 1, plan) if is_edit and plan.assumed else plan
+    if followed := describe_followed(before, plan):
+        message = f"{message.removesuffix('.')}. {followed}"
+    message_with_undo(request, row, with_changed_options(request, row, message), undo or "Undo")
+    for each in (row, *saved_together(row, request.user)) if is_edit else ():
+        _offer_held_back(request, each)
     if renames := offered_renames(row, row.version, request.user):
         options = and_list(each.row.part for each in renames)
         names = join_names(dict.fromkeys(name for each in renames for name in each.former_names))
         verb = "uses" if len(renames) == 1 else "use"
         text = f"{capfirst(options)} still {verb} {names}."
         messages.info(request, text, extra_tags=f"rename {row.code} {row.version} Rename")
+
+
+def _offer_held_back(request: PageRequest, row: PlanRow) -> None:
+    if is_committed(row) and held_back(row, row.version, request.user) != load_stored_plan(row):
+        text = (
+            f"The design{f' of {row.part}' if row.letter else ''} did not follow this change, "
+            "because it is already published, accepted or being built."
+        )
+        messages.warning(request, text, extra_tags=f"review {row.code} {row.version} Review")
 
 
 def message_with_undo(request: PageRequest, row: PlanRow, text: str, undo: str = "Undo") -> None:

@@ -20,6 +20,7 @@ from planner.core.formatting import (
 )
 from planner.core.plan import Plan
 from planner.core.vms import total_load, virtual_disks
+from planner.designer.shared_workload import differing_vms, has_same_workload
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.permissions import allowed_actions, authorize
 from planner.services.plans.alignment import (
@@ -30,7 +31,6 @@ from planner.services.plans.alignment import (
 )
 from planner.services.plans.shared_changes import open_options
 from planner.services.plans.stored_plan import load_stored_plan
-from planner.sizing.shared_workload import differing_vms, has_same_workload
 from planner.web.grid.undo import go_back, message_with_undo
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan, plan_page, read_version

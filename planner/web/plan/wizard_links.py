@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
-from planner.sizing.improvements import with_more_nics, with_one_more_node
+from planner.designer.improvements import with_more_nics, with_one_more_node
 from planner.web.plan.next_step.step import Link, NextStep
 
 

@@ -159,7 +159,7 @@ class ImportChoicesForm(forms.Form):
             field.choices = [(str(index), label) for index, label in enumerate(names.values())]
             field.widget = forms.CheckboxSelectMultiple(choices=field.choices)
         volumes = [each.name for each in plan.storage.volumes if each.purpose == "csv"]
-        self._ask_for_volumes(volumes)
+        self._ask_for_volumes(volumes, "Automatic" if plan.assumed else "Not set")
         vms = inventory.machines
         counts = {
             "templates": sum(vm.template for vm in vms),
@@ -187,9 +187,9 @@ class ImportChoicesForm(forms.Form):
             ["clusters", "power", "apart", "leave_out", *TICKS, "format", "volume", *stores]
         )
 
-    def _ask_for_volumes(self, volumes: Sequence[str]) -> None:
+    def _ask_for_volumes(self, volumes: Sequence[str], unset: str) -> None:
         """Set the volume choices, and add a volume field per datastore if there are only a few."""
-        listed = [("", "Not set"), *((name, name) for name in volumes)]
+        listed = [("", unset), *((name, name) for name in volumes)]
         cast(forms.ChoiceField, self.fields["volume"]).choices = listed
         sizes: Counter[str] = Counter()
         for vm in self.inventory.machines:

@@ -10,6 +10,7 @@ from django.forms import BoundField
 from django.utils import timezone
 
 from planner.core.formatting import gbps
+from planner.core.grouping import common
 from planner.core.hardware import (
     LikeParts,
     Place,
@@ -21,7 +22,6 @@ from planner.core.hardware import (
 from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.schema import Certification, Hba, Nic, Node, Processor, StorageArray
-from planner.sizing.answers_in_plan import common
 from planner.web.wizard.fields import Choice, Option, TextField
 from planner.web.wizard.step_form import Include, MoreOptions, StepForm, stacked
 

@@ -12,12 +12,13 @@ from planner.core.formatting import (
     storage_size,
 )
 from planner.core.labels import lower_first, version_name
-from planner.sizing.answers import Answers, NicKind
-from planner.sizing.default_answers import DEFAULTS
-from planner.sizing.vms import make_vms
+from planner.designer.nic_cards import NicKind
+from planner.designer.questions.answers import Answers
+from planner.designer.questions.project import named_vms
+from planner.designer.stages.vms import placeholders
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.fields import Choice
-from planner.web.wizard.step_form import StepForm
+from planner.web.wizard.step_form import SUGGEST, StepForm
 
 IN_PHRASES = (  # the fields that have a phrase of their own
     *("windows_server", "nodes", "storage", "vm_", "held", "failures", "growth"),
@@ -28,9 +29,9 @@ IN_PHRASES = (  # the fields that have a phrase of their own
 def describe_changes(draft: Draft, after: Answers, *, is_first: bool) -> list[str]:
     """Return a phrase for each answer that the user changed, such as "4 nodes instead of 3".
 
-    ``is_first`` means that the plan is still being drafted. VMs that replace the example VMs are
-    then counted in full.
+    With ``is_first``, VMs that replace the example VMs are counted in full.
     """
+    is_first = is_first and len(placeholders(draft.base)) == len(draft.base.vms)
     phrases = [*_about_workload(draft.before, after, is_first=is_first)]
     phrases += _about_hardware(draft.before, after)
     phrases += [
@@ -44,15 +45,17 @@ def describe_changes(draft: Draft, after: Answers, *, is_first: bool) -> list[st
 
 def _about_field(form: StepForm, name: str) -> str:
     label = lower_first(form.label(name))
+    if name.startswith(SUGGEST):
+        return f"“{form.label(name)}” selected"
     if isinstance(form.fields[name], Choice):
         return f"{label} set to “{form.describe(name, form.data[name])}”"
     return f"{label} changed"
 
 
 def _about_vms(before: Answers, after: Answers, *, is_first: bool) -> list[str]:
-    if is_first and before.vms == DEFAULTS["vms"](before):
+    if is_first:
         return [pluralize(sum(vm.count for vm in after.vms), "VM")]
-    return [*describe_vms(make_vms(before), make_vms(after))] or ["VM list changed"]
+    return [*describe_vms(before.vms, tuple(named_vms(after.vms)))] or ["VM list changed"]
 
 
 def _about_workload(before: Answers, after: Answers, *, is_first: bool) -> Iterator[str]:
@@ -71,10 +74,10 @@ def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
     changed = after.changed_from(before)
     if after.nodes != before.nodes:
         yield f"{pluralize(after.nodes, 'node')} instead of {before.nodes}"
-    if "server.cores_per_socket" in changed and after.server.cores_per_socket:
-        yield f"{after.server.cores_per_socket} cores per socket"
-    if "server.memory_gib" in changed and after.server.memory_gib:
-        yield f"{gib(after.server.memory_gib)} of memory per node"
+    if "cores_per_socket" in changed and after.cores_per_socket:
+        yield f"{after.cores_per_socket} cores per socket"
+    if "memory_gib" in changed and after.memory_gib:
+        yield f"{gib(after.memory_gib)} of memory per node"
     if after.storage != before.storage:
         yield " instead of ".join(choice(e.storage, "Storage.type") for e in (after, before))
     if "usable_gib" in changed and after.usable_gib:

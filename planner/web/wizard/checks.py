@@ -4,14 +4,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from planner.core.formatting import pluralize
-from planner.core.grouping import by_key
+from planner.core.grouping import by_key, common
 from planner.core.plan import Plan, names_in
+from planner.designer.improvements import FAULTS, with_more_nics, with_one_more_node
 from planner.rules import Finding, Level, Report, Rule
-from planner.sizing.answers_in_plan import common
-from planner.sizing.improvements import FAULTS, with_more_nics, with_one_more_node
 from planner.web.findings.fix_buttons import fix_buttons_for
 from planner.web.wizard import passed_checks
-from planner.web.wizard.steps import LAST, Step
+from planner.web.wizard.steps import LAST, STEPS, Step
 
 MAX_SHOWN = 3
 NOUNS = {  # by the name of the plan's list
@@ -21,26 +20,6 @@ NOUNS = {  # by the name of the plan's list
     "vms": "VM",
     "volumes": "volume",
     "networks": "network",
-}
-# The steps that can resolve a rule's findings, by the first part of its ID or else by its package.
-STEPS_OF_RULES = {
-    "lifecycle": ("project",),
-    "platform": ("project", "nodes"),
-    "certification": ("certification",),
-    "paths": ("storage", "networking"),
-    "reach": ("storage", "networking"),
-    "smb": ("storage", "networking"),
-    "s2d": ("storage", "networking"),
-}
-STEPS_OF_PACKAGES = {
-    "vms": ("workload",),
-    "capacity": ("workload", "nodes"),
-    "nodes": ("nodes",),
-    "storage": ("storage",),
-    "quorum": ("storage",),
-    "network": ("networking",),
-    "identity": ("networking",),
-    "failures": ("networking",),
 }
 
 
@@ -80,8 +59,10 @@ class Checks:
 
 
 def steps_of(rule: Rule) -> tuple[str, ...]:
-    package = rule.check.__module__.split(".")[-2]
-    return STEPS_OF_RULES.get(rule.id.partition(".")[0]) or STEPS_OF_PACKAGES.get(package, ())
+    """Return the steps that can resolve a rule's findings. Its ID counts before its package."""
+    group, package = rule.id.partition(".")[0], rule.check.__module__.split(".")[-2]
+    by_group = tuple(step.slug for step in STEPS if group in step.rule_groups)
+    return by_group or tuple(step.slug for step in STEPS if package in step.rule_packages)
 
 
 def checks_for(step: Step, report: Report) -> Checks:
@@ -136,6 +117,6 @@ def _better_answer(step: Step, plan: Plan) -> Button | None:
 
 
 def _other_lines(step: Step, report: Report) -> Iterator[Check]:
-    if step.slug in ("certification", LAST.slug) and (text := passed_checks.unchecked(report.plan)):
+    if step.shows_certification and (text := passed_checks.unchecked(report.plan)):
         yield Check(Level.UNKNOWN, text)
-    yield from (Check("", text) for text in passed_checks.BY_STEP[step.slug](report))
+    yield from (Check("", text) for text in (step.passed(report) if step.passed else ()))

@@ -1,17 +1,23 @@
-"""Describes the design decisions that a change alters: edition, network numbers and volumes."""
+"""Describes the design decisions that a change alters: edition, networks, ports and volumes."""
 
 from collections.abc import Iterator
 
-from planner.core.formatting import choice, join_names, storage_size
+from planner.core.formatting import and_list, choice, join_names, storage_size
 from planner.core.grouping import by_key
 from planner.core.labels import lower_first
 from planner.core.plan import Plan
+from planner.designer.wiring import duties
 from planner.schema import Network, Volume
 
 
 def describe_design(before: Plan, after: Plan) -> list[str]:
-    """Return a sentence for each change to the edition, or to a network or volume that is kept."""
-    return [*_edition(before, after), *_networks(before, after), *_volumes(before, after)]
+    """Return a sentence for each change to the edition, the networks, the ports or the volumes."""
+    return [
+        *_edition(before, after),
+        *_networks(before, after),
+        *_ports(before, after),
+        *_volumes(before, after),
+    ]
 
 
 def _edition(before: Plan, after: Plan) -> Iterator[str]:
@@ -21,21 +27,51 @@ def _edition(before: Plan, after: Plan) -> Iterator[str]:
 
 
 def _networks(before: Plan, after: Plan) -> Iterator[str]:
-    """Describe the renumbered networks, except for the LAN, whose numbers are answers."""
+    """Describe the changed networks. The LAN's numbers are answers, so they are left out."""
     for new in after.networks:
         old = before.network_by_name.get(new.name.casefold())
         is_lan = {"management", "vm"}.intersection(new.purposes)
-        if old and not is_lan and old.subnet and _numbers(old) != _numbers(new):
+        if old is None:
+            where = f" on {_numbers(new)}" if new.vlan or new.subnet else ""
+            yield f"Add the network {new.name}{where}."
+        elif not is_lan and old.subnet and _numbers(old) != _numbers(new):
             yield f"Renumber {new.name} from {_numbers(old)} to {_numbers(new)}."
+    if gone := [e.name for e in before.networks if e.name.casefold() not in after.network_by_name]:
+        yield f"Remove the network{'s' * (len(gone) > 1)} {and_list(gone)}."
+
+
+def _ports(before: Plan, after: Plan) -> Iterator[str]:
+    """Describe the first node's NICs that join another team or carry other networks."""
+    if not (before.nodes and after.nodes):
+        return
+    was, now = (
+        {
+            nic: team or and_list(sorted(networks)) or "VM traffic"
+            for nic, (team, networks) in duties(each, each.nodes[0]).items()
+        }
+        for each in (before, after)
+    )
+    moves = by_key(((was.get(e.name), now.get(e.name)), e.name) for e in after.nodes[0].nics)
+    for (old, new), names in moves.items():
+        if old and new and old != new:
+            yield f"Move {and_list(names)} from {old} to {new}."
+        elif old != new:
+            yield f"Use {and_list(names)} for {new}." if new else f"Leave {and_list(names)} unused."
 
 
 def _numbers(network: Network) -> str:
-    subnet = network.subnet or "no subnet"
+    if not network.subnet:
+        return f"VLAN {network.vlan}" if network.vlan else "no subnet"
+    subnet = network.subnet
     return f"VLAN {network.vlan} ({subnet})" if network.vlan else subnet
 
 
 def _volumes(before: Plan, after: Plan) -> Iterator[str]:
     former = {volume.name: volume for volume in before.storage.volumes}
+    if added := [each.name for each in after.storage.volumes if each.name not in former]:
+        yield f"Add the volume{'s' * (len(added) > 1)} {join_names(added)}."
+    if gone := [name for name in former if name.casefold() not in after.volume_by_name]:
+        yield f"Remove the volume{'s' * (len(gone) > 1)} {join_names(gone)}."
     changes = by_key(
         (change, volume.name)
         for volume in after.storage.volumes

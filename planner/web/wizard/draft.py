@@ -6,9 +6,9 @@ from functools import cached_property
 from typing import Any, NamedTuple, TypeVar
 
 from planner.core.plan import Plan
-from planner.sizing.answers import Answers, AnswersError
-from planner.sizing.answers_in_plan import answers_of
-from planner.sizing.changed_answers import change_answers
+from planner.designer.answering import answers_of, change_answers
+from planner.designer.questions.answers import Answers
+from planner.designer.questions.question import AnswersError
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import WITH_QUESTIONS, Step
 from planner.web.wizard.vm_export import Export
@@ -70,7 +70,7 @@ class Draft:
         answers = self.before
         try:
             for form in self.forms:
-                answers = form.change(answers)
+                answers = form.change(answers.handed_back(*form.handed_back))
             plan = change_answers(self.base, answers)
         except AnswersError as error:
             self._add_error(error)
@@ -109,8 +109,8 @@ class Draft:
 
     def followed_defaults(self, plan: Plan) -> list[str]:
         """Return a phrase for each untouched choice that has another value in the new ``plan``."""
-        phrases = []
-        for form in self.forms:
+        phrases = [each for form in self.forms for each in form.adjustments]
+        for form in self.forms if len(self.steps) > 1 else ():
             after = type(form)(plan, {})
             phrases += [
                 f"{form.label(name)} is now {after.describe(name, text)}"

@@ -10,8 +10,8 @@ from django.core.exceptions import ValidationError
 
 from planner.core.amounts import AmbiguousError, AmountReader
 from planner.core.formatting import plain_text
+from planner.designer.questions.answer_checks import DOMAIN
 from planner.schema.fields import normalize_line
-from planner.sizing.answer_checks import DOMAIN
 
 WRONG_SUBNET = "Enter a subnet with a prefix length from /8 to /30, such as 10.20.10.0/24"
 WRONG_DOMAIN = "Enter the full DNS name, such as corp.contoso.com"

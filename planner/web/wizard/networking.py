@@ -6,14 +6,13 @@ from typing import Any, ClassVar
 
 from crispy_forms.layout import Div, Layout
 
+from planner.analysis.network_layout.free_ranges import LAST_VLAN
 from planner.core.formatting import choice as choice_label
-from planner.sizing.answer_checks import LAST_VLAN, MAX_NICS
-from planner.sizing.answers import NICS_WITH_TWO_LAYOUTS, Answers, NicKind
-from planner.sizing.answers_in_plan import has_like_nics
-from planner.sizing.direct_edits import move_address
+from planner.designer.nic_cards import NICS_WITH_TWO_LAYOUTS, NicKind, has_like_nics
+from planner.designer.questions.answer_checks import MAX_NICS
+from planner.designer.questions.answers import Answers
+from planner.designer.stages.addresses import DOMAIN, example_subnet
 from planner.web.wizard.fields import (
-    WRONG_DOMAIN,
-    WRONG_SUBNET,
     AmountField,
     Choice,
     Option,
@@ -64,9 +63,9 @@ class NetworkingForm(StepForm):
         if self.are_alike:
             self._ask_for_ports()
         lan = next(iter(plan.networks_for("management")), None)
-        subnet = TextField("LAN subnet", read=read_subnet, needed=WRONG_SUBNET)
+        subnet = TextField("LAN subnet", read=read_subnet, placeholder=example_subnet(plan))
         self.ask("subnet", subnet, lan.subnet if lan else None)
-        domain = TextField("Active Directory domain", read=read_domain, needed=WRONG_DOMAIN)
+        domain = TextField("Active Directory domain", read=read_domain, placeholder=DOMAIN)
         self.ask("domain", domain, plan.directory.domain)
         gateway = TextField("Gateway", read=read_address, placeholder="First address")
         self.ask("gateway", gateway, answers.gateway)
@@ -86,6 +85,7 @@ class NetworkingForm(StepForm):
         self.ask("rdma", Choice("RDMA", (Option(*each) for each in _rdma_choices(rdma))), rdma)
         if self.plan.windows_server != "2008r2":
             self.ask("layout", Choice("Layout", LAYOUTS, "row"), self.answers.layout or "dedicated")
+        self.ask_to_suggest("nics", "Use the suggested NIC ports")
         self.ask("nics_other", _count("Another number of ports"))
         self.ask("speed_other", _speed("Another speed (Gbit/s)"))
         for index, suffix in enumerate(GROUPS[1:], 1):
@@ -124,6 +124,7 @@ class NetworkingForm(StepForm):
                 side_by_side("nics_other", "speed_other"),
                 Include("wizard/_hint.html", text=MIXED) if folded else None,
                 *folded,
+                *self.suggest_fields,
             ),
         )
 
@@ -183,9 +184,8 @@ class NetworkingForm(StepForm):
         given: dict[str, Any] = {
             name: self.value(name) or empty[name] for name in empty if self.has(name)
         }
-        if "subnet" in given and answers.gateway and "gateway" not in given:
-            given["gateway"] = move_address(answers.gateway, answers.subnet, given["subnet"])
-        return answers.given(**given)
+        cleared = (name for name in ("subnet", "domain") if given.get(name) == "")
+        return answers.given(**given).handed_back(*cleared)
 
 
 def _count(label: str) -> AmountField:

@@ -10,12 +10,11 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
+from planner.designer.answering import default_plan
 from planner.models import Membership, Plan as PlanRow, Team
 from planner.rules import check
 from planner.services.plans.verdicts import verdict_terms
 from planner.services.team_policy import policy_of_team
-from planner.sizing.default_answers import default_answers, with_team_policy
-from planner.sizing.derivation import derive
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import recoverable_form_page
 from planner.web.wizard import first_run, saving
@@ -56,7 +55,7 @@ def all_steps(request: PageRequest) -> HttpResponse:
 
 
 def _default_plan(team: Team) -> Plan:
-    return derive(with_team_policy(default_answers(), policy_of_team(team)))
+    return default_plan(policy_of_team(team))
 
 
 def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpResponse:

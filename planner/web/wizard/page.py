@@ -15,6 +15,9 @@ from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import LAST, STEPS, Step
 from planner.web.wizard.storage import StorageForm, describe_need
 from planner.web.wizard.summaries import Summary
+from planner.web.wizard.workload import WorkloadForm
+
+SWAPPED: dict[str, str | bool] = {"hx-swap-oob": "true"}
 
 
 class Stop(NamedTuple):
@@ -55,9 +58,12 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
         "upto": step.drawn_upto if is_first_run else "",
         "is_first_run": is_first_run,
         "checks": checks_for(step, report),
-        "marks": step.slug in ("certification", LAST.slug),
-        "totals": list(workload_figures(plan)) if step.slug == "workload" else (),
+        "marks": step.shows_certification,
+        "totals": list(workload_figures(plan)) if step.form is WorkloadForm else (),
         "cards": nodes.cards(plan) if nodes else (),
+        "prefilled": [nodes[name].as_widget(attrs=SWAPPED) for name in nodes.prefilled]
+        if nodes
+        else (),
         "has_need": bool(draft.form(StorageForm)),
         "need": describe_need(plan) if draft.form(StorageForm) else "",
         "has_ports": bool(draft.form(NetworkingForm)),

@@ -1,6 +1,6 @@
 """Says what the rules have verified for each step. A sentence needs its rules to have passed."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 from planner.analysis.capacity.memory import memory_after_failures
 from planner.analysis.connections.storage_paths import certain_paths
@@ -8,11 +8,11 @@ from planner.analysis.failures.effects import FAILOVER, RANKS
 from planner.analysis.failures.matrix import failure_matrix
 from planner.analysis.failures.single_points import single_points
 from planner.core.formatting import and_list, choice, gib, percent, pluralize
+from planner.core.grouping import common
 from planner.core.labels import lower_first, version_name
 from planner.core.lifecycle import SUPPORT
 from planner.core.plan import Plan
 from planner.rules import RULES, Report
-from planner.sizing.answers_in_plan import common
 from planner.web.wizard.certification import Model, models_of
 
 PARTS = {"node": "node", "nic": "NIC", "hba": "HBA", "switch": "switch", "controller": "controller"}
@@ -33,13 +33,13 @@ def _nodes_are(number: int) -> str:
     return "one node is" if number == 1 else f"{number} nodes are"
 
 
-def _project(report: Report) -> Iterator[str]:
+def of_project(report: Report) -> Iterator[str]:
     version = report.plan.windows_server
     if _passed(report, "lifecycle"):
         yield f"Microsoft supports {version_name(version)} until {SUPPORT[version].extended[:4]}."
 
 
-def _nodes(report: Report) -> Iterator[str]:
+def of_nodes(report: Report) -> Iterator[str]:
     plan, memory = report.plan, memory_after_failures(report.judged)
     if memory.demand_gib and memory.supply_left_gib and _passed(report, "capacity", "fitting"):
         down = memory.failures_to_tolerate
@@ -51,7 +51,7 @@ def _nodes(report: Report) -> Iterator[str]:
         yield f"All nodes use {choice(vendor, 'Processor.vendor')} processors."
 
 
-def _storage(report: Report) -> Iterator[str]:
+def of_storage(report: Report) -> Iterator[str]:
     plan = report.plan
     shared = sum(each.purpose == "csv" for each in plan.storage.volumes)
     are_sized = plan.vms and all(e.disks and all(d.size_gib for d in e.disks) for e in plan.vms)
@@ -67,7 +67,7 @@ def _storage(report: Report) -> Iterator[str]:
         yield f"With {kind} witness, the cluster keeps quorum when {_nodes_are(down)} down."
 
 
-def _networking(report: Report) -> Iterator[str]:
+def of_networking(report: Report) -> Iterator[str]:
     plan = report.plan
     arrays = plan.arrays_of("iscsi")
     sharing = ("traffic.iscsi-with-heartbeat", "traffic.iscsi-with-other-traffic")
@@ -92,7 +92,7 @@ def _is_redundant(report: Report) -> bool:
     )
 
 
-def _certification(report: Report) -> Iterator[str]:
+def of_certification(report: Report) -> Iterator[str]:
     certified = [each for each in models_of(report.plan) if each.status == "certified"]
     if certified and _passed(report, "certification.certified-for-another-version"):
         verb = "is" if len(certified) == 1 else "are"
@@ -114,7 +114,7 @@ def _names(models: list[Model]) -> str:
     return "T" + and_list(f"the {lower_first(each.label)}" for each in models)[1:]
 
 
-def _whole_plan(report: Report) -> Iterator[str]:
+def of_whole_plan(report: Report) -> Iterator[str]:
     """Yield a sentence on the kinds of component of which any one can fail."""
     if not report.acceptable or not report.plan.vms:
         return
@@ -126,14 +126,3 @@ def _whole_plan(report: Report) -> Iterator[str]:
     if survived:
         names = " or ".join(filter(None, (", ".join(survived[:-1]), survived[-1])))
         yield f"Any one {names} can fail, and all VMs keep running or restart."
-
-
-BY_STEP: dict[str, Callable[[Report], Iterator[str]]] = {
-    "project": _project,
-    "workload": lambda _: iter(()),  # it shows the totals instead
-    "nodes": _nodes,
-    "storage": _storage,
-    "networking": _networking,
-    "certification": _certification,
-    "build-plan": _whole_plan,
-}

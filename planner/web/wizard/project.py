@@ -6,8 +6,8 @@ from django.db.models import QuerySet
 from planner.core.derived_values import default_title
 from planner.core.labels import field_info, version_name
 from planner.core.plan import VERSIONS
+from planner.designer.questions.answers import Answers
 from planner.models import Team
-from planner.sizing.answers import Answers
 from planner.web.forms.team_choice import TeamChoice
 from planner.web.wizard.fields import Choice, Option, TextField, select
 from planner.web.wizard.step_form import MoreOptions, StepForm, choice, side_by_side, stacked

@@ -6,16 +6,16 @@ from typing import Any
 
 from planner.comparison.changed_values import changed_values
 from planner.core.plan import Plan
+from planner.designer.answering import replaces_entered_values
+from planner.designer.questions.answers import Answers
+from planner.designer.shared_workload import follow_workload, has_same_workload
 from planner.rules import check
 from planner.services.offers.options import letter_to_add
 from planner.services.offers.storing import current_offer
+from planner.services.plans.designing import is_committed
 from planner.services.plans.shared_changes import PlanChange, open_options
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import verdict_terms
-from planner.sizing.answers import Answers
-from planner.sizing.changed_answers import is_as_derived
-from planner.sizing.shared_workload import follow_workload, has_same_workload
-from planner.sizing.whole_plan import is_bare
 from planner.web.findings.change_preview import ChangePreview, preview_changes
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
@@ -24,17 +24,6 @@ from planner.web.wizard.change_summary import ChangeSummary, summarize_change
 from planner.web.wizard.draft import Draft
 
 REDESIGNS = frozenset({"nodes", "nics", "layout", "storage", "controllers", "hba_ports"})
-
-
-def is_being_drafted(opened: OpenedPlan) -> bool:
-    """Return whether a plan holds only answers, and has no proposal, published version or option.
-
-    Such a plan has nothing to lose, so the live drawing and checks are preview enough.
-    """
-    row, plan = opened.row, opened.plan
-    if row.option_of_id or row.letter or row.cluster or current_offer(row):
-        return False
-    return not row.releases.exists() and (is_bare(plan) or is_as_derived(plan))
 
 
 @dataclass(frozen=True)
@@ -48,8 +37,17 @@ class Review:
     plan: Plan
 
     @cached_property
+    def has_nothing_to_lose(self) -> bool:
+        """Return whether the change replaces no entered value, and nobody relies on the design."""
+        row = self.opened.row
+        if current_offer(row.first_of_deal) or is_committed(row):
+            return False
+        return not replaces_entered_values(self.opened.plan, self.plan)
+
+    @cached_property
     def phrases(self) -> list[str]:
-        return describe_changes(self.draft, self.answers, is_first=is_being_drafted(self.opened))
+        is_first = self.has_nothing_to_lose and not self.opened.row.letter
+        return describe_changes(self.draft, self.answers, is_first=is_first)
 
     @cached_property
     def preview(self) -> ChangePreview:
@@ -100,7 +98,7 @@ class Review:
             "new_option" in self.request.POST and self.opened.row.version == 1
         ):
             return self.opened.edits_for_team and bool(self.options)
-        if is_being_drafted(self.opened):
+        if self.has_nothing_to_lose and not self.options:
             return False
         changed, summary = self.answers.changed_from(self.draft.before), self.summary
         is_redesign = bool(changed & REDESIGNS) or "vms" in changed

@@ -19,8 +19,9 @@ from planner.services.plans.shared_changes import open_options
 from planner.web.grid.undo import message_saved, with_changed_options
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan
+from planner.web.wizard import first_run
 from planner.web.wizard.draft import Draft
-from planner.web.wizard.review import Review, is_being_drafted
+from planner.web.wizard.review import Review
 
 MEANWHILE = (
     "Nothing was saved because someone saved the plan at the same moment. Your answers are still "
@@ -84,7 +85,8 @@ def _model_names(plan: Plan) -> set[str]:
 
 def _save_revision(request: PageRequest, review: Review, plan: Plan, summary: str) -> PlanRow:
     opened = review.opened
-    is_quiet = is_being_drafted(opened)  # a message at every step would only push the form down
+    # On the first run, a message at every step would only push the form down.
+    is_quiet = first_run.is_on(request, opened.row) and review.has_nothing_to_lose
     chosen = CHOICES.get(request.POST.get("client-change", ""))
     is_answered = chosen and request.POST.get("client-asked") == plan.client.name
     saved = save_with_others(
@@ -114,8 +116,8 @@ def _save_as_option(request: PageRequest, review: Review, plan: Plan, summary: s
 
 
 def _tell_followed_defaults(request: PageRequest, draft: Draft, plan: Plan) -> None:
-    """Name the choices that were saved differently from how the page with all steps showed them."""
-    if len(draft.steps) > 1 and (phrases := draft.followed_defaults(plan)):
+    """Name the choices that were saved differently from how the page showed them."""
+    if phrases := draft.followed_defaults(plan):
         text = "Some defaults were adjusted to match your other answers."
         messages.info(request, f"{text} {'. '.join(phrases)}.")
 

@@ -12,9 +12,11 @@ from django.template.loader import render_to_string
 
 from planner.core.formatting import plain_text
 from planner.core.plan import Plan
-from planner.sizing.answers import Answers
-from planner.sizing.answers_in_plan import answers_of
+from planner.designer.answering import answers_of
+from planner.designer.questions.answers import Answers
 from planner.web.forms.upload_form import UploadForm
+
+SUGGEST = "suggest_"
 
 
 class StepForm(UploadForm):
@@ -34,6 +36,7 @@ class StepForm(UploadForm):
         super().__init__({}, files)
         self.plan, self.answers, self.sent = plan, answers_of(plan), sent
         self.shown: dict[str, str] = {}
+        self.adjustments: list[str] = []  # the prefilled values that changed after they were shown
         self.questions()
         self.data = {name: sent.get(name, text) for name, text in self.shown.items()}
         for name, field in self.fields.items():
@@ -49,6 +52,20 @@ class StepForm(UploadForm):
     def ask(self, name: str, field: forms.Field, value: str | float | None = None) -> None:
         """Add a field, with the value that the plan has for it."""
         self.fields[name], self.shown[name] = field, plain_text(value)
+
+    def ask_to_suggest(self, answer: str, label: str) -> None:
+        """Add a checkbox that hands back a choice, if the user made it. A choice has no blank."""
+        if self.plan.assumed and answer not in self.answers.defaults:
+            self.ask(f"{SUGGEST}{answer}", forms.BooleanField(label=label, required=False))
+
+    @property
+    def suggest_fields(self) -> list[str]:
+        return [name for name in self.shown if name.startswith(SUGGEST)]
+
+    @property
+    def handed_back(self) -> list[str]:
+        """Return the answers that are to get their defaults again."""
+        return [name.removeprefix(SUGGEST) for name in self.suggest_fields if self.value(name)]
 
     def questions(self) -> None:
         """Add the step's fields with ``ask``. Every subclass implements this."""

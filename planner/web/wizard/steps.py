@@ -1,11 +1,12 @@
-"""The seven steps of the wizard, in order."""
+"""The steps of the wizard, in order."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from planner.core.plan import Plan
+from planner.rules import Report
 from planner.rules.facts import Source, source
-from planner.web.wizard import summaries
+from planner.web.wizard import passed_checks, summaries
 from planner.web.wizard.certification import CertificationForm
 from planner.web.wizard.networking import NetworkingForm
 from planner.web.wizard.nodes import NodesForm
@@ -29,7 +30,9 @@ class Step:
     """A step of the wizard. The last one has no form.
 
     ``details`` is the path and the link text of the plan's page that edits the same subject in
-    full. ``drawn_upto`` makes the drawing fade what later steps decide.
+    full. ``drawn_upto`` makes the drawing fade what later steps decide. The step shows the
+    findings of the rules in ``rule_packages``, and of those whose ID starts with one of
+    ``rule_groups``, and then the checks that have ``passed``.
     """
 
     slug: str
@@ -38,6 +41,10 @@ class Step:
     lede: str = ""
     form: type[StepForm] | None = None
     summary: Callable[[Plan], summaries.Summary] | None = None
+    rule_packages: tuple[str, ...] = ()
+    rule_groups: tuple[str, ...] = ()
+    passed: Callable[[Report], Iterator[str]] | None = None
+    shows_certification: bool = False
     lesson: Lesson | None = None
     lesson_for_smb: Lesson | None = None
     details: tuple[str, str] | None = None
@@ -53,14 +60,17 @@ class Step:
         return f"wizard/{self.slug}/"
 
 
+ABOUT_PATHS = ("paths", "reach", "smb", "s2d")
 STEPS = (
     Step(
         slug="project",
         title="Project",
         heading="Plan a Hyper-V failover cluster",
-        lede="There are seven short steps, and every question has a default.",
+        lede="The steps are short, and every question has a default.",
         form=ProjectForm,
         summary=summaries.project,
+        rule_groups=("lifecycle", "platform"),
+        passed=passed_checks.of_project,
         lesson=Lesson(
             "Why a cluster?",
             "When a standalone host fails, all of its VMs stop. In a failover cluster they restart "
@@ -75,6 +85,7 @@ STEPS = (
         lede="Rough figures are enough to size the nodes and the storage.",
         form=WorkloadForm,
         summary=summaries.workload,
+        rule_packages=("vms", "capacity"),
         lesson=Lesson(
             "Why plan for a failure?",
             "The remaining nodes must have enough memory to restart every VM, so a cluster is "
@@ -91,6 +102,9 @@ STEPS = (
         lede="After a failure, the remaining nodes must run every VM, including growth.",
         form=NodesForm,
         summary=summaries.nodes,
+        rule_packages=("nodes", "capacity"),
+        rule_groups=("platform",),
+        passed=passed_checks.of_nodes,
         lesson=Lesson(
             "Why similar nodes?",
             "They don't have to be identical, but live migration needs the same processor vendor "
@@ -108,6 +122,9 @@ STEPS = (
         lede="Every node needs access to the disks of every VM.",
         form=StorageForm,
         summary=summaries.storage,
+        rule_packages=("storage", "quorum"),
+        rule_groups=ABOUT_PATHS,
+        passed=passed_checks.of_storage,
         lesson=Lesson(
             "Why shared?",
             "A VM can restart on another node only if that node can reach its disks. Redundant "
@@ -125,6 +142,9 @@ STEPS = (
         lede="Choose the NIC ports. The cluster's private networks follow from them.",
         form=NetworkingForm,
         summary=summaries.networking,
+        rule_packages=("network", "identity", "failures"),
+        rule_groups=ABOUT_PATHS,
+        passed=passed_checks.of_networking,
         lesson=Lesson(
             "How many ports?",
             "iSCSI needs NICs of its own, so that storage traffic never delays the heartbeat. That "
@@ -147,6 +167,9 @@ STEPS = (
         lede="Look up each model in the Windows Server Catalog.",
         form=CertificationForm,
         summary=summaries.certification,
+        rule_groups=("certification",),
+        shows_certification=True,
+        passed=passed_checks.of_certification,
         lesson=Lesson(
             "Why every component?",
             "Microsoft supports a cluster only if all of its hardware is certified, including the "
@@ -156,7 +179,12 @@ STEPS = (
         ),
         details=("servers/library/", "Use models from the hardware library"),
     ),
-    Step(slug="build-plan", title="Build plan"),
+    Step(
+        slug="build-plan",
+        title="Build plan",
+        passed=passed_checks.of_whole_plan,
+        shows_certification=True,
+    ),
 )
 BY_SLUG = {step.slug: step for step in STEPS}
 WITH_QUESTIONS = tuple(step for step in STEPS if step.form)

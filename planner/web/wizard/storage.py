@@ -7,13 +7,13 @@ from crispy_forms.layout import Div, Layout
 from planner.analysis.capacity.array_space import ArraySpace, array_spaces
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.core.formatting import choice as choice_label, percent, pluralize, storage_size, tb
+from planner.core.grouping import common
 from planner.core.hardware import model_name, split_vendor
 from planner.core.plan import Plan
-from planner.sizing.answers import GIB_PER_TB, Answers
-from planner.sizing.answers_in_plan import common
-from planner.sizing.default_answers import storage_types
+from planner.designer.questions.answers import Answers
+from planner.designer.questions.question import GIB_PER_TB
+from planner.designer.stages.storage import has_simple_storage, storage_types
 from planner.sizing.pool import MAX_DRIVES
-from planner.sizing.storage_redesign import has_simple_storage
 from planner.web.wizard.fields import AmountField, Choice, Option, TextField, number_options
 from planner.web.wizard.step_form import (
     Include,
@@ -70,10 +70,10 @@ class StorageForm(StepForm):
             self.ask("array", TextField("Array model (optional)"), common(map(model_name, arrays)))
         controllers = Choice("Controllers", number_options((1, 2), answers.controllers))
         is_known = not arrays or any(port.controller for port in arrays[0].ports)
-        self.ask("controllers", controllers, answers.controllers if is_known else None)
+        self.ask("controllers", controllers, (answers.controllers or 2) if is_known else None)
         ports = Choice("HBA ports per node", number_options((1, 2, 4), answers.hba_ports))
         lacks_hbas = plan.storage.type == "fibre_channel" and not any(e.hbas for e in plan.nodes)
-        self.ask("hba_ports", ports, None if lacks_hbas else answers.hba_ports)
+        self.ask("hba_ports", ports, None if lacks_hbas else answers.hba_ports or 2)
         if all(len(node.drives) <= 1 for node in plan.nodes):
             count, size_gib = answers.drives or (None, None)
             drives = AmountField("Drives per node", limits=(1, 4 * MAX_DRIVES), example=8)

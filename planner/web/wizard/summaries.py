@@ -13,9 +13,10 @@ from planner.core.formatting import (
     pluralize,
     storage_size,
 )
+from planner.core.grouping import common
 from planner.core.labels import version_name
 from planner.core.plan import Plan
-from planner.sizing.answers_in_plan import common, has_like_nics
+from planner.designer.nic_cards import has_like_nics
 from planner.web.wizard.certification import models_of
 
 NOT_SET = "Not set"

@@ -9,14 +9,14 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_safe
 
 from planner.core.formatting import and_list
+from planner.designer.answering import with_design
 from planner.rules import check
 from planner.services.clients.client_choice import ClientQuestionError
-from planner.services.clusters import other_clusters
 from planner.services.offers.options import letter_to_add
 from planner.services.offers.storing import current_offer
+from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import ClosedOptionError
-from planner.sizing.changed_answers import with_design
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import (
     OpenedPlan,

@@ -11,13 +11,14 @@ from django import forms
 from django.core import signing
 
 from planner.core.formatting import number as format_number, pluralize
+from planner.designer.questions.answer_checks import MAX_GROWTH_PERCENT
+from planner.designer.questions.answers import Answers
+from planner.designer.shared_workload import differing_vms
+from planner.designer.stages.vms import vm_row
 from planner.importers.vms.files import NotAnExportError
 from planner.importers.vms.scenario import scenario_after_import
 from planner.schema import Vm
-from planner.sizing.answer_checks import MAX_GROWTH_PERCENT
-from planner.sizing.answers import Answers, VmKind
-from planner.sizing.changed_answers import is_as_derived
-from planner.sizing.vms import make_vms, powered_off_note
+from planner.sizing.vms import powered_off_note
 from planner.web.wizard.fields import AmountField, Choice, TextField, number_options
 from planner.web.wizard.step_form import (
     Include,
@@ -44,7 +45,7 @@ class Row:
     """A row of the VM table. ``vm`` is None for a row that the user is adding."""
 
     key: str
-    vm: VmKind | Vm | None = None
+    vm: Vm | None = None
 
     def field(self, column: str) -> str:
         return f"vm_{self.key}_{column}"
@@ -56,8 +57,6 @@ class Row:
         if vm is None:
             return dict.fromkeys(COLUMNS)
         sizes = {"count": vm.count, "vcpus": vm.vcpus, "memory_gib": vm.memory_gib}
-        if isinstance(vm, VmKind):
-            return sizes | {"disk_gib": vm.disk_gib}
         return sizes | ({"disk_gib": vm.disks[0].size_gib} if len(vm.disks) == 1 else {})
 
 
@@ -86,10 +85,8 @@ class WorkloadForm(StepForm):
 
     def _rows(self) -> Iterator[Row]:
         """Yield the plan's rows under keys that outlast a colleague's edits, and then new rows."""
-        own = zip(self.answers.vms, make_vms(self.answers), strict=True) if self.plan.vms else ()
-        for vm, named in own:
-            key = hashlib.sha256(named.name.casefold().encode()).hexdigest()[:8]
-            yield Row(key, replace(vm, name=named.name))
+        for vm in self.plan.vms:
+            yield Row(hashlib.sha256(vm.name.casefold().encode()).hexdigest()[:8], vm)
         added = sum(f"vm_new{number}_name" in self.sent for number in range(MAX_ROWS))
         for number in range(
             min(MAX_ROWS, max(added, not self.plan.vms) + ("add_size" in self.sent))
@@ -100,7 +97,7 @@ class WorkloadForm(StepForm):
         name = row.vm.name if row.vm else "New size"
         if row.vm is None:
             self.ask(row.field("name"), TextField(f"{name}: name", placeholder="Name"))
-        elif isinstance(row.vm, VmKind) and is_as_derived(self.plan):  # so nothing refers to it
+        elif self._may_rename:
             self.ask(row.field("name"), TextField(f"{name}: name", needed="Enter a name"), name)
         for column, value in row.sizes.items():
             label, limits, unit, example = COLUMNS[column]
@@ -113,6 +110,12 @@ class WorkloadForm(StepForm):
                 needed=value is not None and column != "count",
             )
             self.ask(row.field(column), field, value and round(value, 2))
+
+    @property
+    def _may_rename(self) -> bool:
+        """Return whether nothing refers to a VM. Otherwise, VMs are renamed in the VM list."""
+        plan = self.plan
+        return not (plan.recovery or plan.accepted or any(vm.depends_on for vm in plan.vms))
 
     def _ask_for_export(self) -> None:
         self.fields["export"] = forms.FileField(
@@ -139,7 +142,7 @@ class WorkloadForm(StepForm):
         """Yield each row with its name field, and a field or a fixed value for each column."""
         for row in self.rows:
             cells: list[Any] = [self[row.field(column)] for column in row.sizes]
-            if isinstance(row.vm, Vm) and "disk_gib" not in row.sizes:
+            if row.vm and "disk_gib" not in row.sizes:
                 total = format_number(sum(disk.size_gib or 0 for disk in row.vm.disks))
                 cells.append(f"{total} in {pluralize(len(row.vm.disks), 'disk')}")
             name = row.field("name")
@@ -170,7 +173,11 @@ class WorkloadForm(StepForm):
         has_export = "export" in self.files or (
             self.has("held") and "discard_file" not in self.sent
         )
-        return ["The VM list has changed"] if has_export and newer.vms != self.answers.vms else []
+        return (
+            ["The VM list has changed"]
+            if has_export and differing_vms(self.plan, replace(self.plan, vms=newer.vms))
+            else []
+        )
 
     def add_error(self, field: str | None, error: Any) -> None:
         """Add the error. An export that is refused is dropped, so that another can be selected."""
@@ -249,10 +256,10 @@ class WorkloadForm(StepForm):
             return row.vm.name
         return self.value(row.field("name")) or ""
 
-    def _vm(self, row: Row) -> VmKind | Vm:
+    def _vm(self, row: Row) -> Vm:
         sizes = {e: self.value(row.field(e)) for e in row.sizes if self.has(row.field(e))}
         if row.vm is None:
-            return VmKind(name=self._name(row), **sizes)
-        if isinstance(row.vm, Vm) and "disk_gib" in sizes:
+            return vm_row(name=self._name(row), **sizes)
+        if "disk_gib" in sizes:
             sizes["disks"] = (replace(row.vm.disks[0], size_gib=sizes.pop("disk_gib")),)
         return replace(row.vm, name=self._name(row), **sizes)

@@ -9,8 +9,8 @@ from planner.analysis.failures import Component, simulate_failure
 from planner.core.merge import merge
 from planner.core.plan_templates import for_other_clients
 from planner.core.renaming import rename_references
+from planner.designer.answering import derive
 from planner.rules.checks.failures.single_points import single_switch
-from planner.sizing.derivation import derive
 from tests.sizing.answer_sets import answers_of
 from tests.support.builders import a_plan, a_switch, example
 from tests.support.switches import with_switch_values, without_links

@@ -7,12 +7,12 @@ import pytest
 from django.urls import reverse
 
 from planner.analysis.capacity.volume_space import volume_spaces
+from planner.designer.answering import derive
+from planner.designer.questions.answers import default_answers
+from planner.designer.stages.vms import vm_row
 from planner.documents.chapters.capacity import side_by_side
 from planner.documents.chapters.memory import memory
 from planner.services.plans.saving import create_plan
-from planner.sizing.answers import VmKind
-from planner.sizing.default_answers import default_answers
-from planner.sizing.derivation import derive
 from planner.web.analysis.capacity_answer import capacity_answer
 from tests.support.builders import a_plan, example
 
@@ -85,7 +85,7 @@ def test_capacity_page_reports_incomplete_result_and_links_to_missing_values(pag
     ],
 )
 def test_headline_tells_shortage_today_from_shortage_after_growth(memory_gib, outcome, title):
-    plan = derive(default_answers(nodes=2, vms=(VmKind(count=28, **LARGE),)))
+    plan = derive(default_answers(nodes=2, vms=(vm_row(count=28, **LARGE),)))
     nodes = tuple(replace(node, memory_gib=memory_gib) for node in plan.nodes)
 
     answer = capacity_answer(replace(plan, nodes=nodes))
@@ -127,7 +127,7 @@ def test_storage_is_measured_against_the_available_space_like_memory_and_cpu():
 
 
 def test_memory_calculation_uses_one_breakdown_and_the_failed_node_of_the_diagram():
-    plan = derive(default_answers(nodes=3, vms=(VmKind(count=21, **LARGE),), growth_percent=33))
+    plan = derive(default_answers(nodes=3, vms=(vm_row(count=21, **LARGE),), growth_percent=33))
 
     tables = memory(plan)
 

@@ -8,12 +8,12 @@ from django.http import QueryDict
 from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.cli.capacity import capacity_lines
+from planner.designer.answering import derive
+from planner.designer.questions.answers import default_answers
+from planner.designer.stages.vms import vm_row
 from planner.documents.chapters.failures import worst_case
 from planner.documents.chapters.node_drain import failure_during_drain
 from planner.schema import Quorum, Witness
-from planner.sizing.answers import VmKind
-from planner.sizing.default_answers import default_answers
-from planner.sizing.derivation import derive
 from planner.web.analysis.capacity import placement_context
 from planner.web.analysis.failure_summary import explanation
 from tests.support.builders import a_vm, example
@@ -30,7 +30,7 @@ def pool_cluster(nodes, vms):
 @pytest.fixture(scope="module")
 def array_cluster():
     sizes = ((30, 4), (24, 12), (7, 48))
-    vms = tuple(VmKind(count=count, vcpus=2, memory_gib=gib, disk_gib=50) for count, gib in sizes)
+    vms = tuple(vm_row(count=count, vcpus=2, memory_gib=gib, disk_gib=50) for count, gib in sizes)
     return derive(default_answers(nodes=3, vms=vms))
 
 

@@ -7,11 +7,11 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.core.hardware import model_of
+from planner.designer.answering import derive
 from planner.schema import Certification, Processor
 from planner.services import library
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import load_stored_plan
-from planner.sizing.derivation import derive
 from planner.web.findings.question_list import hardware_questions
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import a_nic, a_node, a_plan

@@ -11,11 +11,11 @@ import pytest
 from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
+from planner.designer.answering import derive
 from planner.models import Membership, Plan as PlanRow
 from planner.schema import Assumption
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.sizing.derivation import derive
 from planner.web.grid.sections import PLAN_SECTIONS
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example

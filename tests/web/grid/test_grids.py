@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.designer.design import design
 from planner.importers.text_tables import parse_pasted_cells
 from planner.schema import Nic, Site, Storage, Vm, VmDisk, Volume
 from planner.services.plans.saving import create_plan
@@ -392,7 +393,7 @@ def test_node_copies_use_every_free_address_except_router_address():
         networks=(a_network(subnet="10.0.0.0/29"),),
     )
 
-    nodes = with_copies(plan, NODES, 0, 5).nodes
+    nodes = design(plan, with_copies(plan, NODES, 0, 5)).nodes
 
     addresses = [each.interfaces[0].address for each in nodes]
     assert addresses == [*(f"10.0.0.{octet}" for octet in (5, 6, 2, 3, 4)), None]

@@ -8,6 +8,9 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.designer.answering import derive
+from planner.designer.questions.answers import Answers
+from planner.designer.stages.vms import vm_row
 from planner.documents.build_progress import ONCE, step_progress
 from planner.models import ClientReply, Plan as PlanRow
 from planner.services import releases, sharing
@@ -21,8 +24,6 @@ from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan, withdraw_release
 from planner.services.validation import store_validation_report
-from planner.sizing.answers import Answers, VmKind
-from planner.sizing.derivation import derive
 from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from tests.support.builders import example
 from tests.support.pages import form_data
@@ -36,7 +37,7 @@ ANSWERS = Answers(
     nodes=3,
     nics=((25, "none"),) * 4,
     storage="iscsi",
-    vms=(VmKind(count=30, vcpus=2, memory_gib=8, disk_gib=80),),
+    vms=(vm_row(count=30, vcpus=2, memory_gib=8, disk_gib=80),),
     domain="corp.contoso.com",
     subnet="10.20.10.0/24",
     dns_servers=("10.20.4.11", "10.20.4.12"),

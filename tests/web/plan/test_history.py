@@ -9,6 +9,8 @@ from django.urls import reverse
 
 from planner.core.assumptions import confirm
 from planner.core.positions import replace_at
+from planner.designer.answering import derive
+from planner.designer.questions.answers import default_answers
 from planner.models import Export, Membership, Plan as PlanRow
 from planner.services import jobs
 from planner.services.documents import exports
@@ -18,8 +20,6 @@ from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import report_of
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
-from planner.sizing.default_answers import default_answers
-from planner.sizing.derivation import derive
 from tests.support.builders import example
 
 pytestmark = pytest.mark.django_db

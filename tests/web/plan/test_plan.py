@@ -12,6 +12,9 @@ from django.urls import reverse
 
 from planner import rules
 from planner.core.formatting import pluralize
+from planner.designer.answering import derive
+from planner.designer.questions.answers import Answers
+from planner.designer.stages.vms import vm_row
 from planner.models import Guest, Membership
 from planner.schema import CapacityPolicy, Certification, Storage
 from planner.services.approval import request_review
@@ -21,8 +24,6 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import settle_verdicts
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
-from planner.sizing.answers import Answers, VmKind
-from planner.sizing.derivation import derive
 from planner.web.findings.findings import verdict_sentence
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import questions_of
@@ -223,7 +224,7 @@ def test_suggested_nic_ports_link_to_wizard_with_preset(hub):
         nodes=2,
         nics=((25, "none"),) * 2,
         storage="iscsi",
-        vms=(VmKind(count=20, vcpus=4, memory_gib=16, disk_gib=100),),
+        vms=(vm_row(count=20, vcpus=4, memory_gib=16, disk_gib=100),),
         domain="contoso.com",
         subnet="10.20.10.0/24",
     )
@@ -246,7 +247,7 @@ def test_next_step_names_uncertified_component_and_keeps_suggestion_apart(hub):
             nodes=2,
             nics=((25, "none"),) * 2,
             storage="iscsi",
-            vms=(VmKind(count=20, vcpus=4, memory_gib=16, disk_gib=100),),
+            vms=(vm_row(count=20, vcpus=4, memory_gib=16, disk_gib=100),),
         )
     )
     refused = Certification(status="not_certified")

@@ -8,10 +8,10 @@ import pytest
 from django.urls import reverse
 
 from planner import plan_json
+from planner.designer.answering import derive
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.sizing.derivation import derive
 from planner.web.grid.sections import PLAN_SECTIONS
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.pages import form_data

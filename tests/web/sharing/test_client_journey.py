@@ -3,6 +3,9 @@
 import pytest
 from django.urls import reverse
 
+from planner.designer.answering import derive
+from planner.designer.questions.answers import Answers
+from planner.designer.stages.vms import vm_row
 from planner.documents.proposal.english.options import options
 from planner.documents.proposal.english.scope import TWO_CIRCUITS
 from planner.models import ClientReply
@@ -15,8 +18,6 @@ from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.teams.teams import document_branding
-from planner.sizing.answers import Answers, VmKind
-from planner.sizing.derivation import derive
 from planner.web.sharing.proposal_content import load_released_proposal
 from tests.documents.proposal.reading import Html, plain
 from tests.support.builders import example
@@ -47,7 +48,7 @@ def a_wizard_plan():
             nics=((25, "none"),) * 4,
             storage="iscsi",
             usable_gib=20_000,
-            vms=(VmKind(count=10, vcpus=2, memory_gib=8, disk_gib=100),),
+            vms=(vm_row(count=10, vcpus=2, memory_gib=8, disk_gib=100),),
             domain="harbour.example",
             subnet="10.20.10.0/24",
         )

@@ -24,8 +24,17 @@ def row(store):
 
 @pytest.fixture
 def edited(store):
-    """Return a plan with the default answers and a manual edit, whose changes need a review."""
-    plan = quick_start({"client": "Fabrikam", "server": "2 x 16 cores, 512 GB"})
+    """Return a plan with entered answers and a manual edit, whose changes need a review."""
+    plan = quick_start(
+        {
+            "client": "Fabrikam",
+            "server": "2 x 16 cores, 512 GB",
+            "nodes": 3,
+            "storage": "iSCSI",
+            "nics": "4 x 25",
+            "vms": "Small: 30 x 2/8/100, Medium: 6 x 4/16/200, Large: 2 x 8/64/500",
+        }
+    )
     edited = replace(plan, host=replace(plan.host, time_source="ntp.fabrikam.com"))
     return store(confirm_edited(plan, edited))
 

@@ -40,11 +40,12 @@ def test_guest_changes_only_their_plan_and_cannot_add_option(row, alice, mallory
     page = open_step(browser_of(mallory), row, "workload")
     typed = {page.name_of("Small: quantity"): "35"}
 
-    review = page.submit(**typed)
     refused = page.client.post(page.path, page.values | typed | {"as_option": ""})
-    page.client.post(page.path, review.values)
+    saved = page.apply(**typed)
 
-    assert "option" not in page.text.replace("More options", "") + review.text
+    assert "option" not in (page.text + saved.text).replace("More options", "").replace(
+        "optional", ""
+    )
     assert (refused.status_code, len(plans_of(row))) == (404, 2)
     assert (now(row).vms[0].count, now(option).vms[0].count) == (35, 30)
     assert "proposal" not in open_step(page.client, row, "build-plan").text

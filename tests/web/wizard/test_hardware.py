@@ -17,7 +17,7 @@ def test_entered_memory_is_no_assumption_until_servers_are_sized_again(web, row)
     assert {node.memory_gib for node in now(row).nodes} == {1024}
     assert "nodes/HV01/memory_gib" not in assumed_places(now(row))
 
-    open_step(web, row, "nodes").submit(servers="sized")
+    open_step(web, row, "nodes").apply(servers="sized")
     assert now(row) == quick_start({})
 
 
@@ -89,12 +89,13 @@ def test_ipv6_subnet_and_gateway_are_accepted(web, row):
     assert now(row) == quick_start({"lan": "2001:db8:10::/64, gateway 2001:db8:10::9"})
 
 
-def test_entered_gateway_moves_to_new_subnet(web, store):
+def test_entered_gateway_stays_and_is_reported_outside_a_new_subnet(web, store):
     row = store(quick_start({"lan": "10.1.1.0/24, gateway 10.1.1.254"}))
 
     open_step(web, row, "networking").apply(subnet="10.2.2.0/24")
 
-    assert now(row).networks_for("management")[0].gateway == "10.2.2.254"
+    assert now(row).networks_for("management")[0].gateway == "10.1.1.254"
+    assert "10.1.1.254" in open_step(web, row, "networking").checks[0][1]
 
 
 def test_new_model_does_not_inherit_catalog_page_of_former_one(web, store):

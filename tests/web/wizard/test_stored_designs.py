@@ -11,8 +11,8 @@ from ipaddress import ip_address, ip_network
 import pytest
 
 from planner import plan_json
-from planner.sizing.answers_in_plan import answers_of
-from planner.sizing.changed_answers import change_answers
+from planner.core.assumptions import confirm
+from planner.designer.answering import answers_of, change_answers
 from tests.sizing.answer_sets import DATA
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
@@ -38,10 +38,10 @@ def design(plan):
     return plan.edition, plan.networks, resiliency, plan.nodes[0].nics
 
 
-def test_stored_pool_has_the_answers_that_it_had():
-    answers = answers_of(stored("pool"))
+def test_stored_pool_keeps_the_capacity_that_its_answer_file_asked_for():
+    plan = stored("pool")
 
-    assert (answers.usable_gib, answers.drives, answers.edition) == (14_304, None, None)
+    assert with_first_count(plan, 5).nodes[0].drives == plan.nodes[0].drives
 
 
 @BOTH
@@ -52,13 +52,13 @@ def test_new_title_changes_nothing_else(name):
 
 
 @BOTH
-def test_other_vm_count_keeps_the_design_and_shrinks_no_volume(name):
+def test_other_vm_count_keeps_the_design_while_the_volumes_follow(name):
     plan = stored(name)
 
     fewer, more = with_first_count(plan, 5), with_first_count(plan, 17)
 
     assert design(fewer) == design(more) == design(plan)
-    assert fewer.storage == plan.storage
+    assert fewer.storage.volumes[1].size_gib < more.storage.volumes[1].size_gib
 
 
 def test_second_controller_gets_addresses_in_the_stored_subnets():
@@ -70,8 +70,8 @@ def test_second_controller_gets_addresses_in_the_stored_subnets():
     assert [ip_address(port.address) in subnets[port.network] for port in ports] == [True] * 4
 
 
-@pytest.mark.parametrize(("vlan", "own"), [(120, [10, 11, 12, 13]), (12, [13, 14, 15, 16])])
-def test_stored_vlans_change_only_if_the_lan_takes_one_of_them(vlan, own):
+@pytest.mark.parametrize(("vlan", "own"), [(120, [121, 122, 123, 124]), (12, [13, 14, 15, 16])])
+def test_stored_vlans_follow_the_lan(vlan, own):
     assert [each.vlan for each in changed(stored("iscsi"), vlan=vlan).networks] == [vlan, *own]
 
 
@@ -88,7 +88,7 @@ def test_unchanged_steps_save_nothing(web, store, name):
 
 @pytest.mark.slow
 def test_review_names_resized_volumes_and_another_resiliency(web, store):
-    row = store(stored("pool"))
+    row = store(confirm(stored("pool"), {"capacity/growth_percent_per_year"}))
 
     def said(step, **typed):
         return open_step(web, row, step).submit(**typed).texts("//h2[.='Design']/../p")
@@ -96,8 +96,9 @@ def test_review_names_resized_volumes_and_another_resiliency(web, store):
     assert said("workload", growth="20") == [
         "Resize CSV01 and CSV02 from 3.7 TB (3,456 GiB) to 5.5 TB (5,120 GiB)."
     ]
-    assert said("nodes", nodes="3") == [
-        "Change the resiliency of CSV01 and CSV02 from two-way mirror to three-way mirror."
+    assert said("nodes", nodes="3")[::2] == [
+        "Add the volume CSV03.",
+        "Change the resiliency of CSV01 and CSV02 from two-way mirror to three-way mirror.",
     ]
 
 

@@ -108,7 +108,7 @@ def test_status_is_kept_when_colleague_names_the_model(web, bobs, row):
 def test_status_does_not_pass_to_model_that_colleague_entered_instead(web, bobs, store):
     row = store(quick_start({"certification": "NIC Intel E810 not checked"}))
     mine = open_step(web, row, "certification")
-    open_step(bobs, row, "certification").submit(nic_1_model="Realtek 8125")
+    open_step(bobs, row, "certification").apply(nic_1_model="Realtek 8125")
 
     (conflict,) = mine.submit(nic_1_status="certified").summary
 

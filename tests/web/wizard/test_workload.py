@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.answering import derive
 from planner.models import Move
 from planner.rules import check
 from planner.schema import Vm, VmDisk
 from planner.sizing import quick_start
-from planner.sizing.derivation import derive
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.stored import now
 from tests.web.wizard.pages import EXPORT, a_file, example, open_step

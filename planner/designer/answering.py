@@ -1,0 +1,183 @@
+"""Reads the wizard's answers from any plan, and writes them to it as an ordinary edit."""
+
+from collections.abc import Collection
+from dataclasses import replace
+from functools import lru_cache
+from typing import Any
+
+from planner.core.assumptions import confirm, follow_assumed, is_assumed
+from planner.core.caching import once_per_plan
+from planner.core.grouping import by_key
+from planner.core.parts import UNSET, changes, field_of
+from planner.core.plan import Plan, path
+from planner.core.renaming import without_broken_references
+from planner.designer.assumptions import assume, assume_changes, assume_fields, with_current_reasons
+from planner.designer.design import design_edit
+from planner.designer.edit import Edit
+from planner.designer.node_copies import has_usual_count
+from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers, default_answers
+from planner.designer.questions.project import with_lan
+from planner.designer.questions.question import AnswersError, Question
+from planner.designer.stages.servers import CORES, MEMORY
+from planner.rules.team_policy import TeamPolicy
+from planner.schema import Storage
+from planner.schema.fields import normalize_line
+from planner.sizing.node_count import max_cluster_nodes
+
+KEPT = 16  # The wizard needs the default plan again whenever a first answer changes.
+
+
+@once_per_plan
+def answers_of(plan: Plan) -> Answers:
+    """Return the answers that describe a plan. Unlike nodes are described by the first one.
+
+    Where the plan lacks a value, or only assumes it, the answer counts as a default.
+    """
+    values, defaults = {}, {"nodes"} if has_usual_count(plan) else set()
+    for name, each in QUESTIONS.items():
+        value = each.read_from(plan)
+        if each.usual and (value in UNSET or each.is_assumed(plan)):
+            defaults.add(name)
+            value = each.usual(plan) if value in UNSET else value
+        if value is not None:
+            values[name] = value
+    return Answers(**values, defaults=frozenset(defaults))
+
+
+def change_answers(plan: Plan, answers: Answers) -> Plan:
+    """Return the plan with changed answers and what follows from them, or raise ``AnswersError``.
+
+    ``answers`` starts from ``answers_of(plan)``.
+    """
+    before = answers_of(plan)
+    if before.layout and not answers.has_two_layouts and plan.assumed:
+        answers = answers.handed_back("layout")
+    changed = answers.changed_from(before)
+    given = (e for e in changed & before.defaults if getattr(answers, e) not in (None, ""))
+    answers = replace(answers, defaults=answers.defaults.difference(given))
+    return _answered(plan, answers, changed) if changed else plan
+
+
+@lru_cache(maxsize=KEPT)
+def derive(answers: Answers) -> Plan:
+    """Design a new plan for the answers, or raise ``AnswersError``."""
+    empty = Plan(
+        title="",
+        environment=answers.environment,
+        windows_server=answers.windows_server,
+        storage=Storage(type=answers.storage),
+    )
+    answers = answers.handed_back(
+        *(e for e in default_answers().defaults if getattr(answers, e) is None)
+    )
+    return _answered(
+        assume_fields(empty, "capacity/growth_percent"), answers, QUESTIONS, is_first=True
+    )
+
+
+def default_plan(policy: TeamPolicy) -> Plan:
+    """Return the default plan, with the team's capacity requirements wherever they are stricter."""
+    plan = derive(default_answers())
+    usual, strict = (
+        answers_of(plan),
+        answers_of(replace(plan, capacity=policy.tighten(plan.capacity))),
+    )
+    strict = replace(strict, failures=min(strict.failures, max_cluster_nodes(plan) - 1))
+    return derive(default_answers(**{e: getattr(strict, e) for e in strict.changed_from(usual)}))
+
+
+def is_bare(plan: Plan) -> bool:
+    """Return whether the plan has no nodes, networks or storage yet, so all can be designed."""
+    parts = (plan.nodes, plan.networks, plan.switches, plan.virtual_switches, plan.teams)
+    return not any((*parts, plan.storage.volumes, plan.storage.arrays))
+
+
+def first_design(plan: Plan, answers: Answers) -> Plan:
+    """Design a bare plan around the values that it has. ``answers`` starts from its own."""
+    names = {*answers.changed_from(answers_of(plan)), *answers.defaults, "storage"}
+    return _answered(plan, answers, names - ({"vms"} if plan.vms else set()), is_first=True)
+
+
+def with_design(plan: Plan, others: tuple[Plan, ...] = ()) -> Plan:
+    """Return the plan with the default design, if it has none yet and its values allow one."""
+    try:
+        return (
+            first_design(plan, replace(answers_of(plan), others=others)) if is_bare(plan) else plan
+        )
+    except AnswersError:  # The wizard then shows the plan as it is, with its findings.
+        return plan
+
+
+def replaces_entered_values(before: Plan, after: Plan) -> bool:
+    """Return whether a change overwrites or removes anything that a user entered."""
+    was, now = answers_of(before), answers_of(after)
+    if any(getattr(was, e) != getattr(now, e) for e in {"nodes", "nics"} - was.defaults):
+        return True  # Even adding some replaces the number that was entered.
+    replaced = (each for each in changes(before, after) if each.old is not None)
+    return any(
+        not is_assumed(before, *e.names) and not (e.names[0] == "vms" and e.names[-1] == "name")
+        for e in replaced
+    )
+
+
+def _answered(
+    plan: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
+) -> Plan:
+    new, asked = plan, set() if plan.nodes else {CORES, MEMORY}
+    for name, each in QUESTIONS.items():
+        if name in names:
+            answers = _checked(new, answers, name)
+            new = assume_changes(new, with_lan(new)) if each.at.startswith("networks/") else new
+            value = getattr(answers, name)
+            is_given = name not in answers.defaults if each.usual else value != getattr(EMPTY, name)
+            written = each.write_to(new, answers, value)
+            asked.update(each.asks.split() if written != new or name == "layout" else ())
+            new = (
+                written
+                if name == "layout" and is_given
+                else _marked(written, each, is_given=is_given)
+            )
+    layout = answers.layout if "layout" in names else None
+    if layout and new.assumed:  # This choice replaces an earlier one.
+        new = _marked(new, QUESTIONS["layout"], is_given=False)
+    pool_gib = None if new.storage.arrays or "usable_gib" not in names else answers.usable_gib
+    edit = Edit(
+        plan,
+        follow_assumed(plan, new),
+        answers.others,
+        is_first,
+        frozenset(asked),
+        layout=layout,
+        pool_gib=pool_gib,
+    )
+    new = with_current_reasons(without_broken_references(design_edit(edit), plan))
+    return _marked(new, QUESTIONS["layout"], is_given=True) if layout else new
+
+
+def _checked(plan: Plan, answers: Answers, name: str) -> Answers:
+    """Return the answers with one of them ready to write, or raise ``AnswersError``."""
+    each = QUESTIONS[name]
+    value: Any = (
+        each.usual(plan) if each.usual and name in answers.defaults else getattr(answers, name)
+    )
+    try:
+        value = normalize_line(value) if isinstance(value, str) else value
+    except ValueError as error:
+        raise AnswersError(name, f"The text {error}.") from None
+    answers = replace(answers, **{name: value})
+    if message := each.check and each.check(plan, answers):
+        raise AnswersError(name, message)
+    return answers
+
+
+def _marked(plan: Plan, question: Question, *, is_given: bool) -> Plan:
+    """Mark an answer's values as confirmed or assumed. A default subnet leaves the VLAN alone."""
+    only_first = not is_given and question is QUESTIONS["subnet"]
+    wrong = [
+        at
+        for at, _ in question.values(plan, only_first=only_first)
+        if is_assumed(plan, *at) == is_given
+    ]
+    if is_given:
+        return confirm(plan, {path(*at) for at in wrong}, question.at.split()) if wrong else plan
+    return assume(plan, by_key((field_of(at), path(*at)) for at in wrong))

@@ -1,0 +1,90 @@
+"""Records in a plan which values the designer wrote, and why."""
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
+
+from planner.core.assumptions import assumed_fields, is_assumed
+from planner.core.grouping import by_key
+from planner.core.parts import changes, shape_of, values_at
+from planner.core.plan import Plan, path
+from planner.designer.decision_reasons import DECISIONS, TEXTS
+from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, Reason
+from planner.schema import Assumption
+
+
+def _fields(kind: type, start: str = "") -> Iterator[str]:
+    for name, inner in shape_of(kind).items():
+        if inner:
+            yield from _fields(inner[0], f"{start}{name}/{'*/' * inner[1]}")
+        else:
+            yield start + name
+
+
+ORDER = {field: number for number, field in enumerate(_fields(Plan))}
+
+
+def assume(plan: Plan, places: Mapping[str, Collection[str]]) -> Plan:
+    """Mark values as assumed. ``places`` maps a field to the paths of those values."""
+    entries = {each.field: each for each in plan.assumed}
+    for field in places.keys() & (REASONS.keys() | entries.keys()):
+        values, new = values_at(plan, field), set(places[field])
+        confirmed = assumed_fields(plan).get(field, values)
+        settled = tuple(each for each in values if each in confirmed and each not in new)
+        entry = entries.pop(field, None)
+        if entry is None or (new and field in DECISIONS):
+            entry = _entry(field, _reason(field, plan))
+        if len(settled) < len(values):
+            entries[field] = replace(entry, settled=settled)
+    if tuple(entries.get(each.field) for each in plan.assumed) == plan.assumed and len(
+        entries
+    ) == len(plan.assumed):
+        return plan
+    return replace(
+        plan, assumed=tuple(sorted(entries.values(), key=lambda e: ORDER.get(e.field, 0)))
+    )
+
+
+def assume_fields(plan: Plan, *fields: str) -> Plan:
+    return assume(plan, {each: values_at(plan, each) for each in fields})
+
+
+def assume_changes(old: Plan, new: Plan) -> Plan:
+    """Return ``new`` with every value that differs from ``old`` marked as assumed."""
+    return assume(new, by_key((each.field, path(*each.names)) for each in changes(old, new)))
+
+
+def has_reason(plan: Plan, field: str, reason: Reason) -> bool:
+    return any(each.field == field and each.reason == reason.text for each in plan.assumed)
+
+
+def with_reason(plan: Plan, field: str, reason: Reason) -> Plan:
+    """Return the plan with another reason for a field's assumed values."""
+    entries = tuple(
+        replace(each, reason=reason.text, sort=reason.sort) if each.field == field else each
+        for each in plan.assumed
+    )
+    return plan if entries == plan.assumed else replace(plan, assumed=entries)
+
+
+def with_current_reasons(plan: Plan) -> Plan:
+    """Bring the reasons up to date that depend on other values."""
+    for each in plan.assumed:
+        if each.reason in TEXTS or each.field in ("edition", "networks/*/subnet"):
+            plan = with_reason(plan, each.field, _reason(each.field, plan))
+    return plan
+
+
+def has_example_lan(plan: Plan) -> bool:
+    lans = plan.networks_for("management")
+    return any(is_assumed(plan, "networks", each.name, "subnet") for each in lans)
+
+
+def _entry(field: str, reason: Reason) -> Assumption:
+    return Assumption(field=field, reason=reason.text, sort=reason.sort)
+
+
+def _reason(field: str, plan: Plan) -> Reason:
+    if field == "networks/*/subnet" and has_example_lan(plan):
+        return EXAMPLE_SUBNET
+    text = DECISIONS[field](plan) if field in DECISIONS else None
+    return replace(REASONS[field], text=text) if text else REASONS[field]

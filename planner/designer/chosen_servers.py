@@ -1,0 +1,77 @@
+"""Designs a plan around the servers that were chosen for a VM export."""
+
+from dataclasses import asdict, dataclass, replace
+
+from planner.core.assumptions import assumed_places
+from planner.core.plan import Plan, path
+from planner.designer.answering import answers_of, first_design, is_bare
+from planner.designer.assumptions import assume_fields, with_reason
+from planner.designer.reasons import SAN_KEPT, Reason
+from planner.designer.stages.addresses import SUBNET
+from planner.sizing.restarts import with_servers
+from planner.sizing.server_choice import ServerChoice, as_node
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Site:
+    """Known facts about the client's network. Empty values are replaced with assumptions."""
+
+    domain: str = ""
+    subnet: str = ""
+    gateway: str | None = None
+    vlan: int = 0
+
+
+def with_whole_plan(
+    plan: Plan, choice: ServerChoice, site: Site, others: tuple[Plan, ...] = ()
+) -> Plan:
+    """Return the plan with the chosen servers and a design around them.
+
+    Existing values are kept, and a plan that already has networks or storage gets only its nodes.
+    ``others`` are the deal's other clusters, which share the LAN but no names or addresses. Raise
+    ``AnswersError`` if the domain or subnet cannot be used.
+    """
+    if not is_bare(plan):
+        return with_servers(plan, choice, plan.vms, others)
+    site = replace(site, domain=site.domain or plan.directory.domain or "")
+    for other in others:
+        site = _with_known_facts(site, other)
+    node = as_node(choice.server)
+    answers = answers_of(plan).given(
+        edition=plan.edition or ("standard" if choice.edition == "standard" else "datacenter"),
+        nodes=choice.nodes,
+        server_model=choice.server.model or choice.server.name,
+        sockets=node.processor.sockets,
+        cores_per_socket=node.processor.cores_per_socket,
+        memory_gib=node.memory_gib,
+        vcpus_per_core_limit=plan.capacity.vcpus_per_core_limit,
+        storage=plan.storage.type or "fibre_channel",
+        others=others,
+        **{name: value for name, value in asdict(site).items() if value},
+    )
+    designed = first_design(plan, answers)
+    if plan.storage.type:
+        return designed
+    return with_reason(
+        assume_fields(designed, "storage/type"), "storage/type", Reason("client", SAN_KEPT)
+    )
+
+
+def _with_known_facts(site: Site, other: Plan) -> Site:
+    """Return the client's network facts, completed from ``other``, another cluster's plan.
+
+    The domain and the LAN's subnet, gateway and VLAN are copied only if a user entered or confirmed
+    them in that plan.
+    """
+    assumed = assumed_places(other)
+    if not site.domain and "directory/domain" not in assumed:
+        site = replace(site, domain=other.directory.domain or "")
+    for lan in other.networks_for("management"):
+        known = {
+            name: value
+            for name in ("subnet", "gateway", "vlan")
+            if path("networks", lan.name, name) not in assumed and (value := getattr(lan, name))
+        }
+        if lan.subnet == (site.subnet or known.get("subnet", SUBNET)):
+            return replace(site, **known)
+    return site

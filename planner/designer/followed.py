@@ -1,0 +1,83 @@
+"""Says in one line which assumed values followed from an edit."""
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from planner.core.assumptions import is_assumed
+from planner.core.formatting import and_list, choice, gib, number, storage_size
+from planner.core.grouping import by_key, common
+from planner.core.parts import Change, changes
+from planner.core.plan import Plan, names_in
+from planner.core.rename_detection import moved_paths
+from planner.designer.node_copies import has_usual_count
+
+Format = Callable[[Any], str]
+
+# The values that are quoted, with the formats of the old and the new value.
+FIGURES: dict[str, tuple[str, Format, Format]] = {
+    "nodes/*/memory_gib": ("memory per node", number, gib),
+    "nodes/*/processor/cores_per_socket": ("cores per socket", number, number),
+    "storage/arrays/*/usable_gib": ("usable capacity", storage_size, storage_size),
+    "nodes/*/drives/*/count": ("drives per node", number, number),
+    "edition": (
+        "the edition",
+        lambda e: choice(e, "Plan.edition"),
+        lambda e: choice(e, "Plan.edition"),
+    ),
+}
+# What to call the other values, by the first of these words that their field has.
+SUBJECTS = {
+    "IP addresses": "address gateway",
+    "cables": "switch switch_port direct_cable",
+    "port assignments": "interfaces team teams virtual_switches",
+    "VM placement": "more_volumes disks",
+    "VM settings": "vms",
+    "volumes": "volumes",
+    "live migration settings": "live_migration",
+    "networks": "networks",
+    "switches": "switches",
+    "storage": "storage drives hbas",
+    "NICs": "nics",
+    "IQNs": "iscsi_initiator",
+    "nodes": "nodes",
+    "witness": "witness",
+    "cluster settings": "cluster directory host quorum operations installation",
+}
+
+
+def describe_followed(before: Plan, after: Plan) -> str:
+    """Return sentences on the assumed values that changed, or "" if there are none."""
+    if not after.assumed:
+        return ""
+    followed = by_key((each.field, each) for each in _followed(before, after))
+    sentences = []
+    if before.nodes and len(before.nodes) != len(after.nodes) and has_usual_count(after):
+        sentences.append(f"the number of nodes went from {len(before.nodes)} to {len(after.nodes)}")
+    for field, (subject, old_text, new_text) in FIGURES.items():
+        values = common((e.old, e.new) for e in followed.get(field, ()) if e.old is not None)
+        if values:
+            del followed[field]
+            sentences.append(f"{subject} went from {old_text(values[0])} to {new_text(values[1])}")
+    found = set(map(_subject, followed))
+    if subjects := [each for each in SUBJECTS if each in found]:
+        sentences.append(f"the {and_list(subjects)} {'also ' * bool(sentences)}changed to match")
+    return " ".join(f"{each[0].upper()}{each[1:]}." for each in sentences)
+
+
+def _followed(before: Plan, after: Plan) -> Iterator[Change]:
+    """Yield the new assumed values, except those of a renamed item or a copied node."""
+    renamed = {tuple(names_in(each)) for each in moved_paths(before, after).values()}
+    renamed = {each for each in renamed if not is_assumed(after, *each, "name")}
+    names = {each[-1] for each in renamed}
+    for each in changes(before, after):
+        if each.new is None or not is_assumed(after, *each.names):
+            continue
+        mentioned = (*each.names, *(each.new if isinstance(each.new, tuple) else (each.new,)))
+        is_copy = each.names[0] == "nodes" and each.names[1].casefold() not in before.node_by_name
+        if names.isdisjoint(mentioned) and (not is_copy or each.names[-1] in ("address", "switch")):
+            yield each
+
+
+def _subject(field: str) -> str | None:
+    words = set(field.split("/"))
+    return next((name for name, keys in SUBJECTS.items() if words & set(keys.split())), None)

@@ -1,0 +1,195 @@
+"""Checks an answer against the plan that it is written to. Each check returns what to correct."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from ipaddress import ip_address, ip_network
+from math import isfinite
+from typing import TYPE_CHECKING
+
+from planner.analysis.connections.subnets import addresses_in_use
+from planner.analysis.network_layout.free_ranges import LAST_VLAN
+from planner.core import derived_values
+from planner.core.labels import version_name
+from planner.core.parts import with_value
+from planner.core.plan import Plan
+from planner.designer.questions.question import AnswersError
+from planner.designer.stages.storage import FIRST_VERSION, POOL, storage_types
+from planner.schema.fields import normalize_address, normalize_subnet
+from planner.sizing.node_count import max_cluster_nodes
+from planner.sizing.vms import is_sized
+
+if TYPE_CHECKING:
+    from planner.designer.questions.answers import Answers
+
+MAX_NICS = 16
+MAX_HBA_PORTS = 8
+MAX_GROWTH_PERCENT = 100
+LABEL = r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?"
+DOMAIN = re.compile(rf"{LABEL}(?:\.{LABEL})+", re.IGNORECASE)
+TOO_LONG = f"Enter no more than {derived_values.MAX_TITLE_LENGTH} characters."
+
+
+def _unless(is_valid: object, message: str) -> str | None:
+    return None if is_valid else message
+
+
+def _are_positive(*numbers: float | None) -> bool:
+    return all(each is None or (isfinite(each) and each > 0) for each in numbers)
+
+
+def client(_: Plan, answers: Answers) -> str | None:
+    return _unless(len(answers.client) <= derived_values.MAX_TITLE_LENGTH, TOO_LONG)
+
+
+def title(_: Plan, answers: Answers) -> str | None:
+    return _unless(len(answers.title) <= derived_values.MAX_TITLE_LENGTH, TOO_LONG)
+
+
+def edition(plan: Plan, answers: Answers) -> str | None:
+    if answers.storage == POOL and answers.edition not in (None, "datacenter"):
+        return "Storage Spaces Direct requires the Datacenter edition. Select Datacenter."
+    name = version_name(plan.windows_server)
+    message = f"{name} is not available in an Enterprise edition. Select Datacenter."
+    return _unless(answers.edition != "enterprise" or plan.windows_server == "2008r2", message)
+
+
+def vms(_: Plan, answers: Answers) -> str | None:
+    if not answers.vms:
+        return "Enter at least one VM."
+    names = Counter(each.name.casefold() for each in answers.vms if each.name)
+    if twice := next((name for name, count in names.items() if count > 1), None):
+        return f"More than one row is named “{twice}”. Give each row a unique name."
+    for row, vm in enumerate(answers.vms, 1):
+        sizes = [("quantity", vm.count), ("vCPU count", vm.vcpus), ("memory size", vm.memory_gib)]
+        for what, value in (*sizes, *(("disk size", disk.size_gib) for disk in vm.disks)):
+            if not _are_positive(value):
+                return f"Enter a number greater than 0 as the {what} for {vm.name or f'row {row}'}."
+    message = (
+        "None of the VMs in the inventory file have both a vCPU count and a memory size. "
+        "Select a file that includes both values."
+    )
+    return _unless(any(map(is_sized, answers.vms)), message)
+
+
+def growth(_: Plan, answers: Answers) -> str | None:
+    message = f"Enter a percentage from 0 to {MAX_GROWTH_PERCENT}."
+    return _unless(0 <= answers.growth_percent <= MAX_GROWTH_PERCENT, message)
+
+
+def failures(plan: Plan, answers: Answers, nodes: int = 0) -> str | None:
+    limit = nodes or max_cluster_nodes(plan)
+    message = f"Enter a number from 0 to {limit - 1}. At least one node must keep running."
+    return _unless(0 <= answers.failures < limit, message)
+
+
+def nodes(plan: Plan, answers: Answers) -> str | None:
+    most = max_cluster_nodes(with_value(plan, "storage/type", answers.storage))
+    if not 2 <= answers.nodes <= most:
+        return f"Enter a number of nodes from 2 to {most}."
+    if message := failures(plan, answers, answers.nodes):
+        raise AnswersError("failures", message)
+    return None
+
+
+def processor_vendor(_: Plan, answers: Answers) -> str | None:
+    vendors = {derived_values.processor_vendor(answers.processor), answers.processor_vendor}
+    message = f"{answers.processor} is from a different vendor. Change the vendor or the model."
+    return _unless(len(vendors - {None}) <= 1, message)
+
+
+def server(_: Plan, answers: Answers) -> str | None:
+    is_valid = _are_positive(answers.sockets, answers.cores_per_socket, answers.memory_gib)
+    return _unless(is_valid, "Enter values greater than 0, or leave them blank.")
+
+
+def storage(plan: Plan, answers: Answers) -> str | None:
+    kind, version = answers.storage, plan.windows_server
+    limit = (
+        "does not support Storage Spaces Direct"
+        if kind == POOL
+        else "cannot run VMs from SMB shares"
+    )
+    message = (
+        f"{version_name(version)} {limit}. Select {version_name(FIRST_VERSION[kind])} or later, or "
+        "a different storage type."
+    )
+    return _unless(kind in storage_types(version), message)
+
+
+def capacity(_: Plan, answers: Answers) -> str | None:
+    message = "Enter a capacity greater than 0, or leave it blank."
+    return _unless(_are_positive(answers.usable_gib), message)
+
+
+def controllers(_: Plan, answers: Answers) -> str | None:
+    return _unless(answers.controllers in (None, 1, 2), "Enter 1 or 2 controllers.")
+
+
+def hba_ports(_: Plan, answers: Answers) -> str | None:
+    is_valid = answers.hba_ports is None or 1 <= answers.hba_ports <= MAX_HBA_PORTS
+    return _unless(is_valid, f"Enter 1 to {MAX_HBA_PORTS} HBA ports per node.")
+
+
+def drives(_: Plan, answers: Answers) -> str | None:
+    is_valid = all(isfinite(each) and each >= 1 for each in answers.drives or ())
+    return _unless(is_valid, "Enter the number of drives per node and the size of each.")
+
+
+def nics(_: Plan, answers: Answers) -> str | None:
+    if not 2 <= len(answers.nics) <= MAX_NICS:
+        return f"Enter 2 to {MAX_NICS} NIC ports per node."
+    is_valid = _are_positive(*(speed for speed, _ in answers.nics))
+    return _unless(is_valid, "Enter the speed of each port in Gbit/s, such as 25.")
+
+
+def layout(_: Plan, answers: Answers) -> str | None:
+    message = (
+        "A layout can be chosen only for three NIC ports with iSCSI, on Windows Server 2012 or "
+        "later. Remove this answer."
+    )
+    return _unless(answers.has_two_layouts or not answers.layout, message)
+
+
+def vlan(_: Plan, answers: Answers) -> str | None:
+    message = f"Enter a VLAN ID from 1 to {LAST_VLAN}, or 0 for an untagged network."
+    return _unless(0 <= answers.vlan <= LAST_VLAN, message)
+
+
+def subnet(plan: Plan, answers: Answers) -> str | None:
+    try:
+        lan = ip_network(normalize_subnet(answers.subnet))
+    except ValueError as error:
+        return f"{answers.subnet} {error}."
+    used = {each for other in answers.others for each in addresses_in_use(other) if each in lan}
+    needed = len(plan.nodes) + (1 if used else 2)  # the cluster, and the gateway if it is the first
+    message = f"{lan} is too small. Enter a subnet with at least {needed} free addresses."
+    return _unless(lan.num_addresses - 2 - len(used) >= needed, message)
+
+
+def _address(text: str) -> str | None:
+    try:
+        normalize_address(text)
+    except ValueError as error:
+        return f"{text} {error}."
+    return None
+
+
+def gateway(_: Plan, answers: Answers) -> str | None:
+    if not answers.gateway or _address(answers.gateway):
+        return answers.gateway and _address(answers.gateway)
+    address, lan = ip_address(answers.gateway), ip_network(answers.subnet)
+    message = (
+        f"{address} is not a valid host address in {lan}. Enter a host address from that subnet."
+    )
+    return _unless(address in lan and address not in (lan[0], lan[-1]), message)
+
+
+def domain(_: Plan, answers: Answers) -> str | None:
+    message = "Enter the domain's DNS name, such as corp.example.com."
+    return _unless(DOMAIN.fullmatch(answers.domain), message)
+
+
+def dns(_: Plan, answers: Answers) -> str | None:
+    return next(filter(None, map(_address, answers.dns_servers)), None)

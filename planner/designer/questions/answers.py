@@ -1,0 +1,230 @@
+"""The wizard's questions. Answers are written to a plan in the order of their declaration."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, fields, replace
+from typing import Any, Literal
+
+from planner.core.plan import VERSIONS, Plan
+from planner.designer.nic_cards import NicKind, has_two_layouts, usual_nics
+from planner.designer.questions import (
+    answer_checks as checks,
+    answer_texts as texts,
+    hardware,
+    project,
+)
+from planner.designer.questions.question import Question, question
+from planner.designer.stages.addresses import DOMAIN, example_subnet
+from planner.designer.stages.ports import WIRING
+from planner.designer.stages.servers import CORES, MEMORY
+from planner.designer.stages.vms import example_vms
+from planner.designer.stages.volumes import DRIVES, USABLE
+from planner.schema import CapacityPolicy, Certification, Vm
+from planner.schema.fields import Environment, Scenario, Version
+from planner.sizing.node_size import VCPUS_PER_CORE, usual_node_count
+
+StorageType = Literal["iscsi", "fibre_channel", "sas", "smb", "storage_spaces_direct"]
+SOCKETS = "nodes/*/processor/sockets"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Answers:
+    """The answers to the wizard's questions.
+
+    ``defaults`` names the answers that nobody gave, which the plan records as assumptions.
+    ``others`` holds the plans of the project's other clusters.
+    """
+
+    client: str = question("client/name", "", check=checks.client, key="client", parse=texts.client)
+    title: str = question("title", "", write=project.with_title, check=checks.title, key="client")
+    windows_server: Version = question(
+        "windows_server",
+        VERSIONS[-1],
+        usual=lambda _: VERSIONS[-1],
+        key="windows_server",
+        parse=texts.windows_server,
+    )
+    edition: str | None = question("edition", check=checks.edition, key="windows_server")
+    environment: Environment = question(
+        "environment",
+        "production",
+        usual=lambda _: "production",
+        key="environment",
+        parse=texts.environment,
+    )
+
+    scenario: Scenario | None = question("scenario")
+    vms: tuple[Vm, ...] = question(
+        "vms/*/memory_gib vms/*/count vms/*/vcpus vms/*/disks/*/size_gib",
+        (),
+        usual=lambda plan: example_vms(plan.windows_server),
+        read=lambda plan: plan.vms,
+        write=project.with_vms,
+        check=checks.vms,
+        key="vms",
+        parse=texts.vms,
+    )
+    powered_off_vms: int | None = question("powered_off_vms")  # in the export, but not in ``vms``
+    growth_percent: float = question(
+        "capacity/growth_percent_per_year",
+        10,
+        usual=lambda _: 10,
+        read=project.growth,
+        write=project.with_growth,
+        check=checks.growth,
+        key="growth",
+        parse=texts.growth,
+    )
+    failures: int = question(
+        "capacity/node_failures_to_tolerate",
+        1,
+        usual=lambda _: 1,
+        check=checks.failures,
+        key="failures",
+        parse=texts.failures,
+    )
+    vcpus_per_core_limit: float | None = question(
+        "capacity/vcpus_per_core_limit", usual=lambda _: VCPUS_PER_CORE
+    )
+    volume_free_percent: float | None = question(
+        "capacity/volume_free_percent", usual=lambda _: CapacityPolicy().volume_free_percent
+    )
+
+    nodes: int = question(
+        usual=usual_node_count,
+        read=lambda plan: len(plan.nodes) or None,
+        write=hardware.with_nodes,
+        check=checks.nodes,
+        key="nodes",
+        parse=texts.nodes,
+    )
+    server_vendor: str | None = question("nodes/*/vendor", key="server", parse=texts.server)
+    server_model: str | None = question("nodes/*/model", write=hardware.with_server, key="server")
+    processor: str | None = question("nodes/*/processor/model", key="server")
+    processor_vendor: str | None = question(
+        "nodes/*/processor/vendor", check=checks.processor_vendor, key="server"
+    )
+    sockets: int | None = question(SOCKETS, check=checks.server, asks=SOCKETS, key="server")
+    cores_per_socket: int | None = question(CORES, check=checks.server, asks=CORES, key="server")
+    memory_gib: float | None = question(MEMORY, check=checks.server, asks=MEMORY, key="server")
+    x64: bool | None = question("nodes/*/processor/x64")
+    hardware_virtualization: bool | None = question("nodes/*/processor/hardware_virtualization")
+    dep: bool | None = question("nodes/*/processor/dep")
+
+    storage: StorageType = question(
+        "storage/type",
+        "iscsi",
+        usual=lambda _: "iscsi",
+        write=hardware.with_storage,
+        check=checks.storage,
+        asks=f"{WIRING} {USABLE} {DRIVES} quorum/witness/type",
+        key="storage",
+        parse=texts.storage,
+    )
+    array_vendor: str | None = question("storage/arrays/*/vendor", key="storage")
+    array_model: str | None = question(
+        "storage/arrays/*/model", write=hardware.with_array, key="storage"
+    )
+    usable_gib: float | None = question(
+        USABLE, write=hardware.with_capacity, check=checks.capacity, asks=USABLE, key="storage"
+    )
+    controllers: int | None = question(
+        read=hardware.controllers,
+        write=hardware.with_controllers,
+        check=checks.controllers,
+        key="storage",
+    )
+    hba_ports: int | None = question(
+        read=hardware.hba_ports,
+        write=hardware.with_hba_ports,
+        check=checks.hba_ports,
+        key="storage",
+    )
+    drives: tuple[int, float] | None = question(  # the number per node, and the GiB of each
+        DRIVES,
+        read=hardware.drives,
+        write=hardware.with_drives,
+        check=checks.drives,
+        asks=DRIVES,
+        key="storage",
+    )
+
+    nics: tuple[NicKind, ...] = question(  # one entry for each port of a node
+        "nodes/*/nics/*/speed_gbps nodes/*/nics/*/rdma",
+        (),
+        usual=usual_nics,
+        read=hardware.nics,
+        write=hardware.with_nics,
+        check=checks.nics,
+        asks=WIRING,
+        key="nics",
+        parse=texts.nics,
+    )
+    layout: str | None = question(  # The designer lays out the ports, so nothing is written.
+        "virtual_switches/*/via",
+        usual=lambda _: None,
+        read=hardware.layout,
+        write=lambda plan, _: plan,
+        check=checks.layout,
+        asks=WIRING,
+        key="layout",
+        parse=texts.layout,
+    )
+    vlan: int = question("networks/*/vlan", 0, check=checks.vlan, key="lan", parse=texts.lan)
+    subnet: str = question(
+        "networks/*/subnet networks/*/vlan",
+        "",
+        usual=example_subnet,
+        check=checks.subnet,
+        key="lan",
+    )
+    gateway: str | None = question(
+        "networks/*/gateway", check=checks.gateway, asks="networks/*/gateway", key="lan"
+    )
+    domain: str = question(
+        "directory/domain",
+        "",
+        usual=lambda _: DOMAIN,
+        check=checks.domain,
+        key="domain",
+        parse=texts.domain,
+    )
+    dns_servers: tuple[str, ...] = question(
+        "directory/dns_servers", (), write=project.with_dns_servers, check=checks.dns, key="domain"
+    )
+
+    nic_model: str | None = question("nodes/*/nics/*/model", key="certification")
+    hba_model: str | None = question("nodes/*/hbas/*/model", key="certification")
+    certifications: tuple[tuple[str, Certification], ...] = question(  # by kind of hardware
+        empty=(), write=hardware.with_lookups, key="certification", parse=texts.certification
+    )
+
+    defaults: frozenset[str] = frozenset()
+    others: tuple[Plan, ...] = ()
+
+    @property
+    def has_two_layouts(self) -> bool:
+        return has_two_layouts(self.windows_server, self.storage, len(self.nics))
+
+    def given(self, **values: Any) -> "Answers":
+        """Return a copy with these answers given by the user, so that they are not defaults."""
+        return replace(self, **values, defaults=self.defaults.difference(values))
+
+    def handed_back(self, *names: str) -> "Answers":
+        """Return a copy in which these questions get their defaults again."""
+        return replace(self, defaults=self.defaults.union(names))
+
+    def changed_from(self, before: "Answers") -> frozenset[str]:
+        """Return the names of the answers that differ, or that were given or handed back since."""
+        differing = {name for name in QUESTIONS if getattr(self, name) != getattr(before, name)}
+        return (before.defaults ^ self.defaults) | differing
+
+
+QUESTIONS: Mapping[str, Question] = {
+    e.name: e.metadata["question"] for e in fields(Answers) if e.metadata
+}
+EMPTY = Answers()
+
+
+def default_answers(**given: Any) -> Answers:
+    """Return the ``given`` answers. Every other question gets its default when it is written."""
+    return EMPTY.handed_back(*(name for name, e in QUESTIONS.items() if e.usual)).given(**given)

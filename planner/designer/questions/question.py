@@ -1,0 +1,87 @@
+"""The declaration of a question, and the error for an invalid answer."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from planner.core.assumptions import is_assumed
+from planner.core.faults import FieldFault, InputError
+from planner.core.parts import UNSET, Names, map_parts, parts_at
+from planner.core.plan import Plan
+from planner.designer.stages.addresses import lan_of
+
+if TYPE_CHECKING:
+    from planner.designer.questions.answers import Answers
+
+GIB_PER_TB = 1e12 / 2**30  # storage vendors use decimal units
+
+
+class AnswersError(InputError):
+    """Raised when an answer is invalid.
+
+    ``field`` names the answer, and ``message`` says how to fix it.
+    """
+
+    def __init__(self, field: str, message: str) -> None:
+        super().__init__(message)
+        self.field = field
+        self.message = message
+
+    @property
+    def faults(self) -> tuple[FieldFault, ...]:
+        """Return the invalid answer's field and message as a single ``FieldFault``."""
+        return (FieldFault(self.field, self.message),)
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """How an answer gets into a plan and out of it again. Only ``at`` is needed for a plain value.
+
+    ``at`` holds the patterns of the answer's fields, in which ``networks/*`` means only the LAN.
+    """
+
+    at: str = ""
+    usual: Callable[[Plan], Any] | None = None  # the default, which the plan marks as assumed
+    read: Callable[[Plan], Any] | None = None  # instead of reading the first field
+    write: Callable[[Plan, Answers], Plan] | None = None  # instead of writing the first field
+    check: Callable[[Plan, Answers], str | None] | None = None  # returns what is wrong
+    asks: str = ""  # the fields to design after this answer, even where they are not set
+    key: str = ""  # in an answer file
+    parse: Callable[[str], Mapping[str, Any]] | None = None  # all answers in the key's text
+
+    def values(self, plan: Plan, *, only_first: bool = False) -> list[tuple[Names, Any]]:
+        patterns = self.at.split()[: 1 if only_first else None]
+        found = (each for pattern in patterns for each in parts_at(plan, pattern))
+        return [(at, value) for at, value in found if value not in UNSET and _is_asked(plan, at)]
+
+    def is_assumed(self, plan: Plan) -> bool:
+        return any(is_assumed(plan, *at) for at, _ in self.values(plan, only_first=True))
+
+    def read_from(self, plan: Plan) -> Any:
+        """Return the plan's answer. An assumed value is none, unless it is the ``usual`` one."""
+        if not self.usual and self.is_assumed(plan):
+            return None
+        return (
+            self.read(plan)
+            if self.read
+            else next((e for _, e in self.values(plan, only_first=True)), None)
+        )
+
+    def write_to(self, plan: Plan, answers: Answers, value: Any) -> Plan:
+        if self.write:
+            return self.write(plan, answers)
+        new = None if value == "" else value
+        return map_parts(
+            plan, self.at.split()[0], lambda at, old: new if _is_asked(plan, at) else old
+        )
+
+
+def _is_asked(plan: Plan, at: Names) -> bool:
+    return at[0] != "networks" or at[1] == getattr(lan_of(plan), "name", None)
+
+
+def question(at: str = "", empty: Any = None, **declaration: Any) -> Any:
+    """Declare a field of ``Answers``, whose value is ``empty`` until it is given."""
+    return field(default=empty, metadata={"question": Question(at, **declaration)})

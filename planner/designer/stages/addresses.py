@@ -1,0 +1,223 @@
+"""The VLANs and subnets of the networks, the addresses in them, and the VMs' connections."""
+
+from collections import Counter
+from ipaddress import ip_address, ip_network
+from typing import Any
+
+from planner.analysis.connections.subnets import addresses_in_use
+from planner.analysis.network_layout import LayoutOptions
+from planner.analysis.network_layout.addresses import with_cluster_address
+from planner.analysis.network_layout.existing_networks import switch_for_vms
+from planner.analysis.network_layout.free_ranges import (
+    FreeRanges,
+    RangeTooSmallError,
+    default_first_vlan,
+    default_supernet,
+    overlaps,
+)
+from planner.analysis.network_layout.networks import NetworkDefaults
+from planner.analysis.network_layout.proposed_addresses import with_addresses
+from planner.core.parts import Names, map_parts, parts_at
+from planner.core.plan import Plan
+from planner.core.positions import Place, part_at
+from planner.core.references import member_name
+from planner.designer.assumptions import has_example_lan
+from planner.designer.edit import Edit, Values, stage
+from planner.designer.stages.vms import completes_vms
+from planner.designer.wiring import ENDS, has_entered_addresses, role_of
+from planner.schema import Network, VmNic
+
+DOMAIN, SUBNET = "corp.example.com", "10.0.0.0/24"
+ADDRESSES = " ".join(f"{each}/address" for each in ENDS)
+ELSEWHERE = (
+    "directory/dns_servers networks/*/dns_servers nodes/*/management_address vms/*/nics/*/address"
+)
+
+
+def lan_of(plan: Plan) -> Network | None:
+    return next(iter(plan.networks_for("management")), None)
+
+
+def example_subnet(plan: Plan) -> str:
+    """Return an example subnet that has no address of an imported VM."""
+    taken = {nic.address.rpartition(".")[0] for vm in plan.vms for nic in vm.nics if nic.address}
+    return next((f"10.{n}.0.0/24" for n in range(256) if f"10.{n}.0" not in taken), SUBNET)
+
+
+@stage("networks/*/subnet directory/dns_servers vms/*/nics/*/address", writes="networks/")
+def lan(plan: Plan, edit: Edit) -> Plan:
+    if not (edit.designs("networks") or edit.asked) or (network := lan_of(plan)) is None:
+        return plan
+    at, new = ("networks", network.name), network
+    is_pinned = edit.is_entered(*at, "gateway") or has_entered_addresses(plan, edit, network)
+    if not network.subnet or (
+        not is_pinned and example_subnet(plan) != example_subnet(edit.before)
+    ):
+        new = edit.suggested(at, new, {"subnet": example_subnet(plan)})
+    gateway = new.subnet and str(next(iter(ip_network(new.subnet).hosts())))
+    new = edit.suggested(at, new, {"gateway": gateway, "vlan": new.vlan or 0})
+    fill = edit.changed(plan, "directory/dns_servers")
+    new = edit.suggested(at, new, {"dns_servers": plan.directory.dns_servers}, fill=fill)
+    return map_parts(plan, "networks/*", lambda _, each: new if each is network else each)
+
+
+@stage("networks/*/vlan networks/*/subnet networks/*/purposes", ELSEWHERE, writes="networks/")
+def network_numbers(plan: Plan, edit: Edit) -> Plan:
+    """Assign numbers to new and colliding networks. All follow the LAN until one is entered."""
+    if not edit.designs(""):
+        return plan
+    private = [each for each in plan.networks if role_of(each, plan)]
+    pinned = [each for each in private if has_entered_addresses(plan, edit, each)]
+    forgotten = {each.name: _collisions(each, plan, edit) for each in private}
+    was, now = ((e.vlan, e.subnet) if (e := lan_of(each)) else None for each in (edit.before, plan))
+    is_rewired = plan.network_by_name.keys() != edit.after.network_by_name.keys()
+    is_example = has_example_lan(edit.before) and (is_rewired or edit.changed(plan, "storage/type"))
+    is_entered = any(
+        edit.is_entered("networks", e.name, key) for e in private for key in ("vlan", "subnet")
+    )
+    if (was != now or is_example) and not (pinned or is_entered):
+        forgotten = {each.name: {"vlan": None, "subnet": None} for each in private}
+    new = edit.suggest(
+        plan,
+        "networks/*",
+        lambda e: {k: None for k in forgotten.get(e.name, ()) if k == "vlan" or e not in pinned},
+    )
+    names = {
+        each.name
+        for each in new.networks
+        for key in ("vlan", "mtu", "dhcp", "cluster_use", *["subnet"] * (each.purposes != ("vm",)))
+        if getattr(each, key) is None and edit.is_open("networks", each.name, key)
+        if edit.former("networks", each.name)
+        or each.name in forgotten
+        or edit.is_open("networks", each.name, "name")
+    }
+    if not names:
+        return plan
+    empty = {each.name for each in new.networks if each.name in names and not each.subnet}
+    for pattern in ENDS:
+        new = edit.suggest(
+            new, pattern, lambda end: {"address": None} if end.network in empty else {}
+        )
+    try:
+        ranges = FreeRanges(
+            new, default_supernet(new), default_first_vlan(new), len(empty), others=edit.others
+        )
+        return NetworkDefaults(new, ranges, LayoutOptions(), names, set()).apply_to_plan()
+    except RangeTooSmallError:  # The rules ask for the missing subnets, and report collisions.
+        return plan
+
+
+def _collisions(network: Network, plan: Plan, edit: Edit) -> Values:
+    """Return both numbers to forget if either is in use elsewhere, so that they still match."""
+    rest = [each for each in plan.networks if each is not network]
+    is_taken = bool(network.vlan) and any(each.vlan == network.vlan for each in rest)
+    if network.subnet and not is_taken:
+        subnet = ip_network(network.subnet)
+        is_taken = overlaps(subnet, (ip_network(e.subnet) for e in rest if e.subnet)) or any(
+            ip_address(each) in subnet for each in plan.directory.dns_servers
+        )
+    return {"vlan": None, "subnet": None} if is_taken else {}
+
+
+@stage(
+    *(f"{each}/network" for each in ENDS),
+    ADDRESSES,
+    ELSEWHERE,
+    "networks/*/subnet networks/*/gateway networks/*/dhcp",
+    writes=ADDRESSES,
+)
+def addresses(plan: Plan, edit: Edit) -> Plan:
+    """Suggest addresses for whatever is new, has lost its address, or follows an entered one."""
+    if edit.is_first or (plan.connections and not edit.after.connections):
+        plan = with_cluster_address(plan)
+    if edit.designs(""):
+        plan = _without_stale_addresses(plan, edit)
+    elif len(plan.nodes) <= len(edit.before.nodes):
+        return plan
+
+    def is_wanted(place: Place) -> bool:
+        steps = (
+            member_name(part_at(plan, place[: n + 1])) if isinstance(e, int) else e
+            for n, e in enumerate(place)
+        )
+        at = tuple(steps)
+        if at[0] == "nodes" and edit.former(*at[:2]) is None and edit.before.nodes:
+            has_ports = bool(part_at(plan, place[:2]).interfaces)
+            if has_ports and any(edit.former("nodes", e.name, *at[2:]) for e in edit.before.nodes):
+                return True
+        is_new_port = (
+            at[0] == "storage"
+            and edit.is_open(*at[:-1], "name")
+            and edit.former(*at[:-1], "network") != part_at(plan, place[:-1]).network
+        )
+        return at[-1] == "address" and (edit.may_fill(*at) or is_new_port)
+
+    return with_addresses(plan, is_wanted, edit.others)
+
+
+def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
+    servers = {
+        *plan.directory.dns_servers,
+        *(e for each in plan.networks for e in each.dns_servers),
+    }
+    uses = Counter([*servers, *(each.address for each in plan.addresses)])
+    uses.update(str(address) for each in edit.others for address in addresses_in_use(each))
+    entered = [(at, e) for at, e in parts_at(plan, ENDS[0]) if edit.is_entered(*at, "address")]
+    started = {end.network for at, end in entered if at[1] == plan.nodes[0].name}
+    series = started & {e.network for at, e in entered if e.address != edit.former(*at, "address")}
+    subnets = {each.name: ip_network(each.subnet) for each in plan.networks if each.subnet}
+    moved = {
+        e.name
+        for e in plan.networks
+        if e.subnet != edit.former("networks", e.name, "subnet") and e.subnet
+    }
+    if not has_example_lan(edit.before):  # Real addresses keep their host numbers where they can.
+        moved = set()
+
+    def forget(at: Names, end: Any) -> Any:
+        is_stale = end.address and (
+            uses[end.address] > 1
+            or end.network is None
+            or end.network in moved
+            or (at[0] == "nodes" and end.network in series)
+            or plan.network_by_name[end.network.casefold()].dhcp
+            or (end.network in subnets and not _is_host(end.address, subnets[end.network]))
+        )
+        return edit.suggested(at, end, {"address": None}) if is_stale else end
+
+    new = plan
+    for pattern in ENDS:
+        new = map_parts(new, pattern, forget)
+    return new
+
+
+def _is_host(address: str, subnet: Any) -> bool:
+    found = ip_address(address)
+    return found in subnet and found not in (subnet.network_address, subnet.broadcast_address)
+
+
+@stage("vms/*/nics/*/virtual_switch networks/*/vlan virtual_switches/*", writes="vms/*/nics/")
+def vm_connections(plan: Plan, edit: Edit) -> Plan:
+    """Connect new VMs to the main virtual switch, and to the first VM network by default."""
+    switch, networks = switch_for_vms(plan, None), plan.networks_for("vm")
+    if not (completes_vms(plan, edit) and switch and networks):
+        return plan
+    vlans = {each.vlan for each in networks}
+
+    def connected(at: Names, nic: VmNic) -> Any:
+        if nic.virtual_switch and nic.vlan in vlans:
+            return nic
+        is_stale = nic.vlan is None or (
+            nic.vlan not in vlans
+            and any(e.vlan == nic.vlan for e in edit.before.networks_for("vm"))
+        )
+        values = {
+            "virtual_switch": nic.virtual_switch or switch.name,
+            "vlan": networks[0].vlan if is_stale else nic.vlan,
+        }
+        return edit.suggested(at, nic, values, fill=edit.former(*at) is None)
+
+    return map_parts(plan, "vms/*/nics/*", connected)
+
+
+STAGES = (lan, network_numbers, addresses, vm_connections)

@@ -1,0 +1,289 @@
+"""The switches, and the switch and port at the far end of each cable."""
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import cycle
+from typing import Any
+
+from planner.analysis.network_layout.addresses import with_array_ports
+from planner.analysis.network_layout.cables import (
+    STORAGE,
+    TO_CLIENTS,
+    PortGroup,
+    ethernet_switches,
+    port_groups,
+    switches_of,
+    with_cables,
+)
+from planner.core.grouping import by_key
+from planner.core.name_series import next_name
+from planner.core.parts import Names, map_parts, parts_at, with_value
+from planner.core.plan import Plan
+from planner.designer.edit import Edit, Values, stage
+from planner.designer.stages.nodes import POWER_FEEDS
+from planner.designer.stages.storage import IN_FABRIC, SIDES, switch_name
+from planner.designer.wiring import duties
+from planner.schema import ArrayPort, Hba, Node, Switch
+
+NICS, HBAS, ARRAY_PORTS = "nodes/*/nics/*", "nodes/*/hbas/*", "storage/arrays/*/ports/*"
+PORTS = (NICS, HBAS, ARRAY_PORTS)
+SWITCHES = " ".join(f"{each}/switch" for each in PORTS)
+UNPLUGGED = {"switch": None, "switch_port": None}
+LARGEST_MTU = 9000
+LINK_CABLES = 2  # between the two Ethernet switches
+MAX_SAS_PORTS = 4  # per controller, one for each node (STO-SAS-02)
+
+
+def _names(plan: Plan, kind: str) -> list[str]:
+    return [each.name for each in plan.switches if each.kind == kind]
+
+
+@stage("switches/*/kind nodes/*/nics/*/rdma", writes="switches/")
+def switches(plan: Plan, edit: Edit) -> Plan:
+    """Start with two linked Ethernet switches, and spread the cables when a second is added."""
+    if edit.is_first and not _names(plan, "ethernet"):
+        new = (
+            Switch(name=switch_name(f"LAN-{each}", plan, edit), kind="ethernet") for each in SIDES
+        )
+        plan = replace(plan, switches=(*new, *plan.switches))
+    names = _names(plan, "ethernet")
+    has_roce = any(nic.rdma == "roce_v2" for node in plan.nodes for nic in node.nics)
+    is_new_pair = len(names) == len(SIDES) > len(_names(edit.before, "ethernet")) and edit.designs(
+        "switches"
+    )
+
+    def usual(switch: Switch) -> Values:
+        if switch.name not in names[: len(SIDES)]:
+            return {}
+        links = switch.connected_to or tuple(e for e in names if is_new_pair and e != switch.name)
+        return {
+            "max_mtu": LARGEST_MTU,
+            "dcb": has_roce,
+            "power_feeds": POWER_FEEDS,
+            "connected_to": links,
+            "link_cables": LINK_CABLES if links else None,
+            "uplink_cables": 1,
+        }
+
+    plan = edit.suggest(plan, "switches/*", usual, fill=is_new_pair)
+    return _unplugged(plan, edit, NICS) if is_new_pair else plan
+
+
+def _unplugged(plan: Plan, edit: Edit, pattern: str) -> Plan:
+    """Forget the assumed cables. A switch port that the user entered holds its cable in place."""
+
+    def unplug(at: Names, port: Any) -> Any:
+        return port if edit.is_entered(*at, "switch_port") else edit.suggested(at, port, UNPLUGGED)
+
+    return map_parts(plan, pattern, unplug)
+
+
+def _has_lost_switch(at: Names, plan: Plan, edit: Edit) -> bool:
+    was = edit.former(*at, "switch")
+    return (
+        bool(was)
+        and was.casefold() not in plan.switch_by_name
+        and len(plan.switches) < len(edit.before.switches)
+    )
+
+
+def _is_loose(at: Names, port: Any, plan: Plan, edit: Edit) -> bool:
+    """Return whether a port has no switch, and the designer may choose one."""
+    if port.switch or getattr(port, "direct_cable", None):
+        return False
+    return edit.may_fill(*at, "switch") or _has_lost_switch(at, plan, edit)
+
+
+@stage(
+    f"{NICS}/switch {NICS}/team nodes/*/interfaces/*/via virtual_switches/*/via",
+    writes=f"{NICS}/switch",
+)
+def nic_cables(plan: Plan, edit: Edit) -> Plan:
+    def cabled(at: Names, node: Node) -> Node:
+        bare = [e for e in node.nics if not (e.switch or e.direct_cable)]
+        loose = {e.name for e in bare if _is_loose((*at, "nics", e.name), e, plan, edit)}
+        if bare and edit.designs("nodes/*/interfaces/*/via"):
+            used = duties(edit.before, was) if (was := edit.former(*at)) else {}
+            now = duties(plan, node)
+            loose |= {
+                e.name for e in bare if now.get(e.name) != used.get(e.name) and not e.switch_port
+            }
+        return (
+            with_cables(plan, node, loose, partial(_switches_for, plan, edit, node))
+            if loose
+            else node
+        )
+
+    return map_parts(plan, "nodes/*", cabled)
+
+
+def _switches_for(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> Sequence[str]:
+    """Return the switches that some ports may use. The former cables show what each is for."""
+    names = ethernet_switches(plan, node)
+    to_clients = {e.name for e in plan.switches if e.uplink_cables}
+    to_storage = set()
+    was = edit.former("nodes", node.name)
+    for each in port_groups(edit.before, was) if was and not to_clients.issuperset(names) else ():
+        ends = {nic.switch for nic in each.nics if nic.switch in names}
+        to_clients |= ends if each.purposes & TO_CLIENTS else set()
+        to_storage |= ends if each.is_for_storage else set()
+    if not group.is_for_storage:
+        wanted = (
+            to_clients if group.purposes & TO_CLIENTS else set(names) - (to_storage - to_clients)
+        )
+        return [each for each in names if each in wanted] or names
+    ports = parts_at(plan, ARRAY_PORTS)
+    at_array = {
+        e.switch
+        for at, e in ports
+        if e.network in group.networks and edit.is_entered(*at, "switch")
+    }
+    wanted = at_array or (to_storage if len(to_storage) > 1 else to_storage | to_clients)
+    return [each for each in names if each in wanted] or names
+
+
+@stage(
+    f"storage/type networks/*/purposes nodes/* {ARRAY_PORTS}/network",
+    writes=f"{ARRAY_PORTS}/network",
+)
+def array_ports(plan: Plan, edit: Edit) -> Plan:
+    """Give each controller a port on every storage network, or one for every node with SAS."""
+    kind = plan.storage.type or ""
+    is_designed = edit.designs(f"{ARRAY_PORTS}/name") or edit.designs("nodes/*/interfaces/*/via")
+    if len(plan.storage.arrays) != 1 or kind not in (*STORAGE, "sas") or not is_designed:
+        return plan
+    (array,) = plan.storage.arrays
+    at, paths = (
+        ("storage", "arrays", array.name, "ports"),
+        [e.name for e in plan.networks_for(kind)],
+    )
+    controllers = by_key((port.controller, port) for port in array.ports)
+    is_other = edit.changed(plan, "storage/type") or _path_count(plan) != _path_count(edit.before)
+    ports = list(array.ports)
+    if is_other and all(edit.owns(*at, each.name) for each in ports):
+        numbers = range(max(len(SIDES), _path_count(plan)))
+        known = {(e.name, e.network): e for e in ports}
+        ports = [
+            known.get((f"{e}{n}", network)) or ArrayPort(name=f"{e}{n}", controller=e)
+            for e in controllers
+            for n, network in zip(numbers, cycle([*paths] or [None]), strict=False)
+        ]
+    elif is_other:
+        for own in controllers.values():
+            for name in [e for e in paths if all(e != port.network for port in own)][
+                sum(not e.network for e in own) :
+            ]:
+                free = next_name(own[-1].name, (each.name for each in ports))
+                ports.append(ArrayPort(name=free, controller=own[0].controller, network=name))
+    new = with_value(plan, "storage/arrays/*/ports", tuple(ports))
+    is_open = is_other or any(not e.network and edit.is_open(*at, e.name, "network") for e in ports)
+    return with_array_ports(new, set(paths)) if is_open else new
+
+
+def _path_count(plan: Plan) -> int:
+    if plan.storage.type != "sas":
+        return len(plan.networks_for(plan.storage.type or ""))
+    controllers = {port.controller for _, port in parts_at(plan, ARRAY_PORTS)}
+    return min(len(plan.nodes) * len(SIDES) // max(1, len(controllers)), MAX_SAS_PORTS)
+
+
+@stage(
+    SWITCHES,
+    f"switches/* storage/type {ARRAY_PORTS}/network",
+    writes=f"{HBAS}/switch {ARRAY_PORTS}/switch",
+)
+def storage_cables(plan: Plan, edit: Edit) -> Plan:
+    """Spread each node's HBAs and each controller's ports over the switches of their paths."""
+    fabrics = _names(plan, "fibre_channel")
+    was, now = ([len(node.hbas) for node in each.nodes[:1]] for each in (edit.before, plan))
+    if fabrics and was != now:
+        plan = _unplugged(_unplugged(plan, edit, HBAS), edit, ARRAY_PORTS)
+
+    def options(owner: Any, port: Hba | ArrayPort) -> list[str]:
+        if port.network:
+            return switches_of(plan, port.network)
+        kind = port.kind if isinstance(port, Hba) else plan.type_of(owner)
+        near = (e for e in fabrics if plan.switch_by_name[e.casefold()].site in (None, owner.site))
+        return list(near) if kind in IN_FABRIC else []
+
+    def cabled(key: str, at: Names, owner: Any) -> Any:
+        ports = list(getattr(owner, key))
+        for index, port in enumerate(ports):
+            here, names = (*at, key, port.name), options(owner, port)
+            is_astray = port.switch and port.switch not in names and edit.is_open(*here, "switch")
+            is_new = (
+                not port.switch
+                and edit.is_open(*here, "name")
+                and edit.former(*here) != port
+                and edit.changed(plan, f"storage/type {HBAS} {ARRAY_PORTS}")
+            )
+            if names and (is_astray or is_new or _is_loose(here, port, plan, edit)):
+                peers = [e for e in ports if key == "hbas" or e.controller == port.controller]
+                used = [each.switch for each in peers if each.switch] or [e.switch for e in ports]
+                ports[index] = replace(port, switch=min(names, key=used.count))
+        return (
+            owner if tuple(ports) == getattr(owner, key) else replace(owner, **{key: tuple(ports)})
+        )
+
+    new = map_parts(plan, "nodes/*", partial(cabled, "hbas"))
+    return map_parts(new, "storage/arrays/*", partial(cabled, "ports"))
+
+
+@stage(f"{HBAS}/kind {ARRAY_PORTS}/name storage/arrays/*/name")
+def sas_cables(plan: Plan, edit: Edit) -> Plan:
+    """Cable each node to every controller, if the array has enough ports."""
+    hbas = [at for at, hba in parts_at(plan, HBAS) if hba.kind == "sas" and not hba.switch]
+    if len(plan.storage.arrays) != 1 or not all(
+        edit.is_open(*at, "kind") and not edit.is_entered(*at, "switch_port") for at in hbas
+    ):
+        return plan
+    (array,) = plan.storage.arrays
+    controllers = by_key((port.controller, port.name) for port in array.ports).values()
+    ends = [f"{array.name} {name}" for names in zip(*controllers, strict=False) for name in names]
+    cables = dict(zip(hbas, ends, strict=False)) if len(ends) >= len(hbas) else {}
+
+    def cabled(at: Names, hba: Hba) -> Any:
+        values = {"direct_cable": at in cables or None, "switch_port": cables.get(at)}
+        return edit.suggested(at, hba, values, fill=True) if at in hbas else hba
+
+    return map_parts(plan, HBAS, cabled)
+
+
+@stage(
+    SWITCHES, *(f"{e}/switch_port" for e in PORTS), writes=f"{NICS}/switch_port {HBAS}/switch_port"
+)
+def switch_ports(plan: Plan, edit: Edit) -> Plan:
+    """Give a free port to each cable that is new on its switch, or whose port is taken."""
+    ends = [each for pattern in PORTS for each in parts_at(plan, pattern)]
+    given = dict(each for pattern in PORTS for each in parts_at(edit.after, f"{pattern}/switch"))
+    moved = {at for at, port in ends if port.switch != given.get((*at, "switch"))}
+    taken: defaultdict[str | None, list[str]] = defaultdict(list)
+    for node in plan.nodes:
+        taken[node.management_switch] += filter(None, [node.management_switch_port])
+
+    def rank(at: Names, port: Any) -> int:
+        """Rank the claims to a port: entered ones, those that were there, and then the rest."""
+        if at not in moved and edit.is_entered(*at, "switch_port"):
+            return 0
+        return 1 if edit.former(*at, "switch") == port.switch else 2
+
+    ports: dict[Names, str | None] = {}
+    for at, port in sorted((e for e in ends if e[1].switch_port), key=lambda e: rank(*e)):
+        is_unplugged = not (port.switch or getattr(port, "direct_cable", None))
+        if rank(at, port) and (is_unplugged or port.switch_port in taken[port.switch]):
+            ports[at] = None
+        taken[port.switch].append(port.switch_port)
+    for at, port in (each for each in ends if each[1].switch):
+        is_open = at[0] == "nodes" and (at in moved or edit.may_fill(*at, "switch_port"))
+        if at in ports or (is_open and not port.switch_port):
+            known = taken[port.switch]
+            known.append(next_name(known[-1] if known and not known[-1].isdigit() else "0", known))
+            ports[at] = known[-1]
+    for pattern in PORTS if ports else ():
+        plan = map_parts(plan, f"{pattern}/switch_port", lambda at, old: ports.get(at[:-1], old))
+    return plan
+
+
+STAGES = (switches, nic_cables, array_ports, storage_cables, sas_cables, switch_ports)

@@ -1,0 +1,250 @@
+"""The networks, and which NIC ports, teams and virtual switches carry them."""
+
+from collections import Counter
+from dataclasses import replace
+from functools import lru_cache
+from typing import NamedTuple
+
+from planner.analysis.network_layout.cables import is_cabled_directly, port_groups
+from planner.analysis.network_layout.networks import with_vm_vlans
+from planner.analysis.network_layout.nics import slots
+from planner.analysis.network_layout.requirements import MIN_NICS, storage_kind
+from planner.core.plan import Plan
+from planner.core.references import reference_faults
+from planner.core.renaming import without_broken_references
+from planner.designer.edit import Edit, run_stages, stage
+from planner.designer.nic_cards import has_like_nics, has_two_layouts
+from planner.designer.stages import (
+    addresses,
+    cables,
+    nodes,
+    servers,
+    settings,
+    storage,
+    vms,
+    volumes,
+)
+from planner.designer.wiring import (
+    VM_NETWORK,
+    Layout,
+    duties,
+    extended,
+    keeps_entered_values,
+    laid_out,
+    role_of,
+    with_networks,
+)
+from planner.rules import Level, check
+from planner.schema import Directory, Network, Nic, Node, Storage
+
+WIRING = "nodes/*/interfaces/*/via"
+FAST_GBPS = 10  # enough for storage and VMs, and for trying a converged layout first
+KEPT_LAYOUTS = 256
+
+
+class Best(NamedTuple):
+    """The best layout for some ports. ``outcome`` is equal for layouts that are wired alike."""
+
+    layout: Layout
+    outcome: object
+
+
+@stage(
+    "windows_server environment storage/type",
+    *(f"nodes/*/nics/*/{e}" for e in ("speed_gbps", "rdma", "card")),
+    writes=WIRING,
+)
+def wiring(plan: Plan, edit: Edit) -> Plan:
+    """Lay out the ports again when the best layout for them changes.
+
+    A layout with entered values is only extended. An answer in the wizard replaces it if it asks
+    for another layout, or if the ports that are left cannot carry it.
+    """
+    if not (edit.designs(WIRING) and _can_lay_out(plan)):
+        return plan
+    is_asked = WIRING in edit.asked
+    if not (has_like_nics(plan) or edit.changed(plan, "storage/type")):
+        return plan
+    best = _best_layout(_sample(plan), edit.layout or _chosen_layout(plan, edit))
+    is_same = _can_lay_out(edit.before) and best == _best_layout(
+        _sample(edit.before), _chosen_layout(edit.before, edit)
+    )
+    if is_same and not edit.layout and (_is_complete(plan, plan) or not is_asked):
+        return plan
+    fresh = laid_out(plan, edit, best.layout)
+    if fresh and keeps_entered_values(plan, fresh, edit):
+        return _with_former_cables(fresh, plan)
+    longer = extended(plan, edit)
+    if (
+        fresh
+        and is_asked
+        and (edit.layout or reference_faults(plan) or not _is_complete(longer, plan))
+    ):
+        return _with_former_cables(fresh, plan, replaces=True)
+    return longer if keeps_entered_values(without_broken_references(plan), longer, edit) else plan
+
+
+def _can_lay_out(plan: Plan) -> bool:
+    """Return whether the plan has one storage type, one site, and the same networks everywhere."""
+    is_direct = any(is_cabled_directly(nic) for node in plan.nodes for nic in node.nics)
+    networks = {frozenset(each.network for each in node.interfaces) for node in plan.nodes}
+    is_special = any(each.site for each in plan.networks) or (is_direct and len(networks) > 1)
+    return (
+        not is_special
+        and plan.storage_types == (plan.storage.type,)
+        and len(slots(plan)) >= MIN_NICS
+    )
+
+
+def _chosen_layout(plan: Plan, edit: Edit) -> str | None:
+    """Return the layout that the user chose earlier, if the ports still allow the choice."""
+    both = (
+        has_two_layouts(e.windows_server, e.storage.type, len(slots(e)))
+        for e in (plan, edit.before)
+    )
+    if any(
+        edit.is_entered("virtual_switches", e.name, "via") for e in plan.virtual_switches
+    ) and all(both):
+        return "team" if plan.teams else "dedicated"
+    return None
+
+
+def _is_complete(new: Plan, plan: Plan) -> bool:
+    """Return whether all traffic has ports in ``new``, and iSCSI has ports of its own."""
+    groups, kind = port_groups(new, new.nodes[0]), storage_kind(new)
+    had = {
+        e.network for e in plan.nodes[0].interfaces if e.network.casefold() in new.network_by_name
+    }
+    needed = {"management", "vm", "cluster", kind} - {"block"}
+    return (
+        had <= {name for each in groups for name in each.networks}
+        and needed <= {purpose for each in groups for purpose in each.purposes}
+        and all(each.is_for_storage for each in groups if "iscsi" in each.purposes)
+    )
+
+
+def _with_former_cables(new: Plan, plan: Plan, *, replaces: bool = False) -> Plan:
+    """Keep all cables if no port has another duty. ``replaces`` unplugs the ports that do."""
+
+    def cabled(node: Node, was: Node) -> Node:
+        now, then = duties(new, node), duties(plan, was)
+        if now == then:
+            return replace(node, nics=was.nics)
+        loose = {e for e in then if replaces and now.get(e, (None, None))[1] != then[e][1]}
+        nics = (
+            replace(e, switch=None, switch_port=None, direct_cable=None) if e.name in loose else e
+            for e in node.nics
+        )
+        return replace(node, nics=tuple(nics))
+
+    return replace(new, nodes=tuple(map(cabled, new.nodes, plan.nodes)))
+
+
+def _sample(plan: Plan) -> Plan:
+    """Return a small cluster with the plan's ports. Its best layout suits any number of nodes."""
+    nics = tuple(
+        Nic(name=f"NIC{n}", card=e.nics[0].card, speed_gbps=e.speed_gbps, rdma=e.nics[0].rdma)
+        for n, e in enumerate(slots(plan), 1)
+    )
+    return Plan(
+        title="Sample",
+        environment=plan.environment,
+        windows_server=plan.oldest_version,
+        directory=Directory(domain="example.com"),
+        networks=(
+            Network(name="LAN", purposes=("management", "vm"), vlan=0, subnet="10.0.0.0/24"),
+        ),
+        nodes=tuple(Node(name=f"HV{number}", nics=nics) for number in range(3)),
+        storage=Storage(type=plan.storage.type),
+        vms=(vms.vm_row(name="VM", count=3, vcpus=2, memory_gib=4, disk_gib=100),),
+    )
+
+
+@lru_cache(maxsize=KEPT_LAYOUTS)
+def _best_layout(sample: Plan, chosen: str | None) -> Best:
+    layouts = [Layout("converged"), Layout("separate"), Layout("separate", has_vm_network=True)]
+    if chosen:
+        layouts = [layouts[chosen != "team"]]
+    elif any((nic.speed_gbps or 0) < FAST_GBPS for nic in sample.nodes[0].nics):
+        layouts[:2] = layouts[1::-1]
+    empty = Plan(title="", environment=sample.environment, windows_server=sample.windows_server)
+    edit = Edit(empty, empty, is_first=True)
+    plan = run_stages(
+        (*vms.STAGES, nodes.features, *storage.STAGES, *volumes.STAGES, *servers.STAGES),
+        sample,
+        edit,
+    )
+    later = (*cables.STAGES, *addresses.STAGES, *settings.STAGES)
+    tried = {e: run_stages(later, laid_out(plan, edit, e) or plan, edit) for e in layouts}
+    layout = min(tried, key=lambda each: _weakness(tried[each]))
+    best = tried[layout]
+    return Best(layout, (best.teams, best.virtual_switches, duties(best, best.nodes[0])))
+
+
+def _weakness(plan: Plan) -> tuple[float, ...]:
+    """Return a sort key for the plan's network layout, by which better layouts come first.
+
+    The key compares findings, slow links, recommendations and unused NICs, starting with the most
+    serious problems. Each rule counts once per level, and open questions for later stages are
+    ignored. A layout with a risk is preferred to one that puts storage on slow NICs when faster
+    ones exist.
+    """
+    findings = check(plan, stage="proposal").findings
+    levels = Counter(level for level, _ in {(each.level, each.rule.id) for each in findings})
+    to_storage = [
+        nic.speed_gbps or 0
+        for network in plan.networks_for("iscsi", "smb")
+        for connection in plan.connections_by_network[network.name.casefold()]
+        for nic in connection.nics
+    ]
+    nics = plan.nodes[0].nics
+    uplink = next((each.via for each in plan.virtual_switches if each.via), "")
+    to_vms = [nic.speed_gbps or 0 for nic in nics if uplink in (nic.name, nic.team)]
+    enough = min(FAST_GBPS, max(nic.speed_gbps or 0 for nic in nics))
+    return (
+        levels[Level.BLOCKER],
+        levels[Level.UNSUPPORTED],
+        sum(speed < enough for speed in to_storage),
+        levels[Level.RISK],
+        levels[Level.UNKNOWN],
+        -min(to_storage, default=0),
+        sum(speed < enough for speed in to_vms),
+        levels[Level.ADVICE],
+        sum(nic.switch is None for nic in nics),
+    )
+
+
+@stage("vms/*/nics/*/vlan networks/*/vlan")
+def vm_networks(plan: Plan, edit: Edit) -> Plan:
+    """Provide a network for each VLAN that the user put VMs on."""
+    if not edit.designs("networks/*/purposes"):
+        return plan
+    lan = next(iter(plan.networks_for("management")), None)
+    plan = edit.suggest(
+        plan, "networks/*", lambda e: {"vlan": lan.vlan} if lan and e.name == VM_NETWORK else {}
+    )
+    own = [
+        e
+        for e in plan.networks
+        if e.name == f"{VM_NETWORK}-{e.vlan}" and edit.owns("networks", e.name)
+    ]
+    rest = [each for each in plan.networks if each not in own]
+    fixed = [e for e in rest if not role_of(e, plan) or edit.is_entered("networks", e.name, "vlan")]
+    wanted = with_vm_vlans(replace(plan, networks=tuple(fixed)), [])[0].networks[len(fixed) :]
+    names, former = {e.name for e in wanted}, {e.vlan for e in edit.before.networks_for("vm")}
+    if lan and edit.former("networks", lan.name, "vlan") != lan.vlan:  # VMs may have stayed behind
+        entered = (
+            e.vlan
+            for vm in plan.vms
+            for e in vm.nics
+            if e.vlan in former and edit.is_entered("vms", vm.name, "nics", e.name, "vlan")
+        )
+        former -= set(entered)
+    added = [
+        e for e in wanted if e.vlan not in former and e.name.casefold() not in plan.network_by_name
+    ]
+    networks = (*(each for each in plan.networks if each not in own or each.name in names), *added)
+    return plan if networks == plan.networks else with_networks(plan, networks)
+
+
+STAGES = (wiring, vm_networks)

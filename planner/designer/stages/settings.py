@@ -1,0 +1,180 @@
+"""The witness, and the settings of the cluster, its hosts, live migration and updates."""
+
+from dataclasses import asdict, replace
+from itertools import count
+
+from planner.analysis.several_clusters import names_in_use
+from planner.core.derived_values import (
+    default_iqn,
+    default_organizational_unit,
+    default_vm_path,
+    default_witness_path,
+)
+from planner.core.name_series import free_names
+from planner.core.parts import with_value
+from planner.core.plan import Plan, at_least
+from planner.core.vms import volumes_of
+from planner.designer.edit import Edit, Values, stage
+from planner.designer.stages.storage import BLOCK_STORAGE, POOL
+from planner.rules.fixes.migration import fitting_performance_option
+from planner.rules.fixes.quorum import propose_witness
+from planner.rules.fixes.storage import volume_for_validation
+from planner.schema import Volume, Witness
+
+FIRST_CLUSTER = "HV-CL01"
+HOST = {
+    "system_drive": "C:",
+    "power_plan": "high_performance",
+    "time_source": "Domain hierarchy",
+    "firewall": "windows",
+    **dict.fromkeys(("remote_registry", "smb_bindings", "automount"), True),
+    **dict.fromkeys(("antivirus", "antivirus_exclusions"), True),
+    **dict.fromkeys(("ntlm_blocked", "domain_controller_role"), False),
+}
+
+
+@stage(writes="cluster/name cluster/organizational_unit cluster/prestaged directory/")
+def identity(plan: Plan, edit: Edit) -> Plan:
+    """Name the cluster, and prestage its CNO in an organizational unit of its own."""
+    name = plan.cluster.name or free_names(FIRST_CLUSTER, 1, names_in_use(edit.others))[0]
+    unit = plan.directory.domain and default_organizational_unit(name, plan.directory.domain)
+    plan = edit.suggest(
+        plan, "cluster", {"name": name, "prestaged": True, "organizational_unit": unit}
+    )
+    return edit.suggest(
+        plan, "directory", {"mode": "domain", "domain_controllers_outside_cluster": True}
+    )
+
+
+def _usual_settings(plan: Plan) -> dict[str, Values]:
+    version = plan.oldest_version
+    can_update = at_least(version, "2019" if plan.storage.type == POOL else "2012")  # OPS-13
+    return {
+        "": {"installation": "server_core" if at_least(version, "2016") else "desktop_experience"},
+        "host": {
+            **HOST,
+            "vm_path": default_vm_path(plan),
+            "credential_guard": at_least(version, "2025"),
+            "memory_dump": "active" if at_least(version, "2016") else "kernel",
+        },
+        "quorum": {"dynamic_quorum": at_least(version, "2012")},
+        "live_migration": {
+            "authentication": "kerberos",
+            "processor_compatibility": False,
+            "simultaneous": 2 if at_least(version, "2012") else 1,
+        },
+        "operations": {
+            "updating": "cluster_aware" if can_update else "manual",
+            "backup_interval_days": 1,
+            "migration_window_minutes": 60,
+        },
+    }
+
+
+@stage(
+    "windows_server storage/type storage/volumes/*",
+    writes="installation host/ quorum/dynamic_quorum live_migration/ operations/",
+)
+def settings(plan: Plan, edit: Edit) -> Plan:
+    for part, values in _usual_settings(plan).items():
+        plan = edit.suggest(plan, part, values)
+    return plan
+
+
+@stage(
+    "windows_server nodes/*/nics/*/rdma nodes/*/interfaces/*/via live_migration/networks",
+    writes="live_migration/performance",
+)
+def migration_performance(plan: Plan, edit: Edit) -> Plan:
+    if not edit.is_open("live_migration", "performance"):
+        return plan
+    unset = with_value(plan, "live_migration/performance", None)
+    return fitting_performance_option(unset, "live_migration") or plan
+
+
+@stage("storage/type nodes/*", writes="nodes/*/iscsi_initiator")
+def initiators(plan: Plan, edit: Edit) -> Plan:
+    has_iscsi, fill = (
+        plan.has_storage("iscsi"),
+        edit.changed(plan, "storage/type") and edit.designs("storage"),
+    )
+    return edit.suggest(
+        plan,
+        "nodes/*",
+        lambda e: {"iscsi_initiator": default_iqn(plan, e) if has_iscsi else None},
+        fill=fill,
+    )
+
+
+@stage(
+    "windows_server storage/type nodes/*/site quorum/witness/type storage/volumes/*/lun_id",
+    writes="quorum/witness/type",
+)
+def small_volumes(plan: Plan, edit: Edit) -> Plan:
+    """Choose the witness, add its disk and one for cluster validation, and number the LUNs."""
+    if not (
+        plan.nodes and plan.storage.type and (edit.designs("storage") or edit.designs("quorum"))
+    ):
+        return plan
+    is_open = edit.is_open("quorum", "witness", "type") and edit.owns("quorum", "witness")
+    if is_open or plan.quorum.witness.type not in ("disk", "disk_only"):
+        plan = edit.suggest(
+            plan, "quorum/witness", asdict(Witness()) if is_open else {"volume": None}
+        )
+    used = {plan.quorum.witness.volume, *(name for vm in plan.vms for name in volumes_of(vm))}
+    spare = [
+        e for e in plan.storage.volumes if e.purpose in ("witness", "disk") and e.name not in used
+    ]
+    own = [each for each in spare if edit.owns("storage", "volumes", each.name)]
+    kept = tuple(each for each in plan.storage.volumes if each not in own)
+    new = _with_luns(with_value(plan, "storage/volumes", kept), edit)
+    new = _with_witness(new) if is_open else new
+    disks = [each for each in spare if each.purpose == "disk"]
+    is_wanted = (
+        all(e in own for e in disks)
+        if disks
+        else edit.is_first or edit.before.storage.type not in BLOCK_STORAGE
+    )
+    if is_wanted and plan.storage.type in BLOCK_STORAGE:
+        new = volume_for_validation(new, "storage") or new
+    added = (
+        replace(e, thin=False, snapshot_reserve_percent=0) for e in new.storage.volumes[len(kept) :]
+    )
+    volumes = (*new.storage.volumes[: len(kept)], *added)
+    is_same = set(volumes) == set(plan.storage.volumes)
+    return with_value(new, "storage/volumes", plan.storage.volumes if is_same else volumes)
+
+
+def _with_luns(plan: Plan, edit: Edit) -> Plan:
+    volumes = plan.storage.volumes
+    taken = [each.lun_id for each in volumes]
+    free = (number for number in count(1) if number not in taken)
+
+    def numbered(volume: Volume) -> Values:
+        is_numbered = volume.lun_id is not None and (
+            taken.count(volume.lun_id) == 1
+            or edit.is_entered("storage", "volumes", volume.name, "lun_id")
+        )
+        return (
+            {}
+            if is_numbered or plan.storage_of(volume) not in BLOCK_STORAGE
+            else {"lun_id": next(free)}
+        )
+
+    return edit.suggest(
+        plan, "storage/volumes/*", numbered, fill=edit.changed(plan, "storage/type")
+    )
+
+
+def _with_witness(plan: Plan) -> Plan:
+    """Prefer a disk or a cloud witness. Without a dynamic witness, an odd cluster needs none."""
+    if not at_least(plan.windows_server, "2012r2") and len(plan.nodes) % 2:
+        return with_value(plan, "quorum/witness/type", "none")
+    if (proposed := propose_witness(plan, "quorum")) or not plan.arrays_of("smb"):
+        return proposed or plan
+    share = default_witness_path(plan.arrays_of("smb")[0].name, plan.cluster.name or FIRST_CLUSTER)
+    witness = Witness(type="file_share", path=share, on_cluster=False, uses_dfs=False)
+    return with_value(plan, "quorum/witness", witness)
+
+
+STAGES = (identity, settings, migration_performance, initiators, small_volumes)

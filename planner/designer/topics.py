@@ -1,0 +1,220 @@
+"""Group a plan's assumed values into about twenty topics that are quick to review."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from planner.core.assumptions import assumed_places
+from planner.core.grouping import by_key
+from planner.core.labels import label
+from planner.core.plan import Plan
+from planner.designer import topic_values as values
+from planner.designer.current_reasons import current_reason
+from planner.designer.reasons import Sort
+from planner.rules.stages import Stage
+from planner.schema import Assumption
+
+
+@dataclass(frozen=True, slots=True)
+class Topic:
+    """A group of related assumed values that the user reviews together.
+
+    ``needed_for`` is the project stage by which the values must be confirmed. ``fields`` holds
+    their path prefixes, most relevant first.
+    """
+
+    title: str
+    sort: Sort
+    needed_for: Stage
+    fields: tuple[str, ...]
+    value: Callable[[Plan], str] | None = None
+
+    @property
+    def slug(self) -> str:
+        return f"{self.sort}-{self.title.lower().replace(' ', '-')}"
+
+
+TOPICS = (
+    Topic(
+        "Workload",
+        "client",
+        "proposal",
+        ("vms/*/memory_gib", "vms/*/vcpus", "vms/*/count", "vms/*/disks/*/size_gib"),
+        values.workload,
+    ),
+    Topic("Storage type", "client", "proposal", ("storage/type",), values.storage_type),
+    Topic("Domain", "client", "build", ("directory/domain",), values.domain),
+    Topic("Domain controllers", "client", "proposal", ("directory",), values.domain_controllers),
+    Topic("Switches", "client", "proposal", ("switches",), values.switches),
+    Topic(
+        "VLANs and subnets",
+        "client",
+        "build",
+        ("networks/*/subnet", "networks"),
+        values.vlans_and_subnets,
+    ),
+    Topic(
+        "Names and addresses",
+        "client",
+        "build",
+        ("nodes", "cluster", "storage/arrays"),
+        values.names_and_addresses,
+    ),
+    Topic("Quorum witness", "client", "build", ("quorum",), values.witness),
+    Topic(
+        "Storage access",
+        "client",
+        "build",
+        ("storage/mpio", "storage/arrays/*/chap"),
+        values.storage_access,
+    ),
+    Topic("File shares", "client", "build", ("storage",), values.file_shares),
+    Topic("Host security", "client", "build", ("host/antivirus", "host"), values.host_security),
+    Topic("Virtual machines", "client", "build", ("vms/*/guest_os", "vms"), values.guests),
+    Topic("Updates and backup", "client", "handover", ("operations",), values.operations),
+    Topic("Other details", "client", "build", ("",)),
+    Topic("Windows Server version", "order", "proposal", ("windows_server",), values.version),
+    Topic("Windows Server edition", "order", "proposal", ("edition",), values.edition),
+    Topic(
+        "Processors",
+        "order",
+        "proposal",
+        ("nodes/*/processor/sockets", "nodes/*/processor/cores_per_socket"),
+        values.processors,
+    ),
+    Topic("Memory", "order", "proposal", ("nodes/*/memory_gib",), values.memory),
+    Topic("NICs", "order", "proposal", ("nodes/*/nics/*/speed_gbps", "nodes/*/nics"), values.nics),
+    Topic("HBAs", "order", "proposal", ("nodes/*/hbas",), values.hbas),
+    Topic(
+        "Drives",
+        "order",
+        "proposal",
+        ("nodes/*/drives", "nodes/*/controller_mode"),
+        values.drives,
+    ),
+    Topic(
+        "Shared storage",
+        "order",
+        "proposal",
+        ("storage/arrays/*/persistent_reservations", "storage"),
+        values.arrays,
+    ),
+    Topic(
+        "Server features",
+        "order",
+        "build",
+        (
+            "nodes/*/tpm",
+            "nodes/*/ecc_memory",
+            "nodes",
+        ),
+        values.server_features,
+    ),
+    Topic("Other requirements", "order", "order", ("",)),
+    Topic("Installation", "design", "build", ("installation", "host"), values.installation),
+    Topic("Networks", "design", "proposal", ("networks",), values.networks),
+    Topic(
+        "Virtual switch",
+        "design",
+        "build",
+        ("virtual_switches", "teams", "nodes/*/nics"),
+        values.virtual_switches,
+    ),
+    Topic("MPIO", "design", "build", ("storage/mpio",), values.mpio),
+    Topic("Volumes", "design", "build", ("storage/volumes", "storage"), values.volumes),
+    Topic(
+        "Virtual disks", "design", "build", ("vms/*/disks/*/format", "vms"), values.virtual_disks
+    ),
+    Topic("Live migration", "design", "build", ("live_migration",), values.live_migration),
+    Topic(
+        "Cluster name",
+        "design",
+        "build",
+        ("cluster", "quorum", "nodes", "directory", "title"),
+        values.cluster,
+    ),
+    Topic("Growth", "design", "proposal", ("capacity/growth_percent", "capacity"), values.growth),
+    Topic(
+        "Resilience",
+        "design",
+        "proposal",
+        ("capacity/node_failures_to_tolerate",),
+        values.resilience,
+    ),
+    Topic("Environment", "design", "proposal", ("environment",), values.environment),
+    Topic("Other settings", "design", "build", ("",)),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class AssumedTopic:
+    """The assumptions of one topic in a plan: a summary of the values, and the reason.
+
+    ``places`` lists the paths of all values that are confirmed when the user confirms the topic.
+    ``field`` is the path of the most relevant value, with ``*`` in place of names.
+    """
+
+    topic: Topic
+    value: str
+    reason: str
+    field: str
+    places: tuple[str, ...]
+
+
+def assumed_topics(plan: Plan) -> tuple[AssumedTopic, ...]:
+    """Return the topics for which the plan has assumed values, in the order of ``TOPICS``."""
+    places: dict[str, list[str]] = {}
+    kinds: dict[str, Assumption] = {}
+    for place, assumption in assumed_places(plan).items():
+        places.setdefault(assumption.field, []).append(place)
+        kinds[assumption.field] = assumption
+    by_topic = by_key((topic_of(assumption), assumption) for assumption in kinds.values())
+    return tuple(
+        _describe_topic(plan, topic, by_topic[topic], places)
+        for topic in TOPICS
+        if topic in by_topic
+    )
+
+
+def topic_of(assumption: Assumption) -> Topic:
+    """Return the review topic under which an assumed value is listed.
+
+    This is the topic with the longest path prefix that matches the assumption's field. Only topics
+    with the same ``sort`` (who confirms the value) as the assumption are considered.
+    """
+    fitting = (
+        (len(start), topic)
+        for topic in TOPICS
+        if topic.sort == assumption.sort
+        for start in topic.fields
+        if _begins(assumption.field, start)
+    )
+    return max(fitting, key=lambda each: each[0])[1]
+
+
+def _begins(field: str, start: str) -> bool:
+    return not start or f"{field}/".startswith(f"{start}/")
+
+
+def _describe_topic(
+    plan: Plan, topic: Topic, assumptions: list[Assumption], places: dict[str, list[str]]
+) -> AssumedTopic:
+    """Summarize the plan's ``assumptions`` that belong to one topic as an ``AssumedTopic``.
+
+    ``places`` maps each assumed field to the paths of its values. The topic shows the reason of its
+    most relevant assumption.
+    """
+
+    def rank(assumption: Assumption) -> int:
+        return next(
+            index for index, start in enumerate(topic.fields) if _begins(assumption.field, start)
+        )
+
+    assumptions = sorted(assumptions, key=rank)
+    names = dict.fromkeys(label(None, each.field.rpartition("/")[2]) for each in assumptions)
+    return AssumedTopic(
+        topic=topic,
+        value=topic.value(plan) if topic.value else ", ".join(names),
+        reason=next(filter(None, (current_reason(plan, each) for each in assumptions)), ""),
+        field=assumptions[0].field,
+        places=tuple(place for each in assumptions for place in places[each.field]),
+    )

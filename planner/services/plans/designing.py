@@ -1,0 +1,47 @@
+"""Runs the designer on stored plans, or holds its changes back where people rely on the design."""
+
+from django.db.models import Q
+
+from planner.core.assumptions import follow_assumed
+from planner.core.plan import Plan
+from planner.designer.design import design
+from planner.models import Plan as PlanRow, Release, User
+from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.stored_plan import load_stored_plan
+
+
+def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
+    """Return the other plans that resulted from splitting one plan into several clusters.
+
+    ``row`` is the plan of one of these clusters. Plans that the user may not read are left out.
+    """
+    if not row.cluster:
+        return ()
+    rows = PlanRow.objects.visible_to(user).of_deal(row).exclude(pk=row.pk)
+    return tuple(map(load_stored_plan, rows.exclude(cluster=None).order_by("pk")))
+
+
+def is_committed(row: PlanRow) -> bool:
+    """Return whether a plan is published, accepted, being built or in operation."""
+    first = row.first_of_deal
+    if row.stage != "proposal" or any(
+        e.accepted_at or e.ordered_at or e.in_operation_at for e in (row, first)
+    ):
+        return True
+    covering = Q(plan=row) | Q(plan=first, offer__isnull=False)
+    since = row.client_since_at or row.created_at
+    published = Release.objects.filter(covering, withdrawn_at=None, issued_at__gte=since)
+    return published.exists() or row.step_records.exists()
+
+
+def with_what_follows(row: PlanRow, before: Plan, after: Plan, user: User) -> Plan:
+    """Return the plan to store for an edit. In a committed plan, only derived names follow."""
+    named = follow_assumed(before, after)
+    designed = design(before, named, other_clusters(row, user))
+    return named if designed is named or is_committed(row) else designed
+
+
+def held_back(row: PlanRow, number: int, user: User) -> Plan:
+    """Return the current plan with what follows from revision ``number`` and from later ones."""
+    current = load_stored_plan(row)
+    return design(plan_as_of(row, number - 1, current), current, other_clusters(row, user))

@@ -1,0 +1,289 @@
+"""Takes stored plans through seeded series of edits, and checks the designer's eight promises.
+
+The promises are numbered as in ``docs/decisions/0011-one-designer.md``.
+"""
+
+from dataclasses import replace
+from ipaddress import ip_network
+from random import Random
+from typing import NamedTuple
+
+import pytest
+
+from planner import plan_json
+from planner.core.assumptions import (
+    assumed_fields,
+    assumed_places,
+    confirm_edited,
+    follow_assumed,
+    is_assumed,
+)
+from planner.core.parts import changes, map_parts, values_at, with_value
+from planner.core.plan import Plan, path
+from planner.core.positions import replace_at
+from planner.core.renaming import without_broken_references
+from planner.designer.answering import answers_of, change_answers, replaces_entered_values
+from planner.designer.design import as_entered, design
+from planner.designer.followed import describe_followed
+from planner.designer.nic_cards import has_like_nics
+from planner.designer.stages.ports import WIRING
+from planner.designer.stages.storage import storage_types
+from planner.designer.stages.vms import vm_row
+from planner.models import Plan as PlanRow
+from planner.services.import_vms import save_import
+from planner.services.plans.designing import held_back
+from planner.services.plans.saving import create_plan, save_derived_plan, save_edit, save_plan
+from planner.services.plans.stored_plan import load_stored_plan
+from planner.services.plans.undo import undo_save
+from planner.sizing import quick_start
+from planner.web.grid.list_actions import with_copies
+from planner.web.grid.lists import NODES
+from tests.support.builders import EXAMPLES, example
+from tests.support.generated import count_cases
+
+NEW = {
+    "default": {},
+    "pool": {"storage": "S2D", "nodes": 2},
+    "fabric": {"storage": "FC", "nodes": 4, "lan": "10.9.8.0/24, VLAN 8"},
+    "share": {"storage": "SMB", "windows_server": "2019", "nics": "6 x 1"},
+}
+NAMES = [*NEW, *sorted(each.stem for each in EXAMPLES.glob("*.json"))]
+STEPS = 6
+SIZES = ("nodes/*/memory_gib", "nodes/*/processor/cores_per_socket", "storage/arrays/*/usable_gib")
+PLACES = ("name", "address", "switch", "switch_port")
+
+
+class Action(NamedTuple):
+    """An edit as a grid would make it, as answers in the wizard, or as both."""
+
+    edited: Plan | None = None
+    answers: dict | None = None
+    moves: tuple[str, ...] = ()  # the kinds of ``PLACES`` that it may change
+    replaces: bool = False  # whether the answer removes or replaces hardware
+    is_import: bool = False
+
+
+def serial(plan, random):
+    return Action(replace_at(plan, ("nodes", 0, "serial"), f"S{random.random()}"))
+
+
+def memory(plan, random):
+    size = random.randrange(200, 2000, 2) + 1
+    return Action(with_value(plan, SIZES[0], size), {"memory_gib": size})
+
+
+def one_memory(plan, random):
+    size = random.choice([None, 96, 1000])
+    return Action(replace_at(plan, ("nodes", len(plan.nodes) - 1, "memory_gib"), size))
+
+
+def capacity(plan, random):
+    size = random.randrange(5_001, 90_000, 2)
+    return Action(
+        with_value(plan, SIZES[2], size), {"usable_gib": size} if plan.storage.arrays else None
+    )
+
+
+def vm_memory(plan, random):
+    edited = replace_at(plan, ("vms", 0, "memory_gib"), random.choice([1.5, 7.5, 40.5]))
+    return Action(edited, {"vms": edited.vms})
+
+
+def vm_import(plan, random):
+    names = (f"SRV{random.randrange(10**6)}" for _ in range(3))
+    vms = (
+        vm_row(name=e, count=random.randint(1, 20), vcpus=2, memory_gib=8, disk_gib=400)
+        for e in names
+    )
+    return Action(replace(plan, vms=(*plan.vms, *vms)), is_import=True)
+
+
+def version(plan, random):
+    chosen = random.choice(["2012r2", "2019", "2025"])
+    return Action(replace(plan, windows_server=chosen), {"windows_server": chosen}, PLACES)
+
+
+def subnet(plan, random):
+    lan, chosen = plan.networks_for("management")[0], f"172.16.{random.randrange(200)}.0/24"
+    edited = map_parts(
+        plan, "networks/*", lambda _, e: replace(e, subnet=chosen) if e is lan else e
+    )
+    return Action(edited, {"subnet": chosen}, ("address",))
+
+
+def dns_server(plan, random):
+    taken = random.choice(plan.host_addresses).address
+    return Action(with_value(plan, "directory/dns_servers", (taken,)), moves=("address",))
+
+
+def address(plan, random):
+    each = random.choice([each for each in plan.connections if each.network.subnet])
+    new = replace(
+        each.interface, address=str(ip_network(each.network.subnet)[random.randrange(2, 7)])
+    )
+    edited = map_parts(plan, "nodes/*/interfaces/*", lambda _, e: new if e is each.interface else e)
+    return Action(edited, moves=("address",))
+
+
+def more_nodes(plan, random):
+    return (
+        Action(answers={"nodes": len(plan.nodes) + 1})
+        if random.random() < 0.5
+        else Action(with_copies(plan, NODES, 0))
+    )
+
+
+def fewer_nodes(plan, random):
+    nodes = (plan.nodes[0], *plan.nodes[2:]) if plan.nodes[2:] else plan.nodes
+    moves = ("switch_port",) if plan.has_storage("sas") else ()  # the array loses ports too
+    return Action(without_broken_references(replace(plan, nodes=nodes)), moves=moves)
+
+
+def fewer_switches(plan, random):
+    switches = (*plan.switches[:1], *plan.switches[2:])
+    return Action(
+        without_broken_references(replace(plan, switches=switches)), moves=("switch", "switch_port")
+    )
+
+
+def storage(plan, random):
+    kind = random.choice(storage_types(plan.windows_server))
+    return Action(with_value(plan, "storage/type", kind), {"storage": kind}, PLACES, replaces=True)
+
+
+def ports(plan, random):
+    nics = ((random.choice([1, 25]), "none"),) * random.choice([2, 3, 4, 6])
+    return (
+        Action(None, {"nics": nics}, PLACES, replaces=True)
+        if has_like_nics(plan)
+        else serial(plan, random)
+    )
+
+
+ACTIONS = (
+    *(serial, memory, one_memory, capacity, vm_memory, vm_import, version, subnet, dns_server),
+    *(address, more_nodes, fewer_nodes, fewer_switches, storage, ports),
+)
+
+
+def values(plan):
+    return replace(plan, assumed=())
+
+
+def differences(old, new):
+    return [(path(*each.names), each.old, each.new) for each in changes(old, new)]
+
+
+def overwritten(old, new):
+    """Return the entered values that differ, apart from those of removed nodes and VMs."""
+    gone = {each.name for each in (*old.nodes, *old.vms)} - {e.name for e in (*new.nodes, *new.vms)}
+    found = (e for e in changes(old, new) if e.old is not None and gone.isdisjoint(e.names))
+    return [each for each in found if not is_assumed(old, *each.names)]
+
+
+def check_design(before, action, plan):
+    """Check the promises that need no database, for an action that turned ``before`` into ``plan``."""
+    assert plan_json.loads(plan_json.dumps(plan)) == plan
+    entered = as_entered(before, action.edited) if action.edited else before
+    if action.replaces and overwritten(entered, plan):  # 1
+        assert replaces_entered_values(before, plan)
+    else:
+        lost = overwritten(entered, plan)
+        assert [
+            e
+            for e in lost
+            if not (e.names[-1] == "switch_port" and len(plan.switches) < len(before.switches))
+        ] == []
+    labeled = serial(plan, Random(0)).edited  # noqa: S311
+    assert design(plan, labeled) is labeled  # 2
+    if action.edited and action.answers:  # 3
+        answered = change_answers(before, answers_of(before).given(**action.answers))
+        if not (action.replaces and overwritten(entered, answered)) and (
+            assumed_fields(before).get(WIRING) == set() or not action.replaces
+        ):
+            assert differences(design(before, entered), answered) == []
+    assert differences(plan, design(before, plan)) == []  # 4
+    moved = [e for e in changes(entered, plan) if e.old and e.new and e.names[-1] in PLACES]  # 5
+    assert [each for each in moved if each.names[-1] not in action.moves] == []
+    larger = map_parts(plan, "vms/*/memory_gib", lambda _, size: size and size + 60)
+    if len(plan.nodes) > 1 and values_at(plan, SIZES[0]).keys() <= assumed_places(plan).keys():
+        grown = design(plan, larger)
+        shrunk = design(
+            grown,
+            replace(
+                grown,
+                vms=tuple(
+                    replace(a, memory_gib=b.memory_gib)
+                    for a, b in zip(grown.vms, plan.vms, strict=True)
+                ),
+            ),
+        )
+        assert sum(values_at(grown, SIZES[0]).values()) >= sum(values_at(plan, SIZES[0]).values())
+        assert values_at(shrunk, SIZES[0]) == values_at(plan, SIZES[0])
+    if any(e.field in SIZES and e.old and e.new for e in changes(entered, plan)) or moved:  # 6
+        assert describe_followed(before, plan)
+    if action.edited:  # 7
+        owned = design(*(replace(each, scenario="existing_cluster") for each in (before, entered)))
+        assert [
+            each
+            for each in changes(entered, owned)
+            if each.field in SIZES and each.old and each.new
+        ] == []
+
+
+class Stored:
+    def __init__(self, row, user):
+        self.row, self.user = row, user
+
+    def save(self, how, plan, **more):
+        self.row = how(row=self.row, plan=plan, version=self.row.version, by=self.user, **more)
+        return load_stored_plan(self.row)
+
+    def undo(self):
+        self.row = undo_save(row=self.row, by=self.user, number=self.row.version).row
+        return load_stored_plan(self.row)
+
+    def set_stage(self, stage):
+        PlanRow.objects.filter(pk=self.row.pk).update(stage=stage)
+        self.row.refresh_from_db()
+
+
+def check_saves_that_hold_back(stored, before, edited):
+    as_sent = follow_assumed(before, confirm_edited(before, edited))
+    assert stored.save(save_plan, edited) == as_sent  # 8
+    assert stored.undo() == before
+    stored.set_stage("build")
+    assert values(stored.save(save_edit, edited)) == values(as_sent)  # 7
+    assert held_back(stored.row, stored.row.version, stored.user) == design(
+        before, as_entered(before, edited)
+    )
+    stored.undo()
+    stored.set_stage("proposal")
+
+
+def start(name):
+    plan = quick_start(NEW[name]) if name in NEW else example(name)
+    return plan if plan.vms else replace(plan, vms=vm_import(plan, Random(0)).edited.vms)  # noqa: S311
+
+
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize("seed", range(count_cases(len(NAMES))))
+def test_every_edit_keeps_the_promises(team, alice, seed):
+    random = Random(seed)  # noqa: S311 - The choices are not a secret.
+    plan = start(NAMES[seed % len(NAMES)])
+    stored = Stored(create_plan(team=team, plan=plan, by=alice), alice)
+
+    for choose in random.sample(ACTIONS, STEPS):
+        before, action = plan, choose(plan, random)
+        if action.edited and action.edited != before:
+            check_saves_that_hold_back(stored, before, action.edited)
+        if action.is_import:
+            plan = stored.save(save_import, action.edited, summary="", vm_import=None, given=())
+        elif action.answers and (not action.edited or random.random() < 0.5):
+            answers = answers_of(before).given(**action.answers)
+            plan = stored.save(save_derived_plan, change_answers(before, answers))
+        else:
+            plan = stored.save(save_edit, action.edited)
+        check_design(before, action, plan)
+        if plan != before:  # 6
+            assert (stored.undo(), stored.undo()) == (before, plan)

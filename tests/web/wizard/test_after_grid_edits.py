@@ -1,0 +1,245 @@
+"""Tests that the design keeps following a plan that is edited in both the grids and the wizard."""
+
+import pytest
+from django.urls import reverse
+
+from planner.analysis.several_clusters import addresses_used_twice
+from planner.core.assumptions import assumed_places
+from planner.models import Plan as PlanRow
+from planner.rules import Level, check
+from planner.services.offers.options import add_option
+from planner.services.releases import release_plan
+from planner.sizing import quick_start
+from tests.support.pages import form_data
+from tests.support.stored import now
+from tests.web.requirements.test_import_vms import bring_in, upload
+from tests.web.wizard.pages import Page, browser_of, open_step, visit
+
+NODES, VMS = "servers/nodes", "requirements/vms"
+MORE_VMS = {"vms-0-count": "50"}
+
+
+def open_grid(web, row, tab):
+    """Open a grid, and return a function that saves it with some cells changed."""
+    url = f"/plans/{row.code}/{tab}/"
+    shown = form_data(web.get(url))
+
+    def save(cells, *, is_saved=True):
+        response = web.post(url, shown | cells, follow=True)
+        assert bool(response.redirect_chain) is is_saved
+        return Page(web, response)
+
+    save.cell_with = lambda value: next(name for name in shown if shown[name] == [value])
+    return save
+
+
+def memory(row):
+    return [node.memory_gib for node in now(row).nodes]
+
+
+def lan_addresses(row):
+    return [node.interfaces[0].address for node in now(row).nodes]
+
+
+def faults(row, *accepted):
+    findings = check(now(row), stage="proposal").findings
+    return {each.rule.id for each in findings if each.level not in (Level.ADVICE, *accepted)}
+
+
+def message(page):
+    return " ".join(page.texts("//*[@class='messages']//p"))
+
+
+def test_addresses_avoid_the_dns_servers_as_in_an_unedited_plan(web, row):
+    open_grid(web, row, NODES)({"nodes-1-memory_gib": "512"})
+
+    open_step(web, row, "networking").apply(
+        subnet="192.168.1.0/24", dns_servers="192.168.1.10, 192.168.1.11"
+    )
+
+    assert lan_addresses(row) == ["192.168.1.12", "192.168.1.13", "192.168.1.14"]
+    assert now(row).cluster.addresses[0].address == "192.168.1.15"
+    assert not faults(row)
+
+
+def test_import_replaces_the_example_vms_and_the_storage_follows(web, row):
+    lines = (f"SRV{number},4,16,{500 + 10 * number}" for number in range(47))
+
+    bring_in(web, upload(web, row, rows="\n".join(["Name,vCPUs,Memory (GiB),Disks (GiB)", *lines])))
+
+    plan = now(row)
+    assert sum(vm.count for vm in plan.vms) == 47
+    assert plan.storage.arrays[0].usable_gib > 1.33 * sum(vm.disks[0].size_gib for vm in plan.vms)
+    assert "vms/SRV1/memory_gib" not in assumed_places(plan)
+    assert not faults(row)
+
+
+def test_new_node_continues_the_addresses_and_the_review_lists_networks_and_ports(web, store):
+    row = store(quick_start({"nodes": 4, "storage": "FC"}))
+    save = open_grid(web, row, "networks/interfaces")
+    save({save.cell_with(f"10.0.0.{11 + n}"): f"10.0.0.{51 + n}" for n in range(4)})
+
+    review = open_step(web, row).submit(nodes_other="5", storage="iscsi")
+    review.submit("Apply")
+
+    assert lan_addresses(row) == [f"10.0.0.{51 + n}" for n in range(5)]
+    assert review.texts("//h2[.='Design']/../p") == [
+        "Add the network iSCSI-A on VLAN 12 (10.0.12.0/24).",
+        "Add the network iSCSI-B on VLAN 13 (10.0.13.0/24).",
+        "Move NIC3 from Converged-Team to iSCSI-A.",
+        "Move NIC4 from Converged-Team to iSCSI-B.",
+    ]
+
+
+def test_cables_of_a_removed_switch_move_to_free_ports_of_the_other(web, row):
+    open_grid(web, row, "networks/switches")({"switches-1-gone": "1", "take-references": "1"})
+
+    ends = {(nic.switch, nic.switch_port) for node in now(row).nodes for nic in node.nics}
+    assert ends == {("LAN-A", str(number)) for number in range(1, 13)}
+    assert {port.switch for port in now(row).storage.arrays[0].ports} == {"LAN-A"}
+
+
+def test_first_answers_need_no_review_after_an_edit_in_a_grid(web, row):
+    open_grid(web, row, NODES)({"nodes-1-memory_gib": "512"})
+
+    page = open_step(web, row, "storage").submit(storage="fibre_channel")
+
+    assert page.step == "networking"
+    assert page.submit(nics="6").step == "certification"
+    assert open_step(web, row, "storage").submit(storage="sas").is_review
+
+
+def test_known_servers_are_prefilled_from_the_selected_number_of_nodes(web, row):
+    page = open_step(web, row, "nodes")
+
+    assert page.type(nodes="2").tree.xpath("//input[@name='memory']/@value") == ["768"]
+    checked = page.submit("Check", nodes="2", servers="known")
+    assert checked.values["memory"] == "768"
+
+    checked.apply(memory="384", cores="12")
+    assert memory(row) == [384, 384]
+
+
+def test_dns_servers_reach_the_lan_after_an_edit_in_a_grid(web, row):
+    open_grid(web, row, NODES)({"nodes-1-memory_gib": "512"})
+
+    open_step(web, row, "networking").apply(dns_servers="10.9.9.9")
+
+    assert now(row).networks[0].dns_servers == now(row).directory.dns_servers == ("10.9.9.9",)
+
+
+def test_failure_analysis_of_the_default_plan_has_nothing_unknown(web, row):
+    page = visit(web, reverse("plan-failures", args=[row.code]))
+
+    assert "HV01" in page.text
+    assert "Unknown" not in page.text
+
+
+def test_copied_node_avoids_the_addresses_of_the_other_cluster(web, store):
+    first, second = store(quick_start({})), store(quick_start({"lan": "10.0.0.0/24, VLAN 50"}))
+    save = open_grid(web, second, "networks/interfaces")
+    save({save.cell_with("10.0.0.11"): "10.0.0.14"})
+    PlanRow.objects.filter(pk=first.pk).update(cluster="First")
+    PlanRow.objects.filter(pk=second.pk).update(cluster="Second", option_of=first)
+
+    open_grid(web, first, NODES)(
+        {"like": "nodes", "like-nodes-of": "HV03", "like-nodes-count": "1"}
+    )
+
+    assert lan_addresses(first)[3] not in lan_addresses(second)
+    assert addresses_used_twice([now(first), now(second)]) == ()
+
+
+def test_other_options_are_resized_for_a_workload_that_was_changed_in_the_grid(web, row, alice):
+    option = add_option(row=row, by=alice)
+
+    open_grid(web, row, VMS)(MORE_VMS)
+
+    assert memory(option) == memory(row) == [512] * 3
+    assert not faults(option)
+
+
+def test_save_says_what_followed_and_undo_takes_all_of_it_back(web, row):
+    page = open_grid(web, row, VMS)(MORE_VMS)
+    assert "Memory per node went from 384 to 512 GiB." in message(page)
+
+    web.post(reverse("plan-undo", args=[row.code]), {"version": 2})
+
+    assert now(row) == quick_start({})
+
+
+def test_cleared_cell_gets_its_suggestion_back(web, row):
+    open_grid(web, row, NODES)({"nodes-1-memory_gib": "1024"})
+
+    open_grid(web, row, NODES)({"nodes-1-memory_gib": ""})
+
+    assert now(row) == quick_start({})
+
+
+@pytest.mark.parametrize(
+    ("answer", "step", "typed"),
+    [
+        ({"nodes": 5}, "nodes", {"suggest_nodes": "on"}),
+        ({"nics": "6 x 10"}, "networking", {"suggest_nics": "on"}),
+        ({"domain": "ad.contoso.com"}, "networking", {"domain": ""}),
+        ({"storage": "iSCSI, 70 TB"}, "storage", {"capacity": ""}),
+    ],
+)
+def test_answer_can_be_handed_back_in_the_wizard(web, store, answer, step, typed):
+    row = store(quick_start({"storage": "iSCSI"} | answer))
+
+    open_step(web, row, step).apply(**typed)
+
+    assert now(row) == quick_start({"storage": "iSCSI"})
+
+
+def test_published_plan_offers_what_would_follow(web, row, alice):
+    release_plan(row=row, by=alice, status="approval")
+
+    review = open_grid(web, row, VMS)(MORE_VMS).follow("Review suggested changes")
+    assert (now(row).vms[0].count, memory(row)) == (50, [384] * 3)
+    web.post(review.url, {"version": 1})
+    assert memory(row) == [384] * 3
+    web.post(review.url, {"version": 2})
+
+    assert memory(row) == [512] * 3
+    assert "nodes/HV01/memory_gib" in assumed_places(now(row))
+
+
+@pytest.mark.parametrize("typed", [512, 1024])
+def test_typed_value_wins_over_one_that_followed_a_colleagues_edit(web, row, bob, typed):
+    save = open_grid(web, row, NODES)
+    open_grid(browser_of(bob), row, VMS)(MORE_VMS)
+
+    save({"nodes-1-memory_gib": str(typed)})
+
+    assert (now(row).vms[0].count, memory(row)) == (50, [512, typed, 512])
+    assert "nodes/HV02/memory_gib" not in assumed_places(now(row))
+
+
+def test_two_workload_edits_are_merged_and_designed_together(web, row, bob):
+    save = open_grid(web, row, VMS)
+    open_grid(browser_of(bob), row, VMS)(MORE_VMS)
+
+    save({"vms-1-count": "20"})
+
+    assert ([vm.count for vm in now(row).vms], memory(row)) == ([50, 20, 2], [768] * 3)
+    assert assumed_places(now(row)).keys().isdisjoint({"vms/Small/count", "vms/Medium/count"})
+
+
+def test_node_that_only_followed_a_colleagues_edit_is_removed_without_a_conflict(web, row, bob):
+    save = open_grid(web, row, NODES)
+    open_grid(browser_of(bob), row, VMS)(MORE_VMS)
+
+    save({"nodes-2-gone": "1"})
+
+    assert memory(row) == [1024] * 2
+
+
+def test_two_typed_values_still_conflict(web, row, bob):
+    save = open_grid(web, row, NODES)
+    open_grid(browser_of(bob), row, NODES)({"nodes-1-memory_gib": "512"})
+
+    page = save({"nodes-1-memory_gib": "1024"}, is_saved=False)
+
+    assert len(page.tree.xpath("//input[starts-with(@name, 'choice:')][@value='mine']")) == 1
