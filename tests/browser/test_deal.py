@@ -101,7 +101,7 @@ def read_labels(phone):
 
 
 @pytest.mark.very_slow
-@pytest.mark.usefixtures("team")
+@pytest.mark.usefixtures("team", "stub_proposal_pdf")
 def test_client_link_with_two_options_is_within_page_and_click_limits(scripted, phone, alice):
     hand = Hand(scripted)
     sign_in(scripted, alice.email)
@@ -117,7 +117,7 @@ def test_client_link_with_two_options_is_within_page_and_click_limits(scripted, 
 
 
 @pytest.mark.very_slow
-@pytest.mark.usefixtures("team")
+@pytest.mark.usefixtures("team", "stub_proposal_pdf")
 def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     page, hand = scripted, Hand(scripted)
     sign_in(page, alice.email)

@@ -44,7 +44,7 @@ def accept_option_b(browser, address):
 
 
 @pytest.mark.very_slow
-@pytest.mark.usefixtures("team")
+@pytest.mark.usefixtures("team", "stub_proposal_pdf")
 def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, browser, alice):
     page, hand = scripted, Hand(scripted)
     sign_in(page, alice.email)

@@ -39,6 +39,7 @@ def enter(page, field, text):
 @pytest.mark.parametrize(
     "page", [pytest.param("script", marks=pytest.mark.very_slow), "no script"], indirect=True
 )
+@pytest.mark.usefixtures("stub_proposal_pdf")
 def test_proposal_can_be_sent_using_only_keyboard(page, team, alice):
     plan = example("iscsi-2node-2025")
     row = create_plan(team=team, plan=plan, by=alice)

@@ -6,6 +6,7 @@ import pytest
 from django.core.management import call_command
 from django.urls import reverse
 
+from planner.documents.optional_chapters import CHAPTERS
 from planner.models import User
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
@@ -157,6 +158,7 @@ def test_team_can_edit_approve_release_share_and_restore_plan(page, others, team
     lan, san, *others = plan.networks
     plan = replace(plan, networks=(lan, replace(san, vlan=None), *others))
     row = create_plan(team=team, plan=plan, by=alice)
+    team.plans.update(left_out=list(CHAPTERS))  # A short PDF is enough to verify and restore.
     sign_in(page, alice.email)
 
     invite(page, team, newcomer)

@@ -30,14 +30,8 @@ from tests.support.deals import a_project, accept, plans_of
 from tests.support.pages import form_data
 from tests.web.proposal.test_proposal import price_names
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 SEND = "Send the proposal to Nordsee Logistics"
-
-
-@pytest.fixture(autouse=True)
-def _stub_pdf(monkeypatch):
-    monkeypatch.setattr(releases, "sign_pdf", lambda pdf, release: pdf)
-    monkeypatch.setattr(Draft, "file", lambda *_: b"%PDF")
 
 
 @pytest.fixture
