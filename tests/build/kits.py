@@ -43,6 +43,11 @@ def small(plan, *, nodes=2, vms=3):
     )
 
 
+def with_fewer_copies(plan):
+    """Return the plan with every kind of VM, but no more than two identical VMs of each kind."""
+    return replace(plan, vms=tuple(replace(vm, count=min(vm.count, 2)) for vm in plan.vms))
+
+
 def by_network_atc(plan):
     """Return the plan converted to Network ATC, with a backup network that no intent covers."""
     backup = a_network("Backup", "backup", vlan=700, subnet="10.88.7.0/24")

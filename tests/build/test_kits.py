@@ -8,7 +8,7 @@ from planner.documents.build_progress import step_progress
 from planner.documents.build_steps.script_files import BUILD_NODE
 from planner.documents.content.document_info import Attempt
 from planner.importers.build_record import read_record
-from tests.build.kits import KITS, small
+from tests.build.kits import KITS, small, with_fewer_copies
 from tests.build.planned import planned
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import of_version
@@ -24,6 +24,7 @@ SIMILAR = {
     *("vendor_team_2008r2", "workgroup_2025"),
 }
 SKIPPED = NOT_SIMULATED if EXHAUSTIVE else NOT_SIMULATED | SIMILAR
+FULL_SIZE = "file_server_2012r2"  # always built with all VMs, so that they outnumber the nodes
 
 
 def left_the_plan(cluster):
@@ -93,6 +94,8 @@ def test_build_node_script_builds_planned_cluster_idempotently(delivered, kit):
 @pytest.mark.parametrize("design", sorted(DESIGNS.keys() - SKIPPED))
 def test_build_scripts_of_every_design_produce_planned_cluster(delivered, design):
     plan = DESIGNS[design]()
+    if not EXHAUSTIVE and design != FULL_SIZE:
+        plan = with_fewer_copies(plan)
     cluster = delivered(plan)
 
     assert cluster.finish() == []
