@@ -182,7 +182,7 @@ def overwritten(old, new):
 
 
 def check_design(before, action, plan):
-    """Check the promises that need no database, for an action that turned ``before`` into ``plan``."""
+    """Check the promises that need no database. The action turned ``before`` into ``plan``."""
     assert plan_json.loads(plan_json.dumps(plan)) == plan
     entered = as_entered(before, action.edited) if action.edited else before
     if action.replaces and overwritten(entered, plan):  # 1

@@ -389,7 +389,7 @@ def test_copy_layout_button_gives_all_nodes_same_nics(web, stored):
 
 def test_node_copies_use_every_free_address_except_router_address():
     plan = a_plan(
-        a_node("HV01", interfaces=(an_interface(address="10.0.0.5"),)),
+        a_node("HV01", nics=(a_nic(),), interfaces=(an_interface(address="10.0.0.5"),)),
         networks=(a_network(subnet="10.0.0.0/29"),),
     )
 

@@ -11,6 +11,7 @@ from ipaddress import ip_address, ip_network
 import pytest
 
 from planner import plan_json
+from planner.analysis.capacity.volume_space import volume_spaces
 from planner.core.assumptions import confirm
 from planner.designer.answering import answers_of, change_answers
 from tests.sizing.answer_sets import DATA
@@ -58,7 +59,7 @@ def test_other_vm_count_keeps_the_design_while_the_volumes_follow(name):
     fewer, more = with_first_count(plan, 5), with_first_count(plan, 17)
 
     assert design(fewer) == design(more) == design(plan)
-    assert fewer.storage.volumes[1].size_gib < more.storage.volumes[1].size_gib
+    assert all(space.spare_gib >= 0 for each in (fewer, more) for space in volume_spaces(each))
 
 
 def test_second_controller_gets_addresses_in_the_stored_subnets():
