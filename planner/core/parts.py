@@ -5,6 +5,7 @@ A pattern is a path in which ``*`` stands for every item of a list, as in ``node
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import fields, replace
+from functools import lru_cache
 from operator import is_
 from typing import Any, NamedTuple
 
@@ -40,6 +41,7 @@ def shape_of(kind: type) -> dict[str, tuple[type, bool] | None]:
     return {name: part_of(kind, name) for name in names}
 
 
+@lru_cache(maxsize=4096)
 def field_of(names: Names) -> str:
     """Return the pattern for a path, which has ``*`` in place of each item's name."""
     kind: type = Plan

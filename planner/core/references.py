@@ -211,14 +211,16 @@ def _faults(
     if hasattr(part, "interfaces"):
         targets = targets.beside(part)
     for name, ref in refs:
-        yield from _dangling(getattr(part, name), ref, (*place, name), targets)
+        value = getattr(part, name)
+        if value and not (isinstance(value, str) and value.casefold() in targets[ref.to[0]]):
+            yield from _dangling(value, ref, (*place, name), targets)
     for name in filterfalse(skip.__contains__, rest):
         value = getattr(part, name)
         if is_dataclass(value):
             yield from _faults(value, (*place, name), targets)
         elif isinstance(value, tuple) and value and is_dataclass(value[0]):
             yield from _duplicate_name_faults(name, value, (*place, name))
-            for index, each in enumerate(value):
+            for index, each in enumerate(value if any(references_in(type(value[0]))) else ()):
                 yield from _faults(each, (*place, name, index), targets)
 
 

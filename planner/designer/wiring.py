@@ -51,7 +51,7 @@ def _is_own(plan: Plan, edit: Edit, network: Network) -> bool:
 
 
 def with_networks(plan: Plan, networks: Iterable[Network]) -> Plan:
-    return without_broken_references(replace(plan, networks=tuple(networks)), plan)
+    return without_broken_references(with_value(plan, "networks", tuple(networks)), plan)
 
 
 def without_idle_storage_networks(plan: Plan, edit: Edit) -> Plan:
