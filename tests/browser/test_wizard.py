@@ -221,3 +221,18 @@ def test_review_of_redesign_is_accessible_and_saves_it_as_an_option(page, alice,
     expect(find_message(page, "Saved as option B.", exact=True)).to_be_visible()
     types = [snapshot(each).storage.type for each in PlanRow.objects.order_by("pk")]
     assert types == ["iscsi", "fibre_channel"]
+
+
+@with_script
+def test_known_servers_show_the_selected_size_until_the_user_types_one(page, row):
+    open_step(page, row, "nodes")
+    memory = page.get_by_label("Memory (GiB)")
+
+    page.locator("[name=nodes][value='2']").check()
+    page.locator("[name=servers][value=known]").check()
+    expect(memory).to_have_value("768")
+
+    memory.fill("384")
+    page.locator("[name=nodes][value='4']").check()
+    expect(drawing(page)).to_contain_text("HV04")
+    expect(memory).to_have_value("384")

@@ -127,7 +127,7 @@ def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse | dict[st
     """Save the change and redirect, or return the context for what the user must decide first."""
     carried = [(name, request.POST[name]) for name in CARRIED if name in request.POST]
     if review.is_needed and "reviewed" not in request.POST:
-        typed = [(name, form.data[name]) for form in review.draft.forms for name in form.shown]
+        typed = [each for form in review.draft.forms for each in form.data.items()]
         return {"review": review.context(), "carried": [*typed, *carried, ("reviewed", "yes")]}
     try:
         row = saving.save(request, review)

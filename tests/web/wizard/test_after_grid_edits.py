@@ -109,7 +109,8 @@ def test_first_answers_need_no_review_after_an_edit_in_a_grid(web, row):
     assert open_step(web, row, "storage").submit(storage="sas").is_review
 
 
-def test_known_servers_are_prefilled_from_the_selected_number_of_nodes(web, row):
+def test_known_servers_are_prefilled_from_the_selected_number_of_nodes(web, store):
+    row = store(quick_start({"nodes": 3}))  # so that the change is reviewed
     page = open_step(web, row, "nodes")
 
     assert page.type(nodes="2").tree.xpath("//input[@name='memory']/@value") == ["768"]

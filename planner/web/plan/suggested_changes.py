@@ -44,4 +44,4 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "differences": changed_values(opened.plan, plan),
         "outlook": preview_changes(opened.report, check(plan, *opened.terms), code),
     }
-    return render(request, "plan/design_review.html", context)
+    return render(request, "plan/suggested_changes.html", context)
