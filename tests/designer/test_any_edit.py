@@ -166,10 +166,6 @@ ACTIONS = (
 )
 
 
-def values(plan):
-    return replace(plan, assumed=())
-
-
 def differences(old, new):
     return [(path(*each.names), each.old, each.new) for each in changes(old, new)]
 
@@ -244,7 +240,7 @@ class Stored:
         return load_stored_plan(self.row)
 
     def set_stage(self, stage):
-        PlanRow.objects.filter(pk=self.row.pk).update(stage=stage)
+        PlanRow.objects.filter(pk=self.row.pk).update(stage=stage, held_since=None)
         self.row.refresh_from_db()
 
 
@@ -253,8 +249,9 @@ def check_saves_that_hold_back(stored, before, edited):
     assert stored.save(save_plan, edited) == as_sent  # 8
     assert stored.undo() == before
     stored.set_stage("build")
-    assert values(stored.save(save_edit, edited)) == values(as_sent)  # 7
-    assert held_back(stored.row, stored.row.version, stored.user) == design(
+    kept = stored.save(save_edit, edited)  # 7
+    assert [e for e in changes(edited, kept) if e.field in SIZES or e.names[-1] in PLACES] == []
+    assert (held_back(stored.row, stored.user) or kept) == design(
         before, as_entered(before, edited)
     )
     stored.undo()

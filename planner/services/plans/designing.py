@@ -36,12 +36,35 @@ def is_committed(row: PlanRow) -> bool:
 
 def with_what_follows(row: PlanRow, before: Plan, after: Plan, user: User) -> Plan:
     """Return the plan to store for an edit. In a committed plan, only derived names follow."""
-    named = follow_assumed(before, after)
-    designed = design(before, named, other_clusters(row, user))
-    return named if designed is named or is_committed(row) else designed
+    designed = design(before, after, other_clusters(row, user))
+    if designed is after or not is_committed(row):
+        return designed
+    return follow_assumed(before, after, except_for=("/address", "/gateway", "/vlan"))
 
 
-def held_back(row: PlanRow, number: int, user: User) -> Plan:
-    """Return the current plan with what follows from revision ``number`` and from later ones."""
+def note_held_back(row: PlanRow, before: Plan, after: Plan) -> None:
+    """Remember the revision that was just written, if it is the first that the design trails."""
+    if (row.held_since or 0) > row.client_since:
+        return
+    # Only a plan with assumed values takes longer to design than to look up.
+    if (
+        (not after.assumed or is_committed(row))
+        and design(before, after) != after
+        and is_committed(row)
+    ):
+        set_held_since(row, row.version)
+
+
+def set_held_since(row: PlanRow, number: int | None) -> None:
+    row.held_since = number
+    PlanRow.objects.filter(pk=row.pk).update(held_since=number)
+
+
+def held_back(row: PlanRow, user: User) -> Plan | None:
+    """Return the plan with what follows from the edits that its design trails, if there are any."""
+    if not row.held_since or not row.client_since < row.held_since <= row.version:
+        return None
     current = load_stored_plan(row)
-    return design(plan_as_of(row, number - 1, current), current, other_clusters(row, user))
+    before = plan_as_of(row, row.held_since - 1, current)
+    designed = design(before, current, other_clusters(row, user))
+    return None if designed == current else designed

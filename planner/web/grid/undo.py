@@ -17,7 +17,7 @@ from planner.designer.followed import describe_followed
 from planner.models import Plan as PlanRow, User
 from planner.services.clients.client_choice import ClientChange
 from planner.services.plans.alignment import offered_renames
-from planner.services.plans.designing import held_back, is_committed
+from planner.services.plans.designing import held_back
 from planner.services.plans.merging import FaultyPlanError, StaleSaveError
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import Saved
@@ -91,11 +91,9 @@ def message_done(request: PageRequest, row: PlanRow, message: str, undo: str = "
 
 
 def _offer_held_back(request: PageRequest, row: PlanRow) -> None:
-    if is_committed(row) and held_back(row, row.version, request.user) != load_stored_plan(row):
-        text = (
-            f"The design{f' of {row.part}' if row.letter else ''} did not follow this change, "
-            "because it is already published, accepted or being built."
-        )
+    if held_back(row, request.user):
+        subject = capfirst(row.part) if row.letter else "This plan"
+        text = f"{subject} is published, accepted or being built, so a redesign needs a review."
         messages.warning(request, text, extra_tags=f"review {row.code} {row.version} Review")
 
 

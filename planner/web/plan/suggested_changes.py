@@ -3,38 +3,38 @@
 from uuid import UUID
 
 from django.contrib import messages
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
 from planner.comparison.changed_values import changed_values
 from planner.rules import check
-from planner.services.plans.designing import held_back
+from planner.services.plans.designing import held_back, set_held_since
 from planner.services.plans.saving import save_derived_plan
 from planner.web.findings.change_preview import preview_changes
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
-from planner.web.plan_access import may_see_revision, open_plan, plan_page, read_version
+from planner.web.plan_access import open_plan, plan_page, read_version
 
 
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show what follows from the edits since the revision ``since``, or apply it on POST."""
+    """Show what follows from the edits that the design trails. POST applies or declines it."""
     opened = open_plan(request, code)
-    row, text = opened.row, request.GET.get("since", "")
-    since = int(text) if text.isascii() and text.isdigit() and len(text) < 10 else row.version
-    if not may_see_revision(row, since):
-        raise Http404
-    plan = held_back(row, since, request.user) if may_see_revision(row, since - 1) else opened.plan
+    row = opened.row
+    plan = held_back(row, request.user) or opened.plan
     if request.method == "POST":
         if read_version(request, row) != row.version:
             text = "Nothing was applied because the plan was saved again. Review the changes below."
             messages.warning(request, text)
-            return redirect(request.get_full_path())
+            return redirect(request.path)
         summary = "Suggested changes applied"
+        plan = opened.plan if "keep" in request.POST else plan
         saved = save_from_button(request, opened, plan, summary, save_derived_plan)
+        if saved:
+            set_held_since(saved, None)
         if saved and saved.version != row.version:
             message_done(request, saved, f"{summary}.")
         return redirect("plan", code)
