@@ -3,12 +3,14 @@
 from collections.abc import Mapping
 from dataclasses import replace
 
-from planner.core.assumptions import assumed_places
+from planner.core.assumptions import assumed_places, is_assumed
 from planner.core.merge import Conflict, Merge, Side, merge
-from planner.core.parts import Names, changes
+from planner.core.parts import Names, changes, names_at
 from planner.core.plan import Plan, path
 from planner.core.plan_edit import PlanEdit
+from planner.core.references import reference_faults
 from planner.core.rename_detection import follow_path, moved_paths
+from planner.core.renaming import remove_references
 from planner.schema import Assumption
 
 
@@ -35,7 +37,15 @@ def merge_edits(
     reasons = {each.field: each.reason for each in base.assumed}
     entries |= {e.field: e for e in mine.assumed if e.reason != reasons.get(e.field, "")}
     assumed = tuple(filter(None, (_merged(each, edits) for each in entries.values())))
-    return replace(merged, plan=replace(merged.plan, assumed=assumed))
+    plan = replace(merged.plan, assumed=assumed)
+    if not merged.faults:
+        return replace(merged, plan=plan)
+    broken = (each.place for each in merged.faults if each.names is not None)
+    fields = {at: at[:-1] if isinstance(at[-1], int) else at for at in broken}
+    plan = remove_references(
+        plan, tuple(at for at in fields if is_assumed(plan, *names_at(plan, fields[at])))
+    )
+    return replace(merged, plan=plan, faults=reference_faults(plan))
 
 
 class _Entered:
@@ -76,5 +86,5 @@ def _merged(entry: Assumption, edits: list[PlanEdit]) -> Assumption | None:
         )
         known = [each for each in sides if each is not None]
         states[pairs[0].place] = all([each for each in known if each != was] or known or [False])
-    settled = tuple(place for place, is_assumed in states.items() if not is_assumed)
+    settled = tuple(place for place, state in states.items() if not state)
     return replace(entry, settled=settled) if len(settled) < len(states) else None

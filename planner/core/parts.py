@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from planner.core.caching import cache_for_process
 from planner.core.plan import Plan, names_in, path
+from planner.core.positions import Place, part_at
 from planner.core.references import KEYS, member_name, part_of
 
 Names = tuple[str, ...]  # the steps of a path
@@ -50,6 +51,14 @@ def field_of(names: Names) -> str:
         keys.append("*" if is_list else name)
         kind, is_list = (not is_list and shape_of(kind).get(name)) or (kind, False)
     return "/".join(keys)
+
+
+def names_at(plan: Plan, place: Place) -> Names:
+    """Return the path for a position, which has list indexes in place of the items' names."""
+    return tuple(
+        member_name(part_at(plan, place[: n + 1])) if isinstance(each, int) else each
+        for n, each in enumerate(place)
+    )
 
 
 def parts_at(plan: Plan, pattern: str) -> list[tuple[Names, Any]]:

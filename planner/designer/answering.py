@@ -83,7 +83,8 @@ def default_plan(policy: TeamPolicy) -> Plan:
         answers_of(replace(plan, capacity=policy.tighten(plan.capacity))),
     )
     strict = replace(strict, failures=min(strict.failures, max_cluster_nodes(plan) - 1))
-    return derive(default_answers(**{e: getattr(strict, e) for e in strict.changed_from(usual)}))
+    given = {e: getattr(strict, e) for e in QUESTIONS if getattr(strict, e) != getattr(usual, e)}
+    return derive(default_answers(**given))
 
 
 def is_bare(plan: Plan) -> bool:

@@ -74,7 +74,9 @@ def _followed(before: Plan, after: Plan) -> Iterator[Change]:
             continue
         mentioned = (*each.names, *(each.new if isinstance(each.new, tuple) else (each.new,)))
         is_copy = each.names[0] == "nodes" and each.names[1].casefold() not in before.node_by_name
-        if names.isdisjoint(mentioned) and (not is_copy or each.names[-1] in ("address", "switch")):
+        if names.isdisjoint(mentioned) and (
+            not is_copy or each.names[-1] in ("address", "switch_port")
+        ):
             yield each
 
 

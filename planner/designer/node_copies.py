@@ -50,8 +50,10 @@ def with_node_count(plan: Plan, count: int, others: Iterable[Plan]) -> Plan:
             plan.nodes[::-1] if len({e.site for e in nodes}) == 1 else plan.nodes, key=oddness
         )
         taken = [*names_in_use((plan, *others)), *(each.name for each in nodes)]
-        last = next(each for each in reversed(nodes) if each.site == like.site)
-        copy = copy_as(like, next_name(last.name, taken))
+        series = (
+            e.name for e in reversed(nodes) if e.site == like.site and any(map(str.isdigit, e.name))
+        )
+        copy = copy_as(like, next_name(next(series, f"HV{len(nodes):02}"), taken))
         direct = {nic.name for nic in like.nics if is_cabled_directly(nic)}  # nothing to plug into
         nodes.append(
             replace(copy, interfaces=tuple(e for e in copy.interfaces if e.via not in direct))

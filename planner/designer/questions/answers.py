@@ -189,7 +189,12 @@ class Answers:
         parse=texts.domain,
     )
     dns_servers: tuple[str, ...] = question(
-        "directory/dns_servers", (), write=project.with_dns_servers, check=checks.dns, key="domain"
+        "directory/dns_servers",
+        (),
+        read=project.dns_servers,
+        write=project.with_dns_servers,
+        check=checks.dns,
+        key="domain",
     )
 
     nic_model: str | None = question("nodes/*/nics/*/model", key="certification")

@@ -104,8 +104,12 @@ def with_lan(plan: Plan) -> Plan:
     return replace(plan, networks=(lan, *plan.networks))
 
 
+def dns_servers(plan: Plan) -> tuple[str, ...]:
+    return plan.directory.dns_servers or getattr(lan_of(plan), "dns_servers", ())
+
+
 def with_dns_servers(plan: Plan, answers: Answers) -> Plan:
     """Return the plan with new DNS servers wherever it lists the domain's."""
-    old, new = plan.directory.dns_servers, answers.dns_servers
+    old, new = dns_servers(plan), answers.dns_servers
     plan = map_parts(plan, "networks/*/dns_servers", lambda _, e: new if e == old != () else e)
     return replace(plan, directory=replace(plan.directory, dns_servers=new))

@@ -7,6 +7,7 @@ from typing import Any
 from planner.analysis.connections.subnets import addresses_in_use
 from planner.analysis.network_layout import LayoutOptions
 from planner.analysis.network_layout.addresses import with_cluster_address
+from planner.analysis.network_layout.cables import TO_CLIENTS
 from planner.analysis.network_layout.existing_networks import switch_for_vms
 from planner.analysis.network_layout.free_ranges import (
     FreeRanges,
@@ -17,10 +18,9 @@ from planner.analysis.network_layout.free_ranges import (
 )
 from planner.analysis.network_layout.networks import NetworkDefaults
 from planner.analysis.network_layout.proposed_addresses import with_addresses
-from planner.core.parts import Names, map_parts, parts_at
+from planner.core.parts import Names, map_parts, names_at, parts_at
 from planner.core.plan import Plan
 from planner.core.positions import Place, part_at
-from planner.core.references import member_name
 from planner.designer.assumptions import has_example_lan
 from planner.designer.edit import Edit, Values, stage
 from planner.designer.stages.vms import completes_vms
@@ -68,12 +68,13 @@ def network_numbers(plan: Plan, edit: Edit) -> Plan:
         return plan
     private = [each for each in plan.networks if role_of(each, plan)]
     pinned = [each for each in private if has_entered_addresses(plan, edit, each)]
-    forgotten = {each.name: _collisions(each, plan, edit) for each in private}
+    forgotten = {each.name: _collisions(each, plan) for each in private}
     was, now = ((e.vlan, e.subnet) if (e := lan_of(each)) else None for each in (edit.before, plan))
     is_rewired = plan.network_by_name.keys() != edit.after.network_by_name.keys()
     is_example = has_example_lan(edit.before) and (is_rewired or edit.changed(plan, "storage/type"))
+    for_hosts = (each for each in plan.networks if TO_CLIENTS.isdisjoint(each.purposes))
     is_entered = any(
-        edit.is_entered("networks", e.name, key) for e in private for key in ("vlan", "subnet")
+        edit.is_entered("networks", e.name, key) for e in for_hosts for key in ("vlan", "subnet")
     )
     if (was != now or is_example) and not (pinned or is_entered):
         forgotten = {each.name: {"vlan": None, "subnet": None} for each in private}
@@ -107,7 +108,7 @@ def network_numbers(plan: Plan, edit: Edit) -> Plan:
         return plan
 
 
-def _collisions(network: Network, plan: Plan, edit: Edit) -> Values:
+def _collisions(network: Network, plan: Plan) -> Values:
     """Return both numbers to forget if either is in use elsewhere, so that they still match."""
     rest = [each for each in plan.networks if each is not network]
     is_taken = bool(network.vlan) and any(each.vlan == network.vlan for each in rest)
@@ -136,11 +137,7 @@ def addresses(plan: Plan, edit: Edit) -> Plan:
         return plan
 
     def is_wanted(place: Place) -> bool:
-        steps = (
-            member_name(part_at(plan, place[: n + 1])) if isinstance(e, int) else e
-            for n, e in enumerate(place)
-        )
-        at = tuple(steps)
+        at = names_at(plan, place)
         if at[0] == "nodes" and edit.former(*at[:2]) is None and edit.before.nodes:
             has_ports = bool(part_at(plan, place[:2]).interfaces)
             if has_ports and any(edit.former("nodes", e.name, *at[2:]) for e in edit.before.nodes):
@@ -196,7 +193,10 @@ def _is_host(address: str, subnet: Any) -> bool:
     return found in subnet and found not in (subnet.network_address, subnet.broadcast_address)
 
 
-@stage("vms/*/nics/*/virtual_switch networks/*/vlan virtual_switches/*", writes="vms/*/nics/")
+@stage(
+    "vms/*/nics/*/virtual_switch networks/*/vlan networks/*/purposes virtual_switches/*",
+    writes="vms/*/nics/",
+)
 def vm_connections(plan: Plan, edit: Edit) -> Plan:
     """Connect new VMs to the main virtual switch, and to the first VM network by default."""
     switch, networks = switch_for_vms(plan, None), plan.networks_for("vm")

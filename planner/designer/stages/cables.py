@@ -40,7 +40,7 @@ def _names(plan: Plan, kind: str) -> list[str]:
     return [each.name for each in plan.switches if each.kind == kind]
 
 
-@stage("switches/*/kind nodes/*/nics/*/rdma", writes="switches/")
+@stage("switches/*/kind switches/*/connected_to nodes/*/nics/*/rdma", writes="switches/")
 def switches(plan: Plan, edit: Edit) -> Plan:
     """Start with two linked Ethernet switches, and spread the cables when a second is added."""
     if edit.is_first and not _names(plan, "ethernet"):
@@ -50,9 +50,9 @@ def switches(plan: Plan, edit: Edit) -> Plan:
         plan = replace(plan, switches=(*new, *plan.switches))
     names = _names(plan, "ethernet")
     has_roce = any(nic.rdma == "roce_v2" for node in plan.nodes for nic in node.nics)
-    is_new_pair = len(names) == len(SIDES) > len(_names(edit.before, "ethernet")) and edit.designs(
-        "switches"
-    )
+    is_linked = any(each.connected_to for each in plan.switches)
+    is_new_pair = len(names) == len(SIDES) and edit.designs("switches") and not is_linked
+    is_new_pair &= names != _names(edit.before, "ethernet")
 
     def usual(switch: Switch) -> Values:
         if switch.name not in names[: len(SIDES)]:
@@ -82,11 +82,7 @@ def _unplugged(plan: Plan, edit: Edit, pattern: str) -> Plan:
 
 def _has_lost_switch(at: Names, plan: Plan, edit: Edit) -> bool:
     was = edit.former(*at, "switch")
-    return (
-        bool(was)
-        and was.casefold() not in plan.switch_by_name
-        and len(plan.switches) < len(edit.before.switches)
-    )
+    return bool(was) and was.casefold() not in plan.switch_by_name
 
 
 def _is_loose(at: Names, port: Any, plan: Plan, edit: Edit) -> bool:
@@ -197,8 +193,9 @@ def _path_count(plan: Plan) -> int:
 def storage_cables(plan: Plan, edit: Edit) -> Plan:
     """Spread each node's HBAs and each controller's ports over the switches of their paths."""
     fabrics = _names(plan, "fibre_channel")
-    was, now = ([len(node.hbas) for node in each.nodes[:1]] for each in (edit.before, plan))
-    if fabrics and was != now:
+    was, now = ({len(node.hbas) for node in each.nodes} for each in (edit.before, plan))
+    has_second = len(_names(edit.before, "fibre_channel")) == 1 < len(fabrics)
+    if fabrics and (has_second or was.isdisjoint(now)):
         plan = _unplugged(_unplugged(plan, edit, HBAS), edit, ARRAY_PORTS)
 
     def options(owner: Any, port: Hba | ArrayPort) -> list[str]:
@@ -276,7 +273,8 @@ def switch_ports(plan: Plan, edit: Edit) -> Plan:
             ports[at] = None
         taken[port.switch].append(port.switch_port)
     for at, port in (each for each in ends if each[1].switch):
-        is_open = at[0] == "nodes" and (at in moved or edit.may_fill(*at, "switch_port"))
+        is_copy = edit.designs("") and taken[port.switch] and edit.former(*at[:2]) is None
+        is_open = at[0] == "nodes" and (at in moved or is_copy or edit.may_fill(*at, "switch_port"))
         if at in ports or (is_open and not port.switch_port):
             known = taken[port.switch]
             known.append(next_name(known[-1] if known and not known[-1].isdigit() else "0", known))

@@ -37,13 +37,13 @@ def node_count(plan: Plan, edit: Edit) -> Plan:
     return with_node_count(plan, count, edit.others)
 
 
-@stage("nodes/*")
+@stage("nodes/*/nics/*")
 def new_nodes(plan: Plan, edit: Edit) -> Plan:
     """Complete a node that was added without NICs, so that it is like the others."""
     like = next((node for node in reversed(plan.nodes) if node.nics), None)
 
     def complete(at: Names, node: Node) -> Any:
-        if like is None or node.nics or edit.former(*at) or not edit.designs("nodes/*/nics/*/name"):
+        if like is None or node.nics or edit.former(*at) or not edit.designs("nodes"):
             return node
         return _filled(node, copy_as(like, node.name), "nodes/*/")
 
@@ -107,7 +107,9 @@ def nic_types(plan: Plan, edit: Edit) -> Plan:
     was, now = usual_nics(edit.before)[0], usual_nics(plan)[0]
 
     def usual(nic: Nic) -> Values:
-        is_chosen = edit.is_first or nic.model or nic.certification or was == now
+        is_chosen = (
+            edit.is_first or plan.is_existing or nic.model or nic.certification or was == now
+        )
         values = zip(("speed_gbps", "rdma"), now, strict=True)
         return {name: each for name, each in values if not is_chosen or getattr(nic, name) is None}
 

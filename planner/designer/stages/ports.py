@@ -71,7 +71,8 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
     )
     if is_same and not edit.layout and (_is_complete(plan, plan) or not is_asked):
         return plan
-    fresh = laid_out(plan, edit, best.layout)
+    has_like_names = len(slots(plan)) == min(len(node.nics) for node in plan.nodes)
+    fresh = laid_out(plan, edit, best.layout) if has_like_names else None
     if fresh and keeps_entered_values(plan, fresh, edit):
         return _with_former_cables(fresh, plan)
     longer = extended(plan, edit)

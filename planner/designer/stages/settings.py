@@ -15,7 +15,7 @@ from planner.core.parts import with_value
 from planner.core.plan import Plan, at_least
 from planner.core.vms import volumes_of
 from planner.designer.edit import Edit, Values, stage
-from planner.designer.stages.storage import BLOCK_STORAGE, POOL
+from planner.designer.stages.storage import BLOCK_STORAGE, POOL, has_simple_storage
 from planner.rules.fixes.migration import fitting_performance_option
 from planner.rules.fixes.quorum import propose_witness
 from planner.rules.fixes.storage import volume_for_validation
@@ -117,6 +117,9 @@ def small_volumes(plan: Plan, edit: Edit) -> Plan:
     ):
         return plan
     is_open = edit.is_open("quorum", "witness", "type") and edit.owns("quorum", "witness")
+    lacks_disk = plan.quorum.witness == Witness(type="disk") and plan.storage.type in BLOCK_STORAGE
+    is_chosen = edit.changed(plan, "quorum/witness/type")
+    is_open = is_open and not lacks_disk  # The user removed the disk, and the rules ask what now.
     if is_open or plan.quorum.witness.type not in ("disk", "disk_only"):
         plan = edit.suggest(
             plan, "quorum/witness", asdict(Witness()) if is_open else {"volume": None}
@@ -129,6 +132,8 @@ def small_volumes(plan: Plan, edit: Edit) -> Plan:
     kept = tuple(each for each in plan.storage.volumes if each not in own)
     new = _with_luns(with_value(plan, "storage/volumes", kept), edit)
     new = _with_witness(new) if is_open else new
+    if lacks_disk and is_chosen and has_simple_storage(plan):
+        new = propose_witness(new, "quorum") or new
     disks = [each for each in spare if each.purpose == "disk"]
     is_wanted = (
         all(e in own for e in disks)

@@ -124,7 +124,7 @@ def hba_speeds(plan: Plan, edit: Edit) -> Plan:
     speeds = {"fibre_channel": 32 if at_least(plan.windows_server, "2016") else 16, "sas": 12}
 
     def usual(hba: Hba) -> Values:
-        is_chosen = hba.speed_gbps and (hba.model or hba.certification)
+        is_chosen = hba.speed_gbps and (plan.is_existing or hba.model or hba.certification)
         return {} if is_chosen or hba.kind not in speeds else {"speed_gbps": speeds[hba.kind]}
 
     return edit.suggest(plan, "nodes/*/hbas/*", usual, fill=edit.designs("nodes/*/hbas/*/kind"))

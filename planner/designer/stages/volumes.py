@@ -12,7 +12,7 @@ from planner.core.plan import Plan
 from planner.core.vms import volumes_of
 from planner.designer.edit import Edit, Values, stage
 from planner.designer.stages.servers import may_resize
-from planner.designer.stages.storage import POOL, volume_format
+from planner.designer.stages.storage import POOL, has_simple_storage, volume_format
 from planner.designer.stages.vms import completes_vms, placeholders
 from planner.schema import StorageArray, Vm, Volume
 from planner.sizing.pool import MIRROR_PERCENT, Pool, Resiliency
@@ -72,6 +72,19 @@ def volume_list(plan: Plan, edit: Edit) -> Plan:
     return with_value(plan, "storage/volumes", (*volumes, *others))
 
 
+@stage("storage/volumes/*/purpose", writes="storage/volumes/")
+def volume_formats(plan: Plan, edit: Edit) -> Plan:
+    """Complete a volume that the user added, so that it is like the others."""
+    usual = {**volume_format(plan), "bitlocker": False} if has_simple_storage(plan) else {}
+
+    def missing(volume: Volume) -> Values:
+        return {
+            k: v for k, v in usual.items() if volume.purpose == "csv" and getattr(volume, k) is None
+        }
+
+    return edit.suggest(plan, "storage/volumes/*", missing)
+
+
 def _prefix(plan: Plan) -> str:
     return "VMStore" if plan.storage.type == "smb" else "CSV"
 
@@ -91,6 +104,8 @@ def vm_places(plan: Plan, edit: Edit) -> Plan:
     is_fresh = [e.name for e in volumes] != [e.name for e in shared_volumes(edit.after)] or (
         edit.changed(plan, LOAD) and 0 < len(placeholders(edit.before)) == len(edit.before.vms)
     )
+    added = (("storage", "volumes", each.name) for each in volumes)
+    is_fresh |= any(not edit.former(*at) and edit.is_open(*at, "size_gib") for at in added)
     placed, loads = _placed(plan, edit, vms, free if is_fresh else lost)
     if (
         not is_fresh
@@ -182,8 +197,8 @@ def _with_sizes(
 def _with_sized_array(
     plan: Plan, edit: Edit, array: StorageArray, volumes: Sequence[Volume]
 ) -> Plan:
-    on_array = [each for each in plan.storage.volumes if each.array == array.name]
-    rest_gib = max(SMALL_VOLUMES_GIB, sum(e.size_gib or 0 for e in on_array if e.purpose != "csv"))
+    on_array = [each for each in plan.storage.volumes if each.array in (None, array.name)]
+    rest_gib = max(SMALL_VOLUMES_GIB, sum(e.size_gib or 0 for e in on_array if e not in volumes))
     is_open = edit.is_open("storage", "arrays", array.name, "usable_gib")
     limit_gib = inf if is_open or not array.usable_gib else array.usable_gib - rest_gib
     plan, total_gib = _with_sizes(plan, edit, volumes, limit_gib)
@@ -265,4 +280,4 @@ def _ordered_capacity(plan: Plan) -> float:
     return has if has > needs else 0
 
 
-STAGES = (volume_list, vm_places, capacity)
+STAGES = (volume_list, volume_formats, vm_places, capacity)

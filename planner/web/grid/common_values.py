@@ -4,8 +4,10 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from django.http import QueryDict
 
+from planner.core.assumptions import assumed_fields
 from planner.core.formatting import LabelledValue
 from planner.core.plan import Plan
+from planner.schema import Node
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.grid import MAX_ROWS, GridRow
 from planner.web.grid.list_actions import with_values_of
@@ -102,6 +104,9 @@ class CommonValues:
             return plan
         model = self.form.part()
         changed, every = self.form.changed_data, list(self.form.fields)
+        if self.spec.kind is Node:  # The designer supplies these, so that they stay assumed.
+            fields = {key: "/".join(("nodes/*", *e.path)) for key, e in self.form.leaves.items()}
+            every = [e for e in every if e in changed or fields.get(e) not in assumed_fields(plan)]
         new = {row.key for row in rows if row.original is None}
         if not changed and not new:
             return plan

@@ -9,7 +9,7 @@ from planner.core.accepted_findings import move_accepted, remove_accepted
 from planner.core.create_referenced import with_named
 from planner.core.plan import Plan
 from planner.core.positions import Place
-from planner.core.references import references_to
+from planner.core.references import reference_faults
 from planner.core.renaming import remove_references, rename_all_references, rename_nics
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.common_values import CommonValues, with_common_values_in_rows
@@ -145,11 +145,11 @@ class PageGrid(PageTable):
 
         Recorded references go into ``in_the_way``, so that the page can ask for confirmation.
         """
-        if self.spec.inner or not self.spec.ref_kind or not self.grid.removed:
+        if not self.grid.removed:
             return plan
-        left = {item.name.casefold() for item in self.spec.items(plan)}
-        gone = [row.was for row in self.grid.removed if row.was.casefold() not in left]
-        places = tuple(references_to(plan, self.spec.ref_kind, *gone))
+        gone = {row.was.casefold() for row in self.grid.removed}
+        faults = reference_faults(plan, self.plan)
+        places = tuple(each.place for each in faults if (each.names or "").casefold() in gone)
         if self.takes_references:
             return remove_references(plan, places)
         self.in_the_way, self.plan_in_the_way = places, plan

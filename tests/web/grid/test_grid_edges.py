@@ -215,16 +215,16 @@ def test_removing_several_grid_rows_searches_plan_for_references_only_once(
 ):
     row = stored(a_plan(vms=tuple(a_vm(f"VM{index}") for index in range(3))))
     asked = []
-    find = page_grid.references_to
+    find = page_grid.reference_faults
     monkeypatch.setattr(
-        page_grid, "references_to", lambda *each: asked.append(each[1:]) or find(*each)
+        page_grid, "reference_faults", lambda *each: asked.append(each[1:]) or find(*each)
     )
 
     answer = sent(web, url(row, "vms"), vms__0__gone="1", vms__2__gone="1")
 
     assert answer.status_code == 302
     assert [vm.name for vm in now(row).vms] == ["VM1"]
-    assert asked == [("vms", "VM0", "VM2")]
+    assert len(asked) == 1
 
 
 @pytest.mark.sampled(1)

@@ -126,7 +126,7 @@ def test_import_in_the_background_names_the_other_option(web, alice, project):
     page = web.get(reverse("plan-requirements-reading", args=[row.code, job.code]), follow=True)
     page = web.post(page.request["PATH_INFO"], {"version": fresh(row).version}, follow=True)
 
-    assert counts(project) == [39, 39]
+    assert counts(project) == [1, 1]
     assert "The VMs were imported. This also changed option B." in page.text
 
 

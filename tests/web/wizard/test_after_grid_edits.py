@@ -244,3 +244,53 @@ def test_two_typed_values_still_conflict(web, row, bob):
     page = save({"nodes-1-memory_gib": "1024"}, is_saved=False)
 
     assert len(page.tree.xpath("//input[starts-with(@name, 'choice:')][@value='mine']")) == 1
+
+
+def test_suggested_changes_add_up_until_they_are_applied_or_declined(web, row, alice):
+    release_plan(row=row, by=alice, status="approval")
+    open_grid(web, row, VMS)(MORE_VMS)
+    open_grid(web, row, "networks/networks")({"networks-0-subnet": "10.7.0.0/24"})
+    overview = reverse("plan", args=[row.code])
+
+    review = visit(web, overview).follow("Review suggested changes")
+    assert {"512 GiB", "10.7.0.1"} <= set(review.texts("//td/strong"))
+    web.post(review.url, {"version": 3, "keep": ""})
+
+    assert (memory(row)[0], lan_addresses(row)[0]) == (384, "10.0.0.11")
+    assert review.path not in web.get(overview).text
+
+
+@pytest.mark.parametrize("removed", [{}, {"nodes-2-gone": "1"}])
+def test_node_that_is_added_with_only_a_name_is_like_the_others(web, row, removed):
+    open_grid(web, row, NODES)({"nodes-total": "4", "nodes-3-name": "HV09", **removed})
+
+    assert len(set(memory(row))) == 1
+    assert "nodes/HV09/memory_gib" in assumed_places(now(row))
+    assert not faults(row)
+
+
+def test_removing_the_same_nics_in_the_grid_gives_the_layout_of_the_wizard(web, row):
+    gone = {f"nics-{number}-gone": "1" for number in (3, 7, 11)}
+
+    open_grid(web, row, "networks/nics")({**gone, "take-references": "1"})
+
+    assert now(row).nodes == quick_start({"nics": "3 x 25"}).nodes
+
+
+def test_cables_of_a_colleagues_new_node_leave_a_removed_switch(web, row, bob):
+    save = open_grid(web, row, "networks/switches")
+    open_step(browser_of(bob), row, "nodes").apply(nodes="4")
+
+    save({"switches-1-gone": "1", "take-references": "1"})
+
+    assert [nic.switch for node in now(row).nodes for nic in node.nics] == ["LAN-A"] * 16
+
+
+def test_edit_reaches_a_node_that_a_colleague_renamed(web, row, bob):
+    save = open_grid(web, row, NODES)
+    open_grid(browser_of(bob), row, NODES)({"nodes-0-name": "FAB01"})
+
+    page = save({"nodes-0-memory_gib": "1024"})
+
+    assert (now(row).nodes[0].name, memory(row)[0]) == ("FAB01", 1024)
+    assert "Accepted findings" not in message(page)
