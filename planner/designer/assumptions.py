@@ -69,7 +69,7 @@ def with_reason(plan: Plan, field: str, reason: Reason) -> Plan:
 def with_current_reasons(plan: Plan) -> Plan:
     """Bring the reasons up to date that depend on other values."""
     for each in plan.assumed:
-        if each.reason in TEXTS or each.field in ("edition", "networks/*/subnet"):
+        if each.reason in TEXTS or each.field in ("nodes/*/nics/*/card", "networks/*/subnet"):
             plan = with_reason(plan, each.field, _reason(each.field, plan))
     return plan
 

@@ -155,6 +155,7 @@ def run_stages(stages: Iterable[Stage], plan: Plan, edit: Edit) -> Plan:
     wanted = edit.asked.union(map(field_of, edit.handed_back))
     for each in stages:
         writes = tuple(each.writes.split())
-        if any(field.startswith(writes) for field in wanted) or edit.changed(plan, each.reads):
+        is_wanted = any(field.startswith(writes) for field in wanted)
+        if is_wanted or edit.changed(plan, each.reads):
             plan = each.run(plan, edit)
     return plan

@@ -70,7 +70,7 @@ def with_copied_assumptions(before: Plan, after: Plan) -> Plan:
     originals = [each for each in before.nodes if each.name.casefold() in after.node_by_name]
     for node in after.nodes[len(before.nodes) :]:
         names = [nic.name for nic in node.nics]
-        alike = [each for each in originals if names and names == [e.name for e in each.nics]]
+        alike = [each for each in originals if names == [e.name for e in each.nics]]
         if node.name.casefold() in before.node_by_name or not alike:
             continue
         differences = {e.name: {c.names for c in changes(e, node)} for e in reversed(alike)}

@@ -22,6 +22,7 @@ from planner.schema import Interface, Network, Nic, Node
 # The networks for this traffic exist only because of the layout, so a new layout may replace them.
 # The first of these purposes that a network has is its role.
 INTERNAL = ("iscsi", "smb", "cluster", "live_migration")
+UNPLUGGED = {"switch": None, "switch_port": None}
 VM_NETWORK = "VM"
 ENDS = ("nodes/*/interfaces/*", "storage/arrays/*/ports/*", "cluster/addresses/*")
 
@@ -133,7 +134,7 @@ def _unwired(plan: Plan, edit: Edit, layout: Layout) -> Plan:
     new = replace(plan, networks=tuple(outer), teams=(), virtual_switches=switches)
     new = with_value(with_value(new, "nodes/*/interfaces", ()), "nodes/*/nics/*/team", None)
     new = edit.suggest(new, "virtual_switches/*", {"bandwidth_mode": None, "load_balancing": None})
-    return edit.suggest(new, "nodes/*/nics/*", {"switch": None, "switch_port": None})
+    return unplugged(new, edit, "nodes/*/nics/*")
 
 
 def _with_former_networks(new: Plan, plan: Plan, edit: Edit) -> Plan:
@@ -204,6 +205,15 @@ def _with_settings(plan: Plan, edit: Edit) -> Plan:
     plan = edit.suggest(plan, "virtual_switches/*", {"sr_iov": False})
     names = {each.name for each in plan.networks}
     return with_migration_networks(with_weights(plan, names, limit=inf))
+
+
+def unplugged(plan: Plan, edit: Edit, pattern: str) -> Plan:
+    """Forget the assumed cables. A switch port that the user entered holds its cable in place."""
+
+    def unplug(at: Names, port: Any) -> Any:
+        return port if edit.is_entered(*at, "switch_port") else edit.suggested(at, port, UNPLUGGED)
+
+    return map_parts(plan, pattern, unplug)
 
 
 def duties(plan: Plan, node: Node) -> dict[str, Any]:

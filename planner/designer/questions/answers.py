@@ -116,7 +116,7 @@ class Answers:
         usual=lambda _: "iscsi",
         write=hardware.with_storage,
         check=checks.storage,
-        asks=f"{WIRING} {USABLE} {DRIVES} quorum/witness/type",
+        asks=f"{WIRING} {USABLE} {DRIVES}",
         key="storage",
         parse=texts.storage,
     )

@@ -70,7 +70,7 @@ def network_numbers(plan: Plan, edit: Edit) -> Plan:
     pinned = [each for each in private if has_entered_addresses(plan, edit, each)]
     forgotten = {each.name: _collisions(each, plan) for each in private}
     was, now = ((e.vlan, e.subnet) if (e := lan_of(each)) else None for each in (edit.before, plan))
-    is_rewired = plan.network_by_name.keys() != edit.after.network_by_name.keys()
+    is_rewired = list(plan.network_by_name) != list(edit.after.network_by_name)
     is_example = has_example_lan(edit.before) and (is_rewired or edit.changed(plan, "storage/type"))
     for_hosts = (each for each in plan.networks if TO_CLIENTS.isdisjoint(each.purposes))
     is_entered = any(

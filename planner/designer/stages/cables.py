@@ -24,13 +24,12 @@ from planner.core.plan import Plan
 from planner.designer.edit import Edit, Values, stage
 from planner.designer.stages.nodes import POWER_FEEDS
 from planner.designer.stages.storage import IN_FABRIC, SIDES, switch_name
-from planner.designer.wiring import duties
+from planner.designer.wiring import duties, unplugged
 from planner.schema import ArrayPort, Hba, Node, Switch
 
 NICS, HBAS, ARRAY_PORTS = "nodes/*/nics/*", "nodes/*/hbas/*", "storage/arrays/*/ports/*"
 PORTS = (NICS, HBAS, ARRAY_PORTS)
 SWITCHES = " ".join(f"{each}/switch" for each in PORTS)
-UNPLUGGED = {"switch": None, "switch_port": None}
 LARGEST_MTU = 9000
 LINK_CABLES = 2  # between the two Ethernet switches
 MAX_SAS_PORTS = 4  # per controller, one for each node (STO-SAS-02)
@@ -68,16 +67,7 @@ def switches(plan: Plan, edit: Edit) -> Plan:
         }
 
     plan = edit.suggest(plan, "switches/*", usual, fill=is_new_pair)
-    return _unplugged(plan, edit, NICS) if is_new_pair else plan
-
-
-def _unplugged(plan: Plan, edit: Edit, pattern: str) -> Plan:
-    """Forget the assumed cables. A switch port that the user entered holds its cable in place."""
-
-    def unplug(at: Names, port: Any) -> Any:
-        return port if edit.is_entered(*at, "switch_port") else edit.suggested(at, port, UNPLUGGED)
-
-    return map_parts(plan, pattern, unplug)
+    return unplugged(plan, edit, NICS) if is_new_pair else plan
 
 
 def _has_lost_switch(at: Names, plan: Plan, edit: Edit) -> bool:
@@ -196,7 +186,7 @@ def storage_cables(plan: Plan, edit: Edit) -> Plan:
     was, now = ({len(node.hbas) for node in each.nodes} for each in (edit.before, plan))
     has_second = len(_names(edit.before, "fibre_channel")) == 1 < len(fabrics)
     if fabrics and (has_second or was.isdisjoint(now)):
-        plan = _unplugged(_unplugged(plan, edit, HBAS), edit, ARRAY_PORTS)
+        plan = unplugged(unplugged(plan, edit, HBAS), edit, ARRAY_PORTS)
 
     def options(owner: Any, port: Hba | ArrayPort) -> list[str]:
         if port.network:
@@ -273,8 +263,7 @@ def switch_ports(plan: Plan, edit: Edit) -> Plan:
             ports[at] = None
         taken[port.switch].append(port.switch_port)
     for at, port in (each for each in ends if each[1].switch):
-        is_copy = edit.designs("") and taken[port.switch] and edit.former(*at[:2]) is None
-        is_open = at[0] == "nodes" and (at in moved or is_copy or edit.may_fill(*at, "switch_port"))
+        is_open = at[0] == "nodes" and (at in moved or edit.may_fill(*at, "switch_port"))
         if at in ports or (is_open and not port.switch_port):
             known = taken[port.switch]
             known.append(next_name(known[-1] if known and not known[-1].isdigit() else "0", known))

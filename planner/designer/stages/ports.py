@@ -32,6 +32,7 @@ from planner.designer.wiring import (
     keeps_entered_values,
     laid_out,
     role_of,
+    unplugged,
     with_networks,
 )
 from planner.rules import Level, check
@@ -74,14 +75,19 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
     has_like_names = len(slots(plan)) == min(len(node.nics) for node in plan.nodes)
     fresh = laid_out(plan, edit, best.layout) if has_like_names else None
     if fresh and keeps_entered_values(plan, fresh, edit):
-        return _with_former_cables(fresh, plan)
+        if edit.before.nodes and duties(fresh, fresh.nodes[0]) == duties(
+            edit.before, edit.before.nodes[0]
+        ):
+            pairs = zip(fresh.nodes, plan.nodes, strict=True)  # The cables can stay.
+            return replace(fresh, nodes=tuple(_with_cables_of(*each) for each in pairs))
+        return unplugged(fresh, edit, cables.ARRAY_PORTS)
     longer = extended(plan, edit)
     if (
         fresh
         and is_asked
         and (edit.layout or reference_faults(plan) or not _is_complete(longer, plan))
     ):
-        return _with_former_cables(fresh, plan, replaces=True)
+        return _without_stale_cables(fresh, plan)
     return longer if keeps_entered_values(without_broken_references(plan), longer, edit) else plan
 
 
@@ -124,14 +130,17 @@ def _is_complete(new: Plan, plan: Plan) -> bool:
     )
 
 
-def _with_former_cables(new: Plan, plan: Plan, *, replaces: bool = False) -> Plan:
-    """Keep all cables if no port has another duty. ``replaces`` unplugs the ports that do."""
+def _with_cables_of(node: Node, was: Node) -> Node:
+    nics = (replace(old, team=new.team) for new, old in zip(node.nics, was.nics, strict=True))
+    return replace(node, nics=tuple(nics))
+
+
+def _without_stale_cables(new: Plan, plan: Plan) -> Plan:
+    """Unplug the ports that carry other networks now, whoever entered their cables."""
 
     def cabled(node: Node, was: Node) -> Node:
         now, then = duties(new, node), duties(plan, was)
-        if now == then:
-            return replace(node, nics=was.nics)
-        loose = {e for e in then if replaces and now.get(e, (None, None))[1] != then[e][1]}
+        loose = {e for e in then if now.get(e, (None, None))[1] != then[e][1]}
         nics = (
             replace(e, switch=None, switch_port=None, direct_cable=None) if e.name in loose else e
             for e in node.nics

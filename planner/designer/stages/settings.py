@@ -15,7 +15,7 @@ from planner.core.parts import with_value
 from planner.core.plan import Plan, at_least
 from planner.core.vms import volumes_of
 from planner.designer.edit import Edit, Values, stage
-from planner.designer.stages.storage import BLOCK_STORAGE, POOL, has_simple_storage
+from planner.designer.stages.storage import BLOCK_STORAGE, POOL, has_new_type, has_simple_storage
 from planner.rules.fixes.migration import fitting_performance_option
 from planner.rules.fixes.quorum import propose_witness
 from planner.rules.fixes.storage import volume_for_validation
@@ -94,10 +94,7 @@ def migration_performance(plan: Plan, edit: Edit) -> Plan:
 
 @stage("storage/type nodes/*", writes="nodes/*/iscsi_initiator")
 def initiators(plan: Plan, edit: Edit) -> Plan:
-    has_iscsi, fill = (
-        plan.has_storage("iscsi"),
-        edit.changed(plan, "storage/type") and edit.designs("storage"),
-    )
+    has_iscsi, fill = plan.has_storage("iscsi"), has_new_type(plan, edit)
     return edit.suggest(
         plan,
         "nodes/*",
@@ -112,11 +109,11 @@ def initiators(plan: Plan, edit: Edit) -> Plan:
 )
 def small_volumes(plan: Plan, edit: Edit) -> Plan:
     """Choose the witness, add its disk and one for cluster validation, and number the LUNs."""
-    if not (
-        plan.nodes and plan.storage.type and (edit.designs("storage") or edit.designs("quorum"))
-    ):
+    is_designed = edit.designs("storage") or edit.designs("quorum") or has_new_type(plan, edit)
+    if not (plan.nodes and plan.storage.type and is_designed):
         return plan
     is_open = edit.is_open("quorum", "witness", "type") and edit.owns("quorum", "witness")
+    is_open |= plan.quorum.witness == Witness() and has_new_type(plan, edit)
     lacks_disk = plan.quorum.witness == Witness(type="disk") and plan.storage.type in BLOCK_STORAGE
     is_chosen = edit.changed(plan, "quorum/witness/type")
     is_open = is_open and not lacks_disk  # The user removed the disk, and the rules ask what now.

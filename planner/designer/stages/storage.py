@@ -63,11 +63,17 @@ def switch_name(usual: str, plan: Plan, edit: Edit) -> str:
     return free_name(usual, (e.name for each in (plan, *edit.others) for e in each.switches))
 
 
+def has_new_type(plan: Plan, edit: Edit) -> bool:
+    """Return whether the storage type changed in a plan that the designer has a say in."""
+    is_designed = edit.designs("" if edit.before.storage.type else "storage")
+    return is_designed and edit.changed(plan, "storage/type")
+
+
 @stage("storage/type")
 def storage_type(plan: Plan, edit: Edit) -> Plan:
     """Replace what belongs to the former type of storage with what the new type needs."""
     kind, was = plan.storage.type, edit.before.storage.type
-    if not (kind and edit.designs("storage") and has_simple_storage(edit.before)):
+    if not (kind and has_new_type(plan, edit) and has_simple_storage(edit.before)):
         return plan
     new = map_parts(plan, "nodes/*", lambda at, node: _with_adapters(at, node, kind, edit))
     new = with_value(new, "storage/arrays", _arrays(plan, edit))
@@ -141,7 +147,11 @@ def fabrics(plan: Plan, edit: Edit) -> Plan:
     count = _fabric_count(plan)
     present = [each for each in plan.switches if each.kind == "fibre_channel"]
     are_own = all(edit.owns("switches", each.name) for each in present)
-    if count == _fabric_count(edit.before) or not are_own or not edit.designs("storage"):
+    if (
+        count == _fabric_count(edit.before)
+        or not are_own
+        or not (edit.designs("storage") or has_new_type(plan, edit))
+    ):
         return plan
     feeds = cycle([e.power_feeds for e in plan.switches if e.kind == "ethernet"] or [POWER_FEEDS])
     added = (
