@@ -18,14 +18,6 @@ Names = tuple[str, ...]  # the steps of a path
 UNSET = (None, ())
 
 
-class Value(NamedTuple):
-    """A value that is set in a plan, with its pattern (``field``) and its path (``place``)."""
-
-    field: str
-    place: str
-    value: Any
-
-
 class Change(NamedTuple):
     """A value that differs between two plans. It is None on the side that does not have it."""
 
@@ -140,11 +132,6 @@ def _by_name(list_name: str, items: Sequence[Any]) -> dict[tuple[str, int], Any]
         return {(each.name, 0): each for each in items}
     names = list(map(member_name, items))
     return {(name, names[:n].count(name)): items[n] for n, name in enumerate(names)}
-
-
-def iter_set_values(part: Any) -> Iterator[Value]:
-    """Yield every value that is set in a plan or in a part of one."""
-    return (Value(each.field, path(*each.names), each.new) for each in changes(None, part))
 
 
 class PartIndex:

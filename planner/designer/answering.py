@@ -67,21 +67,16 @@ def derive(answers: Answers) -> Plan:
         windows_server=answers.windows_server,
         storage=Storage(type=answers.storage),
     )
-    answers = answers.handed_back(
-        *(e for e in default_answers().defaults if getattr(answers, e) is None)
-    )
-    return _answered(
-        assume_fields(empty, "capacity/growth_percent"), answers, QUESTIONS, is_first=True
-    )
+    empty = assume_fields(empty, "capacity/growth_percent")
+    missing = (name for name in default_answers().defaults if getattr(answers, name) is None)
+    return _answered(empty, answers.handed_back(*missing), QUESTIONS, is_first=True)
 
 
 def default_plan(policy: TeamPolicy) -> Plan:
     """Return the default plan, with the team's capacity requirements wherever they are stricter."""
     plan = derive(default_answers())
-    usual, strict = (
-        answers_of(plan),
-        answers_of(replace(plan, capacity=policy.tighten(plan.capacity))),
-    )
+    usual = answers_of(plan)
+    strict = answers_of(replace(plan, capacity=policy.tighten(plan.capacity)))
     strict = replace(strict, failures=min(strict.failures, max_cluster_nodes(plan) - 1))
     given = {e: getattr(strict, e) for e in QUESTIONS if getattr(strict, e) != getattr(usual, e)}
     return derive(default_answers(**given))
@@ -101,10 +96,10 @@ def first_design(plan: Plan, answers: Answers) -> Plan:
 
 def with_design(plan: Plan, others: tuple[Plan, ...] = ()) -> Plan:
     """Return the plan with the default design, if it has none yet and its values allow one."""
+    if not is_bare(plan):
+        return plan
     try:
-        return (
-            first_design(plan, replace(answers_of(plan), others=others)) if is_bare(plan) else plan
-        )
+        return first_design(plan, replace(answers_of(plan), others=others))
     except AnswersError:  # The wizard then shows the plan as it is, with its findings.
         return plan
 
@@ -114,43 +109,29 @@ def replaces_entered_values(before: Plan, after: Plan) -> bool:
     was, now = answers_of(before), answers_of(after)
     if any(getattr(was, e) != getattr(now, e) for e in {"nodes", "nics"} - was.defaults):
         return True  # Even adding some replaces the number that was entered.
-    replaced = (each for each in changes(before, after) if each.old is not None)
-    return any(
-        not is_assumed(before, *e.names) and not (e.names[0] == "vms" and e.names[-1] == "name")
-        for e in replaced
-    )
+    replaced = (e for e in changes(before, after) if e.old is not None)
+    # The names of the example VMs, their disks and their NICs are not recorded as assumed.
+    counted = (e.names for e in replaced if (e.names[0], e.names[-1]) != ("vms", "name"))
+    return not all(is_assumed(before, *names) for names in counted)
 
 
 def _answered(
     plan: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
 ) -> Plan:
     new, asked = plan, set() if plan.nodes else {CORES, MEMORY}
-    for name, each in QUESTIONS.items():
-        if name in names:
-            answers = _checked(new, answers, name)
-            new = assume_changes(new, with_lan(new)) if each.at.startswith("networks/") else new
-            value = getattr(answers, name)
-            is_given = name not in answers.defaults if each.usual else value != getattr(EMPTY, name)
-            written = each.write_to(new, answers, value)
-            asked.update(each.asks.split() if written != new or name == "layout" else ())
-            new = (
-                written
-                if name == "layout" and is_given
-                else _marked(written, each, is_given=is_given)
-            )
+    for name in (each for each in QUESTIONS if each in names):
+        answers, each = _checked(new, answers, name), QUESTIONS[name]
+        new = assume_changes(new, with_lan(new)) if each.at.startswith("networks/") else new
+        value = getattr(answers, name)
+        is_given = name not in answers.defaults if each.usual else value != getattr(EMPTY, name)
+        written = each.write_to(new, answers, value)
+        is_pending = name == "layout"  # The stages write this answer, so it is confirmed last.
+        asked.update(each.asks.split() if is_pending or written != new else ())
+        new = _marked(written, each, is_given=is_given and not is_pending)
     layout = answers.layout if "layout" in names else None
-    if layout and new.assumed:  # This choice replaces an earlier one.
-        new = _marked(new, QUESTIONS["layout"], is_given=False)
     pool_gib = None if new.storage.arrays or "usable_gib" not in names else answers.usable_gib
-    edit = Edit(
-        plan,
-        follow_assumed(plan, new),
-        answers.others,
-        is_first,
-        frozenset(asked),
-        layout=layout,
-        pool_gib=pool_gib,
-    )
+    edit = Edit(plan, follow_assumed(plan, new), answers.others, is_first, frozenset(asked))
+    edit = replace(edit, layout=layout, pool_gib=pool_gib)
     new = with_current_reasons(without_broken_references(design_edit(edit), plan))
     return _marked(new, QUESTIONS["layout"], is_given=True) if layout else new
 
@@ -158,9 +139,8 @@ def _answered(
 def _checked(plan: Plan, answers: Answers, name: str) -> Answers:
     """Return the answers with one of them ready to write, or raise ``AnswersError``."""
     each = QUESTIONS[name]
-    value: Any = (
-        each.usual(plan) if each.usual and name in answers.defaults else getattr(answers, name)
-    )
+    usual = each.usual if name in answers.defaults else None
+    value: Any = usual(plan) if usual else getattr(answers, name)
     try:
         value = normalize_line(value) if isinstance(value, str) else value
     except ValueError as error:
@@ -174,11 +154,8 @@ def _checked(plan: Plan, answers: Answers, name: str) -> Answers:
 def _marked(plan: Plan, question: Question, *, is_given: bool) -> Plan:
     """Mark an answer's values as confirmed or assumed. A default subnet leaves the VLAN alone."""
     only_first = not is_given and question is QUESTIONS["subnet"]
-    wrong = [
-        at
-        for at, _ in question.values(plan, only_first=only_first)
-        if is_assumed(plan, *at) == is_given
-    ]
+    values = question.values(plan, only_first=only_first)
+    wrong = [at for at, _ in values if is_assumed(plan, *at) == is_given]
     if is_given:
         return confirm(plan, {path(*at) for at in wrong}, question.at.split()) if wrong else plan
     return assume(plan, by_key((field_of(at), path(*at)) for at in wrong))

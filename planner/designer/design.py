@@ -1,13 +1,18 @@
 """The function that follows every edit: what the user entered stays, and the rest follows."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from planner.core.assumptions import confirm_edited, follow_assumed
 from planner.core.plan import Plan, path
 from planner.core.renaming import without_broken_references
 from planner.designer.assumptions import assume, assume_changes, with_current_reasons
 from planner.designer.edit import Edit, run_stages
-from planner.designer.node_copies import with_copied_assumptions, with_counted_nodes
+from planner.designer.node_copies import (
+    with_copied_assumptions,
+    with_copied_confirmations,
+    with_counted_nodes,
+)
 from planner.designer.stages import (
     addresses,
     cables,
@@ -56,7 +61,8 @@ def design_edit(edit: Edit) -> Plan:
     if plan == after:
         return after
     plan = assume_changes(after, without_broken_references(plan, after))
-    plan = with_copied_assumptions(after, plan)
+    originals = replace(after, nodes=after.nodes[: len(edit.before.nodes)])
+    plan = with_copied_confirmations(originals, plan)
     if plan.vms is not after.vms:  # Nobody chose this value, although it cannot be left empty.
         bare = (vm for vm in after.vms if vm.highly_available and vm.priority is None)
         new = [path("vms", vm.name, "highly_available") for vm in bare if vms.is_new(vm, edit)]

@@ -1,6 +1,6 @@
 """Adds nodes as copies of existing ones, and removes nodes."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from planner.analysis.network_layout.cables import is_cabled_directly
@@ -39,48 +39,46 @@ def with_node_count(plan: Plan, count: int, others: Iterable[Plan]) -> Plan:
     def in_site(node: Node) -> int:
         return sum(each.site == node.site for each in nodes)
 
-    def oddness(node: Node) -> tuple[int, bool]:
-        return in_site(node), not is_assumed(plan, "nodes", node.name, "memory_gib")
+    def oddness(node: Node) -> tuple[int, int, bool]:
+        is_entered = not is_assumed(plan, "nodes", node.name, "memory_gib")
+        return in_site(node), [each.site for each in nodes].index(node.site), is_entered
 
     while len(nodes) > count:
         nodes.remove(last := max(reversed(nodes), key=in_site))
         changed = remove_accepted(changed, path("nodes", last.name))
     while len(nodes) < count:
-        like = min(
-            plan.nodes[::-1] if len({e.site for e in nodes}) == 1 else plan.nodes, key=oddness
-        )
+        like = min(reversed(plan.nodes), key=oddness)
         taken = [*names_in_use((plan, *others)), *(each.name for each in nodes)]
         series = (
             e.name for e in reversed(nodes) if e.site == like.site and any(map(str.isdigit, e.name))
         )
         copy = copy_as(like, next_name(next(series, f"HV{len(nodes):02}"), taken))
         direct = {nic.name for nic in like.nics if is_cabled_directly(nic)}  # nothing to plug into
-        nodes.append(
-            replace(copy, interfaces=tuple(e for e in copy.interfaces if e.via not in direct))
-        )
+        interfaces = tuple(each for each in copy.interfaces if each.via not in direct)
+        nodes.append(replace(copy, interfaces=interfaces))
     return without_broken_references(replace(changed, nodes=tuple(nodes)), plan)
 
 
 def with_copied_assumptions(before: Plan, after: Plan) -> Plan:
-    """Give each value of a copied node the state that it has on the original: assumed or not.
+    """Mark the values of a copied node as assumed if they are assumed on the original."""
+    return assume(after, by_key(_copied_values(before, after, assumed=True)))
 
-    A new node counts as a copy if it has the same NICs as another one.
-    """
-    assumed, entered = [], set()
-    originals = [each for each in before.nodes if each.name.casefold() in after.node_by_name]
+
+def with_copied_confirmations(before: Plan, after: Plan) -> Plan:
+    """Mark the values of a copied node as confirmed if they are confirmed on the original."""
+    fields = {place: field for field, place in _copied_values(before, after, assumed=False)}
+    return confirm(after, fields, set(fields.values())) if fields else after
+
+
+def _copied_values(before: Plan, after: Plan, *, assumed: bool) -> Iterator[tuple[str, str]]:
+    """Yield fields and paths. A new node is a copy of the most similar one with the same NICs."""
     for node in after.nodes[len(before.nodes) :]:
-        names = [nic.name for nic in node.nics]
-        alike = [each for each in originals if names == [e.name for e in each.nics]]
+        alike = [e for e in before.nodes if [n.name for n in e.nics] == [n.name for n in node.nics]]
         if node.name.casefold() in before.node_by_name or not alike:
             continue
         differences = {e.name: {c.names for c in changes(e, node)} for e in reversed(alike)}
         like = min(differences, key=lambda name: len(differences[name]))
         for each in changes(None, node, start="nodes/*/"):
-            place = path("nodes", node.name, *each.names)
-            is_copied = each.names not in differences[like]
-            if is_assumed(before, "nodes", like, *each.names):
-                assumed += [(each.field, place)] * (is_copied or each.field == NAMES)
-            elif is_copied:
-                entered.add(place)
-    fields = [each.field for each in after.assumed if each.field.startswith("nodes/") and entered]
-    return confirm(assume(after, by_key(assumed)), entered, fields) if assumed or entered else after
+            is_copied = each.names not in differences[like] or (assumed and each.field == NAMES)
+            if is_copied and is_assumed(before, "nodes", like, *each.names) == assumed:
+                yield each.field, path("nodes", node.name, *each.names)

@@ -7,7 +7,8 @@ import pytest
 
 from planner.core.assumptions import assumed_places, confirm, confirm_edited, follow_assumed
 from planner.core.derived_values import DERIVATIONS
-from planner.core.parts import iter_set_values
+from planner.core.parts import changes
+from planner.core.plan import path
 from planner.core.rename_detection import LISTS, apply_renames
 from planner.designer.answering import derive
 from planner.designer.reasons import REASONS
@@ -28,7 +29,7 @@ def on(storage):
 
 
 def values(plan):
-    return {each.place: each.value for each in iter_set_values(plan)}
+    return {path(*each.names): each.new for each in changes(None, plan)}
 
 
 def saved(before, after):

@@ -5,7 +5,8 @@ import pytest
 from planner import plan_json
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.core.assumptions import assumed_places
-from planner.core.parts import iter_set_values
+from planner.core.parts import changes
+from planner.core.plan import path
 from planner.core.vms import volumes_of
 from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers
@@ -48,7 +49,7 @@ def test_every_value_in_generated_plan_comes_from_answer_or_is_marked_as_assumed
     answered = {field for line in ANSWERED for field in line.split()}
     for plan in plans.values():
         assumed = assumed_places(plan)
-        silent = {each.field for each in iter_set_values(plan) if each.place not in assumed}
+        silent = {each.field for each in changes(None, plan) if path(*each.names) not in assumed}
         assert silent <= answered
 
 

@@ -7,7 +7,7 @@ import pytest
 from planner import plan_json
 from planner.analysis.network_layout.cables import is_cabled_directly, port_groups
 from planner.core.assumptions import assumed_places
-from planner.core.parts import iter_set_values
+from planner.core.parts import changes
 from planner.core.plan import Plan
 from planner.core.positions import replace_at
 from planner.designer.answering import answers_of, change_answers, with_design
@@ -72,7 +72,7 @@ def test_plain_answer_changes_only_its_own_fields_and_assumes_nothing(given, fie
 
     found = changed(plan, **given)
 
-    differing = set(iter_set_values(plan)) ^ set(iter_set_values(found))
+    differing = changes(plan, found)
     assert {each.field for each in differing} == fields
     assert {name: getattr(answers_of(found), name) for name in given} == given
     assert found.assumed == ()

@@ -21,7 +21,7 @@ from planner.designer.edit import Edit, run_stages
 from planner.designer.nic_cards import PORTS_PER_CARD, NicKind, has_two_layouts, nic_kind
 from planner.designer.node_copies import (
     NAMES,
-    with_copied_assumptions,
+    with_copied_confirmations,
     with_counted_nodes,
     with_node_count,
 )
@@ -51,7 +51,7 @@ def with_nodes(plan: Plan, answers: Answers) -> Plan:
     else:
         names = free_names(FIRST_NODE, answers.nodes, names_in_use(answers.others))
         new = replace(plan, nodes=in_sites(plan, (Node(name=name) for name in names)))
-    new = with_copied_assumptions(plan, assume_changes(plan, new))
+    new = with_copied_confirmations(plan, assume_changes(plan, new))
     is_usual = "nodes" in answers.defaults
     return with_reason(new, NAMES, USUAL_NODE_COUNT) if is_usual else with_counted_nodes(new)
 

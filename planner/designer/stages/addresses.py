@@ -50,9 +50,8 @@ def lan(plan: Plan, edit: Edit) -> Plan:
         return plan
     at, new = ("networks", network.name), network
     is_pinned = edit.is_entered(*at, "gateway") or has_entered_addresses(plan, edit, network)
-    if not network.subnet or (
-        not is_pinned and example_subnet(plan) != example_subnet(edit.before)
-    ):
+    is_in_the_way = not is_pinned and example_subnet(plan) != example_subnet(edit.before)
+    if is_in_the_way or not network.subnet:
         new = edit.suggested(at, new, {"subnet": example_subnet(plan)})
     gateway = new.subnet and str(next(iter(ip_network(new.subnet).hosts())))
     new = edit.suggested(at, new, {"gateway": gateway, "vlan": new.vlan or 0})
@@ -68,56 +67,48 @@ def network_numbers(plan: Plan, edit: Edit) -> Plan:
         return plan
     private = [each for each in plan.networks if role_of(each, plan)]
     pinned = [each for each in private if has_entered_addresses(plan, edit, each)]
-    forgotten = {each.name: _collisions(each, plan) for each in private}
     was, now = ((e.vlan, e.subnet) if (e := lan_of(each)) else None for each in (edit.before, plan))
     is_rewired = list(plan.network_by_name) != list(edit.after.network_by_name)
     is_example = has_example_lan(edit.before) and (is_rewired or edit.changed(plan, "storage/type"))
     for_hosts = (each for each in plan.networks if TO_CLIENTS.isdisjoint(each.purposes))
-    is_entered = any(
-        edit.is_entered("networks", e.name, key) for e in for_hosts for key in ("vlan", "subnet")
-    )
-    if (was != now or is_example) and not (pinned or is_entered):
-        forgotten = {each.name: {"vlan": None, "subnet": None} for each in private}
-    new = edit.suggest(
-        plan,
-        "networks/*",
-        lambda e: {k: None for k in forgotten.get(e.name, ()) if k == "vlan" or e not in pinned},
-    )
+    numbers = (("networks", each.name, key) for each in for_hosts for key in ("vlan", "subnet"))
+    is_entered = pinned or any(edit.is_entered(*at) for at in numbers)
+    all_follow = (was != now or is_example) and not is_entered
+
+    def forgotten(network: Network) -> Values:
+        is_stale = network in private and (all_follow or _collides(network, plan))
+        subnet = network.subnet if network in pinned else None
+        return {"vlan": None, "subnet": subnet} if is_stale else {}
+
+    new = edit.suggest(plan, "networks/*", forgotten)
     names = {
         each.name
         for each in new.networks
         for key in ("vlan", "mtu", "dhcp", "cluster_use", *["subnet"] * (each.purposes != ("vm",)))
         if getattr(each, key) is None and edit.is_open("networks", each.name, key)
         if edit.former("networks", each.name)
-        or each.name in forgotten
+        or role_of(each, plan)
         or edit.is_open("networks", each.name, "name")
     }
     if not names:
         return plan
     empty = {each.name for each in new.networks if each.name in names and not each.subnet}
     for pattern in ENDS:
-        new = edit.suggest(
-            new, pattern, lambda end: {"address": None} if end.network in empty else {}
-        )
+        new = edit.suggest(new, pattern, lambda e: {"address": None} if e.network in empty else {})
+    start = default_supernet(new), default_first_vlan(new)
     try:
-        ranges = FreeRanges(
-            new, default_supernet(new), default_first_vlan(new), len(empty), others=edit.others
-        )
+        ranges = FreeRanges(new, *start, len(empty), others=edit.others)
         return NetworkDefaults(new, ranges, LayoutOptions(), names, set()).apply_to_plan()
     except RangeTooSmallError:  # The rules ask for the missing subnets, and report collisions.
         return plan
 
 
-def _collisions(network: Network, plan: Plan) -> Values:
-    """Return both numbers to forget if either is in use elsewhere, so that they still match."""
+def _collides(network: Network, plan: Plan) -> bool:
+    """Return whether another network has the VLAN or the subnet, or a DNS server is in it."""
     rest = [each for each in plan.networks if each is not network]
-    is_taken = bool(network.vlan) and any(each.vlan == network.vlan for each in rest)
-    if network.subnet and not is_taken:
-        subnet = ip_network(network.subnet)
-        is_taken = overlaps(subnet, (ip_network(e.subnet) for e in rest if e.subnet)) or any(
-            ip_address(each) in subnet for each in plan.directory.dns_servers
-        )
-    return {"vlan": None, "subnet": None} if is_taken else {}
+    used = filter(None, (*(each.subnet for each in rest), *plan.directory.dns_servers))
+    has_overlap = network.subnet and overlaps(ip_network(network.subnet), map(ip_network, used))
+    return bool(has_overlap or (network.vlan and network.vlan in (each.vlan for each in rest)))
 
 
 @stage(
@@ -153,23 +144,15 @@ def addresses(plan: Plan, edit: Edit) -> Plan:
 
 
 def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
-    servers = {
-        *plan.directory.dns_servers,
-        *(e for each in plan.networks for e in each.dns_servers),
-    }
+    servers = set(plan.directory.dns_servers).union(*(each.dns_servers for each in plan.networks))
     uses = Counter([*servers, *(each.address for each in plan.addresses)])
     uses.update(str(address) for each in edit.others for address in addresses_in_use(each))
     entered = [(at, e) for at, e in parts_at(plan, ENDS[0]) if edit.is_entered(*at, "address")]
     started = {end.network for at, end in entered if at[1] == plan.nodes[0].name}
     series = started & {e.network for at, e in entered if e.address != edit.former(*at, "address")}
     subnets = {each.name: ip_network(each.subnet) for each in plan.networks if each.subnet}
-    moved = {
-        e.name
-        for e in plan.networks
-        if e.subnet != edit.former("networks", e.name, "subnet") and e.subnet
-    }
-    if not has_example_lan(edit.before):  # Real addresses keep their host numbers where they can.
-        moved = set()
+    examples = subnets if has_example_lan(edit.before) else ()  # Real addresses keep their numbers.
+    moved = {e for e in examples if str(subnets[e]) != edit.former("networks", e, "subnet")}
 
     def forget(at: Names, end: Any) -> Any:
         is_stale = end.address and (
@@ -202,19 +185,13 @@ def vm_connections(plan: Plan, edit: Edit) -> Plan:
     switch, networks = switch_for_vms(plan, None), plan.networks_for("vm")
     if not (completes_vms(plan, edit) and switch and networks):
         return plan
-    vlans = {each.vlan for each in networks}
+    stale = {e.vlan for e in edit.before.networks_for("vm")} - {e.vlan for e in networks} | {None}
 
     def connected(at: Names, nic: VmNic) -> Any:
-        if nic.virtual_switch and nic.vlan in vlans:
+        if nic.virtual_switch and nic.vlan not in stale:
             return nic
-        is_stale = nic.vlan is None or (
-            nic.vlan not in vlans
-            and any(e.vlan == nic.vlan for e in edit.before.networks_for("vm"))
-        )
-        values = {
-            "virtual_switch": nic.virtual_switch or switch.name,
-            "vlan": networks[0].vlan if is_stale else nic.vlan,
-        }
+        vlan = networks[0].vlan if nic.vlan in stale else nic.vlan
+        values = {"virtual_switch": nic.virtual_switch or switch.name, "vlan": vlan}
         return edit.suggested(at, nic, values, fill=edit.former(*at) is None)
 
     return map_parts(plan, "vms/*/nics/*", connected)

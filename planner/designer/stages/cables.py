@@ -43,9 +43,7 @@ def _names(plan: Plan, kind: str) -> list[str]:
 def switches(plan: Plan, edit: Edit) -> Plan:
     """Start with two linked Ethernet switches, and spread the cables when a second is added."""
     if edit.is_first and not _names(plan, "ethernet"):
-        new = (
-            Switch(name=switch_name(f"LAN-{each}", plan, edit), kind="ethernet") for each in SIDES
-        )
+        new = (Switch(name=switch_name(f"LAN-{e}", plan, edit), kind="ethernet") for e in SIDES)
         plan = replace(plan, switches=(*new, *plan.switches))
     names = _names(plan, "ethernet")
     has_roce = any(nic.rdma == "roce_v2" for node in plan.nodes for nic in node.nics)
@@ -93,14 +91,10 @@ def nic_cables(plan: Plan, edit: Edit) -> Plan:
         if bare and edit.designs("nodes/*/interfaces/*/via"):
             used = duties(edit.before, was) if (was := edit.former(*at)) else {}
             now = duties(plan, node)
-            loose |= {
-                e.name for e in bare if now.get(e.name) != used.get(e.name) and not e.switch_port
-            }
-        return (
-            with_cables(plan, node, loose, partial(_switches_for, plan, edit, node))
-            if loose
-            else node
-        )
+            unused = (each.name for each in bare if not each.switch_port)
+            loose |= {name for name in unused if now.get(name) != used.get(name)}
+        switches_for = partial(_switches_for, plan, edit, node)
+        return with_cables(plan, node, loose, switches_for) if loose else node
 
     return map_parts(plan, "nodes/*", cabled)
 
@@ -115,18 +109,11 @@ def _switches_for(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> Seque
         ends = {nic.switch for nic in each.nics if nic.switch in names}
         to_clients |= ends if each.purposes & TO_CLIENTS else set()
         to_storage |= ends if each.is_for_storage else set()
-    if not group.is_for_storage:
-        wanted = (
-            to_clients if group.purposes & TO_CLIENTS else set(names) - (to_storage - to_clients)
-        )
-        return [each for each in names if each in wanted] or names
-    ports = parts_at(plan, ARRAY_PORTS)
-    at_array = {
-        e.switch
-        for at, e in ports
-        if e.network in group.networks and edit.is_entered(*at, "switch")
-    }
-    wanted = at_array or (to_storage if len(to_storage) > 1 else to_storage | to_clients)
+    wanted = to_clients if group.purposes & TO_CLIENTS else set(names) - (to_storage - to_clients)
+    if group.is_for_storage:
+        ports = (e for at, e in parts_at(plan, ARRAY_PORTS) if edit.is_entered(*at, "switch"))
+        at_array = {each.switch for each in ports if each.network in group.networks}
+        wanted = at_array or (to_storage if len(to_storage) > 1 else to_storage | to_clients)
     return [each for each in names if each in wanted] or names
 
 
@@ -141,10 +128,8 @@ def array_ports(plan: Plan, edit: Edit) -> Plan:
     if len(plan.storage.arrays) != 1 or kind not in (*STORAGE, "sas") or not is_designed:
         return plan
     (array,) = plan.storage.arrays
-    at, paths = (
-        ("storage", "arrays", array.name, "ports"),
-        [e.name for e in plan.networks_for(kind)],
-    )
+    at = ("storage", "arrays", array.name, "ports")
+    paths = [each.name for each in plan.networks_for(kind)]
     controllers = by_key((port.controller, port) for port in array.ports)
     is_other = edit.changed(plan, "storage/type") or _path_count(plan) != _path_count(edit.before)
     ports = list(array.ports)
@@ -158,9 +143,8 @@ def array_ports(plan: Plan, edit: Edit) -> Plan:
         ]
     elif is_other:
         for own in controllers.values():
-            for name in [e for e in paths if all(e != port.network for port in own)][
-                sum(not e.network for e in own) :
-            ]:
+            networks = [port.network for port in own]
+            for name in [e for e in paths if e not in networks][networks.count(None) :]:
                 free = next_name(own[-1].name, (each.name for each in ports))
                 ports.append(ArrayPort(name=free, controller=own[0].controller, network=name))
     new = with_value(plan, "storage/arrays/*/ports", tuple(ports))
@@ -210,9 +194,7 @@ def storage_cables(plan: Plan, edit: Edit) -> Plan:
                 peers = [e for e in ports if key == "hbas" or e.controller == port.controller]
                 used = [each.switch for each in peers if each.switch] or [e.switch for e in ports]
                 ports[index] = replace(port, switch=min(names, key=used.count))
-        return (
-            owner if tuple(ports) == getattr(owner, key) else replace(owner, **{key: tuple(ports)})
-        )
+        return replace(owner, **{key: tuple(ports)})
 
     new = map_parts(plan, "nodes/*", partial(cabled, "hbas"))
     return map_parts(new, "storage/arrays/*", partial(cabled, "ports"))
@@ -222,9 +204,8 @@ def storage_cables(plan: Plan, edit: Edit) -> Plan:
 def sas_cables(plan: Plan, edit: Edit) -> Plan:
     """Cable each node to every controller, if the array has enough ports."""
     hbas = [at for at, hba in parts_at(plan, HBAS) if hba.kind == "sas" and not hba.switch]
-    if len(plan.storage.arrays) != 1 or not all(
-        edit.is_open(*at, "kind") and not edit.is_entered(*at, "switch_port") for at in hbas
-    ):
+    are_own = (edit.is_open(*at, "kind") and not edit.is_entered(*at, "switch_port") for at in hbas)
+    if len(plan.storage.arrays) != 1 or not all(are_own):
         return plan
     (array,) = plan.storage.arrays
     controllers = by_key((port.controller, port.name) for port in array.ports).values()
@@ -266,7 +247,7 @@ def switch_ports(plan: Plan, edit: Edit) -> Plan:
         is_open = at[0] == "nodes" and (at in moved or edit.may_fill(*at, "switch_port"))
         if at in ports or (is_open and not port.switch_port):
             known = taken[port.switch]
-            known.append(next_name(known[-1] if known and not known[-1].isdigit() else "0", known))
+            known.append(next_name(known[0] if known and not known[0].isdigit() else "0", known))
             ports[at] = known[-1]
     for pattern in PORTS if ports else ():
         plan = map_parts(plan, f"{pattern}/switch_port", lambda at, old: ports.get(at[:-1], old))

@@ -15,11 +15,17 @@ from planner.core.parts import with_value
 from planner.core.plan import Plan, at_least
 from planner.core.vms import volumes_of
 from planner.designer.edit import Edit, Values, stage
-from planner.designer.stages.storage import BLOCK_STORAGE, POOL, has_new_type, has_simple_storage
+from planner.designer.stages.storage import (
+    BLOCK_STORAGE,
+    PLAIN_VOLUME,
+    POOL,
+    has_new_type,
+    has_simple_storage,
+)
 from planner.rules.fixes.migration import fitting_performance_option
 from planner.rules.fixes.quorum import propose_witness
 from planner.rules.fixes.storage import volume_for_validation
-from planner.schema import Volume, Witness
+from planner.schema import Node, Volume, Witness
 
 FIRST_CLUSTER = "HV-CL01"
 HOST = {
@@ -38,12 +44,9 @@ def identity(plan: Plan, edit: Edit) -> Plan:
     """Name the cluster, and prestage its CNO in an organizational unit of its own."""
     name = plan.cluster.name or free_names(FIRST_CLUSTER, 1, names_in_use(edit.others))[0]
     unit = plan.directory.domain and default_organizational_unit(name, plan.directory.domain)
-    plan = edit.suggest(
-        plan, "cluster", {"name": name, "prestaged": True, "organizational_unit": unit}
-    )
-    return edit.suggest(
-        plan, "directory", {"mode": "domain", "domain_controllers_outside_cluster": True}
-    )
+    cluster = {"name": name, "prestaged": True, "organizational_unit": unit}
+    directory = {"mode": "domain", "domain_controllers_outside_cluster": True}
+    return edit.suggest(edit.suggest(plan, "cluster", cluster), "directory", directory)
 
 
 def _usual_settings(plan: Plan) -> dict[str, Values]:
@@ -94,13 +97,10 @@ def migration_performance(plan: Plan, edit: Edit) -> Plan:
 
 @stage("storage/type nodes/*", writes="nodes/*/iscsi_initiator")
 def initiators(plan: Plan, edit: Edit) -> Plan:
-    has_iscsi, fill = plan.has_storage("iscsi"), has_new_type(plan, edit)
-    return edit.suggest(
-        plan,
-        "nodes/*",
-        lambda e: {"iscsi_initiator": default_iqn(plan, e) if has_iscsi else None},
-        fill=fill,
-    )
+    def usual(node: Node) -> Values:
+        return {"iscsi_initiator": default_iqn(plan, node) if plan.has_storage("iscsi") else None}
+
+    return edit.suggest(plan, "nodes/*", usual, fill=has_new_type(plan, edit))
 
 
 @stage(
@@ -118,13 +118,11 @@ def small_volumes(plan: Plan, edit: Edit) -> Plan:
     is_chosen = edit.changed(plan, "quorum/witness/type")
     is_open = is_open and not lacks_disk  # The user removed the disk, and the rules ask what now.
     if is_open or plan.quorum.witness.type not in ("disk", "disk_only"):
-        plan = edit.suggest(
-            plan, "quorum/witness", asdict(Witness()) if is_open else {"volume": None}
-        )
+        cleared = asdict(Witness()) if is_open else {"volume": None}
+        plan = edit.suggest(plan, "quorum/witness", cleared)
     used = {plan.quorum.witness.volume, *(name for vm in plan.vms for name in volumes_of(vm))}
-    spare = [
-        e for e in plan.storage.volumes if e.purpose in ("witness", "disk") and e.name not in used
-    ]
+    small = (each for each in plan.storage.volumes if each.purpose in ("witness", "disk"))
+    spare = [each for each in small if each.name not in used]
     own = [each for each in spare if edit.owns("storage", "volumes", each.name)]
     kept = tuple(each for each in plan.storage.volumes if each not in own)
     new = _with_luns(with_value(plan, "storage/volumes", kept), edit)
@@ -132,40 +130,27 @@ def small_volumes(plan: Plan, edit: Edit) -> Plan:
     if lacks_disk and is_chosen and has_simple_storage(plan):
         new = propose_witness(new, "quorum") or new
     disks = [each for each in spare if each.purpose == "disk"]
-    is_wanted = (
-        all(e in own for e in disks)
-        if disks
-        else edit.is_first or edit.before.storage.type not in BLOCK_STORAGE
-    )
+    is_new = edit.is_first or edit.before.storage.type not in BLOCK_STORAGE
+    is_wanted = all(each in own for each in disks) if disks else is_new
     if is_wanted and plan.storage.type in BLOCK_STORAGE:
         new = volume_for_validation(new, "storage") or new
-    added = (
-        replace(e, thin=False, snapshot_reserve_percent=0) for e in new.storage.volumes[len(kept) :]
-    )
+    added = (replace(each, **PLAIN_VOLUME) for each in new.storage.volumes[len(kept) :])
     volumes = (*new.storage.volumes[: len(kept)], *added)
     is_same = set(volumes) == set(plan.storage.volumes)
     return with_value(new, "storage/volumes", plan.storage.volumes if is_same else volumes)
 
 
 def _with_luns(plan: Plan, edit: Edit) -> Plan:
-    volumes = plan.storage.volumes
-    taken = [each.lun_id for each in volumes]
+    taken = [each.lun_id for each in plan.storage.volumes]
     free = (number for number in count(1) if number not in taken)
 
     def numbered(volume: Volume) -> Values:
-        is_numbered = volume.lun_id is not None and (
-            taken.count(volume.lun_id) == 1
-            or edit.is_entered("storage", "volumes", volume.name, "lun_id")
-        )
-        return (
-            {}
-            if is_numbered or plan.storage_of(volume) not in BLOCK_STORAGE
-            else {"lun_id": next(free)}
-        )
+        is_entered = edit.is_entered("storage", "volumes", volume.name, "lun_id")
+        is_numbered = volume.lun_id is not None and (is_entered or taken.count(volume.lun_id) == 1)
+        is_lun = plan.storage_of(volume) in BLOCK_STORAGE
+        return {"lun_id": next(free)} if is_lun and not is_numbered else {}
 
-    return edit.suggest(
-        plan, "storage/volumes/*", numbered, fill=edit.changed(plan, "storage/type")
-    )
+    return edit.suggest(plan, "storage/volumes/*", numbered, fill=has_new_type(plan, edit))
 
 
 def _with_witness(plan: Plan) -> Plan:

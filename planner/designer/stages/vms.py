@@ -1,7 +1,7 @@
 """The example VMs, and the settings of each VM that follow from the Windows Server version."""
 
 from dataclasses import replace
-from functools import lru_cache
+from functools import lru_cache, partial
 
 from planner.core.assumptions import confirm, is_assumed
 from planner.core.guest_os import parse_guest_os
@@ -68,34 +68,24 @@ def examples(plan: Plan, edit: Edit) -> Plan:
 
 @stage("windows_server vms/*/guest_os vms/*/disks/*/format", writes="vms/")
 def vm_settings(plan: Plan, edit: Edit) -> Plan:
+    """Complete new VMs. A setting follows the version only if it was the usual one before."""
     version, former_version = plan.windows_server, edit.before.windows_server
-    disk_format, former_format = (
-        "vhdx" if at_least(e, "2012") else "vhd" for e in (version, former_version)
-    )
 
     def complete(at: Names, vm: Vm) -> Vm:
-        fill, was = is_new(vm, edit), edit.former(*at) or vm
+        suggested, was = partial(edit.suggested, fill=is_new(vm, edit)), edit.former(*at) or vm
         guest_os = vm.guest_os or version_name(version)
-        usual = {
-            "guest_os": guest_os,
-            "priority": vm.priority or "medium",
-            "virtual_fibre_channel": bool(vm.virtual_fibre_channel or vm.hbas),
-        }
+        usual: dict[str, object] = {"guest_os": guest_os, "priority": vm.priority or "medium"}
+        usual["virtual_fibre_channel"] = bool(vm.virtual_fibre_channel or vm.hbas)
         if vm.generation in (None, _generation(former_version, was.guest_os or guest_os)):
             usual["generation"] = _generation(version, guest_os)
-        vm = edit.suggested(at, vm, usual, fill=fill)
-        disks = tuple(
-            edit.suggested((*at, "disks", e.name), e, _disk(e), fill=fill) for e in vm.disks
-        )
-        nics = tuple(
-            edit.suggested((*at, "nics", e.name), e, {"sr_iov": bool(e.sr_iov)}, fill=fill)
-            for e in vm.nics
-        )
-        return vm if (disks, nics) == (vm.disks, vm.nics) else replace(vm, disks=disks, nics=nics)
+        disks = (suggested((*at, "disks", e.name), e, of_disk(e)) for e in vm.disks)
+        nics = (suggested((*at, "nics", e.name), e, {"sr_iov": bool(e.sr_iov)}) for e in vm.nics)
+        new: Vm = replace(suggested(at, vm, usual), disks=tuple(disks), nics=tuple(nics))
+        return vm if new == vm else new
 
-    def _disk(disk: VmDisk) -> Values:
-        is_usual = disk.format in (None, former_format)
-        return {"format": disk_format, "kind": disk.kind or "fixed"} if is_usual else {}
+    def of_disk(disk: VmDisk) -> Values:
+        now, then = ("vhdx" if at_least(e, "2012") else "vhd" for e in (version, former_version))
+        return {"format": now, "kind": disk.kind or "fixed"} if disk.format in (None, then) else {}
 
     return map_parts(plan, "vms/*", complete) if completes_vms(plan, edit) else plan
 
