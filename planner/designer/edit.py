@@ -139,23 +139,26 @@ class Edit:
 
 @dataclass(frozen=True)
 class Stage:
-    """A step of the design, with the space-separated patterns that it reads and writes."""
+    """A step of the design, with the patterns that it reads and writes."""
 
     run: Callable[[Plan, Edit], Plan]
     reads: str
-    writes: str
+    writes: tuple[str, ...]
+    parts: frozenset[str]  # the top-level fields that it reads, for a quick first comparison
 
 
 def stage(*reads: str, writes: str = "") -> Callable[[Callable[[Plan, Edit], Plan]], Stage]:
     """Declare a stage. It runs if what it reads changed, or what it ``writes`` was handed back."""
-    return lambda run: Stage(run, " ".join(reads), writes)
+    patterns = " ".join(reads)
+    parts = frozenset(each.partition("/")[0] for each in patterns.split())
+    return lambda run: Stage(run, patterns, tuple(writes.split()), parts)
 
 
 def run_stages(stages: Iterable[Stage], plan: Plan, edit: Edit) -> Plan:
     wanted = edit.asked.union(map(field_of, edit.handed_back))
     for each in stages:
-        writes = tuple(each.writes.split())
-        is_wanted = any(field.startswith(writes) for field in wanted)
-        if is_wanted or edit.changed(plan, each.reads):
+        is_touched = any(getattr(plan, e) is not getattr(edit.before, e) for e in each.parts)
+        is_wanted = edit.is_first or any(field.startswith(each.writes) for field in wanted)
+        if is_wanted or (is_touched and edit.changed(plan, each.reads)):
             plan = each.run(plan, edit)
     return plan

@@ -183,7 +183,8 @@ def _is_host(address: str, subnet: Any) -> bool:
 def vm_connections(plan: Plan, edit: Edit) -> Plan:
     """Connect new VMs to the main virtual switch, and to the first VM network by default."""
     switch, networks = switch_for_vms(plan, None), plan.networks_for("vm")
-    if not (completes_vms(plan, edit) and switch and networks):
+    has_open = edit.designs("vms") or plan.vms is not edit.before.vms
+    if not (has_open and completes_vms(plan, edit) and switch and networks):
         return plan
     stale = {e.vlan for e in edit.before.networks_for("vm")} - {e.vlan for e in networks} | {None}
 

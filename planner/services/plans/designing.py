@@ -34,24 +34,18 @@ def is_committed(row: PlanRow) -> bool:
     return published.exists() or row.step_records.exists()
 
 
-def with_what_follows(row: PlanRow, before: Plan, after: Plan, user: User) -> Plan:
-    """Return the plan to store for an edit. In a committed plan, only derived names follow."""
+def with_what_follows(row: PlanRow, before: Plan, after: Plan, user: User) -> tuple[Plan, bool]:
+    """Return the plan to store for an edit, and whether anything was held back for review."""
     designed = design(before, after, other_clusters(row, user))
     if designed is after or not is_committed(row):
-        return designed
-    return follow_assumed(before, after, except_for=("/address", "/gateway", "/vlan"))
+        return designed, False
+    named = follow_assumed(before, after, except_for=("/address", "/gateway", "/vlan"))
+    return named, named != designed
 
 
-def note_held_back(row: PlanRow, before: Plan, after: Plan) -> None:
+def note_held_back(row: PlanRow) -> None:
     """Remember the revision that was just written, if it is the first that the design trails."""
-    if (row.held_since or 0) > row.client_since:
-        return
-    # Only a plan with assumed values takes longer to design than to look up.
-    if (
-        (not after.assumed or is_committed(row))
-        and design(before, after) != after
-        and is_committed(row)
-    ):
+    if (row.held_since or 0) <= row.client_since:
         set_held_since(row, row.version)
 
 

@@ -186,7 +186,7 @@ def findings_response(
     """
     readable = form.is_valid()
     edited = as_entered(opened.plan, form.apply_changes()) if readable else opened.plan
-    edited = with_what_follows(opened.row, opened.plan, edited, request.user)
+    edited, _ = with_what_follows(opened.row, opened.plan, edited, request.user)
     plan = replace(edited, accepted=accepted)
     context = findings_of(request, opened, location, plan, rules.check(plan, *opened.terms), form)
     still_named = len(form.in_the_way)

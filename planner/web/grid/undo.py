@@ -12,6 +12,7 @@ from django.utils.text import capfirst
 from django.views.decorators.http import require_POST
 
 from planner.core.formatting import and_list, join_names
+from planner.core.plan import Plan
 from planner.core.positions import position_text
 from planner.designer.followed import describe_followed
 from planner.models import Plan as PlanRow, User
@@ -59,7 +60,7 @@ def message_saved(request: PageRequest, saved: Saved) -> None:
         f"Saved at {timezone.localtime():%H:%M}{_describe_merged_changes(saved, request.user)}"
     )
     if saved.made_revision:
-        message_done(request, saved.row, message)
+        message_done(request, saved.row, message, plan=saved.plan)
     else:
         messages.success(request, message)
     if saved.client_change:
@@ -68,13 +69,15 @@ def message_saved(request: PageRequest, saved: Saved) -> None:
         messages.add_message(request, messages.WARNING if is_different else messages.SUCCESS, text)
 
 
-def message_done(request: PageRequest, row: PlanRow, message: str, undo: str = "") -> None:
+def message_done(
+    request: PageRequest, row: PlanRow, message: str, undo: str = "", plan: Plan | None = None
+) -> None:
     """Add a success message with a button that undoes the newest revision of the plan ``row``.
 
     The message says what followed and which other options changed. Further messages offer what
     was held back, and to repeat any renames. ``undo`` labels the button after an undo or a redo.
     """
-    plan = load_stored_plan(row)
+    plan = plan or load_stored_plan(row)
     is_edit = not undo and row.version > max(1, row.client_since)
     before = plan_as_of(row, row.version - 1, plan) if is_edit and plan.assumed else plan
     if followed := describe_followed(before, plan):
