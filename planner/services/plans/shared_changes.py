@@ -87,7 +87,6 @@ def shared_changes(
     by: User,
     *,
     undoes: int | None = None,
-    is_derived: bool = False,
     designs: bool = False,
     all_options: bool = True,
 ) -> list[PlanChange]:
@@ -95,8 +94,8 @@ def shared_changes(
 
     If the save undoes the revision ``undoes``, each option gets back what it had before that
     revision. Raise ``SharedChangeError`` if later changes to an option prevent that. With
-    ``designs``, the options that are not committed are sized for a new workload, and with
-    ``is_derived`` all are. Without ``all_options``, they keep their title and workload.
+    ``designs``, the options that are not committed are sized for a new workload. Without
+    ``all_options``, they keep their title and workload.
     """
     row, old, new = change.row, change.old, change.new
     new_client, new_list = old.client != new.client, old.requirements != new.requirements
@@ -122,7 +121,7 @@ def shared_changes(
             changed = follow_requirements(changed, old, new, before)
         # An option that is newer than the undone save has inherited its changes.
         if other in options and (undone is None or other.created_at > undone.made_at):
-            resize = is_derived or (designs and not is_committed(other))
+            resize = designs and not is_committed(other)
             changed = _follow_title(follow_workload(changed, old, new, resize=resize), old, new)
         changes.append(PlanChange(other, plan, changed))
     return [each for each in changes if each.old != each.new]

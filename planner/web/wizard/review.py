@@ -77,7 +77,9 @@ class Review:
         rows = [each for each in open_options(row, self.request.user) if each != row]
         plans = {e: load_stored_plan(e) for e in [*[row] * self.is_for_option, *rows]}
         changes = (
-            PlanChange(each, plan, follow_workload(plan, old, self.plan, resize=True))
+            PlanChange(
+                each, plan, follow_workload(plan, old, self.plan, resize=not is_committed(each))
+            )
             for each, plan in plans.items()
         )
         return [each for each in changes if each.old != each.new]

@@ -207,6 +207,17 @@ def test_published_plan_offers_what_would_follow(web, row, alice):
     assert "nodes/HV01/memory_gib" in assumed_places(now(row))
 
 
+def test_published_option_is_not_resized_from_the_wizard_of_another(web, row, alice):
+    option = add_option(row=row, by=alice)
+    release_plan(row=row, by=alice, status="approval")
+    step = open_step(web, option, "workload")
+
+    step.apply(**{name: "50" for name, value in step.answers.items() if value == "30"})
+
+    assert (now(row).vms[0].count, memory(row), memory(option)) == (50, [384] * 3, [512] * 3)
+    assert PlanRow.objects.get(pk=row.pk).held_since
+
+
 @pytest.mark.parametrize("typed", [512, 1024])
 def test_typed_value_wins_over_one_that_followed_a_colleagues_edit(web, row, bob, typed):
     save = open_grid(web, row, NODES)
