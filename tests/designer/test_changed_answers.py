@@ -364,3 +364,26 @@ def test_edit_that_no_stage_reads_runs_no_stage(plan):
 
     assert names_run(edited(plan, serial="X1", rack="R7", firmware="2.1")) == []
     assert names_run(edited(plan, memory_gib=1024)) == ["node_sizes", "edition"]
+
+
+@pytest.mark.parametrize(("was", "kind"), [("iSCSI", "fibre_channel"), ("FC", "iscsi")])
+def test_new_storage_type_connects_the_array_of_a_confirmed_plan(was, kind):
+    plan = changed(replace(quick_start({"storage": was}), assumed=()), storage=kind)
+
+    ports = plan.storage.arrays[0].ports
+    assert [bool(each.switch) for each in ports] == [True] * 4
+    assert [bool(each.address) for each in ports] == [kind == "iscsi"] * 4
+
+
+@pytest.mark.parametrize("fields", [{"vms": ()}, {"scenario": "existing_cluster"}])
+def test_new_pool_suits_volumes_that_are_not_resized(plan, fields):
+    pooled = changed(replace(plan, **fields), storage="storage_spaces_direct")
+
+    assert {each.resiliency for each in pooled.storage.volumes} == {"three_way_mirror"}
+    assert pooled.storage.volumes[0].size_gib == plan.storage.volumes[0].size_gib
+    assert (pooled.nodes[0].drives[0].count is None) is pooled.is_existing
+
+
+def test_ports_are_refused_while_there_are_no_nodes_to_hold_them(plan):
+    with pytest.raises(AnswersError, match="Nodes step"):
+        changed(replace(plan, nodes=()), nics=((25, "none"),) * 6)

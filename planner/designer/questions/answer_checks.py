@@ -137,7 +137,9 @@ def drives(_: Plan, answers: Answers) -> str | None:
     return _unless(is_valid, "Enter the number of drives per node and the size of each.")
 
 
-def nics(_: Plan, answers: Answers) -> str | None:
+def nics(plan: Plan, answers: Answers) -> str | None:
+    if not plan.nodes:
+        return "This plan has no nodes yet. Enter their number in the Nodes step first."
     if not 2 <= len(answers.nics) <= MAX_NICS:
         return f"Enter 2 to {MAX_NICS} NIC ports per node."
     is_valid = _are_positive(*(speed for speed, _ in answers.nics))

@@ -23,6 +23,7 @@ from planner.core.plan import Plan
 from planner.core.positions import Place, part_at
 from planner.designer.assumptions import has_example_lan
 from planner.designer.edit import Edit, Values, stage
+from planner.designer.stages.storage import has_new_type
 from planner.designer.stages.vms import completes_vms
 from planner.designer.wiring import ENDS, has_entered_addresses, role_of
 from planner.schema import Network, VmNic
@@ -135,7 +136,7 @@ def addresses(plan: Plan, edit: Edit) -> Plan:
                 return True
         is_new_port = (
             at[0] == "storage"
-            and edit.is_open(*at[:-1], "name")
+            and (edit.is_open(*at[:-1], "name") or has_new_type(plan, edit))
             and edit.former(*at[:-1], "network") != part_at(plan, place[:-1]).network
         )
         return at[-1] == "address" and (edit.may_fill(*at) or is_new_port)

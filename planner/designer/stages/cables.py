@@ -23,7 +23,7 @@ from planner.core.parts import Names, map_parts, parts_at, with_value
 from planner.core.plan import Plan
 from planner.designer.edit import Edit, Values, stage
 from planner.designer.stages.nodes import POWER_FEEDS
-from planner.designer.stages.storage import IN_FABRIC, SIDES, switch_name
+from planner.designer.stages.storage import IN_FABRIC, SIDES, has_new_type, switch_name
 from planner.designer.wiring import duties, unplugged
 from planner.schema import ArrayPort, Hba, Node, Switch
 
@@ -186,7 +186,7 @@ def storage_cables(plan: Plan, edit: Edit) -> Plan:
             is_astray = port.switch and port.switch not in names and edit.is_open(*here, "switch")
             is_new = (
                 not port.switch
-                and edit.is_open(*here, "name")
+                and (edit.is_open(*here, "name") or has_new_type(plan, edit))
                 and edit.former(*here) != port
                 and edit.changed(plan, f"storage/type {HBAS} {ARRAY_PORTS}")
             )

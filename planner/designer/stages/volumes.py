@@ -12,9 +12,9 @@ from planner.core.plan import Plan
 from planner.core.vms import volumes_of
 from planner.designer.edit import Edit, Values, stage
 from planner.designer.stages.servers import may_resize
-from planner.designer.stages.storage import POOL, has_simple_storage, volume_format
+from planner.designer.stages.storage import POOL, has_new_type, has_simple_storage, volume_format
 from planner.designer.stages.vms import completes_vms, placeholders
-from planner.schema import StorageArray, Vm, Volume
+from planner.schema import Drive, StorageArray, Vm, Volume
 from planner.sizing.pool import MIRROR_PERCENT, Pool, Resiliency
 from planner.sizing.vm_volumes import SIMILAR_LOAD, place_vms, volume_loads
 from planner.sizing.volumes import Sizes, resiliency_for, volume_count, volume_room, volume_sizes
@@ -183,6 +183,23 @@ def capacity(plan: Plan, edit: Edit) -> Plan:
     return plan
 
 
+@stage("storage/type")
+def new_pool(plan: Plan, edit: Edit) -> Plan:
+    """Fit a new pool to volumes that keep their sizes. A client's own drives are not guessed."""
+    is_new = plan.storage.type == POOL and len(plan.nodes) > 1 and has_new_type(plan, edit)
+    if not is_new or may_resize(plan, edit):
+        return plan
+    pool, total_gib = _pool(plan), sum(each.size_gib or 0 for each in shared_volumes(plan))
+    resiliency = pool.resiliency(total_gib)
+    values = _resiliency_values(resiliency)
+    plan = edit.suggest(
+        plan, "storage/volumes/*", lambda e: {} if e.array or e.resiliency else values, fill=True
+    )
+    return (
+        plan if plan.is_existing else _with_drives(plan, edit, pool.drives(resiliency, total_gib))
+    )
+
+
 def _with_sizes(
     plan: Plan, edit: Edit, volumes: Sequence[Volume], limit_gib: float
 ) -> tuple[Plan, float]:
@@ -220,21 +237,27 @@ def _with_sized_pool(plan: Plan, edit: Edit, volumes: Sequence[Volume]) -> Plan:
         )
     ):
         resiliency = kept
-    is_parity = resiliency == "nested_mirror_accelerated_parity"
 
     def usual(volume: Volume) -> Values:
         is_open = volume in volumes and edit.is_open(
             "storage", "volumes", volume.name, "resiliency"
         )
         is_new = volume in volumes and not volume.resiliency and edit.changed(plan, "storage/type")
-        values = {"resiliency": resiliency, "mirror_percent": MIRROR_PERCENT if is_parity else None}
-        return values if is_open or is_new else {}
+        return _resiliency_values(resiliency) if is_open or is_new else {}
 
     sized = edit.suggest(plan, "storage/volumes/*", usual, fill=True)
     sized, total_gib = _with_sizes(sized, edit, volumes, pool.max_volumes_gib(resiliency))
-    drive = pool.drives(resiliency, total_gib)
+    return _with_drives(sized, edit, pool.drives(resiliency, total_gib))
+
+
+def _resiliency_values(resiliency: Resiliency) -> Values:
+    is_parity = resiliency == "nested_mirror_accelerated_parity"
+    return {"resiliency": resiliency, "mirror_percent": MIRROR_PERCENT if is_parity else None}
+
+
+def _with_drives(plan: Plan, edit: Edit, drive: Drive) -> Plan:
     drives = {"count": drive.count, "size_gib": drive.size_gib}
-    return edit.suggest(sized, "nodes/*/drives/*", lambda e: {} if e.role == "cache" else drives)
+    return edit.suggest(plan, "nodes/*/drives/*", lambda e: {} if e.role == "cache" else drives)
 
 
 def _pool(plan: Plan) -> Pool:
@@ -280,4 +303,4 @@ def _ordered_capacity(plan: Plan) -> float:
     return has if has > needs else 0
 
 
-STAGES = (volume_list, volume_formats, vm_places, capacity)
+STAGES = (volume_list, volume_formats, vm_places, capacity, new_pool)
