@@ -1,6 +1,7 @@
 """Derives the rows of the hardware models from a plan document, as plain column values."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any, NamedTuple, get_args
 
 from planner.core.plan import Plan, path
@@ -37,6 +38,14 @@ class HardwareRows(NamedTuple):
 
     nodes: list[NodeRows]
     storage: list[Columns]
+
+
+def may_change_rows(old: Plan, new: Plan) -> bool:
+    """Return False if only VMs, assumptions or network settings differ, which no row records."""
+    was, now = ([(e.name, e.purposes) for e in each.networks] for each in (old, new))
+    return (
+        was != now or replace(old, vms=new.vms, assumed=new.assumed, networks=new.networks) != new
+    )
 
 
 def hardware_rows(plan: Plan) -> HardwareRows:
