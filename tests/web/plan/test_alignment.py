@@ -127,7 +127,8 @@ def test_import_in_the_background_names_the_other_option(web, alice, project):
     page = web.post(page.request["PATH_INFO"], {"version": fresh(row).version}, follow=True)
 
     assert counts(project) == [1, 1]
-    assert "The VMs were imported. This also changed option B." in page.text
+    assert "The VMs were imported." in page.text
+    assert "This also changed option B." in page.text
 
 
 def test_restore_reaches_other_option(web, alice, project):
