@@ -78,4 +78,7 @@ def test_manually_entered_plan_equals_quick_start_plan(web, alice, team, storage
             for number in range(1, len(table.items(derived)) + 1):
                 fill(web, partial(item_url, section, table, number), wanted, row)
 
-    assert plan_json.dumps(snapshot(PlanRow.objects.get(pk=row.pk))) == plan_json.dumps(derived)
+    entered = snapshot(row)
+    assert plan_json.dumps(replace(entered, assumed=())) == plan_json.dumps(derived)
+    # The designer completes each new VM, so its details are there before they are typed.
+    assert {each.field.partition("/")[0] for each in entered.assumed} == {"vms"}
