@@ -103,6 +103,12 @@ class Switch:
         "Enter the number of cables from this switch to the client's network, or 0 for none.",
         added=True,
     )
+    owned: bool | None = optional(
+        "Owned by the client",
+        "Select Yes if the client already has this switch.",
+        client_data=True,
+        added=True,
+    )
 
 
 @plan_model

@@ -282,3 +282,9 @@ class Node:
     management_cable: Cable | None = optional(
         "BMC cable", client_data=True, unique=True, added=True
     )
+    owned: bool | None = optional(
+        "Owned by the client",
+        "Select Yes if the client already has this server, including its cards and drives.",
+        client_data=True,
+        added=True,
+    )

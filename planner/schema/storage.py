@@ -108,6 +108,28 @@ class StorageArray:
     )
     height_units: Number | None = optional("Height", unit="U", added=True)
     power_watts: Number | None = optional("Power", unit="W", added=True)
+    owned: bool | None = optional(
+        "Owned by the client",
+        "Select Yes if the client already has this array.",
+        client_data=True,
+        added=True,
+    )
+    single_subnet: bool | None = optional(
+        "One iSCSI subnet",
+        "Select Yes if the array is designed to have all of its iSCSI ports in one subnet. This is "
+        "the default for EqualLogic and Nimble arrays.",
+        empty="Depends on model",
+        added=True,
+    )
+    standby_controller: Text | None = optional(
+        "Standby controller",
+        "Enter the controller that serves no I/O until the active one fails. Leave the addresses "
+        "of its ports blank if it takes over those of the active controller.",
+        empty="None",
+        client_data=False,
+        unique=False,
+        added=True,
+    )
 
 
 @plan_model
