@@ -16,6 +16,12 @@ from planner.rules import RULES, Report
 from planner.web.wizard.certification import Model, models_of
 
 PARTS = {"node": "node", "nic": "NIC", "hba": "HBA", "switch": "switch", "controller": "controller"}
+NAME_RULES = (
+    "identity.name-too-long",
+    "identity.name-refused",
+    "identity.name-unfit-for-dns",
+    "identity.cluster-named-like-a-node",
+)
 
 
 def _passed(report: Report, *rules: str) -> bool:
@@ -90,6 +96,13 @@ def _is_redundant(report: Report) -> bool:
         and all(port.switch or port.direct_cable for port in ports)
         and all(each.part.kind in ("card", "controller") for each in single_points(plan))
     )
+
+
+def of_addresses(report: Report) -> Iterator[str]:
+    if _passed(report, "addresses", "subnets.overlapping-subnets"):
+        yield "Every address is unique and inside its subnet, and no subnets overlap."
+    if _passed(report, *NAME_RULES):
+        yield "The cluster and node names are valid for Windows and DNS."
 
 
 def of_certification(report: Report) -> Iterator[str]:

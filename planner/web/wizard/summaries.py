@@ -9,6 +9,7 @@ from planner.core.formatting import (
     choice,
     gbps,
     gib,
+    join_names,
     percent,
     pluralize,
     storage_size,
@@ -96,6 +97,12 @@ def networking(plan: Plan) -> Summary:
             plan.networks and pluralize(len(plan.networks), "network"),
         ),
     )
+
+
+def addresses(plan: Plan) -> Summary:
+    subnets = [each.subnet for each in plan.networks_for("management") if each.subnet]
+    line = _join(plan.cluster.name, plan.directory.domain, join_names(subnets))
+    return Summary(_join(*subnets) or NOT_SET, line or NOT_SET, is_open=not subnets)
 
 
 def certification(plan: Plan) -> Summary:
