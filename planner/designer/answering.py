@@ -15,8 +15,8 @@ from planner.designer.assumptions import assume, assume_changes, assume_fields, 
 from planner.designer.design import design_edit
 from planner.designer.edit import Edit
 from planner.designer.node_copies import has_usual_count
+from planner.designer.questions.addresses import with_lan
 from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers, default_answers
-from planner.designer.questions.project import with_lan
 from planner.designer.questions.question import AnswersError, Question
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.rules.team_policy import TeamPolicy
@@ -29,7 +29,7 @@ KEPT = 16  # The wizard needs the default plan again whenever a first answer cha
 
 @once_per_plan
 def answers_of(plan: Plan) -> Answers:
-    """Return the answers that describe a plan. Unlike nodes are described by the first one.
+    """Return the answers that describe a plan.
 
     Where the plan lacks a value, or only assumes it, the answer counts as a default.
     """
@@ -55,7 +55,8 @@ def change_answers(plan: Plan, answers: Answers) -> Plan:
     changed = answers.changed_from(before)
     given = (e for e in changed & before.defaults if getattr(answers, e) not in (None, ""))
     answers = replace(answers, defaults=answers.defaults.difference(given))
-    return _answered(plan, answers, changed) if changed else plan
+    repeated = (name for name, e in QUESTIONS.items() if changed & set(e.repeats_after.split()))
+    return _answered(plan, answers, changed.union(e for e in repeated if _is_given(answers, e)))
 
 
 @lru_cache(maxsize=KEPT)
@@ -118,22 +119,44 @@ def replaces_entered_values(before: Plan, after: Plan) -> bool:
 def _answered(
     plan: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
 ) -> Plan:
+    """Write the answers with these names, and design what follows from them."""
+    late = [e for e in names if QUESTIONS[e].is_late and (not is_first or _is_given(answers, e))]
+    if early := [each for each in names if not QUESTIONS[each].is_late]:
+        plan = _designed(plan, answers, early, is_first=is_first)
+    plan = _designed(plan, answers, late) if late else plan
+    for name, each in QUESTIONS.items():
+        is_checked = name in names and _is_given(answers, name)
+        if message := each.unmet(plan, answers) if each.unmet and is_checked else None:
+            raise AnswersError(name, message)
+    return plan
+
+
+def _is_given(answers: Answers, name: str) -> bool:
+    if QUESTIONS[name].usual:
+        return name not in answers.defaults
+    return bool(getattr(answers, name) != getattr(EMPTY, name))
+
+
+def _designed(
+    plan: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
+) -> Plan:
     new, asked = plan, set() if plan.nodes else {CORES, MEMORY}
     for name in (each for each in QUESTIONS if each in names):
         answers, each = _checked(new, answers, name), QUESTIONS[name]
         new = assume_changes(new, with_lan(new)) if each.at.startswith("networks/") else new
-        value = getattr(answers, name)
-        is_given = name not in answers.defaults if each.usual else value != getattr(EMPTY, name)
-        written = each.write_to(new, answers, value)
-        is_pending = name == "layout"  # The stages write this answer, so it is confirmed last.
-        asked.update(each.asks.split() if is_pending or written != new else ())
-        new = _marked(written, each, is_given=is_given and not is_pending)
-    layout = answers.layout if "layout" in names else None
-    pool_gib = None if new.storage.arrays or "usable_gib" not in names else answers.usable_gib
-    edit = Edit(plan, follow_assumed(plan, new), answers.others, is_first, frozenset(asked))
-    edit = replace(edit, layout=layout, pool_gib=pool_gib)
+        written = each.write_to(new, answers, getattr(answers, name))
+        asked.update(each.asks.split() if each.is_designed or written != new else ())
+        is_given = _is_given(answers, name)
+        is_pending = each.is_designed and is_given  # Its values are confirmed once they exist.
+        new = written if is_pending else _marked(written, each, is_given=is_given)
+    values = {name: getattr(answers, name) for name in names}
+    edit = Edit(
+        plan, follow_assumed(plan, new), answers.others, is_first, frozenset(asked), answers=values
+    )
     new = with_current_reasons(without_broken_references(design_edit(edit), plan))
-    return _marked(new, QUESTIONS["layout"], is_given=True) if layout else new
+    for name in (e for e in names if QUESTIONS[e].is_designed and _is_given(answers, e)):
+        new = _marked(new, QUESTIONS[name], is_given=True)
+    return new
 
 
 def _checked(plan: Plan, answers: Answers, name: str) -> Answers:

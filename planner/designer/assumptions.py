@@ -2,10 +2,11 @@
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
+from typing import Any
 
-from planner.core.assumptions import assumed_fields, is_assumed
+from planner.core.assumptions import assumed_fields, confirm, is_assumed
 from planner.core.grouping import by_key
-from planner.core.parts import changes, shape_of, values_at
+from planner.core.parts import Names, changes, field_of, map_parts, shape_of, values_at
 from planner.core.plan import Plan, path
 from planner.designer.decision_reasons import DECISIONS, TEXTS
 from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, Reason
@@ -51,6 +52,14 @@ def assume_fields(plan: Plan, *fields: str) -> Plan:
 def assume_changes(old: Plan, new: Plan) -> Plan:
     """Return ``new`` with every value that differs from ``old`` marked as assumed."""
     return assume(new, by_key((each.field, path(*each.names)) for each in changes(old, new)))
+
+
+def with_entered(plan: Plan, values: Mapping[Names, Any]) -> Plan:
+    """Write the values at these paths, and mark them as confirmed."""
+    fields = set(map(field_of, values))
+    for field in fields:
+        plan = map_parts(plan, field, values.get)
+    return confirm(plan, {path(*at) for at in values}, fields) if values else plan
 
 
 def has_reason(plan: Plan, field: str, reason: Reason) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, TypeVar
 
@@ -29,8 +29,7 @@ class Edit:
     is_first: bool = False  # design everything that is not set
     asked: frozenset[str] = frozenset()  # design these fields even where they are not set
     replaces: bool = False  # the answer replaces the stage's subject, whoever entered it
-    layout: str | None = None  # of three NIC ports with iSCSI
-    pool_gib: float | None = None  # the usable capacity of a storage pool
+    answers: Values = field(default_factory=dict)  # those that changed, by name
 
     @cached_property
     def _now(self) -> PartIndex:

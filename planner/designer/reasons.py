@@ -80,6 +80,7 @@ ROWS: tuple[tuple[str, str, Sort, str], ...] = (
         "client",
         "The cluster needs an unused IP address on the network that clients connect to.",
     ),
+    ("directory", "primary_dns_suffix", "client", "Nodes in a workgroup need a common DNS suffix."),
     ("directory", "mode", "design", "The nodes will join the client's domain."),
     (
         "directory",

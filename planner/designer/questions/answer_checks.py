@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from ipaddress import ip_address, ip_network
+from collections.abc import Iterable
+from ipaddress import ip_network
 from math import isfinite
 from typing import TYPE_CHECKING
 
 from planner.analysis.connections.subnets import addresses_in_use
 from planner.analysis.network_layout.free_ranges import LAST_VLAN
 from planner.core import derived_values
+from planner.core.formatting import pluralize
 from planner.core.labels import version_name
 from planner.core.parts import with_value
 from planner.core.plan import Plan
@@ -154,20 +156,37 @@ def layout(_: Plan, answers: Answers) -> str | None:
     return _unless(answers.has_two_layouts or not answers.layout, message)
 
 
-def vlan(_: Plan, answers: Answers) -> str | None:
+def vlan_fault(number: int | None) -> str | None:
     message = f"Enter a VLAN ID from 1 to {LAST_VLAN}, or 0 for an untagged network."
-    return _unless(0 <= answers.vlan <= LAST_VLAN, message)
+    return _unless(0 <= (number or 0) <= LAST_VLAN, message)
+
+
+def subnet_fault(text: str, needed: int, others: Iterable[Plan] = ()) -> str | None:
+    try:
+        found = ip_network(normalize_subnet(text))
+    except ValueError as error:
+        return f"{text} {error}."
+    used = {each for other in others for each in addresses_in_use(other) if each in found}
+    needed -= bool(used)  # The gateway is among them.
+    message = f"{found} is too small. Enter a subnet with at least {needed} free addresses."
+    return _unless(found.num_addresses - 2 - len(used) >= needed, message)
 
 
 def subnet(plan: Plan, answers: Answers) -> str | None:
-    try:
-        lan = ip_network(normalize_subnet(answers.subnet))
-    except ValueError as error:
-        return f"{answers.subnet} {error}."
-    used = {each for other in answers.others for each in addresses_in_use(other) if each in lan}
-    needed = len(plan.nodes) + (1 if used else 2)  # the cluster, and the gateway if it is the first
-    message = f"{lan} is too small. Enter a subnet with at least {needed} free addresses."
-    return _unless(lan.num_addresses - 2 - len(used) >= needed, message)
+    """Require room for the nodes, the cluster and the gateway."""
+    return subnet_fault(answers.subnet, len(plan.nodes) + 2, answers.others)
+
+
+def node_names(plan: Plan, answers: Answers) -> str | None:
+    names = answers.node_names
+    if len(names) > len(plan.nodes):
+        return (
+            f"The cluster has {pluralize(len(plan.nodes), 'node')}. Remove a name, or add a node "
+            "first."
+        )
+    return _unless(
+        len(set(map(str.casefold, names))) == len(names), "Give each node a unique name."
+    )
 
 
 def _address(text: str) -> str | None:
@@ -176,16 +195,6 @@ def _address(text: str) -> str | None:
     except ValueError as error:
         return f"{text} {error}."
     return None
-
-
-def gateway(_: Plan, answers: Answers) -> str | None:
-    if not answers.gateway or _address(answers.gateway):
-        return answers.gateway and _address(answers.gateway)
-    address, lan = ip_address(answers.gateway), ip_network(answers.subnet)
-    message = (
-        f"{address} is not a valid host address in {lan}. Enter a host address from that subnet."
-    )
-    return _unless(address in lan and address not in (lan[0], lan[-1]), message)
 
 
 def domain(_: Plan, answers: Answers) -> str | None:

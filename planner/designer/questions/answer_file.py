@@ -1,4 +1,4 @@
-"""Reads the JSON file of the quick-start command, in which each answer is a text or a number."""
+"""Reads the JSON file of the quick-start command."""
 
 import json
 from collections.abc import Mapping
@@ -11,10 +11,12 @@ from planner.designer.questions.question import AnswersError
 from planner.importers.import_report import ImportReport
 from planner.importers.vms.files import MAX_BYTES, NotAnExportError, read_inventory
 from planner.importers.vms.scenario import scenario_after_import
-from planner.schema.fields import Version
+from planner.schema.fields import Version, normalize_line
 from planner.sizing.vms import count_powered_off, running_vms
 
 KEYS = {each.key: each.parse for each in QUESTIONS.values() if each.parse}
+SHAPES = {each.key: each.shape for each in QUESTIONS.values() if each.parse}
+ALTERNATIVES = (("server", "servers"), ("nics", "cards"), ("layout", "ports"))
 ANSWERS = {name: each.key for name, each in QUESTIONS.items() if each.key}  # for error messages
 
 
@@ -37,20 +39,60 @@ def read_answers(
     if unknown := next((key for key in data if key not in KEYS), None):
         known = ", ".join(KEYS)
         raise AnswersError(str(unknown), f"This key is not recognized. The valid keys are {known}.")
-    answers = default_answers()
-    for key, text in [(key, text) for key in KEYS if (text := _text(data, key))]:
-        if key == "vms" and text.startswith("file:") and folder is not None:
-            file, version = folder / text.removeprefix("file:").strip(), answers.windows_server
-            answers = answers.given(
-                **_read_vm_export(file, version, [] if reports is None else reports)
+    values = {key: value for key in KEYS if (value := _value(data.get(key), key))}
+    for short, detailed in ALTERNATIVES:
+        if short in values and detailed in values:
+            raise AnswersError(detailed, f"This answer replaces “{short}”. Remove one of them.")
+    given: dict[str, Any] = {}
+    for key, value in values.items():
+        if key == "vms" and value.startswith("file:") and folder is not None:
+            file, version = (
+                folder / value.removeprefix("file:").strip(),
+                default_answers(**given).windows_server,
             )
+            given |= _read_vm_export(file, version, [] if reports is None else reports)
         else:
-            answers = answers.given(**KEYS[key](text))
-    return answers
+            given = _merged(given, KEYS[key](value), key)
+    if len(given.get("node_names", ())) > 1:
+        given.setdefault("nodes", len(given["node_names"]))
+    return default_answers(**given)
 
 
-def _text(data: Mapping[str, Any], key: str) -> str:
-    value = data.get(key)
+def _merged(given: Mapping[str, Any], more: Mapping[str, Any], key: str) -> dict[str, Any]:
+    """Add the answers in one more key, which must agree with the earlier ones."""
+    for name in sorted(given.keys() & more.keys() - {"networks"}):
+        if given[name] != more[name]:
+            message = (
+                f"This answer gives {more[name]}, but “{ANSWERS[name]}” gives {given[name]}. "
+                "Correct one of them."
+            )
+            raise AnswersError(key, message)
+    return {**given, **more, "networks": given.get("networks", ()) + more.get("networks", ())}
+
+
+def _value(value: Any, key: str) -> Any:
+    """Return a key's value in the shape that its parser takes. A text counts as a list of one."""
+    if SHAPES[key] is str or value in (None, ""):
+        return _text(value, key)
+    if SHAPES[key] is list:
+        return [_line(each, key) for each in (value if isinstance(value, list) else [value])]
+    if not isinstance(value, dict):
+        raise AnswersError(key, 'The value must be an object in the format {"name": "text"}.')
+    lists = {name: each if isinstance(each, list) else [each] for name, each in value.items()}
+    return {
+        _line(name, key): ", ".join(_line(e, key) for e in each) for name, each in lists.items()
+    }
+
+
+def _line(value: Any, key: str) -> str:
+    text = _text(value, key)
+    try:
+        return normalize_line(text)
+    except ValueError as error:
+        raise AnswersError(key, f"The text {error}.") from None
+
+
+def _text(value: Any, key: str) -> str:
     if isinstance(value, bool | list | dict):
         raise AnswersError(key, "The value must be a string or a number.")
     return plain_text(value).strip().replace("\N{MULTIPLICATION SIGN}", "x")

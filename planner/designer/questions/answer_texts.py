@@ -1,34 +1,22 @@
 """Parses the texts of an answer file. Each function returns the answers in one key's text."""
 
 import re
-from collections.abc import Callable
-from itertools import pairwise
+from collections.abc import Callable, Sequence
+from math import inf
 from typing import Any, get_args
 
 from planner.core.amounts import possible_values, unambiguous_text
 from planner.core.hardware import split_vendor
-from planner.designer.nic_cards import Rdma
-from planner.designer.questions.question import GIB_PER_TB, AnswersError
+from planner.designer.questions.certification import Lookup
+from planner.designer.questions.question import AnswersError
+from planner.designer.questions.servers import Server
 from planner.designer.stages.vms import vm_row
 from planner.schema import Certification
-from planner.schema.fields import Environment, Version, normalize_date, normalize_line
+from planner.schema.fields import Version, normalize_date, normalize_line
 
-STORAGE: dict[str, str] = {
-    "iscsi": "iscsi",
-    "fc": "fibre_channel",
-    "fibre channel": "fibre_channel",
-    "fiber channel": "fibre_channel",
-    "sas": "sas",
-    "smb": "smb",
-    "s2d": "storage_spaces_direct",
-    "storage spaces direct": "storage_spaces_direct",
-}
-RDMA: dict[str, Rdma] = {"": "none", "roce": "roce_v2", "rocev2": "roce_v2", "iwarp": "iwarp"}
-GIB = {"gb": 1e9 / 2**30, "gib": 1, "tb": GIB_PER_TB, "tib": 1024, "pb": 1e15 / 2**30}
 NOT_CHOSEN = ("", "to be chosen", "to be decided", "not chosen", "open", "unknown")
 
 NUMBER = r"\d+(?:[.,]\d+)*"
-NIC = re.compile(rf"(\d+)\s*x\s*({NUMBER})\s*(?:g|gb|gbe|gbit/s|gbps)?\s*(roce(?:v2)?|iwarp|)")
 VM = re.compile(rf"(?:([^:]+):\s*)?(\d+)\s*x\s*(\d+)\s*/\s*({NUMBER})\s*/\s*({NUMBER})")
 SIZE = re.compile(rf"({NUMBER})\s*([gtp]i?b)(?:\s+(?:ram|memory|usable))?", re.IGNORECASE)
 SEPARATOR = re.compile(r"\s*(?:;|,(?=\D|$|\d+\s*x)|(?<=\D),)\s*")  # "1,5 TB" is one value
@@ -41,24 +29,12 @@ EACH = re.compile(r"\s*\(?\b(\d+)[\s-]*cores?\b(?:\s+(?:each|processor)\b)?\)?",
 ALL = re.compile(r"\b(?:total|in all|together)\b", re.IGNORECASE)
 FEATURE = re.compile(r"(no\s+)?(64-bit|(?:hardware\s+)?virtualization|dep)", re.IGNORECASE)
 FEATURES = {"64-bit": "x64", "virtualization": "hardware_virtualization", "dep": "dep"}
-COUNTED = re.compile(r"(\d+)\s*(controller|hba port)s?", re.IGNORECASE)
-DRIVES = re.compile(rf"(\d+)\s*x\s*({NUMBER})\s*([gt]i?b)(?:\s+drives?)?", re.IGNORECASE)
-STORAGE_EXAMPLES: dict[str, str] = {
-    "iscsi": "iSCSI, Dell PowerStore 500T, 40 TB",
-    "fibre_channel": "FC, Dell PowerStore 500T, 40 TB",
-    "sas": "SAS, Dell PowerVault ME5024, 40 TB",
-    "smb": "SMB, NetApp AFF A250, 40 TB",
-    "storage_spaces_direct": "S2D, 40 TB",
-}
 LOOKUP = re.compile(
     r"(server|nic|hba|array)\s+(?:(.+?)\s+)??(certified|not certified|not checked)", re.IGNORECASE
 )
 CHECKED_ON = re.compile(r"checked on\s+(\S+)", re.IGNORECASE)
 STATUS: dict[str, Any] = {"certified": "certified", "not certified": "not_certified"}
 LOOKUP_EXAMPLE = "“server certified, NIC Intel E810 not certified, checked on 2026-03-01”"
-LAN = re.compile(
-    r"(\S+/\d+)?((?:[\s,;]*(?:gateway\s+[^\s,;]+|vlan\s+\d+|untagged))*)", re.IGNORECASE
-)
 
 
 def client(text: str) -> dict[str, str]:
@@ -81,14 +57,6 @@ def nodes(text: str) -> dict[str, int]:
 
 def failures(text: str) -> dict[str, int]:
     return {"failures": _number(text, "failures", int, 1)}
-
-
-def environment(text: str) -> dict[str, str]:
-    return _choice(text, "environment", get_args(Environment))
-
-
-def layout(text: str) -> dict[str, str]:
-    return _choice(text, "layout", ("dedicated", "team"))
 
 
 def _number(text: str, key: str, kind: Callable[[str], Any], example: float) -> Any:
@@ -115,18 +83,36 @@ def growth(text: str) -> dict[str, float]:
     return {"growth_percent": round(value * 100, 6) if is_share else value}
 
 
-def _choice(text: str, key: str, choices: tuple[str, ...]) -> dict[str, str]:
-    value = text.lower()
-    if value not in choices:
-        raise AnswersError(key, f"“{value}” is not a valid value. Use {' or '.join(choices)}.")
-    return {key: value}
+def vcpus_per_core(text: str) -> dict[str, float]:
+    ratio = _number(text.removesuffix(":1"), "vcpus_per_core", float, 4)
+    if not 0 < ratio < inf:
+        raise AnswersError("vcpus_per_core", "Enter a number greater than 0, such as 4.")
+    return {"vcpus_per_core_limit": ratio}
 
 
-def _parts(text: str) -> list[str]:
+def one_of(key: str, *choices: str) -> Callable[[str], dict[str, str]]:
+    """Return the parser for an answer that is one of a few words."""
+
+    def parse(text: str) -> dict[str, str]:
+        if (value := text.lower()) not in choices:
+            valid = f"{', '.join(choices[:-1])} or {choices[-1]}"
+            raise AnswersError(key, f"“{value}” is not a valid value. Use {valid}.")
+        return {key: value}
+
+    return parse
+
+
+def owned(texts: Sequence[str]) -> dict[str, bool]:
+    parse = one_of("owned", "servers", "storage", "switches")
+    words = (e for text in texts for e in re.findall(r"[^\s,;]+", text) if e != "and")
+    return {f"owns_{parse(word)['owned']}": True for word in words}
+
+
+def split_parts(text: str) -> list[str]:
     return [part for part in SEPARATOR.split(text) if part]
 
 
-def _amount(text: str, answer: str) -> float:
+def read_amount(text: str, answer: str) -> float:
     """Parse a number that has a decimal point or comma, or raise ``AnswersError`` if unclear.
 
     A comma before three digits separates thousands. ``answer`` names the quick start answer for the
@@ -154,24 +140,12 @@ def windows_server(text: str) -> dict[str, Any]:
     return {"windows_server": version, "edition": edition or None}
 
 
-def lan(text: str) -> dict[str, Any]:
-    """Parse a subnet, followed by a gateway and a VLAN in either order. All are optional."""
-    match = LAN.fullmatch(text)
-    if match is None:
-        message = "Enter the LAN in the format “10.20.10.0/24, gateway 10.20.10.1, VLAN 10”."
-        raise AnswersError("lan", message)
-    words = re.split(r"[\s,;]+", match[2].lower())
-    named = dict(pairwise(words))
-    values = {"gateway": named.get("gateway"), "vlan": int(named.get("vlan", 0))}
-    return values | ({"subnet": match[1]} if match[1] else {})
-
-
 def server(text: str) -> dict[str, Any]:
     """Parse a server's model, processor, cores and memory, all of which are optional."""
     if text.lower() in NOT_CHOSEN:
         return {}
     values: dict[str, Any] = {}
-    for part in _parts(text):
+    for part in split_parts(text):
         if cores := CORES.fullmatch(part):
             if cores[1] is None:
                 message = (
@@ -182,7 +156,7 @@ def server(text: str) -> dict[str, Any]:
             values |= {"sockets": int(cores[1]), "cores_per_socket": int(cores[2])}
         elif size := SIZE.fullmatch(part):
             is_tib = size[2].lower().startswith("t")  # memory comes in powers of two
-            values["memory_gib"] = _amount(size[1], "server") * (1024 if is_tib else 1)
+            values["memory_gib"] = read_amount(size[1], "server") * (1024 if is_tib else 1)
         elif feature := FEATURE.fullmatch(part):
             values[FEATURES[feature[2].lower().split()[-1]]] = not feature[1]
         elif part.lower() in ("intel", "amd"):
@@ -198,6 +172,18 @@ def server(text: str) -> dict[str, Any]:
         else:
             values["server_vendor"], values["server_model"] = split_vendor(part)
     return values
+
+
+def servers(texts: Sequence[str]) -> dict[str, Any]:
+    described = []
+    for number, text in enumerate(texts, 1):
+        try:
+            described.append(Server(**server(text)))
+        except AnswersError as error:
+            raise AnswersError("servers", f"Server {number}: {error.message}") from None
+    if len(described) < 2:
+        raise AnswersError("servers", "List one description for each node, and at least two.")
+    return {"servers": tuple(described), "nodes": len(described)}
 
 
 def _processor(text: str) -> dict[str, Any]:
@@ -216,51 +202,6 @@ def _processor(text: str) -> dict[str, Any]:
     return values
 
 
-def nics(text: str) -> dict[str, Any]:
-    nics: list[tuple[float, Rdma]] = []
-    for part in _parts(text.lower()):
-        nic = NIC.fullmatch(part)
-        if nic is None or int(nic[1]) > 99:
-            message = (
-                f"“{part}” was not recognized. Enter the number of ports and their speed in "
-                "Gbit/s, such as “4 x 25” or “2 x 25 RoCE”."
-            )
-            raise AnswersError("nics", message)
-        nics += [(_amount(nic[2], "nics"), RDMA[nic[3]])] * int(nic[1])
-    return {"nics": tuple(nics)}
-
-
-def storage(text: str) -> dict[str, Any]:
-    """Parse the storage type, followed by the optional details of the array or the drives."""
-    kind, *parts = _parts(text) or [text]
-    if kind.lower() not in STORAGE:
-        message = (
-            f"“{kind}” is not a recognized storage type. Start the answer with iSCSI, FC, SAS, SMB "
-            "or S2D."
-        )
-        raise AnswersError("storage", message)
-    values: dict[str, Any] = {"storage": STORAGE[kind.lower()]}
-    for part in parts:
-        if size := SIZE.fullmatch(part):
-            values["usable_gib"] = _amount(size[1], "storage") * GIB[size[2].lower()]
-        elif counted := COUNTED.fullmatch(part):
-            is_controller = counted[2].lower() == "controller"
-            values["controllers" if is_controller else "hba_ports"] = int(counted[1])
-        elif drives := DRIVES.fullmatch(part):
-            size_gib = _amount(drives[2], "storage") * GIB[drives[3].lower()]
-            values["drives"] = int(drives[1]), size_gib
-        elif "array_model" in values or ONLY_A_NUMBER.fullmatch(part):
-            example = STORAGE_EXAMPLES[STORAGE[kind.lower()]]
-            message = (
-                f"“{part}” was not recognized. Enter the usable capacity with its unit, as in "
-                f"“{example}”."
-            )
-            raise AnswersError("storage", message)
-        else:
-            values["array_vendor"], values["array_model"] = split_vendor(part)
-    return values
-
-
 def vms(text: str) -> dict[str, Any]:
     if text.startswith("file:"):
         message = (
@@ -268,7 +209,7 @@ def vms(text: str) -> dict[str, Any]:
         )
         raise AnswersError("vms", message)
     vms = []
-    for part in _parts(text):
+    for part in split_parts(text):
         kind = VM.fullmatch(part)
         if kind is None:
             message = (
@@ -282,8 +223,8 @@ def vms(text: str) -> dict[str, Any]:
                 name=_normalized(normalize_line, (kind[1] or "").strip(), "vms", "The text"),
                 count=int(kind[2]),
                 vcpus=int(kind[3]),
-                memory_gib=_amount(kind[4], "vms"),
-                disk_gib=_amount(kind[5], "vms"),
+                memory_gib=read_amount(kind[4], "vms"),
+                disk_gib=read_amount(kind[5], "vms"),
             )
         )
     return {"vms": tuple(vms)}
@@ -291,23 +232,20 @@ def vms(text: str) -> dict[str, Any]:
 
 def certification(text: str) -> dict[str, Any]:
     """Parse models and their Windows Server Catalog results, such as "NIC E810 not certified"."""
-    values: dict[str, Any] = {}
-    lookups, checked_on = {}, None
+    lookups, checked_on = [], None
     for part in filter(None, (" ".join(each.split()) for each in re.split(r"[,;]", text))):
         if day := CHECKED_ON.fullmatch(part):
             checked_on = _normalized(normalize_date, day[1], "certification", f"“{day[1]}”")
         elif lookup := LOOKUP.fullmatch(part):
-            kind = lookup[1].lower()
-            lookups[kind] = STATUS.get(lookup[3].lower())
-            if lookup[2] and kind in ("server", "array"):
-                values[f"{kind}_vendor"], values[f"{kind}_model"] = split_vendor(lookup[2])
-            elif lookup[2]:
-                values[f"{kind}_model"] = lookup[2]
+            lookups.append((lookup[1].lower(), STATUS.get(lookup[3].lower()), lookup[2]))
         else:
             message = f"“{part}” was not recognized. Use the format {LOOKUP_EXAMPLE}."
             raise AnswersError("certification", message)
-    results = ((k, Certification(status=e, checked_on=checked_on)) for k, e in lookups.items() if e)
-    return values | {"certifications": tuple(results)}
+    results = (
+        Lookup(kind, status and Certification(status=status, checked_on=checked_on), name)
+        for kind, status, name in lookups
+    )
+    return {"certifications": tuple(results)}
 
 
 def _normalized(normalize: Callable[[str], str], text: str, key: str, subject: str) -> str:

@@ -2,15 +2,24 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, fields, replace
-from typing import Any, Literal
+from typing import Any, Literal, get_args
 
+from planner.core.grouping import common
+from planner.core.parts import parts_at
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.nic_cards import NicKind, has_two_layouts, usual_nics
 from planner.designer.questions import (
+    addresses,
     answer_checks as checks,
     answer_texts as texts,
-    hardware,
+    certification,
+    identity,
+    network_texts,
+    networking,
     project,
+    servers as hardware,
+    shared_storage,
+    storage_texts,
 )
 from planner.designer.questions.question import Question, question
 from planner.designer.stages.addresses import DOMAIN, example_subnet
@@ -18,12 +27,24 @@ from planner.designer.stages.ports import WIRING
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.designer.stages.vms import example_vms
 from planner.designer.stages.volumes import DRIVES, USABLE
-from planner.schema import CapacityPolicy, Certification, Vm
+from planner.schema import CapacityPolicy, Vm
 from planner.schema.fields import Environment, Scenario, Version
 from planner.sizing.node_size import VCPUS_PER_CORE, usual_node_count
 
 StorageType = Literal["iscsi", "fibre_channel", "sas", "smb", "storage_spaces_direct"]
+UNIT = "cluster/organizational_unit"
 SOCKETS = "nodes/*/processor/sockets"
+
+
+def _owned(pattern: str, **declaration: Any) -> Any:
+    """Declare the question whether the client already owns all the hardware at a pattern."""
+    at = f"{pattern}/owned"
+    return question(
+        at,
+        read=lambda plan: common(e for _, e in parts_at(plan, at)) or None,
+        key="owned",
+        **declaration,
+    )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -49,7 +70,7 @@ class Answers:
         "production",
         usual=lambda _: "production",
         key="environment",
-        parse=texts.environment,
+        parse=texts.one_of("environment", *get_args(Environment)),
     )
 
     scenario: Scenario | None = question("scenario")
@@ -83,7 +104,10 @@ class Answers:
         parse=texts.failures,
     )
     vcpus_per_core_limit: float | None = question(
-        "capacity/vcpus_per_core_limit", usual=lambda _: VCPUS_PER_CORE
+        "capacity/vcpus_per_core_limit",
+        usual=lambda _: VCPUS_PER_CORE,
+        key="vcpus_per_core",
+        parse=texts.vcpus_per_core,
     )
     volume_free_percent: float | None = question(
         "capacity/volume_free_percent", usual=lambda _: CapacityPolicy().volume_free_percent
@@ -98,7 +122,9 @@ class Answers:
         parse=texts.nodes,
     )
     server_vendor: str | None = question("nodes/*/vendor", key="server", parse=texts.server)
-    server_model: str | None = question("nodes/*/model", write=hardware.with_server, key="server")
+    server_model: str | None = question(
+        "nodes/*/model", write=hardware.with_server_model, key="server"
+    )
     processor: str | None = question("nodes/*/processor/model", key="server")
     processor_vendor: str | None = question(
         "nodes/*/processor/vendor", check=checks.processor_vendor, key="server"
@@ -109,40 +135,54 @@ class Answers:
     x64: bool | None = question("nodes/*/processor/x64")
     hardware_virtualization: bool | None = question("nodes/*/processor/hardware_virtualization")
     dep: bool | None = question("nodes/*/processor/dep")
+    servers: tuple[hardware.Server, ...] = question(  # like the answers above, but node by node
+        empty=(),
+        read=hardware.servers,
+        write=hardware.with_servers,
+        asks=f"{SOCKETS} {CORES} {MEMORY}",
+        key="servers",
+        parse=texts.servers,
+        shape=list,
+    )
+    owns_servers: bool | None = _owned("nodes/*", parse=texts.owned, shape=list)
 
     storage: StorageType = question(
         "storage/type",
         "iscsi",
         usual=lambda _: "iscsi",
-        write=hardware.with_storage,
+        write=shared_storage.with_storage,
         check=checks.storage,
         asks=f"{WIRING} {USABLE} {DRIVES}",
         key="storage",
-        parse=texts.storage,
+        parse=storage_texts.storage,
     )
     array_vendor: str | None = question("storage/arrays/*/vendor", key="storage")
     array_model: str | None = question(
-        "storage/arrays/*/model", write=hardware.with_array, key="storage"
+        "storage/arrays/*/model", write=shared_storage.with_array, key="storage"
     )
     usable_gib: float | None = question(
-        USABLE, write=hardware.with_capacity, check=checks.capacity, asks=USABLE, key="storage"
+        USABLE,
+        write=shared_storage.with_capacity,
+        check=checks.capacity,
+        asks=USABLE,
+        key="storage",
     )
     controllers: int | None = question(
-        read=hardware.controllers,
-        write=hardware.with_controllers,
+        read=shared_storage.controllers,
+        write=shared_storage.with_controllers,
         check=checks.controllers,
         key="storage",
     )
     hba_ports: int | None = question(
-        read=hardware.hba_ports,
-        write=hardware.with_hba_ports,
+        read=shared_storage.hba_ports,
+        write=shared_storage.with_hba_ports,
         check=checks.hba_ports,
         key="storage",
     )
     drives: tuple[int, float] | None = question(  # the number per node, and the GiB of each
         DRIVES,
-        read=hardware.drives,
-        write=hardware.with_drives,
+        read=shared_storage.drives,
+        write=shared_storage.with_drives,
         check=checks.drives,
         asks=DRIVES,
         key="storage",
@@ -152,33 +192,73 @@ class Answers:
         "nodes/*/nics/*/speed_gbps nodes/*/nics/*/rdma",
         (),
         usual=usual_nics,
-        read=hardware.nics,
-        write=hardware.with_nics,
+        read=networking.nics,
+        write=networking.with_nics,
         check=checks.nics,
         asks=WIRING,
         key="nics",
-        parse=texts.nics,
+        parse=network_texts.nics,
     )
-    layout: str | None = question(  # The designer lays out the ports, so nothing is written.
+    layout: str | None = question(
         "virtual_switches/*/via",
         usual=lambda _: None,
-        read=hardware.layout,
-        write=lambda plan, _: plan,
+        read=networking.layout,
+        is_designed=True,
         check=checks.layout,
         asks=WIRING,
         key="layout",
-        parse=texts.layout,
+        parse=texts.one_of("layout", "dedicated", "team"),
     )
-    vlan: int = question("networks/*/vlan", 0, check=checks.vlan, key="lan", parse=texts.lan)
+
+    cluster_name: str | None = question(
+        "cluster/name",
+        asks="cluster/name",
+        key="cluster_name",
+        parse=lambda text: {"cluster_name": text},
+    )
+    node_names: tuple[str, ...] = question(
+        empty=(),
+        read=identity.node_names,
+        write=identity.with_node_names,
+        check=checks.node_names,
+        is_late=True,
+        key="node_names",
+        parse=network_texts.node_names,
+        shape=list,
+    )
+    vlan: int = question(
+        "networks/*/vlan",
+        0,
+        check=lambda _, answers: checks.vlan_fault(answers.vlan),
+        key="lan",
+        parse=network_texts.lan,
+    )
     subnet: str = question(
         "networks/*/subnet networks/*/vlan",
         "",
         usual=example_subnet,
+        write=addresses.with_lan_subnet,
         check=checks.subnet,
         key="lan",
     )
     gateway: str | None = question(
-        "networks/*/gateway", check=checks.gateway, asks="networks/*/gateway", key="lan"
+        "networks/*/gateway", write=addresses.with_gateway, asks="networks/*/gateway", key="lan"
+    )
+    networks: tuple[addresses.Numbering, ...] = question(
+        empty=(),
+        read=addresses.numberings,
+        write=addresses.with_numberings,
+        is_late=True,
+        key="networks",
+        parse=network_texts.networks,
+        shape=dict,
+    )
+    vm_vlan: int | None = question(
+        read=addresses.vm_vlan,
+        write=addresses.with_vm_vlan,
+        check=lambda _, answers: checks.vlan_fault(answers.vm_vlan),
+        is_late=True,
+        key="networks",
     )
     domain: str = question(
         "directory/domain",
@@ -191,16 +271,31 @@ class Answers:
     dns_servers: tuple[str, ...] = question(
         "directory/dns_servers",
         (),
-        read=project.dns_servers,
-        write=project.with_dns_servers,
+        read=addresses.dns_servers,
+        write=addresses.with_dns_servers,
         check=checks.dns,
         key="domain",
     )
+    domain_controllers: str = question(
+        "directory/domain_controllers_outside_cluster directory/mode",
+        "outside",
+        usual=lambda _: "outside",
+        read=identity.domain_controllers,
+        write=identity.with_domain_controllers,
+        unmet=identity.unmet_domain_controllers,
+        key="domain_controllers",
+        parse=texts.one_of("domain_controllers", "outside", "inside", "none"),
+    )
+    organizational_unit: str | None = question(
+        UNIT, asks=UNIT, key="organizational_unit", parse=lambda text: {"organizational_unit": text}
+    )
 
-    nic_model: str | None = question("nodes/*/nics/*/model", key="certification")
-    hba_model: str | None = question("nodes/*/hbas/*/model", key="certification")
-    certifications: tuple[tuple[str, Certification], ...] = question(  # by kind of hardware
-        empty=(), write=hardware.with_lookups, key="certification", parse=texts.certification
+    certifications: tuple[certification.Lookup, ...] = question(
+        empty=(),
+        write=certification.with_lookups,
+        is_late=True,
+        key="certification",
+        parse=texts.certification,
     )
 
     defaults: frozenset[str] = frozenset()

@@ -1,4 +1,4 @@
-"""Reads and writes the answers about the project, its workload and the client's network."""
+"""Reads and writes the answers about the project and its workload."""
 
 from __future__ import annotations
 
@@ -11,14 +11,12 @@ from typing import TYPE_CHECKING, Any
 from planner.core.assumptions import confirm_edited
 from planner.core.copies import copy_as
 from planner.core.derived_values import YEARS_OF_GROWTH, default_title, total_growth_percent
-from planner.core.parts import UNSET, map_parts, shape_of
+from planner.core.parts import UNSET, shape_of
 from planner.core.plan import Plan, path
 from planner.core.renaming import without_broken_references
 from planner.core.vms import vm_by_name
 from planner.designer.assumptions import assume
-from planner.designer.questions.question import AnswersError
-from planner.designer.stages.addresses import lan_of
-from planner.schema import Network, Vm
+from planner.schema import Vm
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
@@ -88,28 +86,3 @@ def named_vms(vms: Sequence[Vm]) -> Iterator[Vm]:
 def _letters(number: int) -> str:
     rest, last = divmod(number, len(ascii_uppercase))
     return (_letters(rest - 1) if rest else "") + ascii_uppercase[last]
-
-
-def with_lan(plan: Plan) -> Plan:
-    """Return the plan with a management network, for the answers about the client's LAN."""
-    if lan_of(plan):
-        return plan
-    if "lan" in plan.network_by_name:
-        raise AnswersError("subnet", "First give a network the traffic type “Management”.")
-    lan = Network(
-        name="LAN",
-        purposes=("management",) if plan.networks_for("vm") else ("management", "vm"),
-        vlan=0,
-    )
-    return replace(plan, networks=(lan, *plan.networks))
-
-
-def dns_servers(plan: Plan) -> tuple[str, ...]:
-    return plan.directory.dns_servers or getattr(lan_of(plan), "dns_servers", ())
-
-
-def with_dns_servers(plan: Plan, answers: Answers) -> Plan:
-    """Return the plan with new DNS servers wherever it lists the domain's."""
-    old, new = dns_servers(plan), answers.dns_servers
-    plan = map_parts(plan, "networks/*/dns_servers", lambda _, e: new if e == old != () else e)
-    return replace(plan, directory=replace(plan.directory, dns_servers=new))

@@ -21,13 +21,15 @@ GIB_PER_TB = 1e12 / 2**30  # storage vendors use decimal units
 class AnswersError(InputError):
     """Raised when an answer is invalid.
 
-    ``field`` names the answer, and ``message`` says how to fix it.
+    ``field`` names the answer, and ``message`` says how to fix it. In an answer that is a table,
+    ``part`` holds the row and the column.
     """
 
-    def __init__(self, field: str, message: str) -> None:
+    def __init__(self, field: str, message: str, part: tuple[Any, str] | None = None) -> None:
         super().__init__(message)
         self.field = field
         self.message = message
+        self.part = part
 
     @property
     def faults(self) -> tuple[FieldFault, ...]:
@@ -39,7 +41,8 @@ class AnswersError(InputError):
 class Question:
     """How an answer gets into a plan and out of it again. Only ``at`` is needed for a plain value.
 
-    ``at`` holds the patterns of the answer's fields, in which ``networks/*`` means only the LAN.
+    ``at`` holds the patterns of the answer's fields, in which ``networks/*`` means only the LAN,
+    and ``drives/*`` only the capacity drives. Without it, ``write`` marks what was entered.
     """
 
     at: str = ""
@@ -48,8 +51,13 @@ class Question:
     write: Callable[[Plan, Answers], Plan] | None = None  # instead of writing the first field
     check: Callable[[Plan, Answers], str | None] | None = None  # returns what is wrong
     asks: str = ""  # the fields to design after this answer, even where they are not set
+    is_late: bool = False  # written after the other answers' design, since it refers to its parts
+    is_designed: bool = False  # not written, but carried out by the stages
+    unmet: Callable[[Plan, Answers], str | None] | None = None  # checks the finished design
+    repeats_after: str = ""  # the answers that replace its fields, so that it is written again
     key: str = ""  # in an answer file
-    parse: Callable[[str], Mapping[str, Any]] | None = None  # all answers in the key's text
+    parse: Callable[[Any], Mapping[str, Any]] | None = None  # all answers in the key's value
+    shape: type = str  # of that value: a text, a list of texts, or texts by name
 
     def values(self, plan: Plan, *, only_first: bool = False) -> list[tuple[Names, Any]]:
         patterns = self.at.split()[: 1 if only_first else None]
@@ -70,6 +78,8 @@ class Question:
         )
 
     def write_to(self, plan: Plan, answers: Answers, value: Any) -> Plan:
+        if self.is_designed and not self.write:
+            return plan
         if self.write:
             return self.write(plan, answers)
         new = None if value == "" else value
@@ -79,6 +89,9 @@ class Question:
 
 
 def _is_asked(plan: Plan, at: Names) -> bool:
+    if at[2:3] == ("drives",):
+        drives = plan.node_by_name[at[1].casefold()].drives
+        return all(each.role != "cache" for each in drives if each.name == at[3])
     return at[0] != "networks" or at[1] == getattr(lan_of(plan), "name", None)
 
 

@@ -148,9 +148,7 @@ def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
     servers = set(plan.directory.dns_servers).union(*(each.dns_servers for each in plan.networks))
     uses = Counter([*servers, *(each.address for each in plan.addresses)])
     uses.update(str(address) for each in edit.others for address in addresses_in_use(each))
-    entered = [(at, e) for at, e in parts_at(plan, ENDS[0]) if edit.is_entered(*at, "address")]
-    started = {end.network for at, end in entered if at[1] == plan.nodes[0].name}
-    series = started & {e.network for at, e in entered if e.address != edit.former(*at, "address")}
+    series = _restarted_series(plan, edit)
     subnets = {each.name: ip_network(each.subnet) for each in plan.networks if each.subnet}
     examples = subnets if has_example_lan(edit.before) else ()  # Real addresses keep their numbers.
     moved = {e for e in examples if str(subnets[e]) != edit.former("networks", e, "subnet")}
@@ -162,7 +160,7 @@ def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
             or end.network in moved
             or (at[0] == "nodes" and end.network in series)
             or plan.network_by_name[end.network.casefold()].dhcp
-            or (end.network in subnets and not _is_host(end.address, subnets[end.network]))
+            or (end.network in subnets and not is_host(end.address, subnets[end.network]))
         )
         return edit.suggested(at, end, {"address": None}) if is_stale else end
 
@@ -172,7 +170,20 @@ def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
     return new
 
 
-def _is_host(address: str, subnet: Any) -> bool:
+def _restarted_series(plan: Plan, edit: Edit) -> set[str]:
+    """Return the networks on which an entered first address changed, or one that follows it."""
+    ends = [((*at, "address"), end) for at, end in parts_at(plan, ENDS[0])]
+    first = {end.network: at for at, end in reversed(ends)}
+    started = {name for name, at in first.items() if edit.is_entered(*at)}
+    changed = {
+        e.network
+        for at, e in dict(ends).items()
+        if edit.is_entered(*at) and e.address != edit.former(*at)
+    }
+    return (started & changed) | {name for name, at in first.items() if at in edit.handed_back}
+
+
+def is_host(address: str, subnet: Any) -> bool:
     found = ip_address(address)
     return found in subnet and found not in (subnet.network_address, subnet.broadcast_address)
 

@@ -66,11 +66,11 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
     is_asked = WIRING in edit.asked
     if not (has_like_nics(plan) or edit.changed(plan, "storage/type")):
         return plan
-    best = _best_layout(_sample(plan), edit.layout or _chosen_layout(plan, edit))
+    best = _best_layout(_sample(plan), edit.answers.get("layout") or _chosen_layout(plan, edit))
     is_same = _can_lay_out(edit.before) and best == _best_layout(
         _sample(edit.before), _chosen_layout(edit.before, edit)
     )
-    if is_same and not edit.layout and (_is_complete(plan, plan) or not is_asked):
+    if is_same and not edit.answers.get("layout") and (_is_complete(plan, plan) or not is_asked):
         return plan
     has_like_names = len(slots(plan)) == min(len(node.nics) for node in plan.nodes)
     fresh = laid_out(plan, edit, best.layout) if has_like_names else None
@@ -85,7 +85,7 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
     if (
         fresh
         and is_asked
-        and (edit.layout or reference_faults(plan) or not _is_complete(longer, plan))
+        and (edit.answers.get("layout") or reference_faults(plan) or not _is_complete(longer, plan))
     ):
         return _without_stale_cables(fresh, plan)
     return longer if keeps_entered_values(without_broken_references(plan), longer, edit) else plan

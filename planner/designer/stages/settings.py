@@ -39,14 +39,28 @@ HOST = {
 }
 
 
-@stage(writes="cluster/name cluster/organizational_unit cluster/prestaged directory/")
+@stage(
+    "directory/mode directory/domain",
+    writes="cluster/name cluster/organizational_unit cluster/prestaged directory/",
+)
 def identity(plan: Plan, edit: Edit) -> Plan:
     """Name the cluster, and prestage its CNO in an organizational unit of its own."""
     name = plan.cluster.name or free_names(FIRST_CLUSTER, 1, names_in_use(edit.others))[0]
-    unit = plan.directory.domain and default_organizational_unit(name, plan.directory.domain)
-    cluster = {"name": name, "prestaged": True, "organizational_unit": unit}
-    directory = {"mode": "domain", "domain_controllers_outside_cluster": True}
-    return edit.suggest(edit.suggest(plan, "cluster", cluster), "directory", directory)
+    domain, has_cno = plan.directory.domain, plan.directory.mode in (None, "domain")
+    unit = default_organizational_unit(name, domain) if domain and has_cno else None
+    cluster = {"name": name, "prestaged": has_cno or None, "organizational_unit": unit}
+    directory: Values = {
+        "mode": "domain",
+        "primary_dns_suffix": domain if _is_workgroup(plan) else None,
+        "domain_controllers_outside_cluster": None if _is_workgroup(plan) else True,
+    }
+    fill = _is_workgroup(plan) != _is_workgroup(edit.before) and edit.designs("cluster")
+    plan = edit.suggest(plan, "cluster", cluster, fill=fill)
+    return edit.suggest(plan, "directory", directory, fill=fill)
+
+
+def _is_workgroup(plan: Plan) -> bool:
+    return plan.directory.mode == "workgroup"
 
 
 def _usual_settings(plan: Plan) -> dict[str, Values]:
@@ -62,12 +76,14 @@ def _usual_settings(plan: Plan) -> dict[str, Values]:
         },
         "quorum": {"dynamic_quorum": at_least(version, "2012")},
         "live_migration": {
-            "authentication": "kerberos",
+            "authentication": "certificate"
+            if _is_workgroup(plan) and at_least(version, "2025")
+            else "kerberos",
             "processor_compatibility": False,
             "simultaneous": 2 if at_least(version, "2012") else 1,
         },
         "operations": {
-            "updating": "cluster_aware" if can_update else "manual",
+            "updating": "cluster_aware" if can_update and not _is_workgroup(plan) else "manual",
             "backup_interval_days": 1,
             "migration_window_minutes": 60,
         },
@@ -75,7 +91,7 @@ def _usual_settings(plan: Plan) -> dict[str, Values]:
 
 
 @stage(
-    "windows_server storage/type storage/volumes/*",
+    "windows_server storage/type storage/volumes/* directory/mode",
     writes="installation host/ quorum/dynamic_quorum live_migration/ operations/",
 )
 def settings(plan: Plan, edit: Edit) -> Plan:

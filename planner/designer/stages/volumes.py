@@ -226,7 +226,9 @@ def _with_sized_array(
 
 
 def _with_sized_pool(plan: Plan, edit: Edit, volumes: Sequence[Volume]) -> Plan:
-    pool = replace(_pool(plan), wanted_gib=edit.pool_gib or _ordered_capacity(edit.before))
+    pool = replace(
+        _pool(plan), wanted_gib=edit.answers.get("usable_gib") or _ordered_capacity(edit.before)
+    )
     resiliency, kept = _best_resiliency(plan, pool, edit), volumes[0].resiliency
     if (
         kept in pool.resiliencies

@@ -1,84 +1,34 @@
-"""Reads and writes the answers about the nodes, their ports and the storage."""
+"""Reads and writes the answers about the storage and the witness."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from math import ceil, floor
 from string import ascii_uppercase
 from typing import TYPE_CHECKING, Any
 
 from planner.analysis.network_layout.cables import port_groups
-from planner.analysis.several_clusters import names_in_use
-from planner.core.assumptions import is_assumed
 from planner.core.copies import copy_as
-from planner.core.name_series import extend_names, free_names, next_name
+from planner.core.name_series import extend_names
 from planner.core.parts import Names, map_parts, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
-from planner.designer.assumptions import assume_changes, assume_fields, with_reason
+from planner.designer.assumptions import assume_changes, assume_fields
 from planner.designer.edit import Edit, run_stages
-from planner.designer.nic_cards import PORTS_PER_CARD, NicKind, has_two_layouts, nic_kind
-from planner.designer.node_copies import (
-    NAMES,
-    with_copied_confirmations,
-    with_counted_nodes,
-    with_node_count,
-)
-from planner.designer.reasons import USUAL_NODE_COUNT
+from planner.designer.questions.certification import HARDWARE, with_model
 from planner.designer.stages import storage
 from planner.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, POOL, SIDES, new_hba
 from planner.designer.wiring import without_idle_storage_networks
-from planner.schema import ArrayPort, Hba, Nic, Node, Witness
-from planner.sizing.node_count import in_sites
-from planner.sizing.node_size import FIRST_NODE
+from planner.schema import ArrayPort, Hba, Witness
 from planner.sizing.pool import NVME
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
 
-HARDWARE = {
-    "server": "nodes/*",
-    "nic": "nodes/*/nics/*",
-    "hba": "nodes/*/hbas/*",
-    "array": "storage/arrays/*",
-}
-
-
-def with_nodes(plan: Plan, answers: Answers) -> Plan:
-    if plan.nodes:
-        new = with_node_count(plan, answers.nodes, answers.others)
-    else:
-        names = free_names(FIRST_NODE, answers.nodes, names_in_use(answers.others))
-        new = replace(plan, nodes=in_sites(plan, (Node(name=name) for name in names)))
-    new = with_copied_confirmations(plan, assume_changes(plan, new))
-    is_usual = "nodes" in answers.defaults
-    return with_reason(new, NAMES, USUAL_NODE_COUNT) if is_usual else with_counted_nodes(new)
-
-
-def _with_model(plan: Plan, kind: str, model: str | None) -> Plan:
-    """Set a model. What the catalog says about another named model no longer applies."""
-
-    def change(_: Names, part: Any) -> Any:
-        is_other = part.model not in (None, model)
-        return replace(part, model=model, certification=None if is_other else part.certification)
-
-    return map_parts(plan, HARDWARE[kind], change)
-
-
-def with_server(plan: Plan, answers: Answers) -> Plan:
-    return _with_model(plan, "server", answers.server_model)
-
 
 def with_array(plan: Plan, answers: Answers) -> Plan:
-    return _with_model(plan, "array", answers.array_model)
-
-
-def with_lookups(plan: Plan, answers: Answers) -> Plan:
-    for kind, result in answers.certifications:
-        found = replace(result, windows_server=plan.windows_server)
-        plan = with_value(plan, f"{HARDWARE[kind]}/certification", found)
-    return plan
+    return map_parts(plan, HARDWARE["array"], lambda _, e: with_model(e, answers.array_model))
 
 
 def with_storage(plan: Plan, answers: Answers) -> Plan:
@@ -210,45 +160,3 @@ def with_hba_ports(plan: Plan, answers: Answers) -> Plan:
 
     has_fabric = plan.has_storage("fibre_channel")
     return assume_changes(plan, map_parts(plan, "nodes/*/hbas", change)) if has_fabric else plan
-
-
-def nics(plan: Plan) -> tuple[NicKind, ...]:
-    return tuple(nic_kind(nic) for node in plan.nodes[:1] for nic in node.nics)
-
-
-def layout(plan: Plan) -> str | None:
-    has_choice = has_two_layouts(plan.windows_server, plan.storage.type, len(nics(plan)))
-    return ("team" if plan.teams else "dedicated") if has_choice and plan.virtual_switches else None
-
-
-def with_nics(plan: Plan, answers: Answers) -> Plan:
-    """Give every node the answered ports. The designer moves what the removed ones carried."""
-
-    def change(at: Names, own: tuple[Nic, ...]) -> tuple[Nic, ...]:
-        is_real = any(e.model or not is_assumed(plan, *at, e.name, "card") for e in own)
-        return tuple(_nics(own, answers.nics, by_kind=is_real and len(own) != len(answers.nics)))
-
-    return assume_changes(plan, map_parts(plan, "nodes/*/nics", change))
-
-
-def _nics(own: Sequence[Nic], kinds: Sequence[NicKind], *, by_kind: bool) -> Iterator[Nic]:
-    """Yield a port for each kind. The present ones are reused in order, or else by their kind."""
-    left, names = list(own), [nic.name for nic in own]
-    is_series = len({name.rstrip("0123456789") for name in names}) == 1  # unlike "LAN" and "iSCSI"
-    for kind in kinds:
-        same = [nic for nic in own if nic_kind(nic) == kind]
-        fitting = [*(e for e in left if e in same), *(e for e in left if nic_kind(e) not in kinds)]
-        if nic := next(iter(fitting if by_kind else left), None):
-            left.remove(nic)
-        else:
-            card = f"Added card {1 + (len(names) - len(own)) // PORTS_PER_CARD}"
-            names.append(next_name(names[-1] if is_series else f"NIC{len(names)}", names))
-            facts = ("model", "certification", "driver", "firmware", "sr_iov") if same else ()
-            nic = Nic(name=names[-1], card=card, **{name: getattr(same[0], name) for name in facts})
-        is_other = nic.speed_gbps and nic_kind(nic) != kind and not nic.model
-        yield replace(
-            nic,
-            speed_gbps=kind[0] or None,
-            rdma=kind[1],
-            certification=None if is_other else nic.certification,
-        )

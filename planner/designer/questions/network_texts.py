@@ -1,0 +1,82 @@
+"""Parses the texts of an answer file about the NICs, the switches, names and addresses."""
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from planner.designer.nic_cards import Rdma
+from planner.designer.questions.addresses import Numbering, name_key
+from planner.designer.questions.answer_texts import (
+    NUMBER,
+    read_amount,
+    split_parts,
+)
+from planner.designer.questions.question import AnswersError
+
+RDMA: dict[str, Rdma] = {"": "none", "roce": "roce_v2", "rocev2": "roce_v2", "iwarp": "iwarp"}
+NIC = re.compile(rf"(\d+)\s*x\s*({NUMBER})\s*(?:g|gb|gbe|gbit/s|gbps)?\s*(roce(?:v2)?|iwarp|)")
+NUMBERING = re.compile(
+    r"gateway\s+(?P<gateway>\S+)|vlan\s+(?P<vlan>\d{1,9})|(?P<untagged>untagged)"
+    r"|first(?:\s+node)?(?:\s+address)?\s+(?P<first>\S+)|(?P<subnet>\S+/\d+)|(?P<unknown>\S+)"
+)
+
+
+def nics(text: str) -> dict[str, Any]:
+    nics: list[tuple[float, Rdma]] = []
+    for part in split_parts(text.lower()):
+        nic = NIC.fullmatch(part)
+        if nic is None or int(nic[1]) > 99:
+            message = (
+                f"“{part}” was not recognized. Enter the number of ports and their speed in "
+                "Gbit/s, such as “4 x 25” or “2 x 25 RoCE”."
+            )
+            raise AnswersError("nics", message)
+        nics += [(read_amount(nic[2], "nics"), RDMA[nic[3]])] * int(nic[1])
+    return {"nics": tuple(nics)}
+
+
+def node_names(texts: Sequence[str]) -> dict[str, Any]:
+    names = (name.strip() for text in texts for name in re.split("[,;]", text))
+    return {"node_names": tuple(filter(None, names))}
+
+
+def lan(text: str, key: str = "lan") -> dict[str, Any]:
+    """Parse a subnet, a gateway, a VLAN and the first node's address. All are optional."""
+    found, gateway = _numbering("LAN", text, key)
+    first = found.first_address and (Numbering("LAN", first_address=found.first_address),)
+    values = {"subnet": found.subnet, "gateway": gateway, "vlan": found.vlan, "networks": first}
+    return {name: each for name, each in values.items() if each}
+
+
+def networks(texts: Mapping[str, str]) -> dict[str, Any]:
+    values: dict[str, Any] = {}
+    rows: list[Numbering] = []
+    for name, text in texts.items():
+        found, gateway = _numbering(name, text, "networks")
+        if name_key(name) in ("lan", "management"):
+            values |= lan(text, "networks")
+        elif gateway:
+            raise AnswersError("networks", f"Only the LAN has a gateway. Remove it from {name}.")
+        elif name_key(name) not in ("vm", "vms"):
+            rows.append(found)
+        elif found.subnet or found.first_address:
+            message = "The nodes have no addresses on the VMs' network. Enter only its VLAN."
+            raise AnswersError("networks", message)
+        else:
+            values["vm_vlan"] = found.vlan
+    return values | {"networks": (*values.get("networks", ()), *rows)}
+
+
+def _numbering(name: str, text: str, key: str) -> tuple[Numbering, str | None]:
+    """Return a network's numbering and its gateway."""
+    matches = NUMBERING.finditer(re.sub("[,;]", " ", text.lower()))
+    found = {label: e for each in matches for label, e in each.groupdict().items() if e}
+    if "unknown" in found or text.count("/") > 1:
+        gateway = "gateway 10.20.10.1, " * (name == "LAN")
+        message = (
+            f"Enter the {name} network in the format “10.20.10.0/24, {gateway}VLAN 10, first node "
+            ".21”."
+        )
+        raise AnswersError(key, message)
+    vlan = int(found.get("vlan", 0)) if found.keys() & {"vlan", "untagged"} else None
+    return Numbering(name, vlan, found.get("subnet"), found.get("first")), found.get("gateway")
