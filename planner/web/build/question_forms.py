@@ -8,7 +8,9 @@ from django import forms
 
 from planner import plan_json
 from planner.analysis.network_layout.proposed_addresses import free_address_by_part
+from planner.core.assumptions import confirm
 from planner.core.field_paths import leaves
+from planner.core.guessed_hardware import guessed_places
 from planner.core.labels import field_info
 from planner.core.plan import Plan
 from planner.core.references import field_annotations
@@ -88,6 +90,7 @@ class QuestionForm(forms.Form):
 
     def apply_to_plan(self, plan: Plan) -> Plan:
         """Return the plan with the entered values applied. Call ``is_valid()`` first."""
+        guessed, entered = guessed_places(plan), set()
         for key, value in self.values.items():
             given = self.cleaned_data[key]
             free = self.free_addresses.get(key) if FILL in self.data and given is None else None
@@ -97,7 +100,9 @@ class QuestionForm(forms.Form):
             elif value.pk or key in self.changed_data or free:
                 for place in value.places:
                     plan = change_part(plan, place, **{value.field: free or given}) or plan
-        return plan
+                    entered.add(f"{place}/{value.field}")
+        # An answer settles a guess even if it leaves the value as it is.
+        return confirm(plan, entered & guessed) if entered & guessed else plan
 
 
 class AnswerForm(QuestionForm):
@@ -167,8 +172,9 @@ def _field(value: Question, plan: Plan | None) -> forms.Field:
     if value.value is not None:
         annotation = field_annotations(part)[value.field]
         original = plan_json.part_from_document(annotation, value.value)
-    if plan:  # a value already in the plan takes precedence over the answer
-        parts = [part_at(plan, place) for place in value.places]
+    if plan:  # a value already in the plan takes precedence over the answer, unless it is a guess
+        guessed = guessed_places(plan)
+        parts = [part_at(plan, e) for e in value.places if f"{e}/{value.field}" not in guessed]
         known = {getattr(each, value.field) for each in parts if each} - {None, ()}
         if known:
             original = known.pop() if len(known) == 1 else None

@@ -1,0 +1,83 @@
+"""Finds the hardware that the client already owns, but that the plan describes only by assumption.
+
+An assumed value for new hardware says what to order. For owned hardware, it may simply be wrong.
+"""
+
+from collections.abc import Iterator
+from typing import Literal, NamedTuple
+
+from planner.core.assumptions import is_assumed
+from planner.core.caching import once_per_plan
+from planner.core.plan import Plan, path
+from planner.schema import Node
+
+Topic = Literal["cores", "memory", "cards", "hbas", "drives", "switches", "capacity"]
+
+
+class Guess(NamedTuple):
+    """What to ask the client for: the value or list ``field`` of the object at ``subject``."""
+
+    topic: Topic
+    subject: str
+    field: str
+
+
+@once_per_plan
+def guessed_hardware(plan: Plan) -> tuple[Guess, ...]:
+    """Return at most one guess per topic for each owned server or array, and for the switches."""
+    return tuple(_guesses(plan))
+
+
+def guessed_topics(plan: Plan) -> frozenset[Topic]:
+    return frozenset(each.topic for each in guessed_hardware(plan))
+
+
+def guessed_places(plan: Plan) -> frozenset[str]:
+    """Return the paths of the guessed values and lists, such as ``nodes/HV01/memory_gib``."""
+    return frozenset(f"{e.subject}/{e.field}".lstrip("/") for e in guessed_hardware(plan))
+
+
+def owns_servers(plan: Plan) -> bool:
+    return any(node.owned for node in plan.nodes)
+
+
+def has_existing_network(plan: Plan) -> bool:
+    """Return whether the client owns Ethernet switches, or servers that must be cabled to some."""
+    return owns_servers(plan) or any(e.owned and e.kind == "ethernet" for e in plan.switches)
+
+
+def _guesses(plan: Plan) -> Iterator[Guess]:
+    for node in plan.nodes:
+        if node.owned:
+            yield from _server_guesses(plan, node)
+    if has_existing_network(plan) and any(
+        each.kind == "ethernet" and is_assumed(plan, "switches", each.name, "kind")
+        for each in plan.switches
+    ):
+        yield Guess("switches", "", "switches")
+    for array in plan.storage.arrays:
+        names = ("storage", "arrays", array.name)
+        if array.owned and array.usable_gib and is_assumed(plan, *names, "usable_gib"):
+            yield Guess("capacity", path(*names), "usable_gib")
+
+
+def _server_guesses(plan: Plan, node: Node) -> Iterator[Guess]:
+    subject = path("nodes", node.name)
+
+    def is_guess(part: object, *names: str) -> bool:
+        return getattr(part, names[-1]) is not None and is_assumed(plan, "nodes", node.name, *names)
+
+    for field in ("cores_per_socket", "sockets"):
+        if is_guess(node.processor, "processor", field):
+            yield Guess("cores", subject, f"processor/{field}")
+            break
+    if is_guess(node, "memory_gib"):
+        yield Guess("memory", subject, "memory_gib")
+    if any(is_guess(each, "nics", each.name, "card") for each in node.nics):
+        yield Guess("cards", subject, "nics")
+    if any(is_guess(each, "hbas", each.name, "kind") for each in node.hbas):
+        yield Guess("hbas", subject, "hbas")
+    if any(
+        is_guess(e, "drives", e.name, key) for e in node.drives for key in ("count", "size_gib")
+    ):
+        yield Guess("drives", subject, "drives")

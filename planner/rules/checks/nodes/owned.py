@@ -1,0 +1,93 @@
+"""Rules that ask for the client's own hardware wherever the plan only assumes it.
+
+They report nothing but open questions. Each has the level of the worst finding that the answer
+could reveal, which decides whether the verdict has to wait for it.
+"""
+
+from collections.abc import Iterator
+
+from planner.core.guessed_hardware import (
+    Topic,
+    guessed_hardware,
+    has_existing_network,
+    owns_servers,
+)
+from planner.core.plan import Plan
+from planner.rules.base import Level, Unknown, rule
+from planner.rules.facts import source
+
+
+def _questions(plan: Plan, *topics: Topic) -> Iterator[Unknown]:
+    return (Unknown(e.subject, e.field) for e in guessed_hardware(plan) if e.topic in topics)
+
+
+@rule(
+    Level.BLOCKER,
+    title="Size of the client's servers not confirmed",
+    why="The VMs may not fit if the client's servers are smaller than the suggested ones.",
+    remedy="Enter the processors, cores and memory of each server that the client owns.",
+    source=source("DERIVED"),
+    applies=owns_servers,
+)
+def server_size(plan: Plan) -> Iterator[Unknown]:
+    return _questions(plan, "cores", "memory")
+
+
+@rule(
+    Level.BLOCKER,
+    title="Client's network cards not confirmed",
+    why="The network design relies on suggested cards that the client's servers may not have.",
+    remedy="Enter the network cards in the client's servers, with their ports and speeds.",
+    source=source("DERIVED"),
+    applies=owns_servers,
+)
+def network_cards(plan: Plan) -> Iterator[Unknown]:
+    return _questions(plan, "cards")
+
+
+@rule(
+    Level.BLOCKER,
+    title="Client's HBAs not confirmed",
+    why="The storage paths rely on suggested HBAs that the client's servers may not have.",
+    remedy="Enter the number of HBA ports in the client's servers.",
+    source=source("DERIVED"),
+    applies=lambda plan: any(node.owned and node.hbas for node in plan.nodes),
+)
+def hbas(plan: Plan) -> Iterator[Unknown]:
+    return _questions(plan, "hbas")
+
+
+@rule(
+    Level.BLOCKER,
+    title="Client's drives not confirmed",
+    why="The volumes may not fit if the client's servers have fewer or smaller drives.",
+    remedy="Enter the number and size of the drives in the client's servers.",
+    source=source("DERIVED"),
+    applies=lambda plan: any(node.owned and node.drives for node in plan.nodes),
+)
+def drives(plan: Plan) -> Iterator[Unknown]:
+    return _questions(plan, "drives")
+
+
+@rule(
+    Level.RISK,
+    title="Number of switches not confirmed",
+    why="If the client has only one switch, its failure cuts off every VM.",
+    remedy="Enter the number of Ethernet switches that the servers will connect to.",
+    source=source("DERIVED"),
+    applies=has_existing_network,
+)
+def switches(plan: Plan) -> Iterator[Unknown]:
+    return _questions(plan, "switches")
+
+
+@rule(
+    Level.BLOCKER,
+    title="Capacity of the client's storage not confirmed",
+    why="The volumes may not fit if the client's storage is smaller than the suggested capacity.",
+    remedy="Enter the usable capacity of the storage that the client owns.",
+    source=source("DERIVED"),
+    applies=lambda plan: any(array.owned for array in plan.storage.arrays),
+)
+def array_capacity(plan: Plan) -> Iterator[Unknown]:
+    return _questions(plan, "capacity")

@@ -1,0 +1,53 @@
+"""Tests of the open questions about hardware that the client owns but the plan only assumes."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.core.assumptions import assumed_places, confirm
+from planner.rules import check
+from planner.sizing import quick_start
+from tests.support.owned import ARRAYS, EVERYTHING, SERVERS, SWITCHES, owning
+
+OF_SERVERS = {"processor/cores_per_socket", "memory_gib", "nics", "switches"}
+
+
+def asked(plan):
+    findings = check(plan, stage="proposal").findings
+    return [(each.subject, each.missing) for each in findings if each.rule.id.startswith("owned.")]
+
+
+@pytest.mark.parametrize(
+    ("storage", "owned", "fields"),
+    [
+        ("iSCSI", (), set()),
+        ("iSCSI", (SERVERS,), OF_SERVERS),
+        ("Fibre Channel", (SERVERS,), {*OF_SERVERS, "hbas"}),
+        ("S2D", (SERVERS,), {*OF_SERVERS, "drives"}),
+        ("iSCSI", (SWITCHES,), {"switches"}),
+        ("iSCSI", (ARRAYS,), {"usable_gib"}),
+        ("iSCSI, 20 TB", (ARRAYS,), set()),
+    ],
+)
+def test_assumed_values_of_owned_hardware_are_asked_for_once(storage, owned, fields):
+    questions = asked(owning(quick_start({"storage": storage}), *owned))
+
+    assert {field for _, field in questions} == fields
+    assert len(questions) == len(set(questions))
+
+
+def test_new_node_beside_an_owned_one_is_not_asked_about():
+    plan = quick_start({})
+    first, *others = plan.nodes
+
+    questions = asked(replace(plan, nodes=(replace(first, owned=True), *others)))
+
+    assert {subject for subject, _ in questions} == {f"nodes/{first.name}", ""}
+
+
+def test_verdict_is_incomplete_until_the_guesses_are_confirmed():
+    guessed = owning(quick_start({}), *EVERYTHING)
+    confirmed = confirm(guessed, assumed_places(guessed))
+
+    assert check(guessed, stage="proposal").verdict == "incomplete"
+    assert check(confirmed, stage="proposal").verdict == "supported"
