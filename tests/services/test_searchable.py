@@ -261,3 +261,13 @@ def test_documented_model_queries_find_what_they_describe(store, alice, capsys):
     assert {(nic.node.plan, nic.name) for nic in names["slow_iscsi"]} == {(lab, "Private")}
     assert list(names["large_nodes"]) == list(s2d.nodes.all()) != []
     assert [array.plan for array in names["unchecked_arrays"]] == [unchecked]
+
+
+def test_rows_record_ownership_and_the_design_of_an_array(store):
+    values = {"owned": True, "single_subnet": True, "standby_controller": "B"}
+    storage = Storage(arrays=(StorageArray(name="SAN01", **values),))
+
+    row = store(a_plan(a_node("HV01", owned=True), a_node("HV02"), storage=storage))
+
+    assert list(row.nodes.values_list("owned", flat=True)) == [True, None]
+    assert row.storage.values(*values).get() == values

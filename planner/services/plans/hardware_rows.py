@@ -79,7 +79,9 @@ def hardware_rows(plan: Plan) -> HardwareRows:
         return NodeRows(common(node, "nodes") | _node_columns(node), nics, hbas)
 
     storage = [
-        common(array, "storage", "arrays") | {"vendor": array.vendor, "type": plan.type_of(array)}
+        common(array, "storage", "arrays")
+        | _copy(array, "vendor", "owned", "single_subnet", "standby_controller")
+        | {"type": plan.type_of(array)}
         for array in plan.storage.arrays
     ]
     if plan.storage.type and not plan.arrays_of(plan.storage.type):
@@ -94,7 +96,7 @@ def _copy(part: object, *names: str) -> Columns:
 def _node_columns(node: Node) -> Columns:
     processor = node.processor
     return {
-        **_copy(node, "vendor", "serial", "management_address", "memory_gib"),
+        **_copy(node, "vendor", "serial", "management_address", "memory_gib", "owned"),
         "processor_vendor": processor.vendor,
         "processor_model": processor.model,
         "processor_sockets": _fit_integer(processor.sockets),
