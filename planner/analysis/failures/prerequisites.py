@@ -24,6 +24,7 @@ from planner.core.grouping import by_key
 from planner.core.hosted_arrays import host_of, is_hosted
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
+from planner.core.standby import standby_ports
 from planner.schema import StorageArray
 
 Owner = Literal["network", "storage", "facilities", "client"]
@@ -109,6 +110,8 @@ def _array(plan: Plan, array: StorageArray) -> Iterator[str]:
     elif len({port.controller.casefold() for port in array.ports if port.controller}) > 1:
         volume = "share" if plan.type_of(array) == "smb" else "volume"
         yield f"Each controller can serve every {volume} on {array.name}"
+    if standby_ports(array):
+        yield f"A controller takeover on {array.name} finishes before the nodes' timers expire"
     if array.ports and plan.type_of(array) != "smb" and _lacks_paths(plan, array):
         switches = {stack_of(plan, port.switch) for port in array.ports if port.switch}
         yield (

@@ -74,6 +74,11 @@ def explain_storage_detours(after: Impact) -> Iterator[str]:
         yield from _explain_missing_mpio(after)
     if after.rerouted:
         yield _explain_lost_storage_network(after)
+    for array in after.paused:
+        yield (
+            f"I/O pauses while the standby controller of {array.name} takes over, so the MPIO and "
+            "disk timers must be set as the vendor specifies."
+        )
 
 
 def _explain_failed_array(after: Impact, array: StorageArray, volumes: list[str]) -> str:

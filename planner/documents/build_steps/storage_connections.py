@@ -3,8 +3,10 @@
 from collections.abc import Iterator
 
 from planner.analysis.connections.storage_paths import paths_to, storage_ports
+from planner.core.array_types import uses_single_subnet
 from planner.core.formatting import and_list, pluralize
 from planner.core.plan import Plan
+from planner.core.standby import standby_ports
 from planner.documents.build_steps.command_line import OMIT, command, placeholder
 from planner.documents.build_steps.data_values import Entry, entries, texts
 from planner.documents.build_steps.model import Phase, Step, each_node
@@ -42,7 +44,7 @@ def fibre_channel_and_sas(plan: Plan) -> Phase:
     kinds = [kind for kind in plan.storage_types if kind in BY_HBA]
     steps: list[Step] = []
     if kinds and not plan.has_storage("iscsi"):  # the iSCSI phase claims all disks
-        steps += [*_claim(plan), _check_disks(plan)]
+        steps += [*_claim(plan), *_set_timers(plan), _check_disks(plan)]
     return Phase(
         title=f"Connect the nodes over {and_list(BY_HBA[kind] for kind in kinds)}",
         steps=tuple(steps),
@@ -60,6 +62,7 @@ def _iscsi_steps(plan: Plan) -> Iterator[Step]:
             "Connect the iSCSI sessions",
             key="connect-iscsi",
             nodes=(node.name for node in by_windows),
+            before_script=" ".join(_single_subnet_notes(plan)),
             script="Connect-iSCSI.ps1",
             automatic=not is_2008r2(plan),
             how=" ".join(_session_notes(plan, by_windows[0], sessions)),
@@ -80,11 +83,21 @@ def _iscsi_steps(plan: Plan) -> Iterator[Step]:
             ),
             expected="The HBAs list every session, and the sessions persist after a restart.",
         )
+    yield from _set_timers(plan)
     yield _check_disks(plan)
+
+
+def _single_subnet_notes(plan: Plan) -> Iterator[str]:
+    if any(map(uses_single_subnet, plan.arrays_of("iscsi"))):
+        yield (
+            "If the vendor supplies a connection manager, use it instead, with the array's group "
+            "or discovery address. It may open a different number of sessions."
+        )
 
 
 def _session_notes(plan: Plan, node: Node, sessions: list[Entry]) -> Iterator[str]:
     """Yield the instructions for connecting the sessions, with the addresses of one node."""
+    yield from _single_subnet_notes(plan)
     portals: dict[str, list[str]] = {}
     for each in sessions:
         if each["Initiator"] and each["Portal"]:
@@ -220,6 +233,30 @@ def _claim_commands(plan: Plan, mpio: Entry) -> Iterator[str]:
             ProductId=placeholder("listed product ID"),
         )
         yield "Update-MPIOClaimedHW"
+
+
+def _set_timers(plan: Plan) -> Iterator[Step]:
+    """Yield the step that keeps the disks online during a controller takeover (STO-ISCSI-21)."""
+    arrays = [array.name for array in plan.arrays_of(*BLOCK) if standby_ports(array)]
+    if not arrays:
+        return
+    timers = ["the disk timeout (TimeOutValue)"]
+    if uses_mpio(plan):
+        timers.append("the MPIO timers (especially PDORemovePeriod)")
+    if plan.has_storage("iscsi"):
+        name = "LinkDownTime" if uses_mpio(plan) else "MaxRequestHoldTime"
+        timers.append(f"the iSCSI initiator's {name}")
+    yield each_node(
+        plan,
+        "Set the timers for a controller takeover",
+        key="set-storage-timers",
+        how=(
+            f"I/O pauses while the standby controller of {and_list(arrays)} takes over, and the "
+            f"default timers can expire first. Set {and_list(timers)} as the vendor specifies, or "
+            "install the vendor's host toolkit if it does this for you."
+        ),
+        expected="The node has the vendor's values, which take effect at the next restart.",
+    )
 
 
 def _check_disks(plan: Plan) -> Step:

@@ -222,6 +222,8 @@ def _storage(plan: Plan) -> Iterator[Decision]:
     reasons += describe_replication(plan)
     if is_redundant(plan, "controller"):
         reasons.append("One controller can fail without interrupting the VMs.")
+    elif any(row.loss.paused for row in single_failures(plan, "controller")):
+        reasons.append("If the active controller fails, I/O pauses until the standby takes over.")
     if is_redundant(plan, "array"):
         reasons.append("The VMs keep running if one storage array fails.")
     elif worst_impact(plan, "array") == OUTAGE:

@@ -78,7 +78,7 @@ def node_addresses(plan: Plan, *purposes: str) -> tuple[str, ...]:
 
 
 def _in_order(addresses: Iterable[str | None]) -> tuple[str, ...]:
-    known = filter(None, addresses)
+    known = set(filter(None, addresses))
     return tuple(sorted(known, key=lambda each: (":" in each, int(ip_address(each)))))
 
 

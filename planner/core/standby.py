@@ -1,0 +1,54 @@
+"""Identifies an array's standby controller, which serves no I/O until the active one fails."""
+
+from planner.core.array_types import is_equallogic_or_nimble
+from planner.core.grouping import by_key
+from planner.schema import ArrayPort, StorageArray
+
+
+def standby_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
+    """Return the ports of the standby controller, provided that another controller is active."""
+    if array.standby_controller is None:
+        return _implied_standby_ports(array) if is_equallogic_or_nimble(array) else ()
+    controllers = _ports_by_controller(array)
+    ports = controllers.pop(array.standby_controller.casefold(), ())
+    return tuple(ports) if controllers else ()
+
+
+def active_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
+    """Return the ports that serve I/O while no controller has failed."""
+    standby = standby_ports(array)
+    return tuple(port for port in array.ports if port not in standby)
+
+
+def dormant_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
+    """Return the standby ports that have no IP address until they take over an active port's.
+
+    Nodes open no sessions to them (STO-ISCSI-20). They do connect to all other standby ports, such
+    as Fibre Channel ports, and MPIO holds those paths in reserve.
+    """
+    active = active_ports(array)
+    return tuple(
+        port for port in standby_ports(array) if any(_inherits(port, each) for each in active)
+    )
+
+
+def _inherits(standby: ArrayPort, active: ArrayPort) -> bool:
+    if standby.network and active.network:
+        is_same_network = standby.network.casefold() == active.network.casefold()
+        return is_same_network and standby.address in (None, active.address)
+    return active.address is not None and standby.address in (None, active.address)
+
+
+def _implied_standby_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
+    """Return the ports of one of two controllers if they add no address to those of the other."""
+    controllers = [ports for _, ports in sorted(_ports_by_controller(array).items())]
+    if len(controllers) == 2:
+        for active, standby in (controllers, controllers[::-1]):
+            addresses = {port.address for port in active}
+            if any(addresses) and {port.address for port in standby} <= {None, *addresses}:
+                return tuple(standby)
+    return ()
+
+
+def _ports_by_controller(array: StorageArray) -> dict[str, list[ArrayPort]]:
+    return by_key((port.controller.casefold(), port) for port in array.ports if port.controller)

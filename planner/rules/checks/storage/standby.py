@@ -1,0 +1,58 @@
+"""Rules about arrays with a standby controller."""
+
+from collections.abc import Iterator
+
+from planner.analysis.connections.storage_paths import cabled_paths
+from planner.core.formatting import join_names
+from planner.core.plan import Plan, path
+from planner.core.standby import standby_ports
+from planner.rules.base import Level, Problem, Unknown, array_subject, rule
+from planner.rules.facts import source
+
+
+@rule(
+    Level.RISK,
+    title="Standby controller without ports",
+    why="A standby controller can take over only if its ports are connected.",
+    remedy="Add the controller's ports to the array, or correct “Standby controller”.",
+    source=source("DERIVED"),
+    facts=("STO-ISCSI-20",),
+    applies=lambda plan: any(array.standby_controller for array in plan.storage.arrays),
+)
+def no_ports(plan: Plan) -> Iterator[Problem | Unknown]:
+    for array in plan.storage.arrays:
+        name = array.standby_controller
+        controllers = {port.controller.casefold() for port in array.ports if port.controller}
+        if not name or name.casefold() in controllers:
+            continue
+        subject = array_subject(array)
+        if not array.ports:
+            yield Unknown(subject, "ports")
+        elif undecided := [port.name for port in array.ports if not port.controller]:
+            for port in undecided:
+                yield Unknown(path("storage", "arrays", array.name, "ports", port), "controller")
+        else:
+            message = f"No port on {array.name} belongs to its standby controller ({name})."
+            yield Problem(subject, message)
+
+
+@rule(
+    Level.BLOCKER,
+    title="Node connected only to the standby controller",
+    why="A standby controller serves no I/O, so the node cannot access the LUNs through it.",
+    remedy="Connect every node to both controllers.",
+    source=source("DERIVED"),
+    facts=("STO-03",),
+    applies=lambda plan: any(map(standby_ports, plan.storage.arrays)),
+)
+def no_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
+    for array in plan.storage.arrays:
+        standby = standby_ports(array)
+        nodes = [
+            node.name
+            for node in plan.nodes
+            if {each.target in standby for each in cabled_paths(plan, node, array)} == {True}
+        ]
+        if nodes:
+            message = f"{join_names(nodes)} can reach only the standby controller of {array.name}."
+            yield Problem(array_subject(array), message)
