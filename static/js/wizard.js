@@ -24,8 +24,41 @@
     }
   });
 
+  // A live part is updated in place, so that its fields keep the focus and a click is never lost.
+  const update = (old, fresh) => {
+    if (old.nodeName !== fresh.nodeName || old.nodeType !== Node.ELEMENT_NODE || old.name !== fresh.name) {
+      old.replaceWith(fresh);
+      return;
+    }
+    const { value, checked } = fresh;
+    old.getAttributeNames().filter((name) => !fresh.hasAttribute(name)).forEach((name) => old.removeAttribute(name));
+    [...fresh.attributes].forEach((each) => old.setAttribute(each.name, each.value));
+    const [was, now] = [[...old.childNodes], [...fresh.childNodes]];
+    now.forEach((child, index) => (was[index] ? update(was[index], child) : old.append(child)));
+    was.slice(now.length).forEach((child) => child.remove());
+    if (old.matches("[type=checkbox], [type=radio]")) {
+      old.checked = checked;
+    } else if (old.matches("input, select") && old !== document.activeElement) {
+      old.value = value;
+    }
+  };
+  let outdated = false; // whether the user has entered more since the last request
+  form.addEventListener("input", () => { outdated = true; });
+  form.addEventListener("htmx:beforeRequest", () => { outdated = false; });
+  form.addEventListener("htmx:oobBeforeSwap", ({ detail }) => {
+    if (detail.target.matches("[data-live]")) {
+      detail.shouldSwap = false;
+      if (!outdated) {
+        update(detail.target, detail.fragment);
+      }
+    }
+    detail.fragment.querySelectorAll("[data-for]").forEach(({ dataset }) => {
+      document.getElementById(dataset.for)?.setAttribute("placeholder", dataset.text);
+    });
+  });
+
   // The questions that an answer reveals must not stay hidden behind the pinned buttons.
-  const visibleRows = () => [...form.querySelectorAll(".row-of")].filter((row) => row.offsetParent);
+  const visibleRows = () => [...form.querySelectorAll(".row-of, .group")].filter((row) => row.offsetParent);
   let rows = visibleRows();
   form.addEventListener("change", () => {
     const revealed = visibleRows().filter((row) => !rows.includes(row));

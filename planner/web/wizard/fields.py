@@ -7,6 +7,8 @@ from typing import Any, Literal, NamedTuple
 
 from django import forms
 from django.core.exceptions import ValidationError
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
 
 from planner.core.amounts import AmbiguousError, AmountReader
 from planner.core.formatting import plain_text
@@ -25,6 +27,7 @@ class Option(NamedTuple):
     detail: str = ""
     badge: str = ""
     is_warning: bool = False  # whether the badge is bad news
+    unavailable: str = ""  # a sentence on why the option is disabled
 
 
 class Choice(forms.ChoiceField):
@@ -46,6 +49,33 @@ class Choice(forms.ChoiceField):
             widget=forms.RadioSelect,
             error_messages={"invalid_choice": "Select one of the options"},
         )
+
+    @property
+    def reasons(self) -> list[str]:
+        """Return why options are disabled."""
+        return list(dict.fromkeys(each.unavailable for each in self.options if each.unavailable))
+
+    def validate(self, value: str) -> None:
+        super().validate(value)
+        for each in self.options:
+            if each.value == value and each.unavailable:
+                raise ValidationError(each.unavailable)
+
+
+class ClearableCheckboxInput(forms.CheckboxInput):
+    """Sends an empty value when it is cleared, because an absent field counts as unchanged."""
+
+    def render(self, name: str, *args: Any, **options: Any) -> SafeString:
+        box = super().render(name, *args, **options)
+        return format_html('<input type="hidden" name="{}" value="">{}', name, box)
+
+
+class Checkbox(forms.BooleanField):
+    choices = (("on", "selected"), ("", "cleared"))  # for describing a change
+
+    def __init__(self, label: str, css_class: str = "form-check-input") -> None:
+        widget = ClearableCheckboxInput(attrs={"class": css_class})
+        super().__init__(label=label, required=False, widget=widget)
 
 
 def number_options(

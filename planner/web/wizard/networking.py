@@ -8,6 +8,7 @@ from crispy_forms.layout import Div, Layout
 
 from planner.analysis.network_layout.free_ranges import LAST_VLAN
 from planner.core.formatting import choice as choice_label
+from planner.core.plan import Plan
 from planner.designer.nic_cards import NICS_WITH_TWO_LAYOUTS, NicKind, has_like_nics
 from planner.designer.questions.answer_checks import MAX_NICS
 from planner.designer.questions.answers import Answers
@@ -24,8 +25,10 @@ from planner.web.wizard.fields import (
     read_subnet,
     select,
 )
+from planner.web.wizard.port_table import port_rows
 from planner.web.wizard.step_form import (
     Include,
+    Live,
     MoreOptions,
     StepForm,
     choice,
@@ -99,7 +102,7 @@ class NetworkingForm(StepForm):
     def layout(self) -> Layout:
         lan = side_by_side("subnet", "vlan", "domain")
         more: list[Any] = [side_by_side("gateway", "dns_servers")]
-        table = Include("wizard/_port_table.html")
+        table = Live("ports", Include("wizard/_ports.html"))
         if not self.are_alike:
             return stacked(note(UNLIKE, "networks/nics/", "Edit the NICs"), lan, MoreOptions(*more))
         needs_rdma = self.plan.has_storage("storage_spaces_direct", "smb")
@@ -127,6 +130,10 @@ class NetworkingForm(StepForm):
                 *self.suggest_fields,
             ),
         )
+
+    def follow(self, result: Plan) -> None:
+        super().follow(result)
+        self.ports = list(port_rows(result))
 
     def is_asked(self, name: str) -> bool:
         if name != "layout":

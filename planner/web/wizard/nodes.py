@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import Any, ClassVar
+from typing import Any, ClassVar, cast
 
 from crispy_forms.layout import Layout
 from django import forms
@@ -29,7 +29,15 @@ from planner.sizing.node_count import (
 )
 from planner.sizing.node_size import sized_node, usual_node_count
 from planner.web.wizard.fields import AmountField, Choice, Option, TextField
-from planner.web.wizard.step_form import MoreOptions, StepForm, choice, note, side_by_side, stacked
+from planner.web.wizard.step_form import (
+    Live,
+    MoreOptions,
+    StepForm,
+    choice,
+    note,
+    side_by_side,
+    stacked,
+)
 
 VENDORS = (Option("intel", "Intel"), Option("amd", "AMD"), Option("open", "Not decided"))
 SERVERS = (
@@ -132,7 +140,7 @@ class NodesForm(StepForm):
             side_by_side(*features, only="if-known"),
         )
         return stacked(
-            choice("nodes"),
+            Live("node-counts", choice("nodes")),
             side_by_side("nodes_other", *vendor),
             servers if self.are_alike else note(UNLIKE, "servers/nodes/", "Edit individual nodes"),
             MoreOptions(*self.suggest_fields),
@@ -191,9 +199,10 @@ class NodesForm(StepForm):
         for name in filter(self.has, FEATURES):
             yield name, IS_CONFIRMED.get(self.value(name))
 
-    def cards(self, plan: Plan) -> list[Option]:
-        """Describe the servers for each number of nodes on offer, as they would be in ``plan``."""
-        return [_card(plan, count, with_size=self.are_alike) for count in self.counts]
+    def follow(self, result: Plan) -> None:
+        super().follow(result)
+        cards = [_card(result, count, with_size=self.are_alike) for count in self.counts]
+        cast(Choice, self.fields["nodes"]).options = cards
 
 
 def _hardware(node: Node) -> tuple[Any, ...]:

@@ -1,23 +1,16 @@
 """Builds the template context that the wizard's pages and their live updates share."""
 
-from typing import Any, NamedTuple, cast
+from typing import Any, NamedTuple
 
 from planner.core.plan import Plan
 from planner.rules import Report
 from planner.web.requirements.workload_figures import workload_figures
 from planner.web.wizard.checks import checks_for
 from planner.web.wizard.draft import Draft
-from planner.web.wizard.fields import Choice
-from planner.web.wizard.networking import NetworkingForm
-from planner.web.wizard.nodes import NodesForm
-from planner.web.wizard.port_table import port_rows
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import LAST, STEPS, Step
-from planner.web.wizard.storage import StorageForm, describe_need
 from planner.web.wizard.summaries import Summary
 from planner.web.wizard.workload import WorkloadForm
-
-SWAPPED: dict[str, str | bool] = {"hx-swap-oob": "true"}
 
 
 class Stop(NamedTuple):
@@ -51,7 +44,8 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
     """
     plan = report.plan
     step = draft.steps[0] if len(draft.steps) == 1 else LAST
-    nodes = draft.form(NodesForm)
+    for form in draft.forms:
+        form.follow(plan)
     return {
         "draft": draft,
         "plan": plan,
@@ -60,19 +54,8 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
         "checks": checks_for(step, report),
         "marks": step.shows_certification,
         "totals": list(workload_figures(plan)) if step.form is WorkloadForm else (),
-        "cards": nodes.cards(plan) if nodes else (),
-        "prefilled": [nodes[name].as_widget(attrs=SWAPPED) for name in nodes.prefilled]
-        if nodes
-        else (),
-        "has_need": bool(draft.form(StorageForm)),
-        "need": describe_need(plan) if draft.form(StorageForm) else "",
-        "has_ports": bool(draft.form(NetworkingForm)),
-        "ports": list(port_rows(plan)) if draft.form(NetworkingForm) else (),
     }
 
 
 def sections(draft: Draft, live: dict[str, Any]) -> list[tuple[Step, StepForm]]:
-    """Return each step with its form, which shows the present state of the ``live`` parts."""
-    if nodes := draft.form(NodesForm):
-        cast(Choice, nodes.fields["nodes"]).options = live["cards"]
     return list(zip(draft.steps, draft.forms, strict=True))

@@ -1,9 +1,11 @@
 """Moves what a user entered onto a newer revision of the plan, which a colleague has saved."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import product
 from typing import Any, NamedTuple
 
 from planner.core.plan import Plan
+from planner.web.wizard.row_table import RowTable
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import Step
 
@@ -25,16 +27,34 @@ def rebase(
     kept, conflicts = dict(sent), list[str]()
     for kind in (step.form for step in steps if step.form):
         mine, theirs = kind(old, sent, files), kind(new, {})
-        for name, text in mine.shown.items():
-            kept[name] = mine.data[name] if mine.states(name) else theirs.shown.get(name, text)
-        conflicts += _conflicts(mine, theirs, kind(new, kept))
+        stated = list(filter(mine.states, mine.shown))
+        kept |= mine.shown | theirs.shown | {name: mine.data[name] for name in stated}
+        for table, newer in _tables_to_keep(mine, theirs):
+            kept |= {name: mine.data[name] for name in table.names}
+            stated = [name for name in stated if name not in table.names]
+            if newer.stored != table.stored:
+                conflicts.append(f"The list of {table.noun}s has changed")
+        conflicts += _conflicts(stated, mine, theirs, kind(new, kept))
         conflicts += mine.upload_conflicts(theirs.answers)
     kept.pop("add_size", None)  # its row is among the kept fields now
     return Rebased(kept, list(dict.fromkeys(conflicts)))
 
 
-def _conflicts(mine: StepForm, theirs: StepForm, both: StepForm) -> Iterator[str]:
-    for name in filter(mine.states, mine.shown):
+def _tables_to_keep(mine: StepForm, theirs: StepForm) -> Iterator[tuple[RowTable, RowTable]]:
+    """Yield each changed table that cannot be merged cell by cell, with the colleague's version.
+
+    Among several rows, the same position may now describe something else.
+    """
+    for table, newer in product(mine.tables, theirs.tables):
+        is_one_row = {*table.keys, *table.stored, *newer.stored} == {1}
+        if table.name == newer.name and table.is_changed and not is_one_row:
+            yield table, newer
+
+
+def _conflicts(
+    stated: Sequence[str], mine: StepForm, theirs: StepForm, both: StepForm
+) -> Iterator[str]:
+    for name in stated:
         if name not in both.shown or not both.is_asked(name):
             entered = mine.describe(name, mine.data[name])
             yield f"{mine.label(name)} is no longer part of the plan (you entered {entered})"

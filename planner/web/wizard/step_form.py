@@ -1,6 +1,6 @@
 """The base class of the wizard's forms, and the crispy layout objects that they share."""
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from functools import cached_property
 from typing import Any, ClassVar
 
@@ -9,14 +9,31 @@ from crispy_forms.layout import Div, Field, Layout, LayoutObject
 from django import forms
 from django.template import Context
 from django.template.loader import render_to_string
+from django.utils.html import format_html
 
 from planner.core.formatting import plain_text
 from planner.core.plan import Plan
 from planner.designer.answering import answers_of
 from planner.designer.questions.answers import Answers
 from planner.web.forms.upload_form import UploadForm
+from planner.web.wizard.row_table import RowTable, Values
 
 SUGGEST = "suggest_"
+
+
+class StepField(forms.BoundField):
+    """A bound field that knows about its suggested value and its "Another number" field."""
+
+    form: "StepForm"
+
+    @property
+    def selected(self) -> str:
+        return self.form.entered(self.name)
+
+    @property
+    def aria_describedby(self) -> str:
+        own = f"{self.auto_id}_suggestion" if self.name in self.form.suggested else ""
+        return f"{super().aria_describedby or ''} {own}".strip()
 
 
 class StepForm(UploadForm):
@@ -31,14 +48,17 @@ class StepForm(UploadForm):
 
     # The field that shows an error about an answer, where their names differ.
     field_of_answer: ClassVar[Mapping[str, str]] = {}
+    bound_field_class = StepField
 
     def __init__(self, plan: Plan, sent: Mapping[str, Any], files: Any = None) -> None:
         super().__init__({}, files)
         self.plan, self.answers, self.sent = plan, answers_of(plan), sent
         self.shown: dict[str, str] = {}
         self.adjustments: list[str] = []  # the prefilled values that changed after they were shown
+        self.suggested: dict[str, str] = {}
+        self.tables: list[RowTable] = []
         self.questions()
-        self.data = {name: sent.get(name, text) for name, text in self.shown.items()}
+        self.data = {name: self.sent.get(name, text) for name, text in self.shown.items()}
         for name, field in self.fields.items():
             if f"{name}_other" in self.fields and isinstance(field, forms.ChoiceField):
                 self._move_to_other(name, field)
@@ -51,7 +71,8 @@ class StepForm(UploadForm):
 
     def ask(self, name: str, field: forms.Field, value: str | float | None = None) -> None:
         """Add a field, with the value that the plan has for it."""
-        self.fields[name], self.shown[name] = field, plain_text(value)
+        self.fields[name] = field
+        self.shown[name] = ("on" if value else "") if isinstance(value, bool) else plain_text(value)
 
     def ask_to_suggest(self, answer: str, label: str) -> None:
         """Add a checkbox that hands back a choice, if the user made it. A choice has no blank."""
@@ -82,6 +103,19 @@ class StepForm(UploadForm):
     def edit(self, plan: Plan) -> Plan:
         """Return the plan with the changed fields applied that are not answers."""
         return plan
+
+    def suggestions(self, result: Plan) -> Values:
+        """Return the values in ``result`` for the fields that the designer fills in if empty."""
+        return {}
+
+    def follow(self, result: Plan) -> None:
+        """Prepare the suggestions and the ``Live`` parts for the plan that the input results in.
+
+        While the input is invalid, ``result`` is the unchanged plan.
+        """
+        for name, value in self.suggestions(result).items():
+            text = "" if self.entered(name) else plain_text(value)
+            self.suggested[name] = self.fields[name].widget.attrs["placeholder"] = text
 
     def is_asked(self, name: str) -> bool:
         """Return whether a field is visible, given the other fields. See also ``wizard.css``."""
@@ -152,15 +186,29 @@ class StepForm(UploadForm):
 
     @cached_property
     def helper(self) -> FormHelper:
-        helper = FormHelper()
-        helper.form_tag, helper.disable_csrf, helper.include_media = False, True, False
-        helper.layout = self.layout()
-        return helper
+        return _helper(self.layout())
+
+    @property
+    def live_helper(self) -> FormHelper:
+        """Return a helper that renders only the ``Live`` parts."""
+        return _helper(Layout(*_live_parts(self.layout())))
+
+
+def _helper(layout: Layout) -> FormHelper:
+    helper = FormHelper()
+    helper.form_tag, helper.disable_csrf, helper.include_media = False, True, False
+    helper.layout = layout
+    return helper
 
 
 def choice(name: str) -> Field:
     """Lay out a ``Choice`` field."""
     return Field(name, template="wizard/_choice.html")
+
+
+def checkbox(name: str) -> Field:
+    """Lay out a ``Checkbox`` field."""
+    return Field(name, template="wizard/_checkbox.html")
 
 
 def side_by_side(*fields: Any, only: str = "") -> Div:
@@ -182,6 +230,30 @@ class Include(LayoutObject):
     def render(self, form: Any, context: Context, **options: Any) -> str:
         form.rendered_fields.update(self.fields)
         return render_to_string(self.template, {**context.flatten(), **self.values})  # type: ignore[dict-item]  # the keys are names
+
+
+class Live(LayoutObject):
+    """A part of a layout that is updated while the user types. See ``StepForm.follow``."""
+
+    def __init__(self, html_id: str, *fields: Any) -> None:
+        self.html_id, self.fields = html_id, list(fields)
+
+    def render(self, form: Any, context: Context, **options: Any) -> str:
+        return format_html(
+            '<div id="{}" hx-swap-oob="innerHTML" data-live>{}</div>',
+            self.html_id,
+            self.get_rendered_fields(form, context, **options),  # type: ignore[no-untyped-call]
+        )
+
+
+def _live_parts(layout: Any) -> Iterator[Live]:
+    for each in getattr(layout, "fields", ()):
+        yield from [each] if isinstance(each, Live) else _live_parts(each)
+
+
+def rows(table: RowTable, title: str, add: str) -> Include:
+    """Lay out a table under a title, with a button labeled ``add``."""
+    return Include("wizard/_row_table.html", *table.names, table=table, title=title, add=add)
 
 
 def note(text: str, page: str, link: str) -> Include:

@@ -17,6 +17,7 @@ from planner.sizing.pool import MAX_DRIVES
 from planner.web.wizard.fields import AmountField, Choice, Option, TextField, number_options
 from planner.web.wizard.step_form import (
     Include,
+    Live,
     MoreOptions,
     StepForm,
     choice,
@@ -96,10 +97,14 @@ class StorageForm(StepForm):
             else note(SEVERAL, "storage/storage/", "Edit the storage"),
             row("if-array", *ABOUT_ARRAYS),
             row("if-drives", *ABOUT_DRIVES),
-            Include("wizard/_storage_need.html"),
+            Live("storage-need", Include("wizard/_storage_need.html")),
             row("if-fibre-channel", "hba_ports"),
             MoreOptions(),
         )
+
+    def follow(self, result: Plan) -> None:
+        super().follow(result)
+        self.need = describe_need(result)
 
     def is_asked(self, name: str) -> bool:
         kind = self.data.get("storage", self.plan.storage.type)
