@@ -1,7 +1,7 @@
 """Places the parts of a cluster in rows: nodes, switches, storage, and what the sites share."""
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from planner.diagrams.cluster.labels import BADGE, LABEL, fit
@@ -21,6 +21,7 @@ from planner.diagrams.cluster.part_shapes import (
     site_shapes,
     switch_shapes,
 )
+from planner.diagrams.cluster.pins import Anchor, pin_shapes
 from planner.diagrams.cluster.routing import DOWN, LANE, UP, Places, Plug, Router
 from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, short
 from planner.diagrams.cluster.symbols import badge
@@ -55,6 +56,7 @@ class Layout:
         self._network: list[Shape] = []
         self._storage: list[Shape] = []
         self._chassis: list[Rect] = []
+        self._outlines: dict[str, Rect] = {}
         self._boxes: dict[Store | Part, Rect] = {}
         self._pool: Rect | None = None  # only if nothing is to the right of it
         self.width = self._widths.total
@@ -63,7 +65,7 @@ class Layout:
     def shapes(self) -> tuple[Shape, ...]:
         """Return the shapes in painting and tab order, with those of later wizard steps faded."""
         router, upto = Router(self._cluster.cables, self._places), self._options.upto
-        network_style = "is-later" if upto else ""
+        network_style, pins = "is-later" if upto else "", self._options.pins
         return (
             *self._frames,
             Group(self._pool_line(), "is-later" if upto == "nodes" else ""),
@@ -71,7 +73,29 @@ class Layout:
             *self._nodes,
             Group([*self._network, *router.sockets], network_style),
             Group([*self._witness_line(), *self._storage], "is-later" if upto == "nodes" else ""),
+            *(pin_shapes(pins, dict(self._anchors()), self.width) if pins else ()),
         )
+
+    def _anchors(self) -> Iterator[tuple[str, Anchor]]:
+        """Yield the place for each part's pin: its top left corner, or the cable below a port."""
+        boxes = (
+            (each.part, each.shapes[0])
+            for each in (*self._network, *self._storage)
+            if isinstance(each, Group) and each.part
+        )
+        for part, box in boxes:
+            if isinstance(box, Rect):
+                yield part, Anchor(part, box.x, box.y - 2)
+        for store in self._cluster.stores[:1]:
+            yield "storage", Anchor(store.part.id, self._boxes[store].x, self._boxes[store].y - 2)
+        for server in self._cluster.servers:
+            outline = self._outlines[server.id]
+            for node in (server.id, *server.behind):
+                yield node, Anchor(server.id, outline.x + 3, outline.y + 2)
+                for port in server.ports:
+                    plug = self._places.ports[port.id]
+                    anchor = Anchor(f"{server.id}/ports", plug.x, plug.y + 14)
+                    yield node + port.id.removeprefix(server.id), anchor
 
     def _witness_line(self) -> list[Shape]:
         """Join a remote witness to the client's network, which is beside or above it."""
@@ -164,7 +188,7 @@ class Layout:
         for index, servers, row in rows:
             spans = arrange([Slot(width, width)] * len(servers), row, NODE_GAPS)
             for server, (x, _) in zip(servers, spans, strict=True):
-                outline = Rect(x, y, width, style.height)
+                outline = self._outlines[server.id] = Rect(x, y, width, style.height)
                 ports, places = node_port_shapes(server, outline, selectable=selectable)
                 self._nodes += [node_shape(server, x, y, style, self._options.node_noun), *ports]
                 self._chassis.append(Rect(x, y + style.tray_height, width, style.chassis_height))

@@ -69,7 +69,9 @@ class Server:
     usable_gib: float
     vms: tuple[Vm, ...]
     pooled: bool
+    behind: tuple[str, ...] = ()  # the IDs of the other nodes in the stack
     pool_drives: int = 0
+    cache_drives: int = 0  # among the ``pool_drives``
     failed_drives: int = 0
     is_unread: bool = False
     arrivals: int = 0

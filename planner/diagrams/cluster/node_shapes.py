@@ -105,7 +105,12 @@ def _bays(server: Server, chassis: Rect, count: int) -> list[Shape]:
     ]
     style = "d-bay is-pool" if server.pooled and not server.state else "d-bay"
     failed, working = bays[: server.failed_drives], bays[server.failed_drives :]
-    groups = ((failed, "d-bay is-failed"), (working, style))
+    capacity = max(0, len(working) - (0 if server.state else server.cache_drives))
+    groups = (
+        (failed, "d-bay is-failed"),
+        (working[:capacity], style),
+        (working[capacity:], "d-bay is-cache"),
+    )
     return [Group(shapes, css) for shapes, css in groups if shapes]
 
 

@@ -2,12 +2,20 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from planner.analysis.failures import Component, FailureResult
 
 Stage = Literal["nodes", "storage"]
 Links = Callable[[Component], str | None]
+
+
+class Pin(NamedTuple):
+    """The number and level of a finding, and the paths of the parts that it concerns."""
+
+    number: int
+    level: str
+    parts: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -26,6 +34,7 @@ class DrawingOptions:
     upto: Stage | None = None
     focus: Stage | None = None
     marks: bool = False
+    pins: tuple[Pin, ...] = ()
     failure: FailureResult | None = None
     links: Links | None = None
     drain: bool = False

@@ -8,6 +8,7 @@ from planner.diagrams.cluster.labels import LABEL, NAME, NOTE, SPEC, Block, fit
 from planner.diagrams.cluster.model import Part, Store
 from planner.diagrams.cluster.shapes import Group, Rect, Shape, spread
 from planner.diagrams.cluster.symbols import TARGET, light, mark, port_shape
+from planner.diagrams.text import SEPARATOR
 
 PADDING, GAP = 10, 6
 VOLUME_PADDING = 6
@@ -107,7 +108,8 @@ def _controller_row(store: Store, width: float) -> _Row:
     def label(part: Part | None) -> Block:
         if part is None:
             return Block()
-        return fit(f"{part.title} failed" if part.state else part.title, SPEC, room - 6)
+        title = f"{part.title} failed" if part.state else part.title
+        return fit(SEPARATOR.join(filter(None, (title, part.note))), SPEC, room - 6)
 
     cells = [(each.part, label(each.part)) for each in store.controllers]
     return _row(cells, [room] * len(cells))

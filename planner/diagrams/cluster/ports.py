@@ -25,7 +25,7 @@ def _cabled(plan: Plan) -> Mapping[str, CabledPort]:
     return {port.subject: port for port in cabled_ports(plan)}
 
 
-def _port_id(node: Node, adapter: Nic | Hba) -> str:
+def port_id(node: Node, adapter: Nic | Hba) -> str:
     return path("nodes", node.name, "nics" if isinstance(adapter, Nic) else "hbas", adapter.name)
 
 
@@ -43,9 +43,9 @@ def _node_port(
     plan: Plan, node: Node, adapters: Sequence[Nic | Hba], failure: FailureResult | None
 ) -> Port:
     cabled = next((each for each in adapters if each.switch), adapters[0])
-    port_id = _port_id(node, cabled)
+    subject = port_id(node, cabled)
     kinds = {each.kind for each in adapters if isinstance(each, Hba) and each.kind}
-    traffic = _traffic(plan, _cabled(plan)[port_id]) | kinds
+    traffic = _traffic(plan, _cabled(plan)[subject]) | kinds
     components = [
         Component("nic" if isinstance(each, Nic) else "hba", (node.name, each.name))
         for each in adapters
@@ -53,7 +53,7 @@ def _node_port(
     selected = (each for each in components if failure and each in failure.parts)
     socket = (node.name.casefold(), physical_port(cabled))
     return Port(
-        port_id,
+        subject,
         f"{' and '.join(each.name for each in adapters)} on {node.name}",
         "storage" if isinstance(adapters[-1], Hba) else traffic_role(traffic),
         traffic,
@@ -63,9 +63,9 @@ def _node_port(
 
 
 def array_port(plan: Plan, array: StorageArray, port: ArrayPort) -> Port:
-    port_id = path("storage", "arrays", array.name, "ports", port.name)
+    subject = path("storage", "arrays", array.name, "ports", port.name)
     traffic = frozenset(filter(None, [plan.type_of(array)]))
-    return Port(port_id, f"{port.name} on {array.name}", "storage", traffic)
+    return Port(subject, f"{port.name} on {array.name}", "storage", traffic)
 
 
 def _traffic(plan: Plan, port: CabledPort) -> frozenset[str]:

@@ -47,6 +47,7 @@ STYLES: dict[str, Attributes] = {
     "d-chassis is-drained": _box("#5b646d", "#5b646d"),
     "d-bay": {"fill": "#3d4956"},
     "d-bay is-pool": {"fill": ROLES["storage"]},
+    "d-bay is-cache": {"fill": "#fbe3b8"},
     "d-bay is-failed": {"fill": FAILED},
     "d-led": {"fill": "#5ad08a"},
     "d-volume": _box("#fbf2e2", ROLES["storage"]),
@@ -71,6 +72,10 @@ STYLES: dict[str, Attributes] = {
     "d-mark is-not-certified": {"fill": "#a03d98"},
     "d-mark is-failed": {"fill": FAILED},
     "d-sign": _line(WHITE, 1.8) | {"stroke-linecap": "round", "stroke-linejoin": "round"},
+    "d-pin": _box("#855000", BACKGROUND) | {"stroke-width": 2},
+    "d-pin is-unsupported": {"fill": "#86347f"},
+    "d-pin is-blocker": {"fill": "#a3161a"},
+    "d-number": {"fill": WHITE, "font-weight": 600},
     "d-badge": {"fill": "#5b646d"},
     "d-badge is-failed": {"fill": FAILED},
 }

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from itertools import chain, count
 
+from planner.analysis.connections.storage_paths import stack_members
 from planner.analysis.connections.switch_links import uplinks
 from planner.analysis.failures import Component
 from planner.analysis.placement import place_all
@@ -42,7 +43,7 @@ def read_cluster(plan: Plan, options: DrawingOptions, columns: int) -> Cluster:
     in_sites = by_key((site_of(switch), switch) for switch in drawn_switches(plan))
     ethernet, fibre_channel = count(1), count(1)
     switches = [
-        (switch, _switch(switch, next(numbers), options, damage))
+        (switch, _switch(plan, switch, next(numbers), options, damage))
         for switch in chain.from_iterable(in_sites.values())
         for numbers in (fibre_channel if switch.kind == "fibre_channel" else ethernet,)
     ]
@@ -87,13 +88,16 @@ def _dead_ports(servers: Sequence[Server], stores: Sequence[Store]) -> Iterator[
                 yield from (port.id for port in controller.ports)
 
 
-def _switch(switch: Switch, number: int, options: DrawingOptions, damage: FailureOverlay) -> Part:
+def _switch(
+    plan: Plan, switch: Switch, number: int, options: DrawingOptions, damage: FailureOverlay
+) -> Part:
     kind = "FC switch" if switch.kind == "fibre_channel" else "Switch"
     title = f"{kind} {number}" if options.anonymous else switch.name
     component = Component("switch", (switch.name,))
     if damage.switch(switch.name):
         return Part(switch_id(switch), title, "Failed", "failed", component)
-    return Part(switch_id(switch), title, component=component)
+    note = "Stacked" if len(stack_members(plan, switch.name)) > 1 else ""
+    return Part(switch_id(switch), title, note, component=component)
 
 
 def _site(plan: Plan, key: str, damage: FailureOverlay) -> Part:

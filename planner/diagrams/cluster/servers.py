@@ -4,6 +4,7 @@ from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from planner.analysis.capacity.storage_pool import drive_roles
 from planner.analysis.failures import Component, FailureResult
 from planner.analysis.failures.identical_components import OF_NODES
 from planner.analysis.placement import place_all
@@ -103,10 +104,16 @@ def _server(
         usable_gib=node_rooms(plan)[positions[front.name]].memory / PARTS_OF_A_GIB,
         vms=tuple(vms),
         pooled=pooled,
+        behind=tuple(path("nodes", node.name) for node in stack[1:]),
         pool_drives=sum(drive.count or 0 for drive in front.drives) if pooled else 0,
+        cache_drives=cache_drives(front) if pooled else 0,
         failed_drives=sum(node == front.name.casefold() for node, _ in drives),
         is_unread=front.name in unread_nodes(plan),
     )
+
+
+def cache_drives(node: Node) -> int:
+    return sum(drive.count or 0 for drive in drive_roles(node).cache)
 
 
 def _with_marks(plan: Plan, stack: Stack, server: Server) -> Server:

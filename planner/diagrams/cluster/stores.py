@@ -13,7 +13,7 @@ from planner.diagrams.cluster.certification import worst_mark
 from planner.diagrams.cluster.model import Controller, Part, State, Store
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import array_port
-from planner.diagrams.cluster.servers import DOT, STATES, site_count
+from planner.diagrams.cluster.servers import DOT, STATES, cache_drives, site_count
 from planner.diagrams.failure_overlay import FailureOverlay
 from planner.schema import StorageArray, Volume
 
@@ -88,6 +88,7 @@ class StorageReader:
 
     def _controllers(self, array: StorageArray) -> Iterator[Controller]:
         groups = by_key(((port.controller or "").casefold(), port) for port in array.ports)
+        has_failed = any(self.damage.controller(array.name, name) for name in groups)
         for number, group in enumerate(groups.values(), start=1):
             ports = tuple(array_port(self.plan, array, port) for port in group)
             name = group[0].controller
@@ -98,7 +99,11 @@ class StorageReader:
             state: State = "failed" if self.damage.controller(array.name, name) == "lost" else ""
             component = Component("controller", (array.name, name))
             part_id = path("storage", "arrays", array.name, "controllers", name)
-            yield Controller(Part(part_id, title, state=state, component=component), ports)
+            is_standby = name.casefold() == (array.standby_controller or "").casefold()
+            note = "Standby" if is_standby else "Active" if array.standby_controller else ""
+            yield Controller(
+                Part(part_id, title, "" if has_failed else note, state, component), ports
+            )
 
     def replication(self) -> Iterator[Part]:
         """Return a box for each pair of arrays that replicate in one or both directions."""
@@ -123,6 +128,9 @@ class StorageReader:
             hosts = "the servers" if self.options.anonymous else "the nodes"
             hosts = f"{site_count(self.plan)} sites" if site_count(self.plan) > 1 else hosts
             note = f"{pluralize(count, 'drive')} in {hosts}" if count else "No drives yet"
+            cache = sum(cache_drives(node) for node in self.plan.nodes)
+            if cache and not self.options.anonymous:
+                note += f", {cache:,} for cache"
             if count and nodes_with_unknown_drives(self.plan):
                 note = f"At least {pluralize(count, 'drive')}"
             return Store("pool", Part("storage", "Storage pool", note), (), *volumes)

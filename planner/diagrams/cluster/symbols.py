@@ -14,12 +14,12 @@ SIGNS: dict[str, str] = {
 }
 
 
-def _disc(x: float, y: float, radius: float, style: str) -> Rect:
+def disc(x: float, y: float, radius: float, style: str) -> Rect:
     return Rect(x - radius, y - radius, 2 * radius, 2 * radius, style, radius)
 
 
 def light(x: float, y: float) -> Rect:
-    return _disc(x, y, 3, "d-led")
+    return disc(x, y, 3, "d-led")
 
 
 def mark(x: float, y: float, status: str | None) -> list[Shape]:
@@ -27,7 +27,7 @@ def mark(x: float, y: float, status: str | None) -> list[Shape]:
     if status is None or status not in SIGNS:
         return []
     sign = Path(f"M{short(x)} {short(y)}{SIGNS[status]}", "d-sign")
-    return [_disc(x, y, 8.5, f"d-mark is-{status}"), sign]
+    return [disc(x, y, 8.5, f"d-mark is-{status}"), sign]
 
 
 def badge(x: float, y: float, text: str, style: str, room: float = 400) -> list[Shape]:

@@ -1,0 +1,48 @@
+"""Puts the numbers of findings on the parts that they concern."""
+
+import math
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import count
+from statistics import median
+from typing import NamedTuple
+
+from planner.core.grouping import by_key
+from planner.diagrams.cluster.options import Pin
+from planner.diagrams.cluster.shapes import Group, Shape, Text
+from planner.diagrams.cluster.symbols import disc
+from planner.diagrams.text import Face
+
+RADIUS, PITCH = 11, 22
+NUMBER = Face("d-number", 13, strong=True)
+
+
+class Anchor(NamedTuple):
+    """Where a part's pin goes. The parts of one ``owner``, such as a node's ports, share a pin."""
+
+    owner: str
+    x: float
+    y: float
+
+
+def pin_shapes(pins: Sequence[Pin], anchors: Mapping[str, Anchor], width: float) -> Iterator[Shape]:
+    """Yield the pins, given the anchors by path. A pin whose place is taken moves sideways."""
+    taken: list[tuple[float, float]] = []
+    for pin in pins:
+        found = dict.fromkeys(each for part in pin.parts for each in _anchors_of(part, anchors))
+        for owner, own in by_key((each.owner, each) for each in found).items():
+            start, y = max(RADIUS, median(each.x for each in own)), max(RADIUS, own[0].y)
+            places = count(start, PITCH if start < width * 0.75 else -PITCH)
+            x = next(x for x in places if all(math.dist((x, y), e) > PITCH - 1 for e in taken))
+            taken.append((x, y))
+            number = Text(x, y + 4.6, str(pin.number), NUMBER, "middle")
+            yield Group([disc(x, y, RADIUS, f"d-pin is-{pin.level}"), number], part=owner)
+
+
+def _anchors_of(part: str, anchors: Mapping[str, Anchor]) -> list[Anchor]:
+    """Return the anchor of a part or of each item in a list, or else those of what contains it."""
+    if part in anchors:
+        return [anchors[part]]
+    if not part:
+        return []
+    items = [anchor for name, anchor in anchors.items() if name.rpartition("/")[0] == part]
+    return items or _anchors_of(part.rpartition("/")[0], anchors)
