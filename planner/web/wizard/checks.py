@@ -3,16 +3,39 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+from planner.analysis.failures import FailureResult, simulate_failure
+from planner.analysis.failures.effects import OUTAGE
+from planner.analysis.failures.single_points import single_points
+from planner.core.assumptions import is_assumed
+from planner.core.caching import once_per_plan
 from planner.core.formatting import pluralize
-from planner.core.grouping import by_key, common
-from planner.core.plan import Plan, names_in
-from planner.designer.improvements import FAULTS, with_more_nics, with_one_more_node
-from planner.rules import Finding, Level, Report, Rule
+from planner.core.grouping import common
+from planner.core.plan import Plan, names_in, path
+from planner.designer.improvements import FAULTS, with_one_more_node
+from planner.diagrams.cluster.options import Pin
+from planner.rules import Finding, Level, Report
+from planner.rules.checks.failures.survival import one_unit
 from planner.web.findings.fix_buttons import fix_buttons_for
 from planner.web.wizard import passed_checks
-from planner.web.wizard.steps import LAST, STEPS, Step
+from planner.web.wizard.finding_parts import parts_of
+from planner.web.wizard.finding_steps import is_guess, open_findings, step_of
+from planner.web.wizard.steps import LAST, Step
 
-MAX_SHOWN = 3
+USUAL_LINES, MAX_FAULTS = 3, 5
+MAX_PINNED = 64  # findings per line, which is enough for one on every node
+SWITCH_RULES = ("redundancy.shared-switch", "single_points.single-switch")
+# With these rules, one failure can stop all VMs or leave some of them down. Worst first.
+BY_EFFECT = (
+    "storage.single-controller",
+    "smb.single-server",
+    "quorum.two-nodes-alone",
+    "quorum.disk-only",
+    "paths.one-switch",
+    "reach.array-on-one-switch",
+    "survival.team-on-one-switch",
+    "capacity.too-little-memory-after-failures",
+    "fitting.no-place-after-failures",
+)
 NOUNS = {  # by the name of the plan's list
     "nodes": "node",
     "nics": "NIC port",
@@ -20,6 +43,7 @@ NOUNS = {  # by the name of the plan's list
     "vms": "VM",
     "volumes": "volume",
     "networks": "network",
+    "switches": "switch",
 }
 
 
@@ -40,10 +64,7 @@ class Check:
     text: str
     title: str = ""
     button: Button | None = None
-
-    @property
-    def is_fault(self) -> bool:
-        return self.level in FAULTS
+    pin: Pin | None = None  # only for a risk or worse
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,47 +76,82 @@ class Checks:
 
     @property
     def first_fault(self) -> Check | None:
-        return next((each for each in self.lines if each.is_fault), None)
+        return next((each for each in self.lines if each.pin), None)
 
-
-def steps_of(rule: Rule) -> tuple[str, ...]:
-    """Return the steps that can resolve a rule's findings. Its ID counts before its package."""
-    group, package = rule.id.partition(".")[0], rule.check.__module__.split(".")[-2]
-    by_group = tuple(step.slug for step in STEPS if group in step.rule_groups)
-    return by_group or tuple(step.slug for step in STEPS if package in step.rule_packages)
+    @property
+    def pins(self) -> tuple[Pin, ...]:
+        return tuple(each.pin for each in self.lines if each.pin)
 
 
 def checks_for(step: Step, report: Report) -> Checks:
     """Return a step's checks. The last step, which also stands for all steps at once, has all."""
-    findings = (
-        each
-        for each in report.findings
-        if not each.accepted
-        and (step is LAST or step.slug in steps_of(each.rule))
-        and not (each.missing and "certification" in steps_of(each.rule))
-    )
-    groups = list(by_key(((e.level, e.missing or e.rule.id), e) for e in findings).values())
-    lines = [_line(group, report.plan) for group in groups[:MAX_SHOWN]]
-    if lines and lines[0].is_fault and (button := _better_answer(step, report.plan)):
+    plan = report.plan
+    groups = [
+        sorted(group, key=lambda finding: _urgency(finding, plan))
+        for group in open_findings(report)
+        if step is LAST or step_of(group[0].rule, plan) == step.slug
+    ]
+    groups.sort(key=lambda group: _urgency(group[0], plan))
+    faults = sum(group[0].level in FAULTS for group in groups)
+    room = max(USUAL_LINES, min(faults, MAX_FAULTS))
+    lines = [_line(group, number, plan) for number, group in enumerate(groups[:room], start=1)]
+    if faults and step.slug == "nodes" and (button := _one_more_node(plan)):
         lines[0] = replace(lines[0], button=button)
-    if len(lines) < MAX_SHOWN:
+    if len(lines) < room:
         lines += _other_lines(step, report)
-    return Checks(lines[:MAX_SHOWN], max(0, len(groups) - MAX_SHOWN))
+    return Checks(lines[:room], max(0, len(groups) - room))
 
 
-def _line(findings: list[Finding], plan: Plan) -> Check:
+def _urgency(finding: Finding, plan: Plan) -> tuple[int, int]:
+    """Return a sort key by level and effect. Guessed hardware comes before recommendations."""
+    rule, rank = finding.rule.id, finding.level.rank
+    if is_guess(finding):
+        return Level.ADVICE.rank, -1
+    if _outage(finding, plan):
+        return rank, -1
+    return rank, BY_EFFECT.index(rule) if rule in BY_EFFECT else len(BY_EFFECT)
+
+
+def _outage(finding: Finding, plan: Plan) -> str:
+    """Return a sentence on the outage that a finding's switch can cause, or "" if there is none."""
+    return _switch_outages(plan).get(finding.subject, "") if finding.rule.id in SWITCH_RULES else ""
+
+
+@once_per_plan
+def _switch_outages(plan: Plan) -> dict[str, str]:
+    """Describe the outages by the subject of their findings, which for a stack is all switches."""
+    outages: dict[str, str] = {}
+    for switch in (each.part for each in single_points(plan) if each.part.kind == "switch"):
+        result, unit = simulate_failure(plan, [switch]), one_unit(plan, switch.last)
+        if result.label == OUTAGE:
+            subject = path("switches", unit) if unit == switch.last else "switches"
+            outages.setdefault(subject, f"If {unit} fails, {_consequence(result)}.")
+    return outages
+
+
+def _consequence(outage: FailureResult) -> str:
+    if not outage.keeps_quorum:
+        return "the cluster stops"
+    return "users cannot reach any VM" if outage.hosts else "all VMs stop"
+
+
+def _line(findings: list[Finding], number: int, plan: Plan) -> Check:
     first = findings[0]
+    if is_guess(first):
+        return Check(first.level, first.rule.remedy, f"{first.rule.title}.")
     others = len({each.subject for each in findings}) - 1
     text = f"{first.title} ({first.place})." if first.missing and first.subject else first.message
     text += f" The same applies to {pluralize(others, _other(findings))}." if others else ""
     if plan.environment == "lab" and first.level is Level.UNSUPPORTED and first.policy != "refused":
         text += " This is acceptable for a lab."
     fix = next(iter(fix_buttons_for(findings, plan)), None)
+    parts = (part for each in findings[:MAX_PINNED] for part in parts_of(each, plan))
     return Check(
         first.level,
         text,
-        title="" if first.level is Level.UNKNOWN else f"{first.rule.title}.",
+        title="" if first.missing else _outage(first, plan) or f"{first.rule.title}.",
         button=Button(f"{fix.fix.title} …", "fix", fix.token) if fix else None,
+        pin=Pin(number, first.level, tuple(parts)) if first.level in FAULTS else None,
     )
 
 
@@ -106,12 +162,12 @@ def _other(findings: list[Finding]) -> str:
     return f"other {NOUNS.get(kind or '', 'item')}"
 
 
-def _better_answer(step: Step, plan: Plan) -> Button | None:
-    if step.slug == "networking" and (better := with_more_nics(plan)):
-        is_one_type = len(set(better.nics)) == 1
-        ports = len(better.nics)
-        return Button(f"Use {ports} ports", "set", f"nics={ports}") if is_one_type else None
-    if step.slug == "nodes" and (better := with_one_more_node(plan)):
+def _one_more_node(plan: Plan) -> Button | None:
+    """Offer another node if that helps, unless the user has described the servers."""
+    are_suggested = all(
+        not node.owned and is_assumed(plan, "nodes", node.name, "memory_gib") for node in plan.nodes
+    )
+    if are_suggested and (better := with_one_more_node(plan)):
         return Button(f"Use {pluralize(better.nodes, 'node')}", "set", f"nodes={better.nodes}")
     return None
 

@@ -19,7 +19,8 @@ from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import recoverable_form_page
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
-from planner.web.wizard.page import live_parts, navigation, sections
+from planner.web.wizard.navigation import navigation
+from planner.web.wizard.page import live_parts, sections
 from planner.web.wizard.project import ProjectForm
 from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.steps import FIRST, WITH_QUESTIONS, Step
@@ -82,10 +83,11 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     plan = draft.plan or draft.base
     report = check(plan, *verdict_terms(PlanRow(team=team), plan))
     context = {"is_default": plan == draft.base, **live_parts(draft, report, is_first_run=True)}
+    if len(steps) == 1:
+        context |= navigation(FIRST, report, is_first_run=True)
     if wants_fragment(request):
         return render(request, "wizard/_live.html", context)
     context |= {
-        **(navigation(FIRST, plan, is_first_run=True) if len(steps) == 1 else {}),
         "sections": sections(draft, context),
         "defaults_of": team.pk,
         "version": 1,  # of the plan that a repeated submission is passed on to

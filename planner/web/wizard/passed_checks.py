@@ -7,11 +7,14 @@ from planner.analysis.connections.storage_paths import certain_paths
 from planner.analysis.failures.effects import FAILOVER, RANKS
 from planner.analysis.failures.matrix import failure_matrix
 from planner.analysis.failures.single_points import single_points
+from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, choice, gib, percent, pluralize
 from planner.core.grouping import common
+from planner.core.guessed_hardware import Topic, guessed_topics
 from planner.core.labels import lower_first, version_name
 from planner.core.lifecycle import SUPPORT
 from planner.core.plan import Plan
+from planner.diagrams.cluster.ports import node_ports
 from planner.rules import RULES, Report
 from planner.web.wizard.certification import Model, models_of
 
@@ -35,6 +38,11 @@ def _passed(report: Report, *rules: str) -> bool:
     )
 
 
+def _is_known(plan: Plan, *topics: Topic) -> bool:
+    """Return whether this hardware is either still to be bought, or was entered by the user."""
+    return guessed_topics(plan).isdisjoint(topics)
+
+
 def _nodes_are(number: int) -> str:
     return "one node is" if number == 1 else f"{number} nodes are"
 
@@ -47,13 +55,16 @@ def of_project(report: Report) -> Iterator[str]:
 
 def of_nodes(report: Report) -> Iterator[str]:
     plan, memory = report.plan, memory_after_failures(report.judged)
-    if memory.demand_gib and memory.supply_left_gib and _passed(report, "capacity", "fitting"):
+    fits = _is_known(plan, "memory") and _passed(report, "capacity", "fitting")
+    if fits and memory.demand_gib and memory.supply_left_gib:
         down = memory.failures_to_tolerate
         when = f"{_nodes_are(down)} down" if down else "all nodes are running"
         need, supply = round(memory.demand_gib), gib(round(memory.supply_left_gib))
         yield f"When {when}, the VMs need {need:,} of {supply}, including growth."
     vendor = common(node.processor.vendor for node in plan.nodes)
-    if vendor and _passed(report, "nodes.mixed-processor-makes"):
+    owned = (node.name for node in plan.nodes if node.owned)
+    is_guess = any(is_assumed(plan, "nodes", name, "processor", "vendor") for name in owned)
+    if vendor and not is_guess and _passed(report, "nodes.mixed-processor-makes"):
         yield f"All nodes use {choice(vendor, 'Processor.vendor')} processors."
 
 
@@ -62,38 +73,49 @@ def of_storage(report: Report) -> Iterator[str]:
     shared = sum(each.purpose == "csv" for each in plan.storage.volumes)
     are_sized = plan.vms and all(e.disks and all(d.size_gib for d in e.disks) for e in plan.vms)
     capacity = ("space", "pool", "storage.array-too-small", "storage.luns-beyond-array")
-    if shared and are_sized and _passed(report, *capacity, "disks.not-on-cluster-storage"):
+    fits = _passed(report, *capacity, "disks.not-on-cluster-storage")
+    if shared and are_sized and fits and _is_known(plan, "drives", "capacity"):
         name = "file share" if plan.storage.type == "smb" else "Cluster Shared Volume"
         holds = f"{pluralize(shared, name)} {'holds' if shared == 1 else 'hold'}"
         free = percent(report.judged.capacity.volume_free_percent)
         yield f"{holds} all virtual disks, with at least {free} free."
     witness, down = plan.quorum.witness.type, plan.capacity.node_failures_to_tolerate
-    if witness and 0 < down < len(plan.nodes) and _passed(report, "quorum", "voters", "witness"):
+    keeps_quorum = _passed(report, "quorum", "voters", "witness", "witness_place")
+    if witness and 0 < down < len(plan.nodes) and keeps_quorum:
         kind = "no" if witness == "none" else f"a {choice(witness, 'Witness.type').lower()}"
         yield f"With {kind} witness, the cluster keeps quorum when {_nodes_are(down)} down."
 
 
 def of_networking(report: Report) -> Iterator[str]:
     plan = report.plan
+    if not _is_known(plan, "cards"):
+        return
     arrays = plan.arrays_of("iscsi")
-    sharing = ("traffic.iscsi-with-heartbeat", "traffic.iscsi-with-other-traffic")
-    if arrays and plan.nodes and _passed(report, *sharing, "network.no-iscsi-network"):
+    if arrays and plan.nodes and _is_known(plan, "switches") and _is_iscsi_dedicated(report):
         paths = min(len(certain_paths(plan, e, array)) for e in plan.nodes for array in arrays)
         if paths:
             yield f"iSCSI has dedicated NICs, with {pluralize(paths, 'path')} to the array."
-    if _is_redundant(report):
-        yield "No single cable, NIC or switch can cut off a node."
+    if _is_known(plan, "hbas", "switches") and _is_redundant(report):
+        yield "No single cable, port or switch can cut off a node."
     elif _passed(report, "network.single-cluster-network"):
         yield "The heartbeat can use more than one network."
+
+
+def _is_iscsi_dedicated(report: Report) -> bool:
+    ports = (port for node in report.plan.nodes for port in node_ports(report.plan, node, None))
+    sharing = ("traffic.iscsi-with-heartbeat", "traffic.iscsi-with-other-traffic")
+    return _passed(report, *sharing, "network.no-iscsi-network") and all(
+        port.traffic == {"iscsi"} for port in ports if "iscsi" in port.traffic
+    )
 
 
 def _is_redundant(report: Report) -> bool:
     """Return whether all traffic can be traced, and depends on no single port or switch."""
     plan = report.plan
-    ports = [port for node in plan.nodes for port in node.nics]
+    used = (nic for connection in plan.connections for nic in connection.nics)
     return (
         _passed(report, "single_points", "reach", "paths.single-path", "paths.one-switch")
-        and all(port.switch or port.direct_cable for port in ports)
+        and all(nic.switch or nic.direct_cable for nic in used)
         and all(each.part.kind in ("card", "controller") for each in single_points(plan))
     )
 
@@ -129,7 +151,7 @@ def _names(models: list[Model]) -> str:
 
 def of_whole_plan(report: Report) -> Iterator[str]:
     """Yield a sentence on the kinds of component of which any one can fail."""
-    if not report.acceptable or not report.plan.vms:
+    if not report.acceptable or not report.plan.vms or guessed_topics(report.plan):
         return
     worst: dict[str, int] = {}
     for row in failure_matrix(report.plan).singles:

@@ -18,9 +18,11 @@ from planner.core.grouping import common
 from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.designer.nic_cards import has_like_nics
+from planner.schema import Node
 from planner.web.wizard.certification import models_of
 
 NOT_SET = "Not set"
+MAX_SIZES = 2  # of node, in one line
 
 
 class Summary(NamedTuple):
@@ -54,17 +56,23 @@ def workload(plan: Plan) -> Summary:
 
 
 def nodes(plan: Plan) -> Summary:
-    count = len(plan.nodes)
+    count = pluralize(len(plan.nodes), "node") if plan.nodes else NOT_SET
+    if not (plan.nodes and all(node.memory_gib and node.processor.cores for node in plan.nodes)):
+        return Summary(count, count)
     memory_gib = common(node.memory_gib for node in plan.nodes)
-    cores = common(node.processor.cores for node in plan.nodes)
-    if not (memory_gib and cores):
-        text = pluralize(count, "node") if count else NOT_SET
-        is_sized = count and all(node.memory_gib and node.processor.cores for node in plan.nodes)
-        return Summary(text, f"{text} of different sizes" if is_sized else text)
-    vendor = common(node.processor.vendor for node in plan.nodes)
+    brief = f"{len(plan.nodes)} {TIMES} {gib(memory_gib)}" if memory_gib else f"{count}, mixed"
+    sizes = Counter(map(_size, plan.nodes))
+    if len(sizes) == 1:
+        return Summary(brief, f"{count}, each with {_size(plan.nodes[0])}")
+    if len(sizes) > MAX_SIZES:
+        return Summary(brief, f"{count} of different sizes")
+    return Summary(brief, _join(*(f"{pluralize(n, 'node')} with {e}" for e, n in sizes.items())))
+
+
+def _size(node: Node) -> str:
+    vendor = node.processor.vendor
     kind = f"{choice(vendor, 'Processor.vendor')} " if vendor else ""
-    line = f"{pluralize(count, 'node')}, each with {cores} {kind}cores and {gib(memory_gib)}"
-    return Summary(f"{count} {TIMES} {gib(memory_gib)}", line)
+    return f"{node.processor.cores} {kind}cores and {gib(node.memory_gib)}"
 
 
 def storage(plan: Plan) -> Summary:
@@ -87,16 +95,13 @@ def networking(plan: Plan) -> Summary:
         f"{count} {TIMES} {gbps(speed)}" if speed else pluralize(count, "port")
         for speed, count in speeds.items()
     )
-    brief = (ports or NOT_SET) if has_like_nics(plan) else "Different NICs"
-    switches = sum(each.kind != "fibre_channel" for each in plan.switches)
-    return Summary(
-        brief,
-        _join(
-            brief,
-            switches and pluralize(switches, "switch", "switches"),
-            plan.networks and pluralize(len(plan.networks), "network"),
-        ),
-    )
+    count = sum(each.kind != "fibre_channel" for each in plan.switches)
+    switches = count and pluralize(count, "switch")
+    networks = plan.networks and pluralize(len(plan.networks), "network")
+    if not has_like_nics(plan):
+        return Summary("Different NICs", _join("Different NICs", switches, networks))
+    brief = _join(pluralize(speeds.total(), "port"), switches) if len(speeds) > 1 else ports
+    return Summary(brief or NOT_SET, _join(ports or NOT_SET, switches, networks))
 
 
 def addresses(plan: Plan) -> Summary:

@@ -29,7 +29,8 @@ from planner.web.plan_access import (
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.checks import checks_for
 from planner.web.wizard.draft import Draft
-from planner.web.wizard.page import live_parts, navigation, sections
+from planner.web.wizard.navigation import navigation
+from planner.web.wizard.page import live_parts, sections
 from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.review import Review
 from planner.web.wizard.steps import BY_SLUG, LAST, WITH_QUESTIONS, Step
@@ -61,7 +62,7 @@ def build_plan(request: PageRequest, code: UUID) -> HttpResponse:
     row, report = opened.row, opened.report
     first_run.end(request, row)
     context = {
-        **navigation(LAST, opened.plan, is_first_run=False),
+        **navigation(LAST, report, is_first_run=False),
         "row": row,
         "plan": opened.plan,
         "report": report,
@@ -145,13 +146,13 @@ def _render(
 ) -> HttpResponse:
     plan = draft.plan or draft.base
     report = opened.report if plan is opened.plan else check(plan, *opened.terms)
-    is_single = len(draft.steps) == 1
     is_first_run = first_run.is_on(request, opened.row)
     context = {**live_parts(draft, report, is_first_run=is_first_run), "row": opened.row}
+    if len(draft.steps) == 1:
+        context |= navigation(draft.steps[0], report, is_first_run=is_first_run)
     if wants_fragment(request):
         return render(request, "wizard/_live.html", context)
     context |= {
-        **(navigation(draft.steps[0], draft.base, is_first_run=is_first_run) if is_single else {}),
         "sections": sections(draft, context),
         "version": opened.row.version,
         "letter": letter_to_add(opened.row) if opened.edits_for_team else "",

@@ -5,9 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.core.positions import replace_at
-from planner.rules import RULES, check
+from planner.rules import RULES
 from planner.sizing import quick_start
-from planner.web.wizard.checks import steps_of
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step
 
@@ -70,15 +69,12 @@ def test_workload_shows_finding_about_its_vms(web, store):
     assert update.checks[0][1].startswith(RULES["vms.too-many-vcpus"].title)
 
 
-def test_step_shows_three_worst_findings_and_links_to_the_rest(web, store):
-    plan = example("broken-everything")
+def test_step_shows_five_worst_faults_and_links_to_the_rest(web, store):
+    page = open_step(web, store(example("broken-everything")), "build-plan")
 
-    page = open_step(web, store(plan), "networking")
-
-    found = [e for e in check(plan).findings if "networking" in steps_of(e.rule)]
     levels = [level for level, _ in page.checks]
-    assert (len(levels), levels) == (3, sorted(levels, key=LEVELS.index))
-    assert page.checks[0][1].startswith(found[0].rule.title)
+    assert (levels[0], levels) == ("Blocker", sorted(levels, key=LEVELS.index))
+    assert page.tree.xpath("//*[@class='checks']//@data-number") == list("12345")
     assert page.follow(*page.texts("//*[@class='more-checks']")).step == "findings"
 
 
@@ -145,20 +141,17 @@ def test_finding_that_team_policy_refuses_is_not_acceptable_for_lab(web, team, s
     assert "acceptable" not in open_step(web, store(plan), "certification").checks[0][1]
 
 
-@pytest.mark.parametrize(
-    ("step", "typed", "button", "field"),
-    [
-        ("networking", {"nics": "2", "vlan": "20"}, "Use 4 ports", "nics"),
-        ("nodes", KNOWN | {"memory": "256"}, "Use 4 nodes", "nodes"),
-    ],
-)
-def test_button_sets_better_answer_and_keeps_other_input(web, row, step, typed, button, field):
-    page = open_step(web, row, step).submit("Check", **typed)
+def test_button_adds_a_suggested_server_without_saving(web, store):
+    page = open_step(web, store(quick_start({"nodes": 1})), "nodes").submit("Use 2 nodes")
 
-    page = page.submit(button)
+    assert (page.values["nodes"], page.row.version) == ("2", 1)
 
-    assert (typed | {field: "4"}).items() <= page.values.items()
-    assert page.row.version == 1
+
+def test_described_servers_get_no_button_for_another_node(web, store):
+    page = open_step(web, store(quick_start({"nodes": 3, "server": "256 GB"})), "nodes")
+
+    assert page.checks[0][0] == "Risk"
+    assert page.texts("//*[@class='checks']//button[@name='set']") == []
 
 
 def test_fix_button_saves_input_and_previews_fix_that_leads_back(web, store):

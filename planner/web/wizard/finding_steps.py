@@ -1,0 +1,74 @@
+"""Assigns each finding to the one step of the wizard on which the user can resolve it."""
+
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+from planner.rules import Finding, Level, Report, Rule
+
+BY_PACKAGE = {
+    "vms": "workload",
+    "nodes": "nodes",
+    "capacity": "nodes",
+    "storage": "storage",
+    "quorum": "storage",
+    "network": "networking",
+    "failures": "networking",
+    "identity": "addresses",
+    "operations": "build-plan",  # No step asks about these.
+}
+# The modules and rules that belong to another step than the rest of their package or module.
+EXCEPTIONS = {
+    "project": "lifecycle platform upgrade",
+    "workload": """
+        capacity.too-many-vms reserve.no-node-may-fail plausible.disk-without-size
+        identity.virtual-machine-named-like-a-node
+    """,
+    "nodes": "survival.one-feed survival.one-rack survival.one-chassis voters.too-few-for-failures",
+    "storage": """
+        owned.hbas owned.drives owned.array-capacity platform.storage-spaces-direct-too-old
+        subnets.iscsi-nics-in-one-subnet
+    """,
+    "networking": """
+        owned.network-cards owned.switches nodes.unlike-nics plausible.mtu-too-small migration
+        transfer s2d.slow-network s2d.no-full-mesh smb.no-network smb.single-nic smb.unequal-links
+        smb.no-rdma
+    """,
+    "addresses": """
+        addresses subnets routing guest_networks traffic.shared-vlan traffic.two-vlans-on-one-nic
+        rdma.untagged-roce backbone.shared-subnet guests.unknown-vlan smb.without-domain
+    """,
+    "certification": "certification",
+}
+BY_RULE = {name: slug for slug, names in EXCEPTIONS.items() for name in names.split()}
+ABOUT_PATHS = ("paths", "reach")  # HBAs are chosen with the storage, but iSCSI ports are not.
+
+
+def step_of(rule: Rule, plan: Plan) -> str:
+    """Return the slug of the step that shows a rule's findings."""
+    *_, package, module = rule.check.__module__.split(".")
+    if module in ABOUT_PATHS and plan.has_storage("iscsi"):
+        return "networking"
+    return BY_RULE.get(rule.id) or BY_RULE.get(module) or BY_PACKAGE[package]
+
+
+def open_findings(report: Report) -> list[list[Finding]]:
+    """Return the findings that need attention, in the groups that are shown and counted as one.
+
+    A blocker stops the build even if somebody has accepted it. The questions about certification
+    are left out, because the wizard asks them by model.
+    """
+    findings = (
+        each
+        for each in report.findings
+        if not each.accepted or each.level is Level.BLOCKER
+        if not (each.missing and each.rule.id.startswith("certification."))
+    )
+    return list(by_key(((each.level, _topic(each)), each) for each in findings).values())
+
+
+def is_guess(finding: Finding) -> bool:
+    """Return whether a finding asks for the client's hardware in place of a suggestion."""
+    return finding.rule.id.startswith("owned.")
+
+
+def _topic(finding: Finding) -> str:
+    return finding.missing if finding.missing and not is_guess(finding) else finding.rule.id
