@@ -77,14 +77,16 @@ class Layout:
         )
 
     def _anchors(self) -> Iterator[tuple[str, Anchor]]:
-        """Yield the place for each part's pin: its top left corner, or the cable below a port."""
+        """Yield the place for each part's pin: one of its corners, or the cable below a port."""
         boxes = (
             (each.part, each.shapes[0])
             for each in (*self._network, *self._storage)
             if isinstance(each, Group) and each.part
         )
         for part, box in boxes:
-            if isinstance(box, Rect):
+            if isinstance(box, Rect) and part in self._places.switches:
+                yield part, Anchor(part, box.right - 8, box.bottom)  # where few cables arrive
+            elif isinstance(box, Rect):
                 yield part, Anchor(part, box.x, box.y - 2)
         for store in self._cluster.stores[:1]:
             yield "storage", Anchor(store.part.id, self._boxes[store].x, self._boxes[store].y - 2)

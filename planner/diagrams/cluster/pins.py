@@ -2,14 +2,14 @@
 
 import math
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import count
-from statistics import median
+from itertools import chain, count, takewhile
+from statistics import median_high, median_low
 from typing import NamedTuple
 
 from planner.core.grouping import by_key
 from planner.diagrams.cluster.options import Pin
 from planner.diagrams.cluster.shapes import Group, Shape, Text
-from planner.diagrams.cluster.symbols import disc
+from planner.diagrams.cluster.symbols import TARGET, disc
 from planner.diagrams.text import Face
 
 RADIUS, PITCH = 11, 22
@@ -30,12 +30,19 @@ def pin_shapes(pins: Sequence[Pin], anchors: Mapping[str, Anchor], width: float)
     for pin in pins:
         found = dict.fromkeys(each for part in pin.parts for each in _anchors_of(part, anchors))
         for owner, own in by_key((each.owner, each) for each in found).items():
-            start, y = max(RADIUS, median(each.x for each in own)), max(RADIUS, own[0].y)
-            places = count(start, PITCH if start < width * 0.75 else -PITCH)
+            start, y = min(max(RADIUS, _middle(own)), width - RADIUS), max(RADIUS, own[0].y)
+            to_the_right = takewhile(lambda x: x <= width - RADIUS, count(start, PITCH))
+            places = chain(to_the_right, count(start, -PITCH))
             x = next(x for x in places if all(math.dist((x, y), e) > PITCH - 1 for e in taken))
             taken.append((x, y))
             number = Text(x, y + 4.6, str(pin.number), NUMBER, "middle")
             yield Group([disc(x, y, RADIUS, f"d-pin is-{pin.level}"), number], part=owner)
+
+
+def _middle(anchors: Sequence[Anchor]) -> float:
+    """Return the middle of a row of anchors, but never a place on another port between them."""
+    low, high = median_low(each.x for each in anchors), median_high(each.x for each in anchors)
+    return (low + high) / 2 if high - low <= TARGET else low
 
 
 def _anchors_of(part: str, anchors: Mapping[str, Anchor]) -> list[Anchor]:

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 
 from planner.analysis.connections.storage_paths import storage_ports
 from planner.analysis.failures.single_points import single_points
+from planner.core.host_ports import ports
 from planner.core.plan import Plan, names_in, path
 from planner.diagrams.cluster.model import CLIENT_NETWORK
 from planner.diagrams.cluster.ports import port_id
@@ -22,26 +23,27 @@ def parts_of(finding: Finding, plan: Plan) -> Iterator[str]:
     if section == "switches" or part in ("nics", "hbas") or name in ("arrays", "volumes"):
         yield finding.subject
     elif rule == "paths.one-switch":
-        ports = (port for node in nodes for port in _ports(finding, plan, node))
-        yield from (path("switches", port.switch) for port in ports if port.switch)
+        used = (port for node in nodes for port in _ports(finding, plan, node))
+        yield from (path("switches", port.switch) for port in used if port.switch)
     elif step == "networking" or section == "networks" or rule.startswith("paths."):
         yield from (port_id(node, port) for node in nodes for port in _ports(finding, plan, node))
     elif rule in MEMORY_RULES:
         least = min((node.memory_gib or 0 for node in nodes), default=0)
         yield from (path("nodes", node.name) for node in nodes if node.memory_gib == least)
-    elif section == "directory":
+    elif section in ("cluster", "directory"):
         yield CLIENT_NETWORK
     elif section == "quorum":
         yield "nodes" if plan.quorum.witness.type in (None, "none") else "quorum/witness"
     else:
-        yield "nodes" if section in ("capacity", "cluster", "host", "vms") else finding.subject
+        yield "nodes" if section in ("capacity", "host", "vms") else finding.subject
 
 
 def _ports(finding: Finding, plan: Plan, node: Node) -> Iterable[Nic | Hba]:
     """Return the ports of a node that a finding about its connections concerns."""
     rule, subject = finding.rule.id, finding.subject
-    if rule.startswith(("paths.", "reach.")) and plan.storage.type:
-        return storage_ports(plan, node, plan.storage.type) or node.nics
+    if rule.startswith(("paths.", "reach.")):
+        names = {port.name for port in storage_ports(plan, node, plan.storage.type)}
+        return [port for port in ports(node) if port.name in names] or node.nics
     if rule == "single_points.single-nic":
         names = {each.part.last for each in single_points(plan) if node.name in each.nodes}
         return [nic for nic in node.nics if names & {nic.name, nic.card}]

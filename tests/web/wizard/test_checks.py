@@ -142,9 +142,11 @@ def test_finding_that_team_policy_refuses_is_not_acceptable_for_lab(web, team, s
 
 
 def test_button_adds_a_suggested_server_without_saving(web, store):
-    page = open_step(web, store(quick_start({"nodes": 1})), "nodes").submit("Use 2 nodes")
+    plan = replace_at(quick_start({"nodes": 2}), ("capacity", "node_failures_to_tolerate"), 2)
 
-    assert (page.values["nodes"], page.row.version) == ("2", 1)
+    page = open_step(web, store(plan), "nodes").submit("Use 3 nodes")
+
+    assert (page.values["nodes"], page.row.version) == ("3", 1)
 
 
 def test_described_servers_get_no_button_for_another_node(web, store):
