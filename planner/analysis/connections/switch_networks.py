@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from planner.analysis.connections.storage_paths import network_of
 from planner.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
 from planner.core.caching import once_per_plan
+from planner.core.host_ports import vm_switches
 from planner.core.plan import Plan
 from planner.schema import Network, Nic, VirtualSwitch
 
@@ -29,7 +30,7 @@ def network_nics(plan: Plan, network: Network) -> Iterator[Nic]:
 def _virtual_switches(plan: Plan, network: Network) -> list[VirtualSwitch]:
     """Return the external virtual switches to which VMs connect on a network's VLAN.
 
-    If no VM uses that VLAN, return all external virtual switches.
+    If no VM uses that VLAN, return all that are meant for VMs.
     """
     used = {
         (nic.virtual_switch or "").casefold()
@@ -37,7 +38,7 @@ def _virtual_switches(plan: Plan, network: Network) -> list[VirtualSwitch]:
         for nic in vm.nics
         if nic.vlan == network.vlan
     }
-    external = [switch for switch in plan.virtual_switches if switch.type in ("external", None)]
+    external = list(vm_switches(plan))
     return [switch for switch in external if switch.name.casefold() in used] or external
 
 

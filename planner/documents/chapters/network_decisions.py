@@ -8,7 +8,7 @@ from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNNOTI
 from planner.analysis.network_atc import has_rdma, typical_node, uses_network_atc
 from planner.core.formatting import and_list, gbps
 from planner.core.grouping import by_key
-from planner.core.host_ports import is_direct
+from planner.core.host_ports import is_direct, vm_switches
 from planner.core.plan import Plan
 from planner.documents.build_steps.plan_terms import uses_storage_replica
 from planner.documents.chapters.resilience import (
@@ -75,7 +75,7 @@ def _port_uses(plan: Plan, node: Node) -> dict[str, set[str]]:
     for connection in plan.connections_by_node[node.name.casefold()]:
         for nic in connection.nics:
             uses.setdefault(nic.name, set()).update(set(connection.network.purposes) - {"vm"})
-    for switch in plan.virtual_switches:
+    for switch in vm_switches(plan):
         for nic in plan.nics_below(node, switch.name)[0]:
             uses.setdefault(nic.name, set()).add("vm")
     return {name: purposes for name, purposes in uses.items() if purposes}

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from planner.core.formatting import number
+from planner.core.host_ports import vm_switches
 from planner.core.plan import Plan
 from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.selection import ImportChoices
@@ -35,10 +36,11 @@ class PlanContext:
     def of(cls, plan: Plan, choices: ImportChoices) -> PlanContext:
         """Collect the volumes and virtual switches of a plan that imported VMs may use."""
         switches = [each.name for each in plan.virtual_switches]
+        for_vms = vm_switches(plan) or plan.virtual_switches
         return cls(
             volumes={each.name.casefold(): each.name for each in plan.storage.volumes},
             switches={each.casefold(): each for each in switches},
-            only_switch=switches[0] if len(switches) == 1 else None,
+            only_switch=for_vms[0].name if len(for_vms) == 1 else None,
             generations=plan.oldest_version not in WITHOUT_GENERATIONS,
             choices=choices,
         )

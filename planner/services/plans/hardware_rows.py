@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, NamedTuple, get_args
 
+from planner.core.host_ports import vm_switches
 from planner.core.plan import Plan, path
 from planner.rules.base import Problem
 from planner.rules.checks.nodes.certification import (
@@ -42,7 +43,9 @@ class HardwareRows(NamedTuple):
 
 def may_change_rows(old: Plan, new: Plan) -> bool:
     """Return False if only VMs, assumptions or network settings differ, which no row records."""
-    was, now = ([(e.name, e.purposes) for e in each.networks] for each in (old, new))
+    was, now = (
+        ([(e.name, e.purposes) for e in each.networks], vm_switches(each)) for each in (old, new)
+    )
     return (
         was != now or replace(old, vms=new.vms, assumed=new.assumed, networks=new.networks) != new
     )
@@ -125,7 +128,7 @@ def _traffic_roles(plan: Plan, node: Node) -> set[tuple[str, Purpose]]:
     """Return a (NIC name, role) pair for each kind of traffic on each of a node's NICs.
 
     A NIC has the roles of the networks that the host reaches through it. VM traffic is the
-    exception: once a plan has virtual switches, it runs over their uplinks and nowhere else.
+    exception: once a plan has virtual switches, it runs only over those that VMs use.
     """
     roles = {
         (nic.name, role)
@@ -138,6 +141,5 @@ def _traffic_roles(plan: Plan, node: Node) -> set[tuple[str, Purpose]]:
 
 
 def _external_uplinks(plan: Plan, node: Node) -> Iterator[Nic]:
-    for switch in plan.virtual_switches:
-        if switch.type not in ("internal", "private"):
-            yield from plan.nics_below(node, switch.name)[0]
+    for switch in vm_switches(plan):
+        yield from plan.nics_below(node, switch.name)[0]
