@@ -12,6 +12,8 @@ from planner.core.plan import Plan, path
 from planner.schema import Node
 
 Topic = Literal["cores", "memory", "cards", "hbas", "drives", "switches", "capacity"]
+SERVER_SIZES: frozenset[Topic] = frozenset({"cores", "memory"})
+SIZES: frozenset[Topic] = SERVER_SIZES | {"drives", "capacity"}
 
 
 class Guess(NamedTuple):

@@ -6,7 +6,6 @@ Servers, drives, storage, switches and licenses come from the same list as a pro
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import get_args
 
 from planner.analysis.capacity.array_space import is_calculated_minimum
 from planner.analysis.capacity.licences import guests_per_license_set, licences, max_guests_by_node
@@ -27,10 +26,11 @@ from planner.core.formatting import (
     tb,
 )
 from planner.core.grouping import by_key
+from planner.core.guessed_hardware import Topic, guessed_hardware
 from planner.core.host_ports import physical_port, ports
 from planner.core.hosted_arrays import hosted_arrays, is_hosted, physical_arrays
 from planner.core.labels import version_name
-from planner.core.plan import VERSIONS, Plan
+from planner.core.plan import VERSIONS, Plan, names_in
 from planner.offers.clusters import clusters_of
 from planner.offers.licences import (
     CORES_IN_A_PACK,
@@ -41,15 +41,16 @@ from planner.offers.licences import (
 )
 from planner.offers.materials import (
     CERTIFIED,
-    Group,
+    OWNED,
     Material,
     certification_status,
+    in_group_order,
     join_details,
     merge_identical,
     not_set,
 )
 from planner.offers.network_materials import cable_lines, switch_line
-from planner.offers.pieces import Hardware, drives_of, hardware, has_pool
+from planner.offers.pieces import Hardware, buys_hardware, drives_of, hardware, has_pool
 from planner.offers.schema import Piece
 from planner.schema import Hba, Nic, Node, StorageArray, Switch
 
@@ -59,6 +60,13 @@ ONBOARD = re.compile(r"on-?board|embedded|integrated|\blom\b", re.IGNORECASE)
 STORAGE_TYPES = {"iscsi": "iSCSI", "fibre_channel": "Fibre Channel", "sas": "SAS", "smb": "SMB"}
 DOWNGRADE = "Buy the current version, and confirm that it includes downgrade rights to {}."
 TOO_SMALL = "This capacity is too small for the VMs and their reserves. Review it before you order."
+GUESSED = "This is an assumption. Confirm what the client has."
+TOPICS: dict[str, tuple[Topic, ...]] = {  # what may be a guess about each kind of item
+    "server": ("cores", "memory"),
+    "drive": ("drives",),
+    "storage": ("capacity",),
+    "switch": ("switches",),
+}
 UNCOUNTED_LICENSES = {
     "cores": "The quantity depends on the processors, which have not been chosen yet.",
     "edition": "Choose an edition that supports clustering.",
@@ -75,17 +83,35 @@ def bill_of_materials(plan: Plan) -> tuple[Material, ...]:
             for name, own in clusters
             for line in bill_of_materials(own)
         )
-    priced = [_hardware_line(plan, each) for each in hardware(plan)]
+    priced = [
+        (e.piece.kind, _by_owner(plan, _hardware_line(plan, e), e.device, *TOPICS[e.piece.kind]))
+        for e in hardware(plan)
+    ]
     lines = (
-        *(line for line in priced if line.group == "Servers"),
+        *(line for kind, line in priced if kind == "server"),
         *_chassis(plan),
         *(line for node in plan.nodes for line in _adapters(plan, node)),
-        *(line for line in priced if line.group != "Servers"),
+        *(line for kind, line in priced if kind != "server"),
         *_other_drives(plan),
         *cable_lines(plan),
         *(_license(plan, piece, count) for piece, count in licence_pieces(plan).items()),
     )
-    return tuple(sorted(merge_identical(lines), key=lambda e: get_args(Group).index(e.group)))
+    return in_group_order(merge_identical(lines))
+
+
+def _by_owner(
+    plan: Plan, line: Material, device: Node | StorageArray | Switch | None, *topics: Topic
+) -> Material:
+    """Move a line out of the order if the client owns its device. ``topics`` may be guesses."""
+    if device is None or not device.owned:
+        return line
+    guesses = (each.subject for each in guessed_hardware(plan) if each.topic in topics)
+    remark = ""
+    if any(not subject or names_in(subject)[-1] == device.name for subject in guesses):
+        remark = GUESSED
+    elif isinstance(device, StorageArray) and is_too_small(plan, device):
+        remark = TOO_SMALL
+    return replace(line, group=OWNED, remark=remark, piece=None)
 
 
 def not_included(plan: Plan) -> tuple[str, ...]:
@@ -97,9 +123,10 @@ def not_included(plan: Plan) -> tuple[str, ...]:
     arrays = physical_arrays(plan)
     off_lan = [each.name for each in plan.arrays_of("smb") if needs_lan_connection(plan, each)]
     has_drives = any(node.drives for node in plan.nodes)
+    has_servers = plan.nodes and all(node.owned for node in plan.nodes)
     items = (
-        "A second boot drive for each server, to mirror the first",
-        "Rack rails and power cords",
+        "" if has_servers else "A second boot drive for each server, to mirror the first",
+        "Rack rails and power cords" if buys_hardware(plan) else "",
         "Cables for array replication, and a host for the mediator if the vendor requires one"
         if any(e.replicates_to and e.replicated_by != "storage_replica" for e in arrays)
         else "",
@@ -184,13 +211,14 @@ def _processors(node: Node) -> str:
 
 def _chassis(plan: Plan) -> Iterator[Material]:
     names = {node.chassis.casefold(): node.chassis for node in plan.nodes if node.chassis}
-    if names:
+    owned = {node.chassis.casefold() for node in plan.nodes if node.chassis and node.owned}
+    for key, name in names.items():
         yield Material(
-            "Servers",
+            OWNED if key in owned else "Servers",
             "Chassis",
-            len(names),
+            1,
             "Enclosure for the servers, with its power supplies and interconnect modules",
-            devices=tuple(names.values()),
+            devices=(name,),
         )
 
 
@@ -203,7 +231,7 @@ def _adapters(plan: Plan, node: Node) -> Iterator[Material]:
     loose = by_key((_adapter(plan, node, [port]), port) for port in ports(node) if not port.card)
     for members in loose.values():
         line = _adapter(plan, node, members, " per server")
-        remark = not_set({"number of cards": None})
+        remark = line.remark if node.owned else not_set({"number of cards": None})
         yield replace(line, quantity=None, remark=remark)
 
 
@@ -218,14 +246,14 @@ def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = 
     speeds = sorted({each.speed_gbps for each in whole if each.speed_gbps})
     teams = (plan.nics_below(node, each.name)[0] for each in plan.teams if each.kind == "set")
     partners = [nic for team in teams if any(e in nics for e in team) for nic in team]
-    must_match = not model and any(nic not in nics for nic in partners)
+    must_match = not (model or node.owned) and any(nic not in nics for nic in partners)
     cards = {nic.card.casefold() for nic in partners if nic.card and must_match and not scope}
     matched = ([e for e in ports(node) if (e.card or "").casefold() == card] for card in cards)
     count = pluralize(max(len(set(map(physical_port, e))) for e in (members, *matched)), "port")
     rdma = dict.fromkeys(choice(e.rdma, "Nic.rdma") for e in nics if e.rdma not in (None, "none"))
     specification = join_details(
         model,
-        f"at least {count}{f' at {gbps(speed)}' if speed else ''}{scope}",
+        f"{'' if node.owned else 'at least '}{count}{f' at {gbps(speed)}' if speed else ''}{scope}",
         len(speeds) > 1 and f"support for mixed port speeds ({and_list(map(gbps, speeds))})",
         rdma and f"RDMA ({and_list(rdma)})",
         any(each.sr_iov for each in nics) and "SR-IOV",
@@ -236,7 +264,7 @@ def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = 
     statuses = [certification_status(plan, replace(e, model=model), versions) for e in members]
     teaming = "Adapters in the same SET team must be identical." * must_match
     worst = min(statuses, key=lambda each: (each != "Not certified", each == CERTIFIED))
-    return Material(
+    line = Material(
         "Servers",
         item if nics else f"{kinds} HBA".strip(),
         1,
@@ -245,6 +273,7 @@ def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = 
         worst,
         (node.name,),
     )
+    return _by_owner(plan, line, node, "cards" if nics else "hbas")
 
 
 def _drives(each: Hardware) -> Material:
@@ -276,7 +305,8 @@ def _is_cache(each: Hardware) -> bool:
 def _other_drives(plan: Plan) -> Iterator[Material]:
     """Yield the local drives of a plan without Storage Spaces Direct, which no proposal counts."""
     for node in () if has_pool(plan) else plan.nodes:
-        yield from (replace(_drives(each), piece=None) for each in drives_of(node))
+        for each in drives_of(node):
+            yield _by_owner(plan, replace(_drives(each), piece=None), node, "drives")
 
 
 def _array(plan: Plan, piece: Piece, array: StorageArray) -> Material:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
-from typing import Literal
+from typing import Literal, get_args
 
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
@@ -12,7 +12,16 @@ from planner.offers.schema import Piece
 from planner.schema import Hba, Nic, Node, StorageArray
 from planner.schema.fields import Version
 
-Group = Literal["Servers", "Storage", "Switches", "Cables", "Licenses", "Also in the proposal"]
+Group = Literal[
+    "Servers",
+    "Storage",
+    "Switches",
+    "Cables",
+    "Licenses",
+    "Also in the proposal",
+    "Owned by the client (do not order)",
+]
+OWNED: Group = "Owned by the client (do not order)"
 CERTIFIED = "Certified"
 
 
@@ -23,7 +32,7 @@ class Material:
     ``quantity`` is None if the plan leaves it open. ``remark`` holds whole sentences, which above
     all say what is still open. ``devices`` names the nodes, arrays or switches that the line is
     for. ``piece`` is the item under which a proposal prices the line. It is None for adapters,
-    which are priced with their server, and for what a proposal does not count, such as cables.
+    which are priced with their server, and for what a proposal does not sell, such as cables.
     """
 
     group: Group
@@ -50,6 +59,10 @@ def merge_identical(lines: Iterable[Material]) -> list[Material]:
         )
         for key, group in alike.items()
     ]
+
+
+def in_group_order(lines: Iterable[Material]) -> tuple[Material, ...]:
+    return tuple(sorted(lines, key=lambda line: get_args(Group).index(line.group)))
 
 
 def join_details(*details: object) -> str:

@@ -61,7 +61,11 @@ def _work(offer: Offer, key: str) -> Iterator[OpenPrice]:
 
 def _hardware(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice]:
     needed = pieces(plan)
-    bought = {index: e for index, e in enumerate(lines) if e.quantity.get(key) and not e.is_extra}
+    bought = {
+        index: each
+        for index, each in enumerate(lines)
+        if each.quantity.get(key) and not (each.is_extra or each.is_client_hardware)
+    }
     former = {
         index: each for index, each in bought.items() if each.piece and each.piece not in needed
     }
@@ -175,7 +179,9 @@ def _find_quantity_mismatches(lines: Sequence[Price], key: str, plan: Plan) -> I
     for index, price in enumerate(lines):
         if price.counts in (None, DESIGN) or (price.piece and not price.is_extra):
             continue
-        typed, there = price.quantity.get(key, 0), count_of(plan, price.counts)
+        typed = price.quantity.get(key, 0)
+        # The client's own servers also need work, licenses and support.
+        there = count_of(plan, price.counts, with_owned=price.group != "hardware")
         alike = (e for e in lines if e.counts == price.counts and e.piece == price.piece)
         if there not in (typed, sum(each.quantity.get(key, 0) for each in alike)):
             yield OpenPrice(

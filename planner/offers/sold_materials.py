@@ -8,7 +8,7 @@ from math import ceil
 from planner.core.formatting import TIMES, number
 from planner.core.plan import Plan
 from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.materials import Material
+from planner.offers.materials import Material, in_group_order
 from planner.offers.pieces import pieces
 from planner.offers.schema import Piece, Price
 from planner.offers.unnamed_pieces import unnamed_pieces
@@ -24,20 +24,20 @@ class Sale:
 
     @property
     def materials(self) -> tuple[Material, ...]:
-        """Return the bill of materials, followed by the items that only the proposal has."""
+        """Return the bill of materials, together with the items that only the proposal has."""
         added = (
             Material("Also in the proposal", each.name, count)
             for each in self._unlinked
             if not each.counts and (count := ceil(each.quantity[self.key]) - (each.owned or 0)) > 0
         )
-        return (*map(self._with_owned, bill_of_materials(self.plan)), *added)
+        return in_group_order((*map(self._with_owned, bill_of_materials(self.plan)), *added))
 
     def differences(self) -> Iterator[str]:
         """Yield a sentence for each item whose number differs between the order and the design."""
         planned: Counter[Piece | None] = Counter()
         for piece, count in pieces(self.plan).items():
             planned[self._sold_as(piece)] += count
-        sold = {each.piece: each for each in self.lines if each.piece and not each.piece.lacks}
+        sold = {e.piece: e for e in self.lines if e.piece and not (e.piece.lacks or e.piece.owned)}
         changed = set()
         for piece, line in sold.items():
             accepted = sum(e.quantity[self.key] for e in self.lines if e.piece == piece)

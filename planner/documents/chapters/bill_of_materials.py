@@ -7,6 +7,7 @@ from planner.documents.content.blocks import Block, Bullets, Heading, TableCell,
 from planner.documents.content.groups import join_groups
 from planner.documents.prerequisites.model import names_in_sentence
 from planner.offers.bill_of_materials import Material, bill_of_materials, not_included
+from planner.offers.materials import OWNED
 
 HEADINGS = (
     Heading("Qty", 8, "number"),
@@ -18,11 +19,13 @@ HEADINGS = (
 
 def materials(plan: Plan) -> tuple[Block, ...]:
     groups = by_key((line.group, _row(plan, line)) for line in bill_of_materials(plan))
+    deducted = "any cables and licenses" if OWNED in groups else "anything"
     return (
         Text(
             "This list covers the hardware and licenses in the design. Before you order, deduct "
-            "anything that the client already owns, and choose a model wherever none is named. The "
-            "Certification column shows the Windows Server Catalog status recorded in this plan."
+            f"{deducted} that the client already owns, and choose a model wherever none is named. "
+            "The Certification column shows the Windows Server Catalog status recorded in this "
+            "plan."
         ),
         join_groups(
             HEADINGS,

@@ -14,11 +14,14 @@ from planner.analysis.placement.placement import place_all
 from planner.analysis.placement.site_loss import worst_site_loss
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.core.caching import once_per_plan
+from planner.core.guessed_hardware import (
+    SERVER_SIZES,
+    guessed_topics,
+)
 from planner.core.plan import Plan
 from planner.documents.proposal.failures import (
     failure_in_maintenance,
-    outcome_of,
-    server_failure,
+    server_outcome,
     site_failure,
     without_ratio,
 )
@@ -79,9 +82,9 @@ def rooms(plan: Plan) -> tuple[Room, ...]:
     """Return the load with all servers up, after a failure, and after one during maintenance.
 
     The result ends before the first state that the cluster is not known to survive, and is empty
-    if sizes are missing.
+    if sizes are missing or guessed.
     """
-    return tuple(_rooms(plan))
+    return () if guessed_topics(plan) & SERVER_SIZES else tuple(_rooms(plan))
 
 
 def _rooms(plan: Plan) -> Iterator[Room]:
@@ -94,7 +97,7 @@ def _rooms(plan: Plan) -> Iterator[Room]:
         if not down:
             offline = len(place_all(plan).not_placed)
         else:
-            outcome = failure_in_maintenance(plan) if down > 1 else outcome_of(server_failure(plan))
+            outcome = failure_in_maintenance(plan) if down > 1 else server_outcome(plan)
             if not outcome.is_survived:
                 return
             offline = outcome.stopped + outcome.cut_off

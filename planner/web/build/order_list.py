@@ -10,6 +10,7 @@ from planner.core.grouping import by_key
 from planner.documents.register_sheets import materials
 from planner.importers.table_export import CONTENT_TYPES, ExportTable, write_workbook
 from planner.offers.bill_of_materials import bill_of_materials, not_included
+from planner.offers.materials import OWNED
 from planner.offers.sold_materials import Sale
 from planner.services.offers.accepted import accepted_sale
 from planner.web.document_response import file_name
@@ -36,7 +37,8 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "groups": list(by_key((line.group, line) for line in lines if opened.plan.nodes).items()),
         "is_sold": sale is not None,
         "differences": list(sale.differences()) if sale else (),
-        "uncounted": sum(line.quantity is None for line in lines),
+        "uncounted": sum(line.quantity is None for line in lines if line.group != OWNED),
+        "has_owned": any(line.group == OWNED for line in lines),
         "not_included": not_included(opened.plan),
     }
     return render(request, "build/order_list.html", context)

@@ -15,6 +15,7 @@ SIZES = re.compile(r"([\d,.]+) (cores|GiB|TiB|TB)")
 SERVER_SIZES = re.compile(r", (\d+ cores), ([\d,.]+ GiB of memory)")
 TYPE_FIRST = re.compile(r"^(Server|Storage array|Switch|Drive) ([A-Z][^,]*?)(?=,| with \d+ cores)")
 DESKTOP_LICENSES = "Windows desktop licenses"  # shown for the stored model ``DESKTOPS``
+PROVIDED = "provided by you"
 NOT_PRICED = "not priced"
 NO_QUANTITY = "quantity not set"
 # Maps wording that earlier versions wrote into price names to the current wording.
@@ -62,7 +63,7 @@ def price_names(pieces: Collection[Piece]) -> dict[Piece, str]:
             own = [each for each in _details(piece) if each not in common]
             if piece.lacks and len(group) > 1:
                 own.append(NO_QUANTITY)
-            names[piece] = ", ".join((name, *own))
+            names[piece] = ", ".join((name, *own)) + f" ({PROVIDED})" * bool(piece.owned)
     return names
 
 

@@ -8,15 +8,21 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from planner.core.formatting import and_list, pluralize
+from planner.core.guessed_hardware import (
+    SIZES,
+    guessed_topics,
+)
 from planner.core.guest_os import is_desktop, parse_guest_os
 from planner.core.plan import Plan
 from planner.core.vms import vms_by_guest
+from planner.documents.proposal.english.pieces import PROVIDED
 from planner.documents.proposal.english.recovery import external_recovery
 from planner.documents.proposal.english.words import join_with_or, sentence
 from planner.documents.proposal.failures import assumes_power_feeds
 from planner.documents.proposal.headroom import rooms, storage_shortage
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.clusters import clusters_of
+from planner.offers.pieces import buys_hardware, owned_pieces
 from planner.offers.schema import OWN_TERMS, Offer, Price
 
 APPLICATIONS = {
@@ -50,9 +56,13 @@ CONTRADICTED_BY = {
     NO_APPLICATIONS: r"^services: .*(application|data transfer|SQL|exchange|sharepoint)",
 }
 CABLES = "Cables and optical transceivers, which you will need to order separately"
+MORE_CABLES = "Any cables and optical transceivers that you do not already have"
+EXTENDED_SUPPORT = "Hardware support beyond the manufacturer's standard warranty"
+SUPPORT_FOR_OWNED = (
+    "Support and repairs for the hardware that you provide, unless listed in the prices"
+)
 TWO_CIRCUITS = "Your server room has two separate power circuits."
 SUPPLIES = "Supplies and installs the hardware and licenses in this proposal"
-PROVIDED = "provided by you"
 CLIENT_HARDWARE = f"The hardware marked “{PROVIDED}” is available and suitable for this design."
 FREE_OF_CHARGE = r"includ|\bfree\b|no (extra )?(charge|cost)|bundle|part of"
 CALS = r"\bCALs?\b|client access"
@@ -117,6 +127,12 @@ def _application(product: str) -> SideCost:
 def _linux(plan: Plan) -> str:
     has_any = any(_mentions(r"red hat|rhel|suse linux|sles", e or "") for e in vms_by_guest(plan))
     return "Linux subscriptions" * has_any
+
+
+def _cables(plan: Plan) -> str:
+    if plan.is_existing:
+        return ""
+    return MORE_CABLES if owned_pieces(plan) else CABLES
 
 
 def _cable_counts(plans: Mapping[str, Plan], offer: Offer) -> str:
@@ -208,10 +224,12 @@ SIDE_COSTS = (
     SideCost(
         r"(?<!power )\bcabl(e|es|ing)\b(?! management)"
         r"|\boptics\b|transceiver|\b(DAC|AOC)s?\b",
-        lambda plan: "" if plan.is_existing else CABLES,
+        _cables,
     ),
+    SideCost(HARDWARE_SUPPORT, lambda plan: EXTENDED_SUPPORT * buys_hardware(plan)),
     SideCost(
-        HARDWARE_SUPPORT, lambda _: "Hardware support beyond the manufacturer's standard warranty"
+        r"(support|warranty|maintenance).*(existing|you provide)",
+        lambda plan: SUPPORT_FOR_OWNED * bool(owned_pieces(plan)),
     ),
     SideCost(
         r"azure(?! edition| stack| local| backup| arc| site)|cloud witness",
@@ -325,7 +343,8 @@ def _limit(plans: list[Plan]) -> str:
 
 def _is_sized(plan: Plan) -> bool:
     has_sizes = all(vm.vcpus and vm.memory_gib for each in _plans(plan) for vm in each.vms)
-    return has_sizes and not _is_too_small(plan, 0)
+    is_guess = any(guessed_topics(each) & SIZES for each in _plans(plan))
+    return has_sizes and not is_guess and not _is_too_small(plan, 0)
 
 
 def _is_too_small(plan: Plan, down: int) -> bool:
@@ -341,16 +360,19 @@ def free_lines(offer: Offer) -> list[Price]:
 
 
 def client_hardware(offer: Offer) -> list[Price]:
-    """Return the devices that the client already owns, which users enter with a price of 0.
+    """Return the devices that are the client's according to the plans, or to a price of 0.
 
-    Drives and licenses are left out, because they are often part of a server's price.
+    That price says nothing about drives and licenses, which are often part of a server's price.
     """
     return [
         line
         for line in free_lines(offer)
-        if line.piece
-        and line.piece.kind in ("server", "storage", "switch")
-        and not _mentions(FREE_OF_CHARGE, line.name)
+        if line.is_client_hardware
+        or (
+            line.piece
+            and line.piece.kind in ("server", "storage", "switch")
+            and not _mentions(FREE_OF_CHARGE, line.name)
+        )
     ]
 
 
