@@ -91,7 +91,7 @@ def is_bare(plan: Plan) -> bool:
 
 def first_design(plan: Plan, answers: Answers) -> Plan:
     """Design a bare plan around the values that it has. ``answers`` starts from its own."""
-    names = {*answers.changed_from(answers_of(plan)), *answers.defaults, "storage"}
+    names = {*answers.changed_from(answers_of(plan)), *answers.defaults, "storage", "switches"}
     return _answered(plan, answers, names - ({"vms"} if plan.vms else set()), is_first=True)
 
 
@@ -124,6 +124,8 @@ def _answered(
     if early := [each for each in names if not QUESTIONS[each].is_late]:
         plan = _designed(plan, answers, early, is_first=is_first)
     plan = _designed(plan, answers, late) if late else plan
+    if answers.teaming and "teaming" not in names and QUESTIONS["teaming"].is_assumed(plan):
+        plan = _designed(plan, answers, ["teaming"])  # A new layout has brought new teams.
     for name, each in QUESTIONS.items():
         is_checked = name in names and _is_given(answers, name)
         if message := each.unmet(plan, answers) if each.unmet and is_checked else None:

@@ -21,6 +21,7 @@ from planner.designer.stages import (
     servers,
     settings,
     storage,
+    switches,
     vms,
     volumes,
 )
@@ -32,6 +33,7 @@ STAGES = (
     *volumes.STAGES,
     *servers.STAGES,
     *ports.STAGES,
+    *switches.STAGES,
     *cables.STAGES,
     *addresses.STAGES,
     *settings.STAGES,

@@ -14,6 +14,11 @@ from planner.core.plan_edit import PlanEdit
 
 Values = Mapping[str, Any]
 Part = TypeVar("Part", bound=Any)
+OWNED_SIZES = {  # with the length of the path to the hardware that can be owned
+    "nodes/*/memory_gib": 2,
+    "nodes/*/processor/cores_per_socket": 2,
+    "storage/arrays/*/usable_gib": 3,
+}
 
 
 @dataclass(frozen=True)
@@ -91,16 +96,24 @@ class Edit:
         """Return whether the designer may write the value at a path.
 
         An empty field stays empty, unless its value was handed back or asked for, or its item is
-        new and other items have an assumed value there.
+        new and other items have an assumed value there. Owned hardware is never resized.
         """
         if (part := self._now[names[:-1]]) is None:
             return True
         if getattr(part, names[-1]) not in UNSET:
-            return self.replaces or is_assumed(self.after, *names)
-        field = field_of(names)
-        if self.is_first or field in self.asked or names in self.handed_back:
+            return self.replaces or (
+                is_assumed(self.after, *names) and not self._is_owned_size(names)
+            )
+        pattern = field_of(names)
+        if self.is_first or pattern in self.asked or names in self.handed_back:
             return True
-        return field in self._designed and self.former(*names[:-1]) is None
+        return pattern in self._designed and self.former(*names[:-1]) is None
+
+    def _is_owned_size(self, names: Names) -> bool:
+        """Return whether a value is a size of hardware that the client already owned."""
+        depth = OWNED_SIZES.get(field_of(names))
+        owned = (*names[:depth], "owned")
+        return bool(depth and self._now[owned] and self.former(*owned))
 
     def may_fill(self, *names: str) -> bool:
         """Return whether an empty field is open, or lost its value with a replaced layout."""

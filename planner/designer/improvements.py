@@ -8,8 +8,7 @@ from planner.core.assumptions import assumed_fields
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers
-from planner.designer.nic_cards import has_like_nics
-from planner.designer.questions.answer_checks import MAX_NICS
+from planner.designer.nic_cards import MAX_NICS, has_like_nics
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.ports import WIRING

@@ -2,10 +2,13 @@
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from itertools import count, cycle, islice
 from math import ceil
 from typing import Literal, cast
 
+from planner.core.name_series import extend_names
+from planner.core.parts import Names, map_parts
 from planner.core.plan import Plan, at_least
 from planner.schema import Nic
 
@@ -13,6 +16,7 @@ Rdma = Literal["none", "roce_v2", "iwarp"]
 NicKind = tuple[float, Rdma]  # Gbit/s and RDMA type
 
 USUAL_NIC_PORTS = 4
+MAX_NICS = 16
 NICS_WITH_TWO_LAYOUTS = 3
 PORTS_PER_CARD = 2
 SPEEDS_OF_ONE_CARD = ({1, 10}, {10, 25}, {40, 100})  # Gbit/s of 10GBASE-T, SFP28 and QSFP28 ports
@@ -28,6 +32,13 @@ def has_like_nics(plan: Plan) -> bool:
     return len({tuple(map(nic_kind, node.nics)) for node in plan.nodes}) <= 1
 
 
+def has_like_cards(plan: Plan) -> bool:
+    """Return whether all nodes have the same NIC ports, with the same names on the same cards."""
+    return (
+        len({tuple((e.name, e.card, nic_kind(e)) for e in node.nics) for node in plan.nodes}) == 1
+    )
+
+
 def has_two_layouts(version: str, storage: str | None, ports: int) -> bool:
     """Return whether the ports can either be dedicated or form a team next to iSCSI."""
     return storage == "iscsi" and ports == NICS_WITH_TWO_LAYOUTS and at_least(version, "2012")
@@ -37,6 +48,20 @@ def usual_nics(plan: Plan) -> tuple[NicKind, ...]:
     speed_gbps = 25 if at_least(plan.windows_server, "2016") else 10
     uses_rdma = plan.storage.type == "storage_spaces_direct"
     return ((speed_gbps, "iwarp" if uses_rdma else "none"),) * USUAL_NIC_PORTS
+
+
+def with_spread_nics(plan: Plan, kinds: Sequence[NicKind]) -> Plan:
+    """Give every node these ports on dual-port cards, reusing its present ports in order."""
+
+    def spread(_: Names, nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
+        names = extend_names([nic.name for nic in nics] or ["NIC1"], len(kinds))
+        ports = (*nics, *(Nic(name=name) for name in names[len(nics) :]))
+        facts = zip(ports, cards_for(kinds), kinds, strict=False)
+        return tuple(
+            replace(e, card=card, speed_gbps=gbps, rdma=rdma) for e, card, (gbps, rdma) in facts
+        )
+
+    return map_parts(plan, "nodes/*/nics", spread)
 
 
 def cards_for(kinds: Sequence[NicKind]) -> list[str]:

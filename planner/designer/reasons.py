@@ -289,10 +289,7 @@ ROWS: tuple[tuple[str, str, Sort, str], ...] = (
         "nodes/*/nics/*",
         "switch switch_port team",
         "design",
-        (
-            "The NICs are connected to both switches, so a node stays connected if one switch or "
-            "cable fails."
-        ),
+        ("Ports that back each other up are connected to different switches, if possible."),
     ),
     (
         "nodes/*/interfaces/*",
@@ -328,7 +325,7 @@ ROWS: tuple[tuple[str, str, Sort, str], ...] = (
         "nodes/*/hbas/*",
         "switch switch_port",
         "design",
-        "Each HBA is connected to a separate fabric.",
+        "The HBA ports are spread over the paths to the array.",
     ),
     (
         "nodes/*/drives/*",
@@ -455,7 +452,7 @@ ROWS: tuple[tuple[str, str, Sort, str], ...] = (
         "live_migration",
         "processor_compatibility",
         "design",
-        "Processor compatibility mode is not needed because all nodes have identical processors.",
+        "Processor compatibility mode is needed only between processors of different generations.",
     ),
     ("vms/*", "name", "client", "The VM names are placeholders."),
     ("vms/*", "count vcpus memory_gib", "client", EXAMPLE_VMS),

@@ -1,22 +1,23 @@
 """Lays out what each NIC carries, either from scratch or by extending the present layout."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from math import inf
 from typing import Any, NamedTuple
 
 from planner.analysis.network_layout import Variant
 from planner.analysis.network_layout.addresses import with_migration_networks
-from planner.analysis.network_layout.cables import STORAGE, port_groups
+from planner.analysis.network_layout.cables import STORAGE, TO_CLIENTS, port_groups
 from planner.analysis.network_layout.networks import cluster_use_of, free_name, with_weights
 from planner.analysis.network_layout.nics import nics_in_use, slots
-from planner.analysis.network_layout.requirements import switch_team_of
 from planner.analysis.network_layout.suggestion import suggest_wiring
+from planner.core.grouping import by_key
 from planner.core.parts import Names, changes, map_parts, parts_at, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references, without_broken_references
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import nic_kind
+from planner.designer.port_layout import Wiring, wired
 from planner.schema import Interface, Network, Nic, Node
 
 # The networks for this traffic exist only because of the layout, so a new layout may replace them.
@@ -70,12 +71,6 @@ def extended(plan: Plan, edit: Edit) -> Plan:
     """Keep the layout, and use the free ports for whatever it lacks and then for its team."""
     plan = without_idle_storage_networks(without_broken_references(plan), edit)
     plan = suggest_wiring(plan, "separate") or plan
-    if (kind := switch_team_of(plan)) and edit.changed(plan, "windows_server"):
-        bound = {each.via for each in plan.virtual_switches}
-        plan = edit.suggest(plan, "teams/*", lambda e: {"kind": kind} if e.name in bound else {})
-        plan = edit.suggest(
-            plan, "virtual_switches/*", {} if kind == "set" else {"load_balancing": None}
-        )
     used = nics_in_use(plan)
 
     def teamed(at: Names, nic: Nic) -> Nic:
@@ -85,30 +80,67 @@ def extended(plan: Plan, edit: Edit) -> Plan:
         teams = (e.team for e in beside if (nic_kind(e), e.model) == (nic_kind(nic), nic.model))
         return replace(nic, team=next(filter(None, teams), None))
 
-    return _with_settings(map_parts(plan, "nodes/*/nics/*", teamed), edit)
+    return with_settings(map_parts(plan, "nodes/*/nics/*", teamed), edit)
 
 
 def laid_out(plan: Plan, edit: Edit, layout: Layout) -> Plan | None:
     """Return the plan in a new layout, with the names and numbers of whatever it still needs."""
-    new = suggest_wiring(_unwired(plan, edit, layout), layout.variant)
+    plan = _without_host_switches(plan, edit)
+    new = suggest_wiring(_unwired(plan, edit, has_vm_network=layout.has_vm_network), layout.variant)
     if new is None:
         return None
-    new = _with_extras(_with_former_teams(_with_former_networks(new, plan, edit), plan, edit), plan)
-    addresses = dict(reversed(parts_at(plan, "nodes/*/interfaces/*/address")))
-    new = map_parts(new, "nodes/*/interfaces/*/address", lambda at, _: addresses.get(at))
+    new = _with_former_teams(
+        _with_former_networks(new, plan, edit, keeps_idle="ports" not in edit.answers), plan, edit
+    )
+    used = nics_in_use(new)
+    free = (slot.name for slot in slots(new) if slot.name.casefold() not in used)
+    return _completed(
+        _with_extra_networks(_with_extra_switches(new, plan, free), plan, free), plan, edit
+    )
+
+
+def rewired(plan: Plan, edit: Edit, wiring: Wiring) -> Plan:
+    """Return the plan in exactly this layout, with the names and numbers that still apply."""
+    plan = _without_host_switches(plan, edit)
+    is_apart = not any(traffic >= TO_CLIENTS for _, traffic in wiring.ports)
+    new = wired(_unwired(plan, edit, has_vm_network=is_apart), wiring)
+    new = _with_former_teams(_with_former_networks(new, plan, edit, keeps_idle=False), plan, edit)
+    return _completed(_with_extra_networks(new, plan, iter(())), plan, edit)
+
+
+def _without_host_switches(plan: Plan, edit: Edit) -> Plan:
+    """Remove the further virtual switches that only the present layout needs."""
+    own = {e.name for e in plan.virtual_switches[1:] if edit.owns("virtual_switches", e.name)}
+    if own:
+        own -= {nic.virtual_switch for vm in plan.vms for nic in vm.nics}
+    return with_value(
+        plan, "virtual_switches", tuple(e for e in plan.virtual_switches if e.name not in own)
+    )
+
+
+def _completed(new: Plan, plan: Plan, edit: Edit) -> Plan:
+    field = f"{ENDS[0]}/address"
+    addresses = by_key(parts_at(plan, field))  # A node can be on one network twice.
+    new = map_parts(new, field, lambda at, _: (addresses.get(at) or [None]).pop(0))
     names = {None, *(each.name for each in new.networks)}
     new = map_parts(
         new,
         ENDS[1],
         lambda _, e: e if e.network in names else replace(e, address=None, switch=None),
     )
-    return _with_settings(without_broken_references(new), edit)
+    return with_settings(without_broken_references(new), edit)
 
 
-def _unwired(plan: Plan, edit: Edit, layout: Layout) -> Plan:
+def _unwired(plan: Plan, edit: Edit, *, has_vm_network: bool) -> Plan:
     """Return the plan with only the client's networks, and with free NICs."""
-    outer = [each for each in plan.networks if not role_of(each, plan)]
-    lan = next(iter(plan.networks_for("management")), None)
+
+    def bare(network: Network) -> Network:
+        is_open = "ports" in edit.answers or edit.is_open("networks", network.name, "purposes")
+        purposes = tuple(each for each in network.purposes if each not in INTERNAL)
+        return replace(network, purposes=purposes) if is_open and purposes else network
+
+    outer = [bare(each) for each in plan.networks if not role_of(each, plan)]
+    lan = next((each for each in outer if "management" in each.purposes), None)
     if lan and edit.is_open("networks", lan.name, "purposes"):
         rest = [
             e
@@ -122,7 +154,7 @@ def _unwired(plan: Plan, edit: Edit, layout: Layout) -> Plan:
         )
         if name != VM_NETWORK:
             outer = [lan, *rest]
-        elif layout.has_vm_network:
+        elif has_vm_network:
             outer = [replace(lan, purposes=("management",)), for_vms, *rest]
         else:
             outer = [replace(lan, purposes=("management", "vm")), *rest]
@@ -137,8 +169,11 @@ def _unwired(plan: Plan, edit: Edit, layout: Layout) -> Plan:
     return unplugged(new, edit, "nodes/*/nics/*")
 
 
-def _with_former_networks(new: Plan, plan: Plan, edit: Edit) -> Plan:
-    """Put the plan's networks in the places of the new ones with the same name or role."""
+def _with_former_networks(new: Plan, plan: Plan, edit: Edit, *, keeps_idle: bool) -> Plan:
+    """Put the plan's networks in the places of the new ones with the same name or role.
+
+    With ``keeps_idle``, the user's own networks stay even if the layout has no place for them.
+    """
     left = [each for each in plan.networks if role_of(each, plan)]
     networks, names = [], {}
     for network in new.networks:
@@ -157,7 +192,10 @@ def _with_former_networks(new: Plan, plan: Plan, edit: Edit) -> Plan:
                 else replace(old, purposes=network.purposes, cluster_use=cluster_use_of(network))
             )
         networks.append(network)
-    networks += [e for e in left if not _is_own(plan, edit, e) and role_of(e, plan) not in STORAGE]
+    if keeps_idle:
+        networks += [
+            e for e in left if not _is_own(plan, edit, e) and role_of(e, plan) not in STORAGE
+        ]
     networks.sort(key=lambda e: e.purposes == ("vm",) and e.name == f"{VM_NETWORK}-{e.vlan}")
     return rename_all_references(replace(new, networks=tuple(networks)), "networks", names)
 
@@ -179,27 +217,33 @@ def _with_former_teams(new: Plan, plan: Plan, edit: Edit) -> Plan:
     return new
 
 
-def _with_extras(new: Plan, plan: Plan) -> Plan:
-    """Reconnect further virtual switches and host networks, each to a free NIC if there is one."""
-    used = nics_in_use(new)
-    free = (slot.name for slot in slots(new) if slot.name.casefold() not in used)
-    main = next((each.name for each in new.virtual_switches if each.via), None)
+def _with_extra_switches(new: Plan, plan: Plan, free: Iterator[str]) -> Plan:
+    """Reconnect further virtual switches, each to one of the ``free`` NICs."""
     switches = list(new.virtual_switches)
     for index, was in enumerate(plan.virtual_switches):
         if not switches[index].via:
             switches[index] = replace(was, via=was.via and next(free, None))
         elif (switches[index].via or "").casefold() not in new.team_by_name:
             switches[index] = replace(switches[index], load_balancing=None)
+    return replace(new, virtual_switches=tuple(switches))
+
+
+def _with_extra_networks(new: Plan, plan: Plan, free: Iterator[str]) -> Plan:
+    """Reconnect further host networks, each to a free NIC or else to the main virtual switch."""
+    main = next((each.name for each in new.virtual_switches if each.via), None)
     keys = (key for key, ends in plan.connections_by_network.items() if ends)
     loose = [new.network_by_name[e].name for e in keys if new.connections_by_network.get(e) == ()]
     added = tuple(Interface(network=e, via=via) for e in loose if (via := next(free, main)))
     shared = {each.via for each in added}
-    switches = [replace(e, allow_management_os=True) if e.name in shared else e for e in switches]
+    switches = [
+        replace(e, allow_management_os=True) if e.name in shared else e
+        for e in new.virtual_switches
+    ]
     nodes = tuple(replace(node, interfaces=node.interfaces + added) for node in new.nodes)
     return replace(new, virtual_switches=tuple(switches), nodes=nodes)
 
 
-def _with_settings(plan: Plan, edit: Edit) -> Plan:
+def with_settings(plan: Plan, edit: Edit) -> Plan:
     plan = edit.suggest(plan, "networks/*", {"bandwidth_weight": None})
     plan = edit.suggest(plan, "live_migration", {"networks": ()})
     plan = edit.suggest(plan, "virtual_switches/*", {"sr_iov": False})
@@ -221,3 +265,18 @@ def duties(plan: Plan, node: Node) -> dict[str, Any]:
     return {
         e.name: (e.team, group.networks) for group in port_groups(plan, node) for e in group.nics
     }
+
+
+def without_stale_cables(new: Plan, plan: Plan) -> Plan:
+    """Unplug the ports that carry other networks now, whoever entered their cables."""
+
+    def cabled(node: Node, was: Node) -> Node:
+        now, then = duties(new, node), duties(plan, was)
+        loose = {e for e in then if now.get(e, (None, None))[1] != then[e][1]}
+        nics = (
+            replace(e, switch=None, switch_port=None, direct_cable=None) if e.name in loose else e
+            for e in node.nics
+        )
+        return replace(node, nics=tuple(nics))
+
+    return replace(new, nodes=tuple(map(cabled, new.nodes, plan.nodes)))

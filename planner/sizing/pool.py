@@ -1,12 +1,12 @@
 """Chooses the resiliency and the drives of a Storage Spaces Direct pool."""
 
 from dataclasses import dataclass, replace
-from math import ceil, floor
-from typing import Literal
+from math import ceil, floor, inf
+from typing import Literal, get_args
 
 from planner.analysis.capacity.pool_footprint import PoolServers, spread_volume
 from planner.analysis.capacity.storage_pool import MAX_RESERVE_DRIVES
-from planner.analysis.resiliency import plain_mirror
+from planner.analysis.resiliency import MIN_SERVERS, plain_mirror
 from planner.core.plan import at_least
 from planner.schema import Drive
 
@@ -15,6 +15,8 @@ Resiliency = Literal[
     "nested_mirror_accelerated_parity",
     "two_way_mirror",
     "three_way_mirror",
+    "dual_parity",
+    "mirror_accelerated_parity",
 ]
 
 NESTED: tuple[Resiliency, ...] = ("nested_two_way_mirror", "nested_mirror_accelerated_parity")
@@ -39,6 +41,15 @@ class Pool:
         """Return the resiliency types that suit the cluster, from the best to the most compact."""
         can_nest = self.nodes == 2 and at_least(self.version, "2019")
         return (*(NESTED if can_nest else ()), plain_mirror(self.nodes))
+
+    @property
+    def possible_resiliencies(self) -> tuple[Resiliency, ...]:
+        """Return all resiliency types that the cluster has enough nodes for."""
+        return tuple(
+            e
+            for e in get_args(Resiliency)
+            if e in self.resiliencies or MIN_SERVERS.get(e, inf) <= self.nodes
+        )
 
     def resiliency(self, volumes_gib: float) -> Resiliency:
         """Return the best resiliency that the drives have room for."""

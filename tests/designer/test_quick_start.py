@@ -55,7 +55,9 @@ def test_every_value_in_generated_plan_comes_from_answer_or_is_marked_as_assumed
 
 def test_every_field_that_quick_start_can_assume_is_assumed_in_some_sample_plan(plans):
     in_stored_plans = {"switches/*/rack"}
-    parity = default_answers(nodes=2, storage="storage_spaces_direct", drives=(5, 3576))
+    parity = default_answers(
+        nodes=2, storage="storage_spaces_direct", drives=(5, 3576), domain_controllers="none"
+    )
     samples = (*plans.values(), derive(default_answers()), derive(parity))
     assert {each.field for plan in samples for each in plan.assumed} == set(
         REASONS

@@ -16,6 +16,7 @@ from planner.core.formatting import pluralize
 from planner.core.labels import version_name
 from planner.core.parts import with_value
 from planner.core.plan import Plan
+from planner.designer.nic_cards import MAX_NICS
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import FIRST_VERSION, POOL, storage_types
 from planner.schema.fields import normalize_address, normalize_subnet
@@ -25,7 +26,6 @@ from planner.sizing.vms import is_sized
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
 
-MAX_NICS = 16
 MAX_HBA_PORTS = 8
 MAX_GROWTH_PERCENT = 100
 LABEL = r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?"
@@ -134,8 +134,39 @@ def hba_ports(_: Plan, answers: Answers) -> str | None:
     return _unless(is_valid, f"Enter 1 to {MAX_HBA_PORTS} HBA ports per node.")
 
 
+def hba_cards(_: Plan, answers: Answers) -> str | None:
+    is_valid = answers.hba_cards is None or 1 <= answers.hba_cards <= (answers.hba_ports or 2)
+    return _unless(is_valid, "Enter at least one HBA card, and no more cards than HBA ports.")
+
+
+def fabrics(_: Plan, answers: Answers) -> str | None:
+    return _unless(answers.fabrics in (None, 1, 2), "Enter 1 or 2 fabrics.")
+
+
+def standby(plan: Plan, answers: Answers) -> str | None:
+    if answers.standby and answers.controllers == 1:
+        return "An array with a standby controller has two controllers."
+    is_direct = plan.storage.type == "iscsi" and answers.storage_cabling == "direct"
+    message = (
+        "A standby controller takes over the other's iSCSI addresses, which needs switches. "
+        "Change the controllers or the cabling."
+    )
+    return _unless(not (answers.standby and is_direct), message)
+
+
+def single_subnet(_: Plan, answers: Answers) -> str | None:
+    message = (
+        "Each direct cable is a subnet of its own. Cable the array through switches to use one "
+        "subnet."
+    )
+    return _unless(not (answers.single_subnet and answers.storage_cabling == "direct"), message)
+
+
 def drives(_: Plan, answers: Answers) -> str | None:
-    is_valid = all(isfinite(each) and each >= 1 for each in answers.drives or ())
+    is_valid = all(
+        isfinite(each) and each >= 1
+        for each in (*(answers.drives or ()), *(answers.cache or ())[:2])
+    )
     return _unless(is_valid, "Enter the number of drives per node and the size of each.")
 
 
@@ -146,6 +177,17 @@ def nics(plan: Plan, answers: Answers) -> str | None:
         return f"Enter 2 to {MAX_NICS} NIC ports per node."
     is_valid = _are_positive(*(speed for speed, _ in answers.nics))
     return _unless(is_valid, "Enter the speed of each port in Gbit/s, such as 25.")
+
+
+def cards(plan: Plan, answers: Answers) -> str | None:
+    if not answers.cards:
+        return None
+    if not all(_are_positive(each.ports) and isfinite(each.speed_gbps) for each in answers.cards):
+        return "Enter each card's number of ports, and their speed in Gbit/s."
+    ports = sum(each.ports for each in answers.cards)
+    return _unless(
+        ports <= MAX_NICS, f"The cards have {ports} ports. Enter up to {MAX_NICS} per node."
+    )
 
 
 def layout(_: Plan, answers: Answers) -> str | None:

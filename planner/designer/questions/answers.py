@@ -8,6 +8,7 @@ from planner.core.grouping import common
 from planner.core.parts import parts_at
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.nic_cards import NicKind, has_two_layouts, usual_nics
+from planner.designer.port_traffic import Ports, entered_ports
 from planner.designer.questions import (
     addresses,
     answer_checks as checks,
@@ -16,22 +17,30 @@ from planner.designer.questions import (
     identity,
     network_texts,
     networking,
+    pool,
     project,
     servers as hardware,
     shared_storage,
     storage_texts,
+    switches as switching,
 )
+from planner.designer.questions.cards import Card, cards, with_cards
 from planner.designer.questions.question import Question, question
 from planner.designer.stages.addresses import DOMAIN, example_subnet
+from planner.designer.stages.cables import ARRAY_PORTS, HBAS, SWITCHES
 from planner.designer.stages.ports import WIRING
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.designer.stages.vms import example_vms
 from planner.designer.stages.volumes import DRIVES, USABLE
+from planner.designer.teaming import TEAMINGS, teaming_of
 from planner.schema import CapacityPolicy, Vm
 from planner.schema.fields import Environment, Scenario, Version
 from planner.sizing.node_size import VCPUS_PER_CORE, usual_node_count
+from planner.sizing.pool import Resiliency
 
 StorageType = Literal["iscsi", "fibre_channel", "sas", "smb", "storage_spaces_direct"]
+RESILIENCY = "storage/volumes/*/resiliency"
+WITNESS = "quorum/witness/type"
 UNIT = "cluster/organizational_unit"
 SOCKETS = "nodes/*/processor/sockets"
 
@@ -173,20 +182,79 @@ class Answers:
         check=checks.controllers,
         key="storage",
     )
+    standby: bool = question(  # whether the second controller is on standby
+        empty=False,
+        read=shared_storage.has_standby,
+        write=shared_storage.with_standby,
+        check=checks.standby,
+        asks=f"{ARRAY_PORTS}/address",
+        repeats_after="storage storage_cabling controllers",
+        key="storage",
+    )
+    single_subnet: bool | None = question(
+        "storage/arrays/*/single_subnet", check=checks.single_subnet, asks=WIRING, key="storage"
+    )
+    owns_storage: bool | None = _owned("storage/arrays/*")
     hba_ports: int | None = question(
+        f"{HBAS}/kind",
+        repeats_after="storage",
         read=shared_storage.hba_ports,
         write=shared_storage.with_hba_ports,
         check=checks.hba_ports,
         key="storage",
     )
-    drives: tuple[int, float] | None = question(  # the number per node, and the GiB of each
-        DRIVES,
-        read=shared_storage.drives,
-        write=shared_storage.with_drives,
-        check=checks.drives,
-        asks=DRIVES,
+    hba_cards: int | None = question(
+        f"{HBAS}/card",
+        read=shared_storage.hba_cards,
+        write=shared_storage.with_hba_cards,
+        check=checks.hba_cards,
+        repeats_after="storage",
         key="storage",
     )
+    drive_media: str | None = question(
+        "nodes/*/drives/*/media", write=pool.with_media, key="storage"
+    )
+    drives: tuple[int, float] | None = question(  # the number per node, and the GiB of each
+        DRIVES,
+        read=pool.drives,
+        write=pool.with_drives,
+        check=checks.drives,
+        asks=DRIVES,
+        repeats_after="drive_media",
+        key="storage",
+    )
+    cache: pool.Cache | None = question(
+        read=pool.cache, write=pool.with_cache, check=checks.drives, key="storage"
+    )
+    resiliency: Resiliency | None = question(
+        RESILIENCY,
+        read=pool.resiliency,
+        write=pool.with_resiliency,
+        asks=RESILIENCY,
+        is_late=True,
+        repeats_after="nodes vms",
+        key="storage",
+    )
+    storage_cabling: str | None = question(
+        f"{HBAS}/direct_cable",
+        read=switching.storage_cabling,
+        write=switching.with_storage_cabling,
+        unmet=switching.unmet_storage_cabling,
+        asks=f"{WIRING} {SWITCHES}",
+        is_designed=True,
+        repeats_after="storage ports cards",
+        key="storage_cabling",
+        parse=texts.one_of("storage_cabling", "switches", "direct"),
+    )
+    witness: str | None = question(
+        WITNESS,
+        write=shared_storage.with_witness,
+        asks=WITNESS,
+        is_late=True,
+        key="witness",
+        parse=storage_texts.witness,
+    )
+    witness_path: str | None = question("quorum/witness/path", is_late=True, key="witness")
 
     nics: tuple[NicKind, ...] = question(  # one entry for each port of a node
         "nodes/*/nics/*/speed_gbps nodes/*/nics/*/rdma",
@@ -198,6 +266,57 @@ class Answers:
         asks=WIRING,
         key="nics",
         parse=network_texts.nics,
+    )
+    cards: tuple[Card, ...] | None = question(  # An empty list asks for the suggested cards.
+        read=cards,
+        write=with_cards,
+        check=checks.cards,
+        asks=WIRING,
+        key="cards",
+        parse=network_texts.cards,
+        shape=dict,
+    )
+    ports: Ports = question(
+        WIRING,
+        (),
+        read=entered_ports,
+        check=networking.check_ports,
+        unmet=networking.unmet_ports,
+        asks=WIRING,
+        is_designed=True,
+        key="ports",
+        parse=network_texts.ports,
+        shape=dict,
+    )
+    teaming: str | None = question(
+        "teams/*/kind teams/*/mode",
+        read=teaming_of,
+        write=networking.with_teams,
+        is_late=True,
+        key="teaming",
+        parse=texts.one_of("teaming", *TEAMINGS),
+    )
+    switches: int | None = question(
+        read=switching.entered_count,
+        write=switching.with_switches,
+        unmet=switching.unmet_switches,
+        asks=SWITCHES,
+        key="switches",
+        parse=network_texts.switches,
+    )
+    stacked: bool = question(
+        empty=False, read=switching.are_stacked, write=switching.with_stacks, key="switches"
+    )
+    fabrics: int | None = question(
+        read=lambda plan: switching.entered_count(plan, "fibre_channel"),
+        write=switching.with_fabrics,
+        check=checks.fabrics,
+        asks=SWITCHES,
+        is_late=True,
+        key="storage",
+    )
+    owns_switches: bool | None = _owned(
+        "switches/*", is_late=True, repeats_after="switches fabrics"
     )
     layout: str | None = question(
         "virtual_switches/*/via",

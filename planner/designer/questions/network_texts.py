@@ -1,6 +1,7 @@
 """Parses the texts of an answer file about the NICs, the switches, names and addresses."""
 
 import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -11,17 +12,26 @@ from planner.designer.questions.answer_texts import (
     read_amount,
     split_parts,
 )
+from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
 
 RDMA: dict[str, Rdma] = {"": "none", "roce": "roce_v2", "rocev2": "roce_v2", "iwarp": "iwarp"}
 NIC = re.compile(rf"(\d+)\s*x\s*({NUMBER})\s*(?:g|gb|gbe|gbit/s|gbps)?\s*(roce(?:v2)?|iwarp|)")
+TRAFFIC = {
+    "management": "management",
+    **dict.fromkeys(("vms", "vm"), "vm"),
+    **dict.fromkeys(("heartbeat", "cluster"), "cluster"),
+    "livemigration": "live_migration",
+    **dict.fromkeys(("storage", "iscsi", "smb", "s2d"), "storage"),
+    **dict.fromkeys(("spare", "none"), ""),
+}
 NUMBERING = re.compile(
     r"gateway\s+(?P<gateway>\S+)|vlan\s+(?P<vlan>\d{1,9})|(?P<untagged>untagged)"
     r"|first(?:\s+node)?(?:\s+address)?\s+(?P<first>\S+)|(?P<subnet>\S+/\d+)|(?P<unknown>\S+)"
 )
 
 
-def nics(text: str) -> dict[str, Any]:
+def nics(text: str, key: str = "nics") -> dict[str, Any]:
     nics: list[tuple[float, Rdma]] = []
     for part in split_parts(text.lower()):
         nic = NIC.fullmatch(part)
@@ -30,9 +40,48 @@ def nics(text: str) -> dict[str, Any]:
                 f"“{part}” was not recognized. Enter the number of ports and their speed in "
                 "Gbit/s, such as “4 x 25” or “2 x 25 RoCE”."
             )
-            raise AnswersError("nics", message)
-        nics += [(read_amount(nic[2], "nics"), RDMA[nic[3]])] * int(nic[1])
+            raise AnswersError(key, message)
+        nics += [(read_amount(nic[2], key), RDMA[nic[3]])] * int(nic[1])
     return {"nics": tuple(nics)}
+
+
+def cards(texts: Mapping[str, str]) -> dict[str, Any]:
+    found = []
+    for name, text in texts.items():
+        kinds = Counter(nics(text, "cards")["nics"])
+        if not (name and kinds and all(speed for speed, _ in kinds)):
+            raise AnswersError(
+                "cards", 'Enter a name and ports for each card, as in {"Onboard": "4 x 1"}.'
+            )
+        found += [Card(name, number, *kind) for kind, number in kinds.items()]
+    return {"cards": tuple(found)}
+
+
+def ports(texts: Mapping[str, str]) -> dict[str, Any]:
+    """Parse the traffic of each port or list of ports. A port that is left out is a spare."""
+    table: dict[str, frozenset[str]] = {}
+    for names, text in texts.items():
+        words = [each for each in re.split(r"\s*(?:[,;+]|\band\b)\s*", text) if each]
+        if unknown := next((each for each in words if name_key(each) not in TRAFFIC), None):
+            message = (
+                f"“{unknown}” is not a type of traffic. Use management, VMs, heartbeat, live "
+                "migration, and iSCSI or storage."
+            )
+            raise AnswersError("ports", message)
+        traffic = frozenset(TRAFFIC[name_key(each)] for each in words) - {""}
+        for name in split_parts(names.upper().replace(" ", "")):
+            table[name] = traffic.union(table.get(name, ()))
+    return {"ports": tuple(table.items())}
+
+
+def switches(text: str) -> dict[str, Any]:
+    match = re.fullmatch(r"(1)|([24])([\s,;]+stacked)?", text.lower())
+    if match is None:
+        message = (
+            "Enter 1, 2, or 4 for a separate pair for storage. For a stack, enter “2, stacked”."
+        )
+        raise AnswersError("switches", message)
+    return {"switches": int(match[1] or match[2]), "stacked": bool(match[3])}
 
 
 def node_names(texts: Sequence[str]) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""Reads and writes the answers about the NICs, their layout and the switches."""
+"""Reads and writes the answers about the NICs and what they carry."""
 
 from __future__ import annotations
 
@@ -7,11 +7,14 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from planner.core.assumptions import is_assumed
+from planner.core.formatting import and_list
 from planner.core.name_series import next_name
 from planner.core.parts import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes
 from planner.designer.nic_cards import PORTS_PER_CARD, NicKind, has_two_layouts, nic_kind
+from planner.designer.port_traffic import fitted, missing_traffic, ports_of, traffic_types
+from planner.designer.teaming import usual_teaming, with_teaming
 from planner.schema import Nic
 
 if TYPE_CHECKING:
@@ -58,3 +61,41 @@ def _nics(own: Sequence[Nic], kinds: Sequence[NicKind], *, by_kind: bool) -> Ite
             rdma=kind[1],
             certification=None if is_other else nic.certification,
         )
+
+
+def check_ports(plan: Plan, answers: Answers) -> str | None:
+    if not answers.ports:
+        return None
+    names = [nic.name for node in plan.nodes[:1] for nic in node.nics]
+    for name, traffic in answers.ports:
+        if name.casefold() not in map(str.casefold, names):
+            return f"The nodes have no port “{name}”. Their ports are {and_list(names)}."
+        if not traffic.issubset(traffic_types(plan)):
+            return f"This storage runs over HBAs. Remove the storage traffic from {name}."
+    if missing := missing_traffic(fitted(answers.ports, plan), plan):
+        return (
+            f"Select at least one port for {and_list('VMs' if e == 'vm' else e for e in missing)}."
+        )
+    return None
+
+
+def unmet_ports(plan: Plan, answers: Answers) -> str | None:
+    """Refuse a table that no set of networks has, because ports on one network carry the same."""
+    wanted = fitted(answers.ports, plan)
+    other = next((e for e, has in zip(wanted, ports_of(plan), strict=True) if e != has), None)
+    if other is None:
+        return None
+    shared = next((e for e in ("management", "vm") if e in other[1]), "storage")
+    names = and_list(name for name, traffic in wanted if shared in traffic)
+    return (
+        f"{names} share {'VM' if shared == 'vm' else shared} traffic, so select the same traffic "
+        "for them."
+    )
+
+
+def with_teams(plan: Plan, answers: Answers) -> Plan:
+    """Set the kind of team. The host's adapters move to or from its switch, and stay entered."""
+    if not plan.teams:
+        return plan
+    new = with_teaming(plan, answers.teaming or usual_teaming(plan))
+    return assume_changes(replace(plan, nodes=new.nodes), new)

@@ -69,7 +69,7 @@ class Question:
 
     def read_from(self, plan: Plan) -> Any:
         """Return the plan's answer. An assumed value is none, unless it is the ``usual`` one."""
-        if not self.usual and self.is_assumed(plan):
+        if not (self.usual or self.is_designed) and self.is_assumed(plan):
             return None
         return (
             self.read(plan)

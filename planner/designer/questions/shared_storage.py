@@ -18,13 +18,14 @@ from planner.designer.assumptions import assume_changes, assume_fields
 from planner.designer.edit import Edit, run_stages
 from planner.designer.questions.certification import HARDWARE, with_model
 from planner.designer.stages import storage
-from planner.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, POOL, SIDES, new_hba
+from planner.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, SIDES, new_hba
 from planner.designer.wiring import without_idle_storage_networks
-from planner.schema import ArrayPort, Hba, Witness
-from planner.sizing.pool import NVME
+from planner.schema import ArrayPort, Hba, StorageArray, Witness
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
+
+OVER_HBAS = ("fibre_channel", "sas")
 
 
 def with_array(plan: Plan, answers: Answers) -> Plan:
@@ -46,6 +47,7 @@ def with_storage(plan: Plan, answers: Answers) -> Plan:
         lambda e: {
             "type": None,
             "target": None,
+            "single_subnet": None,
             "certification": e.certification if e.model else None,
         },
     )
@@ -58,7 +60,7 @@ def with_storage(plan: Plan, answers: Answers) -> Plan:
         new = with_value(new, "storage/volumes", tuple(replace(e, purpose="csv") for e in kept))
         if plan.quorum.witness.volume:
             new = with_value(new, "quorum/witness", Witness())
-    if kind in ("fibre_channel", "sas"):
+    if kind in OVER_HBAS:
         new = _without_storage_cables(new, plan)
     new = assume_changes(typed, without_broken_references(new, plan))
     return assume_fields(new, "host/vm_path") if "smb" in (kind, was) else new
@@ -94,24 +96,6 @@ def with_capacity(plan: Plan, answers: Answers) -> Plan:
     return with_value(plan, "storage/arrays/*/usable_gib", size_gib)
 
 
-def drives(plan: Plan) -> tuple[int, float] | None:
-    own = plan.nodes[0].drives if plan.nodes else ()
-    return (
-        (own[0].count, own[0].size_gib)
-        if len(own) == 1 and own[0].count and own[0].size_gib
-        else None
-    )
-
-
-def with_drives(plan: Plan, answers: Answers) -> Plan:
-    if plan.storage.type != POOL:
-        return plan
-    count, size_gib = answers.drives or (None, None)
-    new = assume_changes(plan, map_parts(plan, "nodes/*/drives", lambda _, each: each or (NVME,)))
-    new = with_value(new, "nodes/*/drives/*/size_gib", size_gib and floor(size_gib))
-    return with_value(new, "nodes/*/drives/*/count", count)
-
-
 def controllers(plan: Plan) -> int | None:
     return (
         len({e.controller for each in plan.storage.arrays[:1] for e in each.ports} - {None}) or None
@@ -141,22 +125,82 @@ def _with_controllers(ports: Sequence[ArrayPort], number: int) -> tuple[ArrayPor
     return (*kept, *(replace(each, controller=other) for each in map(copy_as, kept, new)))
 
 
+def has_standby(plan: Plan) -> bool:
+    return any(each.standby_controller for each in plan.storage.arrays)
+
+
+def with_standby(plan: Plan, answers: Answers) -> Plan:
+    def change(_: Names, array: StorageArray) -> StorageArray:
+        names = list(dict.fromkeys(port.controller for port in array.ports))
+        return replace(
+            array, standby_controller=names[-1] if answers.standby and names[1:] else None
+        )
+
+    return map_parts(plan, HARDWARE["array"], change)
+
+
+def storage_hbas(hbas: Sequence[Hba], kind: str | None) -> list[Hba]:
+    """Return the ports that reach Fibre Channel or SAS storage."""
+    return [
+        e
+        for e in hbas
+        if e.kind in {"fibre_channel": IN_FABRIC, "sas": ("sas",)}.get(kind or "", ())
+    ]
+
+
 def hba_ports(plan: Plan) -> int | None:
-    return sum(hba.kind in IN_FABRIC for node in plan.nodes[:1] for hba in node.hbas) or None
+    return sum(len(storage_hbas(node.hbas, plan.storage.type)) for node in plan.nodes[:1]) or None
 
 
 def with_hba_ports(plan: Plan, answers: Answers) -> Plan:
-    number = answers.hba_ports or len(SIDES)
+    number, kind = answers.hba_ports or len(SIDES), plan.storage.type
 
     def change(_: Names, hbas: tuple[Hba, ...]) -> tuple[Hba, ...]:
-        ports = [hba for hba in hbas if hba.kind in IN_FABRIC]
+        ports = storage_hbas(hbas, kind)
         for index in range(len(ports), number):
-            new = new_hba(hbas, index, "fibre_channel")
+            new = new_hba(hbas, index, kind)
             like = copy_as(ports[index % len(ports)], new.name) if ports else new
             hbas += (
                 replace(like, card=new.card, port=None, switch=like.switch if ports[1:] else None),
             )
         return tuple(each for each in hbas if each not in ports[number:])
 
-    has_fabric = plan.has_storage("fibre_channel")
-    return assume_changes(plan, map_parts(plan, "nodes/*/hbas", change)) if has_fabric else plan
+    return (
+        assume_changes(plan, map_parts(plan, "nodes/*/hbas", change)) if kind in OVER_HBAS else plan
+    )
+
+
+def hba_cards(plan: Plan) -> int | None:
+    return (
+        len(
+            {e.card for node in plan.nodes[:1] for e in storage_hbas(node.hbas, plan.storage.type)}
+            - {None}
+        )
+        or None
+    )
+
+
+def with_hba_cards(plan: Plan, answers: Answers) -> Plan:
+    number = answers.hba_cards or len(SIDES)
+
+    def change(_: Names, hbas: tuple[Hba, ...]) -> tuple[Hba, ...]:
+        ports = storage_hbas(hbas, plan.storage.type)
+        return tuple(
+            replace(e, card=f"HBA card {1 + ports.index(e) % number}") if e in ports else e
+            for e in hbas
+        )
+
+    return plan if hba_cards(plan) == number else map_parts(plan, "nodes/*/hbas", change)
+
+
+def with_witness(plan: Plan, answers: Answers) -> Plan:
+    """Set the type of witness. The designer adds a witness disk, and removes its own."""
+    kind: Any = answers.witness
+    if kind == plan.quorum.witness.type:
+        return plan
+    witness = (
+        Witness(type=kind, on_cluster=False, uses_dfs=False)
+        if kind == "file_share"
+        else Witness(type=kind)
+    )
+    return assume_changes(plan, with_value(plan, "quorum/witness", witness))

@@ -1,9 +1,10 @@
 """Parses the texts of an answer file about the storage and the witness."""
 
 import re
-from typing import Any
+from typing import Any, get_args
 
 from planner.core.hardware import split_vendor
+from planner.designer.questions.addresses import name_key
 from planner.designer.questions.answer_texts import (
     NUMBER,
     ONLY_A_NUMBER,
@@ -11,7 +12,9 @@ from planner.designer.questions.answer_texts import (
     read_amount,
     split_parts,
 )
+from planner.designer.questions.pool import MEDIA, Cache
 from planner.designer.questions.question import GIB_PER_TB, AnswersError
+from planner.sizing.pool import Resiliency
 
 STORAGE: dict[str, str] = {
     "iscsi": "iscsi",
@@ -24,8 +27,31 @@ STORAGE: dict[str, str] = {
     "storage spaces direct": "storage_spaces_direct",
 }
 GIB = {"gb": 1e9 / 2**30, "gib": 1, "tb": GIB_PER_TB, "tib": 1024, "pb": 1e15 / 2**30}
-COUNTED = re.compile(r"(\d+)\s*(controller|hba port)s?", re.IGNORECASE)
-DRIVES = re.compile(rf"(\d+)\s*x\s*({NUMBER})\s*([gt]i?b)(?:\s+drives?)?", re.IGNORECASE)
+COUNTS = {
+    "controller": "controllers",
+    "hba port": "hba_ports",
+    "hba card": "hba_cards",
+    "fabric": "fabrics",
+}
+COUNTED = re.compile(rf"(\d{{1,9}})\s*({'|'.join(COUNTS)})s?", re.IGNORECASE)
+DRIVES = re.compile(
+    rf"(?:(?:cache|capacity)\s+)?(\d{{1,9}})\s*x\s*({NUMBER})\s*([gt]i?b)(?:\s+(?:nvme|ssd|hdd|cache|capacity|drive)s?)*",
+    re.IGNORECASE,
+)
+STANDBY = re.compile(
+    r"(?:(?:one|1) (?:controller )?(?:on )?|active[/-])?standby(?: controller)?", re.IGNORECASE
+)
+SUBNETS = re.compile(r"(?:(one|single|1)|two|separate|2) (?:iscsi )?subnets?", re.IGNORECASE)
+RESILIENCIES = {name_key(each): each for each in get_args(Resiliency)}
+WITNESS = re.compile(r"(disk|cloud|none)|file[ _]share(?:[\s,:]+(.+))?", re.IGNORECASE)
+ARRAYS = ("iscsi", "fibre_channel", "sas")
+ONLY_FOR = {
+    "standby": ARRAYS,
+    "single_subnet": ("iscsi",),
+    "hba_cards": ("fibre_channel", "sas"),
+    "fabrics": ("fibre_channel",),
+    **dict.fromkeys(("cache", "drive_media", "resiliency"), ("storage_spaces_direct",)),
+}
 STORAGE_EXAMPLES: dict[str, str] = {
     "iscsi": "iSCSI, Dell PowerStore 500T, 40 TB",
     "fibre_channel": "FC, Dell PowerStore 500T, 40 TB",
@@ -46,14 +72,15 @@ def storage(text: str) -> dict[str, Any]:
         raise AnswersError("storage", message)
     values: dict[str, Any] = {"storage": STORAGE[kind.lower()]}
     for part in parts:
-        if size := SIZE.fullmatch(part):
-            values["usable_gib"] = read_amount(size[1], "storage") * GIB[size[2].lower()]
-        elif counted := COUNTED.fullmatch(part):
-            is_controller = counted[2].lower() == "controller"
-            values["controllers" if is_controller else "hba_ports"] = int(counted[1])
-        elif drives := DRIVES.fullmatch(part):
-            size_gib = read_amount(drives[2], "storage") * GIB[drives[3].lower()]
-            values["drives"] = int(drives[1]), size_gib
+        if detail := _detail(part):
+            if any(values["storage"] not in ONLY_FOR[name] for name in detail.keys() & ONLY_FOR):
+                raise AnswersError("storage", f"“{part}” does not apply to {kind}. Remove it.")
+            if "drives" in detail and "drives" in values and "drive_media" in values | detail:
+                message = (
+                    "Say which drives are the cache, as in “8 x 8 TB HDD, 2 x 1.6 TB NVMe cache”."
+                )
+                raise AnswersError("storage", message)
+            values |= detail
         elif "array_model" in values or ONLY_A_NUMBER.fullmatch(part):
             example = STORAGE_EXAMPLES[STORAGE[kind.lower()]]
             message = (
@@ -64,3 +91,29 @@ def storage(text: str) -> dict[str, Any]:
         else:
             values["array_vendor"], values["array_model"] = split_vendor(part)
     return values
+
+
+def _detail(text: str) -> dict[str, Any]:
+    """Parse a part of the storage answer, or return nothing if it may be the array's model."""
+    if size := SIZE.fullmatch(text):
+        return {"usable_gib": read_amount(size[1], "storage") * GIB[size[2].lower()]}
+    if counted := COUNTED.fullmatch(text):
+        return {COUNTS[counted[2].lower()]: int(counted[1])}
+    if drives := DRIVES.fullmatch(text):
+        count, size_gib = int(drives[1]), read_amount(drives[2], "storage") * GIB[drives[3].lower()]
+        media = next((each for each in MEDIA if each in text.lower()), None)
+        if "cache" in text.lower():
+            return {"cache": Cache(count, size_gib, media or "nvme")}
+        return {"drives": (count, size_gib)} | ({"drive_media": media} if media else {})
+    if subnets := SUBNETS.fullmatch(text):
+        return {"single_subnet": bool(subnets[1])}
+    if resiliency := RESILIENCIES.get(name_key(text)):
+        return {"resiliency": resiliency}
+    return {"standby": True} if STANDBY.fullmatch(text) else {}
+
+
+def witness(text: str) -> dict[str, Any]:
+    if (match := WITNESS.fullmatch(text)) is None:
+        message = "Enter disk, file share, cloud or none. A file share may be followed by its path."
+        raise AnswersError("witness", message)
+    return {"witness": (match[1] or "file_share").lower(), "witness_path": match[2]}

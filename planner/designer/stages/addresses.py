@@ -116,7 +116,7 @@ def _collides(network: Network, plan: Plan) -> bool:
     *(f"{each}/network" for each in ENDS),
     ADDRESSES,
     ELSEWHERE,
-    "networks/*/subnet networks/*/gateway networks/*/dhcp",
+    "networks/*/subnet networks/*/gateway networks/*/dhcp storage/arrays/*/standby_controller",
     writes=ADDRESSES,
 )
 def addresses(plan: Plan, edit: Edit) -> Plan:
@@ -130,6 +130,8 @@ def addresses(plan: Plan, edit: Edit) -> Plan:
 
     def is_wanted(place: Place) -> bool:
         at = names_at(plan, place)
+        if _is_on_standby(plan, at, part_at(plan, place[:-1])):
+            return False
         if at[0] == "nodes" and edit.former(*at[:2]) is None and edit.before.nodes:
             has_ports = bool(part_at(plan, place[:2]).interfaces)
             if has_ports and any(edit.former("nodes", e.name, *at[2:]) for e in edit.before.nodes):
@@ -157,6 +159,7 @@ def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
         is_stale = end.address and (
             uses[end.address] > 1
             or end.network is None
+            or _is_on_standby(plan, at, end)
             or end.network in moved
             or (at[0] == "nodes" and end.network in series)
             or plan.network_by_name[end.network.casefold()].dhcp
@@ -168,6 +171,12 @@ def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
     for pattern in ENDS:
         new = map_parts(new, pattern, forget)
     return new
+
+
+def _is_on_standby(plan: Plan, at: Names, end: Any) -> bool:
+    """Return whether a port has no address of its own, since it takes over that of another."""
+    standby = at[0] == "storage" and plan.array_by_name[at[2].casefold()].standby_controller
+    return bool(standby) and end.controller == standby
 
 
 def _restarted_series(plan: Plan, edit: Edit) -> set[str]:

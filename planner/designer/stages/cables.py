@@ -1,10 +1,11 @@
-"""The switches, and the switch and port at the far end of each cable."""
+"""The ports of the array, and the far end of each cable."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from itertools import cycle
+from itertools import permutations
+from math import ceil
 from typing import Any
 
 from planner.analysis.network_layout.addresses import with_array_ports
@@ -21,51 +22,22 @@ from planner.core.grouping import by_key
 from planner.core.name_series import next_name
 from planner.core.parts import Names, map_parts, parts_at, with_value
 from planner.core.plan import Plan
-from planner.designer.edit import Edit, Values, stage
-from planner.designer.stages.nodes import POWER_FEEDS
-from planner.designer.stages.storage import IN_FABRIC, SIDES, has_new_type, switch_name
+from planner.designer.edit import Edit, stage
+from planner.designer.port_traffic import has_direct_nics
+from planner.designer.stages.storage import (
+    IN_FABRIC,
+    SIDES,
+    has_direct_hbas,
+    has_new_type,
+)
+from planner.designer.stages.switches import storage_switches, switch_names
 from planner.designer.wiring import duties, unplugged
-from planner.schema import ArrayPort, Hba, Node, Switch
+from planner.schema import ArrayPort, Hba, Nic, Node, StorageArray
 
 NICS, HBAS, ARRAY_PORTS = "nodes/*/nics/*", "nodes/*/hbas/*", "storage/arrays/*/ports/*"
 PORTS = (NICS, HBAS, ARRAY_PORTS)
 SWITCHES = " ".join(f"{each}/switch" for each in PORTS)
-LARGEST_MTU = 9000
-LINK_CABLES = 2  # between the two Ethernet switches
 MAX_SAS_PORTS = 4  # per controller, one for each node (STO-SAS-02)
-
-
-def _names(plan: Plan, kind: str) -> list[str]:
-    return [each.name for each in plan.switches if each.kind == kind]
-
-
-@stage("switches/*/kind switches/*/connected_to nodes/*/nics/*/rdma", writes="switches/")
-def switches(plan: Plan, edit: Edit) -> Plan:
-    """Start with two linked Ethernet switches, and spread the cables when a second is added."""
-    if edit.is_first and not _names(plan, "ethernet"):
-        new = (Switch(name=switch_name(f"LAN-{e}", plan, edit), kind="ethernet") for e in SIDES)
-        plan = replace(plan, switches=(*new, *plan.switches))
-    names = _names(plan, "ethernet")
-    has_roce = any(nic.rdma == "roce_v2" for node in plan.nodes for nic in node.nics)
-    is_linked = any(each.connected_to for each in plan.switches)
-    is_new_pair = len(names) == len(SIDES) and edit.designs("switches") and not is_linked
-    is_new_pair &= names != _names(edit.before, "ethernet")
-
-    def usual(switch: Switch) -> Values:
-        if switch.name not in names[: len(SIDES)]:
-            return {}
-        links = switch.connected_to or tuple(e for e in names if is_new_pair and e != switch.name)
-        return {
-            "max_mtu": LARGEST_MTU,
-            "dcb": has_roce,
-            "power_feeds": POWER_FEEDS,
-            "connected_to": links,
-            "link_cables": LINK_CABLES if links else None,
-            "uplink_cables": 1,
-        }
-
-    plan = edit.suggest(plan, "switches/*", usual, fill=is_new_pair)
-    return unplugged(plan, edit, NICS) if is_new_pair else plan
 
 
 def _has_lost_switch(at: Names, plan: Plan, edit: Edit) -> bool:
@@ -102,6 +74,10 @@ def nic_cables(plan: Plan, edit: Edit) -> Plan:
 def _switches_for(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> Sequence[str]:
     """Return the switches that some ports may use. The former cables show what each is for."""
     names = ethernet_switches(plan, node)
+    if apart := storage_switches(plan):
+        return [each for each in names if (each in apart) == group.is_for_storage] or names
+    if "switches" in edit.answers:
+        return names
     to_clients = {e.name for e in plan.switches if e.uplink_cables}
     to_storage = set()
     was = edit.former("nodes", node.name)
@@ -118,45 +94,75 @@ def _switches_for(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> Seque
 
 
 @stage(
-    f"storage/type networks/*/purposes nodes/* {ARRAY_PORTS}/network",
+    f"storage/type networks/*/purposes {HBAS}/direct_cable {NICS}/direct_cable",
+    f"{ARRAY_PORTS}/network",
     writes=f"{ARRAY_PORTS}/network",
 )
 def array_ports(plan: Plan, edit: Edit) -> Plan:
-    """Give each controller a port on every storage network, or one for every node with SAS."""
-    kind = plan.storage.type or ""
+    """Give each controller a port on every storage network, or its share of the direct cables."""
     is_designed = edit.designs(f"{ARRAY_PORTS}/name") or edit.designs("nodes/*/interfaces/*/via")
-    if len(plan.storage.arrays) != 1 or kind not in (*STORAGE, "sas") or not is_designed:
+    is_other = edit.changed(plan, "storage/type") or _paths(plan) != _paths(edit.before)
+    if (
+        len(plan.storage.arrays) != 1
+        or not is_designed
+        or not (_paths(plan) or _paths(edit.before))
+    ):
         return plan
     (array,) = plan.storage.arrays
-    at = ("storage", "arrays", array.name, "ports")
-    paths = [each.name for each in plan.networks_for(kind)]
-    controllers = by_key((port.controller, port) for port in array.ports)
-    is_other = edit.changed(plan, "storage/type") or _path_count(plan) != _path_count(edit.before)
-    ports = list(array.ports)
+    at, ports = ("storage", "arrays", array.name, "ports"), array.ports
+    networks = [each.name for each in plan.networks_for(plan.storage.type or "")]
     if is_other and all(edit.owns(*at, each.name) for each in ports):
-        numbers = range(max(len(SIDES), _path_count(plan)))
-        known = {(e.name, e.network): e for e in ports}
-        ports = [
-            known.get((f"{e}{n}", network)) or ArrayPort(name=f"{e}{n}", controller=e)
-            for e in controllers
-            for n, network in zip(numbers, cycle([*paths] or [None]), strict=False)
-        ]
+        known = {(each.name, each.network): each for each in ports}
+        ports = tuple(
+            known.get((each.name, each.network), each) for each in _usual_ports(plan, array)
+        )
     elif is_other:
-        for own in controllers.values():
-            networks = [port.network for port in own]
-            for name in [e for e in paths if e not in networks][networks.count(None) :]:
-                free = next_name(own[-1].name, (each.name for each in ports))
-                ports.append(ArrayPort(name=free, controller=own[0].controller, network=name))
-    new = with_value(plan, "storage/arrays/*/ports", tuple(ports))
+        ports = _extended_ports(array, list(_usual_ports(plan, array)))
+    new = with_value(plan, "storage/arrays/*/ports", ports)
     is_open = is_other or any(not e.network and edit.is_open(*at, e.name, "network") for e in ports)
-    return with_array_ports(new, set(paths)) if is_open else new
+    return with_array_ports(new, set(networks)) if is_open and not has_direct_nics(plan) else new
 
 
-def _path_count(plan: Plan) -> int:
-    if plan.storage.type != "sas":
-        return len(plan.networks_for(plan.storage.type or ""))
-    controllers = {port.controller for _, port in parts_at(plan, ARRAY_PORTS)}
-    return min(len(plan.nodes) * len(SIDES) // max(1, len(controllers)), MAX_SAS_PORTS)
+def _paths(plan: Plan) -> tuple[int, ...]:
+    """Return the number of storage networks, or the numbers of direct cables and controllers."""
+    networks = len(plan.networks_for(plan.storage.type or ""))
+    controllers = len({port.controller for _, port in parts_at(plan, ARRAY_PORTS)})
+    if plan.storage.type == "sas" or has_direct_hbas(plan):
+        return len(parts_at(plan, HBAS)), controllers
+    if has_direct_nics(plan):
+        return networks, controllers
+    return (networks,) if plan.storage.type in STORAGE else ()
+
+
+def _usual_ports(plan: Plan, array: StorageArray) -> Iterator[ArrayPort]:
+    controllers = list(dict.fromkeys(port.controller for port in array.ports))
+    networks = [each.name for each in plan.networks_for(plan.storage.type or "")]
+    for index, controller in enumerate(controllers):
+        own: Sequence[str | None]
+        if has_direct_nics(plan):
+            own = networks[index :: len(controllers)] or [None]
+        elif networks:
+            own = networks if networks[1:] else networks * len(SIDES)
+        else:
+            cables = ceil(len(parts_at(plan, HBAS)) / len(controllers)) if _paths(plan) else 0
+            cables = min(cables, MAX_SAS_PORTS) if plan.storage.type == "sas" else cables
+            own = [None] * max(len(SIDES), cables)
+        for number, network in enumerate(own):
+            yield ArrayPort(name=f"{controller}{number}", controller=controller, network=network)
+
+
+def _extended_ports(array: StorageArray, usual: Sequence[ArrayPort]) -> tuple[ArrayPort, ...]:
+    """Keep the user's ports, and give each controller the networks that it lacks."""
+    ports = list(array.ports)
+    for wanted in (each for each in usual if each.network):
+        own = [each for each in ports if each.controller == wanted.controller]
+        if any(each.network == wanted.network for each in own):
+            continue
+        if free := next((each for each in own if not each.network), None):
+            ports[ports.index(free)] = replace(free, network=wanted.network)
+        else:
+            ports.append(replace(wanted, name=next_name(own[-1].name, (e.name for e in ports))))
+    return tuple(ports)
 
 
 @stage(
@@ -166,9 +172,9 @@ def _path_count(plan: Plan) -> int:
 )
 def storage_cables(plan: Plan, edit: Edit) -> Plan:
     """Spread each node's HBAs and each controller's ports over the switches of their paths."""
-    fabrics = _names(plan, "fibre_channel")
+    fabrics = switch_names(plan, "fibre_channel")
     was, now = ({len(node.hbas) for node in each.nodes} for each in (edit.before, plan))
-    has_second = len(_names(edit.before, "fibre_channel")) == 1 < len(fabrics)
+    has_second = len(switch_names(edit.before, "fibre_channel")) == 1 < len(fabrics)
     if fabrics and (has_second or was.isdisjoint(now)):
         plan = unplugged(unplugged(plan, edit, HBAS), edit, ARRAY_PORTS)
 
@@ -200,11 +206,19 @@ def storage_cables(plan: Plan, edit: Edit) -> Plan:
     return map_parts(new, "storage/arrays/*", partial(cabled, "ports"))
 
 
-@stage(f"{HBAS}/kind {ARRAY_PORTS}/name storage/arrays/*/name")
-def sas_cables(plan: Plan, edit: Edit) -> Plan:
+@stage(f"{HBAS}/kind {HBAS}/direct_cable {ARRAY_PORTS}/name storage/arrays/*/name")
+def direct_hbas(plan: Plan, edit: Edit) -> Plan:
     """Cable each node to every controller, if the array has enough ports."""
-    hbas = [at for at, hba in parts_at(plan, HBAS) if hba.kind == "sas" and not hba.switch]
-    are_own = (edit.is_open(*at, "kind") and not edit.is_entered(*at, "switch_port") for at in hbas)
+    hbas = [
+        at
+        for at, hba in parts_at(plan, HBAS)
+        if (hba.kind == "sas" or hba.direct_cable) and not hba.switch
+    ]
+    are_own = (
+        (edit.is_open(*at, "name") or "storage_cabling" in edit.answers)
+        and not edit.is_entered(*at, "switch_port")
+        for at in hbas
+    )
     if len(plan.storage.arrays) != 1 or not all(are_own):
         return plan
     (array,) = plan.storage.arrays
@@ -217,6 +231,31 @@ def sas_cables(plan: Plan, edit: Edit) -> Plan:
         return edit.suggested(at, hba, values, fill=True) if at in hbas else hba
 
     return map_parts(plan, HBAS, cabled)
+
+
+@stage(
+    f"nodes/*/name {NICS}/name {NICS}/switch_port {NICS}/direct_cable",
+    f"{ARRAY_PORTS}/name storage/arrays/*/name",
+)
+def direct_nics(plan: Plan, edit: Edit) -> Plan:
+    """Name the other end of each direct cable, which is the only other port on its network."""
+    if not (has_direct_nics(plan) and (edit.designs(f"{NICS}/switch_port") or edit.answers)):
+        return plan
+    on_nodes = (
+        (e.network.name, (e.node.name, nic.name))
+        for e in plan.connections
+        for nic in e.nics
+        if nic.direct_cable
+    )
+    on_arrays = ((port.network, (at[2], port.name)) for at, port in parts_at(plan, ARRAY_PORTS))
+    cables = (ends for ends in by_key((*on_nodes, *on_arrays)).values() if len(ends) == 2)
+    far = {near: " ".join(other) for ends in cables for near, other in permutations(ends)}
+
+    def cabled(at: Names, nic: Nic) -> Nic:
+        end = far.get((at[1], nic.name))
+        return edit.suggested(at, nic, {"switch_port": end}, fill=True) if end else nic
+
+    return map_parts(plan, NICS, cabled)
 
 
 @stage(
@@ -254,4 +293,4 @@ def switch_ports(plan: Plan, edit: Edit) -> Plan:
     return plan
 
 
-STAGES = (switches, nic_cables, array_ports, storage_cables, sas_cables, switch_ports)
+STAGES = (nic_cables, array_ports, storage_cables, direct_hbas, direct_nics, switch_ports)

@@ -25,7 +25,7 @@ FEATURES = dict.fromkeys(("x64", "hardware_virtualization", "slat", "dep"), True
 def node_count(plan: Plan, edit: Edit) -> Plan:
     """Add or remove nodes until somebody chooses their number or describes one of them."""
     is_open = has_usual_count(edit.before) and has_reason(plan, NAMES, USUAL_NODE_COUNT)
-    if not (is_open and plan.vms) or plan.is_existing:
+    if not (is_open and plan.vms) or plan.is_existing or any(node.owned for node in plan.nodes):
         return plan
     count = usual_node_count(plan)
     is_sized = not any(edit.is_entered("nodes", e.name, "memory_gib") for e in plan.nodes)

@@ -9,11 +9,22 @@ from planner.analysis.network_layout.cables import is_cabled_directly, port_grou
 from planner.analysis.network_layout.networks import with_vm_vlans
 from planner.analysis.network_layout.nics import slots
 from planner.analysis.network_layout.requirements import MIN_NICS, storage_kind
+from planner.core.parts import parts_at
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
 from planner.core.renaming import without_broken_references
+from planner.designer.chosen_layout import chosen_layout, follows_choices, wants_direct_nics
 from planner.designer.edit import Edit, run_stages, stage
-from planner.designer.nic_cards import has_like_nics, has_two_layouts
+from planner.designer.nic_cards import (
+    MAX_NICS,
+    USUAL_NIC_PORTS,
+    has_like_nics,
+    has_two_layouts,
+    usual_nics,
+    with_spread_nics,
+)
+from planner.designer.port_layout import PATHS
+from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stages import (
     addresses,
     cables,
@@ -21,9 +32,11 @@ from planner.designer.stages import (
     servers,
     settings,
     storage,
+    switches,
     vms,
     volumes,
 )
+from planner.designer.teaming import teaming_of, usual_teaming, with_teaming
 from planner.designer.wiring import (
     VM_NETWORK,
     Layout,
@@ -34,11 +47,16 @@ from planner.designer.wiring import (
     role_of,
     unplugged,
     with_networks,
+    with_settings,
+    without_stale_cables,
 )
 from planner.rules import Level, check
-from planner.schema import Directory, Network, Nic, Node, Storage
+from planner.schema import Directory, Network, Nic, Node, Storage, Switch
 
 WIRING = "nodes/*/interfaces/*/via"
+HARDWARE = "windows_server environment storage/type " + " ".join(
+    f"{cables.NICS}/{each}" for each in ("speed_gbps", "rdma", "card")
+)
 FAST_GBPS = 10  # enough for storage and VMs, and for trying a converged layout first
 KEPT_LAYOUTS = 256
 
@@ -50,12 +68,62 @@ class Best(NamedTuple):
     outcome: object
 
 
+@stage("storage/type nodes/*", writes=WIRING)
+def mesh_ports(plan: Plan, edit: Edit) -> Plan:
+    """Suggest two ports for each other node of a switchless pool, until the cards are entered."""
+    was, now = (
+        min(
+            MAX_NICS,
+            max(
+                USUAL_NIC_PORTS,
+                PATHS * len(e.nodes) if is_direct and e.storage.type == storage.POOL else 0,
+            ),
+        )
+        for e, is_direct in (
+            (edit.before, has_direct_nics(edit.before)),
+            (plan, wants_direct_nics(plan, edit)),
+        )
+    )
+    if was == now and edit.answers.get("cards") != ():
+        return plan
+    facts = (
+        (*at, e) for at, _ in parts_at(plan, cables.NICS) for e in ("card", "speed_gbps", "model")
+    )
+    if not edit.designs(f"{cables.NICS}/card") or any(edit.is_entered(*at) for at in facts):
+        return plan
+    plan = with_spread_nics(plan, usual_nics(plan)[:1] * now)
+    return edit.suggest(plan, cables.NICS, {"sr_iov": False})
+
+
 @stage(
-    "windows_server environment storage/type",
-    *(f"nodes/*/nics/*/{e}" for e in ("speed_gbps", "rdma", "card")),
+    HARDWARE,
+    "nodes/*",
+    *(f"storage/arrays/*/{e}" for e in ("vendor", "model", "single_subnet")),
     writes=WIRING,
 )
 def wiring(plan: Plan, edit: Edit) -> Plan:
+    """Lay out the ports. Only an answer in the wizard replaces values that were entered."""
+    is_asked = WIRING in edit.asked
+    if not follows_choices(plan, edit):
+        is_due = edit.changed(plan, HARDWARE) or (
+            is_asked and not edit.answers.keys().isdisjoint(("layout", "nics", "storage"))
+        )
+        return _suggested_wiring(plan, edit) if is_due else plan
+    if not (edit.designs("networks") or is_asked or "nodes" in edit.answers):
+        return plan
+
+    def suggested() -> Plan | None:
+        chosen = edit.answers.get("layout") or _earlier_choice(plan, edit)
+        return laid_out(plan, edit, _best_layout(_sample(plan), chosen).layout)
+
+    new = chosen_layout(plan, edit, suggested)
+    may_replace = is_asked or not edit.answers.keys().isdisjoint(("nodes", "array_model"))
+    if new is plan or not (may_replace or keeps_entered_values(plan, new, edit)):
+        return plan
+    return unplugged(new, edit, cables.ARRAY_PORTS)
+
+
+def _suggested_wiring(plan: Plan, edit: Edit) -> Plan:
     """Lay out the ports again when the best layout for them changes.
 
     A layout with entered values is only extended. An answer in the wizard replaces it if it asks
@@ -66,9 +134,9 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
     is_asked = WIRING in edit.asked
     if not (has_like_nics(plan) or edit.changed(plan, "storage/type")):
         return plan
-    best = _best_layout(_sample(plan), edit.answers.get("layout") or _chosen_layout(plan, edit))
+    best = _best_layout(_sample(plan), edit.answers.get("layout") or _earlier_choice(plan, edit))
     is_same = _can_lay_out(edit.before) and best == _best_layout(
-        _sample(edit.before), _chosen_layout(edit.before, edit)
+        _sample(edit.before), _earlier_choice(edit.before, edit)
     )
     if is_same and not edit.answers.get("layout") and (_is_complete(plan, plan) or not is_asked):
         return plan
@@ -87,7 +155,7 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
         and is_asked
         and (edit.answers.get("layout") or reference_faults(plan) or not _is_complete(longer, plan))
     ):
-        return _without_stale_cables(fresh, plan)
+        return without_stale_cables(fresh, plan)
     return longer if keeps_entered_values(without_broken_references(plan), longer, edit) else plan
 
 
@@ -103,7 +171,7 @@ def _can_lay_out(plan: Plan) -> bool:
     )
 
 
-def _chosen_layout(plan: Plan, edit: Edit) -> str | None:
+def _earlier_choice(plan: Plan, edit: Edit) -> str | None:
     """Return the layout that the user chose earlier, if the ports still allow the choice."""
     both = (
         has_two_layouts(e.windows_server, e.storage.type, len(slots(e)))
@@ -135,21 +203,6 @@ def _with_cables_of(node: Node, was: Node) -> Node:
     return replace(node, nics=tuple(nics))
 
 
-def _without_stale_cables(new: Plan, plan: Plan) -> Plan:
-    """Unplug the ports that carry other networks now, whoever entered their cables."""
-
-    def cabled(node: Node, was: Node) -> Node:
-        now, then = duties(new, node), duties(plan, was)
-        loose = {e for e in then if now.get(e, (None, None))[1] != then[e][1]}
-        nics = (
-            replace(e, switch=None, switch_port=None, direct_cable=None) if e.name in loose else e
-            for e in node.nics
-        )
-        return replace(node, nics=tuple(nics))
-
-    return replace(new, nodes=tuple(map(cabled, new.nodes, plan.nodes)))
-
-
 def _sample(plan: Plan) -> Plan:
     """Return a small cluster with the plan's ports. Its best layout suits any number of nodes."""
     nics = tuple(
@@ -164,6 +217,7 @@ def _sample(plan: Plan) -> Plan:
         networks=(
             Network(name="LAN", purposes=("management", "vm"), vlan=0, subnet="10.0.0.0/24"),
         ),
+        switches=tuple(Switch(name=side, kind="ethernet") for side in storage.SIDES),
         nodes=tuple(Node(name=f"HV{number}", nics=nics) for number in range(3)),
         storage=Storage(type=plan.storage.type),
         vms=(vms.vm_row(name="VM", count=3, vcpus=2, memory_gib=4, disk_gib=100),),
@@ -184,7 +238,7 @@ def _best_layout(sample: Plan, chosen: str | None) -> Best:
         sample,
         edit,
     )
-    later = (*cables.STAGES, *addresses.STAGES, *settings.STAGES)
+    later = (*switches.STAGES, *cables.STAGES, *addresses.STAGES, *settings.STAGES)
     tried = {e: run_stages(later, laid_out(plan, edit, e) or plan, edit) for e in layouts}
     layout = min(tried, key=lambda each: _weakness(tried[each]))
     best = tried[layout]
@@ -224,6 +278,24 @@ def _weakness(plan: Plan) -> tuple[float, ...]:
     )
 
 
+@stage("windows_server teams/*/kind virtual_switches/*/via", writes=WIRING)
+def teams(plan: Plan, edit: Edit) -> Plan:
+    """Keep the kind of team usual for the version, and its virtual switch's settings fitting."""
+    if not (plan.teams and plan.nodes and edit.designs("virtual_switches")):
+        return plan
+    is_open = all(edit.is_open("teams", each.name, "kind") for each in plan.teams)
+    if is_open and edit.changed(plan, "windows_server") and teaming_of(plan) != usual_teaming(plan):
+        plan = with_teaming(plan, usual_teaming(plan))
+    sets = {each.name for each in plan.teams if each.kind == "set"}
+    plan = edit.suggest(
+        plan,
+        "virtual_switches/*",
+        lambda e: {"load_balancing": "hyper_v_port" if e.via in sets else None},
+        fill=True,
+    )
+    return with_settings(plan, edit) if edit.changed(plan, "virtual_switches/*") else plan
+
+
 @stage("vms/*/nics/*/vlan networks/*/vlan")
 def vm_networks(plan: Plan, edit: Edit) -> Plan:
     """Provide a network for each VLAN that the user put VMs on."""
@@ -257,4 +329,4 @@ def vm_networks(plan: Plan, edit: Edit) -> Plan:
     return plan if networks == plan.networks else with_networks(plan, networks)
 
 
-STAGES = (wiring, vm_networks)
+STAGES = (mesh_ports, wiring, teams, vm_networks)

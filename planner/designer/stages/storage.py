@@ -4,6 +4,7 @@ from dataclasses import replace
 from itertools import cycle
 from typing import Any
 
+from planner.analysis.network_layout.cables import is_cabled_directly
 from planner.analysis.network_layout.networks import free_name
 from planner.core.name_series import free_names
 from planner.core.parts import Names, map_parts, with_value
@@ -136,12 +137,19 @@ def hba_speeds(plan: Plan, edit: Edit) -> Plan:
     return edit.suggest(plan, "nodes/*/hbas/*", usual, fill=edit.designs("nodes/*/hbas/*/kind"))
 
 
+def has_direct_hbas(plan: Plan) -> bool:
+    return any(is_cabled_directly(hba) for node in plan.nodes[:1] for hba in node.hbas)
+
+
 def _fabric_count(plan: Plan) -> int:
-    ports = (sum(hba.kind == "fibre_channel" for hba in node.hbas) for node in plan.nodes)
+    ports = (
+        sum(hba.kind == "fibre_channel" and not hba.direct_cable for hba in node.hbas)
+        for node in plan.nodes
+    )
     return min(len(SIDES), max(ports, default=0))
 
 
-@stage("nodes/*/hbas/*/kind")
+@stage("nodes/*/hbas/*/kind nodes/*/hbas/*/direct_cable")
 def fabrics(plan: Plan, edit: Edit) -> Plan:
     """Provide a Fibre Channel switch for each fabric: two, unless the nodes have only one port."""
     count = _fabric_count(plan)
@@ -150,7 +158,9 @@ def fabrics(plan: Plan, edit: Edit) -> Plan:
     if (
         count == _fabric_count(edit.before)
         or not are_own
-        or not (edit.designs("storage") or has_new_type(plan, edit))
+        or not (
+            edit.designs("storage") or has_new_type(plan, edit) or "storage_cabling" in edit.answers
+        )
     ):
         return plan
     feeds = cycle([e.power_feeds for e in plan.switches if e.kind == "ethernet"] or [POWER_FEEDS])

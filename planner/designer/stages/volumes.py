@@ -191,7 +191,7 @@ def new_pool(plan: Plan, edit: Edit) -> Plan:
         return plan
     pool, total_gib = _pool(plan), sum(each.size_gib or 0 for each in shared_volumes(plan))
     resiliency = pool.resiliency(total_gib)
-    values = _resiliency_values(resiliency)
+    values = resiliency_values(resiliency)
     plan = edit.suggest(
         plan, "storage/volumes/*", lambda e: {} if e.array or e.resiliency else values, fill=True
     )
@@ -230,13 +230,12 @@ def _with_sized_pool(plan: Plan, edit: Edit, volumes: Sequence[Volume]) -> Plan:
         _pool(plan), wanted_gib=edit.answers.get("usable_gib") or _ordered_capacity(edit.before)
     )
     resiliency, kept = _best_resiliency(plan, pool, edit), volumes[0].resiliency
-    if (
+    if edit.is_entered("storage", "volumes", volumes[0].name, "resiliency"):
+        resiliency = kept if kept in pool.possible_resiliencies else resiliency
+    elif (
         kept in pool.resiliencies
         and kept != resiliency
-        and (
-            edit.is_entered("storage", "volumes", volumes[0].name, "resiliency")
-            or resiliency == _best_resiliency(edit.before, _pool(edit.before), edit)
-        )
+        and resiliency == _best_resiliency(edit.before, _pool(edit.before), edit)
     ):
         resiliency = kept
 
@@ -245,15 +244,15 @@ def _with_sized_pool(plan: Plan, edit: Edit, volumes: Sequence[Volume]) -> Plan:
             "storage", "volumes", volume.name, "resiliency"
         )
         is_new = volume in volumes and not volume.resiliency and edit.changed(plan, "storage/type")
-        return _resiliency_values(resiliency) if is_open or is_new else {}
+        return resiliency_values(resiliency) if is_open or is_new else {}
 
     sized = edit.suggest(plan, "storage/volumes/*", usual, fill=True)
     sized, total_gib = _with_sizes(sized, edit, volumes, pool.max_volumes_gib(resiliency))
     return _with_drives(sized, edit, pool.drives(resiliency, total_gib))
 
 
-def _resiliency_values(resiliency: Resiliency) -> Values:
-    is_parity = resiliency == "nested_mirror_accelerated_parity"
+def resiliency_values(resiliency: Resiliency) -> Values:
+    is_parity = resiliency.endswith("mirror_accelerated_parity")
     return {"resiliency": resiliency, "mirror_percent": MIRROR_PERCENT if is_parity else None}
 
 

@@ -1,0 +1,127 @@
+"""The layouts that follow the user's choices: a table of ports, direct cables or one subnet."""
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from planner.analysis.network_layout.cables import is_cabled_directly
+from planner.analysis.network_layout.requirements import storage_kind
+from planner.core.array_types import uses_single_subnet
+from planner.core.parts import Names, map_parts
+from planner.core.plan import Plan
+from planner.core.references import reference_faults
+from planner.designer.edit import Edit
+from planner.designer.port_layout import Wiring, with_storage_apart
+from planner.designer.port_traffic import (
+    Ports,
+    entered_ports,
+    fits_one_table,
+    fitted,
+    has_direct_nics,
+    has_shared_subnet,
+    missing_traffic,
+    ports_of,
+    storage_nics,
+    traffic_types,
+)
+from planner.designer.stages.storage import POOL
+from planner.designer.stages.switches import storage_switches
+from planner.designer.teaming import teaming_of, usual_teaming
+from planner.designer.wiring import rewired, without_stale_cables
+from planner.schema import Node
+
+
+def wants_direct_nics(plan: Plan, edit: Edit) -> bool:
+    if plan.storage.type not in ("iscsi", POOL):
+        return False
+    if "storage_cabling" in edit.answers:
+        return bool(edit.answers["storage_cabling"] == "direct")
+    return has_direct_nics(edit.before)
+
+
+def _wants_one_subnet(plan: Plan) -> bool:
+    return any(map(uses_single_subnet, plan.arrays_of("iscsi")))
+
+
+def _has_choices(plan: Plan) -> bool:
+    is_apart = storage_kind(plan) == "smb" and bool(storage_switches(plan))
+    has_one_port = any(len(node.nics) == 1 for node in plan.nodes)
+    return is_apart or has_one_port or _wants_one_subnet(plan) or has_direct_nics(plan)
+
+
+def follows_choices(plan: Plan, edit: Edit) -> bool:
+    """Return whether the user's choices decide the layout, rather than the suggestion alone."""
+    before = edit.before
+    if edit.is_first:
+        is_answered = bool(edit.answers.get("ports"))
+    else:
+        is_designed = edit.designs("networks/*/purposes") and "storage" in edit.answers
+        is_answered = "ports" in edit.answers or bool(
+            (is_designed or "cards" in edit.answers) and entered_ports(before)
+        )
+    if not (
+        is_answered or wants_direct_nics(plan, edit) or _has_choices(plan) or _has_choices(before)
+    ):
+        return False
+    return bool(plan.networks_for("management")) and fits_one_table(
+        before if before.connections else plan
+    )
+
+
+def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) -> Plan:
+    """Return the plan laid out as chosen. ``suggest`` returns it in the suggested layout."""
+    is_direct = wants_direct_nics(plan, edit)
+    has_one_subnet = _wants_one_subnet(plan) and not is_direct
+    ports = fitted(edit.answers.get("ports", entered_ports(edit.before)), plan)
+    is_open = bool(missing_traffic(ports, plan))
+    suggested = None if len(ports) == 1 else suggest()
+    if is_open:
+        ports = _suggested_ports(plan, suggested, is_direct=is_direct)
+    is_entered = any(edit.is_entered("teams", each.name, "kind") for each in plan.teams)
+    wiring = Wiring(
+        ports, (is_entered and teaming_of(plan)) or usual_teaming(plan), is_direct, has_one_subnet
+    )
+    if _is_in_place(plan, edit, wiring):
+        return plan
+    if suggested and ports == ports_of(suggested) and not (is_direct or has_one_subnet):
+        new = suggested
+    else:
+        new = rewired(plan, edit, wiring)
+    return _with_direct_nics(without_stale_cables(new, plan), is_direct=is_direct)
+
+
+def _suggested_ports(plan: Plan, suggested: Plan | None, *, is_direct: bool) -> Ports:
+    if suggested is None:
+        return tuple((nic.name, frozenset(traffic_types(plan))) for nic in plan.nodes[0].nics)
+    if storage_kind(plan) == "smb" and (is_direct or storage_switches(plan)):
+        return with_storage_apart(plan, max(1, len(plan.nodes) - 1) if is_direct else 1)
+    return ports_of(suggested)
+
+
+def _is_in_place(plan: Plan, edit: Edit, wiring: Wiring) -> bool:
+    is_other = edit.changed(plan, "storage/type nodes/*" if wiring.is_direct else "storage/type")
+    if is_other or reference_faults(plan, edit.before):
+        return False
+    is_same_subnet = (
+        _wants_one_subnet(plan) == _wants_one_subnet(edit.before)
+        or has_shared_subnet(plan) == wiring.has_one_subnet
+    )
+    return is_same_subnet and (ports_of(plan), has_direct_nics(plan)) == (
+        wiring.ports,
+        wiring.is_direct,
+    )
+
+
+def _with_direct_nics(plan: Plan, *, is_direct: bool) -> Plan:
+    """Unplug the storage ports whose kind of cable changes. Later stages find the other ends."""
+
+    def cabled(_: Names, node: Node) -> Node:
+        other = [e for e in storage_nics(plan, node) if is_direct or is_cabled_directly(e)]
+        nics = (
+            replace(e, switch=None, switch_port=None, direct_cable=is_direct or None)
+            if e in other
+            else e
+            for e in node.nics
+        )
+        return replace(node, nics=tuple(nics))
+
+    return map_parts(plan, "nodes/*", cabled)

@@ -1,0 +1,59 @@
+"""The kinds of NIC team, and the virtual switches that exist only because SET needs them."""
+
+from dataclasses import replace
+from typing import Any
+
+from planner.analysis.network_layout.hosts import new_switch
+from planner.analysis.network_layout.networks import free_name
+from planner.analysis.network_layout.requirements import switch_team_of
+from planner.core.parts import map_parts
+from planner.core.plan import Plan
+from planner.schema import VirtualSwitch
+
+TEAMINGS: dict[str, dict[str, Any]] = {
+    "set": {"kind": "set", "mode": "switch_independent"},
+    "lbfo": {"kind": "lbfo", "mode": "switch_independent"},
+    "lacp": {"kind": "lbfo", "mode": "lacp"},
+    "vendor": {"kind": "vendor", "mode": "switch_independent"},
+}
+
+
+def usual_teaming(plan: Plan) -> str:
+    return switch_team_of(plan) or "vendor"
+
+
+def teaming_of(plan: Plan) -> str | None:
+    """Return the kind of the VMs' team, or else of the first one."""
+    uplinks = {each.via for each in vm_switches(plan)}
+    team = max(plan.teams, key=lambda each: each.name in uplinks, default=None)
+    if team is None:
+        return None
+    return "lacp" if (team.kind, team.mode) == ("lbfo", "lacp") else team.kind
+
+
+def vm_switches(plan: Plan) -> list[VirtualSwitch]:
+    """Return the virtual switches that are there for VMs, and not only for the host's SET team."""
+    sets = {team.name for team in plan.teams if team.kind == "set"}
+    for_hosts = {
+        e.name for e in plan.virtual_switches[1:] if e.via in sets and e.allow_management_os
+    }
+    if for_hosts:
+        for_hosts -= {nic.virtual_switch for vm in plan.vms for nic in vm.nics}
+    return [each for each in plan.virtual_switches if each.name not in for_hosts]
+
+
+def with_teaming(plan: Plan, teaming: str) -> Plan:
+    """Make all teams of one kind, adding or removing the virtual switches that SET needs."""
+    is_set = teaming == "set"
+    switches = list(plan.virtual_switches) if is_set else vm_switches(plan)
+    adapters = {each.name: each.via for each in plan.virtual_switches if each not in switches}
+    plan = replace(plan, teams=tuple(replace(each, **TEAMINGS[teaming]) for each in plan.teams))
+    for team in plan.teams:
+        if is_set and not any(each.via == team.name for each in switches):
+            name = free_name(f"{team.name.replace('-Team', '')}-Switch", (e.name for e in switches))
+            switches.append(
+                replace(new_switch(plan, name, team.name, hosts_meet=True), sr_iov=False)
+            )
+            adapters[team.name] = name
+    plan = replace(plan, virtual_switches=tuple(switches))
+    return map_parts(plan, "nodes/*/interfaces/*/via", lambda _, via: adapters.get(via, via))
