@@ -133,7 +133,7 @@ def test_growth_answer_accepts_fraction_or_percentage(growth, percent):
 @pytest.mark.parametrize(
     ("text", "example"),
     [
-        ("S2D, 6 x 7.68 TB NVMe", "S2D, 40 TB"),
+        ("S2D, 6 x 7.68 NVMe", "S2D, 40 TB"),
         ("FC, 40 TBytes", "FC, Dell PowerStore 500T, 40 TB"),
     ],
 )
@@ -192,8 +192,9 @@ def test_layout_controllers_and_certification_are_parsed():
         nics="3 x 10", layout="Team", storage="iSCSI, 1 controller", certification=lookups
     )
 
-    known = dict(answers.certifications)
-    assert (answers.layout, answers.controllers, answers.nic_model) == ("team", 1, "Intel E810")
+    known = {each.kind: each.result for each in answers.certifications}
+    model = derive(answers).nodes[0].nics[0].model
+    assert (answers.layout, answers.controllers, model) == ("team", 1, "Intel E810")
     assert (known["server"].status, known["nic"].status, known.get("array")) == (
         "certified",
         "not_certified",

@@ -109,7 +109,7 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
             is_asked and not edit.answers.keys().isdisjoint(("layout", "nics", "storage"))
         )
         return _suggested_wiring(plan, edit) if is_due else plan
-    if not (edit.designs("networks") or is_asked or "nodes" in edit.answers):
+    if not (edit.designs("networks") or is_asked):
         return plan
 
     def suggested() -> Plan | None:
