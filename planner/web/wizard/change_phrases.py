@@ -1,6 +1,10 @@
 """Puts changed answers into words, for the preview of a change and for the plan's history."""
 
 from collections.abc import Iterator
+from itertools import chain, repeat
+from typing import Any
+
+from django.forms import BooleanField
 
 from planner.comparison.workload import describe_growth, describe_vms
 from planner.core.formatting import (
@@ -8,21 +12,27 @@ from planner.core.formatting import (
     choice,
     gbps,
     gib,
+    join_names,
     pluralize,
     storage_size,
 )
+from planner.core.grouping import by_key
 from planner.core.labels import lower_first, version_name
+from planner.core.plan import Plan
+from planner.designer.answering import answers_of
 from planner.designer.nic_cards import NicKind
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.project import named_vms
 from planner.designer.stages.vms import placeholders
+from planner.web.wizard.addresses import AddressesForm
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.fields import Choice
-from planner.web.wizard.step_form import SUGGEST, StepForm
+from planner.web.wizard.nodes import NodesForm, server_cells
+from planner.web.wizard.step_form import StepForm
 
 IN_PHRASES = (  # the fields that have a phrase of their own
     *("windows_server", "nodes", "storage", "vm_", "held", "failures", "growth"),
-    *("cores", "memory", "capacity", "nics", "speed", "rdma"),
+    *("capacity", "nics", "speed", "rdma"),
 )
 
 
@@ -34,20 +44,30 @@ def describe_changes(draft: Draft, after: Answers, *, is_first: bool) -> list[st
     is_first = is_first and len(placeholders(draft.base)) == len(draft.base.vms)
     phrases = [*_about_workload(draft.before, after, is_first=is_first)]
     phrases += _about_hardware(draft.before, after)
+    if (nodes := draft.form(NodesForm)) and nodes.table.is_changed:
+        phrases += _about_servers(draft.base, draft.plan or draft.base)
     phrases += [
         _about_field(form, name)
         for form, name in draft.changed_fields
-        if not name.startswith(IN_PHRASES)
+        if not _has_phrase(form, name)
     ]
     first, *rest = phrases or ["answers confirmed" if draft.is_changed else "design completed"]
     return [first if first.startswith("iSCSI") else first[0].upper() + first[1:], *rest]
 
 
+def _has_phrase(form: StepForm, name: str) -> bool:
+    if isinstance(form, NodesForm) and name in form.table.names:
+        return True
+    return name.startswith(IN_PHRASES) and not isinstance(form, AddressesForm)
+
+
 def _about_field(form: StepForm, name: str) -> str:
     label = lower_first(form.label(name))
-    if name.startswith(SUGGEST):
-        return f"“{form.label(name)}” selected"
-    if isinstance(form.fields[name], Choice):
+    if isinstance(form.fields[name], BooleanField):
+        return f"“{form.label(name)}” {'selected' if form.value(name) else 'cleared'}"
+    if not form.entered(name):
+        return f"{label} cleared"
+    if isinstance(form.fields[name], Choice) or isinstance(form, AddressesForm):
         return f"{label} set to “{form.describe(name, form.data[name])}”"
     return f"{label} changed"
 
@@ -74,10 +94,6 @@ def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
     changed = after.changed_from(before)
     if after.nodes != before.nodes:
         yield f"{pluralize(after.nodes, 'node')} instead of {before.nodes}"
-    if "cores_per_socket" in changed and after.cores_per_socket:
-        yield f"{after.cores_per_socket} cores per socket"
-    if "memory_gib" in changed and after.memory_gib:
-        yield f"{gib(after.memory_gib)} of memory per node"
     if after.storage != before.storage:
         yield " instead of ".join(choice(e.storage, "Storage.type") for e in (after, before))
     if "usable_gib" in changed and after.usable_gib:
@@ -90,6 +106,34 @@ def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
         len(after.nics) == len(before.nics) or set(after.nics) != set(before.nics)
     ):
         yield f"NICs with {and_list(dict.fromkeys(map(_about_nic, after.nics)))}"
+
+
+def _about_servers(before: Plan, after: Plan) -> Iterator[str]:
+    """Describe what was entered about the servers, and name the nodes unless it applies to all."""
+    old, new = ([*map(server_cells, answers_of(each).servers)] for each in (before, after))
+    changes = by_key(
+        (_about_cell(column, value), node.name)
+        for node, was, now in zip(after.nodes, chain(old, repeat(None)), new, strict=False)
+        for column, value in now.items()
+        if (value != was[column] if was else value and now not in old)
+    )
+    for phrase, names in changes.items():
+        yield f"{phrase} in {'each node' if len(names) == len(new) else join_names(names)}"
+
+
+def _about_cell(column: str, value: Any) -> str:
+    match column:
+        case "product":
+            return f"server model {value or 'cleared'}"
+        case "processor":
+            return f"{value or 'unspecified'} processors"
+        case "sockets" if value:
+            return pluralize(value, "socket")
+        case "cores" if value:
+            return f"{pluralize(value, 'core')} per socket"
+        case "memory" if value:
+            return f"{gib(value)} of memory"
+    return f"the suggested {column}"
 
 
 def _about_nic(kind: NicKind) -> str:

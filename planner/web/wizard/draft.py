@@ -82,7 +82,8 @@ class Draft:
     def _add_error(self, error: AnswersError) -> None:
         """Show an error at the answer's field, or else at the first field that was changed."""
         for form in self.forms:
-            if name := form.field_for(error.field):
+            cell = form.field_for_part(error.field, error.part) if error.part else None
+            if name := cell or form.field_for(error.field):
                 form.add_error(name, error.message)
                 return
         message = f"{self._where_asked(error.field)} {error.message}".lstrip()
@@ -109,14 +110,14 @@ class Draft:
 
     def followed_defaults(self, plan: Plan) -> list[str]:
         """Return a phrase for each untouched choice that has another value in the new ``plan``."""
-        phrases = [each for form in self.forms for each in form.adjustments]
+        phrases = []
         for form in self.forms if len(self.steps) > 1 else ():
             after = type(form)(plan, {})
             phrases += [
                 f"{form.label(name)} is now {after.describe(name, text)}"
                 for name, text in after.shown.items()
                 if name in FOLLOWING and name in form.shown and text != form.entered(name)
-                if not form.has(name, f"{name}_other")
+                if form.is_asked(name) and not form.has(name, f"{name}_other")
             ]
         return phrases
 

@@ -10,11 +10,13 @@ from django.core.exceptions import ValidationError
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
+from planner.analysis.network_layout.free_ranges import LAST_VLAN
 from planner.core.amounts import AmbiguousError, AmountReader
 from planner.core.formatting import plain_text
 from planner.designer.questions.answer_checks import DOMAIN
 from planner.schema.fields import normalize_line
 
+UNTAGGED = "None"
 WRONG_SUBNET = "Enter a subnet with a prefix length from /8 to /30, such as 10.20.10.0/24"
 WRONG_DOMAIN = "Enter the full DNS name, such as corp.contoso.com"
 
@@ -109,13 +111,14 @@ class TextField(forms.CharField):
         read: Callable[[str], Any] = str,
         needed: str = "",
         placeholder: str = "",
+        max_length: int = 200,
     ) -> None:
         self.read, self.needed = read, needed
         attrs = {"autocomplete": "off"} | ({"placeholder": placeholder} if placeholder else {})
         super().__init__(
             label=label,
             help_text=help_text,
-            max_length=200,
+            max_length=max_length,
             required=False,
             widget=forms.TextInput(attrs=attrs),
         )
@@ -181,6 +184,17 @@ class AmountField(forms.CharField):
         return int(amount) if self.integer else amount
 
 
+class VlanField(AmountField):
+    """A VLAN ID, which is 0 for an untagged network."""
+
+    def __init__(self, label: str) -> None:
+        super().__init__(label, limits=(0, LAST_VLAN), example=10)
+
+    def clean(self, value: Any) -> float | int | None:
+        is_untagged = str(value or "").strip().capitalize() in (UNTAGGED, "Untagged")
+        return 0 if is_untagged else super().clean(value)
+
+
 def read_subnet(text: str) -> str:
     address = (text := "".join(text.split())).partition("/")[0]
     try:
@@ -195,13 +209,6 @@ def read_subnet(text: str) -> str:
     if subnet.prefixlen < 8 or subnet.num_addresses < 4:
         raise ValidationError(WRONG_SUBNET)
     return str(subnet)
-
-
-def read_address(text: str) -> str:
-    try:
-        return str(ip_address(text))
-    except ValueError:
-        raise ValidationError("Enter an IP address, such as 10.20.10.1") from None
 
 
 def read_domain(text: str) -> str:

@@ -1,4 +1,4 @@
-"""The wizard's fifth step: the NIC ports of each node, and the client's network."""
+"""The wizard's fifth step: the NIC ports of each node."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -6,23 +6,16 @@ from typing import Any, ClassVar
 
 from crispy_forms.layout import Div, Layout
 
-from planner.analysis.network_layout.free_ranges import LAST_VLAN
 from planner.core.formatting import choice as choice_label
 from planner.core.plan import Plan
 from planner.designer.nic_cards import NICS_WITH_TWO_LAYOUTS, NicKind, has_like_nics
 from planner.designer.questions.answer_checks import MAX_NICS
 from planner.designer.questions.answers import Answers
-from planner.designer.stages.addresses import DOMAIN, example_subnet
 from planner.web.wizard.fields import (
     AmountField,
     Choice,
     Option,
-    TextField,
     number_options,
-    read_address,
-    read_addresses,
-    read_domain,
-    read_subnet,
     select,
 )
 from planner.web.wizard.port_table import port_rows
@@ -65,18 +58,6 @@ class NetworkingForm(StepForm):
         self.are_alike = has_like_nics(plan) and len(self.groups) <= len(GROUPS)
         if self.are_alike:
             self._ask_for_ports()
-        lan = next(iter(plan.networks_for("management")), None)
-        subnet = TextField("LAN subnet", read=read_subnet, placeholder=example_subnet(plan))
-        self.ask("subnet", subnet, lan.subnet if lan else None)
-        domain = TextField("Active Directory domain", read=read_domain, placeholder=DOMAIN)
-        self.ask("domain", domain, plan.directory.domain)
-        gateway = TextField("Gateway", read=read_address, placeholder="First address")
-        self.ask("gateway", gateway, answers.gateway)
-        vlan = AmountField("VLAN", limits=(0, LAST_VLAN), example=10)
-        vlan.widget.attrs["placeholder"] = "Untagged"
-        self.ask("vlan", vlan, answers.vlan or None)
-        dns = TextField("DNS servers", "Separate the addresses with commas.", read=read_addresses)
-        self.ask("dns_servers", dns, ", ".join(answers.dns_servers))
 
     def _ask_for_ports(self) -> None:
         empty = ((None, "none"), None)
@@ -100,11 +81,9 @@ class NetworkingForm(StepForm):
             )
 
     def layout(self) -> Layout:
-        lan = side_by_side("subnet", "vlan", "domain")
-        more: list[Any] = [side_by_side("gateway", "dns_servers")]
         table = Live("ports", Include("wizard/_ports.html"))
         if not self.are_alike:
-            return stacked(note(UNLIKE, "networks/nics/", "Edit the NICs"), lan, MoreOptions(*more))
+            return stacked(note(UNLIKE, "networks/nics/", "Edit the NICs"), MoreOptions())
         needs_rdma = self.plan.has_storage("storage_spaces_direct", "smb")
         shown: list[Div] = []
         folded: list[Div] = []
@@ -120,9 +99,7 @@ class NetworkingForm(StepForm):
             if "layout" in self.fields and len(self.groups) <= 1
             else None,
             table,
-            lan,
             MoreOptions(
-                *more,
                 *[choice("rdma")] * (not needs_rdma),
                 side_by_side("nics_other", "speed_other"),
                 Include("wizard/_hint.html", text=MIXED) if folded else None,
@@ -187,12 +164,7 @@ class NetworkingForm(StepForm):
         is_offered = len(set(answers.nics)) == 1 and len(answers.nics) == NICS_WITH_TWO_LAYOUTS
         if is_offered and answers.has_two_layouts and self.has("layout", "nics", "nics_other"):
             answers = answers.given(layout=self.value("layout"))
-        empty = {"subnet": "", "domain": "", "gateway": None, "vlan": 0, "dns_servers": ()}
-        given: dict[str, Any] = {
-            name: self.value(name) or empty[name] for name in empty if self.has(name)
-        }
-        cleared = (name for name in ("subnet", "domain") if given.get(name) == "")
-        return answers.given(**given).handed_back(*cleared)
+        return answers
 
 
 def _count(label: str) -> AmountField:

@@ -1,259 +1,265 @@
-"""The wizard's third step: the number of nodes, and the servers if the user already has them."""
+"""The wizard's Nodes step: a number of nodes to size, or the servers that the user knows."""
 
-from collections.abc import Iterator, Mapping
-from dataclasses import replace
-from typing import Any, ClassVar, cast
+from collections import Counter
+from collections.abc import Iterator
+from functools import cached_property
+from typing import Any, cast
 
-from crispy_forms.layout import Layout
-from django import forms
+from crispy_forms.layout import Div, Layout
 
-from planner.analysis.capacity.licences import licences_in_a_set
-from planner.analysis.capacity.memory import memory_after_failures
 from planner.core.assumptions import assumed_fields
 from planner.core.derived_values import processor_vendor
-from planner.core.formatting import gib, plain_text, pluralize
-from planner.core.grouping import common
+from planner.core.formatting import pluralize
+from planner.core.grouping import by_key, common
 from planner.core.hardware import model_name, split_vendor
-from planner.core.plan import Plan, at_least
-from planner.designer.edit import Edit
-from planner.designer.node_copies import NAMES
+from planner.core.plan import Plan
+from planner.designer.node_copies import NAMES, with_node_count
 from planner.designer.questions.answers import Answers
-from planner.designer.stages.servers import without_open_sizes
+from planner.designer.questions.servers import Server
 from planner.schema import Node
-from planner.sizing.node_count import (
-    in_sites,
-    max_cluster_nodes,
-    nodes_needed,
-    nodes_up,
-    site_count,
-)
-from planner.sizing.node_size import sized_node, usual_node_count
-from planner.web.wizard.fields import AmountField, Choice, Option, TextField
+from planner.sizing.node_count import max_cluster_nodes
+from planner.web.wizard.fields import AmountField, Checkbox, Choice, Option, TextField
+from planner.web.wizard.node_counts import count_card, counts_to_offer
+from planner.web.wizard.row_table import Column, RowTable, Values
 from planner.web.wizard.step_form import (
     Live,
     MoreOptions,
     StepForm,
+    checkbox,
     choice,
-    note,
+    rows,
     side_by_side,
     stacked,
 )
 
-VENDORS = (Option("intel", "Intel"), Option("amd", "AMD"), Option("open", "Not decided"))
 SERVERS = (
-    Option("sized", "Size them for me", "Use the sizes above."),
-    Option("known", "I have the servers", "Enter their model and size."),
+    Option("sized", "Size them for me", "Compare three sizes."),
+    Option("known", "I know the servers", "Enter their models and sizes."),
 )
+VENDORS = {"intel": "Intel", "amd": "AMD"}
 CONFIRMATION = (Option("yes", "Yes"), Option("no", "No"), Option("open", "Not checked"))
 IS_CONFIRMED = {"yes": True, "no": False, "open": None}
 FEATURES = {
     "x64": "64-bit processors",
     "hardware_virtualization": "Hardware virtualization",
-    "dep": "Data Execution Prevention",
+    "dep": "Data Execution Prevention (DEP)",
 }
 SIZES = {"sockets": "sockets", "cores": "cores_per_socket", "memory": "memory_gib"}
-ABOUT_SERVERS = ("server", "processor", *SIZES, *FEATURES)
-UNLIKE = "The nodes differ in model, processors or memory."
+MEMORY = AmountField("Memory (GiB)", limits=(4, 48 * 1024), example=512, unit="GiB", integer=False)
+COLUMNS = (
+    Column("count", AmountField("Quantity", limits=(1, 64), example=2), "xs"),
+    Column("product", TextField("Model (optional)")),
+    Column("processor", TextField("Processor", placeholder="Intel or AMD")),
+    Column("sockets", AmountField("Sockets", limits=(1, 8), example=2), "xs"),
+    Column("cores", AmountField("Cores per socket", limits=(1, 288), example=16), "xs"),
+    Column("memory", MEMORY, "xs"),
+)
+ABOUT_SIZING = ("nodes", "nodes_other", "suggest_nodes", "processor_vendor")
+MAX_KINDS = 16
 
 
 class NodesForm(StepForm):
-    field_of_answer: ClassVar = {answer: name for name, answer in SIZES.items()}
-
-    def __init__(self, plan: Plan, sent: Mapping[str, Any], files: Any = None) -> None:
-        super().__init__(plan, sent, files)
-        self.prefilled: list[str] = []
-        if self.shown.get("servers") == "sized":
-            self._prefill_sizes()
-
-    def _prefill_sizes(self) -> None:
-        """Fill in the sizes for the selected number of nodes, unless the user has changed one."""
-        was, now = self.sent.get("sized_for", self.shown["nodes"]), self.entered("nodes")
-        self.fields["sized_for"] = forms.CharField(widget=forms.HiddenInput, required=False)
-        self.data = {**self.data, "sized_for": was}
-        shown = {name: self.data[name] for name in SIZES}
-        if was != now and shown == self._sizes_for(was) and (sizes := self._sizes_for(now)):
-            self.data = {**self.data, **sizes, "sized_for": now}
-            changed = [name for name in SIZES if sizes[name] != shown[name]]
-            self.prefilled = [*changed, "sized_for"]
-            self.adjustments = [
-                f"{self.label(e)} is now {sizes[e]}" for e in changed if self.is_asked(e)
-            ]
-
-    def _sizes_for(self, count: str) -> dict[str, str]:
-        if count not in map(str, range(2, max_cluster_nodes(self.plan) + 1)):
-            return {}
-        node = _node_for(self.plan, int(count))
-        sizes = (node.processor.sockets, node.processor.cores_per_socket, node.memory_gib)
-        return dict(zip(SIZES, map(plain_text, sizes), strict=True))
-
     def questions(self) -> None:
-        plan, answers = self.plan, self.answers
-        self.counts = _counts_to_offer(self.plan, answers)
+        servers = self.answers.servers
+        self.server_of = {node.name: e for node, e in zip(self.plan.nodes, servers, strict=True)}
+        kinds = by_key(
+            (tuple(server_cells(e).values()), name) for name, e in self.server_of.items()
+        )
+        self.kinds = dict(enumerate(kinds.values(), 1))  # the names of each stored row's nodes
+        is_known = (
+            len(kinds) > 1
+            or self.answers.owns_servers
+            or any(e != Server(processor_vendor=e.processor_vendor) for e in servers)
+            or not all(node.memory_gib for node in self.plan.nodes)
+        )
+        self.ask("servers", Choice("Servers", SERVERS, "row"), "known" if is_known else "sized")
+        self._ask_for_sizing()
+        self._ask_for_servers()
+
+    def _ask_for_sizing(self) -> None:
+        plan = self.plan
+        self.counts = counts_to_offer(plan, self.answers)
         options = (Option(str(each), pluralize(each, "node")) for each in self.counts)
         self.ask("nodes", Choice("Number of nodes", options, "row"), len(plan.nodes) or None)
-        limits = (2, max_cluster_nodes(plan))
-        other = AmountField(
-            "Another number of nodes", f"2 to {limits[1]}", limits=limits, example=6
-        )
+        most = max_cluster_nodes(plan)
+        other = AmountField("Another number of nodes", f"2 to {most}", limits=(2, most), example=6)
         self.ask("nodes_other", other)
-        if NAMES in assumed_fields(plan):
+        if NAMES in assumed_fields(plan) and len(self.kinds) == 1:
             self.ask_to_suggest("nodes", "Let the number of nodes follow the workload")
-        if vendor := common(node.processor.vendor or "open" for node in plan.nodes):
-            self.ask("processor_vendor", Choice("Processor vendor", VENDORS), vendor)
-        self.are_alike = len({_hardware(node) for node in plan.nodes}) == 1
-        if self.are_alike:
-            self._ask_for_servers(plan.nodes[0])
+        vendors = [*(Option(*each) for each in VENDORS.items()), Option("open", "Not decided")]
+        vendor = common(node.processor.vendor for node in plan.nodes)
+        self.ask("processor_vendor", Choice("Processor vendor", vendors), vendor or "open")
 
-    def _ask_for_servers(self, node: Node) -> None:
-        server, processor = self.answers, node.processor
-        is_known = server.memory_gib or server.cores_per_socket or not node.memory_gib
-        self.ask("servers", Choice("Servers", SERVERS, "row"), "known" if is_known else "sized")
-        self.ask("server", TextField("Server model (optional)"), model_name(node))
-        self.ask("processor", TextField("Processor model (optional)"), processor.model)
-        sockets = AmountField("Sockets", limits=(1, 8), example=2, needed=True)
-        self.ask("sockets", sockets, processor.sockets)
-        cores = AmountField("Cores per socket", limits=(1, 288), example=16, needed=True)
-        self.ask("cores", cores, processor.cores_per_socket)
-        memory = AmountField(
-            "Memory (GiB)",
-            limits=(4, 48 * 1024),
-            example=512,
-            unit="GiB",
-            integer=False,
-            needed=True,
-        )
-        self.ask("memory", memory, node.memory_gib)
+    def _ask_for_servers(self) -> None:
+        answers = self.answers
+        is_counted = "nodes" not in answers.defaults or len(self.kinds) > 1
+        stored = [
+            {"count": len(names) if is_counted else None, **server_cells(self.server_of[names[0]])}
+            for names in self.kinds.values()
+        ]
+        self.table = RowTable(self, "server", COLUMNS, stored, max_rows=MAX_KINDS)
+        is_preset = "set" in self.sent or "servers" not in self.sent
+        if is_preset and self.sent.get("servers", self.shown["servers"]) == "known":
+            self._preset_quantity(self.sent.get("nodes", ""))
+        owned = Checkbox("The client already owns these servers")
+        self.ask("owns_servers", owned, answers.owns_servers)
+        texts = {value: text for text, value in IS_CONFIRMED.items()}
         for name, label in FEATURES.items():
-            value = getattr(server, name)
-            if name != "x64" or value is False or not processor_vendor(processor.model):
-                shown = next(key for key, each in IS_CONFIRMED.items() if each is value)
-                self.ask(name, Choice(label, CONFIRMATION), shown)
+            shown = common(texts[getattr(each, name)] for each in answers.servers)
+            self.ask(name, Choice(label, CONFIRMATION), shown)
+
+    def _preset_quantity(self, total: str) -> None:
+        """Make the last row add up to the number of nodes that a link or a button asks for."""
+        *others, last = self.table.keys
+        if total.isdecimal() and len(total) <= 2 and total != self.shown["nodes"]:
+            count = int(total) - sum(len(self.kinds.get(key, ())) for key in others)
+            self.sent = {**self.sent, self.table.field(last, "count"): str(count)}
 
     def layout(self) -> Layout:
-        features = [choice(name) for name in FEATURES if name in self.fields]
-        vendor = [choice("processor_vendor")] if "processor_vendor" in self.fields else []
-        servers = stacked(
-            choice("servers"),
-            "sized_for" if "sized_for" in self.fields else None,
-            side_by_side(*SIZES, only="if-known is-narrow"),
-            side_by_side("server", "processor", only="if-known"),
-            side_by_side(*features, only="if-known"),
-        )
+        counts = Live("node-counts", choice("nodes"))
+        table = rows(self.table, "Nodes", "Add a different server")
         return stacked(
-            Live("node-counts", choice("nodes")),
-            side_by_side("nodes_other", *vendor),
-            servers if self.are_alike else note(UNLIKE, "servers/nodes/", "Edit individual nodes"),
-            MoreOptions(*self.suggest_fields),
+            choice("servers"),
+            Div(
+                counts,
+                side_by_side("nodes_other", choice("processor_vendor")),
+                css_class="if-sized",
+            ),
+            Div(table, checkbox("owns_servers"), css_class="if-known"),
+            MoreOptions(
+                side_by_side(*map(choice, FEATURES), only="if-known"),
+                Div(*self.suggest_fields, css_class="if-sized"),
+            ),
         )
+
+    @property
+    def is_known(self) -> bool:
+        return self.entered("servers") == "known"
 
     def is_asked(self, name: str) -> bool:
-        return name not in ABOUT_SERVERS or self.data.get("servers") == "known"
+        return name == "servers" or (name in ABOUT_SIZING) != self.is_known
 
-    def states(self, name: str) -> bool:
-        """Include the sizes that are shown when the user selects "I have the servers"."""
-        return self.has(name) or (name in SIZES and self.is_asked(name) and self.has("servers"))
+    def field_for(self, answer: str) -> str | None:
+        if answer == "nodes" and self.is_known:
+            return self.table.field(self.table.keys[-1], "count")
+        return super().field_for(answer)
 
     def clean(self) -> dict[str, Any]:
-        """Refuse a processor vendor that contradicts the processor model."""
         super().clean()
-        if self.has("processor_vendor") and not self.errors:
-            for model in self._processor_models():
-                if processor_vendor(model) not in (None, self.value("processor_vendor")):
-                    message = f"Select the vendor of the {model}, or change the processor model"
-                    self.add_error("processor_vendor", message)
-                    break
+        most = max_cluster_nodes(self.plan)
+        if self.table.is_changed and not self.errors and self._quantities().total() > most:
+            self.add_error(self.field_for("nodes"), f"Enter a total of 2 to {most} nodes")
         return self.cleaned_data
 
-    def _processor_models(self) -> list[str | None]:
-        """Return the processor models that the nodes will have."""
-        if not self.are_alike:
-            return [node.processor.model for node in self.plan.nodes]
-        return [self.value("processor")] if self.is_asked("processor") else []
-
     def change(self, answers: Answers) -> Answers:
+        if not self.has(*self.shown):
+            return answers
+        if self.is_known:
+            return self._with_known_servers(answers)
         if count := self.new_number("nodes"):
             answers = answers.given(nodes=int(count))
-        return answers.given(**dict(self._server_changes()))
+        if not self.has("servers", "processor_vendor"):
+            return answers
+        vendor = self.value("processor_vendor")
+        server = Server(processor_vendor=vendor if vendor in VENDORS else None)
+        answers = answers.given(owns_servers=None) if answers.owns_servers else answers
+        return _with_servers(answers, [server] * answers.nodes)
 
-    def _server_changes(self) -> Iterator[tuple[str, Any]]:
-        if self.has("processor_vendor"):
-            vendor = self.value("processor_vendor")
-            yield "processor_vendor", None if vendor == "open" else vendor
-        if self.has("servers") and self.value("servers") == "sized":
-            yield from ((name, None) for name in (*SIZES.values(), "processor"))
-            yield from ((name, None) for name in FEATURES if self.plan.assumed)
-            return
-        for name, answer in SIZES.items():
-            if self.states(name):
-                yield answer, self.value(name)
-        if self.has("server"):
-            yield from zip(
-                ("server_vendor", "server_model"),
-                split_vendor(self.value("server") or ""),
-                strict=True,
-            )
-        if self.has("processor"):
-            yield "processor", self.value("processor")
-            if self.answers.processor_vendor and processor_vendor(self.value("processor")):
-                yield "processor_vendor", processor_vendor(self.value("processor"))
-        for name in filter(self.has, FEATURES):
-            yield name, IS_CONFIRMED.get(self.value(name))
+    def _with_known_servers(self, answers: Answers) -> Answers:
+        if self.has("owns_servers"):
+            answers = answers.given(owns_servers=self.value("owns_servers") or None)
+        servers = [was._replace(**dict(self._changes(key, was))) for key, was in self._nodes]
+        counts = [self.table.field(key, "count") for key in self.table.keys]
+        if len(servers) != answers.nodes or any(self.has(e) and self.value(e) for e in counts):
+            answers = answers.given(nodes=len(servers))
+        elif self.has(*counts):
+            answers = answers.handed_back("nodes")
+        return _with_servers(answers, servers)
+
+    def _quantities(self) -> Counter[int]:
+        """Return each row's number of nodes. If it is empty, it stays, or is 1 in a new row."""
+        usual = {key: len(names) for key, names in self.kinds.items()}
+        if len(usual) <= 1:
+            usual[1] = int(self.number("nodes") or self.answers.nodes)
+        table = self.table
+        return Counter({key: table.values(key)["count"] or usual.get(key, 1) for key in table.keys})
+
+    @cached_property
+    def _nodes(self) -> list[tuple[int, Server]]:
+        """Return each resulting node's row and former server. Nodes keep their row if they can."""
+        left, nodes = self._quantities(), self.plan.nodes
+        total = left.total()
+        if len(self.kinds) > 1:  # With several sites, it is not always the last nodes that go.
+            nodes = with_node_count(self.plan, total, ()).nodes
+        row_of = {name: key for key, names in self.kinds.items() for name in names}
+        kept = {}
+        for index, node in enumerate(nodes[:total]):
+            if (key := row_of.get(node.name)) and left[key]:
+                kept[index] = key, self.server_of[node.name]
+                left[key] -= 1
+        first = {key: self.server_of[names[0]] for key, names in self.kinds.items()}
+        rest = ((key, first.get(key, Server())) for key in left.elements())
+        return [kept.get(index) or next(rest) for index in range(total)]
+
+    def _changes(self, key: int, was: Server) -> Iterator[tuple[str, Any]]:
+        """Yield the values of a ``Server`` that the user changed in a row, or for all rows."""
+        for column, value in self.table.values(key).items():
+            if not self.has(self.table.field(key, column)):
+                continue
+            if column in SIZES:
+                yield SIZES[column], value
+            elif column == "product":
+                yield from zip(
+                    ("server_vendor", "server_model"), split_vendor(value or ""), strict=True
+                )
+            elif column == "processor":
+                yield from zip(
+                    ("processor_vendor", "processor"), _read_processor(value, was), strict=True
+                )
+        for name in FEATURES:
+            if self.has(name) or key not in self.kinds:
+                yield name, IS_CONFIRMED.get(self.value(name))
+
+    def suggestions(self, result: Plan) -> Values:
+        keys = self.table.keys
+        is_mixed = len(keys) > 1 and self.is_valid() and self.is_known
+        row_of_node = [key for key, _ in self._nodes] if is_mixed else keys[:1] * len(result.nodes)
+        suggested = {}
+        for key, nodes in by_key(zip(row_of_node, result.nodes, strict=False)).items():
+            processor = nodes[0].processor
+            sizes = (len(nodes), processor.sockets, processor.cores_per_socket, nodes[0].memory_gib)
+            names = (self.table.field(key, each) for each in ("count", *SIZES))
+            suggested |= dict(zip(names, sizes, strict=True))
+        return suggested
 
     def follow(self, result: Plan) -> None:
         super().follow(result)
-        cards = [_card(result, count, with_size=self.are_alike) for count in self.counts]
-        cast(Choice, self.fields["nodes"]).options = cards
+        if not self.is_known:
+            cast(Choice, self.fields["nodes"]).options = [
+                count_card(result, e) for e in self.counts
+            ]
 
 
-def _hardware(node: Node) -> tuple[Any, ...]:
-    return model_name(node), node.processor, node.memory_gib
+def server_cells(server: Server) -> Values:
+    vendor = None if processor_vendor(server.processor) else server.processor_vendor
+    return {
+        "product": model_name(
+            Node(name="", vendor=server.server_vendor, model=server.server_model)
+        ),
+        "processor": f"{VENDORS.get(vendor or '', '')} {server.processor or ''}".strip(),
+        **{column: getattr(server, name) for column, name in SIZES.items()},
+    }
 
 
-def _counts_to_offer(plan: Plan, answers: Answers) -> list[int]:
-    """Return three numbers of nodes that suit the workload, and always the present number.
-
-    For a plan that spans sites, they give every site the same number of nodes.
-    """
-    step, most = site_count(plan), max_cluster_nodes(plan)
-    usual = usual_node_count(plan) if answers.memory_gib is None else answers.nodes
-    if step > 1 and answers.memory_gib is None:
-        usual = nodes_needed(plan, [usual - answers.failures])
-    first = max(min(usual - step, most - 2 * step), answers.failures + 1, 2)
-    first += -first % step
-    return sorted({*range(first, most + 1, step)[:3], answers.nodes})
+def _read_processor(text: str | None, was: Server) -> tuple[str | None, str | None]:
+    """Return the vendor and the model. Unless a vendor was entered, it follows from the model."""
+    if text is None or text.lower() in VENDORS:
+        return processor_vendor(text), None
+    return was.processor_vendor and (processor_vendor(text) or was.processor_vendor), text
 
 
-def _node_for(plan: Plan, count: int) -> Node:
-    """Return a node as the designer would size it in a cluster of ``count`` nodes."""
-    node = plan.nodes[0]
-    if (
-        count == len(plan.nodes)
-        or plan.is_existing
-        or not (plan.vms and node.memory_gib and node.processor.cores)
-    ):
-        return node
-    return sized_node(plan, without_open_sizes(node, Edit(plan, plan)), count)
-
-
-def _card(plan: Plan, count: int, *, with_size: bool) -> Option:
-    card = Option(str(count), pluralize(count, "node"))
-    if not with_size or not plan.nodes:
-        return card
-    node = _node_for(plan, count)
-    if not (node.processor.cores and node.memory_gib):
-        return card
-    detail = f"{pluralize(node.processor.cores, 'core')}\n{gib(node.memory_gib)} each"
-    copies = _with_copies(plan, node, count)
-    down = count - nodes_up(plan, count)
-    copies = replace(copies, capacity=replace(plan.capacity, node_failures_to_tolerate=down))
-    if (memory_after_failures(copies).spare_gib or 0) < 0:
-        return card._replace(detail=detail, badge="Too little memory", is_warning=True)
-    cores = at_least(plan.windows_server, "2016") and licences_in_a_set(node, plan.windows_server)
-    return card._replace(
-        detail=detail, badge=f"{count * cores:,} cores to license" if cores else ""
-    )
-
-
-def _with_copies(plan: Plan, node: Node, count: int) -> Plan:
-    nodes = (replace(node, name=str(number)) for number in range(count))
-    return replace(plan, nodes=in_sites(plan, nodes))
+def _with_servers(answers: Answers, servers: list[Server]) -> Answers:
+    """Give like servers as one description, so that their number can still follow the workload."""
+    if len(set(servers)) == 1 and len(set(answers.servers)) <= 1:
+        return answers.given(**servers[0]._asdict())
+    return answers.given(nodes=len(servers), servers=tuple(servers))

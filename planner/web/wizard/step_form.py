@@ -48,13 +48,13 @@ class StepForm(UploadForm):
 
     # The field that shows an error about an answer, where their names differ.
     field_of_answer: ClassVar[Mapping[str, str]] = {}
+    board_template: ClassVar[str] = ""  # shown below the checks, and updated like them
     bound_field_class = StepField
 
     def __init__(self, plan: Plan, sent: Mapping[str, Any], files: Any = None) -> None:
         super().__init__({}, files)
         self.plan, self.answers, self.sent = plan, answers_of(plan), sent
         self.shown: dict[str, str] = {}
-        self.adjustments: list[str] = []  # the prefilled values that changed after they were shown
         self.suggested: dict[str, str] = {}
         self.tables: list[RowTable] = []
         self.questions()
@@ -86,7 +86,7 @@ class StepForm(UploadForm):
     @property
     def handed_back(self) -> list[str]:
         """Return the answers that are to get their defaults again."""
-        return [name.removeprefix(SUGGEST) for name in self.suggest_fields if self.value(name)]
+        return [name.removeprefix(SUGGEST) for name in self.suggest_fields if self.has(name)]
 
     def questions(self) -> None:
         """Add the step's fields with ``ask``. Every subclass implements this."""
@@ -171,6 +171,10 @@ class StepForm(UploadForm):
         name = self.field_of_answer.get(answer, answer)
         name = f"{name}_other" if self.has(f"{name}_other") else name
         return name if name in self.fields and self.is_asked(name) else None
+
+    def field_for_part(self, answer: str, part: tuple[Any, str]) -> str | None:
+        """Return the field that shows an error about one ``AnswersError.part`` of an answer."""
+        return None
 
     def value(self, name: str) -> Any:
         """Return a field's parsed value, or None if it is empty, invalid or not in the form."""

@@ -7,6 +7,7 @@ from planner.core.plan import Plan
 from planner.rules import Report
 from planner.rules.facts import Source, source
 from planner.web.wizard import passed_checks, summaries
+from planner.web.wizard.addresses import AddressesForm
 from planner.web.wizard.certification import CertificationForm
 from planner.web.wizard.networking import NetworkingForm
 from planner.web.wizard.nodes import NodesForm
@@ -98,7 +99,7 @@ STEPS = (
     Step(
         slug="nodes",
         title="Nodes",
-        heading="How many nodes?",
+        heading="Which servers?",
         lede="After a failure, the remaining nodes must run every VM, including growth.",
         form=NodesForm,
         summary=summaries.nodes,
@@ -126,10 +127,8 @@ STEPS = (
         rule_groups=ABOUT_PATHS,
         passed=passed_checks.of_storage,
         lesson=Lesson(
-            "Why shared?",
-            "A VM can restart on another node only if that node can reach its disks. Redundant "
-            "paths, and a second controller or mirrored drives, keep them available when a part "
-            "fails.",
+            "Why shared storage?",
+            "A VM can restart on another node only if that node can reach its disks.",
             source("W-CREQ"),
         ),
         details=("storage/storage/", "Edit storage and volumes"),
@@ -139,7 +138,7 @@ STEPS = (
         slug="networking",
         title="Networking",
         heading="How are the nodes connected?",
-        lede="Choose the NIC ports. The cluster's private networks follow from them.",
+        lede="Enter the network cards. You can keep the suggested layout or change it.",
         form=NetworkingForm,
         summary=summaries.networking,
         rule_packages=("network", "identity", "failures"),
@@ -147,8 +146,8 @@ STEPS = (
         passed=passed_checks.of_networking,
         lesson=Lesson(
             "How many ports?",
-            "iSCSI needs NICs of its own, so that storage traffic never delays the heartbeat. That "
-            "makes at least three with iSCSI, and two otherwise. More ports add redundancy.",
+            "iSCSI needs ports of its own, which makes at least three with iSCSI and two "
+            "otherwise. Ports that carry the same traffic are teamed, except for storage.",
             source("W-CREQ"),
         ),
         lesson_for_smb=Lesson(
@@ -158,6 +157,16 @@ STEPS = (
             "Bridging on each of them.",
             source("W-S2DHW"),
         ),
+        details=("networks/nics/", "Edit individual NICs"),
+    ),
+    Step(
+        slug="addresses",
+        title="Addresses",
+        heading="Which names and addresses?",
+        lede="Gray values are suggestions. Replace any that are already decided.",
+        form=AddressesForm,
+        summary=summaries.addresses,
+        passed=passed_checks.of_addresses,
         details=("networks/networks/", "Edit networks and addresses"),
     ),
     Step(

@@ -11,7 +11,7 @@ from planner import plan_json
 from planner.models import Plan as PlanRow
 from tests.support.builders import EXAMPLES
 
-STEPS = ("project", "workload", "nodes", "storage", "networking", "certification")
+STEPS = ("project", "workload", "nodes", "storage", "networking", "addresses", "certification")
 EXPORT = b"""Name,vCPUs,Memory (GiB),Disks (GiB),Power
 SQL01,8,64,1000,on
 WEB01,2,8,80,on
@@ -61,8 +61,15 @@ class Page:
 
     @property
     def answers(self):
-        hidden = ("csrfmiddlewaretoken", "version", "held", "defaults_of", "sized_for")
+        hidden = ("csrfmiddlewaretoken", "version", "held", "defaults_of")
         return {name: value for name, value in self.values.items() if name not in hidden}
+
+    @property
+    def suggested(self):
+        """Return the suggestions that the empty fields show, by the field's name."""
+        return {
+            e.get("data-for")[3:]: e.get("data-text") for e in self.tree.xpath("//*[@data-for]")
+        }
 
     @property
     def errors(self):

@@ -117,14 +117,14 @@ def test_known_servers_are_prefilled_from_the_selected_number_of_nodes(web, stor
     checked = page.submit("Check", nodes="2", servers="known")
     assert checked.values["memory"] == "768"
 
-    checked.apply(memory="384", cores="12")
+    checked.apply(server_1_memory="384", server_1_cores="12")
     assert memory(row) == [384, 384]
 
 
 def test_dns_servers_reach_the_lan_after_an_edit_in_a_grid(web, row):
     open_grid(web, row, NODES)({"nodes-1-memory_gib": "512"})
 
-    open_step(web, row, "networking").apply(dns_servers="10.9.9.9")
+    open_step(web, row, "addresses").apply(dns_servers="10.9.9.9")
 
     assert now(row).networks[0].dns_servers == now(row).directory.dns_servers == ("10.9.9.9",)
 
@@ -182,7 +182,7 @@ def test_cleared_cell_gets_its_suggestion_back(web, row):
     [
         ({"nodes": 5}, "nodes", {"suggest_nodes": "on"}),
         ({"nics": "6 x 10"}, "networking", {"suggest_nics": "on"}),
-        ({"domain": "ad.contoso.com"}, "networking", {"domain": ""}),
+        ({"domain": "ad.contoso.com"}, "addresses", {"domain": ""}),
         ({"storage": "iSCSI, 70 TB"}, "storage", {"capacity": ""}),
     ],
 )

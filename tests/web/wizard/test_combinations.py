@@ -68,15 +68,20 @@ def workload(step):
 
 
 def nodes(step):
-    step.pick("nodes")
-    parts = [step.pick("processor_vendor").replace("open", "")]
-    if step.pick("servers") == "known":
-        parts.append(step.pick("server", "Dell PowerEdge R660"))
-        parts.append(f"{step.pick('sockets', 1, 2)} x {step.pick('cores', 8, 24)} cores")
-        parts.append(f"{step.pick('memory', 96, 1024)} GB")
-        for name, word in FEATURES.items():
-            parts.append({"yes": word, "no": f"no {word}"}.get(step.pick(name)))
-    return {"nodes": step.changed("nodes"), "server": joined(*parts)}
+    if step.pick("servers") == "sized":
+        step.pick("nodes")
+        vendor = step.pick("processor_vendor").replace("open", "")
+        return {"nodes": step.changed("nodes"), "server": vendor}
+    step.typed |= {"server_1_sockets": "2", "server_1_cores": step.random.choice(("8", "24"))}
+    step.pick("server_1_memory", 96, 1024)
+    parts = [
+        step.pick("server_1_product", "Dell PowerEdge R660"),
+        step.pick("server_1_processor", "Intel", "AMD EPYC 9124"),
+        step.changed("server_1_cores", "2 x {} cores"),
+        step.changed("server_1_memory", "{} GB"),
+        *({"yes": word, "no": f"no {word}"}.get(step.pick(e)) for e, word in FEATURES.items()),
+    ]
+    return {"nodes": step.pick("server_1_count", 3, 4), "server": joined(*parts)}
 
 
 def storage(step):
@@ -100,6 +105,14 @@ def networking(step):
     answers = {"nics": ports if step.typed else ""}
     if step["nics"] == "3" and step.page.tree.find_class("with-iscsi"):
         answers["layout"] = step.pick("layout")
+    return answers
+
+
+def addresses(step):
+    answers = {
+        "cluster_name": step.pick("cluster_name", "HD-CLUSTER"),
+        "node_names": step.pick("node_names", "HD-HV1"),
+    }
     step.pick("subnet", "192.168.4.0/23", "2001:db8:10::/64")
     step.pick("vlan", 110)
     step.pick("domain", "ad.contoso.com")
@@ -119,7 +132,7 @@ def certification(step):
 def test_offered_answers_give_quick_start_plan_and_are_shown_again(web, first_step, seed):
     random = Random(seed)  # noqa: S311 - The choices are not a secret.
     page, answers, entered = first_step, {}, {}
-    for choose in (project, workload, nodes, storage, networking, certification):
+    for choose in (project, workload, nodes, storage, networking, addresses, certification):
         step = Step(page, random)
         answers |= choose(step)
         entered[choose.__name__] = step.typed

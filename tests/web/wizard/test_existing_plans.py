@@ -31,15 +31,16 @@ def changes(page, plan):
         failures = 1 if plan.capacity.node_failures_to_tolerate == 0 else 0
         place = ("capacity", "node_failures_to_tolerate")
         return {"failures_other": failures}, replace_at(plan, place, failures)
-    if page.step == "nodes" and "memory" in page.values:
-        return {"memory": "1536"}, with_nodes(plan, ("memory_gib",), 1536)
-    if page.step == "nodes":  # which differ from each other
-        return {"nodes_other": len(plan.nodes) - 1}, replace(plan, nodes=plan.nodes[:-1])
+    if page.step == "nodes":
+        typed = {name: "1536" for name in page.values if name.endswith("_memory")}
+        return typed, with_nodes(plan, ("memory_gib",), 1536)
     if page.step == "storage" and plan.storage.arrays:
         other = {"vendor": "HPE", "model": "MSA 2070", "certification": None}  # not looked up yet
         arrays = tuple(replace(array, **other) for array in plan.storage.arrays)
         return {"array": "HPE MSA 2070"}, replace_at(plan, ("storage", "arrays"), arrays)
-    if page.step == "networking":
+    if page.step == "networking":  # Any change here is a redesign.
+        return {}, plan
+    if page.step == "addresses":
         lan = plan.networks_for("management")[0]
         gateway = str(ip_network(lan.subnet)[250])
         place = ("networks", plan.networks.index(lan), "gateway")
@@ -81,7 +82,7 @@ def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, n
 @pytest.mark.parametrize(
     ("name", "step", "typed", "read"),
     [
-        ("iscsi-6node-2022", "nodes", {"nodes_other": "8"}, lambda plan: len(plan.nodes)),
+        ("iscsi-6node-2022", "nodes", {"server_1_count": "8"}, lambda plan: len(plan.nodes)),
         ("article-2nic-lab", "networking", {"nics": "4"}, lambda plan: len(plan.nodes[0].nics)),
         ("article-fc", "storage", {"storage": "iscsi"}, lambda plan: plan.storage.type),
     ],
@@ -105,7 +106,7 @@ def test_redesign_is_saved_only_after_its_review(web, store, name, step, typed, 
 
 
 def test_redesign_keeps_manual_edits_and_assumptions(web, edited):
-    open_step(web, edited, "nodes").apply(nodes="4")
+    open_step(web, edited, "nodes").apply(server_1_count="4")
 
     saved = now(edited)
     assert (len(saved.nodes), saved.host.time_source) == (4, "ntp.fabrikam.com")
@@ -137,7 +138,7 @@ def test_plan_without_design_gets_one_and_needs_no_reviews(web, store, vms):
     page = page.submit(nodes="4").submit(storage="fibre_channel").submit(nics="2")
 
     plan = now(row)
-    assert page.step == "certification"
+    assert page.step == "addresses"
     assert (plan.title, plan.windows_server, len(plan.nodes)) == ("Ours", "2022", 4)
     assert [vm.name for vm in plan.vms] == (["SQL01"] if vms else ["Small", "Medium", "Large"])
     assert check(plan, stage="proposal").acceptable

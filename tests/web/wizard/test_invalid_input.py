@@ -19,17 +19,12 @@ KNOWN = {"servers": "known"}
     ("step", "typed", "field", "message"),
     [
         ("nodes", {"nodes_other": "three"}, "nodes_other", "from 2 to 64, such as 6"),
-        ("networking", {"gateway": "10.20.11.1"}, "gateway", "not a valid host address"),
+        ("addresses", {"gateway": "10.20.11.1"}, "gateway", "not a valid host address"),
         ("project", {"client": "x" * 201}, "client", "200 characters"),
         ("workload", {"growth_other": "101"}, "growth_other", "from 0 to 100 %"),
         ("nodes", {"nodes_other": "1"}, "nodes_other", "from 2 to 64, such as 6"),
-        ("nodes", KNOWN | {"memory": ""}, "memory", "from 4 to 49,152 GiB, such as 512"),
-        (
-            "nodes",
-            KNOWN | {"processor": "AMD EPYC 9124", "processor_vendor": "intel"},
-            "processor_vendor",
-            "Select the vendor of the AMD EPYC 9124",
-        ),
+        ("nodes", KNOWN | {"server_1_memory": "2"}, "server_1_memory", "from 4 to 49,152 GiB"),
+        ("nodes", KNOWN | {"server_1_count": "1"}, "server_1_count", "2 to 64"),
         ("storage", {"capacity": "0"}, "capacity", "from 0.1 to 10,000 TB, such as 40"),
         ("storage", {"capacity": "1,500"}, "capacity", "1,500 could mean 1500 or 1.5"),
         ("storage", POOL | {"drive_count": "8"}, "drive_size", "Enter both"),
@@ -42,12 +37,12 @@ KNOWN = {"servers": "known"}
         ("networking", {"nics_2": "2"}, "speed_2", "Enter the speed"),
         ("networking", {"speed_2": "25"}, "nics_2", "Enter the number"),
         ("networking", {"rdma_3": "iwarp"}, "nics_3", "Enter the number"),
-        ("networking", {"subnet": "10.20.10.0/33"}, "subnet", SUBNET),
-        ("networking", {"subnet": "10.20.10.0/30"}, "subnet", "too small"),
-        ("networking", {"gateway": "fw01"}, "gateway", "such as 10.20.10.1"),
-        ("networking", {"vlan": "4095"}, "vlan", "from 0 to 4,094, such as 10"),
-        ("networking", {"domain": "CONTOSO"}, "domain", "Enter the full DNS name"),
-        ("networking", {"dns_servers": "dc01"}, "dns_servers", "separated by commas"),
+        ("addresses", {"subnet": "10.20.10.0/33"}, "subnet", SUBNET),
+        ("addresses", {"subnet": "10.20.10.0/30"}, "subnet", "too small"),
+        ("addresses", {"gateway": "fw01"}, "gateway", "IP address"),
+        ("addresses", {"vlan": "4095"}, "vlan", "from 0 to 4,094, such as 10"),
+        ("addresses", {"domain": "CONTOSO"}, "domain", "Enter the full DNS name"),
+        ("addresses", {"dns_servers": "dc01"}, "dns_servers", "separated by commas"),
         ("certification", {"nic_1_model": "x" * 201}, "nic_1_model", "200 characters"),
     ],
 )
@@ -91,7 +86,7 @@ def test_conflict_with_answer_of_another_step_names_that_step(web, store):
 
 def test_hidden_fields_are_ignored(web, row):
     """A user can type into a field, and then select a choice that hides it."""
-    page = open_step(web, row, "nodes").submit(server="Dell R660", memory="much")
+    page = open_step(web, row, "nodes").submit(server_1_product="Dell R660", server_1_memory="much")
     page.submit(array="Dell ME5", capacity="lots", **POOL).submit(layout="team")
 
     assert now(row) == quick_start({"storage": "S2D"})
@@ -104,9 +99,9 @@ def test_invalid_value_that_plan_already_has_does_not_block_next(web, store):
 
 
 def test_live_update_explains_invalid_input(web, row):
-    update = open_step(web, row, "networking").type(vlan="5000")
+    update = open_step(web, row, "addresses").type(vlan="5000")
 
-    assert update.checks == [("Invalid", "VLAN: Enter a value from 0 to 4,094, such as 10")]
+    assert update.checks == [("Invalid", "LAN: VLAN: Enter a value from 0 to 4,094, such as 10")]
 
 
 def after_session_expiry(page, user, **typed):
@@ -129,14 +124,14 @@ def test_input_for_new_plan_survives_session_expiry(request, alice, start):
 
 
 def test_recovered_input_is_explained_and_keeps_what_was_saved_meanwhile(web, row, alice):
-    before = open_step(web, row, "networking")
+    before = open_step(web, row, "addresses")
     before.submit(domain="corp.contoso.com")
 
-    page = after_session_expiry(before, alice, vlan="ten", nics="6")
+    page = after_session_expiry(before, alice, vlan="ten", cluster_name="HVC")
 
     assert list(page.errors) == ["vlan"]
     assert page.answers == before.answers | {
         "vlan": "ten",
-        "nics": "6",
+        "cluster_name": "HVC",
         "domain": "corp.contoso.com",
     }

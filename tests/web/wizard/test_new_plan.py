@@ -16,7 +16,7 @@ from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, open_step, visit
 
 
-def test_next_six_times_gives_sound_plan_whose_defaults_are_assumptions(first_step):
+def test_next_alone_gives_sound_plan_whose_defaults_are_assumptions(first_step):
     page = first_step
     for step in (*STEPS[1:], "build-plan"):
         page = page.submit("Next")
@@ -31,7 +31,7 @@ def test_next_six_times_gives_sound_plan_whose_defaults_are_assumptions(first_st
 
 
 def test_entered_answer_is_no_longer_an_assumption(web, row):
-    open_step(web, row, "networking").submit(domain="corp.contoso.com")
+    open_step(web, row, "addresses").submit(domain="corp.contoso.com")
 
     assumed = assumed_places(now(row))
     assert "directory/domain" not in assumed
@@ -47,11 +47,11 @@ def test_one_page_gives_same_plan_as_quick_start(one_page):
         failures_other="0",
         nodes="2",
         servers="known",
-        server="HPE ProLiant DL380",
-        processor="Xeon Gold 6526Y",
-        sockets="2",
-        cores="16",
-        memory="512 GB",
+        server_1_product="HPE ProLiant DL380",
+        server_1_processor="Xeon Gold 6526Y",
+        server_1_sockets="2",
+        server_1_cores="16",
+        server_1_memory="512 GB",
         array="Dell PowerStore 500T",
         capacity="1.5 TB",
         nics="2",
@@ -156,7 +156,9 @@ def test_matching_certification_is_copied_from_hardware_library(web, team, alice
     save_hardware_models(team=team, models=map(model_of, (server, array)), by=alice)
     page = open_step(web, store(quick_start({}))) if is_saved else visit(web, reverse("wizard-all"))
 
-    page = page.submit(servers="known", server="Dell PowerEdge R660", array="Dell PowerStore 500T")
+    page = page.submit(
+        servers="known", server_1_product="Dell PowerEdge R660", array="Dell PowerStore 500T"
+    )
 
     plan = now(page.row)
     assert {node.certification for node in plan.nodes} == {known}
@@ -196,7 +198,7 @@ def test_later_steps_are_marked_as_answered_only_after_the_first_run(web, first_
     open_step(web, workload.row, "build-plan")
 
     reopened = open_step(web, workload.row, "workload")
-    assert done(reopened) == ["Project", "Nodes", "Storage", "Networking"]  # nothing is certified
+    assert done(reopened) == ["Project", "Nodes", "Storage", "Networking", "Addresses"]
     assert reopened.submit("Save and close", growth="5").path == f"/plans/{workload.row.code}/"
     assert now(workload.row).capacity.growth_percent_per_year == 5
 

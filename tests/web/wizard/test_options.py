@@ -48,7 +48,7 @@ def test_save_as_option_leaves_plan_unchanged(web, edited, from_review):
 
 def test_new_option_includes_what_colleague_saved_meanwhile(web, row, bob):
     page = open_step(web, row, "storage")
-    open_step(browser_of(bob), row, "networking").submit(domain="corp.contoso.com")
+    open_step(browser_of(bob), row, "addresses").submit(domain="corp.contoso.com")
 
     saved = now(page.submit("Save as option B", **POOL).row)
 

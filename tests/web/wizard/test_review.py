@@ -113,7 +113,7 @@ def test_change_to_published_plan_needs_review(web, row, alice):
     [
         ("networking", {"speed_other": "40"}, f"NICs with {gbps(40)}"),
         ("project", {"environment": "lab"}, "Environment set to “Lab”"),
-        ("networking", {"domain": "ad.contoso.com"}, "Active Directory domain changed"),
+        ("addresses", {"domain": "ad.contoso.com"}, "Active Directory domain changed"),
     ],
 )
 def test_history_says_which_answer_changed(web, row, step, typed, summary):
@@ -123,7 +123,7 @@ def test_history_says_which_answer_changed(web, row, step, typed, summary):
 
 
 def test_change_without_effect_on_hardware_design_or_risks_needs_no_review(web, edited):
-    assert open_step(web, edited, "networking").submit(gateway="10.0.0.254").step == "certification"
+    assert open_step(web, edited, "addresses").submit(gateway="10.0.0.254").step == "certification"
 
 
 def test_price_comes_from_price_list_and_is_hidden_from_guests(web, edited, team, mallory):

@@ -105,7 +105,7 @@ def test_review_names_resized_volumes_and_another_resiliency(web, store):
 
 @pytest.mark.slow
 def test_review_names_renumbered_networks(web, store):
-    page = open_step(web, store(stored("pool")), "networking").submit(vlan="10")
+    page = open_step(web, store(stored("pool")), "addresses").submit(vlan="10")
 
     assert page.texts("//h2[.='Design']/../p")[0] == (
         "Renumber Storage-1 from VLAN 10 (172.16.10.0/24) to VLAN 11 (172.16.11.0/24)."

@@ -23,14 +23,14 @@ def test_changes_on_different_steps_are_both_kept(web, bobs, row):
     assert now(row) == quick_start({"storage": "S2D", "nics": "6 x 25 iWARP"})
 
 
-@pytest.mark.parametrize("step", ["networking", ""])
+@pytest.mark.parametrize("step", ["addresses", ""])
 def test_changes_to_different_fields_are_both_kept(web, bobs, row, step):
     mine = open_step(web, row, step)
-    open_step(bobs, row, "networking").submit(domain="corp.contoso.com", speed="100")
+    open_step(bobs, row, "addresses").submit(domain="corp.contoso.com")
 
-    mine.apply(vlan="20", nics="6")
+    mine.apply(vlan="20")
 
-    answers = {"domain": "corp.contoso.com", "lan": "VLAN 20", "nics": "6 x 100"}
+    answers = {"domain": "corp.contoso.com", "lan": "VLAN 20"}
     assert now(row) == quick_start(answers)
 
 
@@ -72,14 +72,36 @@ def test_answer_that_colleague_made_irrelevant_is_reported(web, bobs, row):
     assert "Usable capacity (TB) is no longer part of the plan (you entered 80)" in conflict
 
 
-def test_own_servers_keep_their_size_when_colleague_changes_workload(web, bobs, row):
+def test_different_cells_of_the_only_server_are_both_kept(web, bobs, row):
     mine = open_step(web, row, "nodes")
-    open_step(bobs, row, "workload").submit(growth_other="50")
-    assert now(row).nodes[0].memory_gib > float(mine.values["memory"])
+    open_step(bobs, row, "nodes").submit(servers="known", server_1_cores="24")
 
-    mine.apply(servers="known")
+    mine.apply(servers="known", server_1_memory="640")
 
-    assert now(row).nodes[0].memory_gib == float(mine.values["memory"])
+    assert {(e.processor.cores_per_socket, e.memory_gib) for e in now(row).nodes} == {(24, 640)}
+
+
+def test_added_server_survives_colleagues_save_and_the_review(web, bobs, edited):
+    mine = open_step(web, edited, "nodes")
+    open_step(bobs, edited, "addresses").apply(node_names="N1")
+    review = mine.submit("Add a different server").submit(server_2_memory="640")
+    open_step(bobs, edited, "addresses").apply(node_names="X1")
+
+    review.submit("Apply")
+
+    assert [(e.name, e.memory_gib) for e in now(edited).nodes[2:]] == [("X3", 512), ("X4", 640)]
+
+
+def test_cell_does_not_pass_to_the_server_that_took_its_row(web, bobs, store):
+    row = store(quick_start({"servers": ["256 GB", "384 GB", "512 GB"]}))
+    mine = open_step(web, row, "nodes")
+    open_step(bobs, row, "nodes").submit("Remove server 1").apply()
+
+    page = mine.submit(server_2_memory="400")
+
+    assert "The list of servers has changed" in page.summary[0]
+    page.apply()
+    assert [node.memory_gib for node in now(row).nodes] == [256, 400, 512]
 
 
 def test_vm_rows_are_merged_by_name(web, bobs, row):
@@ -117,8 +139,8 @@ def test_status_does_not_pass_to_model_that_colleague_entered_instead(web, bobs,
 
 
 def test_change_saved_during_review_is_kept(web, bobs, edited):
-    review = open_step(web, edited, "nodes").submit(nodes="4")
-    open_step(bobs, edited, "nodes").apply(processor_vendor="amd")
+    review = open_step(web, edited, "nodes").submit(server_1_count="4")
+    open_step(bobs, edited, "nodes").apply(server_1_processor="AMD")
 
     review.submit("Apply")
 

@@ -1,0 +1,172 @@
+"""The wizard's Addresses step: the names, each network's VLAN and subnet, and the domain."""
+
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from crispy_forms.layout import Layout
+
+from planner.core.plan import Plan
+from planner.designer.questions.addresses import (
+    Numbering,
+    _shortened as shortened,
+    dns_servers,
+    name_key,
+)
+from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers
+from planner.designer.questions.identity import domain_controllers
+from planner.designer.stages.addresses import lan_of
+from planner.schema import Network
+from planner.web.wizard.address_table import address_table
+from planner.web.wizard.fields import (
+    UNTAGGED,
+    Choice,
+    Option,
+    TextField,
+    VlanField,
+    read_addresses,
+    read_domain,
+    read_subnet,
+)
+from planner.web.wizard.row_table import Column, Row, Values, cell_field
+from planner.web.wizard.step_form import (
+    Include,
+    Live,
+    MoreOptions,
+    StepForm,
+    choice,
+    side_by_side,
+    stacked,
+)
+
+CONTROLLERS = (
+    Option("outside", "At least one outside the cluster"),
+    Option("inside", "Only in its VMs"),
+    Option("none", "No domain"),
+)
+COLUMNS = (
+    Column("vlan", VlanField("VLAN"), "xs"),
+    Column("subnet", TextField("Subnet", read=read_subnet)),
+    Column("first_address", TextField("First node"), "m"),
+    Column("gateway", TextField("Gateway"), "m"),
+)
+OF_LAN = ("vlan", "subnet", "gateway")  # the cells that are answers of their own
+MAX_NAMES_LENGTH = 4096
+
+
+class AddressesForm(StepForm):
+    """A field that is named after an answer holds that answer. The others hold ``networks``."""
+
+    board_template = "wizard/_addresses.html"
+    columns = COLUMNS
+
+    def questions(self) -> None:
+        answers = self.answers
+        self.ask("cluster_name", TextField("Cluster name"), answers.cluster_name)
+        names = TextField(
+            "Node names",
+            "Enter the first name, or list them all.",
+            read=lambda text: tuple(filter(None, re.split(r"\s*[,;]\s*", text))),
+            max_length=MAX_NAMES_LENGTH,
+        )
+        self.ask("node_names", names, ", ".join(answers.node_names))
+        self._ask_for_networks()
+        domain = TextField("Active Directory domain", read=read_domain)
+        self.ask("domain", domain, None if "domain" in answers.defaults else answers.domain)
+        dns = TextField("DNS servers", read=read_addresses)
+        self.ask("dns_servers", dns, ", ".join(answers.dns_servers))
+        controllers = Choice("Domain controllers", CONTROLLERS)
+        self.ask("domain_controllers", controllers, domain_controllers(self.plan))
+        self.ask("vm_vlan", VlanField("VLAN for VMs"), _vlan_text(answers.vm_vlan))
+        self.ask(
+            "organizational_unit", TextField("Organizational unit"), answers.organizational_unit
+        )
+
+    def _ask_for_networks(self) -> None:
+        answers, lan = self.answers, lan_of(self.plan) or Network(name="LAN")
+        entered: dict[str, dict[str, Any]] = {lan.name: {}}
+        for name, vlan, subnet, first in answers.networks:
+            entered[name] = {"vlan": _vlan_text(vlan), "subnet": subnet, "first_address": first}
+        entered[lan.name] |= {
+            "vlan": answers.vlan or None,
+            "subnet": None if "subnet" in answers.defaults else answers.subnet,
+            "gateway": answers.gateway and shortened(answers.gateway, lan.subnet),
+        }
+        self.cells: dict[str, dict[str, str]] = {}  # the field names, by network and column
+        for network, values in entered.items():
+            for column in (each for each in COLUMNS if each.name in values):
+                name = f"network_{name_key(network)}_{column.name}"
+                if network == lan.name and column.name in OF_LAN:
+                    name = column.name
+                elif name in self.fields:  # Two networks differ only in their punctuation.
+                    name = f"{name}_{len(self.fields)}"
+                self.cells.setdefault(network, {})[column.name] = name
+                self.ask(name, cell_field(network, column), values[column.name])
+
+    def layout(self) -> Layout:
+        cells = (name for row in self.cells.values() for name in row.values())
+        return stacked(
+            side_by_side("cluster_name", "node_names"),
+            Live("networks", Include("wizard/_networks.html", *cells)),
+            side_by_side("domain", "dns_servers"),
+            choice("domain_controllers"),
+            MoreOptions(side_by_side("vm_vlan", "organizational_unit")),
+        )
+
+    def field_for_part(self, answer: str, part: tuple[Any, str]) -> str | None:
+        return self.cells.get(part[0], {}).get(part[1]) if answer == "networks" else None
+
+    def change(self, answers: Answers) -> Answers:
+        for name in (each for each in self.shown if each in QUESTIONS and self.has(each)):
+            if (value := self.value(name)) is not None:
+                answers = answers.given(**{name: value})
+            elif QUESTIONS[name].usual:
+                answers = answers.handed_back(name)
+            else:
+                answers = answers.given(**{name: getattr(EMPTY, name)})
+        changed = tuple(new for e in answers.networks if (new := self._numbering(e)) != e)
+        return answers.given(networks=changed) if changed else answers
+
+    def _numbering(self, was: Numbering) -> Numbering:
+        cells = self.cells[was.name].items()
+        return was._replace(
+            **{column: self.value(e) for column, e in cells if self.has(e) and e not in OF_LAN}
+        )
+
+    def suggestions(self, result: Plan) -> Values:
+        names = [node.name for node in result.nodes]
+        return {
+            "cluster_name": result.cluster.name,
+            "node_names": ", ".join(names),
+            "domain": result.directory.domain,
+            "dns_servers": ", ".join(dns_servers(result)),
+            "vm_vlan": "Same as the LAN",
+            "organizational_unit": result.cluster.organizational_unit,
+            **dict(self._suggested_cells(result)),
+        }
+
+    def _suggested_cells(self, result: Plan) -> Iterator[tuple[str, str | None]]:
+        for network in result.networks:
+            ends = result.connections_by_network[network.name.casefold()]
+            first = ends[0].interface.address if ends else None
+            values = {
+                "vlan": _vlan_text(network.vlan),
+                "subnet": network.subnet,
+                "first_address": first and shortened(first, network.subnet),
+                "gateway": network.gateway and shortened(network.gateway, network.subnet),
+            }
+            yield from ((name, values[e]) for e, name in self.cells.get(network.name, {}).items())
+
+    def follow(self, result: Plan) -> None:
+        """Leave out the rows of the networks that other answers on the page have removed."""
+        super().follow(result)
+        self.addresses = address_table(result)
+        self.rows = [
+            Row(network, [(e, self[cells[e.name]] if e.name in cells else None) for e in COLUMNS])
+            for network, cells in self.cells.items()
+            if network.casefold() in result.network_by_name or "gateway" in cells
+        ]
+
+
+def _vlan_text(vlan: int | None) -> str | None:
+    return None if vlan is None else str(vlan or UNTAGGED)
