@@ -58,16 +58,18 @@ def test_drawing_and_checks_follow_typing_without_moving_focus_or_saving(page, r
     expect(page.locator("#drawing .figures dd").first).to_have_text("48")
     expect(page.get_by_label("Small: quantity")).to_be_focused()
 
-    open_step(page, row, "networking")
+    open_step(page, row, "addresses")
     subnet, checks = page.get_by_label("LAN subnet"), page.get_by_role("list", name="Checks")
 
     subnet.fill("10.20.30.0/")
     expect(checks).to_contain_text("Enter a subnet")
     page.keyboard.type("24")
     expect(drawing(page)).to_contain_text("10.20.30.0/24")
-    expect(checks).to_contain_text("iSCSI has dedicated NICs")
+    expect(page.get_by_role("region", name="Resulting addresses")).to_contain_text("10.20.30.11")
     expect(subnet).to_be_focused()
+    expect(subnet).not_to_have_attribute("aria-invalid", "true")
 
+    open_step(page, row, "networking")
     choose(page, "NIC ports per node", "2")
     for each in (checks, page.locator("#findings-said")):
         expect(each).to_contain_text("carries both iSCSI and heartbeat traffic")
@@ -81,7 +83,7 @@ def test_wizard_can_be_completed_by_keyboard(page, alice, team):
     tab_to(page, page.get_by_label("Client (optional)"))
     page.keyboard.type("Contoso")
     press_enter(page)
-    for name in ("growth", "nodes", "storage", "nics", "server_1_status"):
+    for name in ("growth", "nodes", "storage", "nics", "domain_controllers", "server_1_status"):
         tab_to(page, page.locator(f"[name={name}]:checked"))
         page.keyboard.press("ArrowRight")
         tab_to(page, next_button(page))
@@ -120,7 +122,7 @@ def test_dependent_questions_and_check_button_work_without_javascript(page, row)
 
 @with_script
 def test_error_summary_leads_to_invalid_field_and_other_input_is_kept(page, row):
-    open_step(page, row, "networking")
+    open_step(page, row, "addresses")
     page.get_by_label("LAN subnet").fill("10.20.10.0/33")
     page.get_by_label("Active Directory domain").fill("corp.contoso.com")
     press(page, next_button(page))
@@ -224,15 +226,46 @@ def test_review_of_redesign_is_accessible_and_saves_it_as_an_option(page, alice,
 
 
 @with_script
-def test_known_servers_show_the_selected_size_until_the_user_types_one(page, row):
+def test_suggestion_follows_other_answers_and_returns_when_cleared(page, row):
     open_step(page, row, "nodes")
-    memory = page.get_by_label("Memory (GiB)")
+    memory = page.get_by_label("Server 1 memory")
 
-    page.locator("[name=nodes][value='2']").check()
-    page.locator("[name=servers][value=known]").check()
-    expect(memory).to_have_value("768")
+    choose(page, "Number of nodes", "2")
+    choose(page, "Servers", "I know the servers")
+    expect(memory).to_have_attribute("placeholder", "768")
 
-    memory.fill("384")
-    page.locator("[name=nodes][value='4']").check()
+    memory.fill("512")
+    expect(memory).to_have_accessible_description("")
+    memory.clear()
+    expect(memory).to_have_accessible_description("Suggested value: 768")
+
+
+@with_script
+def test_live_part_is_updated_without_replacing_its_focused_field(page, row):
+    open_step(page, row, "nodes")
+    radio = page.locator("[name=nodes][value='4']").element_handle()
+
+    radio.check()
+
     expect(drawing(page)).to_contain_text("HV04")
-    expect(memory).to_have_value("384")
+    assert radio.evaluate("(each) => each.checked && each === document.activeElement")
+
+
+def test_servers_can_be_added_and_removed_by_keyboard(page, row):
+    open_step(page, row, "nodes")
+    choose(page, "Servers", "I know the servers")
+    add = page.get_by_role("button", name="Add a different server")
+
+    tab_to(page, add)
+    press_enter(page)
+    expect(page.get_by_label("Server 2 quantity")).to_be_focused()
+    page.keyboard.type("2")
+    page.keyboard.press("Shift+Tab")  # to the first row's Remove button
+    press_enter(page)
+    expect(add).to_be_focused()
+    tab_to(page, page.get_by_label("The client already owns these servers"))
+    page.keyboard.press("Space")
+    press_enter(page)
+
+    assert page.url.endswith("/storage/")
+    assert [node.owned for node in snapshot(PlanRow.objects.get()).nodes] == [True, True]

@@ -1,40 +1,14 @@
 """Builds the template context that the wizard's pages and their live updates share."""
 
-from typing import Any, NamedTuple
+from typing import Any
 
-from planner.core.plan import Plan
 from planner.rules import Report
 from planner.web.requirements.workload_figures import workload_figures
 from planner.web.wizard.checks import checks_for
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.step_form import StepForm
-from planner.web.wizard.steps import LAST, STEPS, Step
-from planner.web.wizard.summaries import Summary
+from planner.web.wizard.steps import LAST, Step
 from planner.web.wizard.workload import WorkloadForm
-
-
-class Stop(NamedTuple):
-    """A step in the list of steps. ``summary`` is None for one that is current or still ahead."""
-
-    step: Step
-    is_current: bool
-    summary: Summary | None
-
-
-def navigation(step: Step, plan: Plan, *, is_first_run: bool) -> dict[str, Any]:
-    index = STEPS.index(step)
-    answered = STEPS[:index] if is_first_run else [each for each in STEPS if each is not step]
-    return {
-        "step": step,
-        "number": index + 1,
-        "lesson": step.lesson_for(plan),
-        "previous": STEPS[index - 1] if index else None,
-        "next": STEPS[index + 1] if step is not LAST else None,
-        "stops": [
-            Stop(e, e is step, e.summary(plan) if e.summary and e in answered else None)
-            for e in STEPS
-        ],
-    }
 
 
 def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str, Any]:

@@ -122,7 +122,7 @@ class RowTable:
 def cell_field(row: str, column: Column) -> forms.Field:
     """Return a column's field for one row, with a label that names both."""
     field = deepcopy(column.field)
-    field.label = f"{row}: {lower_first(str(field.label))}"
+    field.label = f"{row} {lower_first(str(field.label))}"
     return field
 
 

@@ -28,7 +28,8 @@ class StepField(forms.BoundField):
 
     @property
     def selected(self) -> str:
-        return self.form.entered(self.name)
+        is_other_invalid = f"{self.name}_other" in self.form.errors
+        return str(self.value()) if is_other_invalid else self.form.entered(self.name)
 
     @property
     def aria_describedby(self) -> str:

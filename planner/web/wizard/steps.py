@@ -31,9 +31,8 @@ class Step:
     """A step of the wizard. The last one has no form.
 
     ``details`` is the path and the link text of the plan's page that edits the same subject in
-    full. ``drawn_upto`` makes the drawing fade what later steps decide. The step shows the
-    findings of the rules in ``rule_packages``, and of those whose ID starts with one of
-    ``rule_groups``, and then the checks that have ``passed``.
+    full. ``drawn_upto`` makes the drawing fade what later steps decide. The step shows its
+    findings, and then the checks that have ``passed``.
     """
 
     slug: str
@@ -42,8 +41,6 @@ class Step:
     lede: str = ""
     form: type[StepForm] | None = None
     summary: Callable[[Plan], summaries.Summary] | None = None
-    rule_packages: tuple[str, ...] = ()
-    rule_groups: tuple[str, ...] = ()
     passed: Callable[[Report], Iterator[str]] | None = None
     shows_certification: bool = False
     lesson: Lesson | None = None
@@ -61,7 +58,6 @@ class Step:
         return f"wizard/{self.slug}/"
 
 
-ABOUT_PATHS = ("paths", "reach", "smb", "s2d")
 STEPS = (
     Step(
         slug="project",
@@ -70,7 +66,6 @@ STEPS = (
         lede="The steps are short, and every question has a default.",
         form=ProjectForm,
         summary=summaries.project,
-        rule_groups=("lifecycle", "platform"),
         passed=passed_checks.of_project,
         lesson=Lesson(
             "Why a cluster?",
@@ -86,7 +81,6 @@ STEPS = (
         lede="Rough figures are enough to size the nodes and the storage.",
         form=WorkloadForm,
         summary=summaries.workload,
-        rule_packages=("vms", "capacity"),
         lesson=Lesson(
             "Why plan for a failure?",
             "The remaining nodes must have enough memory to restart every VM, so a cluster is "
@@ -103,8 +97,6 @@ STEPS = (
         lede="After a failure, the remaining nodes must run every VM, including growth.",
         form=NodesForm,
         summary=summaries.nodes,
-        rule_packages=("nodes", "capacity"),
-        rule_groups=("platform",),
         passed=passed_checks.of_nodes,
         lesson=Lesson(
             "Why similar nodes?",
@@ -123,8 +115,6 @@ STEPS = (
         lede="Every node needs access to the disks of every VM.",
         form=StorageForm,
         summary=summaries.storage,
-        rule_packages=("storage", "quorum"),
-        rule_groups=ABOUT_PATHS,
         passed=passed_checks.of_storage,
         lesson=Lesson(
             "Why shared storage?",
@@ -141,8 +131,6 @@ STEPS = (
         lede="Enter the network cards. You can keep the suggested layout or change it.",
         form=NetworkingForm,
         summary=summaries.networking,
-        rule_packages=("network", "identity", "failures"),
-        rule_groups=ABOUT_PATHS,
         passed=passed_checks.of_networking,
         lesson=Lesson(
             "How many ports?",
@@ -176,7 +164,6 @@ STEPS = (
         lede="Look up each model in the Windows Server Catalog.",
         form=CertificationForm,
         summary=summaries.certification,
-        rule_groups=("certification",),
         shows_certification=True,
         passed=passed_checks.of_certification,
         lesson=Lesson(

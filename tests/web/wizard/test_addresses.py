@@ -40,7 +40,8 @@ def test_cleared_fields_get_their_suggestions_back(web, row):
     open_step(web, row, "addresses").apply(**dict.fromkeys(TYPED, ""))
 
     after = open_step(web, row, "addresses")
-    assert (after.answers, after.suggested) == (before.answers, before.suggested)
+    assert after.answers == before.answers
+    assert after.suggested == before.suggested
 
 
 def test_suggestions_and_resulting_addresses_follow_the_input(web, row):

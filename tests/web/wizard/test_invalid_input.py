@@ -39,7 +39,7 @@ KNOWN = {"servers": "known"}
         ("networking", {"rdma_3": "iwarp"}, "nics_3", "Enter the number"),
         ("addresses", {"subnet": "10.20.10.0/33"}, "subnet", SUBNET),
         ("addresses", {"subnet": "10.20.10.0/30"}, "subnet", "too small"),
-        ("addresses", {"gateway": "fw01"}, "gateway", "IP address"),
+        ("addresses", {"gateway": "fw01"}, "gateway", "IPv4 or IPv6 address"),
         ("addresses", {"vlan": "4095"}, "vlan", "from 0 to 4,094, such as 10"),
         ("addresses", {"domain": "CONTOSO"}, "domain", "Enter the full DNS name"),
         ("addresses", {"dns_servers": "dc01"}, "dns_servers", "separated by commas"),
@@ -101,7 +101,7 @@ def test_invalid_value_that_plan_already_has_does_not_block_next(web, store):
 def test_live_update_explains_invalid_input(web, row):
     update = open_step(web, row, "addresses").type(vlan="5000")
 
-    assert update.checks == [("Invalid", "LAN: VLAN: Enter a value from 0 to 4,094, such as 10")]
+    assert update.checks == [("Invalid", "LAN VLAN: Enter a value from 0 to 4,094, such as 10")]
 
 
 def after_session_expiry(page, user, **typed):
