@@ -3,7 +3,6 @@
 from dataclasses import dataclass
 
 from planner.analysis.failures.components import components_text
-from planner.core.host_ports import physical_port, ports
 from planner.core.plan import Plan
 from planner.diagrams.cluster.description import describe
 from planner.diagrams.cluster.focus import focus_on
@@ -11,7 +10,6 @@ from planner.diagrams.cluster.key import KeyEntry, key_entries
 from planner.diagrams.cluster.layout import Layout
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.reading import read_cluster
-from planner.diagrams.cluster.servers import site_count
 from planner.diagrams.cluster.shapes import Shape
 from planner.diagrams.cluster.widths import columns_for
 from planner.diagrams.text import clean_text
@@ -37,9 +35,7 @@ class Drawing:
 def draw_cluster(plan: Plan, options: DrawingOptions | None = None) -> Drawing:
     """Draw a plan's nodes, VMs, switches, cables and storage."""
     options = options or DrawingOptions()
-    most_ports = max((len(set(map(physical_port, ports(node)))) for node in plan.nodes), default=0)
-    columns = columns_for(options, len(plan.nodes), most_ports, site_count(plan))
-    cluster = focus_on(read_cluster(plan, options, columns), options.focus)
+    cluster = focus_on(read_cluster(plan, options, columns_for(plan, options)), options.focus)
     layout = Layout(cluster, options)
     shapes = layout.shapes()
     title = "Cluster drawing"

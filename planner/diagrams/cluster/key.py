@@ -59,6 +59,7 @@ def key_entries(
         texts["d-vm is-running"] += f" ({', '.join(notes)})" if notes else ""
     if cluster.is_placed and any(server.usable_gib for server in cluster.servers):
         texts["d-cell"] = "Free memory"
+    texts["d-bay is-cache"] = "Cache drive"
     entries = [KeyEntry(style, text) for style, text in texts.items() if style in styles]
     if not options.upto:
         entries += () if after_failure else _role_entries(cluster, options)

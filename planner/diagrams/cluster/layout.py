@@ -5,7 +5,15 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from planner.diagrams.cluster.labels import BADGE, LABEL, fit
-from planner.diagrams.cluster.model import CLIENT_NETWORK, Cluster, Part, Site, Store
+from planner.diagrams.cluster.model import (
+    CLIENT_NETWORK,
+    Cable,
+    Cluster,
+    Part,
+    Site,
+    Store,
+    ports_of,
+)
 from planner.diagrams.cluster.node_shapes import (
     badge_text,
     node_port_shapes,
@@ -38,6 +46,7 @@ from planner.diagrams.cluster.widths import (
 
 ROW_GAP, BADGE_ROOM, WITHOUT_CABLES = 14, 16, 42
 POOL_LINE_GAP = 18
+MESH_ROOM = 5  # for each cable between two nodes, some of which share a lane
 TIGHTER_IN_SITES = 0.74
 TOWARD_CORRIDOR = Slot(BOTTOM_GAPS.least, 200)  # gaps that move an array below its direct cables
 Band = Sequence[tuple[int, Site]]  # sites that are side by side, with their indexes
@@ -66,13 +75,19 @@ class Layout:
         """Return the shapes in painting and tab order, with those of later wizard steps faded."""
         router, upto = Router(self._cluster.cables, self._places), self._options.upto
         network_style, pins = "is-later" if upto else "", self._options.pins
+        storage_style = "is-later" if upto == "nodes" else ""
+
+        def is_direct(cable: Cable) -> bool:  # and therefore chosen with the storage
+            return cable.role == "storage" and cable.b in self._places.ports
+
         return (
             *self._frames,
-            Group(self._pool_line(), "is-later" if upto == "nodes" else ""),
-            Group(router.shapes(), network_style),
+            Group(self._pool_line(), storage_style),
+            Group(router.shapes(lambda cable: not is_direct(cable)), network_style),
+            Group(router.shapes(is_direct), storage_style),
             *self._nodes,
             Group([*self._network, *router.sockets], network_style),
-            Group([*self._witness_line(), *self._storage], "is-later" if upto == "nodes" else ""),
+            Group([*self._witness_line(), *self._storage], storage_style),
             *(pin_shapes(pins, dict(self._anchors()), self.width) if pins else ()),
         )
 
@@ -154,6 +169,8 @@ class Layout:
         share = TIGHTER_IN_SITES if frames and not self._options.narrow else 1
         gap = ROW_GAP if self._options.focus == "nodes" else WITHOUT_CABLES
         y += self._form.upper_gap * share if any(c.b for c in cluster.cables) else gap
+        on_nodes = {port.id for _, site in band for port in ports_of(site.servers, ())}
+        y += MESH_ROOM * sum(cable.b in on_nodes for cable in cluster.cables)
         if has_switches:
             y = self._place_switches(band, y)
             y += self._gap_below_switches(share)

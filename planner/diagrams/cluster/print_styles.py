@@ -47,7 +47,7 @@ STYLES: dict[str, Attributes] = {
     "d-chassis is-drained": _box("#5b646d", "#5b646d"),
     "d-bay": {"fill": "#3d4956"},
     "d-bay is-pool": {"fill": ROLES["storage"]},
-    "d-bay is-cache": {"fill": "#fbe3b8"},
+    "d-bay is-cache": {"fill": "#f0c987"},
     "d-bay is-failed": {"fill": FAILED},
     "d-led": {"fill": "#5ad08a"},
     "d-volume": _box("#fbf2e2", ROLES["storage"]),

@@ -2,7 +2,7 @@
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -10,7 +10,7 @@ from planner.diagrams.cluster.model import CLIENT_NETWORK, Cable
 from planner.diagrams.cluster.shapes import Path, Rect, Shape, short, spread
 
 UP, DOWN = -1, 1
-LANE, FIRST_LANE, GUTTER_LANE, CORNER = 7, 12, 5, 8
+LANE, FIRST_LANE, GUTTER_LANE, CORNER = 8, 14, 5, 8
 STUB = 16
 Point = tuple[float, float]
 
@@ -48,17 +48,18 @@ class Router:
         self._plugs: dict[tuple[int, str], Plug] = {}
         self._waypoints: dict[int, float] = {}
         self._lanes: defaultdict[tuple[float, int], list[tuple[float, float]]] = defaultdict(list)
+        self._mesh_bottoms: dict[float, float] = {}  # by the height of the nodes' ports
         self._gutter_cables = 0
         self._parallel = Counter((cable.a, cable.b) for cable in cables)
         self._drawn: Counter[tuple[str, str | None]] = Counter()
         self._plug_into_switches()
         self._plug_into_clients()
         self._plan_corridors()
+        self._paths = {i: self._path(i) for i in sorted(range(len(cables)), key=self._turn)}
 
-    def shapes(self) -> list[Shape]:
-        """Return the cables, each on a casing that keeps crossings readable."""
-        shortest_first = sorted(range(len(self.cables)), key=self._span)
-        paths = {index: self._path(index) for index in shortest_first}
+    def shapes(self, wanted: Callable[[Cable], bool]) -> list[Shape]:
+        """Return the ``wanted`` cables, each on a casing that keeps crossings readable."""
+        paths = {index: path for index, path in self._paths.items() if wanted(self.cables[index])}
         shapes: list[Shape] = []
         for index in sorted(paths, key=lambda i: (not self.cables[i].down, self.cables[i].role, i)):
             cable = self.cables[index]
@@ -84,9 +85,11 @@ class Router:
         places = self.places
         return places.ports[end].site if end in places.ports else places.switches[end][1]
 
-    def _span(self, index: int) -> float:
+    def _turn(self, index: int) -> tuple[bool, float]:
+        """Return the order of routing: direct cables first, and short ones before long ones."""
         cable = self.cables[index]
-        return abs(self._x(cable.a, "") - self._x(cable.b, cable.a)) if cable.b else 0
+        span = abs(self._x(cable.a, "") - self._x(cable.b, cable.a)) if cable.b else 0
+        return cable.b not in self.places.ports, span
 
     def _uses_gutter(self, a: str, b: str) -> bool:
         stacked = self.places.gutter is not None
@@ -157,8 +160,12 @@ class Router:
             return self._through_gutter(a, b)
         if a.direction == b.direction:
             y = self._lane(a, b.x)
+            if cable.a in self.places.ports:
+                self._mesh_bottoms[a.y] = max(y, self._mesh_bottoms.get(a.y, y))
             return _rounded([(a.x, a.y), (a.x, y), (b.x, y), (b.x, b.y)])
         start = f"M{short(a.x)} {short(a.y)}"
+        if bottom := self._mesh_bottoms.get(a.y):  # Crossing it at a right angle keeps it readable.
+            start, a = f"{start}V{short(bottom)}", a._replace(y=bottom)
         if index not in self._waypoints:
             return start + _curve((a.x, a.y), (b.x, b.y))
         x, box = self._waypoints[index], self.places.corridors[a.site]

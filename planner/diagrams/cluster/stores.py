@@ -8,6 +8,7 @@ from planner.core.formatting import pluralize, storage_size
 from planner.core.grouping import by_key
 from planner.core.hosted_arrays import is_hosted
 from planner.core.plan import Plan, path
+from planner.core.standby import standby_ports
 from planner.core.unread_nodes import nodes_with_unknown_drives
 from planner.diagrams.cluster.certification import worst_mark
 from planner.diagrams.cluster.model import Controller, Part, State, Store
@@ -89,6 +90,7 @@ class StorageReader:
     def _controllers(self, array: StorageArray) -> Iterator[Controller]:
         groups = by_key(((port.controller or "").casefold(), port) for port in array.ports)
         has_failed = any(self.damage.controller(array.name, name) for name in groups)
+        standby = () if has_failed else standby_ports(array)
         for number, group in enumerate(groups.values(), start=1):
             ports = tuple(array_port(self.plan, array, port) for port in group)
             name = group[0].controller
@@ -99,11 +101,8 @@ class StorageReader:
             state: State = "failed" if self.damage.controller(array.name, name) == "lost" else ""
             component = Component("controller", (array.name, name))
             part_id = path("storage", "arrays", array.name, "controllers", name)
-            is_standby = name.casefold() == (array.standby_controller or "").casefold()
-            note = "Standby" if is_standby else "Active" if array.standby_controller else ""
-            yield Controller(
-                Part(part_id, title, "" if has_failed else note, state, component), ports
-            )
+            note = "Standby" if group[0] in standby else "Active" if standby else ""
+            yield Controller(Part(part_id, title, note, state, component), ports)
 
     def replication(self) -> Iterator[Part]:
         """Return a box for each pair of arrays that replicate in one or both directions."""

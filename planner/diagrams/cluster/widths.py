@@ -8,11 +8,15 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from planner.analysis.connections.direct_cables import direct_partners
+from planner.core.host_ports import physical_port, ports
+from planner.core.plan import Plan
 from planner.diagrams.cluster.model import CLIENT_NETWORK, Cluster, Part, Site, Store
 from planner.diagrams.cluster.node_shapes import port_slots
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.part_shapes import min_store_width, pill_label
 from planner.diagrams.cluster.routing import GUTTER_LANE
+from planner.diagrams.cluster.servers import site_count
 from planner.diagrams.cluster.symbols import TARGET
 
 
@@ -56,16 +60,18 @@ def format_of(options: DrawingOptions) -> Format:
     return NARROW if options.narrow else WIDE
 
 
-def columns_for(options: DrawingOptions, nodes: int, ports: int, sites: int) -> int:
-    """Return how many of the ``nodes`` fit in the drawing if each has this many ``ports``.
+def columns_for(plan: Plan, options: DrawingOptions) -> int:
+    """Return how many nodes fit side by side in the drawing.
 
-    Failures affect each node differently, so a phone then shows three nodes without a stack.
+    A phone shows three nodes without a stack if one would hide a failure's effect or direct cables.
     """
-    form, gap = format_of(options), NODE_GAPS.least
-    node_width = ports * (TARGET if options.links else MIN_PITCH) + 4
+    form, gap, sites = format_of(options), NODE_GAPS.least, site_count(plan)
+    most_ports = max((len(set(map(physical_port, ports(node)))) for node in plan.nodes), default=0)
+    node_width = most_ports * (TARGET if options.links else MIN_PITCH) + 4
     fitting = int((form.width - 2 * form.margin + gap) // (node_width + gap))
-    all_three = nodes == 3 and sites <= 1 and (options.failure or options.links)
-    columns = max(1, min(nodes if all_three else form.columns, fitting))
+    differ = options.failure or options.links or direct_partners(plan)
+    all_three = len(plan.nodes) == 3 and sites <= 1 and differ
+    columns = max(1, min(3 if all_three else form.columns, fitting))
     return columns * max(1, sites) if options.narrow else columns
 
 
