@@ -8,8 +8,10 @@ from planner.core.assumptions import assumed_fields
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers
-from planner.designer.nic_cards import MAX_NICS, has_like_nics
+from planner.designer.nic_cards import MAX_NICS
+from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.answers import Answers
+from planner.designer.questions.cards import added_card
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.ports import WIRING
 from planner.rules import Level, Report, check
@@ -34,16 +36,16 @@ def with_one_more_node(plan: Plan) -> Answers | None:
 
 @once_per_plan
 def with_more_nics(plan: Plan) -> Answers | None:
-    """Return the answers with one or two more NIC ports per node, or None if that does not help."""
+    """Return the answers with another card of one or two ports, or None if that does not help."""
 
     def choices(now: Answers) -> Iterator[Answers]:
         for more in range(1, min(MAX_NICS_TO_ADD, MAX_NICS - len(now.nics)) + 1):
-            yield now.given(nics=now.nics + now.nics[-1:] * more)
+            yield now.given(cards=(*now.cards, added_card(now.cards, more)))
 
     sized = islice(filter(is_sized, plan.vms), 1)
     one_vm = tuple(replace(vm, depends_on=()) for vm in sized)
     answers = _best(replace(plan, vms=one_vm), choices)  # the workload does not affect the ports
-    return answers and answers_of(plan).given(nics=answers.nics)
+    return answers and answers_of(plan).given(cards=answers.cards)
 
 
 def _best(plan: Plan, choices: Callable[[Answers], Iterable[Answers]]) -> Answers | None:
@@ -52,7 +54,7 @@ def _best(plan: Plan, choices: Callable[[Answers], Iterable[Answers]]) -> Answer
     ``choices`` takes the current answers and yields the variants to try. Return None if no variant
     improves the verdict or findings.
     """
-    is_designed = WIRING in assumed_fields(plan) and plan.vms and has_like_nics(plan)
+    is_designed = WIRING in assumed_fields(plan) and plan.vms and fits_one_table(plan)
     if not is_designed or (now := _weakness(check(plan, stage="proposal"))) == (0, 0):
         return None
     best: Answers | None = None

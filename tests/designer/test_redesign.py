@@ -62,7 +62,12 @@ def addresses(plan):
         ({"growth_percent": 7}, {"capacity/growth_percent", "capacity/growth_percent_per_year"}),
         (
             {"subnet": "172.29.8.0/24", "gateway": "172.29.8.1"},
-            {"networks/*/subnet", "networks/*/gateway"},
+            {
+                "networks/*/subnet",
+                "networks/*/gateway",
+                "nodes/*/interfaces/*/address",
+                "cluster/addresses/*/address",
+            },
         ),
     ],
     ids=lambda each: next(iter(each)) if isinstance(each, dict) else "",

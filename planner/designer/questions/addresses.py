@@ -129,11 +129,11 @@ def _numbering(plan: Plan, network: Network) -> Numbering:
     entered = {
         e: getattr(network, e) for e in keys if not is_assumed(plan, "networks", network.name, e)
     }
-    first = _shortened(address, network.subnet) if address and not is_assumed(plan, *at) else None
+    first = shortened(address, network.subnet) if address and not is_assumed(plan, *at) else None
     return Numbering(network.name, first_address=first, **entered)
 
 
-def _shortened(address: str, subnet: str | None) -> str:
+def shortened(address: str, subnet: str | None) -> str:
     """Return the end of an address, which stays true when its network moves to another subnet."""
     start, _, end = address.rpartition(".")
     return f".{end}" if start and (subnet or "").startswith(f"{start}.") else address

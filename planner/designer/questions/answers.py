@@ -267,7 +267,8 @@ class Answers:
         key="nics",
         parse=network_texts.nics,
     )
-    cards: tuple[Card, ...] | None = question(  # An empty list asks for the suggested cards.
+    cards: tuple[Card, ...] = question(
+        empty=(),
         read=cards,
         write=with_cards,
         check=checks.cards,
@@ -292,6 +293,7 @@ class Answers:
         "teams/*/kind teams/*/mode",
         read=teaming_of,
         write=networking.with_teams,
+        unmet=networking.unmet_teaming,
         is_late=True,
         key="teaming",
         parse=texts.one_of("teaming", *TEAMINGS),
@@ -430,7 +432,8 @@ class Answers:
 
     def handed_back(self, *names: str) -> "Answers":
         """Return a copy in which these questions get their defaults again."""
-        return replace(self, defaults=self.defaults.union(names))
+        cleared = {name: getattr(EMPTY, name) for name in names if not QUESTIONS[name].usual}
+        return replace(self, **cleared, defaults=self.defaults.union(names).difference(cleared))
 
     def changed_from(self, before: "Answers") -> frozenset[str]:
         """Return the names of the answers that differ, or that were given or handed back since."""

@@ -12,7 +12,7 @@ from planner.core.name_series import next_name
 from planner.core.parts import Names, map_parts
 from planner.core.plan import Plan, path
 from planner.designer.assumptions import assume_changes, assume_fields
-from planner.designer.nic_cards import Rdma, nic_kind, usual_nics, with_spread_nics
+from planner.designer.nic_cards import Rdma, nic_kind
 from planner.schema import Nic
 
 if TYPE_CHECKING:
@@ -55,6 +55,12 @@ def cards(plan: Plan) -> tuple[Card, ...]:
     return tuple(map(card, _nics_by_card(plan)))
 
 
+def added_card(present: Sequence[Card], ports: int) -> Card:
+    """Return one more card, whose ports are like those of the last."""
+    name = next_name(f"Card {len(present)}", (each.name for each in present))
+    return Card(name, ports, present[-1].speed_gbps, present[-1].rdma)
+
+
 def _present_nics(plan: Plan, wanted: Sequence[Card]) -> list[list[Nic]]:
     """Return each card's present NICs. A card is known by its name, or else by its position."""
     left, found = _nics_by_card(plan), dict[int, list[Nic]]()
@@ -88,13 +94,8 @@ def card_ports(plan: Plan, wanted: Sequence[Card]) -> list[CardPort]:
 
 
 def with_cards(plan: Plan, answers: Answers) -> Plan:
-    """Give every node the answered cards, or with an empty list the suggested ones."""
-    if (wanted := answers.cards) is None:
+    if not (wanted := answers.cards):
         return plan
-    if not wanted:
-        return assume_fields(
-            assume_changes(plan, with_spread_nics(plan, usual_nics(plan))), *FIELDS
-        )
     ports, present = card_ports(plan, wanted), _present_nics(plan, wanted)
 
     def equipped(_: Names, nics: tuple[Nic, ...]) -> tuple[Nic, ...]:

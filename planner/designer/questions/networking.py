@@ -99,3 +99,9 @@ def with_teams(plan: Plan, answers: Answers) -> Plan:
         return plan
     new = with_teaming(plan, answers.teaming or usual_teaming(plan))
     return assume_changes(replace(plan, nodes=new.nodes), new)
+
+
+def unmet_teaming(plan: Plan, answers: Answers) -> str | None:
+    if plan.teams or answers.teaming in ("set", usual_teaming(plan)):
+        return None
+    return "This layout has no team. To form one, select the same traffic for two ports."

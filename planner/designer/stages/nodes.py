@@ -130,7 +130,7 @@ def nic_cards(plan: Plan, edit: Edit) -> Plan:
     cards = dict(zip((nic.name for nic in nics), cards_for(now), strict=True))
 
     def usual(nic: Nic) -> Values:
-        is_kept = nic.card and (is_known or was == now)
+        is_kept = nic.card and (is_known or was == now or edit.answers.get("cards"))
         return {
             "card": nic.card if is_kept else cards.get(nic.name, nic.card),
             "sr_iov": bool(nic.sr_iov),

@@ -84,7 +84,7 @@ def mesh_ports(plan: Plan, edit: Edit) -> Plan:
             (plan, wants_direct_nics(plan, edit)),
         )
     )
-    if was == now and edit.answers.get("cards") != ():
+    if was == now or edit.answers.get("ports"):
         return plan
     facts = (
         (*at, e) for at, _ in parts_at(plan, cables.NICS) for e in ("card", "speed_gbps", "model")

@@ -46,7 +46,7 @@ def suggest_improvement(plan: Plan, code: UUID) -> Link | None:
     NIC ports are tried first. The link opens the wizard's step with the suggestion selected.
     """
     if (better := with_more_nics(plan)) is not None:
-        count = len(better.nics)
+        count = sum(card.ports for card in better.cards)
         url = reverse("plan-wizard", args=[code, "networking"], query={"nics": count})
         return Link(f"{pluralize(count, 'NIC port')} per node", url)
     if (better := with_one_more_node(plan)) is not None:

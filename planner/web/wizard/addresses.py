@@ -9,9 +9,9 @@ from crispy_forms.layout import Layout
 from planner.core.plan import Plan
 from planner.designer.questions.addresses import (
     Numbering,
-    _shortened as shortened,
     dns_servers,
     name_key,
+    shortened as shortened,
 )
 from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers
 from planner.designer.questions.identity import domain_controllers

@@ -1,6 +1,7 @@
 """Puts changed answers into words, for the preview of a change and for the plan's history."""
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterator, Sequence
 from itertools import chain, repeat
 from typing import Any
 
@@ -22,6 +23,7 @@ from planner.core.plan import Plan
 from planner.designer.answering import answers_of
 from planner.designer.nic_cards import NicKind
 from planner.designer.questions.answers import Answers
+from planner.designer.questions.cards import Card
 from planner.designer.questions.project import named_vms
 from planner.designer.stages.vms import placeholders
 from planner.web.wizard.addresses import AddressesForm
@@ -30,9 +32,8 @@ from planner.web.wizard.fields import Choice
 from planner.web.wizard.nodes import NodesForm, server_cells
 from planner.web.wizard.step_form import StepForm
 
-IN_PHRASES = (  # the fields that have a phrase of their own
-    *("windows_server", "nodes", "storage", "vm_", "held", "failures", "growth"),
-    *("capacity", "nics", "speed", "rdma"),
+IN_PHRASES = re.compile(  # the fields that have a phrase of their own
+    r"windows_server|storage|capacity|ports|held|(nodes|failures|growth|vm_|card_).*"
 )
 
 
@@ -58,7 +59,7 @@ def describe_changes(draft: Draft, after: Answers, *, is_first: bool) -> list[st
 def _has_phrase(form: StepForm, name: str) -> bool:
     if isinstance(form, NodesForm) and name in form.table.names:
         return True
-    return name.startswith(IN_PHRASES) and not isinstance(form, AddressesForm)
+    return bool(IN_PHRASES.fullmatch(name)) and not isinstance(form, AddressesForm)
 
 
 def _about_field(form: StepForm, name: str) -> str:
@@ -100,12 +101,21 @@ def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
         yield f"{storage_size(after.usable_gib)} of usable capacity"
     elif "usable_gib" in changed and after.storage == before.storage:
         yield "capacity sized for the VMs"
-    if len(after.nics) != len(before.nics):
-        yield f"{len(after.nics)} NIC ports per node instead of {len(before.nics)}"
-    if after.nics != before.nics and (
-        len(after.nics) == len(before.nics) or set(after.nics) != set(before.nics)
+    if "cards" in changed:
+        yield from list(_about_cards(before.cards, after.cards)) or ["network cards changed"]
+    if after.ports != before.ports and (
+        "cards" not in changed or not (before.ports and after.ports)
     ):
-        yield f"NICs with {and_list(dict.fromkeys(map(_about_nic, after.nics)))}"
+        yield "port layout changed" if after.ports else "suggested port layout"
+
+
+def _about_cards(before: Sequence[Card], after: Sequence[Card]) -> Iterator[str]:
+    was, now = (sum(card.ports for card in each) for each in (before, after))
+    if now != was:
+        yield f"{pluralize(now, 'NIC port')} per node instead of {was}"
+    old, new = (dict.fromkeys((e.speed_gbps, e.rdma) for e in each) for each in (before, after))
+    if new != old:
+        yield f"NICs with {and_list(map(_about_nic, new))}"
 
 
 def _about_servers(before: Plan, after: Plan) -> Iterator[str]:

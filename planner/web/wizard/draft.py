@@ -15,7 +15,7 @@ from planner.web.wizard.vm_export import Export
 from planner.web.wizard.workload import WorkloadForm
 
 Form = TypeVar("Form", bound=StepForm)
-FOLLOWING = ("nodes", "speed", "rdma")  # the choices whose defaults depend on earlier steps
+FOLLOWING = ("nodes", "card_1_rdma")  # the choices whose defaults depend on earlier steps
 
 
 class Correction(NamedTuple):

@@ -23,7 +23,18 @@ from planner.web.wizard.change_phrases import describe_changes
 from planner.web.wizard.change_summary import ChangeSummary, summarize_change
 from planner.web.wizard.draft import Draft
 
-REDESIGNS = frozenset({"nodes", "nics", "layout", "storage", "controllers", "hba_ports"})
+REDESIGNS = frozenset(
+    {
+        "nodes",
+        "cards",
+        "ports",
+        "storage",
+        "storage_cabling",
+        "switches",
+        "controllers",
+        "hba_ports",
+    }
+)
 
 
 @dataclass(frozen=True)

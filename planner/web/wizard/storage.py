@@ -1,50 +1,78 @@
-"""The wizard's fourth step: the storage type, and the array or the drives."""
+"""The wizard's fourth step: the array or the drives, their cables, and the quorum witness."""
 
+from collections.abc import Iterator
 from typing import Any, ClassVar
 
 from crispy_forms.layout import Div, Layout
 
-from planner.analysis.capacity.array_space import ArraySpace, array_spaces
-from planner.analysis.capacity.volume_space import volume_spaces
-from planner.core.formatting import choice as choice_label, percent, pluralize, storage_size, tb
+from planner.core.array_types import uses_single_subnet
+from planner.core.formatting import choice as choice_label
 from planner.core.grouping import common
 from planner.core.hardware import model_name, split_vendor
-from planner.core.plan import Plan
+from planner.core.labels import version_name
+from planner.core.plan import VERSIONS, Plan, at_least
+from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.answers import Answers
+from planner.designer.questions.pool import MEDIA, Cache, drive_of, has_simple_drives
 from planner.designer.questions.question import GIB_PER_TB
-from planner.designer.stages.storage import has_simple_storage, storage_types
-from planner.sizing.pool import MAX_DRIVES
-from planner.web.wizard.fields import AmountField, Choice, Option, TextField, number_options
+from planner.designer.questions.shared_storage import OVER_HBAS, hba_cards, hba_ports
+from planner.designer.questions.switches import CAN_BE_DIRECT
+from planner.designer.stages.storage import BLOCK_STORAGE, FIRST_VERSION, POOL, has_simple_storage
+from planner.designer.stages.switches import switch_names
+from planner.sizing.pool import MAX_DRIVES, Pool
+from planner.web.wizard.fields import (
+    AmountField,
+    Checkbox,
+    Choice,
+    Option,
+    TextField,
+    number_options,
+    select,
+)
+from planner.web.wizard.row_table import Values
 from planner.web.wizard.step_form import (
     Include,
     Live,
     MoreOptions,
     StepForm,
+    checkbox,
     choice,
     note,
     side_by_side,
     stacked,
 )
+from planner.web.wizard.storage_need import describe_need
+from planner.web.wizard.suggested_choice import SuggestedChoice
 
-LOCAL = "storage_spaces_direct"
 TYPES = (
-    Option("iscsi", "iSCSI", "A storage array over Ethernet, on dedicated NICs.", "Most common"),
     Option(
-        "fibre_channel",
-        "Fibre Channel",
-        "A storage array over its own switches, with an HBA in each node.",
+        "iscsi",
+        "iSCSI",
+        "A storage array over Ethernet, on dedicated ports. This is the most common choice.",
     ),
-    Option(
-        LOCAL,
-        "Storage Spaces Direct",
-        "Local drives pooled across the nodes. Requires Datacenter edition.",
-    ),
-    Option("smb", "SMB 3 file server", "VMs on a highly available file share."),
+    Option("fibre_channel", "Fibre Channel", "A storage array, with an HBA in each node."),
     Option("sas", "Shared SAS", "An enclosure with direct SAS cables, for up to four nodes."),
+    Option(
+        POOL,
+        "Storage Spaces Direct",
+        "Local drives, pooled across the nodes. This requires the Datacenter edition.",
+    ),
+    Option("smb", "SMB 3", "The VMs are stored on a highly available file server."),
 )
-ABOUT_ARRAYS = ("capacity", "array", "controllers")
-ABOUT_DRIVES = ("drive_count", "drive_size")
-NOTABLE_REST = 0.1  # the share of an array from which its unassigned capacity is mentioned
+CONTROLLERS = {"1": "One", "2": "Two", "standby": "Two, one on standby"}
+CABLING = (Option("switches", "Through switches"), Option("direct", "Direct"))
+SUBNETS = (Option("separate", "One for each port"), Option("single", "One for all ports"))
+DRIVES = ("drive_count", "drive_size", "drive_media")
+CACHE = ("cache_count", "cache_size", "cache_media")
+HBAS = ("hba_ports", "hba_cards", "fabrics")
+ASKED_FOR: dict[str, tuple[str, ...]] = {  # the storage types for which a field is shown
+    **dict.fromkeys(("capacity", "array", "controllers", "owns_storage"), (*BLOCK_STORAGE, "smb")),
+    **dict.fromkeys((*DRIVES, *CACHE, "resiliency"), (POOL,)),
+    **dict.fromkeys(HBAS, OVER_HBAS),
+    "fabrics": ("fibre_channel",),
+    "subnets": ("iscsi",),
+    "storage_cabling": CAN_BE_DIRECT,
+}
 SEVERAL = "This storage spans several types, arrays or sites, so its type cannot be changed here."
 
 
@@ -52,143 +80,268 @@ class StorageForm(StepForm):
     field_of_answer: ClassVar = {
         "usable_gib": "capacity",
         "drives": "drive_count",
+        "cache": "cache_count",
         "edition": "storage",
+        "standby": "controllers",
+        "single_subnet": "subnets",
     }
 
     def questions(self) -> None:
-        plan, answers = self.plan, self.answers
+        plan, version = self.plan, self.sent.get("windows_server")
+        self.version = version if version in VERSIONS else plan.windows_server
+        self.kind = self.sent.get("storage", plan.storage.type)
         if has_simple_storage(plan):
-            offered = {*storage_types(plan.windows_server), plan.storage.type}
-            types = Choice("Storage type", (e for e in TYPES if e.value in offered), "list")
-            self.ask("storage", types, plan.storage.type)
-        arrays = plan.storage.arrays
+            types = (self._since(FIRST_VERSION[each.value], each, each.label) for each in TYPES)
+            self.ask("storage", Choice("Storage type", types), plan.storage.type)
+            self._ask_for_hbas()
+        self._ask_for_array()
+        if has_simple_drives(plan):
+            self._ask_for_drives()
+        if fits_one_table(plan):
+            self.ask(
+                "storage_cabling",
+                Choice("Cabling", CABLING),
+                self.answers.storage_cabling or "switches",
+            )
+        self._ask_for_witness()
+
+    def _since(self, first: Any, option: Option, subject: str) -> Option:
+        reason = f"{subject} requires {version_name(first)} or later."
+        return option if at_least(self.version, first) else option._replace(unavailable=reason)
+
+    def _ask_for_array(self) -> None:
+        arrays, answers = self.plan.storage.arrays, self.answers
         if len({array.usable_gib for array in arrays}) <= 1:
             label = "Usable capacity per array (TB)" if arrays[1:] else "Usable capacity (TB)"
-            self.ask(
-                "capacity", _terabytes(label, 40), _in_tb(answers.usable_gib if arrays else None)
-            )
+            self.ask("capacity", _terabytes(label, 40), _in_tb(answers.usable_gib))
         if len(set(map(model_name, arrays))) <= 1:
             self.ask("array", TextField("Array model (optional)"), common(map(model_name, arrays)))
-        controllers = Choice("Controllers", number_options((1, 2), answers.controllers))
-        is_known = not arrays or any(port.controller for port in arrays[0].ports)
-        self.ask("controllers", controllers, (answers.controllers or 2) if is_known else None)
-        ports = Choice("HBA ports per node", number_options((1, 2, 4), answers.hba_ports))
-        lacks_hbas = plan.storage.type == "fibre_channel" and not any(e.hbas for e in plan.nodes)
-        self.ask("hba_ports", ports, None if lacks_hbas else answers.hba_ports or 2)
-        if all(len(node.drives) <= 1 for node in plan.nodes):
-            count, size_gib = answers.drives or (None, None)
-            drives = AmountField("Drives per node", limits=(1, 4 * MAX_DRIVES), example=8)
-            drives.widget.attrs["placeholder"] = "Automatic"
-            self.ask("drive_count", drives, count)
-            self.ask("drive_size", _terabytes("Size of each drive (TB)", 3.84), _in_tb(size_gib))
+        count = str(answers.controllers or ("" if arrays else 2))
+        options = (
+            Option(e, CONTROLLERS.get(e, e)) for e in dict.fromkeys((*CONTROLLERS, count)) if e
+        )
+        self.ask(
+            "controllers", Choice("Controllers", options), "standby" if answers.standby else count
+        )
+        self.ask(
+            "owns_storage", Checkbox("The client already owns this storage"), answers.owns_storage
+        )
+        subnets = None if answers.single_subnet is None else SUBNETS[answers.single_subnet].value
+        self.subnets = SuggestedChoice(self, "subnets", Choice("iSCSI subnets", SUBNETS), subnets)
+
+    def _ask_for_hbas(self) -> None:
+        """Preselect the present numbers, unless they are a guess about the client's servers."""
+        plan = self.plan
+        usual = None if plan.storage.type in OVER_HBAS and not hba_ports(plan) else 2
+        for name, label, offered, present in (
+            ("hba_ports", "HBA ports per node", (1, 2, 4), hba_ports(plan)),
+            ("hba_cards", "HBA cards per node", (1, 2), hba_cards(plan)),
+            ("fabrics", "Fibre Channel switches", (1, 2), len(switch_names(plan, "fibre_channel"))),
+        ):
+            shown = getattr(self.answers, name) if self.answers.owns_servers else present or usual
+            self.ask(name, Choice(label, number_options(offered, shown)), shown)
+
+    def _ask_for_drives(self) -> None:
+        answers, present = self.answers, drive_of(self.plan)
+        capacity = (*(answers.drives or (None, None)), present.media if present else "nvme")
+        for names, role, (count, size_gib, media) in (
+            (DRIVES, "Capacity", capacity),
+            (CACHE, "Cache", answers.cache or (None, None, "nvme")),
+        ):
+            kinds = (
+                MEDIA
+                if media in MEDIA
+                else MEDIA
+                | {media or "": choice_label(media, "Drive.media") if media else "Not set"}
+            )
+            self.ask(
+                names[0],
+                AmountField(f"{role} drives per node", limits=(1, 4 * MAX_DRIVES), example=4),
+                count,
+            )
+            self.ask(names[1], _terabytes(f"{role} drive size (TB)", 3.84), _in_tb(size_gib))
+            self.ask(names[2], select(f"{role} drive type", kinds.items()), media)
+        possible = (
+            *Pool(len(self.plan.nodes), self.version).possible_resiliencies,
+            answers.resiliency,
+        )
+        labels = {"": "Automatic"} | {
+            e: choice_label(e, "Volume.resiliency") for e in possible if e
+        }
+        self.ask("resiliency", select("Resiliency", labels.items()), answers.resiliency)
+
+    def _ask_for_witness(self) -> None:
+        entered, has_disks = (
+            self.answers.witness,
+            self.kind in BLOCK_STORAGE or "storage" not in self.fields,
+        )
+        options = [
+            Option(
+                "disk",
+                "Disk",
+                unavailable="" if has_disks else "A disk witness requires a storage array.",
+            ),
+            Option("file_share", "File share"),
+            self._since("2016", Option("cloud", "Cloud"), "A cloud witness"),
+            Option("none", "None"),
+        ]
+        if entered and entered not in (each.value for each in options):
+            options.append(Option(entered, choice_label(entered, "Witness.type")))
+        if (
+            not has_disks
+            and self.kind != self.plan.storage.type
+            and self.sent.get("witness", entered) == "disk"
+        ):
+            self.sent = {**self.sent, "witness": ""}  # The disk goes with the array.
+        self.witness = SuggestedChoice(self, "witness", Choice("Quorum witness", options), entered)
+        path = TextField("Share path", r"Example: \\fileserver\witness")
+        self.ask("witness_path", path, self.answers.witness_path)
+        if entered:
+            self.ask_to_suggest("witness", "Use the suggested witness")
 
     def layout(self) -> Layout:
-        has_choice = "storage" in self.fields
-
-        def row(only: str, *names: str) -> Div | None:
-            """Lay out the fields. If the type is fixed, those for other types are left out."""
-            asked = [e for e in names if e in self.fields and (has_choice or self.is_asked(e))]
-            fields = [choice(e) if isinstance(self.fields[e], Choice) else e for e in asked]
-            return side_by_side(*fields, only=only if has_choice else "") if fields else None
-
+        hbas = self._row(*HBAS)
+        is_owned = self.answers.owns_servers
         return stacked(
-            choice("storage")
-            if has_choice
+            Live(
+                "storage-type",
+                choice("storage"),
+                Include("wizard/_storage_types.html", types=TYPES),
+            )
+            if "storage" in self.fields
             else note(SEVERAL, "storage/storage/", "Edit the storage"),
-            row("if-array", *ABOUT_ARRAYS),
-            row("if-drives", *ABOUT_DRIVES),
+            self._row("capacity", "array"),
+            self._row(*DRIVES),
+            self._row(*CACHE),
             Live("storage-need", Include("wizard/_storage_need.html")),
-            row("if-fibre-channel", "hba_ports"),
-            MoreOptions(),
+            self._row("controllers", "storage_cabling"),
+            hbas if is_owned else None,
+            self.witness.layout(),
+            side_by_side("witness_path", only="if-file-share"),
+            self._row("owns_storage"),
+            MoreOptions(
+                self._row("subnets"),
+                None if is_owned else hbas,
+                self._row("resiliency"),
+                *self.suggest_fields,
+            ),
         )
+
+    def _row(self, *names: str) -> Div | None:
+        """Lay out fields that depend on the type. If that is fixed, the others are left out."""
+        asked = [
+            e for e in names if e in self.fields and ("storage" in self.fields or self.is_asked(e))
+        ]
+        cells = (Div(self._part(each), css_class=_shown_for(each)) for each in asked)
+        return side_by_side(*cells, only=_shown_for(*asked)) if asked else None
+
+    def _part(self, name: str) -> Any:
+        if name == "subnets":
+            return self.subnets.layout()
+        field = self.fields[name]
+        return (
+            choice(name)
+            if isinstance(field, Choice)
+            else checkbox(name)
+            if isinstance(field, Checkbox)
+            else name
+        )
+
+    def is_asked(self, name: str) -> bool:
+        if name == "witness_path":
+            return self.data["witness"] in ("", "file_share")
+        if name in ("fabrics", "subnets") and self.data.get("storage_cabling") == "direct":
+            return False
+        return name not in ASKED_FOR or self.kind in ASKED_FOR[name]
+
+    def clean(self) -> dict[str, Any]:
+        """Require both the number and the size of some drives, or neither."""
+        super().clean()
+        for count, size, _ in (DRIVES, CACHE):
+            is_half = bool(self.value(count)) != bool(self.value(size))
+            if is_half and self.has(count, size) and not self.errors:
+                message = "Enter both the number and the size of the drives, or leave both blank"
+                self.add_error(size if self.value(count) else count, message)
+        return self.cleaned_data
+
+    def change(self, answers: Answers) -> Answers:
+        if not self.has(*self.shown):
+            return answers
+        plain = ("resiliency", "witness", "witness_path", "owns_storage")
+        given = {name: self.value(name) or None for name in plain if self.has(name)}
+        if self.value("storage"):
+            given["storage"] = self.value("storage")
+        if self.has("storage") and POOL in (self.value("storage"), answers.storage):
+            given |= {"usable_gib": None, "drives": None}
+        if self.has("storage", "storage_cabling"):
+            is_direct = (
+                self.is_asked("storage_cabling") and self.value("storage_cabling") == "direct"
+            )
+            given |= (
+                {"storage_cabling": "direct", "single_subnet": None}
+                if is_direct
+                else {"storage_cabling": None}
+            )
+        return answers.given(**given | dict(self._array_changes()) | dict(self._drive_changes()))
+
+    def _array_changes(self) -> Iterator[tuple[str, Any]]:
+        if self.has("capacity"):
+            yield "usable_gib", _in_gib(self.value("capacity"))
+        if self.has("array"):
+            yield from zip(
+                ("array_vendor", "array_model"),
+                split_vendor(self.value("array") or ""),
+                strict=True,
+            )
+        if self.has("controllers") and (controllers := self.value("controllers")):
+            yield "standby", controllers == "standby"
+            yield "controllers", 2 if controllers == "standby" else int(controllers)
+        if self.has("subnets") and self.value("subnets"):
+            yield "single_subnet", self.value("subnets") == "single"
+        yield from ((name, int(count)) for name in HBAS if (count := self.new_number(name)))
+        if self.new_number("hba_ports") == 1 and not self.has("hba_cards"):
+            yield "hba_cards", 1
+
+    def _drive_changes(self) -> Iterator[tuple[str, Any]]:
+        count, size, media = map(self.value, DRIVES)
+        if self.has(*DRIVES[:2]):
+            yield "drives", (count, _in_gib(size)) if count else None
+        if self.has("drive_media"):
+            yield "drive_media", media
+        count, size, media = map(self.value, CACHE)
+        if self.has(*CACHE):
+            yield "cache", Cache(count, size * GIB_PER_TB, media or "nvme") if count else None
+
+    def suggestions(self, result: Plan) -> Values:
+        drive = drive_of(result)
+        values = {
+            "capacity": _in_tb(common(each.usable_gib for each in result.storage.arrays), 1),
+            "drive_count": drive and drive.count,
+            "drive_size": drive and _in_tb(drive.size_gib),
+            "cache_count": "None",
+            "witness_path": result.quorum.witness.path,
+        }
+        return {name: each for name, each in values.items() if name in self.fields}
 
     def follow(self, result: Plan) -> None:
         super().follow(result)
         self.need = describe_need(result)
-
-    def is_asked(self, name: str) -> bool:
-        kind = self.data.get("storage", self.plan.storage.type)
-        if name == "hba_ports":
-            return bool(kind == "fibre_channel")
-        if name in ABOUT_DRIVES:
-            return bool(kind == LOCAL)
-        return name not in ABOUT_ARRAYS or kind != LOCAL
-
-    def clean(self) -> dict[str, Any]:
-        """Require both the number and the size of the drives, or neither."""
-        super().clean()
-        count, size = map(self.value, ABOUT_DRIVES)
-        if self.has(*ABOUT_DRIVES) and not self.errors and bool(count) != bool(size):
-            message = "Enter both the number and the size of the drives, or leave both blank"
-            self.add_error("drive_size" if count else "drive_count", message)
-        return self.cleaned_data
-
-    def change(self, answers: Answers) -> Answers:
-        given: dict[str, Any] = {}
-        if self.has(*self.shown) and self.value("storage"):
-            given["storage"] = self.value("storage")
-        if self.has("storage") and LOCAL in (self.value("storage"), answers.storage):
-            given |= {"usable_gib": None, "drives": None}
-        if self.has("capacity"):
-            given["usable_gib"] = _in_gib(self.value("capacity"))
-        if self.has("array"):
-            given["array_vendor"], given["array_model"] = split_vendor(self.value("array") or "")
-        for name in ("controllers", "hba_ports"):
-            if count := self.new_number(name):
-                given[name] = int(count)
-        if self.has(*ABOUT_DRIVES):
-            count, size = map(self.value, ABOUT_DRIVES)
-            given |= {"drives": (count, _in_gib(size)) if count else None, "usable_gib": None}
-        return answers.given(**given)
+        self.witness.suggest(result.quorum.witness.type)
+        self.subnets.suggest(SUBNETS[any(map(uses_single_subnet, result.storage.arrays))].value)
 
 
-def describe_need(plan: Plan) -> str:
-    """Return sentences on the space that the VMs need, and on the storage that provides it."""
-    spaces = volume_spaces(plan)
-    disks_gib = sum(each.disks_gib for each in spaces)
-    if not disks_gib:
-        return ""
-    free = min(plan.capacity.volume_free_percent, 99) / 100
-    needed_gib = sum(each.taken_gib + each.growth_gib for each in spaces) / (1 - free)
-    return (
-        f"At their full size, the virtual disks take {storage_size(disks_gib)}. With saved-state "
-        f"files, growth and free space, they need {storage_size(needed_gib)}."
-        f"{_describe_drives(plan)}{''.join(map(_describe_rest, array_spaces(plan)))}"
-    )
-
-
-def _describe_rest(space: ArraySpace) -> str:
-    usable_gib, spare_gib = space.array.usable_gib, space.spare_gib
-    if not (usable_gib and spare_gib) or spare_gib < NOTABLE_REST * usable_gib:
-        return ""
-    share = percent(round(100 * spare_gib / usable_gib))
-    return (
-        f" On {space.array.name}, {storage_size(spare_gib)} ({share}) "
-        "is left unassigned for snapshots and later volumes."
-    )
-
-
-def _describe_drives(plan: Plan) -> str:
-    drives = common(node.drives for node in plan.nodes) or ()
-    resiliency = common(each.resiliency for each in plan.storage.volumes)
-    if len(drives) != 1 or not (drives[0].count and drives[0].size_gib and resiliency):
-        return ""
-    return (
-        f" Each node has {pluralize(drives[0].count, 'drive')} of {tb(drives[0].size_gib, 2)}, "
-        f"and the resiliency type is {choice_label(resiliency, 'Volume.resiliency').lower()}."
-    )
+def _shown_for(*names: str) -> str:
+    """Return the classes with which ``wizard.css`` hides fields for other storage types."""
+    kinds = dict.fromkeys(kind for name in names for kind in ASKED_FOR[name])
+    return " ".join(("by-type", *(f"for-{kind}" for kind in kinds)))
 
 
 def _terabytes(label: str, example: float) -> AmountField:
-    field = AmountField(
-        label, limits=(0.1, 10_000), example=example, typed_unit="TB", integer=False
-    )
-    field.widget.attrs["placeholder"] = "Automatic"
-    return field
+    return AmountField(label, limits=(0.1, 10_000), example=example, typed_unit="TB", integer=False)
 
 
-def _in_tb(size_gib: float | None) -> float | None:
-    return size_gib and round(size_gib / GIB_PER_TB, 2)
+def _in_tb(size_gib: float | None, decimals: int = 2) -> float | None:
+    return size_gib and round(size_gib / GIB_PER_TB, decimals)
 
 
 def _in_gib(size_tb: float | None) -> float | None:

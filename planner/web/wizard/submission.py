@@ -13,7 +13,7 @@ from planner.web.recovered_input import take_input
 from planner.web.wizard.steps import LAST, STEPS, Step
 
 PREVIEWS = ("check", "set", "add_size", "discard_file")  # the buttons that save nothing
-SET_BY_BUTTON = ("nodes", "nics")
+SET_BY_BUTTON = ("nodes",)
 PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*")
 
 

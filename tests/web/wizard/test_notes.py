@@ -10,7 +10,7 @@ from planner.importers.vms.merge import MergeResult
 from planner.offers.schema import Offer, Option
 from planner.sizing import quick_start
 from planner.vmware.existing_vms import CountRules, with_counted_vms, with_powered_off
-from planner.web.wizard.storage import describe_need
+from planner.web.wizard.storage_need import describe_need
 from tests.support.stored import now
 from tests.web.wizard.pages import EXPORT, a_file, open_step
 

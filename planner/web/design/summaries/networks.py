@@ -19,8 +19,8 @@ from planner.web.design.summaries.parts import (
     Summary,
     count_figure,
 )
+from planner.web.design.summaries.port_rows import port_rows
 from planner.web.findings.fix_links import PlanLinks
-from planner.web.wizard.port_table import port_rows
 
 
 def summarize(plan: Plan, links: PlanLinks) -> Summary:

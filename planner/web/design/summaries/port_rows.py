@@ -1,4 +1,4 @@
-"""Describes what each port of a node carries, for the wizard's Networking step."""
+"""Describes what each port of a node carries."""
 
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

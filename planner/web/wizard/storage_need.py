@@ -1,0 +1,40 @@
+"""Says how much space the VMs need, for the wizard's Storage step."""
+
+from planner.analysis.capacity.array_space import ArraySpace, array_spaces
+from planner.analysis.capacity.volume_space import volume_spaces
+from planner.analysis.resiliency import RESILIENCY_WORDS
+from planner.core.formatting import percent, storage_size
+from planner.core.grouping import common
+from planner.core.plan import Plan
+
+NOTABLE_REST = 0.1  # the share of an array from which its unassigned capacity is mentioned
+
+
+def describe_need(plan: Plan) -> str:
+    """Return sentences on the space that the VMs need, and on the storage that provides it."""
+    spaces = volume_spaces(plan)
+    disks_gib = sum(each.disks_gib for each in spaces)
+    if not disks_gib:
+        return ""
+    free = min(plan.capacity.volume_free_percent, 99) / 100
+    needed_gib = sum(each.taken_gib + each.growth_gib for each in spaces) / (1 - free)
+    return (
+        f"The VMs need {storage_size(needed_gib)}, including growth and free space."
+        f"{_describe_resiliency(plan)}{''.join(map(_describe_rest, array_spaces(plan)))}"
+    )
+
+
+def _describe_rest(space: ArraySpace) -> str:
+    usable_gib, spare_gib = space.array.usable_gib, space.spare_gib
+    if not (usable_gib and spare_gib) or spare_gib < NOTABLE_REST * usable_gib:
+        return ""
+    share = percent(round(100 * spare_gib / usable_gib))
+    return (
+        f" On {space.array.name}, {storage_size(spare_gib)} ({share}) "
+        "is left unassigned for snapshots and later volumes."
+    )
+
+
+def _describe_resiliency(plan: Plan) -> str:
+    resiliency = common(each.resiliency for each in plan.storage.volumes)
+    return f" The volumes use {RESILIENCY_WORDS[resiliency]}." if resiliency else ""
