@@ -1,4 +1,4 @@
-"""The wizard's sixth step: each hardware model's status in the Windows Server Catalog."""
+"""The wizard's step for the Windows Server Catalog status of each kind of server and card."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -9,22 +9,25 @@ from crispy_forms.layout import Layout
 from django.forms import BoundField
 from django.utils import timezone
 
-from planner.core.formatting import gbps
+from planner.core.formatting import choice, gbps
 from planner.core.grouping import common
 from planner.core.hardware import (
     LikeParts,
     Place,
     change_parts,
-    like_parts,
+    entered_card,
+    hardware_kinds,
     model_name,
     split_vendor,
 )
 from planner.core.labels import version_name
+from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
-from planner.schema import Certification, Hba, Nic, Node, Processor, StorageArray
+from planner.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.web.wizard.fields import Choice, Option, TextField
 from planner.web.wizard.step_form import Include, MoreOptions, StepForm, stacked
 
+MAX_NAMES = 3  # in a label
 KINDS = {Node: "server", Nic: "nic", Hba: "hba", StorageArray: "array"}
 STATUSES = (
     Option("certified", "Certified"),
@@ -82,7 +85,7 @@ class Model:
 
 def models_of(plan: Plan) -> list[Model]:
     """Return the models of a plan's servers, network adapters, HBAs and arrays."""
-    groups = [each for each in like_parts(plan) if each.kind is not Processor]
+    groups = hardware_kinds(plan)
     total, seen = Counter(each.kind for each in groups), Counter[type]()
     models = []
     for like in groups:
@@ -95,10 +98,25 @@ def _label(plan: Plan, like: LikeParts, is_one_of_several: bool) -> str:
     is_file_server = like.kind is StorageArray and plan.type_of(like.first) == "smb"
     names = {Node: "Server", Nic: "Network adapter", Hba: "HBA", StorageArray: "Storage array"}
     label = "File server" if is_file_server else names[like.kind]
+    cards = [*dict.fromkeys(filter(None, (entered_card(plan, *e) for e in like.parts.items())))]
     if not is_one_of_several:
-        return label
-    speed_gbps = getattr(like.first, "speed_gbps", None)
-    return f"{label} ({like.first.name}{f', {gbps(speed_gbps)}' if speed_gbps else ''})"
+        return f"{label} ({cards[0]})" if len(cards) == 1 else label
+    return f"{label} ({', '.join(_details(plan, like, cards))})"
+
+
+def _details(plan: Plan, like: LikeParts, cards: list[str]) -> Iterator[str]:
+    """Yield what tells a group from the others of its kind, in the terms of the earlier steps."""
+    owners = dict.fromkeys(owner for _, owner, _ in like.parts)
+    if like.kind in (Nic, Hba):
+        names = cards or dict.fromkeys(port for _, _, port in like.parts)
+        where = f" in {abbreviate_names(owners, MAX_NAMES)}" * (len(owners) < len(plan.nodes))
+        yield abbreviate_names(names, MAX_NAMES) + where
+        if not cards and (speed_gbps := common(e.speed_gbps for e in like.parts.values())):
+            yield gbps(speed_gbps)
+        return
+    yield abbreviate_names(owners, MAX_NAMES)
+    if like.kind is Node and (vendor := like.first.processor.vendor):
+        yield choice(vendor, "Processor.vendor")
 
 
 class CertificationForm(StepForm):
