@@ -11,6 +11,7 @@ from django import forms
 from django.core import signing
 
 from planner.core.formatting import number as format_number, pluralize
+from planner.core.plan import Plan
 from planner.designer.questions.answer_checks import MAX_GROWTH_PERCENT
 from planner.designer.questions.answers import Answers
 from planner.designer.shared_workload import differing_vms
@@ -20,6 +21,7 @@ from planner.importers.vms.scenario import scenario_after_import
 from planner.schema import Vm
 from planner.sizing.vms import powered_off_note
 from planner.web.wizard.fields import AmountField, Choice, TextField, number_options
+from planner.web.wizard.row_table import Values
 from planner.web.wizard.step_form import (
     Include,
     MoreOptions,
@@ -30,14 +32,23 @@ from planner.web.wizard.step_form import (
     stacked,
 )
 from planner.web.wizard.vm_export import Export
+from planner.web.wizard.vm_totals import VmTotals, average_vms, entered_totals
 
 MAX_ROWS = 12  # longer lists are edited on the Requirements page
+MAX_VMS, MAX_TOTAL = 10_000, 10_000_000
 COLUMNS = {  # the label, the limits, the unit and an example
-    "count": ("quantity", (0, 10_000), "", 10),
+    "count": ("quantity", (0, MAX_VMS), "", 10),
     "vcpus": ("vCPUs", (1, 2048), "", 4),
     "memory_gib": ("memory", (0.1, 240 * 1024), "GiB", 16),
     "disk_gib": ("disk", (1, 64 * 1024), "GiB", 200),
 }
+TOTALS = {  # the label, the column that it adds up and an example, in the order of ``VmTotals``
+    "total_vms": ("Number of VMs", "count", 40),
+    "total_vcpus": ("Total vCPUs", "vcpus", 120),
+    "total_memory": ("Total memory (GiB)", "memory_gib", 480),
+    "total_disk": ("Total disk (GiB)", "disk_gib", 6000),
+}
+RATIO = "vcpus_per_core_limit"
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,6 +93,27 @@ class WorkloadForm(StepForm):
         self.ask("growth_other", rate)
         number = AmountField("Another number of failures", limits=(0, 63), example=3)
         self.ask("failures_other", number)
+        ratio = AmountField(
+            "Maximum vCPUs per core",
+            "Use a lower ratio for busy VMs, such as database servers.",
+            limits=(1, 32),
+            example=4,
+            typed_unit=":1",
+            integer=False,
+        )
+        self.ask(RATIO, ratio, None if RATIO in answers.defaults else answers.vcpus_per_core_limit)
+        if self.rows:
+            self._ask_for_totals()
+
+    def suggestions(self, result: Plan) -> Values:
+        return {RATIO: result.capacity.vcpus_per_core_limit}
+
+    def _ask_for_totals(self) -> None:
+        entered = dict(zip(TOTALS, entered_totals(self.plan.vms) or (), strict=False))
+        for name, (label, column, example) in TOTALS.items():
+            limits, unit = (1, MAX_VMS if column == "count" else MAX_TOTAL), COLUMNS[column][2]
+            field = AmountField(label, limits=limits, example=example, unit=unit, integer=not unit)
+            self.ask(name, field, entered.get(name))
 
     def _rows(self) -> Iterator[Row]:
         """Yield the plan's rows under keys that outlast a colleague's edits, and then new rows."""
@@ -130,11 +162,16 @@ class WorkloadForm(StepForm):
         cells = [name for name in self.fields if name.startswith("vm_")]
         count = pluralize(sum(vm.count for vm in self.answers.vms), "VM")
         listed = note(f"The plan lists {count} individually.", "requirements/", "Edit the VM list")
+        totals = Include("wizard/_vm_totals.html", *TOTALS)
         return stacked(
             Include("wizard/_vm_table.html", *cells) if self.rows else listed,
             Include("wizard/_vm_import.html", "export", "held"),
             side_by_side(choice("growth"), choice("failures")),
-            MoreOptions(side_by_side("growth_other", "failures_other")),
+            MoreOptions(
+                totals if self.rows and not self.imported else None,
+                side_by_side("growth_other", "failures_other"),
+                side_by_side(RATIO),
+            ),
         )
 
     @property
@@ -149,6 +186,10 @@ class WorkloadForm(StepForm):
             yield row, self[name] if name in self.fields else None, cells
 
     @property
+    def totals(self) -> list[forms.BoundField]:
+        return [self[name] for name in TOTALS]
+
+    @property
     def powered_off_note(self) -> str:
         return powered_off_note(self.plan.powered_off_vms)
 
@@ -157,7 +198,9 @@ class WorkloadForm(StepForm):
         return [self[name] for name in self.errors if name.startswith("vm_")]
 
     def is_asked(self, name: str) -> bool:
-        """Leave out the table if an export replaces it, and the sizes of a removed row."""
+        """Leave out what an export replaces, and the sizes of a removed row."""
+        if name in TOTALS:
+            return not self.imported
         if not name.startswith("vm_"):
             return True
         count = f"{name[: name.index('_', len('vm_'))]}_count"
@@ -175,7 +218,8 @@ class WorkloadForm(StepForm):
         )
         return (
             ["The VM list has changed"]
-            if has_export and differing_vms(self.plan, replace(self.plan, vms=newer.vms))
+            if (has_export or self.has(*TOTALS))
+            and differing_vms(self.plan, replace(self.plan, vms=newer.vms))
             else []
         )
 
@@ -189,6 +233,8 @@ class WorkloadForm(StepForm):
         """Read the export, or else require at least one VM, in complete rows with unique names."""
         self._read_export()
         super().clean()
+        if self._has_new_totals:
+            self._check_totals()
         if self.errors or not self._has_changed_rows:
             return self.cleaned_data
         for row in filter(self._is_added, self.rows):
@@ -203,6 +249,24 @@ class WorkloadForm(StepForm):
         if not self.errors and not any(map(self._is_kept, self.rows)):
             self.add_error(self.rows[0].field("count"), "Enter at least one VM")
         return self.cleaned_data
+
+    @property
+    def _has_new_totals(self) -> bool:
+        return self.has(*TOTALS) and any(map(self.entered, TOTALS))
+
+    def _check_totals(self) -> None:
+        """Require all four totals, which must give each VM a size that the table would accept."""
+        vms = self.value("total_vms")
+        for name, (_, column, _) in TOTALS.items():
+            total, (_, (_, most), unit, _) = self.value(name), COLUMNS[column]
+            if total is None and name not in self.errors:
+                self.add_error(name, "Enter all four totals, or clear them")
+            elif total and vms and not vms <= total <= vms * most:
+                self.add_error(
+                    name, f"Enter a total that gives each VM 1 to {most:,} {unit or 'vCPUs'}"
+                )
+        if self._has_changed_rows and not self.errors:
+            self.add_error("total_vms", "Clear the totals, or undo your changes to the VM sizes")
 
     def _read_export(self) -> None:
         file, held = self.value("export"), self.value("held")
@@ -243,8 +307,15 @@ class WorkloadForm(StepForm):
                 powered_off_vms=self.imported.powered_off,
                 scenario=scenario_after_import(answers.scenario, self.imported.inventory),
             )
+        elif self._has_new_totals:
+            answers = answers.given(vms=average_vms(VmTotals(*map(self.value, TOTALS))))
         elif self._has_changed_rows:
             answers = answers.given(vms=tuple(map(self._vm, filter(self._is_kept, self.rows))))
+        elif self.has(*TOTALS):
+            answers = answers.handed_back("vms")
+        if self.has(RATIO):
+            ratio = self.value(RATIO)
+            answers = answers.given(**{RATIO: ratio}) if ratio else answers.handed_back(RATIO)
         if (growth := self.new_number("growth")) is not None:
             answers = answers.given(growth_percent=growth)
         if (failures := self.new_number("failures")) is not None:

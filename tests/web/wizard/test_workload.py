@@ -214,3 +214,53 @@ def test_add_a_size_adds_one_row_after_a_colleagues_save(web, page, row):
     assert [name for name in added.values if name.startswith("vm_new") and "name" in name] == [
         "vm_new0_name"
     ]
+
+
+TOTALS = {"total_vms": "37", "total_vcpus": "110", "total_memory": "500.5", "total_disk": "7001"}
+
+
+def test_totals_replace_the_sizes_and_stay_until_they_are_cleared(web, page, row):
+    examples = names(row)
+
+    page.apply(**TOTALS)
+
+    vms = [vm for vm in now(row).vms for _ in range(vm.count)]
+    sizes = [(1, vm.vcpus, vm.memory_gib, vm.disks[0].size_gib) for vm in vms]
+    assert [sum(each) for each in zip(*sizes, strict=True)] == [37, 110, 500.5, 7001]
+    assert check(now(row), stage="proposal").verdict == "supported"
+    open_step(web, row, "workload").apply(total_vms="40")
+    page = open_step(web, row, "workload")
+    assert {name: page.values[name] for name in TOTALS} == TOTALS | {"total_vms": "40"}
+
+    page.apply(**dict.fromkeys(TOTALS, ""))
+
+    assert names(row) == examples
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [{"total_disk": ""}, {"total_vcpus": "36"}, {"total_vms": "0"}, {"total_disk": "9999999"}],
+)
+def test_totals_must_be_complete_and_give_each_vm_a_size(page, wrong):
+    assert list(page.submit(**TOTALS | wrong).errors) == list(wrong)
+
+
+def test_totals_do_not_overwrite_sizes_that_were_typed_with_them(page):
+    page = page.submit(**TOTALS, **{page.name_of("Small: quantity"): "5"})
+
+    assert list(page.errors) == ["total_vms"]
+
+
+def test_vcpu_ratio_sizes_the_servers_until_it_is_cleared(web, page, row):
+    before = now(row)
+    assert page.values["vcpus_per_core_limit"] == ""
+
+    page.apply(vcpus_per_core_limit="1.5:1")
+
+    page = open_step(web, row, "workload")
+    assert page.values["vcpus_per_core_limit"] == "1.5"
+    assert now(row).nodes[0].processor.cores > before.nodes[0].processor.cores
+
+    page.apply(vcpus_per_core_limit="")
+
+    assert now(row) == before

@@ -1,0 +1,46 @@
+"""Converts a workload's totals to rows of average VMs, and those rows back to the totals."""
+
+from collections import Counter
+from collections.abc import Sequence
+from string import ascii_uppercase
+from typing import NamedTuple
+
+from planner.designer.stages.vms import vm_row
+from planner.schema import Vm
+
+
+class VmTotals(NamedTuple):
+    vms: int
+    vcpus: int
+    memory_gib: float
+    disk_gib: float
+
+
+def average_vms(totals: VmTotals) -> tuple[Vm, ...]:
+    """Return rows that add up to exactly the totals, with sizes that differ by at most 1."""
+
+    def share(total: float, index: int) -> float:
+        each, rest = divmod(total, totals.vms)
+        return round(each + min(1, max(0, rest - index)), 2)
+
+    sizes = Counter(tuple(share(each, index) for each in totals[1:]) for index in range(totals.vms))
+    return tuple(
+        vm_row(name=_name(row), count=count, vcpus=int(vcpus), memory_gib=memory, disk_gib=disk)
+        for row, ((vcpus, memory, disk), count) in enumerate(sizes.items())
+    )
+
+
+def entered_totals(vms: Sequence[Vm]) -> VmTotals | None:
+    """Return the totals of rows that ``average_vms`` created, or None for any other workload."""
+    if not vms or any(vm.name != _name(row) for row, vm in enumerate(vms)):
+        return None
+    return VmTotals(
+        sum(vm.count for vm in vms),
+        sum(vm.count * (vm.vcpus or 0) for vm in vms),
+        round(sum(vm.count * (vm.memory_gib or 0) for vm in vms), 2),
+        round(sum(vm.count * (disk.size_gib or 0) for vm in vms for disk in vm.disks), 2),
+    )
+
+
+def _name(row: int) -> str:
+    return f"Size-{ascii_uppercase[row]}"
