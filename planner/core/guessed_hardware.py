@@ -43,7 +43,7 @@ def owns_servers(plan: Plan) -> bool:
     return any(node.owned for node in plan.nodes)
 
 
-def has_existing_network(plan: Plan) -> bool:
+def _has_existing_network(plan: Plan) -> bool:
     """Return whether the client owns Ethernet switches, or servers that must be cabled to some."""
     return owns_servers(plan) or any(e.owned and e.kind == "ethernet" for e in plan.switches)
 
@@ -52,7 +52,7 @@ def _guesses(plan: Plan) -> Iterator[Guess]:
     for node in plan.nodes:
         if node.owned:
             yield from _server_guesses(plan, node)
-    if has_existing_network(plan) and any(
+    if _has_existing_network(plan) and any(
         each.kind == "ethernet" and is_assumed(plan, "switches", each.name, "kind")
         for each in plan.switches
     ):

@@ -9,6 +9,7 @@ from planner.documents.prerequisites.model import names_in_sentence
 from planner.offers.bill_of_materials import Material, bill_of_materials, not_included
 from planner.offers.materials import OWNED
 
+CHECK_OWNED = " Check the client's own hardware against its specification."
 HEADINGS = (
     Heading("Qty", 8, "number"),
     Heading("Item", 24, "text"),
@@ -25,7 +26,7 @@ def materials(plan: Plan) -> tuple[Block, ...]:
             "This list covers the hardware and licenses in the design. Before you order, deduct "
             f"{deducted} that the client already owns, and choose a model wherever none is named. "
             "The Certification column shows the Windows Server Catalog status recorded in this "
-            "plan."
+            f"plan.{CHECK_OWNED * (OWNED in groups)}"
         ),
         join_groups(
             HEADINGS,

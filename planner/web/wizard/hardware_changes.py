@@ -22,7 +22,7 @@ from planner.core.hardware import model_name
 from planner.core.plan import Plan
 from planner.documents.proposal.english.pieces import SWITCHES, price_name
 from planner.offers.licences import CORES_IN_A_PACK, DESKTOPS, is_pack
-from planner.offers.pieces import BUSES, MEDIA, has_pool, pieces
+from planner.offers.pieces import BUSES, MEDIA, has_pool, pieces, switch_piece
 from planner.offers.schema import Piece
 from planner.schema import Hba, Nic, Node, StorageArray
 
@@ -37,7 +37,7 @@ def describe_hardware(before: Plan, after: Plan) -> list[str]:
 
 def describe_licenses(before: Plan, after: Plan) -> list[str]:
     """Return a sentence for each difference in the licenses that the two plans need."""
-    was, now = _pieces(before, "licences"), _pieces(after, "licences")
+    was, now = _license_counts(before), _license_counts(after)
     if was == now:
         return []
     if any(each.lacks for each in now):
@@ -60,10 +60,10 @@ def _licenses(counts: Counter[Piece]) -> str:
     return and_list(describe(*each) for each in counts.items())
 
 
-def _pieces(plan: Plan, kind: str) -> Counter[Piece]:
+def _license_counts(plan: Plan) -> Counter[Piece]:
     counts: Counter[Piece] = Counter()
     for piece, count in pieces(plan).items():
-        if piece.kind == kind:
+        if piece.kind == "licences":
             counts[replace(piece, cluster="")] += count
     return counts
 
@@ -257,10 +257,10 @@ def _capacity(array: StorageArray) -> str:
 
 
 def _switches(before: Plan, after: Plan) -> Iterator[str]:
-    was, now = _pieces(before, "switch"), _pieces(after, "switch")
+    was, now = (Counter(switch_piece(plan, e) for e in plan.switches) for plan in (before, after))
     for kind in dict.fromkeys(each.type for each in (*now, *was)):
         added, removed = (
-            [_join(e.model, *e.inside) for e in counts.elements() if e.type == kind and not e.lacks]
+            [_join(e.model, *e.inside) for e in counts.elements() if e.type == kind]
             for counts in (now - was, was - now)
         )
         noun = SWITCHES.get(kind, "switch")

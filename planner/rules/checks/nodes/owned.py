@@ -6,15 +6,16 @@ could reveal, which decides whether the verdict has to wait for it.
 
 from collections.abc import Iterator
 
-from planner.core.guessed_hardware import (
-    Topic,
-    guessed_hardware,
-    has_existing_network,
-    owns_servers,
-)
+from planner.core.guessed_hardware import Topic, guessed_hardware
 from planner.core.plan import Plan
 from planner.rules.base import Level, Unknown, rule
 from planner.rules.facts import source
+from planner.schema import Node, StorageArray, Switch
+
+
+def _has_owner(*devices: Node | StorageArray | Switch) -> bool:
+    """Return whether the plan says for any of the devices whether the client owns it."""
+    return any(each.owned is not None for each in devices)
 
 
 def _questions(plan: Plan, *topics: Topic) -> Iterator[Unknown]:
@@ -27,7 +28,7 @@ def _questions(plan: Plan, *topics: Topic) -> Iterator[Unknown]:
     why="The VMs may not fit if the client's servers are smaller than the suggested ones.",
     remedy="Enter the processors, cores and memory of each server that the client owns.",
     source=source("DERIVED"),
-    applies=owns_servers,
+    applies=lambda plan: _has_owner(*plan.nodes),
 )
 def server_size(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "cores", "memory")
@@ -39,7 +40,7 @@ def server_size(plan: Plan) -> Iterator[Unknown]:
     why="The network design relies on suggested cards that the client's servers may not have.",
     remedy="Enter the network cards in the client's servers, with their ports and speeds.",
     source=source("DERIVED"),
-    applies=owns_servers,
+    applies=lambda plan: _has_owner(*plan.nodes),
 )
 def network_cards(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "cards")
@@ -51,7 +52,7 @@ def network_cards(plan: Plan) -> Iterator[Unknown]:
     why="The storage paths rely on suggested HBAs that the client's servers may not have.",
     remedy="Enter the number of HBA ports in the client's servers.",
     source=source("DERIVED"),
-    applies=lambda plan: any(node.owned and node.hbas for node in plan.nodes),
+    applies=lambda plan: any(_has_owner(node) for node in plan.nodes if node.hbas),
 )
 def hbas(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "hbas")
@@ -63,7 +64,7 @@ def hbas(plan: Plan) -> Iterator[Unknown]:
     why="The volumes may not fit if the client's servers have fewer or smaller drives.",
     remedy="Enter the number and size of the drives in the client's servers.",
     source=source("DERIVED"),
-    applies=lambda plan: any(node.owned and node.drives for node in plan.nodes),
+    applies=lambda plan: any(_has_owner(node) for node in plan.nodes if node.drives),
 )
 def drives(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "drives")
@@ -75,7 +76,7 @@ def drives(plan: Plan) -> Iterator[Unknown]:
     why="If the client has only one switch, its failure cuts off every VM.",
     remedy="Enter the number of Ethernet switches that the servers will connect to.",
     source=source("DERIVED"),
-    applies=has_existing_network,
+    applies=lambda plan: _has_owner(*plan.nodes, *plan.switches),
 )
 def switches(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "switches")
@@ -87,7 +88,7 @@ def switches(plan: Plan) -> Iterator[Unknown]:
     why="The volumes may not fit if the client's storage is smaller than the suggested capacity.",
     remedy="Enter the usable capacity of the storage that the client owns.",
     source=source("DERIVED"),
-    applies=lambda plan: any(array.owned for array in plan.storage.arrays),
+    applies=lambda plan: _has_owner(*plan.storage.arrays),
 )
 def array_capacity(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "capacity")
