@@ -292,7 +292,7 @@ class Layout:
         self, boxes: Sequence[Store | Part], span: Span, y: float, site: int = 0
     ) -> float:
         """Place a row of arrays and pills, with the pills centered on the tallest box."""
-        gaps = TOWARD_CORRIDOR if site in self._places.corridors else BOTTOM_GAPS
+        gaps = TOWARD_CORRIDOR if site in self._places.corridors and len(boxes) < 3 else BOTTOM_GAPS
         spans = arrange([box_slot(each) for each in boxes], span, gaps)
         row = list(zip(boxes, spans, strict=True))
         stores = [(StoreShape(e, at.width), at.x) for e, at in row if isinstance(e, Store)]

@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 from typing import NamedTuple, get_args
 
 from planner.core.formatting import gib, pluralize
@@ -34,7 +35,7 @@ class Tile(NamedTuple):
 def grid_rows(servers: Sequence[Server], width: float) -> int:
     """Return the number of rows that gives the smallest VM on any node a tile of its own."""
     shares = [
-        min(vm.memory_gib for vm in server.vms) / _capacity(server)
+        min(vm.memory_gib for vm in server.vms) / _capacity(server.vms, server.usable_gib)
         for server in servers
         if 0 < len(server.vms) <= MAX_TILES
     ]
@@ -42,27 +43,28 @@ def grid_rows(servers: Sequence[Server], width: float) -> int:
     return next((rows for rows in GAPS if smallest * rows >= COMFORTABLE_TILE), max(GAPS))
 
 
-def _capacity(server: Server) -> float:
+def _capacity(vms: Sequence[Vm], usable_gib: float) -> float:
     """Return the memory that the grid stands for, which includes VMs that were stopped."""
-    return max(server.usable_gib, sum(vm.memory_gib for vm in server.vms), ROUNDING)
+    return max(usable_gib, sum(vm.memory_gib for vm in vms), ROUNDING)
 
 
-def memory_grid(server: Server, area: Rect, rows: int) -> list[Shape]:
+@lru_cache(maxsize=32)  # Most of the wizard's live updates move no VM.
+def memory_grid(vms: tuple[Vm, ...], usable_gib: float, area: Rect, rows: int) -> Sequence[Shape]:
     """Return the tiles and the free cells, filling the rows from the bottom.
 
     VMs that are too small or too many for tiles of their own share one block.
     """
     gap = GAPS[rows]
     width, step = area.width + gap, (area.height + gap) / rows
-    per_row = _capacity(server) / rows
+    per_row = _capacity(vms, usable_gib) / rows
 
     def rect(place: Place, style: str = "") -> Rect:
         x, y = area.x + place.start * width, area.y + (rows - place.rows - place.row) * step
         size = max(2, place.length * width - gap), place.rows * step - gap
         return Rect(x, y, *size, style, min(gap, 2.5))
 
-    least = MIN_TILE / width * per_row if len(server.vms) <= MAX_TILES else math.inf
-    tiles = list(_tiles(server.vms, least))
+    least = MIN_TILE / width * per_row if len(vms) <= MAX_TILES else math.inf
+    tiles = list(_tiles(vms, least))
     places = pack([tile.memory_gib / per_row for tile in tiles], rows, COMFORTABLE_TILE / width)
     by_state = by_key(
         (tile.vms[0].state, (tile, rect(place, tile.style)))

@@ -61,7 +61,7 @@ def node_shape(server: Server, x: float, y: float, style: NodeStyle, noun: str) 
     shapes: list[Shape] = [
         *(Rect(x + d, y - d, style.width, style.height, "d-tray", 6) for d in offsets),
         Rect(x, y, style.width, style.tray_height + 6, "d-tray", 6),
-        *(memory_grid(server, grid, style.rows) if style.rows else ()),
+        *(memory_grid(server.vms, server.usable_gib, grid, style.rows) if style.rows else ()),
         chassis.styled(f"d-chassis is-{server.state}" if server.state else "d-chassis", 5),
         *_label(server, style.width).at(x + 11, chassis.y + chassis.height / 2 - 1),
         *_bays(server, chassis, style.bays),

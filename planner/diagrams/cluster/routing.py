@@ -161,6 +161,7 @@ class Router:
         if a.direction == b.direction:
             y = self._lane(a, b.x)
             if cable.a in self.places.ports:
+                y += LANE * a.direction  # to pass the stubs of other ports
                 self._mesh_bottoms[a.y] = max(y, self._mesh_bottoms.get(a.y, y))
             return _rounded([(a.x, a.y), (a.x, y), (b.x, y), (b.x, b.y)])
         start = f"M{short(a.x)} {short(a.y)}"

@@ -9,7 +9,7 @@ from planner.analysis.failures import Component, FailureResult
 from planner.analysis.failures.identical_components import OF_NODES
 from planner.analysis.placement import place_all
 from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
-from planner.core.formatting import gib, pluralize
+from planner.core.formatting import choice, gib, pluralize
 from planner.core.host_ports import ports
 from planner.core.name_ranges import name_span
 from planner.core.plan import Plan, path
@@ -42,7 +42,7 @@ def read_servers(
 
     def traits(node: Node) -> tuple[Hashable, ...]:
         cabling = tuple((port.switch or "").casefold() for port in ports(node))
-        return (node.site or "").casefold(), damage.node(node.name), cabling, _size(node)
+        return (node.site or "").casefold(), damage.node(node.name), cabling, _size(plan, node)
 
     for stack in fold_nodes(plan.nodes, columns, alone=lambda n: n.name in selected, traits=traits):
         front = max(stack, key=lambda node: _affected_gib(vms[node.name]))
@@ -91,7 +91,7 @@ def _server(
     component = Component("node", (front.name,))
     drained = options.drain and options.failure and component in options.failure.parts
     drives = options.failure.broken.drives if options.failure else ()
-    sizes = {"Not read" if node.name in unread_nodes(plan) else _size(node) for node in stack}
+    sizes = {"Not read" if node.name in unread_nodes(plan) else _size(plan, node) for node in stack}
     pooled = plan.storage.type == "storage_spaces_direct" and bool(front.drives)
     return Server(
         id=path("nodes", front.name),
@@ -127,8 +127,12 @@ def _with_marks(plan: Plan, stack: Stack, server: Server) -> Server:
     )
 
 
-def _size(node: Node) -> str:
-    cores = pluralize(node.processor.cores, "core") if node.processor.cores else ""
+def _size(plan: Plan, node: Node) -> str:
+    """Return a node's cores and memory, with the processor vendor if another node's differs."""
+    vendor = node.processor.vendor
+    is_mixed = vendor and any(each.processor.vendor not in (vendor, None) for each in plan.nodes)
+    noun = f"{choice(vendor, 'Processor.vendor')} core" if is_mixed else "core"
+    cores = pluralize(node.processor.cores, noun) if node.processor.cores else ""
     memory = gib(node.memory_gib) if node.memory_gib else ""
     return DOT.join(filter(None, (cores, memory))) or "Not sized"
 
