@@ -10,20 +10,19 @@ from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.formatting import pluralize
 from planner.core.grouping import common
-from planner.core.plan import Plan, names_in, path
+from planner.core.plan import Plan, names_in
 from planner.designer.improvements import FAULTS, with_one_more_node
 from planner.diagrams.cluster.options import Pin
 from planner.rules import Finding, Level, Report
 from planner.rules.checks.failures.survival import one_unit
 from planner.web.findings.fix_buttons import fix_buttons_for
 from planner.web.wizard import passed_checks
-from planner.web.wizard.finding_parts import parts_of
+from planner.web.wizard.finding_parts import parts_of, single_switches
 from planner.web.wizard.finding_steps import is_guess, open_findings, step_of
 from planner.web.wizard.steps import LAST, Step
 
 USUAL_LINES, MAX_FAULTS = 3, 5
 MAX_PINNED = 64  # findings per line, which is enough for one on every node
-SWITCH_RULES = ("redundancy.shared-switch", "single_points.single-switch")
 # With these rules, one failure can stop all VMs or leave some of them down. Worst first.
 BY_EFFECT = (
     "storage.single-controller",
@@ -114,19 +113,18 @@ def _urgency(finding: Finding, plan: Plan) -> tuple[int, int]:
 
 def _outage(finding: Finding, plan: Plan) -> str:
     """Return a sentence on the outage that a finding's switch can cause, or "" if there is none."""
-    return _switch_outages(plan).get(finding.subject, "") if finding.rule.id in SWITCH_RULES else ""
+    outages = (_switch_outages(plan).get(name) for name in single_switches(finding, plan))
+    return next(filter(None, outages), "")
 
 
 @once_per_plan
 def _switch_outages(plan: Plan) -> dict[str, str]:
-    """Describe the outages by the subject of their findings, which for a stack is all switches."""
-    outages: dict[str, str] = {}
-    for switch in (each.part for each in single_points(plan) if each.part.kind == "switch"):
-        result, unit = simulate_failure(plan, [switch]), one_unit(plan, switch.last)
-        if result.label == OUTAGE:
-            subject = path("switches", unit) if unit == switch.last else "switches"
-            outages.setdefault(subject, f"If {unit} fails, {_consequence(result)}.")
-    return outages
+    switches = (each.part for each in single_points(plan) if each.part.kind == "switch")
+    return {
+        switch.last: f"If {one_unit(plan, switch.last)} fails, {_consequence(result)}."
+        for switch in switches
+        if (result := simulate_failure(plan, [switch])).label == OUTAGE
+    }
 
 
 def _consequence(outage: FailureResult) -> str:
@@ -141,7 +139,10 @@ def _line(findings: list[Finding], number: int, plan: Plan) -> Check:
         return Check(first.level, first.rule.remedy, f"{first.rule.title}.")
     others = len({each.subject for each in findings}) - 1
     text = f"{first.title} ({first.place})." if first.missing and first.subject else first.message
-    text += f" The same applies to {pluralize(others, _other(findings))}." if others else ""
+    if outage := _outage(first, plan):  # which need not apply to the other switches
+        text = " ".join(each.message for each in findings)
+    elif others:
+        text += f" The same applies to {pluralize(others, _other(findings))}."
     if plan.environment == "lab" and first.level is Level.UNSUPPORTED and first.policy != "refused":
         text += " This is acceptable for a lab."
     fix = next(iter(fix_buttons_for(findings, plan)), None)
@@ -149,7 +150,7 @@ def _line(findings: list[Finding], number: int, plan: Plan) -> Check:
     return Check(
         first.level,
         text,
-        title="" if first.missing else _outage(first, plan) or f"{first.rule.title}.",
+        title="" if first.missing else outage or f"{first.rule.title}.",
         button=Button(f"{fix.fix.title} …", "fix", fix.token) if fix else None,
         pin=Pin(number, first.level, tuple(parts)) if first.level in FAULTS else None,
     )

@@ -2,13 +2,14 @@
 
 from collections.abc import Iterable, Iterator
 
-from planner.analysis.connections.storage_paths import storage_ports
+from planner.analysis.connections.storage_paths import stack_members, stack_of, storage_ports
 from planner.analysis.failures.single_points import single_points
 from planner.core.host_ports import ports
 from planner.core.plan import Plan, names_in, path
 from planner.diagrams.cluster.model import CLIENT_NETWORK
 from planner.diagrams.cluster.ports import port_id
 from planner.rules import Finding
+from planner.rules.checks.failures.survival import teams_on_one_switch
 from planner.schema import Hba, Nic, Node
 from planner.web.wizard.finding_steps import step_of
 
@@ -20,7 +21,9 @@ def parts_of(finding: Finding, plan: Plan) -> Iterator[str]:
     rule, step = finding.rule.id, step_of(finding.rule, plan)
     section, name, part = (*names_in(finding.subject), "", "", "")[:3]
     nodes = [e for e in plan.nodes if section != "nodes" or name in ("", e.name)]
-    if section == "switches" or part in ("nics", "hbas") or name in ("arrays", "volumes"):
+    if switches := single_switches(finding, plan):
+        yield from (path("switches", each) for each in switches)
+    elif section == "switches" or part in ("nics", "hbas") or name in ("arrays", "volumes"):
         yield finding.subject
     elif rule == "paths.one-switch":
         used = (port for node in nodes for port in _ports(finding, plan, node))
@@ -36,6 +39,19 @@ def parts_of(finding: Finding, plan: Plan) -> Iterator[str]:
         yield "nodes" if plan.quorum.witness.type in (None, "none") else "quorum/witness"
     else:
         yield "nodes" if section in ("capacity", "host", "vms") else finding.subject
+
+
+def single_switches(finding: Finding, plan: Plan) -> list[str]:
+    """Return the names of the switches that a finding reports as a network's only route."""
+    names = [switch.name for switch in plan.switches]
+    if finding.rule.id == "survival.team-on-one-switch":
+        stacks = {stack for _, stack in teams_on_one_switch(plan)}
+        return [name for name in names if stack_of(plan, name) in stacks]
+    if finding.rule.id not in ("redundancy.shared-switch", "single_points.single-switch"):
+        return []
+    if finding.subject == "switches":
+        return [name for name in names if len(stack_members(plan, name)) > 1]
+    return [name for name in names if path("switches", name) == finding.subject]
 
 
 def _ports(finding: Finding, plan: Plan, node: Node) -> Iterable[Nic | Hba]:

@@ -20,7 +20,7 @@ from planner.web.plan_access import recoverable_form_page
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.navigation import navigation
-from planner.web.wizard.page import live_parts, sections
+from planner.web.wizard.page import live_parts
 from planner.web.wizard.project import ProjectForm
 from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.steps import FIRST, WITH_QUESTIONS, Step
@@ -88,7 +88,7 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     if wants_fragment(request):
         return render(request, "wizard/_live.html", context)
     context |= {
-        "sections": sections(draft, context),
+        "sections": list(zip(draft.steps, draft.forms, strict=True)),
         "defaults_of": team.pk,
         "version": 1,  # of the plan that a repeated submission is passed on to
         "action": f"{request.path}?{urlencode({'start': key})}" if key else request.path,

@@ -6,8 +6,7 @@ from planner.rules import Report
 from planner.web.requirements.workload_figures import workload_figures
 from planner.web.wizard.checks import checks_for
 from planner.web.wizard.draft import Draft
-from planner.web.wizard.step_form import StepForm
-from planner.web.wizard.steps import LAST, Step
+from planner.web.wizard.steps import LAST
 from planner.web.wizard.workload import WorkloadForm
 
 
@@ -29,7 +28,3 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
         "marks": step.shows_certification,
         "totals": list(workload_figures(plan)) if step.form is WorkloadForm else (),
     }
-
-
-def sections(draft: Draft, live: dict[str, Any]) -> list[tuple[Step, StepForm]]:
-    return list(zip(draft.steps, draft.forms, strict=True))

@@ -97,7 +97,7 @@ def of_networking(report: Report) -> Iterator[str]:
             yield f"iSCSI has dedicated NICs, with {pluralize(paths, 'path')} to the array."
     if _is_known(plan, "hbas", "switches") and _is_redundant(report):
         yield "No single cable, port or switch can cut off a node."
-    elif _passed(report, "network.single-cluster-network"):
+    elif all(_passed(report, each) for each in ("network.single-cluster-network", "redundancy")):
         yield "The heartbeat can use more than one network."
 
 

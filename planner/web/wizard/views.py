@@ -30,7 +30,7 @@ from planner.web.wizard import first_run, saving
 from planner.web.wizard.checks import checks_for
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.navigation import navigation
-from planner.web.wizard.page import live_parts, sections
+from planner.web.wizard.page import live_parts
 from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.review import Review
 from planner.web.wizard.steps import BY_SLUG, LAST, WITH_QUESTIONS, Step
@@ -153,7 +153,7 @@ def _render(
     if wants_fragment(request):
         return render(request, "wizard/_live.html", context)
     context |= {
-        "sections": sections(draft, context),
+        "sections": list(zip(draft.steps, draft.forms, strict=True)),
         "version": opened.row.version,
         "letter": letter_to_add(opened.row) if opened.edits_for_team else "",
         "action": request.path,
