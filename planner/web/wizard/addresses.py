@@ -73,7 +73,7 @@ class AddressesForm(StepForm):
         self._ask_for_networks()
         domain = TextField("Active Directory domain", read=read_domain)
         self.ask("domain", domain, None if "domain" in answers.defaults else answers.domain)
-        dns = TextField("DNS servers", read=read_addresses)
+        dns = TextField("DNS servers", "Separate the addresses with commas.", read=read_addresses)
         self.ask("dns_servers", dns, ", ".join(answers.dns_servers))
         controllers = Choice("Domain controllers", CONTROLLERS)
         self.ask("domain_controllers", controllers, domain_controllers(self.plan))

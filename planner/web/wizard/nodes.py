@@ -22,6 +22,7 @@ from planner.web.wizard.fields import AmountField, Checkbox, Choice, Option, Tex
 from planner.web.wizard.node_counts import count_card, counts_to_offer
 from planner.web.wizard.row_table import Column, RowTable, Values
 from planner.web.wizard.step_form import (
+    Include,
     Live,
     MoreOptions,
     StepForm,
@@ -49,12 +50,13 @@ MEMORY = AmountField("Memory (GiB)", limits=(4, 48 * 1024), example=512, unit="G
 COLUMNS = (
     Column("count", AmountField("Quantity", limits=(1, 64), example=2), "xs"),
     Column("product", TextField("Model (optional)")),
-    Column("processor", TextField("Processor", placeholder="Intel or AMD")),
+    Column("processor", TextField("Processor", placeholder="Intel or AMD"), "m"),
     Column("sockets", AmountField("Sockets", limits=(1, 8), example=2), "xs"),
     Column("cores", AmountField("Cores per socket", limits=(1, 288), example=16), "xs"),
     Column("memory", MEMORY, "xs"),
 )
 ABOUT_SIZING = ("nodes", "nodes_other", "suggest_nodes", "processor_vendor")
+GRAY = "Gray values are suggestions. Type a value to confirm or replace one."
 MAX_KINDS = 16
 
 
@@ -118,6 +120,7 @@ class NodesForm(StepForm):
     def layout(self) -> Layout:
         counts = Live("node-counts", choice("nodes"))
         table = rows(self.table, "Nodes", "Add a different server")
+        hint = Include("wizard/_hint.html", text=GRAY)
         return stacked(
             choice("servers"),
             Div(
@@ -125,7 +128,7 @@ class NodesForm(StepForm):
                 side_by_side("nodes_other", choice("processor_vendor")),
                 css_class="if-sized",
             ),
-            Div(table, checkbox("owns_servers"), css_class="if-known"),
+            Div(table, hint, checkbox("owns_servers"), css_class="if-known"),
             MoreOptions(
                 side_by_side(*map(choice, FEATURES), only="if-known"),
                 Div(*self.suggest_fields, css_class="if-sized"),

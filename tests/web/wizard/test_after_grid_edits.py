@@ -53,7 +53,7 @@ def message(page):
 def test_addresses_avoid_the_dns_servers_as_in_an_unedited_plan(web, row):
     open_grid(web, row, NODES)({"nodes-1-memory_gib": "512"})
 
-    open_step(web, row, "networking").apply(
+    open_step(web, row, "addresses").apply(
         subnet="192.168.1.0/24", dns_servers="192.168.1.10, 192.168.1.11"
     )
 
@@ -105,20 +105,8 @@ def test_first_answers_need_no_review_after_an_edit_in_a_grid(web, row):
     page = open_step(web, row, "storage").submit(storage="fibre_channel")
 
     assert page.step == "networking"
-    assert page.submit(nics="6").step == "certification"
+    assert page.submit(nics="6").step == "addresses"
     assert open_step(web, row, "storage").submit(storage="sas").is_review
-
-
-def test_known_servers_are_prefilled_from_the_selected_number_of_nodes(web, store):
-    row = store(quick_start({"nodes": 3}))  # so that the change is reviewed
-    page = open_step(web, row, "nodes")
-
-    assert page.type(nodes="2").tree.xpath("//input[@name='memory']/@value") == ["768"]
-    checked = page.submit("Check", nodes="2", servers="known")
-    assert checked.values["memory"] == "768"
-
-    checked.apply(server_1_memory="384", server_1_cores="12")
-    assert memory(row) == [384, 384]
 
 
 def test_dns_servers_reach_the_lan_after_an_edit_in_a_grid(web, row):

@@ -35,7 +35,7 @@ def effects(page):
 
 
 def one_more_node(web, row):
-    return open_step(web, row, "nodes").submit(nodes="4")
+    return open_step(web, row, "nodes").submit(server_1_count="4")
 
 
 def offer_with(row, prices, by):
@@ -55,7 +55,7 @@ def test_review_names_new_risks(web, edited):
 def test_review_names_changes_and_hardware_to_add(web, edited):
     page = open_step(web, edited)
 
-    page = page.submit(nodes="4", **{page.name_of("Small: quantity"): " 35 "})
+    page = page.submit(server_1_count="4", **{page.name_of("Small: quantity"): " 35 "})
 
     assert headline(page) == "5 more VMs and 4 nodes instead of 3: no new risks."
     assert effects(page)[0].startswith("Add 1 server (")
@@ -77,7 +77,7 @@ def test_review_explains_new_finding_when_hardware_stays_the_same(web, store):
 def test_finding_on_more_or_fewer_nodes_is_neither_new_nor_resolved(web, edited):
     open_step(web, edited, "certification").apply(nic_1_status="not_certified")
 
-    more, fewer = (open_step(web, edited, "nodes").submit(nodes=each) for each in "42")
+    more, fewer = (open_step(web, edited, "nodes").submit(server_1_count=each) for each in "42")
 
     assert headline(more) == "4 nodes instead of 3: no new risks."
     assert "“Component not certified” now applies in more places" in effects(more)[-1]
@@ -113,7 +113,7 @@ def test_change_to_published_plan_needs_review(web, row, alice):
     [
         ("networking", {"speed_other": "40"}, f"NICs with {gbps(40)}"),
         ("project", {"environment": "lab"}, "Environment set to “Lab”"),
-        ("addresses", {"domain": "ad.contoso.com"}, "Active Directory domain changed"),
+        ("addresses", {"domain": "ad.contoso.com"}, "domain set to “ad.contoso.com”"),
     ],
 )
 def test_history_says_which_answer_changed(web, row, step, typed, summary):

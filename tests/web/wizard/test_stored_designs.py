@@ -81,7 +81,7 @@ def test_stored_vlans_follow_the_lan(vlan, own):
 def test_unchanged_steps_save_nothing(web, store, name):
     row = store(stored(name))
 
-    for step in ("project", "workload", "nodes", "storage", "networking"):
+    for step in ("project", "workload", "nodes", "storage", "networking", "addresses"):
         assert not open_step(web, row, step).submit().is_review
 
     assert now(row) == stored(name)
