@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from planner.designer.answering import derive
+from planner.designer.answering import answers_of, derive
 from planner.designer.questions.answers import default_answers
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
@@ -70,10 +70,10 @@ def test_drawing_and_checks_follow_typing_without_moving_focus_or_saving(page, r
     expect(subnet).not_to_have_attribute("aria-invalid", "true")
 
     open_step(page, row, "networking")
-    choose(page, "NIC ports per node", "2")
+    page.get_by_label("NIC3: Heartbeat").check()
     for each in (checks, page.locator("#findings-said")):
         expect(each).to_contain_text("carries both iSCSI and heartbeat traffic")
-    expect(page.locator("[name=nics][value='2']")).to_be_focused()
+    expect(page.get_by_label("NIC3: Heartbeat")).to_be_focused()
     assert PlanRow.objects.get().version == row.version
 
 
@@ -83,7 +83,7 @@ def test_wizard_can_be_completed_by_keyboard(page, alice, team):
     tab_to(page, page.get_by_label("Client (optional)"))
     page.keyboard.type("Contoso")
     press_enter(page)
-    for name in ("growth", "nodes", "storage", "nics", "domain_controllers", "server_1_status"):
+    for name in ("growth", "nodes", "storage", "switches", "domain_controllers", "server_1_status"):
         tab_to(page, page.locator(f"[name={name}]:checked"))
         page.keyboard.press("ArrowRight")
         tab_to(page, next_button(page))
@@ -93,14 +93,19 @@ def test_wizard_can_be_completed_by_keyboard(page, alice, team):
     plan = snapshot(PlanRow.objects.get())
     assert (plan.client.name, plan.capacity.growth_percent_per_year) == ("Contoso", 20)
     assert (len(plan.nodes), plan.storage.type) == (4, "fibre_channel")
-    assert (len(plan.nodes[0].nics), plan.nodes[0].certification.status) == (6, "certified")
+    assert (answers_of(plan).switches, answers_of(plan).domain_controllers) == (1, "inside")
+    assert plan.nodes[0].certification.status == "certified"
 
 
 @without_script
 def test_dependent_questions_and_check_button_work_without_javascript(page, row):
     open_step(page, row, "storage")
     hba_ports = page.get_by_role("group", name="HBA ports per node")
-    drives, capacity = page.get_by_label("Drives per node"), page.get_by_label("Usable capacity")
+    drives, capacity = (
+        page.get_by_label("Capacity drives per node"),
+        page.get_by_label("Usable capacity"),
+    )
+    page.get_by_text("More options").click()
     shown = {}
     for storage in ("iSCSI", "Storage Spaces Direct", "Fibre Channel"):
         choose(page, "Storage type", storage)

@@ -9,7 +9,7 @@ from planner.models import Plan as PlanRow
 from planner.rules import Level, check
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import sign_in
-from tests.browser.walk import choose, go_to_step
+from tests.browser.walk import choose, go_to_step, press
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
@@ -43,10 +43,11 @@ def test_three_dedicated_nics_with_iscsi_are_sound(wizard):
     go_to_step(wizard, "Storage")
     choose(wizard, "Storage type", "iSCSI")
     go_to_step(wizard, "Networking")
-    choose(wizard, "NIC ports per node", "3")
-    ports = wizard.get_by_role("table", name="Ports of each node").get_by_role("rowheader")
+    wizard.get_by_label("Card 2 ports").fill("1")
+    ports = wizard.get_by_role("table", name="What each port carries")
 
-    expect(ports).to_have_text(["NIC1", "NIC2", "NIC3"])  # a team would share a row
+    expect(ports.get_by_role("rowheader")).to_have_count(3)
+    expect(ports).not_to_contain_text("Team")
     assert finish(wizard, "Your build plan is ready") == set()
     plan = saved_plan()
     assert (plan.storage.type, {len(node.nics) for node in plan.nodes}) == ("iscsi", {3})
@@ -56,7 +57,7 @@ def test_two_nics_with_fibre_channel_are_sound(wizard):
     go_to_step(wizard, "Storage")
     choose(wizard, "Storage type", "Fibre Channel")
     go_to_step(wizard, "Networking")
-    choose(wizard, "NIC ports per node", "2")
+    press(wizard, wizard.get_by_role("button", name="Remove card 2"))
 
     assert finish(wizard, "Your build plan is ready") == set()
     plan = saved_plan()
@@ -67,7 +68,7 @@ def test_two_nics_with_fibre_channel_are_sound(wizard):
 def test_lab_with_two_nics_and_uncertified_hardware_is_flagged_but_acceptable(wizard):
     choose(wizard, "Environment", "Lab")
     go_to_step(wizard, "Networking")
-    choose(wizard, "NIC ports per node", "2")
+    press(wizard, wizard.get_by_role("button", name="Remove card 2"))
     expect(shown_checks(wizard).first).to_contain_text(
         re.compile(r"(Unsupported|Risk)\s+iSCSI and heartbeats share a network or NIC")
     )

@@ -27,14 +27,14 @@ def rebase(
     kept, conflicts = dict(sent), list[str]()
     for kind in (step.form for step in steps if step.form):
         mine, theirs = kind(old, sent, files), kind(new, {})
-        stated = list(filter(mine.states, mine.shown))
-        kept |= mine.shown | theirs.shown | {name: mine.data[name] for name in stated}
+        changed = list(filter(mine.has, mine.shown))
+        kept |= mine.shown | theirs.shown | {name: mine.data[name] for name in changed}
         for table, newer in _tables_to_keep(mine, theirs):
             kept |= {name: mine.data[name] for name in table.names}
-            stated = [name for name in stated if name not in table.names]
+            changed = [name for name in changed if name not in table.names]
             if newer.stored != table.stored:
                 conflicts.append(f"The list of {table.noun}s has changed")
-        conflicts += _conflicts(stated, mine, theirs, kind(new, kept))
+        conflicts += _conflicts(changed, mine, theirs, kind(new, kept))
         conflicts += mine.upload_conflicts(theirs.answers)
     kept.pop("add_size", None)  # its row is among the kept fields now
     return Rebased(kept, list(dict.fromkeys(conflicts)))
@@ -52,9 +52,9 @@ def _tables_to_keep(mine: StepForm, theirs: StepForm) -> Iterator[tuple[RowTable
 
 
 def _conflicts(
-    stated: Sequence[str], mine: StepForm, theirs: StepForm, both: StepForm
+    changed: Sequence[str], mine: StepForm, theirs: StepForm, both: StepForm
 ) -> Iterator[str]:
-    for name in stated:
+    for name in changed:
         if name not in both.shown or not both.is_asked(name):
             entered = mine.describe(name, mine.data[name])
             yield f"{mine.label(name)} is no longer part of the plan (you entered {entered})"

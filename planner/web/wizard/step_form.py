@@ -131,10 +131,6 @@ class StepForm(UploadForm):
             for name in names
         )
 
-    def states(self, name: str) -> bool:
-        """Return whether the field holds the user's own answer, which a merge has to keep."""
-        return self.has(name)
-
     def contested_by(self, name: str) -> tuple[str, ...]:
         """Return the fields in which a colleague's change conflicts with an answer in this one."""
         return (name.removesuffix("_other"),)

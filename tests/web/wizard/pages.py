@@ -101,7 +101,8 @@ class Page:
         return found.for_element.name
 
     def offered(self, name):
-        return list(self.form.inputs[name].value_options)
+        disabled = self.form.xpath(".//input[@name=$name][@disabled]/@value", name=name)
+        return [each for each in self.form.inputs[name].value_options if each not in disabled]
 
     def submit(self, button="", **typed):
         """Select the button whose text starts with ``button``, or else press Enter."""

@@ -105,7 +105,7 @@ def test_first_answers_need_no_review_after_an_edit_in_a_grid(web, row):
     page = open_step(web, row, "storage").submit(storage="fibre_channel")
 
     assert page.step == "networking"
-    assert page.submit(nics="6").step == "addresses"
+    assert page.submit(card_1_ports="4").step == "addresses"
     assert open_step(web, row, "storage").submit(storage="sas").is_review
 
 
@@ -169,7 +169,7 @@ def test_cleared_cell_gets_its_suggestion_back(web, row):
     ("answer", "step", "typed"),
     [
         ({"nodes": 5}, "nodes", {"suggest_nodes": "on"}),
-        ({"nics": "6 x 10"}, "networking", {"suggest_nics": "on"}),
+        ({"nics": "4 x 10"}, "networking", {"card_1_speed": "", "card_2_speed": ""}),
         ({"domain": "ad.contoso.com"}, "addresses", {"domain": ""}),
         ({"storage": "iSCSI, 70 TB"}, "storage", {"capacity": ""}),
     ],

@@ -101,11 +101,13 @@ def storage(step):
 
 
 def networking(step):
-    ports = f"{step.pick('nics')} x {step.pick('speed')} {RDMA[step.pick('rdma')]}"
-    answers = {"nics": ports if step.typed else ""}
-    if step["nics"] == "3" and step.page.tree.find_class("with-iscsi"):
-        answers["layout"] = step.pick("layout")
-    return answers
+    cards = {}
+    for key in step["card_rows"].split():
+        ports, speed = step.random.choice("124"), step.random.choice(("1", "10", "25"))
+        step.typed |= {f"card_{key}_ports": ports, f"card_{key}_speed": speed}
+        cards[f"Card {key}"] = f"{ports} x {speed} {RDMA[step.pick(f'card_{key}_rdma')]}"
+    step.pick("switches")
+    return {"cards": cards, "switches": step.changed("switches")}
 
 
 def addresses(step):

@@ -11,6 +11,7 @@ from planner.core.plan import Plan
 from planner.core.positions import replace_at
 from planner.rules import check
 from planner.schema import Vm, VmDisk
+from planner.web.wizard.certification import models_of
 from tests.support.builders import EXAMPLES
 from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, example, open_step
@@ -46,11 +47,10 @@ def changes(page, plan):
         place = ("networks", plan.networks.index(lan), "gateway")
         return {"gateway": gateway}, replace_at(plan, place, gateway)
     if page.step == "certification":
-        first = plan.nodes[0]
+        first = models_of(plan)[0].like.parts
 
-        def renamed(_, part):
-            is_like = type(part) is type(first) and part.model == first.model
-            return replace(part, vendor="Dell", model="R770") if is_like else part
+        def renamed(place, part):
+            return replace(part, vendor="Dell", model="R770") if place in first else part
 
         return {"server_1_model": "Dell R770"}, change_parts(plan, renamed)
     drives = (replace(plan.nodes[0].drives[0], count=12),)
@@ -83,7 +83,12 @@ def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, n
     ("name", "step", "typed", "read"),
     [
         ("iscsi-6node-2022", "nodes", {"server_1_count": "8"}, lambda plan: len(plan.nodes)),
-        ("article-2nic-lab", "networking", {"nics": "4"}, lambda plan: len(plan.nodes[0].nics)),
+        (
+            "article-2nic-lab",
+            "networking",
+            {"card_1_ports": "4"},
+            lambda plan: len(plan.nodes[0].nics),
+        ),
         ("article-fc", "storage", {"storage": "iscsi"}, lambda plan: plan.storage.type),
     ],
 )
@@ -135,7 +140,7 @@ def test_plan_without_design_gets_one_and_needs_no_reviews(web, store, vms):
 
     page = open_step(web, row, "nodes")
     assert not now(row).nodes
-    page = page.submit(nodes="4").submit(storage="fibre_channel").submit(nics="2")
+    page = page.submit(nodes="4").submit(storage="fibre_channel").submit(card_1_ports="4")
 
     plan = now(row)
     assert page.step == "addresses"

@@ -29,24 +29,31 @@ def test_old_link_presets_its_answers_without_saving(web, row):
 
     assert page.row.version == 1
     page.apply()
-    assert now(row) == quick_start({"nodes": 9, "nics": "6 x 25", "storage": "SMB"})
+    plan = now(row)
+    assert (len(plan.nodes), len(plan.nodes[0].nics), plan.storage.type) == (9, 6, "smb")
 
 
 def test_versions_offer_only_storage_that_they_support(web, store):
     page = open_step(web, store(quick_start({"windows_server": "2008r2"})), "storage")
 
     assert page.offered("storage") == ["iscsi", "fibre_channel", "sas"]
+    assert "2012 or later" in page.texts("//*[@id='id_storage_unavailable']")[0]
+    assert list(page.submit(storage="smb").errors) == ["storage"]
 
 
 def test_mixed_nic_types_can_be_entered_reopened_and_removed(web, row):
-    typed = {"nics": "2", "nics_2": "2", "speed_2": "100", "rdma_2": "roce_v2"}
-    open_step(web, row, "networking").apply(**typed, nics_3="1", speed_3="1")
-    assert now(row) == quick_start({"nics": "2 x 25, 2 x 100 RoCE, 1 x 1"})
+    def kinds():
+        return [(nic.speed_gbps, nic.rdma) for nic in now(row).nodes[0].nics]
+
+    typed = {"card_2_ports": "1", "card_2_speed": "100", "card_2_rdma": "roce_v2"}
+    page = open_step(web, row, "networking").submit("Add a card", **typed)
+    page.apply(card_3_ports="1", card_3_speed="1")
+    assert kinds() == [(25, "none"), (25, "none"), (100, "roce_v2"), (1, "none")]
 
     page = open_step(web, row, "networking")
     assert typed.items() <= page.values.items()
-    page.apply(nics_2="0")
-    assert now(row) == quick_start({"nics": "2 x 25, 1 x 1"})
+    page.submit("Remove card 2").apply()
+    assert kinds() == [(25, "none"), (25, "none"), (1, "none")]
 
 
 def test_new_model_does_not_inherit_catalog_page_of_former_one(web, store):

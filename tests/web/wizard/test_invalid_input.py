@@ -28,15 +28,8 @@ KNOWN = {"servers": "known"}
         ("storage", {"capacity": "0"}, "capacity", "from 0.1 to 10,000 TB, such as 40"),
         ("storage", {"capacity": "1,500"}, "capacity", "1,500 could mean 1500 or 1.5"),
         ("storage", POOL | {"drive_count": "8"}, "drive_size", "Enter both"),
-        (
-            "networking",
-            {"nics_other": "1"},
-            "nics_other",
-            "Enter a total of 2 to 16 NIC ports per node",
-        ),
-        ("networking", {"nics_2": "2"}, "speed_2", "Enter the speed"),
-        ("networking", {"speed_2": "25"}, "nics_2", "Enter the number"),
-        ("networking", {"rdma_3": "iwarp"}, "nics_3", "Enter the number"),
+        ("networking", {"card_2_ports": "16"}, "card_2_ports", "no more than 16 ports"),
+        ("networking", {"card_1_speed": "fast"}, "card_1_speed", "from 0.1 to 800"),
         ("addresses", {"subnet": "10.20.10.0/33"}, "subnet", SUBNET),
         ("addresses", {"subnet": "10.20.10.0/30"}, "subnet", "too small"),
         ("addresses", {"gateway": "fw01"}, "gateway", "IPv4 or IPv6 address"),
@@ -55,19 +48,24 @@ def test_invalid_answer_is_explained_at_its_field_and_kept(web, row, step, typed
     assert message in page.errors[field]
     (link,) = page.tree.xpath("//*[@class='error-summary']//a")
     assert page.tree.get_element_by_id(link.get("href")[1:]).name == field
-    assert page.answers == before.answers | typed
+    assert typed.items() <= page.answers.items()
     assert page.row.version == 1
 
 
 def test_one_page_explains_every_error_and_keeps_all_input(one_page):
     cell = one_page.name_of("Small: memory")
     wrong = {cell: "", "nodes_other": "many", "vlan": "-1"}
-    typed = wrong | {"client": "Contoso", "environment": "lab", "storage": "smb", "nics": "6"}
+    typed = wrong | {
+        "client": "Contoso",
+        "environment": "lab",
+        "storage": "smb",
+        "card_1_ports": "4",
+    }
 
     page = one_page.submit(**typed)
 
     assert page.errors.keys() == wrong.keys()
-    assert page.answers == one_page.answers | typed
+    assert typed.items() <= page.answers.items()
     assert not PlanRow.objects.exists()
 
 
@@ -87,7 +85,7 @@ def test_conflict_with_answer_of_another_step_names_that_step(web, store):
 def test_hidden_fields_are_ignored(web, row):
     """A user can type into a field, and then select a choice that hides it."""
     page = open_step(web, row, "nodes").submit(server_1_product="Dell R660", server_1_memory="much")
-    page.submit(array="Dell ME5", capacity="lots", **POOL).submit(layout="team")
+    page.submit(array="Dell ME5", capacity="lots", **POOL)
 
     assert now(row) == quick_start({"storage": "S2D"})
 

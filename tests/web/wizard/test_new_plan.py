@@ -39,14 +39,14 @@ def test_entered_answer_is_no_longer_an_assumption(web, row):
 
 
 def test_one_page_gives_same_plan_as_quick_start(one_page):
-    page = one_page.submit(
+    page = one_page.submit("Remove card 2").submit(
         client="Contoso",
         title="New cluster",
         windows_server="2022",
         growth_other="12,5%",
         failures_other="0",
-        nodes="2",
         servers="known",
+        server_1_count="2",
         server_1_product="HPE ProLiant DL380",
         server_1_processor="Xeon Gold 6526Y",
         server_1_sockets="2",
@@ -54,8 +54,8 @@ def test_one_page_gives_same_plan_as_quick_start(one_page):
         server_1_memory="512 GB",
         array="Dell PowerStore 500T",
         capacity="1.5 TB",
-        nics="2",
-        rdma="roce_v2",
+        card_1_speed="25",
+        card_1_rdma="roce_v2",
         subnet="10.20.10.0/24",
         gateway="10.20.10.254",
         vlan="10",
@@ -73,7 +73,7 @@ def test_one_page_gives_same_plan_as_quick_start(one_page):
             "nodes": 2,
             "server": "HPE ProLiant DL380, Xeon Gold 6526Y, 2 x 16 cores, 512 GB",
             "storage": "iSCSI, Dell PowerStore 500T, 1.5 TB",
-            "nics": "2 x 25 RoCE",
+            "cards": {"Card 1": "2 x 25 RoCE"},
             "lan": "10.20.10.0/24, gateway 10.20.10.254, VLAN 10",
             "domain": "corp.contoso.com, DNS 10.20.4.11, 10.20.4.12",
         }

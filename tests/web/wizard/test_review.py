@@ -35,7 +35,7 @@ def effects(page):
 
 
 def one_more_node(web, row):
-    return open_step(web, row, "nodes").submit(server_1_count="4")
+    return open_step(web, row, "nodes", nodes=4).submit()
 
 
 def offer_with(row, prices, by):
@@ -44,7 +44,7 @@ def offer_with(row, prices, by):
 
 
 def test_review_names_new_risks(web, edited):
-    page = open_step(web, edited, "networking").submit(nics="2")
+    page = open_step(web, edited, "networking").submit("Remove card 2").submit()
 
     assert headline(page).startswith("2 NIC ports per node instead of 4: ")
     assert "new risk" in headline(page)
@@ -111,7 +111,7 @@ def test_change_to_published_plan_needs_review(web, row, alice):
 @pytest.mark.parametrize(
     ("step", "typed", "summary"),
     [
-        ("networking", {"speed_other": "40"}, f"NICs with {gbps(40)}"),
+        ("networking", {"card_1_speed": 40, "card_2_speed": 40}, f"NICs with {gbps(40)}"),
         ("project", {"environment": "lab"}, "Environment set to “Lab”"),
         ("addresses", {"domain": "ad.contoso.com"}, "domain set to “ad.contoso.com”"),
     ],

@@ -18,9 +18,9 @@ def test_changes_on_different_steps_are_both_kept(web, bobs, row):
     mine = open_step(web, row, "networking")
     open_step(bobs, row, "storage").submit(storage="storage_spaces_direct")
 
-    mine.apply(nics="6")
+    mine.apply(switches="1")
 
-    assert now(row) == quick_start({"storage": "S2D", "nics": "6 x 25 iWARP"})
+    assert now(row) == quick_start({"storage": "S2D", "switches": 1})
 
 
 @pytest.mark.parametrize("step", ["addresses", ""])
