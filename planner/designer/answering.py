@@ -17,6 +17,7 @@ from planner.designer.edit import Edit
 from planner.designer.node_copies import has_usual_count
 from planner.designer.questions.addresses import with_lan
 from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers, default_answers
+from planner.designer.questions.identity import with_renamed_nodes
 from planner.designer.questions.question import AnswersError, Question
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.rules.team_policy import TeamPolicy
@@ -110,6 +111,8 @@ def replaces_entered_values(before: Plan, after: Plan) -> bool:
     was, now = answers_of(before), answers_of(after)
     if any(getattr(was, e) != getattr(now, e) for e in {"nodes", "nics"} - was.defaults):
         return True  # Even adding some replaces the number that was entered.
+    if now.node_names and not was.node_names and was.nodes == now.nodes:
+        before = with_renamed_nodes(before, [node.name for node in after.nodes])
     replaced = (e for e in changes(before, after) if e.old is not None)
     # The names of the example VMs, their disks and their NICs are not recorded as assumed.
     counted = (e.names for e in replaced if (e.names[0], e.names[-1]) != ("vms", "name"))

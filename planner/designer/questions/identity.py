@@ -34,10 +34,14 @@ def with_node_names(plan: Plan, answers: Answers) -> Plan:
     else:
         last = given[-1] if any(map(str.isdigit, given[-1])) else f"{given[-1]}{len(given)}"
         names = given + extend_names([*given[:-1], last], count, taken)[len(given) :]
-    if any(name.casefold() in plan.node_by_name for name in names):  # The names may swap or shift.
-        plan = _renamed(plan, free_names("Node 1", count, [*names, *plan.node_by_name]))
-    plan = assume_fields(_renamed(plan, names), NAMES)
+    plan = assume_fields(with_renamed_nodes(plan, names), NAMES)
     return with_entered(plan, {("nodes", name, "name"): name for name in given})
+
+
+def with_renamed_nodes(plan: Plan, names: Sequence[str]) -> Plan:
+    if any(name.casefold() in plan.node_by_name for name in names):  # The names may swap or shift.
+        plan = _renamed(plan, free_names("Node 1", len(names), [*names, *plan.node_by_name]))
+    return _renamed(plan, names)
 
 
 def _renamed(plan: Plan, names: Sequence[str]) -> Plan:

@@ -1,6 +1,7 @@
 """What a user enters in the steps for each answer file in ``tests/designer/designs``."""
 
 import json
+import re
 from pathlib import Path
 
 from planner.core.parts import changes
@@ -8,6 +9,7 @@ from planner.designer.port_traffic import TRAFFIC
 from planner.sizing import quick_start
 
 FOLDER = Path(__file__).parents[2] / "designer" / "designs"
+EXAMPLE_VMS = ("Small", "Medium", "Large")
 POOL = "storage_spaces_direct"
 
 
@@ -63,6 +65,16 @@ def fill(page, typed):
 
 def answer_file(name):
     return json.loads((FOLDER / f"{name}.json").read_bytes())
+
+
+def vm_cells(name):
+    """Return what to type over the example VMs, by the fields' labels."""
+    sizes = [re.findall(r"\d+", each) for each in answer_file(name)["vms"].split(";")]
+    cells = {f"{row}: quantity": "0" for row in EXAMPLE_VMS}
+    for row, letter, numbers in zip(EXAMPLE_VMS, "ABC", sizes, strict=False):
+        labels = (f"{row}: {each}" for each in ("name", "quantity", "vCPUs", "memory", "disk"))
+        cells |= dict(zip(labels, (f"VM-{letter}", *numbers), strict=True))
+    return cells
 
 
 def differences(plan, name):
