@@ -62,7 +62,7 @@ class Workload:
 
 
 WORKLOADS = (
-    Workload("200 VMs in three sizes", lambda: THREE_SIZES, 4, 200),
+    Workload("200 VMs in three sizes", lambda: THREE_SIZES, 4, 150),
     Workload("200 imported VMs", lambda: imported(200), 4, 300),
     Workload("2,000 imported VMs", lambda: imported(2000), 32, 1500),
 )
@@ -84,9 +84,9 @@ def workload(shown: Fields, number: int) -> Fields:
 
 def nodes(shown: Fields, number: int) -> Fields:
     return {
-        "nodes_other": int(shown["nodes"][0]) + number % 2,
         "servers": "known",
-        "memory": float(shown["memory"][0]) + number,
+        "server_1_count": int(shown["server_1_count"][0]) + number % 2,
+        "server_1_memory": 1280 + number,
     }
 
 
@@ -95,8 +95,16 @@ def storage(shown: Fields, number: int) -> Fields:
 
 
 def networking(shown: Fields, number: int) -> Fields:
-    subnet = f"10.{number // 256}.{number % 256}.0/24"
-    return {"nics": in_turn(number, 2, 3, 4, 6, 8), "subnet": subnet}
+    return {
+        "card_1_name": f"Slot {number}",
+        "card_1_ports": in_turn(number, 1, 2, 2, 4, 4),
+        "card_2_ports": in_turn(number, 1, 1, 2, 2, 4),
+        "switches": in_turn(number, 1, 2, 4),
+    }
+
+
+def addresses(shown: Fields, number: int) -> Fields:
+    return {"node_names": f"S{number}-HV01", "subnet": f"10.{number // 256}.{number % 256}.0/24"}
 
 
 def certification(shown: Fields, number: int) -> Fields:
@@ -105,7 +113,7 @@ def certification(shown: Fields, number: int) -> Fields:
 
 
 # For each step, a function from the form's present values and a request's number to its answers.
-STEPS = (project, workload, nodes, storage, networking, certification)
+STEPS = (project, workload, nodes, storage, networking, addresses, certification)
 
 
 def measure(
