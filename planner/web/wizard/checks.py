@@ -64,6 +64,7 @@ class Check:
     title: str = ""
     button: Button | None = None
     pin: Pin | None = None  # only for a risk or worse
+    is_guess: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +76,7 @@ class Checks:
 
     @property
     def first_fault(self) -> Check | None:
-        return next((each for each in self.lines if each.pin), None)
+        return next((each for each in self.lines if each.pin or each.is_guess), None)
 
     @property
     def pins(self) -> tuple[Pin, ...]:
@@ -136,7 +137,7 @@ def _consequence(outage: FailureResult) -> str:
 def _line(findings: list[Finding], number: int, plan: Plan) -> Check:
     first = findings[0]
     if is_guess(first):
-        return Check(first.level, first.rule.remedy, f"{first.rule.title}.")
+        return Check(first.level, first.rule.remedy, f"{first.rule.title}.", is_guess=True)
     others = len({each.subject for each in findings}) - 1
     text = f"{first.title} ({first.place})." if first.missing and first.subject else first.message
     if outage := _outage(first, plan):  # which need not apply to the other switches

@@ -5,8 +5,11 @@ from dataclasses import replace
 import pytest
 
 from planner.core.positions import replace_at
-from planner.rules import RULES
+from planner.rules import RULES, check
 from planner.sizing import quick_start
+from planner.web.wizard.checks import checks_for
+from planner.web.wizard.steps import BY_SLUG
+from tests.support.client_designs import client_design
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step
 
@@ -23,10 +26,10 @@ def test_live_update_shows_the_answer_and_saves_nothing(web, row):
 
 
 def test_check_button_shows_findings_and_saves_nothing(web, row):
-    page = open_step(web, row, "networking").submit("Check", nics="2")
+    page = open_step(web, row, "networking").submit("Check", switches="1")
 
     assert page.checks[0][0] == "Risk"
-    assert (page.values["nics"], page.row.version) == ("2", 1)
+    assert (page.values["switches"], page.row.version) == ("1", 1)
 
 
 @pytest.mark.parametrize(
@@ -35,13 +38,13 @@ def test_check_button_shows_findings_and_saves_nothing(web, row):
         ("project", {"windows_server": "2012"}, "lifecycle.out-of-support", "Microsoft supports"),
         (
             "nodes",
-            KNOWN | {"memory": "256"},
+            KNOWN | {"server_1_memory": "256"},
             "capacity.too-little-memory-after-failures",
             "the VMs need",
         ),
         ("storage", {"capacity": "1"}, "storage.luns-beyond-array", "all virtual disks"),
-        ("networking", {"nics": "2"}, "traffic.iscsi-with-heartbeat", "iSCSI has dedicated NICs"),
-        ("networking", {"nics": "3"}, "paths.single-path", "No single cable"),
+        ("networking", {"port_1_2_cluster": "on"}, "traffic.iscsi-with-heartbeat", "dedicated"),
+        ("networking", {"port_2_2_storage": None}, "paths.single-path", "No single cable"),
         ("nodes", KNOWN | {"dep": "no"}, "hardware.dep-off", ""),
         ("storage", {"controllers": "1"}, "storage.single-controller", ""),
         ("certification", {"nic_1_status": "not_certified"}, "certification.not-certified", ""),
@@ -91,6 +94,8 @@ def test_step_shows_five_worst_faults_and_links_to_the_rest(web, store):
         ("storage", "keeps quorum", ("capacity", "node_failures_to_tolerate"), 3),
         ("networking", "No single cable", ("nodes", 0, "nics", 0, "switch"), None),
         ("networking", "No single cable", ("nodes", 0, "nics", 1, "switch"), "LAN-A"),
+        ("addresses", "is unique", ("directory", "dns_servers"), ("10.0.0.11",)),
+        ("addresses", "are valid", ("cluster", "name"), "A-VERY-LONG-CLUSTER"),
         ("certification", "is certified", ("nodes", 1, "certification"), None),
         ("certification", "is certified", ("windows_server",), "2022"),
     ],
@@ -100,6 +105,81 @@ def test_passed_check_is_withdrawn_if_untrue_or_unknown(web, store, step, passed
     assert passed in open_step(web, store(plan), step).passed
 
     assert passed not in open_step(web, store(replace_at(plan, place, value)), step).passed
+
+
+def test_findings_have_the_same_numbers_on_their_parts_worst_first(web, store):
+    plan = client_design(1)
+    switch, ports = plan.switches[0].name, ["nodes/HD-HV1/ports", "nodes/HD-HV2/ports"]
+
+    page = open_step(web, store(plan), "build-plan")
+
+    pinned = "//*[@class='board-wide']//g[text[@class='d-number']=$number]/@data-part"
+    numbers = page.tree.xpath("//*[@class='checks']//@data-number")
+    parts = [page.tree.xpath(pinned, number=each) for each in numbers]
+    assert parts == [[f"switches/{switch}"]] * 2 + [["nodes/HD-HV1"], ports, ports]
+    assert page.checks[0][1].startswith(f"If {switch} fails, the cluster stops.")
+
+
+@pytest.mark.parametrize(
+    ("answers", "effect"),
+    [
+        ({"switches": 1}, "the cluster stops"),
+        ({"switches": "2, stacked"}, "the cluster stops"),
+        ({"switches": 1, "storage": "S2D", "storage_cabling": "direct"}, "cannot reach any VM"),
+        ({"nics": "3 x 10"}, "all VMs stop"),
+    ],
+)
+def test_networking_first_says_what_a_failed_switch_does(answers, effect):
+    checks = checks_for(BY_SLUG["networking"], check(quick_start(answers)))
+
+    assert effect in checks.lines[0].title
+
+
+def passed_on(step, answers):
+    return " ".join(BY_SLUG[step].passed(check(quick_start(answers), stage="proposal")))
+
+
+@pytest.mark.parametrize(
+    ("step", "passed", "guessed"),
+    [
+        ("nodes", "the VMs need", "server"),
+        ("storage", "all virtual disks", "storage"),
+        ("networking", "dedicated NICs", "cards"),
+        ("networking", "No single cable", "cards"),
+        ("networking", "No single cable", "switches"),
+        ("build-plan", "can fail", "switches"),
+    ],
+)
+def test_owned_hardware_earns_a_pass_only_once_it_is_entered(step, passed, guessed):
+    answers = {
+        "owned": "servers, storage",
+        "server": "2 x 16 cores, 512 GB",
+        "storage": "iSCSI, 20 TB",
+        "cards": {"Card 1": "2 x 25", "Card 2": "2 x 25"},
+        "switches": 2,
+    }
+    assert passed in passed_on(step, answers)
+
+    del answers[guessed]
+
+    assert passed not in passed_on(step, answers)
+
+
+def test_step_asks_for_guessed_hardware_once_for_all_nodes():
+    report = check(quick_start({"owned": "servers"}), stage="proposal")
+
+    checks = checks_for(BY_SLUG["nodes"], report)
+
+    assert checks.lines == [checks.first_fault]
+    assert checks.first_fault.text == RULES["owned.server-size"].remedy
+
+
+def test_passed_checks_ignore_spare_ports_but_not_live_migration_over_iscsi():
+    ports = {"NIC1, NIC2": "management, VMs, heartbeat", "NIC3, NIC4": "iSCSI, live migration"}
+
+    passed = passed_on("networking", {"cards": {"Card 1": "6 x 10"}, "ports": ports})
+
+    assert ("No single cable" in passed, "dedicated" in passed) == (True, False)
 
 
 def test_model_that_is_checked_only_on_some_nodes_is_an_open_question(web, store):
@@ -164,9 +244,9 @@ def test_fix_button_saves_input_and_previews_fix_that_leads_back(web, store):
     page = open_step(web, row, "networking")
     (label,) = page.texts("//button[@name='fix']")
 
-    preview = page.submit(label, domain="corp.example")
+    preview = page.submit(label, card_1_name="Onboard")
 
-    assert now(row).directory.domain == "corp.example"
+    assert now(row).nodes[0].nics[0].card == "Onboard"
     (form,) = preview.tree.xpath("//*[@id='preview']//form")
     done = web.post(form.action or preview.url, dict(form.form_values()))
     assert done.url.startswith(page.path)
