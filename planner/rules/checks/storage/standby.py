@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.storage_paths import cabled_paths
+from planner.analysis.connections.storage_paths import cabled_paths, independent_ports
 from planner.core.formatting import join_names
 from planner.core.plan import Plan, path
 from planner.core.standby import standby_ports
@@ -55,4 +55,33 @@ def no_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
         ]
         if nodes:
             message = f"{join_names(nodes)} can reach only the standby controller of {array.name}."
+            yield Problem(array_subject(array), message)
+
+
+@rule(
+    Level.RISK,
+    title="Single path to the active controller",
+    why=(
+        "A standby controller may not take over when only a cable or port fails, so the node "
+        "loses its connection to the array."
+    ),
+    remedy="Give each node two paths to each controller, with more cables or through switches.",
+    source=source("DERIVED"),
+    facts=("STO-10", "CERT-29"),
+    applies=lambda plan: any(map(standby_ports, plan.storage.arrays)),
+)
+def single_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
+    """Report nodes that have several storage ports, but only one to the active controller."""
+    for array in plan.storage.arrays:
+        standby, nodes = standby_ports(array), []
+        for node in plan.nodes:
+            cabled = cabled_paths(plan, node, array)
+            active = independent_ports(tuple(e.port for e in cabled if e.target not in standby))
+            if active == 1 < independent_ports(tuple(each.port for each in cabled)):
+                nodes.append(node.name)
+        if nodes:
+            message = (
+                f"{join_names(nodes)} can reach the active controller of {array.name} through "
+                "only one port."
+            )
             yield Problem(array_subject(array), message)
