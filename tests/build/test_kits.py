@@ -1,5 +1,7 @@
 """Tests that run the build scripts on simulated clusters and compare the result with the plan."""
 
+import re
+
 import pytest
 
 from planner.as_built import compare_with_cluster
@@ -8,9 +10,10 @@ from planner.documents.build_progress import step_progress
 from planner.documents.build_steps.script_files import BUILD_NODE
 from planner.documents.content.document_info import Attempt
 from planner.importers.build_record import read_record
-from tests.build.kits import KITS, small, with_fewer_copies
+from tests.build.kits import ANSWERS, KITS, small, with_fewer_copies
 from tests.build.planned import planned
 from tests.designs import DESIGNS
+from tests.designs.answered import ANSWERED, answered
 from tests.documents.build_steps.plans import of_version
 from tests.support.generated import EXHAUSTIVE
 
@@ -21,7 +24,7 @@ SIMILAR = {
     *("desktops", "sixteen_nodes_2022", "eight_nodes_2012", "twelve_nodes_2008r2"),
     *("blades_2012r2", "converged_2012r2", "set_with_iscsi", "file_server_2016"),
     *("direct_fibre_2022", "roce_on_three_nodes_2022", "shared_sas_2012"),
-    *("vendor_team_2008r2", "workgroup_2025"),
+    *("vendor_team_2008r2", "workgroup_2025", "switchless_2022", "switchless_three_2022"),
 }
 SKIPPED = NOT_SIMULATED if EXHAUSTIVE else NOT_SIMULATED | SIMILAR
 FULL_SIZE = "file_server_2012r2"  # always built with all VMs, so that they outnumber the nodes
@@ -101,6 +104,20 @@ def test_build_scripts_of_every_design_produce_planned_cluster(delivered, design
     assert cluster.finish() == []
     assert cluster.built() == planned(plan)
     assert left_the_plan(cluster) == []
+
+
+@pytest.mark.very_slow
+@pytest.mark.parametrize("name", ANSWERED)
+def test_build_scripts_of_every_answer_file_produce_planned_cluster(delivered, name):
+    plan = answered(name, vms="1 x 2/4/60", domain=ANSWERS["domain"])
+    cluster = delivered(plan)
+
+    assert cluster.finish() == []
+    assert cluster.built() == planned(plan)
+    assert left_the_plan(cluster) == []
+    said = cluster.start("Set-cluster-networks.ps1", plan.nodes[0].name)["said"]
+    counts = re.findall(r"(\d+) of (\d+) nodes", " ".join(said))
+    assert {found == wanted for found, wanted in counts} == {True}
 
 
 @pytest.mark.slow

@@ -61,12 +61,13 @@ def describe_failed_path(
         if part.kind in ON_THE_WAY
         and (part.kind != "switch" or stack_of(plan, part.last) in on_way)
     ]
-    named = {stack_of(plan, part.last) for part in own if part.kind == "switch"}
+    named = {part.last.casefold() for part in own if part.kind == "switch"}
     fabrics = {part.last.casefold() for part in own if part.kind == "fabric"}
     along = [
         Component("switch", (switch.name,))
         for switch in plan.switches
-        if stack_of(plan, switch.name) in (after.now.broken.switches & on_way) - named
+        if stack_of(plan, switch.name) in after.now.broken.switches & on_way
+        and switch.name.casefold() not in named
         and (switch.fabric or "").casefold() not in fabrics
     ]
     if not own and len(along) > NAMED:

@@ -83,6 +83,10 @@ def how_to_fail(after: Impact) -> str:
         return f"Power off {f'the whole stack of {and_list(stack)}' if stack[1:] else name}."
     if part.kind == "site":
         return _fail_site(plan, part.last)
+    if part.kind == "controller" and (after.paused or after.without_standby):
+        role = "active" if after.paused else "on standby"  # a takeover swaps the roles
+        name = f"whichever controller of {part.names[0]} is currently {role}"
+        return f"Follow the vendor's procedure to shut down {name}."
     witness = WITNESSES.get(plan.quorum.witness.type or "", "file share witness")
     broken = after.now.broken
     powered = "every dual-powered device" if broken.nodes or broken.switches else "every device"

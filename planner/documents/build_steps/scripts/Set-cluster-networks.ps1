@@ -31,6 +31,9 @@ foreach ($name in @($plan.Heartbeat.Keys)) {
 }
 Get-ClusterNetwork | Format-Table -Property 'Name', 'Address', 'Role', 'State' | Out-Host
 foreach ($network in Get-ClusterNetwork) {
-    $count = @(Get-ClusterNetworkInterface | Where-Object { "$($_.Network)" -eq $network.Name }).Count
-    "$($network.Name): $count of $(@($plan.Nodes).Count) nodes connected"
+    $count = @(Get-ClusterNetworkInterface | Where-Object { "$($_.Network)" -eq $network.Name } | ForEach-Object { "$($_.Node)" } | Sort-Object -Unique).Count
+    # A network on a direct cable reaches only some of the nodes.
+    $wanted = @($plan.Nodes | Where-Object { $_.Addresses | Where-Object { $_.Network -eq $network.Name } }).Count
+    if ($wanted) { "$($network.Name): $count of $wanted nodes connected" }
+    else { "$($network.Name): not in the plan" }
 }
