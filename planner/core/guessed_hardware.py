@@ -77,7 +77,11 @@ def _server_guesses(plan: Plan, node: Node) -> Iterator[Guess]:
         yield Guess("memory", subject, "memory_gib")
     if any(is_guess(each, "nics", each.name, "card") for each in node.nics):
         yield Guess("cards", subject, "nics")
-    if any(is_guess(each, "hbas", each.name, "kind") for each in node.hbas):
+    of_hbas = [is_guess(each, "hbas", each.name, "kind") for each in node.hbas]
+    if len(node.hbas) > 1:  # Several ports are redundant only on separate cards and switches.
+        of_hbas += (is_guess(each, "hbas", each.name, "card") for each in node.hbas)
+        of_hbas += (is_assumed(plan, "switches", e.switch, "kind") for e in node.hbas if e.switch)
+    if any(of_hbas):
         yield Guess("hbas", subject, "hbas")
     if any(
         is_guess(e, "drives", e.name, key) for e in node.drives for key in ("count", "size_gib")

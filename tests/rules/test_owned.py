@@ -1,10 +1,13 @@
 """Tests of the open questions about hardware that the client owns but the plan only assumes."""
 
+import json
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
 from planner.core.assumptions import assumed_places, confirm
+from planner.designer.answering import answers_of, change_answers
 from planner.rules import check
 from planner.sizing import quick_start
 from tests.support.owned import ARRAYS, EVERYTHING, SERVERS, SWITCHES, owning
@@ -34,6 +37,30 @@ def test_assumed_values_of_owned_hardware_are_asked_for_once(storage, owned, fie
 
     assert {field for _, field in questions} == fields
     assert len(questions) == len(set(questions))
+
+
+@pytest.mark.parametrize(
+    ("storage", "given", "is_asked"),
+    [
+        ("Fibre Channel", {"hba_ports": 1}, False),
+        ("Fibre Channel", {"hba_ports": 2, "hba_cards": 2}, True),
+        ("Fibre Channel", {"hba_ports": 2, "fabrics": 2}, True),
+        ("Fibre Channel", {"hba_ports": 2, "hba_cards": 2, "fabrics": 2}, False),
+        ("SAS", {"hba_ports": 2, "hba_cards": 2}, False),
+    ],
+)
+def test_hbas_are_asked_for_until_their_redundancy_is_entered(storage, given, is_asked):
+    plan = quick_start({"storage": storage, "owned": "servers"})
+
+    plan = change_answers(plan, answers_of(plan).given(**given))
+
+    assert (("nodes/HV01", "hbas") in asked(plan)) == is_asked
+
+
+def test_fully_described_cluster_raises_no_question():
+    file = Path(__file__).parents[1] / "designer" / "designs" / "1-unlike-servers.json"
+
+    assert asked(owning(quick_start(json.loads(file.read_bytes())), *EVERYTHING)) == []
 
 
 def test_new_node_beside_an_owned_one_is_not_asked_about():

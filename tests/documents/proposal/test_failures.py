@@ -4,6 +4,7 @@ from datetime import date
 import pytest
 
 from planner.documents.proposal.english.failures import (
+    SOON,
     describe_recovery,
     describe_user_impact,
     what_fails,
@@ -161,3 +162,9 @@ def test_buyer_is_not_asked_about_the_storage_because_its_rack_is_not_set():
 
     assert told(plan)["rack R2"][1] == "to be confirmed"
     assert open_places(plan) == frozenset()
+
+
+def test_standby_controller_does_not_get_the_recovery_time_of_restarted_vms():
+    rows = told(quick_start({"storage": "iSCSI, standby controller"}))
+
+    assert rows["a server"][1] == SOON != rows["a storage controller"][1]

@@ -50,7 +50,7 @@ def network_cards(plan: Plan) -> Iterator[Unknown]:
     Level.BLOCKER,
     title="Client's HBAs not confirmed",
     why="The storage paths rely on suggested HBAs that the client's servers may not have.",
-    remedy="Enter the number of HBA ports in the client's servers.",
+    remedy="Enter the number of HBA ports and cards per node, and of any Fibre Channel switches.",
     source=source("DERIVED"),
     applies=lambda plan: any(_has_owner(node) for node in plan.nodes if node.hbas),
 )
