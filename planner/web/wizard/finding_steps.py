@@ -18,10 +18,7 @@ BY_PACKAGE = {
 # The modules and rules that belong to another step than the rest of their package or module.
 EXCEPTIONS = {
     "project": "lifecycle platform upgrade",
-    "workload": """
-        capacity.too-many-vms reserve.no-node-may-fail plausible.disk-without-size
-        identity.virtual-machine-named-like-a-node
-    """,
+    "workload": "capacity.too-many-vms reserve.no-node-may-fail plausible.disk-without-size",
     "nodes": "survival.one-feed survival.one-rack survival.one-chassis voters.too-few-for-failures",
     "storage": """
         owned.hbas owned.drives owned.array-capacity platform.storage-spaces-direct-too-old
