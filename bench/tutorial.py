@@ -118,12 +118,16 @@ def design_cluster(reader: Reader) -> None:
     reader.see("9.9 TB", "8.5 TB", "disk witness")
     reader.press("Next: Networking")
 
-    reader.enter(NETWORK | {"NIC ports per node": "2"})
-    reader.see("iSCSI and heartbeats share a network or NIC")
+    reader.enter({"Switches": "One"})
+    reader.see("If LAN-A fails, the cluster stops")
     reader.take_picture("finding")
-    reader.select("button", "Use 4 ports")
-    reader.see("No single cable, NIC or switch can cut off a node.")
+    reader.enter({"Switches": "Two"})
+    reader.see("No single cable, port or switch can cut off a node.")
     reader.take_picture("wizard")
+    reader.press("Next: Addresses")
+
+    reader.enter(NETWORK)
+    reader.see("10.20.10.11")
     reader.press("Next: Certification")
 
     for component in COMPONENTS:

@@ -262,7 +262,7 @@ Answer = int | float | str
 
 
 class QuickStartAnswers(Schema):
-    """The answers to the wizard's questions, each of which is a number or free text.
+    """The answers to the wizard's questions.
 
     A missing answer gets a default, which the plan lists as assumed.
     """
@@ -289,3 +289,32 @@ class QuickStartAnswers(Schema):
     certification: Answer | None = Field(
         None, examples=["server certified, NIC Intel E810 not certified, checked on 2026-03-01"]
     )
+    vcpus_per_core: Answer | None = Field(None, examples=[4])
+    servers: list[str] | None = Field(
+        None,
+        description="One description per node, instead of `server`.",
+        examples=[["Intel, 2 x 16 cores, 256 GB", "Intel, 2 x 16 cores, 384 GB"]],
+    )
+    owned: str | list[str] | None = Field(None, examples=["servers, storage, switches"])
+    storage_cabling: str | None = Field(None, examples=["switches", "direct"])
+    witness: str | None = Field(None, examples=["disk", r"file share \\FS01\Witness"])
+    cards: dict[str, str] | None = Field(
+        None,
+        description="The ports of each card, instead of `nics`.",
+        examples=[{"Onboard": "4 x 1", "Card 2": "2 x 10"}],
+    )
+    ports: dict[str, str] | None = Field(
+        None,
+        examples=[
+            {"NIC1, NIC2": "management, VMs, heartbeat, live migration", "NIC3, NIC4": "iSCSI"}
+        ],
+    )
+    teaming: str | None = Field(None, examples=["SET", "LACP"])
+    switches: Answer | None = Field(None, examples=[1, "2, stacked"])
+    cluster_name: str | None = Field(None, examples=["FAB-CLUSTER"])
+    node_names: str | list[str] | None = Field(None, examples=["FAB-HV1"])
+    networks: dict[str, str] | None = Field(
+        None, examples=[{"iSCSI A": "10.20.13.0/24, VLAN 13, first node .21"}]
+    )
+    domain_controllers: str | None = Field(None, examples=["outside", "inside", "none"])
+    organizational_unit: str | None = Field(None, examples=["OU=Servers,DC=fabrikam,DC=com"])
