@@ -18,7 +18,7 @@ from planner.designer.node_copies import has_usual_count
 from planner.designer.questions.addresses import with_lan
 from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers, default_answers
 from planner.designer.questions.identity import with_renamed_nodes
-from planner.designer.questions.question import AnswersError, Question
+from planner.designer.questions.question import AnswersError, Question, Turn
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.rules.team_policy import TeamPolicy
 from planner.schema import Storage
@@ -123,10 +123,12 @@ def _answered(
     plan: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
 ) -> Plan:
     """Write the answers with these names, and design what follows from them."""
-    late = [e for e in names if QUESTIONS[e].is_late and (not is_first or _is_given(answers, e))]
-    if early := [each for each in names if not QUESTIONS[each].is_late]:
-        plan = _designed(plan, answers, early, is_first=is_first)
-    plan = _designed(plan, answers, late) if late else plan
+    for turn in Turn:
+        due = [name for name in names if QUESTIONS[name].turn is turn]
+        if is_first and turn is not Turn.FIRST:
+            due = [name for name in due if _is_given(answers, name)]
+        if due:
+            plan = _designed(plan, answers, due, is_first=is_first and turn is Turn.FIRST)
     if answers.teaming and "teaming" not in names and QUESTIONS["teaming"].is_assumed(plan):
         plan = _designed(plan, answers, ["teaming"])  # A new layout has brought new teams.
     for name, each in QUESTIONS.items():

@@ -2,15 +2,15 @@
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import cache
 
 from planner.analysis.network_layout.cables import is_cabled_directly
 from planner.analysis.network_layout.requirements import storage_kind
 from planner.core.array_types import uses_single_subnet
 from planner.core.parts import Names, map_parts
 from planner.core.plan import Plan
-from planner.core.references import reference_faults
 from planner.designer.edit import Edit
-from planner.designer.port_layout import Wiring, with_storage_apart
+from planner.designer.port_layout import Wiring, has_virtual_nics, with_storage_apart
 from planner.designer.port_traffic import (
     Ports,
     entered_ports,
@@ -54,7 +54,9 @@ def follows_choices(plan: Plan, edit: Edit) -> bool:
     if edit.is_first:
         is_answered = bool(edit.answers.get("ports"))
     else:
-        is_designed = edit.designs("networks/*/purposes") and "storage" in edit.answers
+        is_designed = edit.designs("networks/*/purposes") and edit.answers.keys().isdisjoint(
+            ("nics", "layout")
+        )
         is_answered = "ports" in edit.answers or bool(
             (is_designed or "cards" in edit.answers) and entered_ports(before)
         )
@@ -72,20 +74,17 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
     is_direct = wants_direct_nics(plan, edit)
     has_one_subnet = _wants_one_subnet(plan) and not is_direct
     ports = fitted(edit.answers.get("ports", entered_ports(edit.before)), plan)
-    is_open = bool(missing_traffic(ports, plan))
-    suggested = None if len(ports) == 1 else suggest()
-    if is_open:
-        ports = _suggested_ports(plan, suggested, is_direct=is_direct)
+    suggestion = cache(suggest if ports[1:] else lambda: None)
+    if missing_traffic(ports, plan):
+        ports = _suggested_ports(plan, suggestion(), is_direct=is_direct)
     is_entered = any(edit.is_entered("teams", each.name, "kind") for each in plan.teams)
     wiring = Wiring(
         ports, (is_entered and teaming_of(plan)) or usual_teaming(plan), is_direct, has_one_subnet
     )
     if _is_in_place(plan, edit, wiring):
         return plan
-    if suggested and ports == ports_of(suggested) and not (is_direct or has_one_subnet):
-        new = suggested
-    else:
-        new = rewired(plan, edit, wiring)
+    suggested = None if is_direct or has_one_subnet else suggestion()
+    new = suggested if suggested and ports == ports_of(suggested) else rewired(plan, edit, wiring)
     return _with_direct_nics(without_stale_cables(new, plan), is_direct=is_direct)
 
 
@@ -98,16 +97,17 @@ def _suggested_ports(plan: Plan, suggested: Plan | None, *, is_direct: bool) -> 
 
 
 def _is_in_place(plan: Plan, edit: Edit, wiring: Wiring) -> bool:
-    is_other = edit.changed(plan, "storage/type nodes/*" if wiring.is_direct else "storage/type")
-    if is_other or reference_faults(plan, edit.before):
-        return False
-    is_same_subnet = (
-        _wants_one_subnet(plan) == _wants_one_subnet(edit.before)
-        or has_shared_subnet(plan) == wiring.has_one_subnet
-    )
-    return is_same_subnet and (ports_of(plan), has_direct_nics(plan)) == (
-        wiring.ports,
-        wiring.is_direct,
+    """Return whether the plan has this layout, and the edit changed nothing that it rests on."""
+    before = edit.before
+    in_use = {
+        tuple(e for e in each if e[1]) for each in (wiring.ports, ports_of(plan), ports_of(before))
+    }
+    return (
+        len(in_use) == 1
+        and not edit.changed(plan, "storage/type nodes/*" if wiring.is_direct else "storage/type")
+        and has_virtual_nics(plan) == has_virtual_nics(before)
+        and has_direct_nics(plan) == wiring.is_direct
+        and wiring.has_one_subnet in (has_shared_subnet(plan), _wants_one_subnet(before))
     )
 
 

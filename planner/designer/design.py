@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.core.assumptions import confirm_edited, follow_assumed
+from planner.core.assumptions import confirm, confirm_edited, follow_assumed
+from planner.core.parts import values_at
 from planner.core.plan import Plan, path
 from planner.core.renaming import without_broken_references
 from planner.designer.assumptions import assume, assume_changes, with_current_reasons
@@ -13,6 +14,7 @@ from planner.designer.node_copies import (
     with_copied_confirmations,
     with_counted_nodes,
 )
+from planner.designer.port_traffic import ports_of
 from planner.designer.stages import (
     addresses,
     cables,
@@ -43,6 +45,8 @@ STAGES = (
 def as_entered(before: Plan, after: Plan) -> Plan:
     """Return ``after`` with the changes that a person made to ``before`` marked as confirmed."""
     after = confirm_edited(before, after)
+    if len(after.networks) < len(before.networks) and ports_of(after) != ports_of(before):
+        after = confirm(after, values_at(after, ports.WIRING))  # The layout is the user's now.
     if len(after.nodes) == len(before.nodes):
         return after
     return with_counted_nodes(with_copied_assumptions(before, after))

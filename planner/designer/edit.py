@@ -65,19 +65,26 @@ class Edit:
 
     def designs(self, pattern: str) -> bool:
         """Return whether the designer has a say in this part of the plan, or with "" in any."""
-        is_asked = pattern in self.asked if pattern else bool(self.asked)
+        is_asked = (
+            pattern in self.asked if pattern else bool(self.asked) or "networks" in self.answers
+        )
         return self.is_first or self.replaces or is_asked or pattern in self._designed
 
     @cached_property
     def handed_back(self) -> frozenset[Names]:
-        """Return the entered values that the edit cleared, in parts that have assumed values."""
+        """Return the entered values that were cleared, in the wizard or beside assumed values."""
+        is_answer = (
+            not self.answers.keys().isdisjoint(("servers", "networks")) and not self.is_first
+        )
         return frozenset(
             each.names
-            for each in (changes(self.before, self.after) if self.before.assumed else ())
+            for each in (
+                changes(self.before, self.after) if self.before.assumed or is_answer else ()
+            )
             if each.new is None
             and self._now[each.names[:-1]] is not None
             and not is_assumed(self.before, *each.names)
-            and self.designs(each.names[0] if each.names[1:] else "")
+            and (is_answer or self.designs(each.names[0] if each.names[1:] else ""))
         )
 
     def is_entered(self, *names: str) -> bool:

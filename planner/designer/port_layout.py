@@ -31,6 +31,11 @@ class Wiring(NamedTuple):
     has_one_subnet: bool = False  # all iSCSI paths are on one network
 
 
+def has_virtual_nics(plan: Plan) -> bool:
+    """Return whether a host can have several adapters on one team or virtual switch."""
+    return at_least(plan.oldest_version, "2012")
+
+
 def wired(plan: Plan, wiring: Wiring) -> Plan:
     """Lay out a plan that has only the client's networks, and whose NICs are all free."""
     builder = _Builder(plan, wiring)
@@ -69,7 +74,7 @@ class _Builder:
             self.team_of |= dict.fromkeys(nics, via)
         if "vm" in traffic:
             via = self._add_switch(via, is_shared=bool(for_host))
-        if via == nics[0] or not at_least(self.plan.oldest_version, "2012"):
+        if via == nics[0] or not has_virtual_nics(self.plan):
             self._add_adapter(via, for_host)  # Without virtual NICs, it is all one network.
             return
         if "storage" in for_host:

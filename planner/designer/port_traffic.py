@@ -12,7 +12,7 @@ from planner.analysis.network_layout.requirements import storage_kind
 from planner.core.assumptions import is_assumed
 from planner.core.plan import Plan
 from planner.designer.nic_cards import has_like_cards
-from planner.designer.teaming import vm_switches
+from planner.designer.teaming import switches_open_to_vms
 from planner.schema import Nic, Node
 
 TRAFFIC = ("management", "vm", "cluster", "live_migration", "storage")
@@ -35,7 +35,7 @@ def _ports_of(plan: Plan, node: Node) -> Ports:
         purposes = {"storage" if e == kind else e for e in each.network.purposes if e != "vm"}
         for nic in each.nics:
             carried[nic.name] |= purposes.intersection(TRAFFIC)
-    for switch in vm_switches(plan):
+    for switch in switches_open_to_vms(plan):
         for nic in plan.nics_below(node, switch.name)[0]:
             carried[nic.name].add("vm")
     return tuple((nic.name, frozenset(carried[nic.name])) for nic in node.nics)

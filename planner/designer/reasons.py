@@ -434,7 +434,7 @@ ROWS: tuple[tuple[str, str, Sort, str], ...] = (
         "live_migration",
         "networks",
         "design",
-        "Live migration traffic is kept off the LAN, where it would slow down client connections.",
+        "Live migration avoids the LAN where it can, because it slows down client connections.",
     ),
     (
         "live_migration",

@@ -24,14 +24,14 @@ def usual_teaming(plan: Plan) -> str:
 
 def teaming_of(plan: Plan) -> str | None:
     """Return the kind of the VMs' team, or else of the first one."""
-    uplinks = {each.via for each in vm_switches(plan)}
+    uplinks = {each.via for each in switches_open_to_vms(plan)}
     team = max(plan.teams, key=lambda each: each.name in uplinks, default=None)
     if team is None:
         return None
     return "lacp" if (team.kind, team.mode) == ("lbfo", "lacp") else team.kind
 
 
-def vm_switches(plan: Plan) -> list[VirtualSwitch]:
+def switches_open_to_vms(plan: Plan) -> list[VirtualSwitch]:
     """Return the virtual switches that are there for VMs, and not only for the host's SET team."""
     sets = {team.name for team in plan.teams if team.kind == "set"}
     for_hosts = {
@@ -45,7 +45,7 @@ def vm_switches(plan: Plan) -> list[VirtualSwitch]:
 def with_teaming(plan: Plan, teaming: str) -> Plan:
     """Make all teams of one kind, adding or removing the virtual switches that SET needs."""
     is_set = teaming == "set"
-    switches = list(plan.virtual_switches) if is_set else vm_switches(plan)
+    switches = list(plan.virtual_switches) if is_set else switches_open_to_vms(plan)
     adapters = {each.name: each.via for each in plan.virtual_switches if each not in switches}
     plan = replace(plan, teams=tuple(replace(each, **TEAMINGS[teaming]) for each in plan.teams))
     for team in plan.teams:

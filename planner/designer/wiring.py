@@ -248,7 +248,16 @@ def with_settings(plan: Plan, edit: Edit) -> Plan:
     plan = edit.suggest(plan, "live_migration", {"networks": ()})
     plan = edit.suggest(plan, "virtual_switches/*", {"sr_iov": False})
     names = {each.name for each in plan.networks}
-    return with_migration_networks(with_weights(plan, names, limit=inf))
+    new = with_migration_networks(with_weights(plan, names, limit=inf))
+    if plan.live_migration.networks:
+        return new
+    private = new.live_migration.networks  # The LAN is used if it is chosen, or all there is.
+    lan = (
+        e.name
+        for e in plan.networks_for("management")
+        if "live_migration" in e.purposes or not private
+    )
+    return with_value(new, "live_migration/networks", (*lan, *private))
 
 
 def unplugged(plan: Plan, edit: Edit, pattern: str) -> Plan:

@@ -293,7 +293,7 @@ def test_more_nics_are_suggested_only_when_they_fix_findings(plan):
 
     assert has_finding(weak, "traffic.iscsi-with-heartbeat")
     assert not has_finding(change_answers(weak, found), "traffic.iscsi-with-heartbeat")
-    assert len(found.nics) == 4
+    assert sum(card.ports for card in found.cards) == 4
     assert with_more_nics(plan) is None
 
 

@@ -21,6 +21,7 @@ from planner.analysis.network_layout.free_ranges import CLUSTER_AT, NODES_AT, SM
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
 from planner.core.positions import Place, part_at, replace_at
+from planner.core.standby import dormant_ports
 from planner.schema import Hba, Interface
 
 ROUTER_AT = 1
@@ -171,9 +172,10 @@ def _ports(plan: Plan) -> Iterator[_Series]:
     found = {name: _Series(subnet, start) for name, subnet in _subnets(plan).items()}
     seen = Counter[str]()
     for number, array in enumerate(plan.storage.arrays):
+        dormant = dormant_ports(array) if array.standby_controller else ()
         for index, port in enumerate(array.ports):
             network = (port.network or "").casefold()
-            if network in found:
+            if network in found and port not in dormant:
                 place = ("storage", "arrays", number, "ports", index, "address")
                 found[network].add(seen[network], place, port.address)
                 seen[network] += 1

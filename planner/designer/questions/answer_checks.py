@@ -144,6 +144,8 @@ def fabrics(_: Plan, answers: Answers) -> str | None:
 
 
 def standby(plan: Plan, answers: Answers) -> str | None:
+    if answers.standby and plan.storage.type == "smb":
+        return "Only a storage array can have a standby controller. Select one or two controllers."
     if answers.standby and answers.controllers == 1:
         return "An array with a standby controller has two controllers."
     is_direct = plan.storage.type == "iscsi" and answers.storage_cabling == "direct"

@@ -8,6 +8,7 @@ from typing import Any
 from planner.core.formatting import plain_text
 from planner.designer.questions.answers import QUESTIONS, Answers, default_answers
 from planner.designer.questions.question import AnswersError
+from planner.designer.stages.storage import POOL
 from planner.importers.import_report import ImportReport
 from planner.importers.vms.files import MAX_BYTES, NotAnExportError, read_inventory
 from planner.importers.vms.scenario import scenario_after_import
@@ -53,9 +54,22 @@ def read_answers(
             given |= _read_vm_export(file, version, [] if reports is None else reports)
         else:
             given = _merged(given, KEYS[key](value), key)
+    return default_answers(**_completed(given))
+
+
+def _completed(given: dict[str, Any]) -> dict[str, Any]:
+    """Add what one answer implies about another."""
     if len(given.get("node_names", ())) > 1:
         given.setdefault("nodes", len(given["node_names"]))
-    return default_answers(**given)
+    if given.get("switches") == 4:  # With Fibre Channel, the pair for storage are the fabrics.
+        given.setdefault("fabrics", 2)
+    if given.get("storage") == POOL and "owns_storage" in given and "owns_servers" not in given:
+        message = (
+            "Storage Spaces Direct uses the servers' own drives. Add “servers”, or remove "
+            "“storage”."
+        )
+        raise AnswersError("owned", message)
+    return given
 
 
 def _merged(given: Mapping[str, Any], more: Mapping[str, Any], key: str) -> dict[str, Any]:

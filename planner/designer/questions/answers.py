@@ -25,7 +25,7 @@ from planner.designer.questions import (
     switches as switching,
 )
 from planner.designer.questions.cards import Card, cards, with_cards
-from planner.designer.questions.question import Question, question
+from planner.designer.questions.question import Question, Turn, question
 from planner.designer.stages.addresses import DOMAIN, example_subnet
 from planner.designer.stages.cables import ARRAY_PORTS, HBAS, SWITCHES
 from planner.designer.stages.ports import WIRING
@@ -148,7 +148,6 @@ class Answers:
         empty=(),
         read=hardware.servers,
         write=hardware.with_servers,
-        asks=f"{SOCKETS} {CORES} {MEMORY}",
         key="servers",
         parse=texts.servers,
         shape=list,
@@ -231,7 +230,7 @@ class Answers:
         read=pool.resiliency,
         write=pool.with_resiliency,
         asks=RESILIENCY,
-        is_late=True,
+        turn=Turn.AFTER_DESIGN,
         repeats_after="nodes vms",
         key="storage",
     )
@@ -250,11 +249,13 @@ class Answers:
         WITNESS,
         write=shared_storage.with_witness,
         asks=WITNESS,
-        is_late=True,
+        turn=Turn.AFTER_DESIGN,
         key="witness",
         parse=storage_texts.witness,
     )
-    witness_path: str | None = question("quorum/witness/path", is_late=True, key="witness")
+    witness_path: str | None = question(
+        "quorum/witness/path", turn=Turn.AFTER_DESIGN, key="witness"
+    )
 
     nics: tuple[NicKind, ...] = question(  # one entry for each port of a node
         "nodes/*/nics/*/speed_gbps nodes/*/nics/*/rdma",
@@ -294,7 +295,7 @@ class Answers:
         read=teaming_of,
         write=networking.with_teams,
         unmet=networking.unmet_teaming,
-        is_late=True,
+        turn=Turn.AFTER_DESIGN,
         key="teaming",
         parse=texts.one_of("teaming", *TEAMINGS),
     )
@@ -314,11 +315,11 @@ class Answers:
         write=switching.with_fabrics,
         check=checks.fabrics,
         asks=SWITCHES,
-        is_late=True,
+        turn=Turn.AFTER_DESIGN,
         key="storage",
     )
     owns_switches: bool | None = _owned(
-        "switches/*", is_late=True, repeats_after="switches fabrics"
+        "switches/*", turn=Turn.AFTER_DESIGN, repeats_after="switches fabrics"
     )
     layout: str | None = question(
         "virtual_switches/*/via",
@@ -342,7 +343,7 @@ class Answers:
         read=identity.node_names,
         write=identity.with_node_names,
         check=checks.node_names,
-        is_late=True,
+        turn=Turn.LAST,
         key="node_names",
         parse=network_texts.node_names,
         shape=list,
@@ -369,7 +370,7 @@ class Answers:
         empty=(),
         read=addresses.numberings,
         write=addresses.with_numberings,
-        is_late=True,
+        turn=Turn.AFTER_DESIGN,
         key="networks",
         parse=network_texts.networks,
         shape=dict,
@@ -378,7 +379,7 @@ class Answers:
         read=addresses.vm_vlan,
         write=addresses.with_vm_vlan,
         check=lambda _, answers: checks.vlan_fault(answers.vm_vlan),
-        is_late=True,
+        turn=Turn.AFTER_DESIGN,
         key="networks",
     )
     domain: str = question(
@@ -414,7 +415,7 @@ class Answers:
     certifications: tuple[certification.Lookup, ...] = question(
         empty=(),
         write=certification.with_lookups,
-        is_late=True,
+        turn=Turn.AFTER_DESIGN,
         key="certification",
         parse=texts.certification,
     )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from enum import Enum, auto
 from typing import TYPE_CHECKING, Any
 
 from planner.core.assumptions import is_assumed
@@ -37,6 +38,14 @@ class AnswersError(InputError):
         return (FieldFault(self.field, self.message),)
 
 
+class Turn(Enum):
+    """When an answer is written. The designer runs after each turn."""
+
+    FIRST = auto()
+    AFTER_DESIGN = auto()  # The answer is about parts that the designer creates, such as networks.
+    LAST = auto()  # The answer renames parts, which would hide the other changes to them.
+
+
 @dataclass(frozen=True, slots=True)
 class Question:
     """How an answer gets into a plan and out of it again. Only ``at`` is needed for a plain value.
@@ -51,7 +60,7 @@ class Question:
     write: Callable[[Plan, Answers], Plan] | None = None  # instead of writing the first field
     check: Callable[[Plan, Answers], str | None] | None = None  # returns what is wrong
     asks: str = ""  # the fields to design after this answer, even where they are not set
-    is_late: bool = False  # written after the other answers' design, since it refers to its parts
+    turn: Turn = Turn.FIRST
     is_designed: bool = False  # not written, but carried out by the stages
     unmet: Callable[[Plan, Answers], str | None] | None = None  # checks the finished design
     repeats_after: str = ""  # the answers that replace its fields, so that it is written again

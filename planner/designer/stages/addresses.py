@@ -33,6 +33,8 @@ ADDRESSES = " ".join(f"{each}/address" for each in ENDS)
 ELSEWHERE = (
     "directory/dns_servers networks/*/dns_servers nodes/*/management_address vms/*/nics/*/address"
 )
+NUMBERS = "networks/*/vlan networks/*/subnet networks/*/purposes"
+CABLES = "nodes/*/nics/*/direct_cable nodes/*/nics/*/rdma"
 
 
 def lan_of(plan: Plan) -> Network | None:
@@ -61,7 +63,7 @@ def lan(plan: Plan, edit: Edit) -> Plan:
     return map_parts(plan, "networks/*", lambda _, each: new if each is network else each)
 
 
-@stage("networks/*/vlan networks/*/subnet networks/*/purposes", ELSEWHERE, writes="networks/")
+@stage(NUMBERS, CABLES, ELSEWHERE, writes="networks/")
 def network_numbers(plan: Plan, edit: Edit) -> Plan:
     """Assign numbers to new and colliding networks. All follow the LAN until one is entered."""
     if not edit.designs(""):
@@ -75,9 +77,12 @@ def network_numbers(plan: Plan, edit: Edit) -> Plan:
     numbers = (("networks", each.name, key) for each in for_hosts for key in ("vlan", "subnet"))
     is_entered = pinned or any(edit.is_entered(*at) for at in numbers)
     all_follow = (was != now or is_example) and not is_entered
+    tagged = _untagged_cables(edit.before) - _untagged_cables(plan)
 
     def forgotten(network: Network) -> Values:
-        is_stale = network in private and (all_follow or _collides(network, plan))
+        is_stale = network in private and (
+            all_follow or network.name in tagged or _collides(network, plan)
+        )
         subnet = network.subnet if network in pinned else None
         return {"vlan": None, "subnet": subnet} if is_stale else {}
 
@@ -102,6 +107,21 @@ def network_numbers(plan: Plan, edit: Edit) -> Plan:
         return NetworkDefaults(new, ranges, LayoutOptions(), names, set()).apply_to_plan()
     except RangeTooSmallError:  # The rules ask for the missing subnets, and report collisions.
         return plan
+
+
+@stage(NUMBERS, CABLES)
+def direct_vlans(plan: Plan, edit: Edit) -> Plan:
+    names = _untagged_cables(plan) if edit.designs("networks") else ()
+    return edit.suggest(plan, "networks/*", lambda each: {"vlan": 0} if each.name in names else {})
+
+
+def _untagged_cables(plan: Plan) -> set[str]:
+    """Return the networks that are direct cables. Only RoCE needs a VLAN tag, for its priority."""
+    return {
+        each.network.name
+        for each in plan.connections
+        if any(nic.direct_cable and nic.rdma != "roce_v2" for nic in each.nics)
+    }
 
 
 def _collides(network: Network, plan: Plan) -> bool:
@@ -130,8 +150,6 @@ def addresses(plan: Plan, edit: Edit) -> Plan:
 
     def is_wanted(place: Place) -> bool:
         at = names_at(plan, place)
-        if _is_on_standby(plan, at, part_at(plan, place[:-1])):
-            return False
         if at[0] == "nodes" and edit.former(*at[:2]) is None and edit.before.nodes:
             has_ports = bool(part_at(plan, place[:2]).interfaces)
             if has_ports and any(edit.former("nodes", e.name, *at[2:]) for e in edit.before.nodes):
@@ -151,6 +169,7 @@ def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
     uses = Counter([*servers, *(each.address for each in plan.addresses)])
     uses.update(str(address) for each in edit.others for address in addresses_in_use(each))
     series = _restarted_series(plan, edit)
+    followers = ("nodes", "cluster") if "networks" in edit.answers else ("nodes",)
     subnets = {each.name: ip_network(each.subnet) for each in plan.networks if each.subnet}
     examples = subnets if has_example_lan(edit.before) else ()  # Real addresses keep their numbers.
     moved = {e for e in examples if str(subnets[e]) != edit.former("networks", e, "subnet")}
@@ -161,7 +180,7 @@ def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
             or end.network is None
             or _is_on_standby(plan, at, end)
             or end.network in moved
-            or (at[0] == "nodes" and end.network in series)
+            or (at[0] in followers and end.network in series)
             or plan.network_by_name[end.network.casefold()].dhcp
             or (end.network in subnets and not is_host(end.address, subnets[end.network]))
         )
@@ -189,7 +208,9 @@ def _restarted_series(plan: Plan, edit: Edit) -> set[str]:
         for at, e in dict(ends).items()
         if edit.is_entered(*at) and e.address != edit.former(*at)
     }
-    return (started & changed) | {name for name, at in first.items() if at in edit.handed_back}
+    found = (started & changed) | {name for name, at in first.items() if at in edit.handed_back}
+    is_for_all = "networks" in edit.answers and getattr(lan_of(plan), "name", None) in found
+    return set(first) if is_for_all else found  # A node has one host number on all networks.
 
 
 def is_host(address: str, subnet: Any) -> bool:
@@ -219,4 +240,4 @@ def vm_connections(plan: Plan, edit: Edit) -> Plan:
     return map_parts(plan, "vms/*/nics/*", connected)
 
 
-STAGES = (lan, network_numbers, addresses, vm_connections)
+STAGES = (lan, network_numbers, direct_vlans, addresses, vm_connections)

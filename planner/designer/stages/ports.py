@@ -9,6 +9,7 @@ from planner.analysis.network_layout.cables import is_cabled_directly, port_grou
 from planner.analysis.network_layout.networks import with_vm_vlans
 from planner.analysis.network_layout.nics import slots
 from planner.analysis.network_layout.requirements import MIN_NICS, storage_kind
+from planner.core.grouping import by_key
 from planner.core.parts import parts_at
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
@@ -117,7 +118,9 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
         return laid_out(plan, edit, _best_layout(_sample(plan), chosen).layout)
 
     new = chosen_layout(plan, edit, suggested)
-    may_replace = is_asked or not edit.answers.keys().isdisjoint(("nodes", "array_model"))
+    may_replace = is_asked or not edit.answers.keys().isdisjoint(
+        ("nodes", "array_model", "windows_server")
+    )
     if new is plan or not (may_replace or keeps_entered_values(plan, new, edit)):
         return plan
     return unplugged(new, edit, cables.ARRAY_PORTS)
@@ -205,8 +208,14 @@ def _with_cables_of(node: Node, was: Node) -> Node:
 
 def _sample(plan: Plan) -> Plan:
     """Return a small cluster with the plan's ports. Its best layout suits any number of nodes."""
+    cards = [each.nics[0].card for each in slots(plan)]  # Their names make no difference.
     nics = tuple(
-        Nic(name=f"NIC{n}", card=e.nics[0].card, speed_gbps=e.speed_gbps, rdma=e.nics[0].rdma)
+        Nic(
+            name=f"NIC{n}",
+            card=e.nics[0].card and str(cards.index(e.nics[0].card)),
+            speed_gbps=e.speed_gbps,
+            rdma=e.nics[0].rdma,
+        )
         for n, e in enumerate(slots(plan), 1)
     )
     return Plan(
@@ -239,7 +248,8 @@ def _best_layout(sample: Plan, chosen: str | None) -> Best:
         edit,
     )
     later = (*switches.STAGES, *cables.STAGES, *addresses.STAGES, *settings.STAGES)
-    tried = {e: run_stages(later, laid_out(plan, edit, e) or plan, edit) for e in layouts}
+    distinct = by_key((laid_out(plan, edit, each) or plan, each) for each in layouts)
+    tried = {same[0]: run_stages(later, wired, edit) for wired, same in distinct.items()}
     layout = min(tried, key=lambda each: _weakness(tried[each]))
     best = tried[layout]
     return Best(layout, (best.teams, best.virtual_switches, duties(best, best.nodes[0])))
@@ -278,7 +288,10 @@ def _weakness(plan: Plan) -> tuple[float, ...]:
     )
 
 
-@stage("windows_server teams/*/kind virtual_switches/*/via", writes=WIRING)
+@stage(
+    "windows_server teams/*/kind virtual_switches/*/via virtual_switches/*/load_balancing",
+    writes=WIRING,
+)
 def teams(plan: Plan, edit: Edit) -> Plan:
     """Keep the kind of team usual for the version, and its virtual switch's settings fitting."""
     if not (plan.teams and plan.nodes and edit.designs("virtual_switches")):

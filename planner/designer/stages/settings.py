@@ -31,7 +31,6 @@ FIRST_CLUSTER = "HV-CL01"
 HOST = {
     "system_drive": "C:",
     "power_plan": "high_performance",
-    "time_source": "Domain hierarchy",
     "firewall": "windows",
     **dict.fromkeys(("remote_registry", "smb_bindings", "automount"), True),
     **dict.fromkeys(("antivirus", "antivirus_exclusions"), True),
@@ -70,6 +69,7 @@ def _usual_settings(plan: Plan) -> dict[str, Values]:
         "": {"installation": "server_core" if at_least(version, "2016") else "desktop_experience"},
         "host": {
             **HOST,
+            "time_source": "time.windows.com" if _is_workgroup(plan) else "Domain hierarchy",
             "vm_path": default_vm_path(plan),
             "credential_guard": at_least(version, "2025"),
             "memory_dump": "active" if at_least(version, "2016") else "kernel",
@@ -109,6 +109,18 @@ def migration_performance(plan: Plan, edit: Edit) -> Plan:
         return plan
     unset = with_value(plan, "live_migration/performance", None)
     return fitting_performance_option(unset, "live_migration") or plan
+
+
+@stage("windows_server directory/mode live_migration/networks networks/*/purposes")
+def quick_migration(plan: Plan, edit: Edit) -> Plan:
+    """Suggest no fallback network for live migration in a workgroup that does not support it."""
+    if (
+        not _is_workgroup(plan)
+        or at_least(plan.oldest_version, "2025")
+        or plan.networks_for("live_migration")
+    ):
+        return plan
+    return edit.suggest(plan, "live_migration", {"networks": ()})
 
 
 @stage("storage/type nodes/*", writes="nodes/*/iscsi_initiator")
@@ -180,4 +192,4 @@ def _with_witness(plan: Plan) -> Plan:
     return with_value(plan, "quorum/witness", witness)
 
 
-STAGES = (identity, settings, migration_performance, initiators, small_volumes)
+STAGES = (identity, settings, quick_migration, migration_performance, initiators, small_volumes)

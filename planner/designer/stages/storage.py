@@ -134,7 +134,7 @@ def hba_speeds(plan: Plan, edit: Edit) -> Plan:
         is_chosen = hba.speed_gbps and (plan.is_existing or hba.model or hba.certification)
         return {} if is_chosen or hba.kind not in speeds else {"speed_gbps": speeds[hba.kind]}
 
-    return edit.suggest(plan, "nodes/*/hbas/*", usual, fill=edit.designs("nodes/*/hbas/*/kind"))
+    return edit.suggest(plan, "nodes/*/hbas/*", usual, fill=edit.designs("nodes/*/hbas/*/name"))
 
 
 def has_direct_hbas(plan: Plan) -> bool:

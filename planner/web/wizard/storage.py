@@ -252,6 +252,8 @@ class StorageForm(StepForm):
             return self.data["witness"] in ("", "file_share")
         if name in ("fabrics", "subnets") and self.data.get("storage_cabling") == "direct":
             return False
+        if name in ("fabrics", "hba_cards") and self.data.get("hba_ports") == "1":
+            return False
         return name not in ASKED_FOR or self.kind in ASKED_FOR[name]
 
     def clean(self) -> dict[str, Any]:
@@ -299,8 +301,8 @@ class StorageForm(StepForm):
         if self.has("subnets") and self.value("subnets"):
             yield "single_subnet", self.value("subnets") == "single"
         yield from ((name, int(count)) for name in HBAS if (count := self.new_number(name)))
-        if self.new_number("hba_ports") == 1 and not self.has("hba_cards"):
-            yield "hba_cards", 1
+        if self.new_number("hba_ports") == 1:
+            yield from (("hba_cards", 1), ("fabrics", 1))
 
     def _drive_changes(self) -> Iterator[tuple[str, Any]]:
         count, size, media = map(self.value, DRIVES)

@@ -34,7 +34,14 @@ NETWORKING = {
     "owns_switches": ["", "on"],
 }
 # The designer chooses these values, so no answer can be to blame for a finding about them.
-OWN_FAULTS = ("addresses.", "cabling.", "subnets.overlap")
+OWN_FAULTS = (
+    "addresses.",
+    "cabling.",
+    "subnets.overlap",
+    "adapters.no-uplink",
+    "migration.no-network",
+    "reach.",
+)
 
 
 def some_of(random, choices):
@@ -86,6 +93,8 @@ def submit(plan, slug, typed):
         return plan
     reopened = type(form)(draft.plan, {})
     entered = {e: form.entered(e) for e in typed if e in form.shown and form.is_asked(e)}
+    if not draft.plan.teams:
+        entered.pop("teaming", None)
     assert {name: reopened.shown.get(name) for name in entered} == entered
     return draft.plan
 

@@ -1,0 +1,209 @@
+"""The answers that describe a client's own servers, cables, switches and addresses."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.core.renaming import without_broken_references
+from planner.designer.answering import answers_of, change_answers
+from planner.designer.design import as_entered, design
+from planner.designer.port_traffic import ports_of
+from planner.designer.questions.answer_file import ANSWERS
+from planner.designer.questions.question import AnswersError
+from planner.designer.stages.vms import vm_row
+from planner.rules import check
+from planner.sizing import quick_start
+from tests.support.builders import example
+
+TWO_TEAMS = {"NIC1, NIC2": "management, VMs", "NIC3, NIC4": "heartbeat, live migration"}
+ALL_ON_ONE_TEAM = {"NIC1, NIC2": "management, VMs, storage"}
+
+
+def changed(plan, **given):
+    return change_answers(plan, answers_of(plan).given(**given))
+
+
+def faults(plan):
+    return {e.rule.id for e in check(plan, stage="proposal").findings if e.level != "advice"}
+
+
+def far_ends(node):
+    return [each.switch_port for each in (*node.nics, *node.hbas) if each.direct_cable]
+
+
+@pytest.mark.parametrize(
+    "answers",
+    [
+        {"switches": 4},
+        {"switches": 4, "storage": "S2D"},
+        {"switches": 4, "storage": "iSCSI, one subnet, standby controller"},
+        {"storage": "iSCSI, HPE Nimble HF20"},
+        {"storage_cabling": "direct", "nodes": 2},
+        {"storage_cabling": "direct", "storage": "FC"},
+        {"storage_cabling": "direct", "storage": "S2D", "nodes": 4},
+        {"storage": "S2D, 8 x 4 TB HDD, 2 x 1.92 TB SSD cache"},
+        {"storage": "FC", "ports": TWO_TEAMS},
+        {"networks": {"VMs": "VLAN 20"}},
+        {"domain_controllers": "none"},
+        {
+            "domain_controllers": "none",
+            "windows_server": "2022",
+            "ports": {"NIC1, NIC2": "management, VMs, heartbeat", "NIC3, NIC4": "iSCSI"},
+        },
+    ],
+    ids=str,
+)
+def test_sound_design_raises_no_alarm(answers):
+    assert faults(quick_start(answers)) == set()
+
+
+@pytest.mark.parametrize(
+    ("answers", "rule"),
+    [
+        ({"switches": 1}, "redundancy.shared-switch"),
+        ({"switches": "2, stacked"}, "redundancy.shared-switch"),
+        ({"witness": "none"}, "quorum.no-witness"),
+        ({"servers": ["Intel", "AMD"]}, "nodes.mixed-processor-makes"),
+        ({"storage": "FC, 1 HBA card"}, "paths.one-card"),
+        ({"storage": "FC, 1 fabric"}, "paths.one-switch"),
+        ({"ports": ALL_ON_ONE_TEAM}, "teams.teamed-iscsi"),
+        (
+            {"ports": {"NIC1": "management, VMs", "NIC2": "heartbeat, iSCSI"}},
+            "traffic.iscsi-with-heartbeat",
+        ),
+        ({"cards": {"Onboard": "1 x 10"}}, "paths.single-path"),
+        (
+            {"storage": "S2D", "storage_cabling": "direct", "nodes": 4, "nics": "2 x 10, 2 x 25"},
+            "s2d.no-full-mesh",
+        ),
+    ],
+    ids=str,
+)
+def test_weak_design_is_accepted_and_then_judged(answers, rule):
+    assert rule in faults(quick_start(answers))
+
+
+@pytest.mark.parametrize(
+    ("answers", "key"),
+    [
+        ({"servers": ["Intel"]}, "servers"),
+        ({"servers": ["Intel", "16 cores"]}, "servers"),
+        ({"servers": ["Intel", "Intel"], "nodes": 3}, "servers"),
+        ({"cards": "4 x 1"}, "cards"),
+        ({"cards": {"Onboard": "20 x 1"}}, "cards"),
+        ({"cards": {"Onboard": "4 x 1"}, "nics": "4 x 1"}, "cards"),
+        ({"ports": {"NIC9": "management, VMs, iSCSI"}}, "ports"),
+        ({"ports": {"NIC1": "coffee"}}, "ports"),
+        ({"ports": TWO_TEAMS}, "ports"),
+        ({"ports": ALL_ON_ONE_TEAM, "storage": "FC"}, "ports"),
+        ({"ports": ALL_ON_ONE_TEAM, "switches": 4}, "switches"),
+        ({"ports": ALL_ON_ONE_TEAM, "storage_cabling": "direct"}, "storage_cabling"),
+        ({"storage": "SMB", "storage_cabling": "direct"}, "storage_cabling"),
+        ({"storage": "FC, one subnet"}, "storage"),
+        ({"storage": "S2D, 2 x 2 TB NVMe, 8 x 4 TB HDD"}, "storage"),
+        ({"switches": 3}, "switches"),
+        ({"node_names": "A, a"}, "node_names"),
+        ({"networks": {"Backup": "VLAN 30"}}, "networks"),
+        ({"networks": {"Heartbeat": "10.1.1.0/30"}}, "networks"),
+        ({"networks": {"Heartbeat": "first node 192.168.1.5"}}, "networks"),
+        ({"owned": "racks"}, "owned"),
+    ],
+    ids=str,
+)
+def test_answer_that_describes_no_cluster_is_refused_by_its_key(answers, key):
+    with pytest.raises(AnswersError) as raised:
+        quick_start(answers)
+
+    assert ANSWERS.get(raised.value.field, raised.value.field) == key
+
+
+def test_mesh_grows_with_the_cluster_and_its_cables_follow_the_names():
+    pair = quick_start({"storage": "S2D", "storage_cabling": "direct", "nodes": 2})
+
+    plan = changed(changed(pair, nodes=3), node_names=("N1",))
+
+    assert far_ends(plan.nodes[0]) == ["N2 NIC3", "N3 NIC3", "N2 NIC5", "N3 NIC5"]
+    assert faults(plan) == set()
+
+
+@pytest.mark.parametrize("storage", ["iSCSI", "FC", "S2D"])
+def test_direct_cables_can_go_back_to_switches(storage):
+    direct = quick_start({"storage": storage, "storage_cabling": "direct"})
+
+    plan = changed(direct, storage_cabling=None)
+
+    switched = quick_start({"storage": storage})
+    assert (far_ends(plan.nodes[0]), faults(plan)) == ([], set())
+    assert (plan.switches, plan.networks) == (switched.switches, switched.networks)
+
+
+@pytest.mark.parametrize(
+    "given",
+    [
+        {"windows_server": "2008r2"},
+        {"nodes": 5},
+        {"storage": "sas"},
+        {"teaming": "vendor"},
+        {"switches": 1},
+    ],
+    ids=str,
+)
+def test_entered_ports_outlast_other_answers(given):
+    plan = quick_start({"storage": "FC", "ports": TWO_TEAMS})
+
+    assert answers_of(changed(plan, **given)).ports == ports_of(plan)
+
+
+def test_network_that_the_user_removed_does_not_return_with_a_new_layout():
+    plan = quick_start({})
+    kept = tuple(each for each in plan.networks if "live_migration" not in each.purposes)
+    plan = design(plan, as_entered(plan, without_broken_references(replace(plan, networks=kept))))
+
+    assert not changed(plan, windows_server="2012r2").networks_for("live_migration")
+
+
+@pytest.mark.parametrize("subnet", ["172.20.0.0/24", "172.20.0.0/29"])
+def test_entered_addresses_move_with_their_subnet(subnet):
+    plan = example("iscsi-2node-2025")
+
+    moved = changed(plan, subnet=subnet)
+
+    assert moved.nodes[0].interfaces[0].address.startswith("172.20.0.")
+    assert faults(moved) == faults(plan)
+
+
+def test_first_address_on_the_lan_numbers_every_network():
+    plan = quick_start({"lan": "10.5.0.0/24, first node .21"})
+
+    assert {each.address.rpartition(".")[2] for each in plan.nodes[1].interfaces} == {"22"}
+    assert plan.cluster.addresses[0].address == "10.5.0.20"
+
+
+def test_shifted_names_keep_what_was_entered_about_each_node():
+    plan = quick_start({"servers": ["256 GB", "Intel"]})
+
+    renamed = changed(plan, node_names=("HV02",))
+
+    assert [node.name for node in renamed.nodes] == ["HV02", "HV03"]
+    assert answers_of(renamed).servers == answers_of(plan).servers
+
+
+def test_owned_hardware_is_not_resized_for_a_larger_workload():
+    plan = quick_start({"owned": "servers, storage"})
+
+    larger = changed(plan, vms=(vm_row(count=400, vcpus=4, memory_gib=16, disk_gib=200),))
+
+    assert (larger.nodes, larger.storage.arrays) == (plan.nodes, plan.storage.arrays)
+
+
+def test_each_server_model_and_card_has_its_own_certification():
+    plan = quick_start(
+        {
+            "servers": ["Fabrikam R2", "Fabrikam R3"],
+            "cards": {"Onboard": "2 x 1", "Card 2": "2 x 10"},
+            "certification": "server Fabrikam R3 certified, NIC Onboard not certified",
+        }
+    )
+
+    assert [bool(each.certification) for each in plan.nodes] == [False, True]
+    assert [bool(each.certification) for each in plan.nodes[0].nics] == [True, True, False, False]
