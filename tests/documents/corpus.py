@@ -11,6 +11,7 @@ from planner.documents.content.blocks import Figure
 from planner.rules import check
 from planner.sizing import quick_start
 from tests.designs import DESIGNS
+from tests.designs.answered import answered
 from tests.documents.conftest import INFO, example
 from tests.sizing.answer_sets import DATA, SETS
 from tests.support.builders import EXAMPLES
@@ -54,6 +55,12 @@ def plan_named(name):
         return DESIGNS[key]()
     if source == "answers":
         return quick_start(SETS[key]["answers"], DATA)
+    if source == "answered":
+        return answered(
+            key,
+            domain="ad.fabrikam.com, DNS 192.168.5.10",
+            lan="192.168.10.0/24, gateway 192.168.10.1",
+        )
     if source == "wizard":
         return quick_start(random_answers(int(key)))
     return replace(plan_named(key), scenario=source)
@@ -73,6 +80,7 @@ NAMES = tuple(
             *(f"example:{file.stem}" for file in sorted(EXAMPLES.glob("*.json"))),
             *(f"design:{name}" for name in DESIGNS),
             *(f"answers:{name}" for name in SETS),
+            *("answered:6-lacp-teams", "answered:7-standby-controller"),
             *(f"wizard:{seed}" for seed in range(WIZARD_SEEDS)),
             *(f"vmware_migration:{name}" for name in FIRST),
             *(f"existing_cluster:{name}" for name in FIRST),
