@@ -20,6 +20,7 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.recovery import GroupRecovery, duration, recovery_groups
 from planner.core.caching import once_per_plan
 from planner.core.formatting import date, growth_text, join_names, pluralize, whole_gib
+from planner.core.guessed_hardware import guessed_hardware
 from planner.core.host_ports import ports
 from planner.core.labels import label, lower_first
 from planner.core.plan import Plan, path
@@ -83,6 +84,8 @@ def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) ->
     )
     if measure:
         answer = support if measure == "supported" else _evaluate_measure(plan, measure)
+        if answer.is_met and guessed_hardware(plan):
+            answer = Answer(None, "The client's hardware has not been confirmed.")
     if requirement.met and answer.is_met is None:
         return (
             Answer(True, evidence)

@@ -78,3 +78,10 @@ def test_verdict_is_incomplete_until_the_guesses_are_confirmed():
 
     assert check(guessed, stage="proposal").verdict == "incomplete"
     assert check(confirmed, stage="proposal").verdict == "supported"
+
+
+def test_assumed_value_is_not_reported_as_missing():
+    findings = check(owning(quick_start({"storage": "iSCSI"}), ARRAYS)).findings
+
+    (question,) = (each for each in findings if each.rule.id == "owned.array-capacity")
+    assert question.message.startswith("Not confirmed")

@@ -19,7 +19,11 @@ def _has_owner(*devices: Node | StorageArray | Switch) -> bool:
 
 
 def _questions(plan: Plan, *topics: Topic) -> Iterator[Unknown]:
-    return (Unknown(e.subject, e.field) for e in guessed_hardware(plan) if e.topic in topics)
+    return (
+        Unknown(e.subject, e.field, is_assumed=True)
+        for e in guessed_hardware(plan)
+        if e.topic in topics
+    )
 
 
 @rule(
