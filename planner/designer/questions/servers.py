@@ -89,7 +89,7 @@ def with_servers(plan: Plan, answers: Answers) -> Plan:
         raise AnswersError(
             "servers", f"Describe all {len(plan.nodes)} nodes, or change their number."
         )
-    nodes, values = [], {}
+    nodes, values = [], dict[Names, Any]()
     for row, (node, was, now) in enumerate(
         zip(plan.nodes, servers(plan), answers.servers, strict=True)
     ):

@@ -19,7 +19,7 @@ from planner.designer.questions.shared_storage import OVER_HBAS, hba_cards, hba_
 from planner.designer.questions.switches import CAN_BE_DIRECT
 from planner.designer.stages.storage import BLOCK_STORAGE, FIRST_VERSION, POOL, has_simple_storage
 from planner.designer.stages.switches import switch_names
-from planner.sizing.pool import MAX_DRIVES, Pool
+from planner.sizing.pool import MAX_DRIVES, NVME, Pool
 from planner.web.wizard.fields import (
     AmountField,
     Checkbox,
@@ -315,11 +315,11 @@ class StorageForm(StepForm):
             yield "cache", Cache(count, size * GIB_PER_TB, media or "nvme") if count else None
 
     def suggestions(self, result: Plan) -> Values:
-        drive = drive_of(result)
+        drive = drive_of(result) or NVME
         values = {
             "capacity": _in_tb(common(each.usable_gib for each in result.storage.arrays), 1),
-            "drive_count": drive and drive.count,
-            "drive_size": drive and _in_tb(drive.size_gib),
+            "drive_count": drive.count,
+            "drive_size": _in_tb(drive.size_gib),
             "cache_count": "None",
             "witness_path": result.quorum.witness.path,
         }
