@@ -28,7 +28,7 @@ UPDATE_DELAY_MS = 800  # longer than any page waits for more typing before it up
 PDF_CHAPTERS = ("Summary", "Build steps")  # their first pages are shown beside the cover
 
 WORKLOAD = {"Small: quantity": "24", "Medium: quantity": "10"}
-NETWORK = {"LAN: subnet": "10.20.10.0/24", "Active Directory domain": "corp.contoso.example"}
+NETWORK = {"LAN subnet": "10.20.10.0/24", "Active Directory domain": "corp.contoso.example"}
 COMPONENTS = ("Server", "Network adapter", "Storage array")
 PRICES = {
     "Currency": "USD",

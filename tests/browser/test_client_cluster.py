@@ -27,7 +27,7 @@ def enter_servers(page):
     columns = ("quantity", "model", "processor", "sockets", "cores", "memory")
     for row, memory in ((1, "256"), (2, "384")):
         values = zip(columns, ("1", "Fabrikam R2", "Intel", "2", "16", memory), strict=True)
-        fill(page, {f"Server {row}: {column}": value for column, value in values})
+        fill(page, {f"Server {row} {column}": value for column, value in values})
     page.get_by_label("already owns").check()
 
 
@@ -41,10 +41,10 @@ def enter_networking(page):
     fill(
         page,
         {
-            "Card 1: name": "Onboard",
-            "Card 1: ports": "4",
-            "Card 1: Gbit/s": "1",
-            "Card 2: Gbit/s": "10",
+            "Card 1 name": "Onboard",
+            "Card 1 ports": "4",
+            "Card 1 Gbit/s": "1",
+            "Card 2 Gbit/s": "10",
         },
     )
     update(page)
@@ -79,7 +79,7 @@ def test_client_cluster_is_entered_without_leaving_the_wizard(page, alice, team)
         {
             "Cluster name": "HD-CLUSTER",
             "Node names": "HD-HV1",
-            "LAN: subnet": "192.168.10.0/24",
+            "LAN subnet": "192.168.10.0/24",
             "Active Directory domain": "harbor.example",
             "DNS servers": "192.168.10.5, 192.168.10.6",
         },
