@@ -9,7 +9,6 @@ from planner.analysis.network_layout.cables import is_cabled_directly, port_grou
 from planner.analysis.network_layout.networks import with_vm_vlans
 from planner.analysis.network_layout.nics import slots
 from planner.analysis.network_layout.requirements import MIN_NICS, storage_kind
-from planner.core.grouping import by_key
 from planner.core.parts import parts_at
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
@@ -59,6 +58,7 @@ HARDWARE = "windows_server environment storage/type " + " ".join(
     f"{cables.NICS}/{each}" for each in ("speed_gbps", "rdma", "card")
 )
 FAST_GBPS = 10  # enough for storage and VMs, and for trying a converged layout first
+UNAFFECTED = ("lifecycle.", "processors.")  # rules whose findings no layout changes
 KEPT_LAYOUTS = 256
 
 
@@ -226,7 +226,10 @@ def _sample(plan: Plan) -> Plan:
         networks=(
             Network(name="LAN", purposes=("management", "vm"), vlan=0, subnet="10.0.0.0/24"),
         ),
-        switches=tuple(Switch(name=side, kind="ethernet") for side in storage.SIDES),
+        switches=tuple(
+            Switch(name=side, kind="ethernet", power_feeds=nodes.POWER_FEEDS)
+            for side in storage.SIDES
+        ),
         nodes=tuple(Node(name=f"HV{number}", nics=nics) for number in range(3)),
         storage=Storage(type=plan.storage.type),
         vms=(vms.vm_row(name="VM", count=3, vcpus=2, memory_gib=4, disk_gib=100),),
@@ -248,10 +251,13 @@ def _best_layout(sample: Plan, chosen: str | None) -> Best:
         edit,
     )
     later = (*switches.STAGES, *cables.STAGES, *addresses.STAGES, *settings.STAGES)
-    distinct = by_key((laid_out(plan, edit, each) or plan, each) for each in layouts)
-    tried = {same[0]: run_stages(later, wired, edit) for wired, same in distinct.items()}
-    layout = min(tried, key=lambda each: _weakness(tried[each]))
-    best = tried[layout]
+    tried: dict[Plan, tuple[tuple[float, ...], Layout]] = {}
+    for layout in layouts:
+        if (wired := laid_out(plan, edit, layout) or plan) not in tried:
+            tried[wired] = _weakness(run_stages(later, wired, edit)), layout
+        if not any(tried[wired][0]):
+            break  # No other layout can be better.
+    best, (_, layout) = min(tried.items(), key=lambda each: each[1][0])
     return Best(layout, (best.teams, best.virtual_switches, duties(best, best.nodes[0])))
 
 
@@ -263,7 +269,9 @@ def _weakness(plan: Plan) -> tuple[float, ...]:
     ignored. A layout with a risk is preferred to one that puts storage on slow NICs when faster
     ones exist.
     """
-    findings = check(plan, stage="proposal").findings
+    findings = (
+        e for e in check(plan, stage="proposal").findings if not e.rule.id.startswith(UNAFFECTED)
+    )
     levels = Counter(level for level, _ in {(each.level, each.rule.id) for each in findings})
     to_storage = [
         nic.speed_gbps or 0
@@ -274,14 +282,15 @@ def _weakness(plan: Plan) -> tuple[float, ...]:
     nics = plan.nodes[0].nics
     uplink = next((each.via for each in plan.virtual_switches if each.via), "")
     to_vms = [nic.speed_gbps or 0 for nic in nics if uplink in (nic.name, nic.team)]
-    enough = min(FAST_GBPS, max(nic.speed_gbps or 0 for nic in nics))
+    fastest = max(nic.speed_gbps or 0 for nic in nics)
+    enough = min(FAST_GBPS, fastest)
     return (
         levels[Level.BLOCKER],
         levels[Level.UNSUPPORTED],
         sum(speed < enough for speed in to_storage),
         levels[Level.RISK],
         levels[Level.UNKNOWN],
-        -min(to_storage, default=0),
+        fastest - min(to_storage, default=fastest),
         sum(speed < enough for speed in to_vms),
         levels[Level.ADVICE],
         sum(nic.switch is None for nic in nics),
