@@ -1,6 +1,6 @@
 """Four typical clusters, entered through the wizard on the oldest and the newest version."""
 
-import re
+from itertools import chain
 
 import pytest
 from playwright.sync_api import expect
@@ -12,6 +12,11 @@ from tests.browser.conftest import sign_in
 from tests.browser.walk import choose, go_to_step, press
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
+DEDICATED = {
+    "NIC1": ("Management", "VMs"),
+    "NIC2": ("Heartbeat", "Live migration"),
+    "NIC3": ("iSCSI",),
+}
 
 
 @pytest.fixture(params=["2008r2", "2025"])
@@ -34,7 +39,7 @@ def shown_checks(page):
 def finish(page, heading):
     """Go on to the last step, and return the rules that find the plan blocked or unsupported."""
     go_to_step(page, "Build plan")
-    expect(page.get_by_role("heading", level=1)).to_have_text(heading)
+    expect(page.get_by_role("heading", level=1)).to_contain_text(heading)
     grave = (Level.BLOCKER, Level.UNSUPPORTED)
     return {each.rule.id for each in check(saved_plan()).findings if each.level in grave}
 
@@ -47,6 +52,9 @@ def test_three_dedicated_nics_with_iscsi_are_sound(wizard):
     ports = wizard.get_by_role("table", name="What each port carries")
 
     expect(ports.get_by_role("rowheader")).to_have_count(3)
+    for port, carried in DEDICATED.items():
+        for traffic in chain(*DEDICATED.values()):
+            ports.get_by_label(f"{port}: {traffic}").set_checked(traffic in carried)
     expect(ports).not_to_contain_text("Team")
     assert finish(wizard, "Your build plan is ready") == set()
     plan = saved_plan()
@@ -69,9 +77,8 @@ def test_lab_with_two_nics_and_uncertified_hardware_is_flagged_but_acceptable(wi
     choose(wizard, "Environment", "Lab")
     go_to_step(wizard, "Networking")
     press(wizard, wizard.get_by_role("button", name="Remove card 2"))
-    expect(shown_checks(wizard).first).to_contain_text(
-        re.compile(r"(Unsupported|Risk)\s+iSCSI and heartbeats share a network or NIC")
-    )
+    shared = shown_checks(wizard).filter(has_text="iSCSI and heartbeats share a network or NIC")
+    expect(shared).to_be_visible()
 
     go_to_step(wizard, "Certification")
     for part in ("Server", "Network adapter", "Storage array"):

@@ -227,7 +227,7 @@ class NodesForm(StepForm):
         keys = self.table.keys
         is_mixed = len(keys) > 1 and self.is_valid() and self.is_known
         row_of_node = [key for key, _ in self._nodes] if is_mixed else keys[:1] * len(result.nodes)
-        suggested = {}
+        suggested: dict[str, float | None] = {}
         for key, nodes in by_key(zip(row_of_node, result.nodes, strict=False)).items():
             processor = nodes[0].processor
             sizes = (len(nodes), processor.sockets, processor.cores_per_socket, nodes[0].memory_gib)

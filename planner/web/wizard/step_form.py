@@ -189,7 +189,7 @@ class StepForm(UploadForm):
     def helper(self) -> FormHelper:
         return _helper(self.layout())
 
-    @property
+    @cached_property
     def live_helper(self) -> FormHelper:
         """Return a helper that renders only the ``Live`` parts."""
         return _helper(Layout(*_live_parts(self.layout())))

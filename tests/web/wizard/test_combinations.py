@@ -94,9 +94,12 @@ def storage(step):
         step.pick("capacity", 2.5, 200)
         step.pick("controllers")
         parts = [step.pick("array", "HPE MSA 2060"), step.changed("capacity", "{} TB")]
-        parts.append(step.changed("controllers", "{} controllers"))
+        is_standby = step["controllers"] == "standby"
+        text = "2 controllers, standby" if is_standby else "{} controllers"
+        parts.append(step.changed("controllers", text))
     if kind == "fibre_channel":
-        parts.append(f"{step.pick('hba_ports')} HBA ports")
+        step.pick("hba_ports")
+        parts.append(step.changed("hba_ports", "{} HBA ports"))
     return {"storage": joined(STORAGE.get(kind, kind), *parts) if step.typed else ""}
 
 
@@ -125,7 +128,10 @@ def addresses(step):
 def certification(step):
     words = {"certified": "certified", "not_certified": "not certified", "unknown": "not checked"}
     names = [name for name in step.page.values if name.endswith("_status")]
-    lookups = [f"{name.partition('_')[0]} {words[step.pick(name)]}" for name in names]
+    statuses = {}
+    for name in names:  # An answer file has one status for all cards.
+        step.typed[name] = statuses.setdefault(name.partition("_")[0], step.pick(name))
+    lookups = [f"{kind} {words[status]}" for kind, status in statuses.items()]
     return {"certification": joined(*lookups, f"checked on {timezone.localdate()}")}
 
 

@@ -86,8 +86,8 @@ def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, n
         (
             "article-2nic-lab",
             "networking",
-            {"card_1_ports": "4"},
-            lambda plan: len(plan.nodes[0].nics),
+            {"card_1_speed": "40"},
+            lambda plan: int(plan.nodes[0].nics[0].speed_gbps),
         ),
         ("article-fc", "storage", {"storage": "iscsi"}, lambda plan: plan.storage.type),
     ],

@@ -104,6 +104,7 @@ def test_live_update_creates_no_plan(first_step):
     update = first_step.type(windows_server="2012")
 
     assert "Windows Server 2012" in update.checks[0][1]
+    assert update.tree.xpath("//input") == []
     assert not PlanRow.objects.exists()
 
 
