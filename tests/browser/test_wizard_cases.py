@@ -81,8 +81,8 @@ def test_lab_with_two_nics_and_uncertified_hardware_is_flagged_but_acceptable(wi
     expect(shared).to_be_visible()
 
     go_to_step(wizard, "Certification")
-    for part in ("Server", "Network adapter", "Storage array"):
-        choose(wizard, f"{part}: certification", "Not certified")
+    for status in wizard.get_by_role("radio", name="Not certified").all():
+        status.check()
 
     assert "certification.not-certified" in finish(wizard, "Your build plan is ready")
     expect(wizard.locator(".lede")).to_contain_text("acceptable for a lab")

@@ -169,7 +169,6 @@ def test_cleared_cell_gets_its_suggestion_back(web, row):
     ("answer", "step", "typed"),
     [
         ({"nodes": 5}, "nodes", {"suggest_nodes": "on"}),
-        ({"nics": "4 x 10"}, "networking", {"card_1_speed": "", "card_2_speed": ""}),
         ({"domain": "ad.contoso.com"}, "addresses", {"domain": ""}),
         ({"storage": "iSCSI, 70 TB"}, "storage", {"capacity": ""}),
     ],
@@ -180,6 +179,15 @@ def test_answer_can_be_handed_back_in_the_wizard(web, store, answer, step, typed
     open_step(web, row, step).apply(**typed)
 
     assert now(row) == quick_start({"storage": "iSCSI"})
+
+
+def test_cleared_card_speed_is_suggested_again(web, store):
+    row = store(quick_start({"nics": "4 x 10"}))
+
+    open_step(web, row, "networking").apply(card_1_speed="", card_2_speed="")
+
+    assert [nic.speed_gbps for nic in now(row).nodes[0].nics] == [25] * 4
+    assert now(row).assumed == quick_start({}).assumed
 
 
 def test_published_plan_offers_what_would_follow(web, row, alice):

@@ -98,7 +98,7 @@ def storage(step):
         text = "2 controllers, standby" if is_standby else "{} controllers"
         parts.append(step.changed("controllers", text))
     if kind == "fibre_channel":
-        step.pick("hba_ports")
+        parts.append("1 HBA card, 1 fabric" if step.pick("hba_ports") == "1" else "")
         parts.append(step.changed("hba_ports", "{} HBA ports"))
     return {"storage": joined(STORAGE.get(kind, kind), *parts) if step.typed else ""}
 
