@@ -138,7 +138,7 @@ def test_growth_answer_accepts_fraction_or_percentage(growth, percent):
     ],
 )
 def test_unclear_storage_answer_is_refused_with_valid_example(text, example):
-    with pytest.raises(AnswersError, match=f"usable capacity with its unit, as in “{example}”"):
+    with pytest.raises(AnswersError, match=f"as in “{example}”"):
         read(storage=text)
     read(storage=example)
 

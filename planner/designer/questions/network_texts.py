@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from planner.core.name_series import extend_names
 from planner.designer.nic_cards import Rdma
 from planner.designer.questions.addresses import Numbering, name_key
 from planner.designer.questions.answer_texts import (
@@ -18,13 +19,17 @@ from planner.designer.questions.question import AnswersError
 RDMA: dict[str, Rdma] = {"": "none", "roce": "roce_v2", "rocev2": "roce_v2", "iwarp": "iwarp"}
 NIC = re.compile(rf"(\d+)\s*x\s*({NUMBER})\s*(?:g|gb|gbe|gbit/s|gbps)?\s*(roce(?:v2)?|iwarp|)")
 TRAFFIC = {
-    "management": "management",
+    **dict.fromkeys(("management", "mgmt"), "management"),
     **dict.fromkeys(("vms", "vm"), "vm"),
-    **dict.fromkeys(("heartbeat", "cluster"), "cluster"),
+    **dict.fromkeys(("heartbeat", "cluster", "csv"), "cluster"),
     "livemigration": "live_migration",
-    **dict.fromkeys(("storage", "iscsi", "smb", "s2d"), "storage"),
+    **dict.fromkeys(
+        ("storage", "iscsi", "iscsia", "iscsib", "smb", "smb3", "s2d", "storagespacesdirect"),
+        "storage",
+    ),
     **dict.fromkeys(("spare", "none"), ""),
 }
+NAME_RANGE = re.compile(r"(.{0,62}\D)(\d{1,3})(?: to |-|\.\.)\1(\d{1,3})")
 NUMBERING = re.compile(
     r"gateway\s+(?P<gateway>\S+)|vlan\s+(?P<vlan>\d{1,9})|(?P<untagged>untagged)"
     r"|first(?:\s+node)?(?:\s+address)?\s+(?P<first>\S+)|(?P<subnet>\S+/\d+)|(?P<unknown>\S+)"
@@ -86,7 +91,13 @@ def switches(text: str) -> dict[str, Any]:
 
 def node_names(texts: Sequence[str]) -> dict[str, Any]:
     names = (name.strip() for text in texts for name in re.split("[,;]", text))
-    return {"node_names": tuple(filter(None, names))}
+    return {"node_names": tuple(each for name in names if name for each in _spelled_out(name))}
+
+
+def _spelled_out(name: str) -> list[str]:
+    """Return the names in a range such as "HV01-HV04", or else the name itself."""
+    ends = NAME_RANGE.fullmatch(name)
+    return extend_names([ends[1] + ends[2]], int(ends[3]) - int(ends[2]) + 1) if ends else [name]
 
 
 def lan(text: str, key: str = "lan") -> dict[str, Any]:
@@ -119,8 +130,9 @@ def networks(texts: Mapping[str, str]) -> dict[str, Any]:
 def _numbering(name: str, text: str, key: str) -> tuple[Numbering, str | None]:
     """Return a network's numbering and its gateway."""
     matches = NUMBERING.finditer(re.sub("[,;]", " ", text.lower()))
-    found = {label: e for each in matches for label, e in each.groupdict().items() if e}
-    if "unknown" in found or text.count("/") > 1:
+    pairs = [(label, e) for each in matches for label, e in each.groupdict().items() if e]
+    found = dict(pairs)
+    if "unknown" in found or len(found) < len(set(pairs)):
         gateway = "gateway 10.20.10.1, " * (name == "LAN")
         message = (
             f"Enter the {name} network in the format “10.20.10.0/24, {gateway}VLAN 10, first node "

@@ -33,17 +33,25 @@ COUNTS = {
     "hba card": "hba_cards",
     "fabric": "fabrics",
 }
-COUNTED = re.compile(rf"(\d{{1,9}})\s*({'|'.join(COUNTS)})s?", re.IGNORECASE)
+NUMBERS = {"one": 1, "single": 1, "two": 2, "dual": 2, "four": 4}
+COUNTED = re.compile(rf"(\d{{1,9}}|{'|'.join(NUMBERS)})[\s-]*({'|'.join(COUNTS)})s?", re.IGNORECASE)
+SPEED = re.compile(r"\d{1,2}\s*G(?:b|bE|bps|bit/s|FC)")  # unlike GB, which is a capacity
+DIRECT = ("direct", "directattached", "switchless", "backtoback")
 DRIVES = re.compile(
-    rf"(?:(?:cache|capacity)\s+)?(\d{{1,9}})\s*x\s*({NUMBER})\s*([gt]i?b)(?:\s+(?:nvme|ssd|hdd|cache|capacity|drive)s?)*",
+    rf"(?:(?:cache|capacity)\s+)?(\d{{1,9}})\s*x\s*({NUMBER})\s*([gt]i?b)(?:\s+(?:nvme|sas|sata|ssd|hdd|cache|capacity|drive)s?)*",
     re.IGNORECASE,
 )
 STANDBY = re.compile(
     r"(?:(?:one|1) (?:controller )?(?:on )?|active[/-])?standby(?: controller)?", re.IGNORECASE
 )
 SUBNETS = re.compile(r"(?:(one|single|1)|two|separate|2) (?:iscsi )?subnets?", re.IGNORECASE)
-RESILIENCIES = {name_key(each): each for each in get_args(Resiliency)}
-WITNESS = re.compile(r"(disk|cloud|none)|file[ _]share(?:[\s,:]+(.+))?", re.IGNORECASE)
+PHRASES: dict[str, dict[str, Any]] = {
+    **{name_key(each): {"resiliency": each} for each in get_args(Resiliency)},
+    **{each: {"storage_cabling": "direct"} for each in DIRECT},
+}
+WITNESS = re.compile(
+    r"(disk|cloud|none|file[ _]share)(?: witness)?(?: on| at)?[\s,:]*|", re.IGNORECASE
+)
 ARRAYS = ("iscsi", "fibre_channel", "sas")
 ONLY_FOR = {
     "standby": ARRAYS,
@@ -84,8 +92,8 @@ def storage(text: str) -> dict[str, Any]:
         elif "array_model" in values or ONLY_A_NUMBER.fullmatch(part):
             example = STORAGE_EXAMPLES[STORAGE[kind.lower()]]
             message = (
-                f"“{part}” was not recognized. Enter the usable capacity with its unit, as in "
-                f"“{example}”."
+                f"“{part}” was not recognized. Give sizes with their unit, as in “{example}”. "
+                "Other details read like “1 controller”, “2 HBA ports” or “6 x 3.84 TB SSD”."
             )
             raise AnswersError("storage", message)
         else:
@@ -95,10 +103,12 @@ def storage(text: str) -> dict[str, Any]:
 
 def _detail(text: str) -> dict[str, Any]:
     """Parse a part of the storage answer, or return nothing if it may be the array's model."""
+    if SPEED.fullmatch(text):
+        raise AnswersError("storage", f"“{text}” is a port speed, not a capacity. Remove it.")
     if size := SIZE.fullmatch(text):
         return {"usable_gib": read_amount(size[1], "storage") * GIB[size[2].lower()]}
     if counted := COUNTED.fullmatch(text):
-        return {COUNTS[counted[2].lower()]: int(counted[1])}
+        return {COUNTS[counted[2].lower()]: NUMBERS.get(counted[1].lower()) or int(counted[1])}
     if drives := DRIVES.fullmatch(text):
         count, size_gib = int(drives[1]), read_amount(drives[2], "storage") * GIB[drives[3].lower()]
         media = next((each for each in MEDIA if each in text.lower()), None)
@@ -107,13 +117,14 @@ def _detail(text: str) -> dict[str, Any]:
         return {"drives": (count, size_gib)} | ({"drive_media": media} if media else {})
     if subnets := SUBNETS.fullmatch(text):
         return {"single_subnet": bool(subnets[1])}
-    if resiliency := RESILIENCIES.get(name_key(text)):
-        return {"resiliency": resiliency}
-    return {"standby": True} if STANDBY.fullmatch(text) else {}
+    return {"standby": True} if STANDBY.fullmatch(text) else PHRASES.get(name_key(text), {})
 
 
 def witness(text: str) -> dict[str, Any]:
-    if (match := WITNESS.fullmatch(text)) is None:
-        message = "Enter disk, file share, cloud or none. A file share may be followed by its path."
+    words, slashes, share = text.partition("\\\\")
+    match = WITNESS.fullmatch(words)
+    kind = match and (match[1] or "file share").lower().replace(" ", "_")
+    if not kind or (share and kind != "file_share"):
+        message = r"Enter disk, cloud, none, or a file share as in “file share \\server\share”."
         raise AnswersError("witness", message)
-    return {"witness": (match[1] or "file_share").lower(), "witness_path": match[2]}
+    return {"witness": kind, "witness_path": slashes + share or None}
