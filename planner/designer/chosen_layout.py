@@ -18,6 +18,7 @@ from planner.designer.port_traffic import (
     fitted,
     has_direct_nics,
     has_shared_subnet,
+    is_storage_path,
     missing_traffic,
     ports_of,
     storage_nics,
@@ -74,6 +75,12 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
     is_direct = wants_direct_nics(plan, edit)
     has_one_subnet = _wants_one_subnet(plan) and not is_direct
     ports = fitted(edit.answers.get("ports", entered_ports(edit.before)), plan)
+    if (
+        "ports" not in edit.answers
+        and storage_kind(edit.before) == "smb"
+        and storage_kind(plan) == "iscsi"
+    ):
+        ports = _with_iscsi_alone(ports)
     suggestion = cache(suggest if ports[1:] else lambda: None)
     if missing_traffic(ports, plan):
         ports = _suggested_ports(plan, suggestion(), is_direct=is_direct)
@@ -86,6 +93,22 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
     suggested = None if is_direct or has_one_subnet else suggestion()
     new = suggested if suggested and ports == ports_of(suggested) else rewired(plan, edit, wiring)
     return _with_direct_nics(without_stale_cables(new, plan), is_direct=is_direct)
+
+
+def _with_iscsi_alone(ports: Ports) -> Ports:
+    """Move what shared the ports of SMB storage to the management ports."""
+    moved = {kind for _, each in ports if is_storage_path(each) for kind in each} - {"storage"}
+    return tuple(
+        (
+            name,
+            each | moved
+            if "management" in each
+            else each - moved
+            if is_storage_path(each)
+            else each,
+        )
+        for name, each in ports
+    )
 
 
 def _suggested_ports(plan: Plan, suggested: Plan | None, *, is_direct: bool) -> Ports:

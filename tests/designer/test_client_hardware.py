@@ -101,6 +101,8 @@ def test_weak_design_is_accepted_and_then_judged(answers, rule):
         ({"storage": "SMB", "storage_cabling": "direct"}, "storage_cabling"),
         ({"storage": "FC, one subnet"}, "storage"),
         ({"storage": "S2D, 2 x 2 TB NVMe, 8 x 4 TB HDD"}, "storage"),
+        ({"storage": "FC, 20 TB, 16 Gb"}, "storage"),
+        ({"networks": {"VMs": "VLAN 20, VLAN 30"}}, "networks"),
         ({"switches": 3}, "switches"),
         ({"node_names": "A, a"}, "node_names"),
         ({"networks": {"Backup": "VLAN 30"}}, "networks"),
@@ -115,6 +117,47 @@ def test_answer_that_describes_no_cluster_is_refused_by_its_key(answers, key):
         quick_start(answers)
 
     assert ANSWERS.get(raised.value.field, raised.value.field) == key
+
+
+@pytest.mark.parametrize(
+    ("everyday", "documented"),
+    [
+        (
+            {"storage": "FC, single controller, single fabric"},
+            {"storage": "FC, 1 controller, 1 fabric"},
+        ),
+        ({"storage": "S2D, switchless"}, {"storage": "S2D", "storage_cabling": "direct"}),
+        ({"witness": r"file share witness on \\fs\w"}, {"witness": r"file share \\fs\w"}),
+        ({"node_names": "HV05-HV08"}, {"node_names": "HV05, HV06, HV07, HV08"}),
+    ],
+    ids=str,
+)
+def test_everyday_wording_gives_the_same_plan(everyday, documented):
+    assert quick_start(everyday) == quick_start(documented)
+
+
+def test_direct_cables_reuse_the_ports_of_an_entered_array_and_free_its_switches():
+    plan = example("iscsi-2node-2025")
+
+    direct = changed(plan, storage_cabling="direct")
+
+    (array,) = plan.storage.arrays
+    assert {e for node in direct.nodes for e in far_ends(node)} == {
+        f"{array.name} {e.name}" for e in array.ports
+    }
+    assert len(direct.switches) == 2
+    assert faults(direct) == faults(plan)
+
+
+@pytest.mark.parametrize("given", [{"nodes": 2}, {"storage": "iscsi"}], ids=str)
+def test_confirmed_mesh_is_cabled_again(given):
+    plan = replace(quick_start({"storage": "S2D, two-way mirror, switchless"}), assumed=())
+
+    assert not [
+        e
+        for e in faults(changed(plan, **given))
+        if e.startswith(("network.", "traffic.", "cabling.", "s2d.", "reach."))
+    ]
 
 
 def test_mesh_grows_with_the_cluster_and_its_cables_follow_the_names():

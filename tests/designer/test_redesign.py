@@ -179,7 +179,7 @@ def test_answering_the_usual_number_of_controllers_and_hba_ports_adds_the_missin
 @pytest.mark.parametrize(
     ("name", "given", "left_to_do"),
     [
-        ("switchless_2022", {"nodes": 3}, "s2d.no-full-mesh"),
+        ("switchless_2022", {"nodes": 4}, "s2d.no-full-mesh"),
         ("direct_iscsi_2022", {"nodes": 3}, "network.no-iscsi-network"),
         ("pool_beside_iscsi_2022", {"nics": 4}, "network.no-iscsi-network"),
         (

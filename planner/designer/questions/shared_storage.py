@@ -14,6 +14,7 @@ from planner.core.name_series import extend_names
 from planner.core.parts import Names, map_parts, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
+from planner.core.standby import dormant_ports, standby_ports
 from planner.designer.assumptions import assume_changes, assume_fields
 from planner.designer.edit import Edit, run_stages
 from planner.designer.questions.certification import HARDWARE, with_model
@@ -126,14 +127,20 @@ def _with_controllers(ports: Sequence[ArrayPort], number: int) -> tuple[ArrayPor
 
 
 def has_standby(plan: Plan) -> bool:
-    return any(each.standby_controller for each in plan.storage.arrays)
+    return any(map(standby_ports, plan.storage.arrays))
 
 
 def with_standby(plan: Plan, answers: Answers) -> Plan:
     def change(_: Names, array: StorageArray) -> StorageArray:
+        if answers.standby and standby_ports(array):
+            return array
         names = list(dict.fromkeys(port.controller for port in array.ports))
+        dormant = dormant_ports(array)  # They get addresses of their own.
+        ports = tuple(replace(e, address=None) if e in dormant else e for e in array.ports)
         return replace(
-            array, standby_controller=names[-1] if answers.standby and names[1:] else None
+            array,
+            ports=ports,
+            standby_controller=names[-1] if answers.standby and names[1:] else None,
         )
 
     return map_parts(plan, HARDWARE["array"], change)

@@ -127,7 +127,7 @@ def with_storage_cabling(plan: Plan, answers: Answers) -> Plan:
     is_direct = answers.storage_cabling == "direct"
     if is_direct == bool(storage_cabling(plan)) or plan.storage.type not in CAN_BE_DIRECT:
         return plan
-    idle = [*storage_switches(plan), *switch_names(plan, "fibre_channel")] if is_direct else []
+    idle = _only_for_storage(plan) if is_direct else set()
     new = _unplugged_from(
         replace(plan, switches=tuple(e for e in plan.switches if e.name not in idle)), idle
     )
@@ -137,6 +137,16 @@ def with_storage_cabling(plan: Plan, answers: Answers) -> Plan:
             new, HBAS, lambda _, e: replace(e, **UNPLUGGED, direct_cable=is_direct or None)
         )
     return without_broken_references(new, plan)
+
+
+def _only_for_storage(plan: Plan) -> set[str]:
+    groups = [each for node in plan.nodes for each in port_groups(plan, node)]
+    cabled = {nic.switch for each in groups for nic in each.nics if nic.switch}
+    others = {nic.switch for each in groups if not each.is_for_storage for nic in each.nics}
+    others |= {e.management_switch for e in plan.nodes} | {
+        e.name for e in plan.switches if e.uplink_cables
+    }
+    return {*(cabled - others), *storage_switches(plan), *switch_names(plan, "fibre_channel")}
 
 
 def unmet_storage_cabling(plan: Plan, answers: Answers) -> str | None:

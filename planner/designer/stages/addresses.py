@@ -156,7 +156,7 @@ def addresses(plan: Plan, edit: Edit) -> Plan:
                 return True
         is_new_port = (
             at[0] == "storage"
-            and (edit.is_open(*at[:-1], "name") or has_new_type(plan, edit))
+            and (edit.is_open(*at[:-1], "name") or has_new_type(plan, edit) or bool(edit.asked))
             and edit.former(*at[:-1], "network") != part_at(plan, place[:-1]).network
         )
         return at[-1] == "address" and (edit.may_fill(*at) or is_new_port)

@@ -117,7 +117,9 @@ def array_ports(plan: Plan, edit: Edit) -> Plan:
             known.get((each.name, each.network), each) for each in _usual_ports(plan, array)
         )
     elif is_other:
-        ports = _extended_ports(array, list(_usual_ports(plan, array)))
+        ports = _extended_ports(
+            array, list(_usual_ports(plan, array)), is_direct=has_direct_nics(plan)
+        )
     new = with_value(plan, "storage/arrays/*/ports", ports)
     is_open = is_other or any(not e.network and edit.is_open(*at, e.name, "network") for e in ports)
     return with_array_ports(new, set(networks)) if is_open and not has_direct_nics(plan) else new
@@ -151,9 +153,17 @@ def _usual_ports(plan: Plan, array: StorageArray) -> Iterator[ArrayPort]:
             yield ArrayPort(name=f"{controller}{number}", controller=controller, network=network)
 
 
-def _extended_ports(array: StorageArray, usual: Sequence[ArrayPort]) -> tuple[ArrayPort, ...]:
+def _extended_ports(
+    array: StorageArray, usual: Sequence[ArrayPort], *, is_direct: bool
+) -> tuple[ArrayPort, ...]:
     """Keep the user's ports, and give each controller the networks that it lacks."""
-    ports = list(array.ports)
+    fitting = {(each.controller, each.network) for each in usual}
+    ports = [  # A direct cable's network reaches only one controller.
+        replace(e, network=None, address=None)
+        if is_direct and (e.controller, e.network) not in fitting
+        else e
+        for e in array.ports
+    ]
     for wanted in (each for each in usual if each.network):
         own = [each for each in ports if each.controller == wanted.controller]
         if any(each.network == wanted.network for each in own):

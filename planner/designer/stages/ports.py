@@ -110,7 +110,8 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
             is_asked and not edit.answers.keys().isdisjoint(("layout", "nics", "storage"))
         )
         return _suggested_wiring(plan, edit) if is_due else plan
-    if not (edit.designs("networks") or is_asked):
+    is_other_mesh = "nodes" in edit.answers and plan.storage.type == storage.POOL
+    if not (edit.designs("networks") or is_asked or is_other_mesh):
         return plan
 
     def suggested() -> Plan | None:
