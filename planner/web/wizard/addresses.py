@@ -11,7 +11,7 @@ from planner.designer.questions.addresses import (
     Numbering,
     dns_servers,
     name_key,
-    shortened as shortened,
+    shortened,
 )
 from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers
 from planner.designer.questions.identity import domain_controllers
