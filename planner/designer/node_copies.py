@@ -1,6 +1,6 @@
 """Adds nodes as copies of existing ones, and removes nodes."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
 from planner.analysis.network_layout.cables import is_cabled_directly
@@ -32,8 +32,13 @@ def with_counted_nodes(plan: Plan) -> Plan:
     return with_reason(plan, NAMES, REASONS[NAMES])
 
 
-def with_node_count(plan: Plan, count: int, others: Iterable[Plan]) -> Plan:
-    """Return the plan with nodes added or removed, keeping its sites as even as possible."""
+def with_node_count(
+    plan: Plan, count: int, others: Iterable[Plan], leaving: Collection[str] = ()
+) -> Plan:
+    """Return the plan with nodes added or removed, keeping its sites as even as possible.
+
+    The nodes named in ``leaving`` are the first to be removed.
+    """
     nodes, changed = list(plan.nodes), plan
 
     def in_site(node: Node) -> int:
@@ -44,7 +49,7 @@ def with_node_count(plan: Plan, count: int, others: Iterable[Plan]) -> Plan:
         return in_site(node), [each.site for each in nodes].index(node.site), is_entered
 
     while len(nodes) > count:
-        nodes.remove(last := max(reversed(nodes), key=in_site))
+        nodes.remove(last := max(reversed(nodes), key=lambda e: (e.name in leaving, in_site(e))))
         changed = remove_accepted(changed, path("nodes", last.name))
     while len(nodes) < count:
         like = min(reversed(plan.nodes), key=oddness)

@@ -61,7 +61,8 @@ class Answers:
     """The answers to the wizard's questions.
 
     ``defaults`` names the answers that nobody gave, which the plan records as assumptions.
-    ``others`` holds the plans of the project's other clusters.
+    ``others`` holds the plans of the project's other clusters. ``leaving`` names the nodes to
+    remove first if their number falls.
     """
 
     client: str = question("client/name", "", check=checks.client, key="client", parse=texts.client)
@@ -422,6 +423,7 @@ class Answers:
 
     defaults: frozenset[str] = frozenset()
     others: tuple[Plan, ...] = ()
+    leaving: tuple[str, ...] = ()
 
     @property
     def has_two_layouts(self) -> bool:

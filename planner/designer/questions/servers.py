@@ -57,7 +57,7 @@ IN_NODE: dict[str, Names] = {
 
 def with_nodes(plan: Plan, answers: Answers) -> Plan:
     if plan.nodes:
-        new = with_node_count(plan, answers.nodes, answers.others)
+        new = with_node_count(plan, answers.nodes, answers.others, answers.leaving)
     else:
         names = free_names(FIRST_NODE, answers.nodes, names_in_use(answers.others))
         new = replace(plan, nodes=in_sites(plan, (Node(name=name) for name in names)))

@@ -174,7 +174,7 @@ class NodesForm(StepForm):
         servers = [was._replace(**dict(self._changes(key, was))) for key, was in self._nodes]
         counts = [self.table.field(key, "count") for key in self.table.keys]
         if len(servers) != answers.nodes or any(self.has(e) and self.value(e) for e in counts):
-            answers = answers.given(nodes=len(servers))
+            answers = answers.given(nodes=len(servers), leaving=self._leaving())
         elif self.has(*counts):
             answers = answers.handed_back("nodes")
         return _with_servers(answers, servers)
@@ -187,13 +187,18 @@ class NodesForm(StepForm):
         table = self.table
         return Counter({key: table.values(key)["count"] or usual.get(key, 1) for key in table.keys})
 
+    def _leaving(self) -> tuple[str, ...]:
+        """Return the nodes of a removed or shrunken row. Among like nodes, the designer chooses."""
+        wanted, kinds = self._quantities(), self.kinds if len(self.kinds) > 1 else {}
+        return tuple(name for key, names in kinds.items() for name in names[wanted[key] :])
+
     @cached_property
     def _nodes(self) -> list[tuple[int, Server]]:
         """Return each resulting node's row and former server. Nodes keep their row if they can."""
         left, nodes = self._quantities(), self.plan.nodes
         total = left.total()
-        if len(self.kinds) > 1:  # With several sites, it is not always the last nodes that go.
-            nodes = with_node_count(self.plan, total, ()).nodes
+        if len(self.kinds) > 1:
+            nodes = with_node_count(self.plan, total, (), self._leaving()).nodes
         row_of = {name: key for key, names in self.kinds.items() for name in names}
         kept = {}
         for index, node in enumerate(nodes[:total]):

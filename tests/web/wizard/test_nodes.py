@@ -70,6 +70,16 @@ def test_removing_a_row_keeps_other_input_and_saves_nothing_yet(web, unlike):
     assert memory(unlike) == [384, 384]
 
 
+def test_removing_a_row_removes_its_own_nodes(web, store):
+    row = store(
+        quick_start({"servers": ["256 GB", "384 GB", "384 GB"], "node_names": "OAK, ELM, ASH"})
+    )
+
+    open_step(web, row, "nodes").submit("Remove server 1").apply()
+
+    assert list(row.nodes.values_list("name", "memory_gib")) == [("ELM", 384), ("ASH", 384)]
+
+
 def test_unlike_servers_can_be_sized_again(web, unlike):
     open_step(web, unlike, "nodes").apply(servers="sized")
 
