@@ -110,7 +110,10 @@ class AddressesForm(StepForm):
             Live("networks", Include("wizard/_networks.html", *cells)),
             side_by_side("domain", "dns_servers"),
             choice("domain_controllers"),
-            MoreOptions(side_by_side("vm_vlan", "organizational_unit")),
+            MoreOptions(
+                side_by_side("vm_vlan", "organizational_unit"),
+                is_answered=bool(self.answers.vm_vlan),
+            ),
         )
 
     def field_for_part(self, answer: str, part: tuple[Any, str]) -> str | None:

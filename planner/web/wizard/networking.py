@@ -90,6 +90,8 @@ class NetworkingForm(StepForm):
                 self.teaming.layout(),
                 side_by_side(checkbox("stacked"), only="if-two-switches"),
                 *self.suggest_fields,
+                is_answered=self.answers.stacked
+                or self.answers.teaming not in (None, usual_teaming(self.plan)),
             ),
         )
 

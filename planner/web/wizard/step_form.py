@@ -263,9 +263,13 @@ def note(text: str, page: str, link: str) -> Include:
 
 
 class MoreOptions(LayoutObject):
-    """The step's teaching note, followed by its less common fields, folded unless one changed."""
+    """The step's teaching note, followed by its less common fields.
 
-    def __init__(self, *fields: Any) -> None:
+    They are folded unless one has changed, or holds an earlier answer (``is_answered``).
+    """
+
+    def __init__(self, *fields: Any, is_answered: bool = False) -> None:
+        self.is_answered = is_answered
         self.fields = [each for each in fields if each is not None]
 
     def render(self, form: Any, context: Context, **options: Any) -> str:
@@ -273,6 +277,8 @@ class MoreOptions(LayoutObject):
         values = {
             **context.flatten(),
             "fields": self.get_rendered_fields(form, context, **options),  # type: ignore[no-untyped-call]
-            "is_open": form.has(*names) or any(name in form.errors for name in names),
+            "is_open": self.is_answered
+            or form.has(*names)
+            or any(name in form.errors for name in names),
         }
         return render_to_string("wizard/_more_options.html", values)  # type: ignore[arg-type]  # the keys are names

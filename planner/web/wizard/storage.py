@@ -224,6 +224,7 @@ class StorageForm(StepForm):
                 None if is_owned else hbas,
                 self._row("resiliency"),
                 *self.suggest_fields,
+                is_answered=bool(self.answers.single_subnet or self.answers.resiliency),
             ),
         )
 

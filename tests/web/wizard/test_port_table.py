@@ -1,0 +1,79 @@
+"""The cards and the table of ports on the Networking step."""
+
+import pytest
+
+from planner.core.guessed_hardware import guessed_hardware
+from planner.services.plans.stored_plan import snapshot
+from planner.sizing import quick_start
+from tests.web.wizard.designs import DESIGNS, answer_file, checked_traffic, checking, fill
+from tests.web.wizard.pages import browser_of, open_step
+
+pytestmark = pytest.mark.django_db
+
+DRAWN = DESIGNS["1-unlike-servers"]["networking"]["traffic"]
+DEDICATED = ["management", "vm", "cluster", "storage"]
+
+
+@pytest.fixture
+def drawn(web, store):
+    return open_step(web, store(quick_start(answer_file("1-unlike-servers"))), "networking")
+
+
+def reopened(page):
+    return open_step(page.client, page.row, "networking")
+
+
+def test_suggested_layout_follows_the_cards_and_stays_a_suggestion(web, row):
+    page = open_step(web, row, "networking").submit("Check", card_1_ports="4")
+
+    page = reopened(page.apply(card_2_ports="4"))
+
+    assert (len(checked_traffic(page)), page.values["ports"]) == (8, "")
+    assert all(checked_traffic(page))
+
+
+def test_traffic_stays_with_its_card_when_the_ports_are_renumbered(drawn):
+    page = reopened(drawn.apply(card_1_ports="5"))
+
+    assert checked_traffic(page) == [*DRAWN[:4], "", *DRAWN[4:]]
+
+
+def test_suggested_layout_can_be_brought_back(web, row):
+    suggested = snapshot(row)
+    own = reopened(fill(open_step(web, row, "networking"), {"traffic": DEDICATED}).apply())
+
+    page = own.submit("Use the suggested layout").apply()
+
+    assert checked_traffic(own) == DEDICATED
+    assert (snapshot(page.row).nodes, reopened(page).values["ports"]) == (suggested.nodes, "")
+
+
+@pytest.mark.parametrize("traffic", [[""] * 6, [*DRAWN[:4], "", ""]])
+def test_table_without_needed_traffic_gets_a_message_and_keeps_its_boxes(drawn, traffic):
+    page = drawn.submit(**checking(drawn, traffic))
+
+    assert (list(page.errors), checked_traffic(page)) == (["ports"], traffic)
+    assert checked_traffic(page.type(card_2_ports="3")) == [*traffic, ""]
+
+
+def test_untouched_table_takes_a_colleagues_layout(web, row, alice):
+    mine = open_step(web, row, "networking")
+    fill(open_step(browser_of(alice), row, "networking"), {"traffic": DEDICATED}).apply()
+
+    page = reopened(mine.apply(switches="1"))
+
+    assert (checked_traffic(page), page.values["switches"]) == (DEDICATED, "1")
+
+
+def test_hardware_of_owned_servers_passes_only_once_it_is_entered(web, store):
+    row = store(
+        quick_start({"server": "2 x 16 cores, 512 GB", "owned": "servers", "storage": "FC"})
+    )
+    open_step(web, row, "storage").apply(hba_ports="2", hba_cards="2", fabrics="2")
+    page = open_step(web, row, "networking")
+    assert (page.passed, page.values.get("switches")) == ("", None)
+
+    page = reopened(page.apply(card_1_ports="2", card_2_ports="2", switches="2"))
+
+    assert {level for level, _ in page.checks} == {"Passed"}
+    assert not guessed_hardware(snapshot(page.row))
