@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.core.plan_templates import for_other_clients
+from planner.documents.build_steps import steps
 from planner.documents.proposal.english.scope import CLIENT_HARDWARE, SIZED, SUPPORT_FOR_OWNED
 from planner.documents.proposal.english.standard_texts import GO_ON, MAINTAINED, ROOM, TEXTS
 from planner.documents.proposal.hardware_prices import with_pieces
@@ -126,3 +127,10 @@ def test_requirement_stays_open_on_guessed_hardware(owned, is_met):
     (answered,) = proposal_for(owning(plan, *owned)).answers("A")
 
     assert answered.answer.is_met is is_met
+
+
+def test_build_on_the_clients_servers_starts_by_protecting_their_data():
+    owned, new = (steps(quick_start(each)) for each in ({"owned": "servers"}, {}))
+
+    assert [each.key for each in owned[0].steps] == ["vacate-servers"]
+    assert len(owned) == len(new) + 1
