@@ -128,6 +128,7 @@ def test_answer_that_describes_no_cluster_is_refused_by_its_key(answers, key):
         ),
         ({"storage": "S2D, switchless"}, {"storage": "S2D", "storage_cabling": "direct"}),
         ({"witness": r"file share witness on \\fs\w"}, {"witness": r"file share \\fs\w"}),
+        ({"node_names": "OAK, ELM and ASH"}, {"node_names": "OAK, ELM, ASH"}),
         ({"node_names": "HV05-HV08"}, {"node_names": "HV05, HV06, HV07, HV08"}),
     ],
     ids=str,

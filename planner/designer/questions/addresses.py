@@ -111,8 +111,8 @@ def _host_address(text: str, subnet: str, answer: str, part: tuple[str, str] | N
         raise AnswersError(answer, f"{text} {error}.", part) from None
     if not is_host(address, network):
         message = (
-            f"{address} is not a valid host address in {subnet}. Enter a host address from that "
-            "subnet."
+            f"{address} is not a valid host address in {subnet}. Enter the subnet that it belongs "
+            "to, or correct the address."
         )
         raise AnswersError(answer, message, part)
     return address

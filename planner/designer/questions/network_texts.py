@@ -29,7 +29,7 @@ TRAFFIC = {
     ),
     **dict.fromkeys(("spare", "none"), ""),
 }
-NAME_RANGE = re.compile(r"(.{0,62}\D)(\d{1,3})(?: to |-|\.\.)\1(\d{1,3})")
+NAME_RANGE = re.compile(r"(.{0,62}\D)(\d{1,3})(?:-|\.\.)\1(\d{1,3})")
 NUMBERING = re.compile(
     r"gateway\s+(?P<gateway>\S+)|vlan\s+(?P<vlan>\d{1,9})|(?P<untagged>untagged)"
     r"|first(?:\s+node)?(?:\s+address)?\s+(?P<first>\S+)|(?P<subnet>\S+/\d+)|(?P<unknown>\S+)"
@@ -90,8 +90,13 @@ def switches(text: str) -> dict[str, Any]:
 
 
 def node_names(texts: Sequence[str]) -> dict[str, Any]:
-    names = (name.strip() for text in texts for name in re.split("[,;]", text))
-    return {"node_names": tuple(each for name in names if name for each in _spelled_out(name))}
+    return {"node_names": split_names(",".join(texts))}
+
+
+def split_names(text: str) -> tuple[str, ...]:
+    """Split a list such as "OAK, ELM and ASH". A computer name never has a space."""
+    words = re.findall(r"[^\s,;]+", text.replace(" to ", "-"))
+    return tuple(each for word in words if word not in ("and", "&") for each in _spelled_out(word))
 
 
 def _spelled_out(name: str) -> list[str]:

@@ -1,6 +1,5 @@
 """The wizard's Addresses step: the names, each network's VLAN and subnet, and the domain."""
 
-import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -15,6 +14,7 @@ from planner.designer.questions.addresses import (
 )
 from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers
 from planner.designer.questions.identity import domain_controllers
+from planner.designer.questions.network_texts import split_names
 from planner.designer.stages.addresses import lan_of
 from planner.schema import Network
 from planner.web.wizard.address_table import address_table
@@ -66,7 +66,7 @@ class AddressesForm(StepForm):
         names = TextField(
             "Node names",
             "Enter the first name, or list them all.",
-            read=lambda text: tuple(filter(None, re.split(r"\s*[,;]\s*", text))),
+            read=split_names,
             max_length=MAX_NAMES_LENGTH,
         )
         self.ask("node_names", names, ", ".join(answers.node_names))
