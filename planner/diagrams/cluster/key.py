@@ -33,7 +33,7 @@ PLAIN_ROLES: dict[Role, str] = {
     "lan": "Network",
     "cluster": "Traffic between the servers",
     "storage": "Storage traffic",
-    "spare": "Unassigned port",
+    "spare": "Spare port",
 }
 
 

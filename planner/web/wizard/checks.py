@@ -95,6 +95,9 @@ def checks_for(step: Step, report: Report) -> Checks:
     faults = sum(group[0].level in FAULTS for group in groups)
     room = max(USUAL_LINES, min(faults, MAX_FAULTS))
     lines = [_line(group, number, plan) for number, group in enumerate(groups[:room], start=1)]
+    for index, line in enumerate(lines):  # One switch can be behind several findings.
+        if line.title and any(each.title == line.title for each in lines[:index]):
+            lines[index] = replace(line, title=f"{groups[index][0].rule.title}.")
     if faults and step.slug == "nodes" and (button := _one_more_node(plan)):
         lines[0] = replace(lines[0], button=button)
     if len(lines) < room:

@@ -146,6 +146,8 @@ def unchecked(plan: Plan) -> str:
 
 
 def _names(models: list[Model]) -> str:
+    if len({each.like.kind for each in models}) < len(models):  # Their labels are too long to list.
+        return pluralize(len(models), "model")
     return "T" + and_list(f"the {lower_first(each.label)}" for each in models)[1:]
 
 
