@@ -51,8 +51,6 @@ def change_answers(plan: Plan, answers: Answers) -> Plan:
     ``answers`` starts from ``answers_of(plan)``.
     """
     before = answers_of(plan)
-    if before.layout and not answers.has_two_layouts and plan.assumed:
-        answers = answers.handed_back("layout")
     changed = answers.changed_from(before)
     given = (e for e in changed & before.defaults if getattr(answers, e) not in (None, ""))
     answers = replace(answers, defaults=answers.defaults.difference(given))

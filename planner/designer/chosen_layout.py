@@ -10,7 +10,8 @@ from planner.core.array_types import uses_single_subnet
 from planner.core.parts import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.edit import Edit
-from planner.designer.port_layout import Wiring, has_virtual_nics, with_storage_apart
+from planner.designer.nic_cards import nic_kind
+from planner.designer.port_layout import PATHS, Wiring, has_virtual_nics, with_storage_apart
 from planner.designer.port_traffic import (
     Ports,
     entered_ports,
@@ -30,11 +31,13 @@ from planner.designer.teaming import teaming_of, usual_teaming
 from planner.designer.wiring import rewired, without_stale_cables
 from planner.schema import Node
 
+STORAGE = frozenset({"storage"})
+
 
 def wants_direct_nics(plan: Plan, edit: Edit) -> bool:
     if plan.storage.type not in ("iscsi", POOL):
         return False
-    if "storage_cabling" in edit.answers:
+    if edit.is_answered("storage_cabling"):
         return bool(edit.answers["storage_cabling"] == "direct")
     return has_direct_nics(edit.before)
 
@@ -52,22 +55,12 @@ def _has_choices(plan: Plan) -> bool:
 def follows_choices(plan: Plan, edit: Edit) -> bool:
     """Return whether the user's choices decide the layout, rather than the suggestion alone."""
     before = edit.before
-    if edit.is_first:
-        is_answered = bool(edit.answers.get("ports"))
-    else:
-        is_designed = edit.designs("networks/*/purposes") and edit.answers.keys().isdisjoint(
-            ("nics", "layout")
-        )
-        is_answered = "ports" in edit.answers or bool(
-            (is_designed or "cards" in edit.answers) and entered_ports(before)
-        )
-    if not (
-        is_answered or wants_direct_nics(plan, edit) or _has_choices(plan) or _has_choices(before)
-    ):
-        return False
-    return bool(plan.networks_for("management")) and fits_one_table(
-        before if before.connections else plan
-    )
+    is_changed = edit.answers.get("ports") if edit.is_first else edit.is_answered("ports")
+    is_kept = edit.designs("networks/*/purposes") or edit.is_answered("cards")
+    has_table = is_changed or (is_kept and entered_ports(before))
+    has_choices = wants_direct_nics(plan, edit) or _has_choices(plan) or _has_choices(before)
+    is_due = (has_table or has_choices) and plan.networks_for("management")
+    return bool(is_due) and fits_one_table(before if before.connections else plan)
 
 
 def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) -> Plan:
@@ -75,12 +68,8 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
     is_direct = wants_direct_nics(plan, edit)
     has_one_subnet = _wants_one_subnet(plan) and not is_direct
     ports = fitted(edit.answers.get("ports", entered_ports(edit.before)), plan)
-    if (
-        "ports" not in edit.answers
-        and storage_kind(edit.before) == "smb"
-        and storage_kind(plan) == "iscsi"
-    ):
-        ports = _with_iscsi_alone(ports)
+    if not edit.is_answered("ports") and storage_kind(edit.before) != storage_kind(plan):
+        ports = _for_other_storage(ports, plan)
     suggestion = cache(suggest if ports[1:] else lambda: None)
     if missing_traffic(ports, plan):
         ports = _suggested_ports(plan, suggestion(), is_direct=is_direct)
@@ -95,20 +84,18 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
     return _with_direct_nics(without_stale_cables(new, plan), is_direct=is_direct)
 
 
-def _with_iscsi_alone(ports: Ports) -> Ports:
-    """Move what shared the ports of SMB storage to the management ports."""
-    moved = {kind for _, each in ports if is_storage_path(each) for kind in each} - {"storage"}
-    return tuple(
-        (
-            name,
-            each | moved
-            if "management" in each
-            else each - moved
-            if is_storage_path(each)
-            else each,
-        )
-        for name, each in ports
-    )
+def _for_other_storage(ports: Ports, plan: Plan) -> Ports:
+    """Give the new storage spare ports if it has none, and iSCSI ports that it does not share."""
+    table = dict(ports)
+    if missing_traffic(ports, plan) == ["storage"]:
+        spares = sorted((nic for nic in plan.nodes[0].nics if not table[nic.name]), key=nic_kind)
+        table |= {nic.name: STORAGE for nic in spares[-PATHS:]}
+    if storage_kind(plan) == "iscsi":
+        paths = [name for name, each in ports if is_storage_path(each)]
+        moved = {kind for name in paths for kind in table[name]} - STORAGE
+        table |= {name: each | moved for name, each in ports if "management" in each}
+        table |= dict.fromkeys(paths, STORAGE)
+    return tuple(table.items())
 
 
 def _suggested_ports(plan: Plan, suggested: Plan | None, *, is_direct: bool) -> Ports:

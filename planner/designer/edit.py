@@ -63,19 +63,21 @@ class Edit:
         fields = (e.split("/") for e in {*assumed_fields(self.before), *assumed_fields(self.after)})
         return frozenset("/".join(keys[:n]) for keys in fields for n in range(len(keys) + 1))
 
+    def is_answered(self, *names: str) -> bool:
+        """Return whether any of the wizard's answers with these names is part of the edit."""
+        return any(name in self.answers for name in names)
+
     def designs(self, pattern: str) -> bool:
         """Return whether the designer has a say in this part of the plan, or with "" in any."""
         is_asked = (
-            pattern in self.asked if pattern else bool(self.asked) or "networks" in self.answers
+            pattern in self.asked if pattern else bool(self.asked) or self.is_answered("networks")
         )
         return self.is_first or self.replaces or is_asked or pattern in self._designed
 
     @cached_property
     def handed_back(self) -> frozenset[Names]:
         """Return the entered values that were cleared, in the wizard or beside assumed values."""
-        is_answer = (
-            not self.answers.keys().isdisjoint(("servers", "networks")) and not self.is_first
-        )
+        is_answer = self.is_answered("servers", "networks") and not self.is_first
         return frozenset(
             each.names
             for each in (

@@ -17,7 +17,6 @@ NicKind = tuple[float, Rdma]  # Gbit/s and RDMA type
 
 USUAL_NIC_PORTS = 4
 MAX_NICS = 16
-NICS_WITH_TWO_LAYOUTS = 3
 PORTS_PER_CARD = 2
 SPEEDS_OF_ONE_CARD = ({1, 10}, {10, 25}, {40, 100})  # Gbit/s of 10GBASE-T, SFP28 and QSFP28 ports
 
@@ -37,11 +36,6 @@ def has_like_cards(plan: Plan) -> bool:
     return (
         len({tuple((e.name, e.card, nic_kind(e)) for e in node.nics) for node in plan.nodes}) == 1
     )
-
-
-def has_two_layouts(version: str, storage: str | None, ports: int) -> bool:
-    """Return whether the ports can either be dedicated or form a team next to iSCSI."""
-    return storage == "iscsi" and ports == NICS_WITH_TWO_LAYOUTS and at_least(version, "2012")
 
 
 def usual_nics(plan: Plan) -> tuple[NicKind, ...]:

@@ -90,7 +90,7 @@ def laid_out(plan: Plan, edit: Edit, layout: Layout) -> Plan | None:
     if new is None:
         return None
     new = _with_former_teams(
-        _with_former_networks(new, plan, edit, keeps_idle="ports" not in edit.answers), plan, edit
+        _with_former_networks(new, plan, edit, keeps_idle=not edit.is_answered("ports")), plan, edit
     )
     used = nics_in_use(new)
     free = (slot.name for slot in slots(new) if slot.name.casefold() not in used)
@@ -135,7 +135,7 @@ def _unwired(plan: Plan, edit: Edit, *, has_vm_network: bool) -> Plan:
     """Return the plan with only the client's networks, and with free NICs."""
 
     def bare(network: Network) -> Network:
-        is_open = "ports" in edit.answers or edit.is_open("networks", network.name, "purposes")
+        is_open = edit.is_answered("ports") or edit.is_open("networks", network.name, "purposes")
         purposes = tuple(each for each in network.purposes if each not in INTERNAL)
         return replace(network, purposes=purposes) if is_open and purposes else network
 

@@ -25,7 +25,8 @@ from planner.core.renaming import without_broken_references
 from planner.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.designer.design import as_entered, design
 from planner.designer.followed import describe_followed
-from planner.designer.nic_cards import has_like_nics
+from planner.designer.port_traffic import fits_one_table
+from planner.designer.questions.cards import Card
 from planner.designer.stages.ports import WIRING
 from planner.designer.stages.storage import storage_types
 from planner.designer.stages.vms import vm_row
@@ -152,10 +153,11 @@ def storage(plan, random):
 
 
 def ports(plan, random):
-    nics = ((random.choice([1, 25]), "none"),) * random.choice([2, 3, 4, 6])
+    speed_gbps, sizes = random.choice([1, 25]), random.choice([(1, 1), (2, 1), (2, 2), (4, 2)])
+    cards = tuple(Card(f"Card {n}", each, speed_gbps) for n, each in enumerate(sizes, 1))
     return (
-        Action(None, {"nics": nics}, PLACES, replaces=True)
-        if has_like_nics(plan)
+        Action(None, {"cards": cards}, PLACES, replaces=True)
+        if fits_one_table(plan)
         else serial(plan, random)
     )
 

@@ -15,6 +15,7 @@ from planner.designer.answering import answers_of, change_answers, derive
 from planner.designer.design import STAGES
 from planner.designer.edit import Edit, run_stages
 from planner.designer.improvements import with_more_nics, with_one_more_node
+from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.vms import vm_row
 from planner.rules import Level, check
@@ -93,7 +94,8 @@ def test_added_nodes_and_nics_inherit_entered_models(plan):
         for node in plan.nodes
     )
 
-    found = changed(replace(plan, nodes=nodes), nodes=4, nics=((25, "none"),) * 5)
+    cards = (Card("Card 1", 4, 25), Card("Card 2", 2, 25))
+    found = changed(replace(plan, nodes=nodes), nodes=4, cards=cards)
 
     assert {(node.model, node.certification) for node in found.nodes} == {("R660", known)}
     ports = {(nic.model, nic.driver) for node in found.nodes for nic in node.nics}
@@ -382,8 +384,3 @@ def test_new_pool_suits_volumes_that_are_not_resized(plan, fields):
     assert {each.resiliency for each in pooled.storage.volumes} == {"three_way_mirror"}
     assert pooled.storage.volumes[0].size_gib == plan.storage.volumes[0].size_gib
     assert (pooled.nodes[0].drives[0].count is None) is pooled.is_existing
-
-
-def test_ports_are_refused_while_there_are_no_nodes_to_hold_them(plan):
-    with pytest.raises(AnswersError, match="Nodes step"):
-        changed(replace(plan, nodes=()), nics=((25, "none"),) * 6)

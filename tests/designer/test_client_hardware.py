@@ -198,6 +198,14 @@ def test_entered_ports_outlast_other_answers(given):
     assert answers_of(changed(plan, **given)).ports == ports_of(plan)
 
 
+def test_new_storage_takes_the_spare_ports_of_an_entered_table():
+    plan = quick_start({"storage": "FC", "ports": {"NIC1": "management", "NIC2": "VMs"}})
+
+    ports = ports_of(changed(plan, storage="iscsi"))
+
+    assert [each for _, each in ports] == [{"management"}, {"vm"}, {"storage"}, {"storage"}]
+
+
 def test_network_that_the_user_removed_does_not_return_with_a_new_layout():
     plan = quick_start({})
     kept = tuple(each for each in plan.networks if "live_migration" not in each.purposes)

@@ -11,6 +11,8 @@ from planner.core.parts import changes
 from planner.core.plan import Plan
 from planner.core.positions import replace_at
 from planner.designer.answering import answers_of, change_answers, with_design
+from planner.designer.port_traffic import ports_of
+from planner.designer.questions.cards import added_card
 from planner.designer.stages.vms import vm_row
 from planner.rules import Level, check
 from planner.schema import Vm, VmDisk, VmNic
@@ -33,10 +35,14 @@ def load(name):
 
 
 def changed(plan, **given):
-    """Return the plan with changed answers. ``nics`` is a number of ports like the present ones."""
+    """Return the plan with changed answers. ``nics`` is a number of ports, laid out anew."""
     answers = answers_of(plan)
     if "nics" in given:
-        given["nics"] = (answers.nics * 3)[: given["nics"]]
+        left, cards = given.pop("nics"), []
+        for card in (*answers.cards, added_card(answers.cards, left)):
+            cards += [card._replace(ports=min(card.ports, left))] if left > 0 else []
+            left -= card.ports
+        given = {"cards": tuple(cards), "ports": ()} | given
     return change_answers(plan, answers.given(**given))
 
 
@@ -91,7 +97,7 @@ def test_plain_answer_changes_only_its_own_fields_and_assumes_nothing(given, fie
         ("iscsi-2node-2025", {"storage": "fibre_channel"}),
         ("s2d-4node-2022", {"storage": "iscsi"}),
         ("iscsi-6node-2022", {"storage": "storage_spaces_direct"}),
-        ("iscsi-6node-2022", {"nics": 3, "layout": "dedicated"}),
+        ("iscsi-6node-2022", {"nics": 3}),
         ("iscsi-6node-2022", {"nodes": 7}),
         ("article-fc", {"hba_ports": 2}),
         ("article-2nic-lab", {"nics": 4}),
@@ -127,7 +133,7 @@ def test_redesign_takes_effect_keeps_names_and_addresses_and_adds_no_fault(name,
 def test_added_nics_give_a_second_iscsi_path_through_another_switch_to_both_controllers():
     plan = load("article-3nic-iscsi")
 
-    found = changed(plan, nics=4)
+    found = changed(plan, nics=4, ports=(*ports_of(plan), ("NIC4", frozenset({"storage"}))))
 
     assert found.networks[:3] == plan.networks
     assert found.nodes[0].nics[:3] == plan.nodes[0].nics
@@ -142,7 +148,8 @@ def test_added_nics_give_a_second_iscsi_path_through_another_switch_to_both_cont
 def test_wider_team_keeps_its_name_and_the_iscsi_nics_keep_their_cables():
     plan = load("iscsi-6node-2022")
 
-    found = changed(plan, nics=6)
+    teamed = ports_of(plan)[0][1]
+    found = changed(plan, nics=6, ports=(*ports_of(plan), ("NIC5", teamed), ("NIC6", teamed)))
 
     assert (found.teams, found.storage) == (plan.teams, plan.storage)
     assert found.nodes[0].nics[:4] == plan.nodes[0].nics
@@ -181,7 +188,6 @@ def test_answering_the_usual_number_of_controllers_and_hba_ports_adds_the_missin
     [
         ("switchless_2022", {"nodes": 4}, "s2d.no-full-mesh"),
         ("direct_iscsi_2022", {"nodes": 3}, "network.no-iscsi-network"),
-        ("pool_beside_iscsi_2022", {"nics": 4}, "network.no-iscsi-network"),
         (
             "virtual_fibre_channel_2016",
             {"storage": "iscsi"},

@@ -172,16 +172,14 @@ def drives(_: Plan, answers: Answers) -> str | None:
     return _unless(is_valid, "Enter the number of drives per node and the size of each.")
 
 
-def nics(plan: Plan, answers: Answers) -> str | None:
-    if not plan.nodes:
-        return "This plan has no nodes yet. Enter their number in the Nodes step first."
+def nics(_: Plan, answers: Answers) -> str | None:
     if not 2 <= len(answers.nics) <= MAX_NICS:
         return f"Enter 2 to {MAX_NICS} NIC ports per node."
     is_valid = _are_positive(*(speed for speed, _ in answers.nics))
     return _unless(is_valid, "Enter the speed of each port in Gbit/s, such as 25.")
 
 
-def cards(plan: Plan, answers: Answers) -> str | None:
+def cards(_: Plan, answers: Answers) -> str | None:
     if not answers.cards:
         return None
     if not all(_are_positive(each.ports) and isfinite(each.speed_gbps) for each in answers.cards):
@@ -197,7 +195,10 @@ def layout(_: Plan, answers: Answers) -> str | None:
         "A layout can be chosen only for three NIC ports with iSCSI, on Windows Server 2012 or "
         "later. Remove this answer."
     )
-    return _unless(answers.has_two_layouts or not answers.layout, message)
+    has_choice = (
+        answers.storage == "iscsi" and len(answers.nics) == 3 and answers.windows_server != "2008r2"
+    )
+    return _unless(has_choice or not answers.layout, message)
 
 
 def vlan_fault(number: int | None) -> str | None:

@@ -7,7 +7,7 @@ from typing import Any, Literal, get_args
 from planner.core.grouping import common
 from planner.core.parts import parts_at
 from planner.core.plan import VERSIONS, Plan
-from planner.designer.nic_cards import NicKind, has_two_layouts, usual_nics
+from planner.designer.nic_cards import NicKind, usual_nics
 from planner.designer.port_traffic import Ports, entered_ports
 from planner.designer.questions import (
     addresses,
@@ -258,7 +258,7 @@ class Answers:
         "quorum/witness/path", turn=Turn.AFTER_DESIGN, key="witness"
     )
 
-    nics: tuple[NicKind, ...] = question(  # one entry for each port of a node
+    nics: tuple[NicKind, ...] = question(  # a new plan's ports, on suggested cards
         "nodes/*/nics/*/speed_gbps nodes/*/nics/*/rdma",
         (),
         usual=usual_nics,
@@ -322,10 +322,9 @@ class Answers:
     owns_switches: bool | None = _owned(
         "switches/*", turn=Turn.AFTER_DESIGN, repeats_after="switches fabrics"
     )
-    layout: str | None = question(
-        "virtual_switches/*/via",
-        usual=lambda _: None,
-        read=networking.layout,
+    layout: str | None = question(  # a short way to give ``ports`` for a new plan
+        WIRING,
+        read=lambda _: None,
         is_designed=True,
         check=checks.layout,
         asks=WIRING,
@@ -424,10 +423,6 @@ class Answers:
     defaults: frozenset[str] = frozenset()
     others: tuple[Plan, ...] = ()
     leaving: tuple[str, ...] = ()
-
-    @property
-    def has_two_layouts(self) -> bool:
-        return has_two_layouts(self.windows_server, self.storage, len(self.nics))
 
     def given(self, **values: Any) -> "Answers":
         """Return a copy with these answers given by the user, so that they are not defaults."""

@@ -169,7 +169,7 @@ def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
     uses = Counter([*servers, *(each.address for each in plan.addresses)])
     uses.update(str(address) for each in edit.others for address in addresses_in_use(each))
     series = _restarted_series(plan, edit)
-    followers = ("nodes", "cluster") if "networks" in edit.answers else ("nodes",)
+    followers = ("nodes", "cluster") if edit.is_answered("networks") else ("nodes",)
     subnets = {each.name: ip_network(each.subnet) for each in plan.networks if each.subnet}
     examples = subnets if has_example_lan(edit.before) else ()  # Real addresses keep their numbers.
     moved = {e for e in examples if str(subnets[e]) != edit.former("networks", e, "subnet")}
@@ -209,7 +209,7 @@ def _restarted_series(plan: Plan, edit: Edit) -> set[str]:
         if edit.is_entered(*at) and e.address != edit.former(*at)
     }
     found = (started & changed) | {name for name, at in first.items() if at in edit.handed_back}
-    is_for_all = "networks" in edit.answers and getattr(lan_of(plan), "name", None) in found
+    is_for_all = edit.is_answered("networks") and getattr(lan_of(plan), "name", None) in found
     return set(first) if is_for_all else found  # A node has one host number on all networks.
 
 

@@ -76,7 +76,7 @@ def _switches_for(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> Seque
     names = ethernet_switches(plan, node)
     if apart := storage_switches(plan):
         return [each for each in names if (each in apart) == group.is_for_storage] or names
-    if "switches" in edit.answers:
+    if edit.is_answered("switches"):
         return names
     to_clients = {e.name for e in plan.switches if e.uplink_cables}
     to_storage = set()
@@ -225,7 +225,7 @@ def direct_hbas(plan: Plan, edit: Edit) -> Plan:
         if (hba.kind == "sas" or hba.direct_cable) and not hba.switch
     ]
     are_own = (
-        (edit.is_open(*at, "name") or "storage_cabling" in edit.answers)
+        (edit.is_open(*at, "name") or edit.is_answered("storage_cabling"))
         and not edit.is_entered(*at, "switch_port")
         for at in hbas
     )

@@ -19,7 +19,6 @@ from planner.designer.nic_cards import (
     MAX_NICS,
     USUAL_NIC_PORTS,
     has_like_nics,
-    has_two_layouts,
     usual_nics,
     with_spread_nics,
 )
@@ -72,19 +71,8 @@ class Best(NamedTuple):
 @stage("storage/type nodes/*", writes=WIRING)
 def mesh_ports(plan: Plan, edit: Edit) -> Plan:
     """Suggest two ports for each other node of a switchless pool, until the cards are entered."""
-    was, now = (
-        min(
-            MAX_NICS,
-            max(
-                USUAL_NIC_PORTS,
-                PATHS * len(e.nodes) if is_direct and e.storage.type == storage.POOL else 0,
-            ),
-        )
-        for e, is_direct in (
-            (edit.before, has_direct_nics(edit.before)),
-            (plan, wants_direct_nics(plan, edit)),
-        )
-    )
+    was = _usual_port_count(edit.before, is_direct=has_direct_nics(edit.before))
+    now = _usual_port_count(plan, is_direct=wants_direct_nics(plan, edit))
     if was == now or edit.answers.get("ports"):
         return plan
     facts = (
@@ -94,6 +82,12 @@ def mesh_ports(plan: Plan, edit: Edit) -> Plan:
         return plan
     plan = with_spread_nics(plan, usual_nics(plan)[:1] * now)
     return edit.suggest(plan, cables.NICS, {"sr_iov": False})
+
+
+def _usual_port_count(plan: Plan, *, is_direct: bool) -> int:
+    if not is_direct or plan.storage.type != storage.POOL:
+        return USUAL_NIC_PORTS
+    return min(MAX_NICS, max(USUAL_NIC_PORTS, PATHS * len(plan.nodes)))
 
 
 @stage(
@@ -106,22 +100,13 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
     """Lay out the ports. Only an answer in the wizard replaces values that were entered."""
     is_asked = WIRING in edit.asked
     if not follows_choices(plan, edit):
-        is_due = edit.changed(plan, HARDWARE) or (
-            is_asked and not edit.answers.keys().isdisjoint(("layout", "nics", "storage"))
-        )
+        is_due = edit.changed(plan, HARDWARE) or (is_asked and edit.is_answered("storage"))
         return _suggested_wiring(plan, edit) if is_due else plan
-    is_other_mesh = "nodes" in edit.answers and plan.storage.type == storage.POOL
+    is_other_mesh = edit.is_answered("nodes") and plan.storage.type == storage.POOL
     if not (edit.designs("networks") or is_asked or is_other_mesh):
         return plan
-
-    def suggested() -> Plan | None:
-        chosen = edit.answers.get("layout") or _earlier_choice(plan, edit)
-        return laid_out(plan, edit, _best_layout(_sample(plan), chosen).layout)
-
-    new = chosen_layout(plan, edit, suggested)
-    may_replace = is_asked or not edit.answers.keys().isdisjoint(
-        ("nodes", "array_model", "windows_server")
-    )
+    new = chosen_layout(plan, edit, lambda: laid_out(plan, edit, _best_for(plan, edit).layout))
+    may_replace = is_asked or edit.is_answered("nodes", "array_model", "windows_server")
     if new is plan or not (may_replace or keeps_entered_values(plan, new, edit)):
         return plan
     return unplugged(new, edit, cables.ARRAY_PORTS)
@@ -130,19 +115,17 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
 def _suggested_wiring(plan: Plan, edit: Edit) -> Plan:
     """Lay out the ports again when the best layout for them changes.
 
-    A layout with entered values is only extended. An answer in the wizard replaces it if it asks
-    for another layout, or if the ports that are left cannot carry it.
+    A layout with entered values is only extended. An answer in the wizard replaces it if the ports
+    that are left cannot carry it.
     """
     if not (edit.designs(WIRING) and _can_lay_out(plan)):
         return plan
     is_asked = WIRING in edit.asked
     if not (has_like_nics(plan) or edit.changed(plan, "storage/type")):
         return plan
-    best = _best_layout(_sample(plan), edit.answers.get("layout") or _earlier_choice(plan, edit))
-    is_same = _can_lay_out(edit.before) and best == _best_layout(
-        _sample(edit.before), _earlier_choice(edit.before, edit)
-    )
-    if is_same and not edit.answers.get("layout") and (_is_complete(plan, plan) or not is_asked):
+    best = _best_for(plan, edit)
+    is_same = _can_lay_out(edit.before) and best == _best_for(edit.before, edit)
+    if is_same and (_is_complete(plan, plan) or not is_asked):
         return plan
     has_like_names = len(slots(plan)) == min(len(node.nics) for node in plan.nodes)
     fresh = laid_out(plan, edit, best.layout) if has_like_names else None
@@ -154,11 +137,7 @@ def _suggested_wiring(plan: Plan, edit: Edit) -> Plan:
             return replace(fresh, nodes=tuple(_with_cables_of(*each) for each in pairs))
         return unplugged(fresh, edit, cables.ARRAY_PORTS)
     longer = extended(plan, edit)
-    if (
-        fresh
-        and is_asked
-        and (edit.answers.get("layout") or reference_faults(plan) or not _is_complete(longer, plan))
-    ):
+    if fresh and is_asked and (reference_faults(plan) or not _is_complete(longer, plan)):
         return without_stale_cables(fresh, plan)
     return longer if keeps_entered_values(without_broken_references(plan), longer, edit) else plan
 
@@ -175,17 +154,8 @@ def _can_lay_out(plan: Plan) -> bool:
     )
 
 
-def _earlier_choice(plan: Plan, edit: Edit) -> str | None:
-    """Return the layout that the user chose earlier, if the ports still allow the choice."""
-    both = (
-        has_two_layouts(e.windows_server, e.storage.type, len(slots(e)))
-        for e in (plan, edit.before)
-    )
-    if any(
-        edit.is_entered("virtual_switches", e.name, "via") for e in plan.virtual_switches
-    ) and all(both):
-        return "team" if plan.teams else "dedicated"
-    return None
+def _best_for(plan: Plan, edit: Edit) -> Best:
+    return _best_layout(_sample(plan), edit.answers.get("layout"))
 
 
 def _is_complete(new: Plan, plan: Plan) -> bool:

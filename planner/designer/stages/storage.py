@@ -159,7 +159,9 @@ def fabrics(plan: Plan, edit: Edit) -> Plan:
         count == _fabric_count(edit.before)
         or not are_own
         or not (
-            edit.designs("storage") or has_new_type(plan, edit) or "storage_cabling" in edit.answers
+            edit.designs("storage")
+            or has_new_type(plan, edit)
+            or edit.is_answered("storage_cabling")
         )
     ):
         return plan

@@ -60,7 +60,7 @@ def switches(plan: Plan, edit: Edit) -> Plan:
 
     is_rejoined = bool(for_storage) and has_shared_subnet(plan) != has_shared_subnet(edit.before)
     plan = edit.suggest(
-        plan, "switches/*", usual, fill=is_new_pair or is_rejoined or "switches" in edit.answers
+        plan, "switches/*", usual, fill=is_new_pair or is_rejoined or edit.is_answered("switches")
     )
     return unplugged(plan, edit, "nodes/*/nics/*") if is_new_pair else plan
 
