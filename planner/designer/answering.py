@@ -15,10 +15,10 @@ from planner.designer.assumptions import assume, assume_changes, assume_fields, 
 from planner.designer.design import design_edit
 from planner.designer.edit import Edit
 from planner.designer.node_copies import has_usual_count
-from planner.designer.questions.addresses import with_lan
 from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers, default_answers
 from planner.designer.questions.identity import with_renamed_nodes
 from planner.designer.questions.question import AnswersError, Question, Turn
+from planner.designer.stages.addresses import lan_of, with_lan
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.rules.team_policy import TeamPolicy
 from planner.schema import Storage
@@ -148,7 +148,7 @@ def _designed(
     new, asked = plan, set() if plan.nodes else {CORES, MEMORY}
     for name in (each for each in QUESTIONS if each in names):
         answers, each = _checked(new, answers, name), QUESTIONS[name]
-        new = assume_changes(new, with_lan(new)) if each.at.startswith("networks/") else new
+        new = _with_lan(new) if each.at.startswith("networks/") else new
         written = each.write_to(new, answers, getattr(answers, name))
         asked.update(each.asks.split() if each.is_designed or written != new else ())
         is_given = _is_given(answers, name)
@@ -162,6 +162,12 @@ def _designed(
     for name in (e for e in names if QUESTIONS[e].is_designed and _is_given(answers, e)):
         new = _marked(new, QUESTIONS[name], is_given=True)
     return new
+
+
+def _with_lan(plan: Plan) -> Plan:
+    if not lan_of(plan) and "lan" in plan.network_by_name:
+        raise AnswersError("subnet", "First give a network the traffic type “Management”.")
+    return assume_changes(plan, with_lan(plan))
 
 
 def _checked(plan: Plan, answers: Answers, name: str) -> Answers:

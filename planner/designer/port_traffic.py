@@ -92,9 +92,10 @@ def fits_one_table(plan: Plan) -> bool:
         or plan.storage_types != (plan.storage.type,)
         or any(each.site for each in plan.networks)
         or any(each.runs_on_nodes for each in plan.storage.arrays)
+        or any(hba.network for node in plan.nodes for hba in node.hbas)
         or any(vm.dedicated_nic for vm in plan.vms)
     )
-    if is_special or not (plan.nodes[0].nics and has_like_cards(plan)):
+    if is_special or not has_like_cards(plan):
         return False
     first = dict(ports_of(plan))
     if not all(first[nic.name] for e in port_groups(plan, plan.nodes[0]) for nic in e.nics):

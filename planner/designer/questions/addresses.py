@@ -37,20 +37,6 @@ class Numbering(NamedTuple):
     first_address: str | None = None  # of the first node on the network
 
 
-def with_lan(plan: Plan) -> Plan:
-    """Return the plan with a management network, for the answers about the client's LAN."""
-    if lan_of(plan):
-        return plan
-    if "lan" in plan.network_by_name:
-        raise AnswersError("subnet", "First give a network the traffic type “Management”.")
-    lan = Network(
-        name="LAN",
-        purposes=("management",) if plan.networks_for("vm") else ("management", "vm"),
-        vlan=0,
-    )
-    return replace(plan, networks=(lan, *plan.networks))
-
-
 def dns_servers(plan: Plan) -> tuple[str, ...]:
     return plan.directory.dns_servers or getattr(lan_of(plan), "dns_servers", ())
 

@@ -111,7 +111,7 @@ def with_cache(plan: Plan, answers: Answers) -> Plan:
 
 
 def resiliency(plan: Plan) -> str | None:
-    return common(each.resiliency for each in shared_volumes(plan))
+    return common(e.resiliency for e in shared_volumes(plan) if plan.storage_of(e) == POOL)
 
 
 def with_resiliency(plan: Plan, answers: Answers) -> Plan:

@@ -1,6 +1,7 @@
 """The VLANs and subnets of the networks, the addresses in them, and the VMs' connections."""
 
 from collections import Counter
+from dataclasses import replace
 from ipaddress import ip_address, ip_network
 from typing import Any
 
@@ -16,7 +17,7 @@ from planner.analysis.network_layout.free_ranges import (
     default_supernet,
     overlaps,
 )
-from planner.analysis.network_layout.networks import NetworkDefaults
+from planner.analysis.network_layout.networks import NetworkDefaults, free_name
 from planner.analysis.network_layout.proposed_addresses import with_addresses
 from planner.core.parts import Names, map_parts, names_at, parts_at
 from planner.core.plan import Plan
@@ -39,6 +40,18 @@ CABLES = "nodes/*/nics/*/direct_cable nodes/*/nics/*/rdma"
 
 def lan_of(plan: Plan) -> Network | None:
     return next(iter(plan.networks_for("management")), None)
+
+
+def with_lan(plan: Plan) -> Plan:
+    """Return the plan with a management network, which the answers about networks need."""
+    if lan_of(plan):
+        return plan
+    lan = Network(
+        name=free_name("LAN", plan.network_by_name),
+        purposes=("management",) if plan.networks_for("vm") else ("management", "vm"),
+        vlan=0,
+    )
+    return replace(plan, networks=(lan, *plan.networks))
 
 
 def example_subnet(plan: Plan) -> str:

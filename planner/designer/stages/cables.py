@@ -203,7 +203,7 @@ def storage_cables(plan: Plan, edit: Edit) -> Plan:
             is_new = (
                 not port.switch
                 and (edit.is_open(*here, "name") or has_new_type(plan, edit))
-                and edit.former(*here) != port
+                and (edit.former(*here) != port or has_new_type(plan, edit))
                 and edit.changed(plan, f"storage/type {HBAS} {ARRAY_PORTS}")
             )
             if names and (is_astray or is_new or _is_loose(here, port, plan, edit)):

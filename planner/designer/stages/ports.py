@@ -99,6 +99,7 @@ def _usual_port_count(plan: Plan, *, is_direct: bool) -> int:
 def wiring(plan: Plan, edit: Edit) -> Plan:
     """Lay out the ports. Only an answer in the wizard replaces values that were entered."""
     is_asked = WIRING in edit.asked
+    plan = addresses.with_lan(plan) if edit.answers.get("ports") else plan
     if not follows_choices(plan, edit):
         is_due = edit.changed(plan, HARDWARE) or (is_asked and edit.is_answered("storage"))
         return _suggested_wiring(plan, edit) if is_due else plan

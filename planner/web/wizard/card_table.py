@@ -88,7 +88,7 @@ class CardTable(RowTable):
 def _added_by_link(present: Sequence[Card], ports: str) -> dict[str, str]:
     """Return the input that adds a card, if a link asks for more ports than the nodes have."""
     has, key = sum(each.ports for each in present), len(present) + 1
-    if ports not in map(str, range(has + 1, MAX_NICS + 1)):
+    if not present or ports not in map(str, range(has + 1, MAX_NICS + 1)):
         return {}
     cells = _cells(added_card(present, int(ports) - has))
     rows = {"card_rows": " ".join(map(str, range(1, key + 1)))}

@@ -113,7 +113,7 @@ class NetworkingForm(StepForm):
         if not self.has_tables:
             return answers
         given = {name: self.value(name) for name in ("teaming", "stacked") if self.has(name)}
-        if self.cards.is_changed:
+        if self.cards.is_changed or (self.has("ports") and not self.answers.cards):
             given["cards"] = self.cards.cards
         if self.cards.is_changed or self.has("ports"):
             given["ports"] = self.traffic.ports

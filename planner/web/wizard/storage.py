@@ -89,8 +89,9 @@ class StorageForm(StepForm):
     def questions(self) -> None:
         plan, version = self.plan, self.sent.get("windows_server")
         self.version = version if version in VERSIONS else plan.windows_server
-        self.kind = self.sent.get("storage", plan.storage.type)
+        self.kind: str | None = plan.storage.type
         if has_simple_storage(plan):
+            self.kind = self.sent.get("storage", self.kind)
             types = (self._since(FIRST_VERSION[each.value], each, each.label) for each in TYPES)
             self.ask("storage", Choice("Storage type", types), plan.storage.type)
             self._ask_for_hbas()

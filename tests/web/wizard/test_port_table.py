@@ -1,8 +1,12 @@
 """The cards and the table of ports on the Networking step."""
 
+from dataclasses import replace
+
 import pytest
 
 from planner.core.guessed_hardware import guessed_hardware
+from planner.core.renaming import without_broken_references
+from planner.schema import Node
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing import quick_start
 from tests.web.wizard.designs import DESIGNS, answer_file, checked_traffic, checking, fill
@@ -77,3 +81,24 @@ def test_hardware_of_owned_servers_passes_only_once_it_is_entered(web, store):
 
     assert {level for level, _ in page.checks} == {"Passed"}
     assert not guessed_hardware(snapshot(page.row))
+
+
+@pytest.mark.parametrize("traffic", [None, DEDICATED])
+def test_nodes_without_nics_get_their_cards_and_networks(web, store, traffic):
+    plan = quick_start({})
+    bare = replace(
+        plan,
+        nodes=(Node(name="A"), Node(name="B")),
+        assumed=(),
+        networks=(),
+        switches=(),
+        teams=(),
+        virtual_switches=(),
+    )
+    page = open_step(web, store(without_broken_references(bare)), "networking")
+
+    page = fill(page, {"card_1_ports": "4", "switches": "2", "traffic": traffic}).apply()
+
+    node = snapshot(page.row).nodes[1]
+    assert [bool(nic.switch) for nic in node.nics] == [True] * 4
+    assert {bool(each.address) for each in node.interfaces} == {True}
