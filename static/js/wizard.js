@@ -65,7 +65,12 @@
     rows = visibleRows();
     revealed.at(-1)?.scrollIntoView({ block: "nearest" });
   });
-  form.addEventListener("toggle", () => { rows = visibleRows(); }, true);
+  form.addEventListener("toggle", ({ target }) => {
+    rows = visibleRows();
+    if (target.open && target.contains(document.activeElement)) {
+      target.scrollIntoView({ block: "nearest" });
+    }
+  }, true);
 
   // A VMware export starts a plan of its own, which gets the client's name from here.
   document.getElementById("from-export")?.addEventListener("click", ({ target }) => {

@@ -23,6 +23,7 @@ from planner.web.wizard.certification import models_of
 
 NOT_SET = "Not set"
 MAX_SIZES = 2  # of node, in one line
+SHORT_NAMES = {"storage_spaces_direct": "S2D", "fibre_channel": "FC", "sas": "SAS", "smb": "SMB"}
 
 
 class Summary(NamedTuple):
@@ -81,12 +82,15 @@ def storage(plan: Plan) -> Summary:
     shared = [each for each in plan.storage.volumes if each.purpose == "csv"]
     usable_gib = usable_storage_gib(plan)
     size_gib = usable_gib or sum(each.size_gib or 0 for each in shared)
-    brief = _join(choice(plan.storage.type, "Storage.type"), size_gib and storage_size(size_gib))
+    name, size = choice(plan.storage.type, "Storage.type"), size_gib and storage_size(size_gib)
+    brief = _join(SHORT_NAMES.get(plan.storage.type, name), size)
     measure = " usable" if usable_gib else " allocated" * bool(size_gib)
     volumes = shared and pluralize(len(shared), "share" if plan.storage.type == "smb" else "CSV")
     kind = plan.quorum.witness.type
     witness = "no" if kind == "none" else kind and choice(kind, "Witness.type").lower()
-    return Summary(brief, _join(brief + measure, volumes, witness and f"{witness} witness"))
+    return Summary(
+        brief, _join(_join(name, size) + measure, volumes, witness and f"{witness} witness")
+    )
 
 
 def networking(plan: Plan) -> Summary:
