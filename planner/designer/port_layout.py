@@ -19,6 +19,7 @@ from planner.schema import Interface, Network, NicTeam, Node, VirtualSwitch
 
 BETWEEN_NODES = {"cluster": "Heartbeat", "live_migration": "Live-Migration"}
 LAN = frozenset({"management", "vm"})
+FAST_GBPS = 10  # enough for storage and VMs, and for sharing a team with other traffic
 PATHS = 2  # to the storage, and between two nodes of a mesh
 
 
@@ -200,8 +201,10 @@ def with_storage_apart(plan: Plan, peers: int) -> Ports:
     has_room = len(best) >= PATHS * peers and len(nics) > PATHS * peers
     storage = best[-min(PATHS * peers if has_room else peers, len(nics) - 1) :]
     rest = {kind: [e for e in names if e not in storage] for kind, names in kinds.items()}
-    team = rest[max(rest, key=lambda kind: (min(len(rest[kind]), PATHS), kind[0]))]
-    traffic = dict.fromkeys(storage, frozenset({*BETWEEN_NODES, "storage"})) | dict.fromkeys(
-        team, LAN
+    team_kind = max(rest, key=lambda kind: (min(len(rest[kind]), PATHS), kind[0]))
+    # No network of a mesh reaches all nodes, so live migration is better off on a fast team.
+    on_team = LAN | {"live_migration"} if peers > 1 and team_kind[0] >= FAST_GBPS else LAN
+    traffic = dict.fromkeys(storage, frozenset(TRAFFIC) - on_team) | dict.fromkeys(
+        rest[team_kind], on_team
     )
     return tuple((nic.name, traffic.get(nic.name, frozenset())) for nic in nics)

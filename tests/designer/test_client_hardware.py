@@ -1,14 +1,16 @@
 """The answers that describe a client's own servers, cables, switches and addresses."""
 
+import json
 from dataclasses import replace
 
 import pytest
 
+from planner.core.parts import changes
 from planner.core.renaming import without_broken_references
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.design import as_entered, design
 from planner.designer.port_traffic import ports_of
-from planner.designer.questions.answer_file import ANSWERS
+from planner.designer.questions.answer_file import ANSWERS, read_answers
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.vms import vm_row
 from planner.rules import check
@@ -196,6 +198,18 @@ def test_entered_ports_outlast_other_answers(given):
     plan = quick_start({"storage": "FC", "ports": TWO_TEAMS})
 
     assert answers_of(changed(plan, **given)).ports == ports_of(plan)
+
+
+@pytest.mark.parametrize(
+    "later", [{"switches": 4}, {"cards": {"A": "2 x 25 iWARP", "B": "2 x 25 iWARP"}}], ids=str
+)
+def test_answer_gives_the_same_design_at_once_and_afterward(later):
+    answers = read_answers(json.dumps(later), None)
+    given = {name: getattr(answers, name) for name in later}
+
+    plan = changed(quick_start({"storage": "S2D"}), **given)
+
+    assert list(changes(quick_start({"storage": "S2D"} | later), plan)) == []
 
 
 def test_new_storage_takes_the_spare_ports_of_an_entered_table():

@@ -53,7 +53,7 @@ def _is_loose(at: Names, port: Any, plan: Plan, edit: Edit) -> bool:
 
 
 @stage(
-    f"{NICS}/switch {NICS}/team nodes/*/interfaces/*/via virtual_switches/*/via",
+    f"{NICS}/switch {NICS}/team {NICS}/card nodes/*/interfaces/*/via virtual_switches/*/via",
     writes=f"{NICS}/switch",
 )
 def nic_cables(plan: Plan, edit: Edit) -> Plan:
@@ -68,7 +68,15 @@ def nic_cables(plan: Plan, edit: Edit) -> Plan:
         switches_for = partial(_switches_for, plan, edit, node)
         return with_cables(plan, node, loose, switches_for) if loose else node
 
+    if edit.is_answered("cards") and _ports_by_card(plan) != _ports_by_card(edit.before):
+        plan = unplugged(plan, edit, NICS)
     return map_parts(plan, "nodes/*", cabled)
+
+
+def _ports_by_card(plan: Plan) -> list[list[str]]:
+    return list(
+        by_key((nic.card, nic.name) for node in plan.nodes[:1] for nic in node.nics).values()
+    )
 
 
 def _switches_for(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> Sequence[str]:

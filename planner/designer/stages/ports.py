@@ -22,7 +22,7 @@ from planner.designer.nic_cards import (
     usual_nics,
     with_spread_nics,
 )
-from planner.designer.port_layout import PATHS
+from planner.designer.port_layout import FAST_GBPS, PATHS
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stages import (
     addresses,
@@ -56,7 +56,6 @@ WIRING = "nodes/*/interfaces/*/via"
 HARDWARE = "windows_server environment storage/type " + " ".join(
     f"{cables.NICS}/{each}" for each in ("speed_gbps", "rdma", "card")
 )
-FAST_GBPS = 10  # enough for storage and VMs, and for trying a converged layout first
 UNAFFECTED = ("lifecycle.", "processors.")  # rules whose findings no layout changes
 KEPT_LAYOUTS = 256
 
@@ -92,7 +91,7 @@ def _usual_port_count(plan: Plan, *, is_direct: bool) -> int:
 
 @stage(
     HARDWARE,
-    "nodes/*",
+    "nodes/* switches/*",
     *(f"storage/arrays/*/{e}" for e in ("vendor", "model", "single_subnet")),
     writes=WIRING,
 )
@@ -107,7 +106,7 @@ def wiring(plan: Plan, edit: Edit) -> Plan:
     if not (edit.designs("networks") or is_asked or is_other_mesh):
         return plan
     new = chosen_layout(plan, edit, lambda: laid_out(plan, edit, _best_for(plan, edit).layout))
-    may_replace = is_asked or edit.is_answered("nodes", "array_model", "windows_server")
+    may_replace = is_asked or edit.is_answered("nodes", "array_model", "windows_server", "switches")
     if new is plan or not (may_replace or keeps_entered_values(plan, new, edit)):
         return plan
     return unplugged(new, edit, cables.ARRAY_PORTS)
@@ -271,6 +270,7 @@ def _weakness(plan: Plan) -> tuple[float, ...]:
 
 @stage(
     "windows_server teams/*/kind virtual_switches/*/via virtual_switches/*/load_balancing",
+    "networks/*/purposes",
     writes=WIRING,
 )
 def teams(plan: Plan, edit: Edit) -> Plan:
@@ -287,7 +287,8 @@ def teams(plan: Plan, edit: Edit) -> Plan:
         lambda e: {"load_balancing": "hyper_v_port" if e.via in sets else None},
         fill=True,
     )
-    return with_settings(plan, edit) if edit.changed(plan, "virtual_switches/*") else plan
+    has_other_shares = edit.changed(plan, "virtual_switches/*") or edit.is_answered("vm_vlan")
+    return with_settings(plan, edit) if has_other_shares else plan
 
 
 @stage("vms/*/nics/*/vlan networks/*/vlan")

@@ -102,6 +102,7 @@ def settings(plan: Plan, edit: Edit) -> Plan:
 
 @stage(
     "windows_server nodes/*/nics/*/rdma nodes/*/interfaces/*/via live_migration/networks",
+    "directory/mode",
     writes="live_migration/performance",
 )
 def migration_performance(plan: Plan, edit: Edit) -> Plan:
