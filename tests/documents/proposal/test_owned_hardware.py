@@ -129,8 +129,8 @@ def test_requirement_stays_open_on_guessed_hardware(owned, is_met):
     assert answered.answer.is_met is is_met
 
 
-def test_build_on_the_clients_servers_starts_by_protecting_their_data():
+def test_build_on_the_clients_servers_protects_their_data_right_after_the_review():
     owned, new = (steps(quick_start(each)) for each in ({"owned": "servers"}, {}))
 
-    assert [each.key for each in owned[0].steps] == ["vacate-servers"]
+    assert [each.key for each in owned[1].steps] == ["vacate-servers"]
     assert len(owned) == len(new) + 1
