@@ -7,7 +7,9 @@ from importlib import import_module
 from pkgutil import walk_packages
 
 from planner.rules.base import RULES, Level, Problem, Rule, Unknown
-from planner.rules.engine import Finding, Report, check, pack_version
+from planner.rules.engine import check
+from planner.rules.pack import pack_version
+from planner.rules.report import Finding, Report
 from planner.rules.team_policy import TeamPolicy
 
 __all__ = [

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from planner.analysis.requirements import Answer, AnsweredRequirement, answer_requirement
 from planner.core.formatting import pluralize
 from planner.rules.base import RULES, Level
-from planner.rules.engine import GRAVE, Report
+from planner.rules.report import GRAVE, Report
 from planner.schema import Requirement
 
 MAX_TITLES = 2

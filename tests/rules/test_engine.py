@@ -14,8 +14,8 @@ from planner.core.plan import VERSIONS
 from planner.core.subject_labels import field_at, subject_label
 from planner.rules import RULES, Level, check, pack_version
 from planner.rules.base import Rule
-from planner.rules.engine import PACK_FOLDERS, PLANNER, _digest
 from planner.rules.facts import facts
+from planner.rules.pack import PACK_FOLDERS, PLANNER, _digest
 from planner.schema import AcceptedFinding
 from planner.validation.forecast import TESTS
 from tests.support.builders import EXAMPLES, a_plan, example

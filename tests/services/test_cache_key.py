@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from planner.rules.engine import PACK_FOLDERS
+from planner.rules.pack import PACK_FOLDERS
 from planner.services.documents import cache_key
 from planner.services.documents.cache_key import (
     PRINTED_FROM,

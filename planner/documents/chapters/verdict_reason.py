@@ -6,7 +6,7 @@ from planner.core.formatting import VERDICT_WORDS, and_list, pluralize
 from planner.core.labels import version_name
 from planner.rules import Finding, Level, Report
 from planner.rules.checks.nodes.certification import components
-from planner.rules.engine import GRAVE, count_findings
+from planner.rules.report import GRAVE, count_findings
 
 NOT_CERTIFIED = "certification.not-certified"
 OUT_OF_SUPPORT = "lifecycle.out-of-support"

@@ -7,7 +7,7 @@ from planner.core.formatting import pluralize
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.rules import Finding, Level, Report
-from planner.rules.engine import GRAVE
+from planner.rules.report import GRAVE
 from planner.web.wizard.finding_steps import is_guess, open_findings, step_of
 from planner.web.wizard.steps import LAST, STEPS, Step
 

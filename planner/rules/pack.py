@@ -1,0 +1,40 @@
+"""Computes the version of the rule pack, which shows whether a stored verdict is current."""
+
+from __future__ import annotations
+
+import datetime
+import hashlib
+from functools import cache
+from pathlib import Path
+
+from planner.core.lifecycle import last_lifecycle_change
+from planner.rules.base import PACK_DATE
+
+PLANNER = Path(__file__).resolve().parent.parent
+PACK_FOLDERS = ("analysis", "core", "data", "rules", "schema")
+
+
+def pack_version(today: str = "") -> str:
+    """Return the version of the rule pack on the given ISO date, which defaults to today.
+
+    The pack version changes when the rules change, and on each date when the support status of a
+    Windows Server version changes. Either can affect a verdict, so stored verdicts are checked
+    again when the pack version changes.
+    """
+    day = today or datetime.datetime.now(datetime.UTC).astimezone().date().isoformat()
+    return f"{max(PACK_DATE, last_lifecycle_change(day))}-{_digest()}"
+
+
+@cache
+def _digest(planner: Path = PLANNER) -> str:
+    """Return a short hash of the code and data that verdicts depend on.
+
+    It covers all Python and JSON files in ``PACK_FOLDERS`` below the package directory ``planner``.
+    """
+    digest = hashlib.sha256()
+    for folder in PACK_FOLDERS:
+        for file in sorted((planner / folder).rglob("*")):
+            if file.suffix in (".py", ".json"):
+                digest.update(file.relative_to(planner).as_posix().encode())
+                digest.update(file.read_bytes())
+    return digest.hexdigest()[:10]

@@ -1,0 +1,287 @@
+"""The result of checking a plan: its findings, their counts and the verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field, replace
+from fnmatch import fnmatchcase
+from functools import cached_property
+from typing import Any, Literal
+
+from planner.core.faults import check_choice
+from planner.core.plan import Plan
+from planner.core.subject_labels import question_key, subject_label
+from planner.rules.base import Level, Rule
+from planner.rules.fixes import fixes_for
+from planner.rules.stages import STAGES, Stage, is_later, stage_of
+from planner.schema import AcceptedFinding
+
+FORMAT = "cluster-plan-findings/1"
+
+Verdict = Literal["supported", "unsupported", "not_buildable", "incomplete"]
+GRAVE = (Level.BLOCKER, Level.UNSUPPORTED)
+_DECIDING_LEVEL: dict[Verdict, Level] = {  # the level of the findings that decide the verdict
+    "not_buildable": Level.BLOCKER,
+    "unsupported": Level.UNSUPPORTED,
+    "incomplete": Level.UNKNOWN,
+}
+
+
+@dataclass(slots=True)  # not frozen, as in ``base``; treat as read-only
+class Finding:
+    """A problem or open question that a rule reports about one object in the plan.
+
+    For an open question, ``missing`` is the name of the field that needs a value.
+    """
+
+    rule: Rule
+    level: Level
+    subject: str
+    message: str
+    missing: str | None
+    accepted: AcceptedFinding | None
+    lapsed: AcceptedFinding | None = None  # an acceptance that expired or whose subject changed
+    has_expired: bool = False  # whether ``lapsed`` is past its end date
+    policy: Literal["raised", "refused"] | None = None  # effect of the team policy
+
+    @property
+    def place(self) -> str:
+        """Return a readable subject label, such as ``HV01 / NIC2`` for ``nodes/HV01/nics/NIC2``."""
+        return subject_label(self.subject)
+
+    @property
+    def title(self) -> str:
+        """Return the title for lists: the rule's title, or the text of an open question."""
+        return self.rule.title if self.missing is None else self.message.removesuffix(".")
+
+    def as_json(self, plan: Plan) -> dict[str, Any]:
+        """Serialize this finding about ``plan`` in the ``cluster-plan-findings/1`` format."""
+        accepted = self.accepted
+        return {
+            "rule": self.rule.id,
+            "facts": list(self.rule.facts),
+            "level": str(self.level),
+            "subject": self.subject,
+            "missing": self.missing,
+            "message": self.message,
+            "remedy": self.rule.remedy,
+            "source": self.rule.source.url,
+            "fixes": [
+                each.name for each in fixes_for(plan, self.rule.id, self.subject, self.missing)
+            ],
+            "accepted": accepted
+            and {
+                "reason": accepted.reason,
+                "by": accepted.by,
+                "on": accepted.on,
+                "until": accepted.until,
+            },
+            **({"policy": self.policy} if self.policy else {}),
+        }
+
+
+@dataclass(frozen=True)
+class Report:
+    """The result of checking a plan against the rules.
+
+    Findings are sorted by severity, and causes come before their effects. If the plan was checked
+    for a project ``stage``, such as the proposal, ``later`` holds the open questions that can wait
+    until after that stage. ``judged`` is the plan that the rules evaluated, with the team policy's
+    stricter values applied.
+    """
+
+    plan: Plan = field(repr=False, compare=False)
+    judged: Plan = field(repr=False, compare=False)
+    environment: str
+    findings: tuple[Finding, ...]
+    passed: tuple[str, ...]
+    not_applicable: tuple[str, ...]
+    stage: Stage | None = None
+    later: tuple[Finding, ...] = ()
+
+    @property
+    def all_findings(self) -> tuple[Finding, ...]:
+        """Return the current findings, followed by the questions deferred to a later stage."""
+        return (*self.findings, *self.later)
+
+    @property
+    def is_certification_later(self) -> bool:
+        """Return whether any hardware certification question is deferred to a later stage."""
+        return any(map(_asks_for_certification, self.later))
+
+    @property
+    def is_certification_open(self) -> bool:
+        """Return whether any hardware certification question is open, now or for a later stage."""
+        return any(map(_asks_for_certification, self.all_findings))
+
+    @property
+    def may_be_blocked(self) -> bool:
+        """Return whether the answer to an open question could still reveal a blocker.
+
+        The verdict Unsupported takes precedence over open questions, so it does not by itself mean
+        that the cluster can be built.
+        """
+        return any(f.rule.worst is Level.BLOCKER for f in self.at(Level.UNKNOWN))
+
+    @cached_property
+    def counts(self) -> dict[str, int]:
+        """Return the number of findings for each level, including levels without findings."""
+        counts = {str(level): 0 for level in Level}
+        for finding in self.findings:
+            counts[finding.level] += 1
+        return counts
+
+    @cached_property
+    def question_count(self) -> int:
+        """Return the number of open questions, counting each missing field only once.
+
+        It does not matter how many objects lack the field.
+        """
+        return _count_questions(self.findings)
+
+    @cached_property
+    def later_count(self) -> int:
+        """Return the number of open questions that are deferred to a later stage."""
+        return _count_questions(self.later)
+
+    @cached_property
+    def questions_by_stage(self) -> dict[Stage, int]:
+        """Map each project stage to the number of open questions that become due at it.
+
+        For the proposal stage, only questions whose rule could report a Blocker or Unsupported
+        finding are counted, because only they can change the verdict. Most design questions cannot.
+        """
+        due: dict[Stage, set[tuple[str, str, str]]] = {stage: set() for stage in STAGES}
+        for finding in self.all_findings:
+            if finding.missing is not None:
+                stage = stage_of(finding.missing)
+                if stage != "proposal" or finding.rule.worst in GRAVE:
+                    due[stage].add(question_key(finding.subject, finding.missing))
+        return {stage: len(questions) for stage, questions in due.items()}
+
+    @cached_property
+    def to_resolve(self) -> list[str]:
+        """Return the titles of the rules whose findings make the plan unacceptable.
+
+        A plan for a lab environment does not need vendor support, so findings at the Unsupported
+        level do not make it unacceptable.
+        """
+        if self.acceptable:
+            return []
+        grave = {"not_buildable": Level.BLOCKER, "unsupported": Level.UNSUPPORTED}.get(self.verdict)
+        titles = (f.rule.title for f in self.findings if f.level is grave or f.policy == "refused")
+        return list(dict.fromkeys(titles))
+
+    @cached_property
+    def points(self) -> dict[str, int]:
+        """Map each severity level to the number of findings that people are shown.
+
+        Unlike in ``counts``, a rule counts once however many locations it reports, and open
+        questions about the same field count as one.
+        """
+        return {**count_findings(self.findings), Level.UNKNOWN: self.question_count}
+
+    @cached_property
+    def verdict(self) -> Verdict:
+        if self.counts[Level.BLOCKER]:
+            return "not_buildable"
+        if self.counts[Level.UNSUPPORTED]:
+            return "unsupported"
+        if any(f.level is Level.UNKNOWN and f.rule.worst in GRAVE for f in self.findings):
+            return "incomplete"
+        return "supported"
+
+    @cached_property
+    def grounds(self) -> tuple[str, ...]:
+        """Return the IDs of the rules whose findings determine the verdict.
+
+        Rules whose findings must be fixed under the team policy are included too.
+        """
+        worst = _DECIDING_LEVEL.get(self.verdict)
+        ids = {
+            f.rule.id
+            for f in self.findings
+            if f.policy == "refused"
+            or (f.level is worst and (worst is not Level.UNKNOWN or f.rule.worst in GRAVE))
+        }
+        return tuple(sorted(ids))
+
+    @property
+    def acceptable(self) -> bool:
+        """Return whether the plan passes, given its verdict and the team policy.
+
+        The verdict must be Supported, although a lab plan may also be Unsupported. A plan never
+        passes if it has a finding that the team policy requires to be fixed.
+        """
+        if any(finding.policy == "refused" for finding in self.findings):
+            return False
+        if self.environment == "lab":
+            return self.verdict in ("supported", "unsupported")
+        return self.verdict == "supported"
+
+    def for_stage(self, stage: Stage) -> Report:
+        """Return a copy of the report as it applies at the given project stage.
+
+        Open questions that are due after ``stage`` move from ``findings`` to ``later``. Raise
+        ``ArgumentError`` if the stage is unknown.
+        """
+        check_choice("stage", stage, STAGES)
+        due: list[Finding] = []
+        later: list[Finding] = []
+        for finding in self.all_findings:
+            waits = finding.missing is not None and is_later(finding.missing, stage)
+            (later if waits else due).append(finding)
+        return replace(self, findings=tuple(due), later=tuple(later), stage=stage)
+
+    def about(self, *patterns: str) -> tuple[Finding, ...]:
+        """Return the findings about the plan objects that match a pattern, or their children.
+
+        A pattern is an object's path in the plan, in which ``*`` matches any single name, such as
+        ``nodes/*/nics``.
+        """
+        return tuple(f for f in self.findings if any(_is_within(f.subject, p) for p in patterns))
+
+    def at(self, level: Level | str) -> tuple[Finding, ...]:
+        return tuple(f for f in self.findings if f.level == level)
+
+    @property
+    def obsolete_acceptances(self) -> list[AcceptedFinding]:
+        """Return the acceptances stored in the plan whose findings no longer occur."""
+        open_findings = {(f.rule.id, f.subject.casefold()) for f in self.all_findings}
+        lines = self.plan.accepted
+        return [each for each in lines if (each.rule, each.subject.casefold()) not in open_findings]
+
+    def as_json(self) -> dict[str, Any]:
+        """Serialize the report in the ``cluster-plan-findings/1`` format."""
+        waiting = {"stage": self.stage, "later": self.later_count} if self.stage else {}
+        return {
+            "format": FORMAT,
+            **waiting,
+            "verdict": self.verdict,
+            "acceptable": self.acceptable,
+            "counts": self.counts,
+            "questions": self.question_count,
+            "findings": [finding.as_json(self.plan) for finding in self.findings],
+            "passed": list(self.passed),
+            "not_applicable": list(self.not_applicable),
+        }
+
+
+def _asks_for_certification(finding: Finding) -> bool:
+    return "certification" in (finding.missing or "").split("/")
+
+
+def count_findings(findings: Iterable[Finding]) -> dict[str, int]:
+    """Count findings by level, where all locations that one rule reports are one finding."""
+    reported = {(each.level, each.rule.id) for each in findings}
+    return {str(level): sum(found is level for found, _ in reported) for level in Level}
+
+
+def _count_questions(findings: Iterable[Finding]) -> int:
+    return len({question_key(f.subject, f.missing) for f in findings if f.missing is not None})
+
+
+def _is_within(subject: str, pattern: str) -> bool:
+    parts = subject.split("/")
+    wanted = pattern.split("/")
+    return len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted))
