@@ -34,7 +34,7 @@ from planner.documents.build_steps.switch_ports import (
     vlan_and_name,
     with_guest_vlans,
 )
-from planner.importers.registers import Cell, Register, cells_to_fill
+from planner.importers.build_workbook.layout import Cell, SheetLayout, cells_to_fill
 from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 
 PORT_HEADS = (
@@ -64,7 +64,7 @@ class _Facts(NamedTuple):
     speed_gbps: float | None = None
 
 
-def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Register:
+def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> SheetLayout:
     """Return the Cables sheet, listing each cable once with the networks on its switch port.
 
     ``pattern`` is the template for cable labels. Older workbooks had a row for each end of a direct
@@ -74,7 +74,7 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Register:
     listed = [port for _, device in in_rack_order(plan) for port in of_device.get(id(device), ())]
     found, hidden = cables_by_port(plan, pattern), second_ends(plan) | spare_array_ports(plan)
     rows = [(port.subject in hidden, _row(plan, port, found[port.subject])) for port in listed]
-    return Register(
+    return SheetLayout(
         name="Cables",
         headers=(*PORT_HEADS, *CABLE_HEADS),
         keys=2,

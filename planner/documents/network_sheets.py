@@ -10,18 +10,18 @@ from planner.core.traffic_classes import roce_nics, traffic_classes
 from planner.documents.prerequisites.network import ROCE_SHEET
 from planner.documents.prerequisites.openings import openings
 from planner.documents.prerequisites.switch_links import carries_roce
-from planner.importers.registers import Cell, Register
+from planner.importers.build_workbook.layout import Cell, SheetLayout
 from planner.rules.queries.network import roce_file_server_ports
 
 MAX_RANGES = 6  # free ranges per subnet; the rest are counted
 
 
-def network_sheets(plan: Plan) -> tuple[Register, ...]:
+def network_sheets(plan: Plan) -> tuple[SheetLayout, ...]:
     """Return the reference sheets for other teams, which have no cells to fill in."""
     return subnets(plan), roce_ports(plan), iscsi_sessions(plan), firewall(plan)
 
 
-def subnets(plan: Plan) -> Register:
+def subnets(plan: Plan) -> SheetLayout:
     """Return the sheet that lists each subnet with its free IP addresses."""
     rows = []
     for use in subnet_uses(plan):
@@ -41,10 +41,10 @@ def subnets(plan: Plan) -> Register:
             )
         )
     headers = ("Network", "VLAN", "Subnet", "Gateway", "DHCP", "Used", "Free", "Free addresses")
-    return Register(name="Subnets", headers=headers, rows=tuple(rows))
+    return SheetLayout(name="Subnets", headers=headers, rows=tuple(rows))
 
 
-def roce_ports(plan: Plan) -> Register:
+def roce_ports(plan: Plan) -> SheetLayout:
     """Return the sheet of RoCE switch ports with the DCB settings that must match the hosts."""
     ports = [
         (nic.switch, nic.switch_port, f"{node.name} {nic.name}", traffic_classes(plan, node))
@@ -81,10 +81,10 @@ def roce_ports(plan: Plan) -> Register:
     smb = ("SMB priority, with PFC", "SMB bandwidth %")
     others = ("Heartbeat priority", "Heartbeat bandwidth %", "Other bandwidth %")
     headers = ("Switch", "Port", "Connected to", *smb, *others)
-    return Register(name=ROCE_SHEET, headers=headers, keys=2, rows=rows)
+    return SheetLayout(name=ROCE_SHEET, headers=headers, keys=2, rows=rows)
 
 
-def iscsi_sessions(plan: Plan) -> Register:
+def iscsi_sessions(plan: Plan) -> SheetLayout:
     """Return the sheet of each node's iSCSI sessions, with initiator and portal addresses."""
     rows = tuple(
         (
@@ -101,10 +101,10 @@ def iscsi_sessions(plan: Plan) -> Register:
         for each in paths(plan, node, array)
     )
     headers = ("Node", "Adapter", "Initiator address", "Array", "Port", "Portal address", "Target")
-    return Register(name="iSCSI sessions", headers=headers, keys=2, rows=rows)
+    return SheetLayout(name="iSCSI sessions", headers=headers, keys=2, rows=rows)
 
 
-def firewall(plan: Plan) -> Register:
+def firewall(plan: Plan) -> SheetLayout:
     """Return the sheet of firewall rules to request from the firewall team."""
     rows = tuple(
         (
@@ -119,7 +119,7 @@ def firewall(plan: Plan) -> Register:
         for each in openings(plan)
     )
     headers = ("Source", "Source addresses", "Target", "Target addresses", "Protocol", "Port")
-    return Register(name="Firewall", headers=(*headers, "Reason"), keys=1, rows=rows)
+    return SheetLayout(name="Firewall", headers=(*headers, "Reason"), keys=1, rows=rows)
 
 
 def _format_addresses(addresses: tuple[str, ...]) -> str:

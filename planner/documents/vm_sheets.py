@@ -7,15 +7,15 @@ from planner.core.plan import Plan
 from planner.core.vms import split_by_volume, volumes_of
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.vm_data import vm_names
-from planner.importers.registers import Cell, Register
+from planner.importers.build_workbook.layout import Cell, SheetLayout
 from planner.schema import Vm
 
 
-def vm_sheets(plan: Plan) -> tuple[Register, ...]:
+def vm_sheets(plan: Plan) -> tuple[SheetLayout, ...]:
     return vms(plan), vms_by_name(plan)
 
 
-def vms(plan: Plan) -> Register:
+def vms(plan: Plan) -> SheetLayout:
     """Return the VMs sheet, for engineers who create or verify the VMs manually."""
     headers = (
         "VM",
@@ -31,7 +31,7 @@ def vms(plan: Plan) -> Register:
         "Disk GiB per VM",
         "Disk GiB in total",
     )
-    return Register(name="VMs", headers=headers, rows=tuple(_row(plan, vm) for vm in plan.vms))
+    return SheetLayout(name="VMs", headers=headers, rows=tuple(_row(plan, vm) for vm in plan.vms))
 
 
 def _row(plan: Plan, vm: Vm) -> tuple[Cell, ...]:
@@ -62,7 +62,7 @@ def _disk_gib(vm: Vm) -> float | None:
     return sum(sizes) if sizes and len(sizes) == len(vm.disks) else None
 
 
-def vms_by_name(plan: Plan) -> Register:
+def vms_by_name(plan: Plan) -> SheetLayout:
     """Return the sheet that lists each VM by name. It is empty if the VMs sheet does that."""
     has_groups = any(vm.count > 1 for vm in plan.vms)
     rows = tuple(
@@ -78,4 +78,4 @@ def vms_by_name(plan: Plan) -> Register:
         for name, part in zip(vm_names(vm), cycle(split_by_volume(vm)))
     )
     headers = ("VM", "Group", "vCPUs", "Memory GiB", "Disk GiB", "Volumes")
-    return Register(name="VM names", headers=headers, rows=rows)
+    return SheetLayout(name="VM names", headers=headers, rows=rows)

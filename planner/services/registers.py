@@ -3,27 +3,22 @@
 from planner.core.client_names import same_client
 from planner.core.plan import Plan
 from planner.documents.register_sheets import editable_registers
-from planner.importers.registers import (
-    Filled,
-    Origin,
-    fill_in,
-    labels_of,
-    read_origin,
-    read_workbook,
-)
+from planner.importers.build_workbook.about_sheet import Origin, read_label_pattern, read_origin
+from planner.importers.build_workbook.entered_values import EnteredValues, read_entered_values
+from planner.importers.build_workbook.upload import read_workbook
 from planner.models import Plan as PlanRow, Revision
 from planner.services.clients.client_change import client_at, present_revisions
 from planner.services.plans.revisions import revision_plan
 from planner.services.teams.teams import cable_pattern
 
 
-def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[Filled, str]:
+def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[EnteredValues, str]:
     """Return a pair: the values that were entered in a build workbook, and a warning text.
 
     ``data`` is the workbook file, and ``plan`` is the current content of ``row``. Cells are
     compared with the revision that the workbook was generated from. The warning is empty unless the
-    workbook was made for another project, cluster or client. Raise ``NoRegisterError`` if the file
-    is not a build workbook.
+    workbook was made for another project, cluster or client. Raise ``NotABuildWorkbookError`` if
+    the file is not a build workbook.
     """
     sheets = read_workbook(data)
     before, warning = plan, ""
@@ -36,7 +31,8 @@ def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[Filled, str]:
         elif origin.revision is not None:
             before = revision_plan(source)
     registers = editable_registers(plan, cable_pattern(row.team))
-    return fill_in(plan, registers, sheets, editable_registers(before, labels_of(sheets))), warning
+    as_generated = editable_registers(before, read_label_pattern(sheets))
+    return read_entered_values(plan, registers, sheets, as_generated), warning
 
 
 def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
@@ -56,7 +52,7 @@ def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
     checked = set()
     for revision in revisions:
         names = revision.digests["engagement"]  # the section with the title and the client
-        if names not in checked and origin.names(revision_plan(revision)):
+        if names not in checked and origin.matches(revision_plan(revision)):
             return revision
         checked.add(names)
     return None

@@ -6,7 +6,8 @@ The scripts and the workbook are part of the build kit.
 from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.register_sheets import editable_registers, registers
-from planner.importers.registers import FilledSheet, NoRegisterError, fill_in
+from planner.importers.build_workbook.entered_values import read_entered_values
+from planner.importers.build_workbook.upload import NotABuildWorkbookError, UploadedSheet
 from tests.support.any_plan import BENT, INVENTED, for_any
 
 SMALL = 1000  # VMs
@@ -28,15 +29,15 @@ def assert_whole(plan):
     if sum(vm.count for vm in plan.vms) <= SMALL:  # the failure tests place every VM
         assert all(len(row) == len(each.headers) for each in registers(plan) for row in each.rows)
     sheets = [
-        FilledSheet(
+        UploadedSheet(
             each.name, [each.headers, *([shown(cell.value) for cell in row] for row in each.rows)]
         )
         for each in editable_registers(plan)
         if each.rows
     ]
     try:
-        found = fill_in(plan, editable_registers(plan), sheets)
-    except NoRegisterError:
+        found = read_entered_values(plan, editable_registers(plan), sheets)
+    except NotABuildWorkbookError:
         assert not sheets
     else:
         assert found.values == ()

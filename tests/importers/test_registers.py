@@ -9,16 +9,10 @@ import pytest
 from planner.comparison import changes
 from planner.documents.register_sheets import editable_registers
 from planner.documents.registers import register_workbook
-from planner.importers.registers import (
-    NO_REGISTER,
-    NoRegisterError,
-    Origin,
-    fill_in,
-    labels_of,
-    put_values,
-    read_origin,
-    read_workbook,
-)
+from planner.importers.build_workbook.about_sheet import Origin, read_label_pattern, read_origin
+from planner.importers.build_workbook.entered_values import NO_MATCHING_SHEET, read_entered_values
+from planner.importers.build_workbook.plan_fields import put_values
+from planner.importers.build_workbook.upload import NotABuildWorkbookError, read_workbook
 from planner.schema import Cable
 from tests.designs import DESIGNS
 from tests.designs.windows_2022 import switchless_2022
@@ -63,7 +57,7 @@ def cell_row(sheet, text):
 
 def filled(plan, sheets, before=None):
     old = editable_registers(before) if before else None
-    found = fill_in(plan, editable_registers(plan), sheets, old)
+    found = read_entered_values(plan, editable_registers(plan), sheets, old)
     return put_values(plan, found.values), found.notes
 
 
@@ -264,10 +258,10 @@ def test_cable_labels_generated_from_custom_pattern_are_not_imported_as_changes(
     plan = example("iscsi-2node-2025")
     data = register_workbook(plan, "2026-12-23", labels="{device}-{port}")
     sheets = read_workbook(data)
-    now, before = editable_registers(plan), editable_registers(plan, labels_of(sheets))
+    now, before = editable_registers(plan), editable_registers(plan, read_label_pattern(sheets))
 
-    assert fill_in(plan, now, sheets, before).values == ()
-    assert fill_in(plan, now, sheets).values
+    assert read_entered_values(plan, now, sheets, before).values == ()
+    assert read_entered_values(plan, now, sheets).values
 
 
 @pytest.mark.slow
@@ -412,11 +406,13 @@ def test_file_that_is_not_build_workbook_is_rejected_with_hint():
     book.save(data)
     plan = example("article-fc")
 
-    with pytest.raises(NoRegisterError, match=r"Select the build workbook \(registers\.xlsx\)"):
+    with pytest.raises(
+        NotABuildWorkbookError, match=r"Select the build workbook \(registers\.xlsx\)"
+    ):
         read_workbook(b"Node;Serial number")
-    with pytest.raises(NoRegisterError) as refused:
+    with pytest.raises(NotABuildWorkbookError) as refused:
         filled(plan, read_workbook(data.getvalue()))
-    assert str(refused.value) == NO_REGISTER
+    assert str(refused.value) == NO_MATCHING_SHEET
 
 
 def test_suggested_cable_color_in_its_former_spelling_is_not_imported_as_a_change():
@@ -436,7 +432,7 @@ def test_added_column_and_sheet_are_listed_as_ignored(plan):
         book["Nodes"]["Z1"] = "Asset tag"
         book.create_sheet("Contacts")["A1"] = "Ann"
 
-    report = fill_in(plan, editable_registers(plan), edited(plan, add)).report
+    report = read_entered_values(plan, editable_registers(plan), edited(plan, add)).report
 
     assert [each for each in report.ignored if " on the " in each] == [
         "Asset tag on the Nodes sheet"

@@ -9,8 +9,9 @@ from ninja.errors import HttpError
 from pydantic import Field
 
 from planner.comparison.changed_values import changed_values
+from planner.importers.build_workbook.plan_fields import put_values
+from planner.importers.build_workbook.upload import NotABuildWorkbookError
 from planner.importers.import_report import ImportReport
-from planner.importers.registers import NoRegisterError, put_values
 from planner.importers.table_export import CONTENT_TYPES
 from planner.models import Action
 from planner.services.plans.merging import StaleSaveError
@@ -94,7 +95,7 @@ def import_registers(
         raise refuse("file", TOO_LARGE)
     try:
         filled, warning = read_registers(opened.row, opened.plan, file.read())
-    except NoRegisterError as error:
+    except NotABuildWorkbookError as error:
         raise refuse("file", str(error)) from None
     if warning and not (preview or confirmed):
         raise refuse("confirmed", f"{warning} To import it anyway, add ?confirmed=true.")

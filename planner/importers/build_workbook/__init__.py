@@ -1,0 +1,1 @@
+"""Imports the values that engineers enter in the build workbook (registers.xlsx) on site."""

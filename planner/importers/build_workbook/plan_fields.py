@@ -1,0 +1,111 @@
+"""Converts the text of workbook cells to values, and sets them in a plan."""
+
+import re
+from collections.abc import Iterable, Iterator
+from typing import Any, get_args
+
+from planner.core.formatting import and_list
+from planner.core.labels import choices, field_info
+from planner.core.plan import Plan
+from planner.core.positions import Place, part_at, replace_at
+from planner.core.references import field_annotations, list_of, part_of, ref_of
+from planner.importers.build_workbook.layout import comparable_text
+from planner.importers.column_headers import matching_option
+from planner.importers.dates import read_date
+from planner.schema.fields import Amount, Normalized, WholeNumber
+
+# Excel turns a port such as 1/10 into a date, and a long number into scientific notation.
+AS_DATE = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}( 00:00:00)?")
+WWN = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){7}")
+AMOUNT = re.compile(r"[0-9]{1,9}([.,][0-9]{1,3})?")
+AS_NUMBER = re.compile(r"[0-9.]+e\+?[0-9]+", re.IGNORECASE)
+
+
+Values = tuple[tuple[Place, Any], ...]
+
+
+def put_values(plan: Plan, values: Values) -> Plan:
+    for place, value in values:
+        if value_at(plan, place[:-1]) is None:
+            plan = replace_at(plan, place[:-1], class_at(place)())
+        plan = replace_at(plan, place, value)
+    return plan
+
+
+def class_at(place: Place) -> type:
+    """Return the plan class, such as ``Node``, that has the field at the path ``place``."""
+    kind: type = Plan
+    for step in place[:-1]:
+        inner = part_of(kind, step) if isinstance(step, str) else None
+        kind = inner[0] if inner else kind
+    return kind
+
+
+def value_at(plan: Plan, place: Place) -> Any:
+    """Return the value of the field at ``place``, or None if its parent object is missing."""
+    holder = part_at(plan, place[:-1])
+    return None if holder is None else part_at(holder, place[-1:])
+
+
+def convert(plan: Plan, place: Place, text: str) -> Any:
+    """Convert a cell's text to the type of the plan field at ``place``.
+
+    Raise ``ValueError`` if the text is invalid. The message is a sentence ending such as "is not a
+    whole number", which the caller appends to the column header and the cell's text.
+    """
+    kind = class_at(place)
+    name = str(place[-1])
+    annotation = field_annotations(kind)[name]
+    options = choices(kind.__name__, name)
+    marks = [mark for part in (annotation, *get_args(annotation)) for mark in _metadata(part)]
+    notation = next((mark.kind for mark in marks if isinstance(mark, Normalized)), None)
+    if notation == "date":
+        return read_date(text)
+    if AS_DATE.fullmatch(text) or AS_NUMBER.fullmatch(text):
+        raise ValueError(
+            "was reformatted by Excel. Format the cell as text and enter the value again"
+        )
+    if options:
+        value = matching_option(text, options)
+        if value is None:
+            raise ValueError(f"is not a valid option. The options are {and_list(options.values())}")
+        return value
+    if any(isinstance(mark, WholeNumber) for mark in marks):
+        if not text.isdigit():
+            raise ValueError("is not a whole number")
+        return int(text)
+    if any(isinstance(mark, Amount) for mark in marks):
+        return _amount(text.removesuffix(field_info(kind.__name__, name).unit).strip())
+    ref = ref_of(annotation)
+    if ref is not None:
+        return _reference(plan, ref.to, text)
+    spelled = next((m.spell(text) for m in marks if isinstance(m, Normalized)), text)
+    if notation == "wwn" and not WWN.fullmatch(spelled):
+        raise ValueError("must have 16 hexadecimal digits")
+    return spelled
+
+
+def _amount(text: str) -> float:
+    """Parse a non-negative number that may have a decimal point or a decimal comma."""
+    if not AMOUNT.fullmatch(text):
+        raise ValueError("is not a number")
+    amount = float(text.replace(",", "."))
+    return int(amount) if amount.is_integer() else amount
+
+
+def _metadata(annotation: Any) -> Iterator[Any]:
+    yield from getattr(annotation, "__metadata__", ())
+
+
+def _reference(plan: Plan, lists: Iterable[str], text: str) -> str:
+    """Return the name of the plan object that a cell's ``text`` names, as the plan spells it.
+
+    ``lists`` names the plan's lists to search. Raise ``ValueError`` if none has such an object.
+    """
+    names = [each.name for kind in lists for each in list_of(plan, kind)]
+    name_in_plan = next(
+        (name for name in names if comparable_text(name) == comparable_text(text)), None
+    )
+    if name_in_plan is None:
+        raise ValueError("was not found in the plan. Add it to the plan first")
+    return str(name_in_plan)
