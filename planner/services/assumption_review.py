@@ -12,10 +12,10 @@ from planner.models import ClientReply, Plan as PlanRow, User
 from planner.schema import Node, StorageArray, Switch
 from planner.services.acceptance_answers import NO, not_confirmed, to_review
 from planner.services.client_replies import settle_reply
+from planner.services.dates import date_text
 from planner.services.offers.options import clusters_of_deal
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import load_stored_plan
-from planner.services.sharing import date_text
 
 Device = TypeVar("Device", Node, Switch, StorageArray)
 ONE_CIRCUIT = f"{TWO_CIRCUITS.removesuffix('.')}: {NO}"

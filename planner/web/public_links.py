@@ -6,6 +6,7 @@ from django.urls import reverse
 
 from planner.models import QuestionLink, ShareLink
 from planner.services import sharing
+from planner.services.dates import date_text
 from planner.web.http import PageRequest, public_url
 
 SHOWN = 100
@@ -59,7 +60,7 @@ def extend_any_link(request: PageRequest, link: ShareLink | QuestionLink) -> Non
         messages.error(request, TOO_MANY.format(most=sharing.MAX_OPEN))
         return
     if until:
-        message = f"The link “{link}” was extended until {sharing.date_text(until)}."
+        message = f"The link “{link}” was extended until {date_text(until)}."
         messages.success(request, message)
     else:
         messages.error(

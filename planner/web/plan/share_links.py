@@ -12,6 +12,8 @@ from django.views.decorators.http import require_http_methods, require_POST
 from planner.models import Action, ShareLink, User
 from planner.services import client_replies, sharing
 from planner.services.client_replies import unread_replies
+from planner.services.link_mail import mail_link
+from planner.services.link_passwords import set_link_password
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 from planner.web.public_links import extend_any_link, get_share_link_url
@@ -42,12 +44,12 @@ def link_page(request: PageRequest, code: UUID, link: int) -> HttpResponse:
     works = address and link_row.state == "open"
     if works and settings.MAIL_LEAVES and mail_form.is_valid() and may_email(request, mail_form):
         to = mail_form.cleaned_data["email"]
-        sharing.mail_link(link=link_row, to=to, address=address, by=request.user)
+        mail_link(link=link_row, to=to, address=address, by=request.user)
         messages.success(request, f"Link sent to {to}.")
         return redirect("plan-access-link", code, link)
     if password_form.is_valid():
         password = password_form.cleaned_data["password"]
-        sharing.set_link_password(link=link_row, password=password, by=request.user)
+        set_link_password(link=link_row, password=password, by=request.user)
         messages.success(request, "Password changed." if password else "Password removed.")
         return redirect("plan-access-link", code, link)
     context = {

@@ -12,13 +12,14 @@ from planner.documents.proposal.english.words import has_cents, money, percent
 from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review
 from planner.offers.clusters import clusters_of
 from planner.offers.prices import total
-from planner.services import approval, sharing
+from planner.services import approval
 from planner.services.deals import Deal, deal_of, next_stage
 from planner.services.jobs import live_workers
 from planner.services.offers.documents import last_release_job
 from planner.services.offers.drafts import Draft, draft
 from planner.services.offers.released import released_offer
 from planner.services.offers.storing import current_offer, read_offer
+from planner.services.proposal_links import client_links
 from planner.services.releases import is_up_to_date, visible_releases
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import OpenedPlan, first_revision
@@ -135,7 +136,7 @@ def _sending(request: PageRequest, opened: OpenedPlan, proposal: Proposal) -> di
     newest = proposal.stored.releases.select_related("offer", "offer_revision").first()
     number = newest.number + 1 if newest else 1
     may_share = Action.SHARE in opened.team_may
-    links = list(sharing.client_links(proposal.first)) if may_share and newest else []
+    links = list(client_links(proposal.first)) if may_share and newest else []
     has_failed = job is not None and job.reason and job.options["number"] == number
     return {
         "job": job if job and job.is_open else None,

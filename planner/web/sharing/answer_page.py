@@ -10,7 +10,8 @@ from django.utils.http import urlencode
 from django.views.decorators.http import require_http_methods
 
 from planner.models import QuestionLink
-from planner.services import client_questions, sharing
+from planner.services import client_questions
+from planner.services.link_visits import count_view
 from planner.services.teams.teams import document_branding
 from planner.web.build.question_forms import AnswerForm
 from planner.web.findings.question_list import group_into_questions
@@ -68,7 +69,7 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
     html = render_to_string("sharing/answer_page.html", context, request)
     if request.method != "GET" or request.GET:
         return HttpResponse(html)
-    return CountedResponse(html, count=partial(sharing.count_view, link))
+    return CountedResponse(html, count=partial(count_view, link))
 
 
 def _save(request: PublicRequest, link: QuestionLink, form: AnswerForm) -> bool:

@@ -12,6 +12,8 @@ from planner import plan_json, rules
 from planner.models import Event, Export, Membership, ShareLink
 from planner.services import jobs, sharing
 from planner.services.documents import exports
+from planner.services.link_passwords import LOCKOUT, MAX_WRONG_PASSWORDS
+from planner.services.link_visits import link_by_token
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.releases import release_plan
 from planner.web.request_log import NoSecrets
@@ -120,7 +122,7 @@ def test_link_lookup_by_token_takes_one_query(share, alice, kind, django_assert_
     token = "x" * 43 if kind == "unknown" else address.split("/")[2]
 
     with django_assert_num_queries(1):
-        found = sharing.link_by_token(token)
+        found = link_by_token(token)
 
     assert (found is not None) is (kind == "open")
 
@@ -236,14 +238,14 @@ def test_password_unlocks_only_its_own_link_for_one_hour(client, share):
 def test_too_many_wrong_passwords_lock_link_temporarily(client, share, caplog):
     link, address = share(password=PASSWORD)
 
-    for _ in range(sharing.WRONG_TRIES):
+    for _ in range(MAX_WRONG_PASSWORDS):
         client.post(address, {"password": "wrong"})
     answer = client.post(address, {"password": PASSWORD})
 
     assert "Try again in 15 minutes" in answer.text
     refused = f"Password for link {link.pk} refused from 127.0.0.1"
-    assert caplog.messages.count(refused) == sharing.WRONG_TRIES + 1
-    ShareLink.objects.update(tried_at=timezone.now() - sharing.WAIT)
+    assert caplog.messages.count(refused) == MAX_WRONG_PASSWORDS + 1
+    ShareLink.objects.update(tried_at=timezone.now() - LOCKOUT)
     assert client.post(address, {"password": PASSWORD}).status_code == 302
     assert PASSWORD not in ShareLink.objects.get(pk=link.pk).password
 

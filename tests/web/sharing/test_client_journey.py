@@ -13,6 +13,8 @@ from planner.offers.schema import Provider
 from planner.rules import check
 from planner.services import sharing
 from planner.services.client_replies import settle_reply
+from planner.services.link_mail import mail_link
+from planner.services.link_visits import link_by_token
 from planner.services.mail import deliver_waiting
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
@@ -137,9 +139,9 @@ def test_client_lands_on_confirmation_and_sees_new_answer_first(client, team, al
 def test_client_page_and_email_name_company_of_proposal(client, team, alice, mailoutbox):
     plans = {"A": example("iscsi-2node-2025")}
     _, _, url = send(team, alice, plans, provider=Provider(name="Northwind GmbH"))
-    link = sharing.link_by_token(url.split("/")[2])
+    link = link_by_token(url.split("/")[2])
 
-    sharing.mail_link(link=link, to="jane@example.com", address=url, by=alice)
+    mail_link(link=link, to="jane@example.com", address=url, by=alice)
     deliver_waiting()
 
     assert '<p class="shared-team">Northwind GmbH</p>' in client.get(url).text

@@ -9,8 +9,9 @@ from planner.models import Event
 from planner.schema import Client
 from planner.services import audit
 from planner.services.audit_verification import first_broken_event
+from planner.services.link_visits import count_view
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.sharing import count_view, create_link
+from planner.services.sharing import create_link
 from planner.services.teams import teams
 from planner.services.webhooks import create_webhook, remove_webhook
 from tests.support.builders import a_plan

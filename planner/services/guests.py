@@ -1,0 +1,48 @@
+"""Changes the roles of a plan's guests, and removes guests."""
+
+from django.db import transaction
+from django.utils import timezone
+
+from planner.models import Guest, Role, User
+from planner.services import audit
+from planner.services.deals import deal_changed
+from planner.services.teams.teams import GUEST_ROLES
+
+
+@transaction.atomic
+def change_guest(*, guest: Guest, role: str, by: User) -> None:
+    """Change a guest's role to any role except owner.
+
+    This also restores access for a guest who was invited for a former client of the plan.
+    """
+    if role not in GUEST_ROLES:
+        raise ValueError(f"a guest cannot have the {role} role")
+    guest.role = role
+    if guest.former_client:
+        guest.former_client, guest.since = "", timezone.now()
+    guest.save(update_fields=["role", "former_client", "since"])
+    event_text = f"changed guest {guest.user}'s role to {Role(role).label.lower()}"
+    audit.record(
+        team=guest.plan.team,
+        kind="guest.changed",
+        text=event_text,
+        by=by,
+        plan=guest.plan,
+        role=role,
+    )
+
+
+@transaction.atomic
+def remove_guest(*, guest: Guest, by: User) -> None:
+    """Remove a guest from a plan, keeping their comments and changes."""
+    plan, user = guest.plan, guest.user
+    guest.delete()
+    deal_changed(plan)  # it may have been waiting for the guest's approval
+    left = user == by
+    audit.record(
+        team=plan.team,
+        kind="guest.left" if left else "guest.removed",
+        text="left the plan" if left else f"removed guest {user}",
+        by=by,
+        plan=plan,
+    )
