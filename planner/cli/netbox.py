@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from planner.cli.files import UnusableError, read_plan, write_output
 
 if TYPE_CHECKING:
-    from planner.documents.netbox.comparison import Change, Result
+    from planner.documents.netbox.result import Change, Result
 
 TOKEN = "NETBOX_TOKEN"  # noqa: S105 - its name in the environment
 MAX_LINES, MAX_NAMES = 20, 4  # anything beyond these limits is only counted
@@ -86,10 +86,11 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
 
     Return exit code 1 if anything cannot be written.
     """
-    from planner.documents.netbox.comparison import Comparison, rename
     from planner.documents.netbox.mapping import netbox_objects
     from planner.documents.netbox.removal import remove
+    from planner.documents.netbox.renaming import rename
     from planner.documents.netbox.rest import NetBox, NetBoxError
+    from planner.documents.netbox.sync import Sync
 
     token = os.environ.get(TOKEN, "")
     if not token:
@@ -102,9 +103,9 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
     try:
         netbox = NetBox(options.url, token)
         _print_status(f"NetBox {netbox.version()}, tag {objects_of(plan).tag}")
-        result = Comparison(netbox, objects_of(former)).run()
+        result = Sync(netbox, objects_of(former)).run()
         _print(_lines(result, deletes=options.delete))
-        deletes = options.delete and any(result.gone.values())
+        deletes = options.delete and any(result.obsolete.values())
         is_new = result.created or result.changed or result.shared
         if not (is_new or deletes or former is not plan):
             _print(["There are no changes to apply."])
@@ -117,13 +118,13 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
         if former is not plan:
             rename(netbox, objects_of(former), objects_of(plan))
 
-        def write() -> Comparison:
-            return Comparison(netbox, objects_of(plan), writes=True, tell=_print_status)
+        def write() -> Sync:
+            return Sync(netbox, objects_of(plan), writes=True, on_progress=_print_status)
 
         writing = write()
         result = writing.run()
         if deletes:
-            kept = remove(netbox, writing.tag, result.gone)
+            kept = remove(netbox, writing.tag, result.obsolete)
             result = write().run() if result.refused else result
             result.refused += [f"not deleted: {each}" for each in kept]
     except NetBoxError as error:
@@ -152,7 +153,7 @@ def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
 
     ``deletes`` says whether objects that are no longer in the plan would be deleted.
     """
-    from planner.documents.netbox.comparison import format_object_count
+    from planner.documents.netbox.objects import format_object_count
 
     new = [
         f"{format_object_count(kind, len(e))}: {_names(e)}" for kind, e in result.created.items()
@@ -165,17 +166,20 @@ def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
     )
     yield from _section(others, map(_change, result.others))
     yield from _section("Cannot be applied", result.refused)
-    gone = {kind: [row["display"] for row in rows] for kind, rows in result.gone.items() if rows}
+    obsolete = {
+        kind: [row["display"] for row in rows] for kind, rows in result.obsolete.items() if rows
+    }
     what = (
         "will be deleted unless another plan uses them"
         if deletes
         else "kept unless you specify --delete"
     )
     old = [
-        f"{format_object_count(kind, len(names))}: {_names(names)}" for kind, names in gone.items()
+        f"{format_object_count(kind, len(names))}: {_names(names)}"
+        for kind, names in obsolete.items()
     ]
     yield from _section(f"Objects no longer in the plan ({what})", old)
-    yield f"Unchanged: {result.same}"
+    yield f"Unchanged: {result.unchanged}"
     if result.shared:
         yield f"Objects from other plans that will be shared with this plan: {result.shared}"
 

@@ -121,3 +121,8 @@ def truncate_with_hash(text: str, max_length: int) -> str:
 
 def _digest(text: str) -> str:
     return sha256(text.encode()).hexdigest()[:6]
+
+
+def format_object_count(kind: str, number: int) -> str:
+    """Format a count of NetBox objects, such as "12 devices"."""
+    return f"{number} {KINDS[kind].one if number == 1 else KINDS[kind].many}"

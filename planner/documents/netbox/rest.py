@@ -12,6 +12,7 @@ Row = dict[str, Any]
 LOCAL = ("localhost", "127.0.0.1", "::1")
 TIMEOUT_S = 180  # NetBox itself gives up after two minutes
 PAGE = 500
+TAGS = "extras/tags"
 BATCH = 50  # objects per write request; a batch takes NetBox several seconds
 FILTERED = 100  # filter values per URL
 OLDEST = (4, 3)  # clusters have a scope since 4.2, VLAN groups a tenant since 4.3

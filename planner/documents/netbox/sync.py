@@ -1,11 +1,11 @@
-"""Compares a plan's objects with those in NetBox and writes the differences to NetBox."""
+"""Brings NetBox in line with a plan's objects, or previews the changes in a dry run."""
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from itertools import count
 
+from planner.documents.netbox.batches import Write, send_in_batches
 from planner.documents.netbox.identities import IDENTITIES
 from planner.documents.netbox.objects import (
     KINDS,
@@ -13,53 +13,21 @@ from planner.documents.netbox.objects import (
     TAG_COLOUR,
     Item,
     Objects,
-    Value,
+    format_object_count,
     slug,
     truncate_with_hash,
 )
-from planner.documents.netbox.rest import BATCH, NetBox, RefusedError, Row
+from planner.documents.netbox.payloads import referenced_items, to_payload
+from planner.documents.netbox.rest import TAGS, NetBox, Row
+from planner.documents.netbox.result import Change, Result, describe_change
 from planner.documents.netbox.rows import ENDS, by_key, current, differences, keys, marks, text
 
-TAGS = "extras/tags"
-TYPES = {  # NetBox's model names for generic references
-    "interfaces": "dcim.interface",
-    "vm-interfaces": "virtualization.vminterface",
-    "sites": "dcim.site",
-}
 PRIMARY = ("primary_ip4", "primary_ip6", "oob_ip")
 ADDRESSED = ("devices", "virtual-machines")  # kinds that have the PRIMARY fields
-ALWAYS = ("id", "display", "tags", "device")  # fields read for every object
+COMMON_FIELDS = ("id", "display", "tags", "device")  # fields read for every object
 
 
-@dataclass(slots=True)
-class Change:
-    """A changed object. ``fields`` maps each field name to its old and new value as text."""
-
-    kind: str
-    name: str
-    fields: dict[str, tuple[str, str]]
-
-
-@dataclass(slots=True)
-class Result:
-    """The outcome of a NetBox sync or dry run.
-
-    ``others`` lists NetBox objects that differ from the plan but do not belong exclusively to it.
-    ``shared`` counts the objects that already belong to another plan and get this plan's tag as
-    well. ``gone`` holds, by NetBox model, the objects that have this plan's tag but are no longer
-    in the plan.
-    """
-
-    created: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
-    changed: list[Change] = field(default_factory=list)
-    same: int = 0
-    shared: int = 0
-    others: list[Change] = field(default_factory=list)
-    refused: list[str] = field(default_factory=list)
-    gone: dict[str, list[Row]] = field(default_factory=lambda: defaultdict(list))
-
-
-class Comparison:
+class Sync:
     """Compares a plan with NetBox one model at a time, applying changes if ``writes`` is true."""
 
     def __init__(
@@ -68,38 +36,38 @@ class Comparison:
         objects: Objects,
         *,
         writes: bool = False,
-        tell: Callable[[str], object] = lambda _: None,
+        on_progress: Callable[[str], object] = lambda _: None,
     ) -> None:
         self.netbox = netbox
         self.objects = objects
         self.writes = writes
-        self.tell = tell
+        self.on_progress = on_progress
         self.result = Result(refused=list(objects.left_out))
         self.ids: dict[Item, int] = {}  # in a dry run, new objects get negative IDs
         self.rows: dict[str, dict[int, Row]] = {kind: {} for kind in KINDS}
-        self.fresh: set[int] = set()  # devices created in this run; NetBox adds their ports
-        self.unread: set[str] = set()  # kinds with objects that could not be looked up
+        self.new_device_ids: set[int] = set()  # NetBox adds their ports from templates
+        self.unread_kinds: set[str] = set()  # kinds with objects that could not be looked up
         self.blocked: set[Item] = set()
         self.new: set[Item] = set()
-        self.elsewhere: set[Item] = set()  # IP addresses assigned to another interface
-        self.planned = count(-1, -1)
-        self.unfinished = False  # whether the cluster's site still has to be set
-        self.is_known = False  # whether NetBox has the plan's tag
+        self.assigned_elsewhere: set[Item] = set()  # IP addresses of another interface
+        self.dry_run_ids = count(-1, -1)
+        self.is_site_pending = False  # whether the cluster's site still has to be set
+        self.tag_exists = False  # whether NetBox has the plan's tag
         self.tag = slug(objects.tag)
 
     def run(self) -> Result:
-        self.is_known = any(self.netbox.read(TAGS, "slug", [self.tag], ("id",)))
-        if self.writes and not self.is_known:
+        self.tag_exists = any(self.netbox.read(TAGS, "slug", [self.tag], ("id",)))
+        if self.writes and not self.tag_exists:
             tag = {"name": self.objects.tag, "slug": self.tag, "color": TAG_COLOUR}
             self.netbox.create(TAGS, [tag])
         for kind in KINDS:
-            self._compare(kind, list(self.objects.items[kind].values()))
-        if self.unfinished:
-            self._compare("clusters", list(self.objects.items["clusters"].values()))
+            self._sync_model(kind, list(self.objects.items[kind].values()))
+        if self.is_site_pending:
+            self._sync_model("clusters", list(self.objects.items["clusters"].values()))
         self._set_primary()
         return self.result
 
-    def _compare(self, kind: str, items: list[Item]) -> None:
+    def _sync_model(self, kind: str, items: list[Item]) -> None:
         """Update or create the NetBox objects for the planned ``items`` of the model ``kind``.
 
         This takes several passes, because an item may refer to another item of the same model that
@@ -125,9 +93,9 @@ class Comparison:
         References to objects of the same NetBox model as the item are not checked. If an object is
         missing, the item is listed as refused in the sync result.
         """
-        missing = [e for e in _references(item) if e.kind != item.kind and e not in self.ids]
+        missing = [e for e in referenced_items(item) if e.kind != item.kind and e not in self.ids]
         if missing:
-            self.unread.add(item.kind)
+            self.unread_kinds.add(item.kind)
             self._refuse(
                 item,
                 f"depends on {KINDS[missing[0].kind].one} {missing[0].name}, which is missing "
@@ -136,7 +104,7 @@ class Comparison:
         return not missing
 
     def _can_refer(self, item: Item) -> bool:
-        return all(each in self.ids for each in _references(item))
+        return all(each in self.ids for each in referenced_items(item))
 
     def _refuse(self, item: Item, reason: str) -> None:
         self.result.refused.append(f"{KINDS[item.kind].one} {item.name}: {reason}")
@@ -144,23 +112,23 @@ class Comparison:
     def _find(self, kind: str, items: list[Item]) -> dict[Item, Row]:
         """Map each planned item of the model ``kind`` to its existing NetBox object, if any.
 
-        Objects that have this plan's tag but match no item are recorded in ``result.gone``.
+        Objects that have this plan's tag but match no item are recorded in ``result.obsolete``.
         """
-        wanted = {item: self._payload(item.values) for item in items}
+        wanted = {item: to_payload(item.values, self.ids) for item in items}
         rows = self._read(kind, wanted)
         found: dict[Item, Row] = {}
         for key in IDENTITIES[kind].keys:
             free = [row for row in rows.values() if not key.own or self._is_own(row)]
-            there = by_key(free, ENDS if kind == "cables" else key.fields)
+            existing = by_key(free, ENDS if kind == "cables" else key.fields)
             for item, payload in wanted.items():
-                row = next((there[e] for e in keys(payload, key.fields) if e in there), None)
+                row = next((existing[e] for e in keys(payload, key.fields) if e in existing), None)
                 if row and item not in found and row["id"] in rows:
                     found[item] = rows.pop(row["id"])
         self.ids |= {item: row["id"] for item, row in found.items()}
         self.rows[kind] |= {row["id"]: row for row in found.values()}
         self._resolve_conflicts(kind, wanted, list(rows.values()))
-        if kind not in self.unread:
-            self.result.gone[kind] += [row for row in rows.values() if self.tag in marks(row)]
+        if kind not in self.unread_kinds:
+            self.result.obsolete[kind] += [row for row in rows.values() if self.tag in marks(row)]
         return {item: row for item, row in found.items() if item not in self.blocked}
 
     def _read(self, kind: str, wanted: Mapping[Item, Row]) -> dict[int, Row]:
@@ -172,14 +140,14 @@ class Comparison:
         identity = IDENTITIES[kind]
         values = {payload.get(identity.by) for payload in wanted.values()}
         if kind == "cables":
-            devices = (end.values["device"] for item in wanted for end in _references(item))
+            devices = (end.values["device"] for item in wanted for end in referenced_items(item))
             values = {self.ids[device] for device in devices if isinstance(device, Item)}
         known = [each for each in values if isinstance(each, str) or (each or 0) > 0]
         fields = {name for item, e in wanted.items() for name in (*item.values, *e)}
-        fields |= {*ALWAYS, *(PRIMARY if kind in ADDRESSED else ())}
+        fields |= {*COMMON_FIELDS, *(PRIMARY if kind in ADDRESSED else ())}
         path = KINDS[kind].path
         rows = {row["id"]: row for row in self.netbox.read(path, identity.filter, known, fields)}
-        if self.is_known and not KINDS[kind].common:
+        if self.tag_exists and not KINDS[kind].common:
             rows |= {row["id"]: row for row in self.netbox.read(path, "tag", [self.tag], fields)}
         return rows
 
@@ -217,44 +185,44 @@ class Comparison:
 
     def _change(self, kind: str, pairs: Sequence[tuple[Item, Row]]) -> None:
         if KINDS[kind].common:
-            self.result.same += len(pairs)
+            self.result.unchanged += len(pairs)
             return
         patches: list[tuple[Item, Row]] = []
         for item, row in pairs:
-            new = differences(row, self._payload(item.values))
-            came_along = not marks(row) and current(row.get("device")) in self.fresh
+            new = differences(row, to_payload(item.values, self.ids))
+            is_from_template = not marks(row) and current(row.get("device")) in self.new_device_ids
             patch: Row = {}
             if not new:
-                self.result.same += 1
-            elif self._is_own(row) or came_along:
+                self.result.unchanged += 1
+            elif self._is_own(row) or is_from_template:
                 patch = dict(new)
-                self.result.changed.append(_describe_change(item, row, new))
+                self.result.changed.append(describe_change(item, row, new))
             elif "assigned_object_id" in new:
-                self.elsewhere.add(item)
+                self.assigned_elsewhere.add(item)
                 self._refuse(item, f"already exists in NetBox and is assigned to {_owner(row)}")
                 continue
             else:
-                self.result.others.append(_describe_change(item, row, new))
+                self.result.others.append(describe_change(item, row, new))
             is_shared = bool(marks(row)) and self.tag not in marks(row)
             self.result.shared += is_shared
-            if came_along or is_shared:
+            if is_from_template or is_shared:
                 patch["tags"] = [*({"slug": e["slug"]} for e in row["tags"]), {"slug": self.tag}]
             if patch:
                 patches.append((item, {"id": row["id"], **patch}))
         if self.writes:
-            self._release(kind, [patch for _, patch in patches])
-            self._send(self._replug(kind, patches), partial(self._patch, kind))
+            self._clear_blocking_values(kind, [patch for _, patch in patches])
+            self._send(self._recreate_moved_cables(kind, patches), partial(self._patch, kind))
 
-    def _release(self, kind: str, patches: Sequence[Row]) -> None:
+    def _clear_blocking_values(self, kind: str, patches: Sequence[Row]) -> None:
         """Temporarily clear the NetBox values that would make the given updates fail.
 
         For example, two devices cannot swap rack units until their positions have been cleared.
         """
-        if kind == "clusters" and not self.unfinished:  # its nodes change site afterward
+        if kind == "clusters" and not self.is_site_pending:  # its nodes change site afterward
             for patch in patches:
                 if "scope_id" in patch:
                     patch |= {"scope_type": None, "scope_id": None}
-                    self.unfinished = True
+                    self.is_site_pending = True
         if kind == "devices":  # two devices may swap rack units
             moved = [{"id": e["id"], "position": None} for e in patches if "position" in e]
             if len(moved) > 1:
@@ -268,7 +236,9 @@ class Comparison:
                         self._patch(owner, [{"id": row["id"], **held}])
                         row |= held
 
-    def _replug(self, kind: str, patches: Sequence[tuple[Item, Row]]) -> Sequence[tuple[Item, Row]]:
+    def _recreate_moved_cables(
+        self, kind: str, patches: Sequence[tuple[Item, Row]]
+    ) -> Sequence[tuple[Item, Row]]:
         """Delete and recreate cables if several change ports, and return the other updates.
 
         ``patches`` holds (planned item, update payload) pairs. Cables cannot swap ports through
@@ -287,65 +257,28 @@ class Comparison:
         if self.writes:
             made = self._send_new(kind, items)
         else:
-            made = {item: {"id": next(self.planned)} for item in items}
+            made = {item: {"id": next(self.dry_run_ids)} for item in items}
         for item, row in made.items():
             self.new.add(item)
             self.ids[item] = row["id"]
             self.rows[kind][row["id"]] = row
             self.result.created[kind].append(item.name)
         if kind == "devices" and self.writes:
-            self.fresh |= {row["id"] for row in made.values()}
+            self.new_device_ids |= {row["id"] for row in made.values()}
         if made and self.writes:
-            self.tell(f"Created {format_object_count(kind, len(made))}")
+            self.on_progress(f"Created {format_object_count(kind, len(made))}")
 
     def _send_new(self, kind: str, items: Sequence[Item]) -> dict[Item, Row]:
         tags = {} if KINDS[kind].common else {"tags": [{"slug": self.tag}]}
-        rows = [(item, self._payload(item.first | item.values) | tags) for item in items]
+        rows = [(item, to_payload(item.first | item.values, self.ids) | tags) for item in items]
         return self._send(rows, partial(self.netbox.create, KINDS[kind].path))
 
-    def _send(
-        self, rows: Sequence[tuple[Item, Row]], write: Callable[[list[Row]], list[Row] | None]
-    ) -> dict[Item, Row]:
-        """Send (planned item, payload) ``rows`` to NetBox in batches by calling ``write``.
-
-        Return NetBox's response for each item that was written. Rejected rows are retried until a
-        round writes nothing, because a later row may free a unique value, such as a number, that an
-        earlier row needs.
-        """
-        done: dict[Item, Row] = {}
-        refused: dict[Item, str] = {}
-        while True:
-            left = [(item, row) for item, row in rows if item not in done]
-            refused.clear()
-            for start in range(0, len(left), BATCH):
-                done |= self._send_batch(left[start : start + BATCH], write, refused)
-            if not refused or len(refused) == len(left):
-                break
+    def _send(self, rows: Sequence[tuple[Item, Row]], write: Write) -> dict[Item, Row]:
+        """Write the rows, record those that NetBox refuses, and return its other responses."""
+        written, refused = send_in_batches(rows, write)
         for item, reason in refused.items():
             self._refuse(item, reason)
-        return done
-
-    def _send_batch(
-        self,
-        rows: Sequence[tuple[Item, Row]],
-        write: Callable[[list[Row]], list[Row] | None],
-        refused: dict[Item, str],
-    ) -> dict[Item, Row]:
-        """Send one batch to NetBox, and return its response for each item that was written.
-
-        NetBox rejects the whole batch if a single object is invalid, so a rejected batch is split
-        in half recursively. The error for each invalid item is stored in ``refused``.
-        """
-        try:
-            answer = write([row for _, row in rows]) or [{}] * len(rows)
-        except RefusedError as error:
-            if len(rows) == 1:
-                refused[rows[0][0]] = str(error)
-                return {}
-            half = len(rows) // 2
-            first = self._send_batch(rows[:half], write, refused)
-            return first | self._send_batch(rows[half:], write, refused)
-        return {item: row for (item, _), row in zip(rows, answer, strict=True)}
+        return written
 
     def _set_primary(self) -> None:
         """Set the primary and out-of-band IP addresses of devices and VMs.
@@ -355,7 +288,7 @@ class Comparison:
         patches: dict[str, dict[Item, Row]] = defaultdict(lambda: defaultdict(dict))
         for owner, name, address in self.objects.primary:
             row = self.rows[owner.kind].get(self.ids.get(owner, 0))
-            if row is None or address not in self.ids or address in self.elsewhere:
+            if row is None or address not in self.ids or address in self.assigned_elsewhere:
                 continue
             if owner in self.new:
                 patches[owner.kind][owner][name] = self.ids[address]
@@ -371,46 +304,9 @@ class Comparison:
     def _patch(self, kind: str, rows: list[Row]) -> None:
         self.netbox.change(KINDS[kind].path, rows)
 
-    def _payload(self, values: Mapping[str, Value]) -> Row:
-        """Convert values to an API payload, skipping references to objects that do not exist."""
-        payload: Row = {}
-        for name, value in values.items():
-            if any(each not in self.ids for each in _items(value)):
-                continue
-            if name in ENDS:
-                payload[name] = [self._generic_reference("object", each) for each in _items(value)]
-            elif name in ("assigned_object", "scope"):
-                payload |= self._generic_reference(name, value if isinstance(value, Item) else None)
-            elif isinstance(value, tuple):
-                payload[name] = sorted(self.ids[each] for each in value)
-            else:
-                payload[name] = self.ids[value] if isinstance(value, Item) else value
-        return payload
-
-    def _generic_reference(self, name: str, item: Item | None) -> Row:
-        if item is None:
-            return {f"{name}_type": None, f"{name}_id": None}
-        return {f"{name}_type": TYPES[item.kind], f"{name}_id": self.ids[item]}
-
     def _is_own(self, row: Row) -> bool:
         """Return whether a NetBox object is tagged as belonging to this plan and no other plan."""
         return marks(row) == {self.tag}
-
-
-def format_object_count(kind: str, number: int) -> str:
-    """Format a count of NetBox objects, such as "12 devices"."""
-    return f"{number} {KINDS[kind].one if number == 1 else KINDS[kind].many}"
-
-
-def _items(value: Value) -> tuple[Item, ...]:
-    if isinstance(value, Item):
-        return (value,)
-    return value if isinstance(value, tuple) else ()
-
-
-def _references(item: Item) -> Iterator[Item]:
-    for value in item.values.values():
-        yield from _items(value)
 
 
 def _owner(address: Row) -> str:
@@ -418,28 +314,3 @@ def _owner(address: Row) -> str:
     port = address.get("assigned_object") or {}
     owner = port.get("device") or port.get("virtual_machine") or {"display": "no interface"}
     return f"{owner['display']} {port.get('display', '')}".strip()
-
-
-def _describe_change(item: Item, row: Row, new: Row) -> Change:
-    texts = {}
-    for name in new:
-        field = name.removesuffix("_id").removesuffix("_type")
-        texts[field] = text(row.get(field)), text(item.values[field])
-    return Change(item.kind, item.name, texts)
-
-
-def rename(netbox: NetBox, old: Objects, new: Objects) -> None:
-    """Rename the NetBox tag and objects that are named after a plan's former title."""
-    pairs: list[tuple[str, Mapping[str, Value], Mapping[str, Value]]] = [
-        (TAGS, {"name": old.tag}, {"name": new.tag, "slug": slug(new.tag)})
-    ]
-    for kind, model in KINDS.items():
-        if model.common:
-            items = zip(old.items[kind].values(), new.items[kind].values(), strict=True)
-            pairs += [(model.path, before.values, after.values) for before, after in items]
-    for path, before, after in pairs:
-        if before.get("name") != after.get("name"):
-            names = {name: after[name] for name in ("name", "slug") if name in after}
-            found = list(netbox.read(path, "name", [before["name"]], ("id",)))
-            if found:
-                netbox.change(path, [{"id": row["id"], **names} for row in found])

@@ -1,0 +1,44 @@
+"""Describes what a NetBox sync created, changed and refused."""
+
+from collections import defaultdict
+from dataclasses import dataclass, field
+
+from planner.documents.netbox.objects import Item
+from planner.documents.netbox.rest import Row
+from planner.documents.netbox.rows import text
+
+
+@dataclass(slots=True)
+class Change:
+    """A changed object. ``fields`` maps each field name to its old and new value as text."""
+
+    kind: str
+    name: str
+    fields: dict[str, tuple[str, str]]
+
+
+@dataclass(slots=True)
+class Result:
+    """The outcome of a NetBox sync or dry run.
+
+    ``others`` lists NetBox objects that differ from the plan but do not belong exclusively to it.
+    ``shared`` counts the objects that already belong to another plan and get this plan's tag as
+    well. ``obsolete`` holds, by NetBox model, the objects that have this plan's tag but are no
+    longer in the plan.
+    """
+
+    created: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
+    changed: list[Change] = field(default_factory=list)
+    unchanged: int = 0
+    shared: int = 0
+    others: list[Change] = field(default_factory=list)
+    refused: list[str] = field(default_factory=list)
+    obsolete: dict[str, list[Row]] = field(default_factory=lambda: defaultdict(list))
+
+
+def describe_change(item: Item, row: Row, new: Row) -> Change:
+    texts = {}
+    for name in new:
+        field = name.removesuffix("_id").removesuffix("_type")
+        texts[field] = text(row.get(field)), text(item.values[field])
+    return Change(item.kind, item.name, texts)
