@@ -77,11 +77,11 @@ def rule_texts() -> Iterator[Text]:
 
 def help_texts() -> Iterator[Text]:
     """Yield the description of each command, and the help of each of its arguments."""
-    from planner import cli
+    from planner.cli.parser import build_parser
 
     def help_of(*command: str) -> str:
         with redirect_stdout(io.StringIO()) as output, suppress(SystemExit):
-            cli.parser().parse_args([*command, "--help"])
+            build_parser().parse_args([*command, "--help"])
         return output.getvalue()
 
     os.environ["COLUMNS"] = "2000"  # so that argparse wraps no text

@@ -13,6 +13,7 @@ from typing import Any
 import clusterwright
 from planner.cli import server
 from planner.cli.files import UnusableError, is_stored, read_bytes, read_plan
+from planner.cli.output import OK, UNUSABLE
 from planner.cli.sarif import CheckedFile, sarif_log
 from planner.core.faults import ClusterwrightError
 from planner.core.formatting import VERDICT_WORDS, and_list, pluralize
@@ -26,7 +27,7 @@ from planner.rules.policy_file import read_policy
 from planner.rules.stages import STAGES
 from planner.schema.fields import normalize_date
 
-OK, NOT_ACCEPTABLE, UNUSABLE = 0, 1, 2
+NOT_ACCEPTABLE = 1
 PLACES_SHOWN = 12  # names or ranges listed per finding; the rest are only counted
 COUNTED = {
     "blocker": ("blocker", "blockers"),

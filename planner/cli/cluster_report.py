@@ -8,6 +8,7 @@ import json
 import sys
 from collections.abc import Iterable, Iterator
 
+from clusterwright.dates import day_of
 from planner import plan_json
 from planner.as_built import (
     NOT_VISIBLE,
@@ -28,6 +29,7 @@ from planner.importers.cluster_report import (
     read_cluster_report,
 )
 from planner.importers.cluster_report.report import MAX_BYTES
+from planner.schema.fields import normalize_date
 from planner.validation.draft_plan import MISSING, plan_from_validation_report
 from planner.validation.report_files.reader import NotAReportError, may_be_report
 
@@ -126,6 +128,13 @@ def add_options(reading: argparse.ArgumentParser, comparing: argparse.ArgumentPa
         "report",
         metavar="REPORT",
         help=f"{script}, a Test-Cluster report (.htm), or - to read from standard input",
+    )
+    comparing.add_argument(
+        "--date",
+        metavar="DATE",
+        type=normalize_date,
+        default=day_of(None),
+        help="date to use for rule checks, as YYYY-MM-DD (default: today)",
     )
     comparing.add_argument(
         "report", metavar="REPORT.json", help=f"{script}, or - to read from standard input"

@@ -9,6 +9,7 @@ import pypdf
 import pytest
 
 from planner import cli, models, plan_json
+from planner.rules import RULES
 from planner.validation.draft_plan import MISSING
 from tests.support.builders import EXAMPLES, example
 
@@ -198,7 +199,7 @@ def test_rules_json_lists_every_rule_sorted_by_id(capsys):
 
     rows = json.loads(out)["rules"]
     assert code == 0
-    assert [row["id"] for row in rows] == sorted(cli.RULES)
+    assert [row["id"] for row in rows] == sorted(RULES)
 
 
 @pytest.mark.django_db

@@ -10,6 +10,7 @@ import pytest
 
 import clusterwright
 from planner import cli, plan_json
+from planner.cli.parser import build_parser
 from planner.documents.pdf import process
 from tests.project.test_repository import ROOT
 from tests.support.builders import EXAMPLES
@@ -71,7 +72,7 @@ def run(tmp_path, monkeypatch, capsys):
 
 
 def test_documentation_lists_every_cli_command():
-    listed = re.findall(r"^    ([a-z-]+)", cli.parser().format_help(), re.MULTILINE)
+    listed = re.findall(r"^    ([a-z-]+)", build_parser().format_help(), re.MULTILINE)
 
     assert listed
     assert sorted(COMMANDS) == sorted(listed)

@@ -12,6 +12,7 @@ import pytest
 from django.core.exceptions import ImproperlyConfigured
 
 from planner import cli, sandbox
+from planner.cli.output import UNUSABLE
 from planner.paths import PACKAGE
 from tests.support.builders import EXAMPLES
 
@@ -73,7 +74,7 @@ def test_wildcards_that_the_shell_left_are_expanded(tmp_path, capsys):
 
     assert cli.main(["check", str(folder / "*.json")]) == 0
     assert set(re.findall(r"\]/(\w\.\w+)", capsys.readouterr().out)) == {"a.json", "b.json"}
-    assert cli.main(["check", str(folder / "*.yaml")]) == cli.UNUSABLE
+    assert cli.main(["check", str(folder / "*.yaml")]) == UNUSABLE
 
 
 def test_no_date_format_uses_a_flag_that_windows_rejects():
