@@ -57,7 +57,8 @@ def capacity(plan: Plan, failures: int | None = None) -> PlanCapacity:
     """
     if failures is not None:
         require_number("failures", failures, whole=True)
-    return PlanCapacity.of(plan, placement_tolerance(require_plan(plan), failures))
+    plan = require_plan(plan)
+    return PlanCapacity.of(plan, placement_tolerance(plan, failures))
 
 
 def failures(plan: Plan) -> FailureMatrix:
@@ -74,7 +75,7 @@ def fail(plan: Plan, *components: str, in_order: bool = False) -> FailureResult:
     The components fail simultaneously. With ``in_order``, they fail one at a time and the cluster
     recovers in between.
     """
-    require_plan(plan)
+    plan = require_plan(plan)
     for each in components:
         if not isinstance(each, str):
             raise wrong_type("components", each, "strings such as node:HV01")
@@ -89,8 +90,8 @@ def diff(
     policy: Policy | None = None,
 ) -> PlanComparison:
     """Compare two plans and return the changes in their values, findings and verdict."""
-    require_plan(before, "before")
-    require_plan(after, "after")
+    before = require_plan(before, "before")
+    after = require_plan(after, "after")
     policy = _policy(policy)
     return compare_plans(
         check(before, date=date, policy=policy), check(after, date=date, policy=policy)

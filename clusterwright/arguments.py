@@ -5,13 +5,17 @@ from math import isfinite
 
 from planner.core.faults import ArgumentError
 from planner.core.plan import Plan
+from planner.core.renaming import respell_references
 
 
 def require_plan(value: object, argument: str = "plan") -> Plan:
-    """Return ``value`` if it is a plan, and raise ``ArgumentError`` otherwise."""
+    """Return the plan ``value``, or raise ``ArgumentError`` if it is not a plan.
+
+    The caller may have edited the plan, so its references are respelled like those of a file.
+    """
     if not isinstance(value, Plan):
         raise wrong_type(argument, value, "a plan from read() or quick_start()")
-    return value
+    return respell_references(value)
 
 
 def require_number(argument: str, value: object, *, whole: bool = False) -> None:
