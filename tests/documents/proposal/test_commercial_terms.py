@@ -9,7 +9,7 @@ import pytest
 from planner.documents.content.blocks import Definitions, Table
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.order import terms
-from planner.documents.proposal.english.pieces import in_reading_order
+from planner.documents.proposal.english.pieces import name_for_client
 from planner.documents.proposal.english.scope import with_scope
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.english.words import amount
@@ -92,7 +92,8 @@ def test_every_option_is_itemized_with_its_own_total_and_payments():
         body = section(found, f"Pricing for option {key}")
         items = [row for row in rows(body) if row[1]]
         assert [row[0].rpartition(": ")[2].partition(". Includes ")[0] for row in items] == [
-            in_reading_order(each.name) for each in lines_of(offer, key)
+            name_for_client(each.name, each.piece) if each.piece else each.name
+            for each in lines_of(offer, key)
         ]
         assert rows(body)[-1][-1].removesuffix(".00") == amount(total(offer, key))
         due = body[-1].panels[0].body[0].items

@@ -179,3 +179,12 @@ def test_editor_says_what_is_printed_for_empty_fields(web, row, alice, proposal_
     for name in ("title", "subtitle"):
         placeholder = page.context["form"][name].field.widget.attrs["placeholder"]
         assert placeholder in Html(page.context["pages"]).text.replace("\u00a0", " ")
+
+
+def test_renamed_phase_keeps_its_kinds(web, proposal_url, row):
+    sent = form_data(web.get(proposal_url)) | {"phases-4-name": "Acceptance testing"}
+
+    web.post(proposal_url, sent)
+
+    phase = offer_of(row).phases[4]
+    assert (phase.name, phase.kinds) == ("Acceptance testing", ())

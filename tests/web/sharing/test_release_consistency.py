@@ -19,7 +19,7 @@ from lxml import html
 
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.pdf.typesetter import Typesetter
-from planner.documents.proposal.english.pieces import in_reading_order
+from planner.documents.proposal.english.pieces import name_for_client
 from planner.documents.proposal.preparation import document, prepare, price_workbook
 from planner.documents.word.writer import write_word
 from planner.offers.schema import Buyer, Migration, MoveCost, MoveWave, Price
@@ -134,7 +134,7 @@ def steps(reading):
 
 @pytest.fixture
 def files(client, team, alice):
-    """The parsed PDF, Word file, workbook and shared page of one release.
+    """The parsed PDF, Word file, workbook and shared page of one release, and its price lines.
 
     The release has two options and a migration from VMware.
     """
@@ -151,12 +151,14 @@ def files(client, team, alice):
         read_word(write_word(made, no_pictures)),
         openpyxl.load_workbook(io.BytesIO(price_workbook(found)), data_only=True),
         read_page(client.get(address).text),
+        found.proposal.offer.prices,
     )
 
 
 @pytest.mark.slow
 def test_pdf_word_excel_and_shared_page_show_same_figures(files):
-    pdf, word, workbook, page = files
+    pdf, word, workbook, page, prices = files
+    printed = {e.name: name_for_client(e.name, e.piece) for e in prices if e.piece}
     sheet = {squeezed(row[1]): row for row in workbook.active.iter_rows(values_only=True)}
     cells = {
         name: [Decimal(str(each)) for each in row[3:] if each is not None]
@@ -168,7 +170,7 @@ def test_pdf_word_excel_and_shared_page_show_same_figures(files):
     sheet_rows = [row for name, row in sheet.items() if name != "Item" and row[3] is not None]
     lines = [
         (
-            squeezed(in_reading_order(row[1])),
+            squeezed(printed.get(row[1], row[1])),
             *(Decimal(str(row[column])) for column in (4 + option, 3, 6 + option)),
         )
         for option in (0, 1)

@@ -12,8 +12,7 @@ from planner.offers.open_prices import OpenPrice
 from planner.offers.schema import Offer, Piece
 
 SIZES = re.compile(r"([\d,.]+) (cores|GiB|TiB|TB)")
-SERVER_SIZES = re.compile(r", (\d+ cores), ([\d,.]+ GiB of memory)")
-TYPE_FIRST = re.compile(r"^(Server|Storage array|Switch|Drive) ([A-Z][^,]*?)(?=,| with \d+ cores)")
+NOUNS = {"server": "server", "drive": "drive", "storage": "storage array", "switch": "switch"}
 DESKTOP_LICENSES = "Windows desktop licenses"  # shown for the stored model ``DESKTOPS``
 PROVIDED = "provided by you"
 NOT_PRICED = "not priced"
@@ -44,13 +43,23 @@ def price_name(piece: Piece) -> str:
     return f"{piece.cluster}: " * bool(piece.cluster) + ", ".join(_name(piece))
 
 
-def in_reading_order(name: str) -> str:
-    """Rewrite a generated price name for the client, such as "Dell R660 server with 16 cores".
+def name_for_client(name: str, piece: Piece) -> str:
+    """Return what a proposal calls a price line, such as "Dell R660 server with 16 cores".
 
-    Stored names start with the type of item, because they are matched with the plans.
+    The stored ``name`` starts with the type of item, because it is a key in price lists. Whatever
+    follows that key is kept, and so is a name that a user chose instead.
     """
-    name = SERVER_SIZES.sub(r" with \1 and \2", name)
-    return TYPE_FIRST.sub(lambda found: f"{found[2]} {found[1].lower()}", name)
+    cluster = f"{piece.cluster}: " * bool(piece.cluster)
+    key, *sizes = _name(piece)
+    model = piece.model or (piece.type if piece.kind == "drive" else "")
+    title = key
+    if model and (noun := NOUNS.get(piece.kind)):
+        title = model if model.casefold().endswith(f" {noun}") else f"{model} {noun}"
+    if piece.kind == "server" and piece.cores and piece.memory_gib:
+        key, title = ", ".join((key, *sizes)), f"{title} with {' and '.join(sizes)}"
+    if not f"{name},".startswith((f"{cluster}{key},", f"{cluster}{key} (")):
+        return name
+    return cluster + title + name.removeprefix(cluster + key)
 
 
 def price_names(pieces: Collection[Piece]) -> dict[Piece, str]:

@@ -64,7 +64,6 @@ SUPPORT_FOR_OWNED = (
 TWO_CIRCUITS = "Your server room has two separate power circuits."
 SUPPLIES = "Supplies and installs the hardware and licenses in this proposal"
 CLIENT_HARDWARE = f"The hardware marked “{PROVIDED}” is available and suitable for this design."
-FREE_OF_CHARGE = r"includ|\bfree\b|no (extra )?(charge|cost)|bundle|part of"
 CALS = r"\bCALs?\b|client access"
 REMOTE_DESKTOP = r"\bRDS\b|remote desktop"
 BACKUP_SETUP = (
@@ -368,11 +367,7 @@ def client_hardware(offer: Offer) -> list[Price]:
         line
         for line in free_lines(offer)
         if line.is_client_hardware
-        or (
-            line.piece
-            and line.piece.kind in ("server", "storage", "switch")
-            and not _mentions(FREE_OF_CHARGE, line.name)
-        )
+        or (line.piece and line.piece.kind in ("server", "storage", "switch") and not line.bundled)
     ]
 
 
