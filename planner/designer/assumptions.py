@@ -8,8 +8,9 @@ from planner.core.assumptions import assumed_fields, confirm, is_assumed
 from planner.core.grouping import by_key
 from planner.core.parts import Names, changes, field_of, map_parts, shape_of, values_at
 from planner.core.plan import Plan, path
-from planner.designer.decision_reasons import DECISIONS, TEXTS
+from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, Reason
+from planner.former_wording.reasons import reason_key
 from planner.schema import Assumption
 
 
@@ -33,7 +34,7 @@ def assume(plan: Plan, places: Mapping[str, Collection[str]]) -> Plan:
         settled = tuple(each for each in values if each in confirmed and each not in new)
         entry = entries.pop(field, None)
         if entry is None or (new and field in DECISIONS):
-            entry = _entry(field, _reason(field, plan))
+            entry = _entry(field, _reason(field, plan), entry)
         if len(settled) < len(values):
             entries[field] = replace(entry, settled=settled)
     if tuple(entries.get(each.field) for each in plan.assumed) == plan.assumed and len(
@@ -63,14 +64,13 @@ def with_entered(plan: Plan, values: Mapping[Names, Any]) -> Plan:
 
 
 def has_reason(plan: Plan, field: str, reason: Reason) -> bool:
-    return any(each.field == field and each.reason == reason.text for each in plan.assumed)
+    return any(each.field == field and reason_key(each) == reason.key for each in plan.assumed)
 
 
 def with_reason(plan: Plan, field: str, reason: Reason) -> Plan:
     """Return the plan with another reason for a field's assumed values."""
     entries = tuple(
-        replace(each, reason=reason.text, sort=reason.sort) if each.field == field else each
-        for each in plan.assumed
+        _entry(field, reason, each) if each.field == field else each for each in plan.assumed
     )
     return plan if entries == plan.assumed else replace(plan, assumed=entries)
 
@@ -78,7 +78,8 @@ def with_reason(plan: Plan, field: str, reason: Reason) -> Plan:
 def with_current_reasons(plan: Plan) -> Plan:
     """Bring the reasons up to date that depend on other values."""
     for each in plan.assumed:
-        if each.reason in TEXTS or each.field in ("nodes/*/nics/*/card", "networks/*/subnet"):
+        is_decision = reason_key(each) in DECISION_TEXTS and each.field in REASONS
+        if is_decision or each.field in ("nodes/*/nics/*/card", "networks/*/subnet"):
             plan = with_reason(plan, each.field, _reason(each.field, plan))
     return plan
 
@@ -88,12 +89,16 @@ def has_example_lan(plan: Plan) -> bool:
     return any(is_assumed(plan, "networks", each.name, "subnet") for each in lans)
 
 
-def _entry(field: str, reason: Reason) -> Assumption:
-    return Assumption(field=field, reason=reason.text, sort=reason.sort)
+def _entry(field: str, reason: Reason, stored: Assumption | None) -> Assumption:
+    """Return a field's entry with this reason. An entry that already has its key is kept."""
+    entry = stored or Assumption(field=field, sort=reason.sort)
+    if reason.key and (reason_key(entry), entry.sort) == (reason.key, reason.sort):
+        return entry
+    return replace(entry, reason=reason.text, reason_key=reason.key, sort=reason.sort)
 
 
 def _reason(field: str, plan: Plan) -> Reason:
     if field == "networks/*/subnet" and has_example_lan(plan):
         return EXAMPLE_SUBNET
-    text = DECISIONS[field](plan) if field in DECISIONS else None
-    return replace(REASONS[field], text=text) if text else REASONS[field]
+    key = DECISIONS[field](plan) if field in DECISIONS else None
+    return replace(REASONS[field], text=DECISION_TEXTS[key], key=key) if key else REASONS[field]

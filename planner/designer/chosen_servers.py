@@ -6,7 +6,7 @@ from planner.core.assumptions import assumed_places
 from planner.core.plan import Plan, path
 from planner.designer.answering import answers_of, first_design, is_bare
 from planner.designer.assumptions import assume_fields, with_reason
-from planner.designer.reasons import SAN_KEPT, Reason
+from planner.designer.reasons import SAN_KEPT
 from planner.designer.stages.addresses import SUBNET
 from planner.sizing.restarts import with_servers
 from planner.sizing.server_choice import ServerChoice, as_node
@@ -52,9 +52,7 @@ def with_whole_plan(
     designed = first_design(plan, answers)
     if plan.storage.type:
         return designed
-    return with_reason(
-        assume_fields(designed, "storage/type"), "storage/type", Reason("client", SAN_KEPT)
-    )
+    return with_reason(assume_fields(designed, "storage/type"), "storage/type", SAN_KEPT)
 
 
 def _with_known_facts(site: Site, other: Plan) -> Site:

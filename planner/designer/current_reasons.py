@@ -10,13 +10,14 @@ from planner.analysis.capacity.storage_pool import pool_space
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.core.plan import VERSIONS, Plan
-from planner.designer.decision_reasons import DECISIONS
+from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, SAN_KEPT, USUAL_NODE_COUNT
 from planner.designer.stages.servers import memory_fits, vcpus_fit
+from planner.former_wording.reasons import reason_key
 from planner.schema import Assumption
 
 # These say where a value came from, which no edit changes.
-ORIGINS = frozenset({EXAMPLE_SUBNET.text, USUAL_NODE_COUNT.text, SAN_KEPT})
+ORIGINS = {each.key: each.text for each in (EXAMPLE_SUBNET, USUAL_NODE_COUNT, SAN_KEPT)}
 
 
 def _are_doubled(groups: Iterable[Iterable[str | None]]) -> bool:
@@ -133,8 +134,11 @@ def current_reason(plan: Plan, assumption: Assumption) -> str:
 
     A field that the wizard never assumes keeps its stored reason.
     """
-    field, stored = assumption.field, assumption.reason or ""
-    is_same_decision = field in DECISIONS and stored == DECISIONS[field](plan)
-    if field not in REASONS or stored in ORIGINS or is_same_decision:
-        return stored
+    field, key = assumption.field, reason_key(assumption)
+    if field not in REASONS:
+        return assumption.reason or ""
+    if key in ORIGINS:
+        return ORIGINS[key]
+    if key and field in DECISIONS and key == DECISIONS[field](plan):
+        return DECISION_TEXTS[key]
     return REASONS[field].text if field not in CONDITIONS or CONDITIONS[field](plan) else ""

@@ -5,16 +5,17 @@ from collections.abc import Callable
 from planner.core.plan import Plan, at_least
 from planner.designer.nic_cards import has_mixed_cards
 
-STANDARD = (
-    "At list prices, Standard cost less than Datacenter for the Windows Server VMs that a node was "
-    "sized to run. Each set of Standard licenses covers two VMs."
-)
-DATACENTER = (
-    "At list prices, Datacenter cost less than Standard for the Windows Server VMs that a node was "
-    "sized to run. It licenses an unlimited number of them."
-)
-FOR_THE_POOL = "Storage Spaces Direct requires the Datacenter edition."
-RESILIENCY = {
+# Plans store these keys, so never rename one.
+DECISION_TEXTS = {
+    "standard_costs_less": (
+        "At list prices, Standard cost less than Datacenter for the Windows Server VMs that a node "
+        "was sized to run. Each set of Standard licenses covers two VMs."
+    ),
+    "datacenter_costs_less": (
+        "At list prices, Datacenter cost less than Standard for the Windows Server VMs that a node "
+        "was sized to run. It licenses an unlimited number of them."
+    ),
+    "pool_needs_datacenter": "Storage Spaces Direct requires the Datacenter edition.",
     "nested_two_way_mirror": (
         "With two copies in each node, the volumes stay online if a drive fails while the other "
         "node is down."
@@ -26,39 +27,36 @@ RESILIENCY = {
     "two_way_mirror": (
         "The drives are too small for nested resiliency, so each node keeps one copy."
     ),
+    "too_early_to_nest": (
+        "Nested resiliency requires Windows Server 2019 or later, so each node keeps one copy."
+    ),
+    "mixed_cards": (
+        "Each dual-port card provides one port of each type, so that both pairs span two cards. "
+        "Order cards whose ports can be configured separately."
+    ),
 }
-TOO_EARLY_TO_NEST = (
-    "Nested resiliency requires Windows Server 2019 or later, so each node keeps one copy."
-)
-MIXED_CARDS = (
-    "Each dual-port card provides one port of each type, so that both pairs span two cards. Order "
-    "cards whose ports can be configured separately."
-)
-TEXTS = frozenset(
-    {STANDARD, DATACENTER, FOR_THE_POOL, *RESILIENCY.values(), TOO_EARLY_TO_NEST, MIXED_CARDS}
-)
 
 
 def _edition(plan: Plan) -> str | None:
     if plan.storage.type == "storage_spaces_direct":
-        return FOR_THE_POOL
+        return "pool_needs_datacenter"
     if plan.edition == "standard":
-        return STANDARD
-    return DATACENTER if plan.windows_server != "2008r2" else None
+        return "standard_costs_less"
+    return "datacenter_costs_less" if plan.windows_server != "2008r2" else None
 
 
 def _resiliency(plan: Plan) -> str | None:
     chosen = next((each.resiliency for each in plan.storage.volumes if each.resiliency), "")
     if chosen == "two_way_mirror" and not at_least(plan.windows_server, "2019"):
-        return TOO_EARLY_TO_NEST
-    return RESILIENCY.get(chosen)
+        return "too_early_to_nest"
+    return chosen if chosen in DECISION_TEXTS else None
 
 
 def _cards(plan: Plan) -> str | None:
-    return MIXED_CARDS if plan.nodes and has_mixed_cards(plan.nodes[0].nics) else None
+    return "mixed_cards" if plan.nodes and has_mixed_cards(plan.nodes[0].nics) else None
 
 
-# Each function returns None if the field's entry in ``REASONS`` applies.
+# Each function returns a reason's key, or None if the field's entry in ``REASONS`` applies.
 DECISIONS: dict[str, Callable[[Plan], str | None]] = {
     "edition": _edition,
     "storage/volumes/*/resiliency": _resiliency,

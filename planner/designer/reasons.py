@@ -14,20 +14,27 @@ Sort = Literal["design", "order", "client"]
 
 @dataclass(frozen=True, slots=True)
 class Reason:
-    """The reason why a value of a generated plan was chosen, and who can confirm the value."""
+    """The reason why a value of a generated plan was chosen, and who can confirm the value.
+
+    ``key`` is stored in the plan, and is None for a field's usual reason in ``REASONS``.
+    """
 
     sort: Sort
     text: str
+    key: str | None = None
 
 
 EXAMPLE_VMS = "These VMs are an example. The cluster must be sized for the actual workload."
-SAN_KEPT = "The plan assumes that the existing SAN will be kept."
+SAN_KEPT = Reason("client", "The plan assumes that the existing SAN will be kept.", "san_kept")
 EXAMPLE_SUBNET = Reason(
-    "client", "The LAN's subnet is an example, and the other subnets were chosen to avoid it."
+    "client",
+    "The LAN's subnet is an example, and the other subnets were chosen to avoid it.",
+    "example_subnet",
 )
 USUAL_NODE_COUNT = Reason(
     "client",
     "The node count is usual for this workload. The nodes are numbered from 01.",
+    "usual_node_count",
 )
 
 ROWS: tuple[tuple[str, str, Sort, str], ...] = (

@@ -77,7 +77,7 @@ class Assumption:
     ``nodes/*/memory_gib``. ``sort`` says who has to confirm the values: nobody (``design``), the
     person who orders the hardware (``order``) or the client (``client``). ``settled`` lists the
     individual values that have since been edited or confirmed, as paths such as
-    ``nodes/HV01/memory_gib``.
+    ``nodes/HV01/memory_gib``. ``reason_key`` identifies a reason other than the field's usual one.
     """
 
     field: Name = required("Value", client_data=False, unique=False)
@@ -86,3 +86,4 @@ class Assumption:
     settled: tuple[Text, ...] = optional(
         "Edited or confirmed", default=(), client_data=False, unique=False
     )
+    reason_key: Text | None = optional("Reason key", added=True, client_data=False, unique=False)

@@ -1,0 +1,1 @@
+"""Text that earlier versions wrote, kept only to read stored data, uploads and bookmarks."""
