@@ -10,7 +10,7 @@ from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.build_steps.cluster import create
 from planner.documents.chapters.acceptance import untested_failures
 from planner.documents.content.blocks import Figure
-from planner.documents.proposal.english.failures import resilience
+from planner.documents.proposal.english.failure_table import resilience
 from planner.documents.proposal.facts import Facts
 from planner.rules import check
 from tests.designs import DESIGNS

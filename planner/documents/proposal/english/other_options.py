@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from planner.core.formatting import and_list
 from planner.documents.content.blocks import Block, Text
-from planner.documents.proposal.english.failures import resilience
+from planner.documents.proposal.english.failure_table import resilience
 from planner.documents.proposal.english.solution import solution
 from planner.documents.proposal.english.summary import warning
 from planner.documents.proposal.facts import Facts

@@ -1,0 +1,90 @@
+"""Short statements about failures for the proposal's summary and its comparison of options."""
+
+from planner.analysis.failures.effects import FAILOVER, OUTAGE, UNNOTICED
+from planner.core.vms import manually_started_vms
+from planner.documents.proposal.english.failures import (
+    MOVES,
+    OUTGROWN,
+    SOON,
+    describe_line,
+    describe_recovery,
+    describe_user_impact,
+)
+from planner.documents.proposal.english.words import (
+    sentence,
+)
+from planner.documents.proposal.facts import Facts
+from planner.documents.proposal.failures import (
+    FailureLine,
+    site_failure,
+)
+from planner.offers.pieces import has_pool
+
+
+def summarize_failure(facts: Facts, subject: str) -> str:
+    """Describe the worst failure of a type, such as "server", for a comparison of options."""
+    if line := facts.failure(subject):
+        return sentence(describe_with_recovery(line, facts))
+    if subject != "storage" or not all(has_pool(each.plan) for _, each in facts.clusters):
+        return ""
+    return "Not applicable, because the data is stored in the servers"
+
+
+def describe_with_recovery(line: FailureLine, facts: Facts) -> str:
+    """Describe the impact of a failure and, if lost storage stops VMs, when service resumes."""
+    impact = describe_line(line, facts)
+    if "storage" in line.subjects and line.outcome.stops_vms and not line.outcome.is_open:
+        return f"{impact}. Service resumes {describe_recovery(line, facts)}"
+    return impact
+
+
+def if_one_fails(facts: Facts) -> str:
+    """Return one sentence for the proposal's first page on what happens if a server fails."""
+    outcome = facts.one_down
+    if outcome.is_open:
+        return "The impact of a server failure is still to be confirmed."
+    if outcome.effect == OUTAGE:
+        which, will = ("the", "will") if facts.servers == 1 else ("a", "may")
+        return f"If {which} server fails, your VMs {will} be unavailable until it is repaired."
+    if outcome.effect not in (FAILOVER, UNNOTICED) and not outcome.stopped:
+        return f"If a server fails, {describe_user_impact(outcome, facts)}."
+    others = "the remaining server" if facts.servers == 2 else "the remaining servers"
+    if outcome.stopped:
+        return "If a server fails, some VMs may stay offline until it is repaired."
+    if facts.needs_moves:
+        return f"If a server fails, its VMs restart on {others}, but {MOVES}."
+    if manually_started_vms(facts.plan):
+        return (
+            f"If a server fails, its VMs restart on {others}, except for those that are set to be "
+            "started manually."
+        )
+    return f"If a server fails, its VMs restart automatically on {others}."
+
+
+def if_site_fails(facts: Facts) -> str:
+    """Return a sentence to follow ``if_one_fails``, or "" unless one cluster spans sites."""
+    outcome = site_failure(facts.plan) if len(facts.clusters) == 1 else None
+    if outcome is None:
+        return ""
+    if outcome.is_open:
+        return " Automatic recovery from a site failure is still to be confirmed."
+    if not outcome.is_survived or outcome.stopped or outcome.cut_off:
+        return " A site failure can leave VMs unavailable."
+    if any(line.is_outgrown and "room" in line.subjects for line in facts.failures):
+        return " At today's load, the cluster also survives the loss of an entire site."
+    return " The cluster also survives the loss of an entire site."
+
+
+def when_one_fails(facts: Facts) -> str:
+    """Describe the impact of the worst server failure on users in a few sentences."""
+    outcome = facts.one_down
+    line = facts.failure("server")
+    at_worst = bool(line and line.is_worst) or len(facts.clusters) > 1
+    impact = sentence(describe_user_impact(outcome, facts, at_worst=at_worst))
+    if outcome.effect != FAILOVER or outcome.is_open or not outcome.restarted:
+        return f"{impact}."
+    when = f"but {MOVES}" if facts.needs_moves else SOON
+    if facts.systems == 1:
+        return f"{impact}, {when}. Any unsaved work is lost."
+    rest = OUTGROWN if line and line.is_outgrown else "All other VMs keep running"
+    return f"{impact}, {when}. Any unsaved work in those VMs is lost. {rest}."

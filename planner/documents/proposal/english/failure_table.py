@@ -1,0 +1,76 @@
+"""The proposal section that lists the simulated failures."""
+
+from planner.core.formatting import and_list
+from planner.documents.content.blocks import (
+    Block,
+    Heading,
+    Table,
+    TableCell,
+    Text,
+)
+from planner.documents.proposal.english.failures import (
+    describe_failure,
+    describe_line,
+    describe_recovery,
+)
+from planner.documents.proposal.english.headroom import headroom
+from planner.documents.proposal.english.words import (
+    sentence,
+)
+from planner.documents.proposal.facts import Facts
+
+TESTED = {
+    "connection": "cable",
+    "switch": "switch",
+    "power": "power",
+    "controller": "storage controller",
+    "server": "server",
+    "line": "site link",
+    "room": "site",
+    "witness": "witness",
+}
+
+
+def resilience(facts: Facts, accent: str) -> tuple[Block, ...]:
+    """Return the proposal section that lists each simulated failure, its impact and recovery."""
+    return (
+        Text(
+            "We simulated the following failures to show how each one would affect your users."
+            f"{_describe_tests(facts)}"
+        ),
+        _failure_table(facts),
+        Text(
+            "These results do not cover failures elsewhere in your network. You will still need "
+            "backups to recover from accidental deletion, data corruption or ransomware.",
+            "small",
+        ),
+        *headroom(facts, accent),
+    )
+
+
+def _failure_table(facts: Facts) -> Table:
+    """Return a table of the simulated failures of one cluster, least harmful first."""
+    headings = (
+        Heading("Failure scenario", 31, "text"),
+        Heading("User impact", 37, "text"),
+        Heading("Recovery", 32, "text"),
+    )
+    rows = tuple(
+        (
+            TableCell(sentence(describe_failure(line, facts.servers)), "strong"),
+            TableCell(sentence(describe_line(line, facts)) + "." * line.is_outgrown),
+            TableCell(sentence(describe_recovery(line, facts))),
+        )
+        for line in facts.failures
+    )
+    return Table("", headings, rows, dense=True)
+
+
+def _describe_tests(facts: Facts) -> str:
+    """Return a sentence on which failures are also tested on the real hardware, or "" if none."""
+    lines = (e for e in facts.failures if e.outcome.is_survived or e.outcome.is_guess)
+    there = {each for line in lines for each in line.subjects}
+    texts = [TESTED[each] for each in TESTED if each in there & facts.tested]
+    if not texts or facts.plan.is_existing:
+        return ""
+    return f" Before go-live, we will test how the platform handles {and_list(texts)} failures."
