@@ -11,7 +11,7 @@ from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.build_steps import Phase, steps
 from planner.documents.build_steps.model import Moves
 from planner.documents.content.document_info import Attempt
-from planner.documents.released_titles import SUCCESSORS, key_of_released_title
+from planner.former_wording.released_titles import SUCCESSORS, key_of_released_title
 
 DONE, SKIPPED = "done", "skipped"
 ONCE = ""  # used in place of a node name for a task that is done once

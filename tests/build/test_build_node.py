@@ -4,7 +4,7 @@ import pytest
 
 from planner.documents.build_progress import all_tasks
 from planner.documents.build_steps.script_files import BUILD_NODE
-from planner.documents.released_titles import released_titles
+from planner.former_wording.released_titles import released_titles
 from planner.importers.build_record import read_record
 from tests.build.kits import KITS
 

@@ -8,7 +8,7 @@ from django.urls import reverse
 from planner import plan_json
 from planner.documents.build_progress import ONCE, Task, TaskIndex, all_tasks, step_progress
 from planner.documents.chapters.build_record import build_record
-from planner.documents.released_titles import key_of_released_title
+from planner.former_wording.released_titles import key_of_released_title
 from planner.importers.build_record import read_record
 from planner.services import build_records
 from planner.services.plans.saving import create_plan

@@ -126,7 +126,8 @@ def texts_of_module(source):
             yield part.lineno, str(part.value)
 
 
-NOT_OURS = {  # third-party wording: headers and rows of imported lists, Microsoft's test names
+NOT_OURS = {  # headers and rows of imported lists, including former ones; Microsoft's test names
+    "planner/former_wording/grid_labels.py",
     "planner/importers/known_headers.py",
     "planner/importers/left_out.py",
     "planner/validation/forecast/inventory_tests.py",

@@ -10,7 +10,7 @@ from planner.documents.build_steps.model import EVERY_NODE, ONE_NODE
 from planner.documents.build_steps.move import FIRST_STEP
 from planner.documents.build_steps.psd1 import Data, Shown, omit_empty, write
 from planner.documents.build_steps.script_files import BUILD_NODE
-from planner.documents.released_titles import released_titles
+from planner.former_wording.released_titles import released_titles
 
 NAME = "steps.psd1"
 HEAD = f"""\

@@ -5,8 +5,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from planner.core.labels import choices
+from planner.former_wording.grid_labels import FORMER_LABELS
 from planner.importers.column_headers import NO, YES, plain_header
-from planner.importers.known_headers import FORMER_LABELS
+from planner.importers.known_headers import OTHER_LABELS
 
 
 def _by_word(words: Mapping[Any, str]) -> dict[str, Any]:
@@ -28,7 +29,9 @@ WORDS = {
     ),
     "priority": _by_word(
         {
-            value: ",".join((value, label, *FORMER_LABELS.get(value, ())))
+            value: ",".join(
+                (value, label, *FORMER_LABELS.get(value, ()), *OTHER_LABELS.get(value, ()))
+            )
             for value, label in choices("Vm", "priority").items()
         }
         | {"": "cluster restart priority"}

@@ -7,6 +7,7 @@ from planner.core.formatting import format_rounded, gib_to_tb, join_names, numbe
 from planner.core.grouping import by_key
 from planner.core.labels import choices
 from planner.documents.proposal.english.words import GIB_IN_A_TIB, storage_size
+from planner.former_wording.price_names import FORMER_WORDING
 from planner.offers.licences import DESKTOPS, is_pack
 from planner.offers.open_prices import OpenPrice
 from planner.offers.schema import Offer, Piece
@@ -17,12 +18,6 @@ DESKTOP_LICENSES = "Windows desktop licenses"  # shown for the stored model ``DE
 PROVIDED = "provided by you"
 NOT_PRICED = "not priced"
 NO_QUANTITY = "quantity not set"
-# Maps wording that earlier versions wrote into price names to the current wording.
-FORMER_WORDING = {
-    "Storage system": "Storage array",
-    DESKTOPS: DESKTOP_LICENSES,
-    "number open": NO_QUANTITY,
-}
 WORK = "Project services"
 OPEN_TOTAL = "Pricing is incomplete"
 SWITCHES = {"ethernet": "Ethernet switch", "fibre_channel": "Fibre Channel switch"}

@@ -1,0 +1,22 @@
+"""The former names of items in price lists, offers and cost comparisons."""
+
+# Item names that teams may have saved in their price lists, with the current name of each.
+FORMER_NAMES = {
+    "client access licences": "client access licenses",
+    "licences for desktop windows": "windows desktop licenses",
+    "support for the old servers": "support for the existing servers",
+}
+
+# Maps wording that earlier versions wrote into price names to the current wording.
+FORMER_WORDING = {
+    "Storage system": "Storage array",
+    "Licences for desktop Windows": "Windows desktop licenses",
+    "number open": "quantity not set",
+}
+
+# Cost lines that earlier versions stored with their own prices.
+FORMER_COSTS = frozenset({"Servers", "Windows Server licences", "Migration", "New storage"})
+# Names that earlier versions stored for the lines that are calculated from the offer.
+RENAMED_COSTS = frozenset(
+    {"Licences", "Our work", "Windows for desktops", "Yearly prices of this proposal"}
+)
