@@ -10,7 +10,7 @@ from itertools import combinations_with_replacement
 from planner.analysis.capacity.volume_space import TOGETHER, unplaced_spaces, volume_spaces
 from planner.analysis.failures import Component, FailureResult, simulate_failure
 from planner.analysis.failures.components import KINDS, components_text, powered_components
-from planner.analysis.failures.effects import OUTAGE, RANKS
+from planner.analysis.failures.effects import OUTAGE, RANKS, Outage
 from planner.analysis.failures.explanations import LIMITS
 from planner.analysis.failures.identical_components import group_components
 from planner.analysis.failures.vm_outcomes import SharedResults
@@ -129,7 +129,7 @@ def _of_failures(
                 worst,
             )
         what = some if 0 < stopped < count else "no VMs can run"
-        if worst.cut_off and worst.effect == OUTAGE:
+        if worst.outage is Outage.UNREACHABLE:
             return Answer(False, f"{down}, users cannot reach any VM.", worst)
         return Answer(False, f"{down}, {what}. {worst.why}", worst)
     if gaps:
