@@ -11,6 +11,7 @@ from planner.sizing.node_count import Workload
 from planner.sizing.prices import LICENCE_PRICES
 from planner.sizing.restarts import restarts, with_servers
 from planner.sizing.server_choice import compare_servers
+from planner.web.wizard.node_counts import count_card
 from planner.web.wizard.nodes import NodesForm
 
 SITES = (Site(name="North"), Site(name="South"), Site(name="Cloud", witness_only=True))
@@ -49,7 +50,7 @@ def test_assumed_node_size_follows_more_vms_with_room_for_a_site():
 def test_node_cards_warn_about_counts_that_cannot_lose_a_site():
     plan = two_sites(server="2 x 16 cores, 512 GiB")
 
-    cards = NodesForm(plan, {}).cards(plan)
+    cards = [count_card(plan, each) for each in NodesForm(plan, {}).counts]
 
     assert [(e.value, e.is_warning) for e in cards] == [("4", True), ("6", True), ("8", False)]
 
