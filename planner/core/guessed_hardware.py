@@ -14,6 +14,10 @@ from planner.schema import Node
 Topic = Literal["cores", "memory", "cards", "hbas", "drives", "switches", "capacity"]
 SERVER_SIZES: frozenset[Topic] = frozenset({"cores", "memory"})
 SIZES: frozenset[Topic] = SERVER_SIZES | {"drives", "capacity"}
+RESULTS_ON_GUESSES = (
+    "These results apply only if the client's hardware is as the plan assumes, which has not been "
+    "confirmed."
+)
 
 
 class Guess(NamedTuple):

@@ -21,6 +21,7 @@ from planner.analysis.quorum.sites import site_topology
 from planner.core.caching import once_per_plan
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
+from planner.core.guessed_hardware import guessed_hardware
 from planner.core.hosted_arrays import host_of, is_hosted
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
@@ -28,6 +29,7 @@ from planner.core.standby import standby_ports
 from planner.schema import StorageArray
 
 Owner = Literal["network", "storage", "facilities", "client"]
+OWN_HARDWARE = "The client's own hardware has the sizes, cards and switches that the plan assumes"
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +50,7 @@ def failure_prerequisites(plan: Plan) -> tuple[FailurePrerequisite, ...]:
     if not plan.nodes:
         return ()
     texts: tuple[tuple[Owner | None, Iterable[str]], ...] = (
+        ("client", [OWN_HARDWARE] if guessed_hardware(plan) else []),
         (None, _switch_links(plan)),
         ("network", _outside_networks(plan)),
         ("storage", _fabrics(plan)),

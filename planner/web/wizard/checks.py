@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from planner.analysis.failures import FailureResult, simulate_failure
-from planner.analysis.failures.effects import OUTAGE
+from planner.analysis.failures.effects import OUTAGE, Outage
 from planner.analysis.failures.single_points import single_points
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
@@ -131,10 +131,10 @@ def _switch_outages(plan: Plan) -> dict[str, str]:
     }
 
 
-def _consequence(outage: FailureResult) -> str:
-    if not outage.keeps_quorum:
+def _consequence(result: FailureResult) -> str:
+    if result.outage in (Outage.NO_NODES, Outage.NO_QUORUM):
         return "the cluster stops"
-    return "users cannot reach any VM" if outage.hosts else "all VMs stop"
+    return "users cannot reach any VM" if result.outage is Outage.UNREACHABLE else "all VMs stop"
 
 
 def _line(findings: list[Finding], number: int, plan: Plan) -> Check:

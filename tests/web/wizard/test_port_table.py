@@ -3,14 +3,15 @@
 from dataclasses import replace
 
 import pytest
+from django.urls import reverse
 
-from planner.core.guessed_hardware import guessed_hardware
+from planner.core.guessed_hardware import RESULTS_ON_GUESSES, guessed_hardware
 from planner.core.renaming import without_broken_references
 from planner.schema import Node
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing import quick_start
 from tests.web.wizard.designs import DESIGNS, answer_file, checked_traffic, checking, fill
-from tests.web.wizard.pages import browser_of, open_step
+from tests.web.wizard.pages import browser_of, open_step, visit
 
 pytestmark = pytest.mark.django_db
 
@@ -102,3 +103,18 @@ def test_nodes_without_nics_get_their_cards_and_networks(web, store, traffic):
     node = snapshot(page.row).nodes[1]
     assert [bool(nic.switch) for nic in node.nics] == [True] * 4
     assert {bool(each.address) for each in node.interfaces} == {True}
+
+
+@pytest.mark.parametrize("owned", ["", "servers"])
+def test_failure_results_say_when_they_rest_on_guesses(web, store, owned):
+    row = store(quick_start({"owned": owned}))
+
+    pages = (
+        visit(web, reverse(each, args=[row.code]))
+        for each in ("plan-failures", "plan-documents-print")
+    )
+
+    assert [
+        RESULTS_ON_GUESSES in each.text.replace("\N{RIGHT SINGLE QUOTATION MARK}", "'")
+        for each in pages
+    ] == [bool(owned)] * 2
