@@ -1,5 +1,6 @@
 """The wizard's step for the Windows Server Catalog status of each kind of server and card."""
 
+import re
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
@@ -25,10 +26,11 @@ from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
 from planner.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.web.wizard.fields import Choice, Option, TextField
-from planner.web.wizard.step_form import Include, MoreOptions, StepForm, stacked
+from planner.web.wizard.step_form import Include, Live, MoreOptions, StepForm, stacked
 
 MAX_NAMES = 3  # in a label
 KINDS = {Node: "server", Nic: "nic", Hba: "hba", StorageArray: "array"}
+FIELD = re.compile(rf"((?:{'|'.join(KINDS.values())})_[1-9][0-9]?)_(?:model|status)")
 STATUSES = (
     Option("certified", "Certified"),
     Option("not_certified", "Not certified"),
@@ -120,16 +122,34 @@ def _details(plan: Plan, like: LikeParts, cards: list[str]) -> Iterator[str]:
 
 
 class CertificationForm(StepForm):
+    """On the page with all steps, other answers can change the models, so the rows follow them."""
+
     def questions(self) -> None:
         self.models = models_of(self.plan)
         for model in self.models:
-            name = TextField(f"{model.label}: model", placeholder="Model (optional)")
-            self.ask(f"{model.key}_model", name, model_name(model.like.first))
-            status = Choice(f"{model.label}: certification", STATUSES)
-            self.ask(f"{model.key}_status", status, model.status)
+            self._ask_for(model.key, model.label, model_name(model.like.first), model.status)
+        names = self.sent if "storage" in self.sent else ()
+        for key in (found[1] for name in names if (found := FIELD.fullmatch(name))):
+            if f"{key}_model" not in self.fields:
+                self._ask_for(key, "Added hardware", None, "unknown")
+
+    def _ask_for(self, key: str, label: str, model: str | None, status: str | None) -> None:
+        self.ask(
+            f"{key}_model", TextField(f"{label}: model", placeholder="Model (optional)"), model
+        )
+        self.ask(f"{key}_status", Choice(f"{label}: certification", STATUSES), status)
 
     def layout(self) -> Layout:
-        return stacked(Include("wizard/_models.html", *self.fields), MoreOptions())
+        return stacked(Live("models", Include("wizard/_models.html", *self.fields)), MoreOptions())
+
+    def follow(self, result: Plan) -> None:
+        super().follow(result)
+        for model in self.models:
+            if f"{model.key}_model" not in self.fields:
+                self._ask_for(model.key, model.label, None, "unknown")
+            self[f"{model.key}_model"].label = f"{model.label}: model"
+            self[f"{model.key}_status"].label = f"{model.label}: certification"
+        self.data = {**self.shown, **self.data}
 
     @property
     def rows(self) -> Iterator[tuple[Model, BoundField, BoundField]]:
@@ -143,9 +163,10 @@ class CertificationForm(StepForm):
 
     def edit(self, plan: Plan) -> Plan:
         """Apply each row to the model in its position, since other steps may have changed it."""
+        self.models = models_of(plan)
         if not self.has(*self.shown):
             return plan
-        rows = {place: model for model in models_of(plan) for place in model.like.parts}
+        rows = {place: model for model in self.models for place in model.like.parts}
 
         def edit_part(place: Place, part: Any) -> Any:
             return self._edit_part(part, rows[place]) if place in rows else part
