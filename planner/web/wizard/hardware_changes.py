@@ -257,7 +257,11 @@ def _capacity(array: StorageArray) -> str:
 
 
 def _switches(before: Plan, after: Plan) -> Iterator[str]:
-    was, now = (Counter(switch_piece(plan, e) for e in plan.switches) for plan in (before, after))
+    owned = {e.name for e in before.switches} & {e.name for e in after.switches if e.owned}
+    was, now = (  # The client's switches stay as they are, however many ports the design uses.
+        Counter(switch_piece(plan, e) for e in plan.switches if e.name not in owned)
+        for plan in (before, after)
+    )
     for kind in dict.fromkeys(each.type for each in (*now, *was)):
         added, removed = (
             [_join(e.model, *e.inside) for e in counts.elements() if e.type == kind]
