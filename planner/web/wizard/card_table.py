@@ -6,7 +6,7 @@ from functools import cached_property
 from itertools import count
 from typing import Any
 
-from planner.core.formatting import choice, plain_text
+from planner.core.formatting import choice, plain_text, pluralize
 from planner.designer.nic_cards import MAX_NICS, PORTS_PER_CARD, usual_nics
 from planner.designer.questions.cards import FACTS, Card, added_card
 from planner.web.wizard.fields import AmountField, TextField, select
@@ -29,7 +29,9 @@ class CardTable(RowTable):
             Column("name", TextField("Name")),
             Column("ports", AmountField("Ports", limits=(1, MAX_NICS), example=2), "s"),
             Column(
-                "speed", AmountField("Gbit/s", limits=(0.1, 800), example=25, integer=False), "s"
+                "speed",
+                AmountField("Gbit/s", limits=(0.1, 800), example=25, unit="Gbit/s", integer=False),
+                "s",
             ),
             Column("rdma", select("RDMA", rdma.items()), "m", initial=self.usual.rdma),
         )
@@ -77,6 +79,20 @@ class CardTable(RowTable):
                 message = f"Enter no more than {MAX_NICS} ports for all cards together"
                 self.form.add_error(self.field(key, "ports"), message)
             ports += card.ports
+
+    def describe_other(self, designed: Sequence[Card]) -> str:
+        """Describe the suggested cards if another answer on the page has changed them."""
+        if (
+            self.is_changed
+            or [e.rdma for e in designed] == [e.rdma for e in self.cards]
+            or not designed
+        ):
+            return ""
+        rdma = "no RDMA" if designed[0].rdma == "none" else choice(designed[0].rdma, "Nic.rdma")
+        return (
+            f"For this storage, each node gets {pluralize(len(designed), 'card')} with {rdma}, "
+            "unless you enter your own."
+        )
 
     def suggestions(self, cards: Sequence[Card]) -> Iterator[tuple[str, Any]]:
         for key, card in zip(self.keys, cards, strict=False):

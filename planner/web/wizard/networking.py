@@ -134,4 +134,5 @@ class NetworkingForm(StepForm):
         super().follow(result)
         if self.has_tables:
             self.traffic.follow(result)
+            self.other_cards = self.cards.describe_other(cards(result))
             self.teaming.suggest(teaming_of(result) or usual_teaming(result))

@@ -15,7 +15,7 @@ from planner.web.wizard.step_form import StepForm
 
 BOX = "port_"
 NOTHING = "nothing"  # the user cleared every checkbox
-RESET = "suggested-layout"
+RESET, KEEP = "suggested-layout", "own-layout"  # the values of the buttons
 
 
 class Column(NamedTuple):
@@ -83,9 +83,11 @@ class TrafficTable:
         checked = _listed(
             name for name, value in form.sent.items() if name.startswith(BOX) and value
         )
-        if form.sent.get("check") == RESET:
+        button = form.sent.get("check")
+        self.has_focus = button in (RESET, KEEP)
+        if button == RESET:
             form.sent = {**form.sent, "ports": ""}
-        elif checked != form.sent.get("ports_shown", checked):
+        elif button == KEEP or checked != form.sent.get("ports_shown", checked):
             form.sent = {**form.sent, "ports": checked or NOTHING}
 
     def _starts(self, keys: Sequence[int], cards: Sequence[Card]) -> dict[str, str]:
@@ -102,6 +104,11 @@ class TrafficTable:
             (name, frozenset(e.traffic for e in self.columns if start + e.traffic in checked))
             for name, start in starts.items()
         )
+
+    @property
+    def may_keep(self) -> bool:
+        """Return whether to offer keeping the suggestion, which may match the client's layout."""
+        return any("card" not in each.suggested for each in self.cards.cards)
 
     @property
     def shown(self) -> str:

@@ -4,8 +4,16 @@ import pytest
 
 from planner.models import Nic
 from planner.services.plans.stored_plan import snapshot
+from planner.sizing import quick_start
 from planner.web.wizard.steps import WITH_QUESTIONS
-from tests.web.wizard.designs import DESIGNS, checked_traffic, differences, fill, vm_cells
+from tests.web.wizard.designs import (
+    DESIGNS,
+    answer_file,
+    checked_traffic,
+    differences,
+    fill,
+    vm_cells,
+)
 from tests.web.wizard.pages import open_step
 
 pytestmark = pytest.mark.django_db
@@ -44,3 +52,12 @@ def test_design_gives_the_plan_of_its_answer_file_and_reopens_as_entered(web, fi
     assert roles == [
         set(each.split()) for each in checked_traffic(open_step(web, row, "networking"))
     ]
+
+
+def test_mixed_processors_keep_the_nodes_step_marked(web, store):
+    row = store(quick_start(answer_file("8-intel-and-amd")))
+
+    assert open_step(web, row, "nodes").checks[0][0] == "Unsupported"
+    for step in WITH_QUESTIONS:
+        stops = open_step(web, row, step.slug).response.context["stops"]
+        assert [each.step.slug for each in stops if each.level == "unsupported"] == ["nodes"]

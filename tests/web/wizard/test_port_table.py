@@ -118,3 +118,26 @@ def test_failure_results_say_when_they_rest_on_guesses(web, store, owned):
         RESULTS_ON_GUESSES in each.text.replace("\N{RIGHT SINGLE QUOTATION MARK}", "'")
         for each in pages
     ] == [bool(owned)] * 2
+
+
+def test_kept_suggestion_no_longer_follows_the_cards(web, row):
+    page = open_step(web, row, "networking").submit("Check", card_1_speed="25G")
+    kept = reopened(page.submit("Keep this suggestion").apply())
+
+    larger = reopened(kept.apply(card_2_ports="4"))
+
+    assert checked_traffic(larger) == [*checked_traffic(page), "", ""]
+
+
+def test_page_with_all_steps_certifies_the_cards_that_were_entered_on_it(one_page):
+    page = one_page.submit(
+        "Check", storage="storage_spaces_direct", card_1_name="OCP", card_2_name="CX6"
+    )
+    assert "array_1_model" not in page.values
+
+    row = page.submit(**{page.name_of("Network adapter (CX6): model"): "ConnectX-6"}).row
+
+    assert {(e.card, e.model) for e in snapshot(row).nodes[0].nics} == {
+        ("OCP", None),
+        ("CX6", "ConnectX-6"),
+    }
