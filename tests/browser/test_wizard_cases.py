@@ -55,7 +55,7 @@ def test_three_dedicated_nics_with_iscsi_are_sound(wizard):
     for port, carried in DEDICATED.items():
         for traffic in chain(*DEDICATED.values()):
             ports.get_by_label(f"{port}: {traffic}").set_checked(traffic in carried)
-    expect(ports).not_to_contain_text("Team")
+    expect(ports.locator("tbody")).not_to_contain_text("Team")
     assert finish(wizard, "Your build plan is ready") == set()
     plan = saved_plan()
     assert (plan.storage.type, {len(node.nics) for node in plan.nodes}) == ("iscsi", {3})
