@@ -137,7 +137,8 @@ def _numbering(name: str, text: str, key: str) -> tuple[Numbering, str | None]:
     matches = NUMBERING.finditer(re.sub("[,;]", " ", text.lower()))
     pairs = [(label, e) for each in matches for label, e in each.groupdict().items() if e]
     found = dict(pairs)
-    if "unknown" in found or len(found) < len(set(pairs)):
+    is_repeated = key != "lan" and len(found) < len(set(pairs))  # ``lan`` uses the last value.
+    if "unknown" in found or is_repeated:
         gateway = "gateway 10.20.10.1, " * (name == "LAN")
         message = (
             f"Enter the {name} network in the format “10.20.10.0/24, {gateway}VLAN 10, first node "

@@ -79,7 +79,7 @@ def storage(text: str) -> dict[str, Any]:
         )
         raise AnswersError("storage", message)
     values: dict[str, Any] = {"storage": STORAGE[kind.lower()]}
-    for part in parts:
+    for part in (each for each in parts if not SPEED.fullmatch(each)):
         if detail := _detail(part):
             if any(values["storage"] not in ONLY_FOR[name] for name in detail.keys() & ONLY_FOR):
                 raise AnswersError("storage", f"“{part}” does not apply to {kind}. Remove it.")
@@ -93,7 +93,7 @@ def storage(text: str) -> dict[str, Any]:
             example = STORAGE_EXAMPLES[STORAGE[kind.lower()]]
             message = (
                 f"“{part}” was not recognized. Give sizes with their unit, as in “{example}”. "
-                "Other details read like “1 controller”, “2 HBA ports” or “6 x 3.84 TB SSD”."
+                "Other valid details include “1 controller”, “2 HBA ports” and “6 x 3.84 TB SSD”."
             )
             raise AnswersError("storage", message)
         else:
@@ -103,8 +103,6 @@ def storage(text: str) -> dict[str, Any]:
 
 def _detail(text: str) -> dict[str, Any]:
     """Parse a part of the storage answer, or return nothing if it may be the array's model."""
-    if SPEED.fullmatch(text):
-        raise AnswersError("storage", f"“{text}” is a port speed, not a capacity. Remove it.")
     if size := SIZE.fullmatch(text):
         return {"usable_gib": read_amount(size[1], "storage") * GIB[size[2].lower()]}
     if counted := COUNTED.fullmatch(text):
