@@ -22,6 +22,7 @@ from planner.analysis.network_layout.proposed_addresses import with_addresses
 from planner.core.parts import Names, map_parts, names_at, parts_at
 from planner.core.plan import Plan
 from planner.core.positions import Place, part_at
+from planner.core.standby import standby_ports
 from planner.designer.assumptions import has_example_lan
 from planner.designer.edit import Edit, Values, stage
 from planner.designer.stages.storage import has_new_type
@@ -207,8 +208,7 @@ def _without_stale_addresses(plan: Plan, edit: Edit) -> Plan:
 
 def _is_on_standby(plan: Plan, at: Names, end: Any) -> bool:
     """Return whether a port has no address of its own, since it takes over that of another."""
-    standby = at[0] == "storage" and plan.array_by_name[at[2].casefold()].standby_controller
-    return bool(standby) and end.controller == standby
+    return at[0] == "storage" and end in standby_ports(plan.array_by_name[at[2].casefold()])
 
 
 def _restarted_series(plan: Plan, edit: Edit) -> set[str]:

@@ -12,7 +12,7 @@ from planner.designer.questions.addresses import (
     name_key,
     shortened,
 )
-from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers
+from planner.designer.questions.answers import QUESTIONS, Answers
 from planner.designer.questions.identity import domain_controllers
 from planner.designer.questions.network_texts import split_names
 from planner.designer.stages.addresses import lan_of
@@ -123,10 +123,8 @@ class AddressesForm(StepForm):
         for name in (each for each in self.shown if each in QUESTIONS and self.has(each)):
             if (value := self.value(name)) is not None:
                 answers = answers.given(**{name: value})
-            elif QUESTIONS[name].usual:
-                answers = answers.handed_back(name)
             else:
-                answers = answers.given(**{name: getattr(EMPTY, name)})
+                answers = answers.handed_back(name)
         changed = tuple(new for e in answers.networks if (new := self._numbering(e)) != e)
         return answers.given(networks=changed) if changed else answers
 

@@ -7,7 +7,7 @@ from crispy_forms.layout import Layout
 
 from planner.core.guessed_hardware import guessed_topics
 from planner.core.parts import with_value
-from planner.core.plan import VERSIONS, Plan, at_least
+from planner.core.plan import Plan, at_least
 from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.cards import cards
@@ -68,8 +68,7 @@ class NetworkingForm(StepForm):
         self.ask("owns_switches", Checkbox("Already owned"), self.answers.owns_switches)
 
     def _teamings(self) -> Iterator[Option]:
-        version = self.sent.get("windows_server")
-        version = version if version in VERSIONS else self.plan.windows_server
+        version = self.version
         no_set = "" if at_least(version, "2016") else "SET requires Windows Server 2016 or later."
         no_lbfo = "" if at_least(version, "2012") else "LBFO requires Windows Server 2012 or later."
         if at_least(version, "2025"):

@@ -12,9 +12,10 @@ from django.template.loader import render_to_string
 from django.utils.html import format_html
 
 from planner.core.formatting import plain_text
-from planner.core.plan import Plan
+from planner.core.plan import VERSIONS, Plan
 from planner.designer.answering import answers_of
 from planner.designer.questions.answers import Answers
+from planner.schema.fields import Version
 from planner.web.forms.upload_form import UploadForm
 from planner.web.wizard.row_table import RowTable, Values
 
@@ -79,6 +80,12 @@ class StepForm(UploadForm):
         """Add a checkbox that hands back a choice, if the user made it. A choice has no blank."""
         if self.plan.assumed and answer not in self.answers.defaults:
             self.ask(f"{SUGGEST}{answer}", forms.BooleanField(label=label, required=False))
+
+    @property
+    def version(self) -> Version:
+        """Return the Windows Server version, which the page with all steps can change."""
+        sent = self.sent.get("windows_server")
+        return next((each for each in VERSIONS if each == sent), self.plan.windows_server)
 
     @property
     def suggest_fields(self) -> list[str]:

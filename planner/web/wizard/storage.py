@@ -10,7 +10,7 @@ from planner.core.formatting import choice as choice_label
 from planner.core.grouping import common
 from planner.core.hardware import model_name, split_vendor
 from planner.core.labels import version_name
-from planner.core.plan import VERSIONS, Plan, at_least
+from planner.core.plan import Plan, at_least
 from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.pool import MEDIA, Cache, drive_of, has_simple_drives
@@ -87,8 +87,7 @@ class StorageForm(StepForm):
     }
 
     def questions(self) -> None:
-        plan, version = self.plan, self.sent.get("windows_server")
-        self.version = version if version in VERSIONS else plan.windows_server
+        plan = self.plan
         self.kind: str | None = plan.storage.type
         if has_simple_storage(plan):
             self.kind = self.sent.get("storage", self.kind)
