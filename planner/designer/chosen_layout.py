@@ -107,7 +107,7 @@ def _suggested_ports(plan: Plan, suggested: Plan | None, *, is_direct: bool) -> 
 
 
 def _is_in_place(plan: Plan, edit: Edit, wiring: Wiring) -> bool:
-    """Return whether the plan has this layout, and the edit changed nothing that it rests on."""
+    """Return whether the plan already has this layout, and the edit does not affect it."""
     before = edit.before
     in_use = {
         tuple(e for e in each if e[1]) for each in (wiring.ports, ports_of(plan), ports_of(before))

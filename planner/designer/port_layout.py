@@ -202,7 +202,7 @@ def with_storage_apart(plan: Plan, peers: int) -> Ports:
     storage = best[-min(PATHS * peers if has_room else peers, len(nics) - 1) :]
     rest = {kind: [e for e in names if e not in storage] for kind, names in kinds.items()}
     team_kind = max(rest, key=lambda kind: (min(len(rest[kind]), PATHS), kind[0]))
-    # No network of a mesh reaches all nodes, so live migration is better off on a fast team.
+    # No network of a mesh reaches all nodes, so live migration uses the team if it is fast.
     on_team = LAN | {"live_migration"} if peers > 1 and team_kind[0] >= FAST_GBPS else LAN
     traffic = dict.fromkeys(storage, frozenset(TRAFFIC) - on_team) | dict.fromkeys(
         rest[team_kind], on_team

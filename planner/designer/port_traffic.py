@@ -100,5 +100,5 @@ def fits_one_table(plan: Plan) -> bool:
     first = dict(ports_of(plan))
     if not all(first[nic.name] for e in port_groups(plan, plan.nodes[0]) for nic in e.nics):
         return False  # A port carries only other traffic, such as backups.
-    # In a mesh, the last nodes can have ports with nobody left to connect to.
+    # In an incomplete mesh, the last nodes can have unconnected storage ports.
     return has_direct_nics(plan) or all(dict(_ports_of(plan, e)) == first for e in plan.nodes[1:])
