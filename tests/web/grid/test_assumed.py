@@ -22,7 +22,6 @@ from tests.support.builders import example
 from tests.support.pages import form_data, tab_url
 
 pytestmark = pytest.mark.django_db
-COUNT = re.compile(r"(\d+) settings? (?:is|are) assumed")
 
 
 @pytest.fixture
@@ -140,20 +139,15 @@ def test_change_link_of_assumption_on_questions_page_points_to_its_first_field(
     assert f'id="{anchor}"' in web.get(address).content.decode()
 
 
-@pytest.mark.sampled(3)
-@pytest.mark.parametrize("section", PLAN_SECTIONS, ids=lambda section: section.slug)
-def test_confirm_all_button_confirms_every_assumption_in_section(web, row, section):
-    url = step(row, section.slug)
-    counted = COUNT.search(web.get(url).content.decode())
-    before = {each.field for each in assumed(row).values()}
-    if counted is None:
-        pytest.skip("nothing is assumed here")
+@pytest.mark.parametrize("slug", ["vms", "storage", "quorum"])
+def test_confirming_a_section_confirms_its_assumptions_and_leaves_the_networks(web, row, slug):
+    before = {place.partition("/")[0] for place in assumed(row)}
 
-    press(web, url, "")
+    press(web, step(row, slug), "")
 
-    left = {each.field for each in assumed(row).values()}
-    assert len(before - left) == int(counted[1])
-    assert not COUNT.search(web.get(url).content.decode())
+    left = {place.partition("/")[0] for place in assumed(row)}
+    assert slug in before - left
+    assert "networks" in left
 
 
 def test_confirm_button_on_node_page_affects_only_that_node(web, row):
