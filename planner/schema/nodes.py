@@ -94,6 +94,13 @@ class Nic:
         "NIC MTU", "Enter the NIC's jumbo frame setting. Example: 9000.", unit="bytes", added=True
     )
     cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
+    owned: bool | None = optional(
+        "Owned by the client",
+        "Select No if this card is to be bought for a server that the client already has.",
+        empty="Same as node",
+        client_data=True,
+        added=True,
+    )
 
 
 @plan_model
@@ -141,6 +148,13 @@ class Hba:
     driver: Text | None = optional("Driver", client_data=False, unique=False)
     firmware: Text | None = optional("Firmware", client_data=False, unique=False)
     cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
+    owned: bool | None = optional(
+        "Owned by the client",
+        "Select No if this HBA is to be bought for a server that the client already has.",
+        empty="Same as node",
+        client_data=True,
+        added=True,
+    )
 
 
 @plan_model
@@ -173,6 +187,13 @@ class Drive:
     size_gib: Number | None = optional("Drive size", unit="GiB")
     role: Literal["cache", "capacity"] | None = optional("Role", empty="Automatic")
     firmware: Text | None = optional("Firmware", client_data=False, unique=False, added=True)
+    owned: bool | None = optional(
+        "Owned by the client",
+        "Select No if these drives are to be bought for a server that the client already has.",
+        empty="Same as node",
+        client_data=True,
+        added=True,
+    )
 
 
 @plan_model
@@ -285,6 +306,14 @@ class Node:
     owned: bool | None = optional(
         "Owned by the client",
         "Select Yes if the client already has this server, including its cards and drives.",
+        client_data=True,
+        added=True,
+    )
+    owned_memory_gib: Number | None = optional(
+        "Existing memory",
+        "If the client's server needs a memory upgrade, enter the memory that it has today.",
+        unit="GiB",
+        empty="No upgrade",
         client_data=True,
         added=True,
     )

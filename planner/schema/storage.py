@@ -130,6 +130,14 @@ class StorageArray:
         unique=False,
         added=True,
     )
+    owned_usable_gib: Number | None = optional(
+        "Existing capacity",
+        "If the client's array needs an expansion, enter the usable capacity that it has today.",
+        unit="GiB",
+        empty="No expansion",
+        client_data=True,
+        added=True,
+    )
 
 
 @plan_model

@@ -3,7 +3,7 @@
 from planner.analysis.capacity.storage_pool import MIRROR_AND_PARITY
 from planner.core.sections import NODE_KEYS
 from planner.web.grid.list_spec import Column, ListSpec, has, storage_is
-from planner.web.grid.lists import CABLE, IN_RACK
+from planner.web.grid.lists import CABLE, IN_RACK, PART_OWNED
 
 SHARED = storage_is("iscsi", "fibre_channel", "sas", "smb")
 SPACES = storage_is("storage_spaces_direct")
@@ -45,6 +45,7 @@ ARRAYS = ListSpec(
         Column("single_subnet", "m", when=storage_is("iscsi"), more=True, rare=True),
         Column("standby_controller", more=True, rare=True),
         Column("owned", more=True, rare=True),
+        Column("owned_usable_gib", when=has("storage/arrays/owned"), more=True, rare=True),
         Column("runs_on_nodes", when=storage_is("iscsi"), more=True, rare=True),
         Column("rack", when=has("nodes/rack"), more=True),
         Column("power_feeds", when=has("nodes/power_feeds"), more=True),
@@ -94,6 +95,7 @@ DRIVES = ListSpec(
         Column("role", "m", alike=True, pinned=True),
         Column("model", "m", alike=True),
         Column("firmware", "m", when=has("nodes/drives/model"), alike=True, more=True),
+        PART_OWNED,
     ),
     when=SPACES,
     lead=(
