@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from math import ceil, floor, inf
 
 from planner.analysis.capacity.saved_state import saved_state_gib
+from planner.core.limits import MAX_VOLUMES
 from planner.core.plan import Plan
 from planner.schema import CapacityPolicy, Drive
 from planner.sizing.pool import Pool, Resiliency
@@ -38,7 +39,12 @@ def _load_gib(plan: Plan) -> float:
 
 
 def volume_count(plan: Plan, nodes: int) -> int:
-    """Return the number of volumes to create: one per node, or more for a lot of data.
+    """Return the number of volumes to create. At the limit, they grow in size instead."""
+    return min(volumes_needed(plan, nodes), MAX_VOLUMES)
+
+
+def volumes_needed(plan: Plan, nodes: int) -> int:
+    """Return the number of volumes for the VMs: one per node, or more for a lot of data.
 
     On an array, the starting number is at most ``MAX_VOLUMES_AT_FIRST``. A multiple of the starting
     number is used if the volumes would otherwise exceed ``LARGEST_VOLUME_GIB``.

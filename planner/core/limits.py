@@ -1,0 +1,4 @@
+"""The largest plan that Clusterwright designs. Larger stored plans still open and export."""
+
+MAX_VMS = 50_000  # A cluster runs 8,000 (LIM-02), but a plan may yet be split into several.
+MAX_VOLUMES = 1_000  # for VMs, which makes about 10 PiB at the suggested size

@@ -1,0 +1,31 @@
+"""Checks a workload against the limits of one plan, before anything is designed for it."""
+
+from planner.core.assumptions import assumed_fields
+from planner.core.limits import MAX_VMS, MAX_VOLUMES
+from planner.core.plan import Plan
+from planner.sizing.volumes import volumes_needed
+
+
+def limit_fault(before: Plan | None, after: Plan) -> str | None:
+    """Return a message if a change takes a plan beyond a limit, or further beyond it."""
+    for count, limit, message in (
+        (_vms, MAX_VMS, "The workload has {:,} VMs"),
+        (_volumes, MAX_VOLUMES, "The workload needs {:,} volumes"),
+    ):
+        if (total := count(after)) > limit and (before is None or total > count(before)):
+            return (
+                f"{message.format(total)}, but the limit for one plan is {limit:,}. Check the "
+                "quantities and sizes, or divide the VMs among several plans."
+            )
+    return None
+
+
+def _vms(plan: Plan) -> int:
+    return sum(vm.count for vm in plan.vms)
+
+
+def _volumes(plan: Plan) -> int:
+    """Count the volumes for VMs, including those that the designer would add."""
+    present = sum(each.purpose == "csv" for each in plan.storage.volumes)
+    is_designed = "storage/volumes/*/size_gib" in assumed_fields(plan)
+    return max(present, volumes_needed(plan, len(plan.nodes)) if is_designed else 0)
