@@ -20,6 +20,7 @@ FORMAT = "cluster-plan-findings/1"
 
 Verdict = Literal["supported", "unsupported", "not_buildable", "incomplete"]
 GRAVE = (Level.BLOCKER, Level.UNSUPPORTED)
+FAULTS = (*GRAVE, Level.RISK)
 _DECIDING_LEVEL: dict[Verdict, Level] = {  # the level of the findings that decide the verdict
     "not_buildable": Level.BLOCKER,
     "unsupported": Level.UNSUPPORTED,
@@ -53,6 +54,11 @@ class Finding:
     def title(self) -> str:
         """Return the title for lists: the rule's title, or the text of an open question."""
         return self.rule.title if self.missing is None else self.message.removesuffix(".")
+
+    @property
+    def is_waived(self) -> bool:
+        """Return whether the finding is accepted, and is neither a blocker nor a required fix."""
+        return bool(self.accepted) and self.level is not Level.BLOCKER and self.policy != "refused"
 
     def as_json(self, plan: Plan) -> dict[str, Any]:
         """Serialize this finding about ``plan`` in the ``cluster-plan-findings/1`` format."""

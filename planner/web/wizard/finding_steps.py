@@ -2,7 +2,8 @@
 
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
-from planner.rules import Finding, Level, Report, Rule
+from planner.rules import Finding, Report, Rule
+from planner.rules.causes import group_by_cause
 
 BY_PACKAGE = {
     "vms": "workload",
@@ -48,24 +49,19 @@ def step_of(rule: Rule, plan: Plan) -> str:
 
 
 def open_findings(report: Report) -> list[list[Finding]]:
-    """Return the findings that need attention, in the groups that are shown and counted as one.
+    """Return the findings that need attention, with a group for each problem or open question.
 
-    A blocker stops the build even if somebody has accepted it. The questions about certification
-    are left out, because the wizard asks them by model.
+    The questions about certification are left out, because the wizard asks them by model.
     """
-    findings = (
-        each
-        for each in report.findings
-        if not each.accepted or each.level is Level.BLOCKER
-        if not (each.missing and each.rule.id.startswith("certification."))
+    findings = [each for each in report.findings if not each.is_waived]
+    questions = by_key(
+        (each.rule.id if is_guess(each) else each.missing, each)
+        for each in findings
+        if each.missing and not each.rule.id.startswith("certification.")
     )
-    return list(by_key(((each.level, _topic(each)), each) for each in findings).values())
+    return [*group_by_cause(report.plan, findings).values(), *questions.values()]
 
 
 def is_guess(finding: Finding) -> bool:
     """Return whether a finding asks for the client's hardware in place of a suggestion."""
     return finding.rule.id.startswith("owned.")
-
-
-def _topic(finding: Finding) -> str:
-    return finding.missing if finding.missing and not is_guess(finding) else finding.rule.id

@@ -116,7 +116,7 @@ def test_findings_have_the_same_numbers_on_their_parts_worst_first(web, store):
     pinned = "//*[@class='board-wide']//g[text[@class='d-number']=$number]/@data-part"
     numbers = page.tree.xpath("//*[@class='checks']//@data-number")
     parts = [page.tree.xpath(pinned, number=each) for each in numbers]
-    assert parts == [[f"switches/{switch}"]] * 2 + [["nodes/HD-HV1"], ports, ports]
+    assert parts == [[f"switches/{switch}"], ports, ["nodes/HD-HV1"]]
     assert page.checks[0][1].startswith(f"If {switch} fails, the cluster stops.")
 
 
@@ -125,7 +125,7 @@ def test_findings_have_the_same_numbers_on_their_parts_worst_first(web, store):
     [
         ({"switches": 1}, "the cluster stops"),
         ({"switches": "2, stacked"}, "the cluster stops"),
-        ({"switches": 1, "storage": "S2D", "storage_cabling": "direct"}, "cannot reach any VM"),
+        ({"switches": 1, "storage": "S2D", "storage_cabling": "direct"}, "lose access to all VMs"),
         ({"nics": "3 x 10"}, "all VMs stop"),
     ],
 )
@@ -209,7 +209,7 @@ def test_uncertified_hardware_is_acceptable_only_for_lab(web, store, environment
 
     level, text = page.checks[0]
     is_lab = environment == "lab"
-    assert (level, text.endswith("This is acceptable for a lab.")) == ("Unsupported", is_lab)
+    assert (level, "This is acceptable for a lab." in text) == ("Unsupported", is_lab)
     assert (page.texts("//h1") == ["Your build plan is ready"]) == is_lab
 
 
@@ -219,21 +219,6 @@ def test_finding_that_team_policy_refuses_is_not_acceptable_for_lab(web, team, s
     plan = quick_start({"environment": "lab", "certification": "NIC not certified"})
 
     assert "acceptable" not in open_step(web, store(plan), "certification").checks[0][1]
-
-
-def test_button_adds_a_suggested_server_without_saving(web, store):
-    plan = replace_at(quick_start({"nodes": 2}), ("capacity", "node_failures_to_tolerate"), 2)
-
-    page = open_step(web, store(plan), "nodes").submit("Use 3 nodes")
-
-    assert (page.values["nodes"], page.row.version) == ("3", 1)
-
-
-def test_described_servers_get_no_button_for_another_node(web, store):
-    page = open_step(web, store(quick_start({"nodes": 3, "server": "256 GB"})), "nodes")
-
-    assert page.checks[0][0] == "Risk"
-    assert page.texts("//*[@class='checks']//button[@name='set']") == []
 
 
 def test_fix_button_saves_input_and_previews_fix_that_leads_back(web, store):

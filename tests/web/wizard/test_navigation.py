@@ -60,7 +60,7 @@ def test_accepted_risk_leaves_no_mark():
     plan, rule = client_design(1), "capacity.too-little-memory-after-failures"
     accepted = AcceptedFinding(rule=rule, subject="capacity", reason="No growth is expected.")
 
-    assert marks(plan) == {"nodes": ("risk", 1), "networking": ("risk", 4)}
+    assert marks(plan) == {"nodes": ("risk", 1), "networking": ("risk", 2)}
     assert list(marks(replace(plan, accepted=(accepted,)))) == ["networking"]
 
 

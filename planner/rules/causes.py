@@ -1,0 +1,114 @@
+"""Works out which findings have the same cause, so that one change would resolve them together."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING, NamedTuple
+
+from planner.analysis.connections.storage_paths import (
+    fabric_of,
+    stack_members,
+    stack_of,
+    storage_ports,
+)
+from planner.analysis.failures.single_points import single_points
+from planner.core.grouping import by_key
+from planner.core.plan import Plan, path
+from planner.core.standby import active_ports
+from planner.rules.base import array_subject
+from planner.rules.checks.failures.survival import teams_on_one_switch
+from planner.rules.queries.storage import ON_SWITCHES
+from planner.schema import Node
+
+if TYPE_CHECKING:
+    from planner.rules.report import Finding
+
+
+class Cause(NamedTuple):
+    """What lies behind findings. It has texts only if those of its worst rule are too narrow."""
+
+    key: str
+    title: str = ""
+    remedy: str = ""
+    switches: tuple[str, ...] = ()
+
+
+CARDS = Cause(
+    "network-cards",
+    "Redundant ports on the same network card",
+    "Spread each pair of redundant ports across two cards, and add a card if necessary.",
+)
+PORTS = Cause(
+    "network-ports",
+    "Too few NIC ports for redundancy",
+    "Give each type of traffic two ports on different cards, and add a card if necessary.",
+)
+RULES_BY_CAUSE = {
+    CARDS: "redundancy.shared-card aggregation.one-card paths.one-card",
+    PORTS: """
+        network.single-nic network.few-nics-for-iscsi network.few-nics-for-fibre-channel
+        redundancy.one-port single_points.single-nic paths.single-path backbone.single-nic
+        smb.single-nic
+    """,
+    Cause("memory"): "capacity.too-little-memory capacity.too-little-memory-after-failures",
+    Cause("node-count"): "nodes.too-few-nodes reserve.no-node-left",
+    Cause("witness"): "quorum.two-nodes-alone quorum.even-votes quorum.no-witness",
+    Cause("array-capacity"): """
+        storage.luns-beyond-array storage.array-too-small space.no-room-for-snapshots
+    """,
+    Cause("pool-capacity"): "pool.volumes-beyond-drives pool.too-small",
+    Cause("volume-size"): "space.fixed-disks-beyond-volume space.volume-overfull",
+    Cause(
+        "domain-controller",
+        "No domain controller outside the cluster",
+        "Run a domain controller with DNS outside the cluster, and use it as a DNS server.",
+    ): """
+        directory.cold-start-without-domain-controller directory.no-domain-controller-outside
+        directory.dns-on-this-cluster-only
+    """,
+}
+CAUSES = {rule: cause for cause, rules in RULES_BY_CAUSE.items() for rule in rules.split()}
+SECOND_SWITCH = "Move one of each pair of connections to a second, independent switch."
+
+
+def group_by_cause(plan: Plan, findings: Iterable[Finding]) -> dict[Cause, list[Finding]]:
+    """Group the findings other than open questions, with the most severe first in each group."""
+    ordered = sorted((e for e in findings if e.missing is None), key=lambda each: each.level.rank)
+    return by_key((_cause(plan, each), each) for each in ordered)
+
+
+def nodes_of(plan: Plan, finding: Finding) -> list[Node]:
+    """Return the node that is a finding's subject, or else all nodes."""
+    return [e for e in plan.nodes if path("nodes", e.name) == finding.subject] or [*plan.nodes]
+
+
+def _cause(plan: Plan, finding: Finding) -> Cause:
+    rule = finding.rule.id
+    if stacks := {stack_of(plan, name) for name in _single_switches(plan, finding) if name}:
+        names = tuple(each.name for each in plan.switches if stack_of(plan, each.name) in stacks)
+        return Cause(path("switch", *sorted(stacks)), remedy=SECOND_SWITCH, switches=names)
+    if rule.startswith("paths.") and any(node.hbas for node in nodes_of(plan, finding)):
+        return Cause(rule)  # A network card does not replace an HBA.
+    return CAUSES.get(rule) or Cause(rule)
+
+
+def _single_switches(plan: Plan, finding: Finding) -> Iterator[str | None]:
+    """Yield the switches that a finding reports as the only route for some traffic."""
+    subject = finding.subject
+    match finding.rule.id:
+        case "survival.team-on-one-switch":
+            yield from (stack for _, stack in teams_on_one_switch(plan))
+        case "redundancy.shared-switch" | "single_points.single-switch" if subject == "switches":
+            names = (each.part.last for each in single_points(plan) if each.part.kind == "switch")
+            yield from (name for name in names if len(stack_members(plan, name)) > 1)
+        case "redundancy.shared-switch" | "single_points.single-switch":
+            yield from (e.name for e in plan.switches if path("switches", e.name) == subject)
+        case "reach.array-on-one-switch":
+            arrays = (each for each in plan.storage.arrays if array_subject(each) == subject)
+            yield from (port.switch for array in arrays for port in active_ports(array))
+        case "paths.one-switch":
+            for node in nodes_of(plan, finding):
+                for kind in ON_SWITCHES:
+                    used = {port.switch for port in storage_ports(plan, node, kind)}
+                    if len({fabric_of(plan, each) for each in used}) == 1:
+                        yield from used

@@ -1,0 +1,152 @@
+"""Turns findings into problems: one for each cause, with the worst effect first."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from enum import IntEnum, auto
+
+from planner.analysis.connections.storage_paths import stack_of
+from planner.analysis.failures import simulate_failure
+from planner.analysis.failures.assessment import impact_of
+from planner.analysis.failures.components import Component
+from planner.analysis.failures.effects import OUTAGE, Outage
+from planner.analysis.failures.failed_components import failed_components
+from planner.analysis.failures.vm_outcomes import SharedResults
+from planner.core.plan import Plan, path
+from planner.rules.base import Level
+from planner.rules.causes import CARDS, PORTS, Cause, group_by_cause, nodes_of
+from planner.rules.checks.failures.survival import one_unit
+from planner.rules.finding_parts import parts_of, ports_of
+from planner.rules.report import FAULTS, Finding, Report
+
+MAX_PINNED = 64  # findings per problem, which is enough for one on every node
+
+
+class Harm(IntEnum):
+    """What one failure can do because of a problem, worst first."""
+
+    ALL_VMS_STOP = auto()
+    ALL_VMS_UNREACHABLE = auto()
+    SOME_VMS_STAY_DOWN = auto()
+    CONNECTION_LOST = auto()
+    OTHER = auto()
+
+
+HARMS = {  # by the key of the cause, unless a simulated failure shows something worse
+    "storage.single-controller": Harm.ALL_VMS_STOP,
+    "smb.single-server": Harm.ALL_VMS_STOP,
+    "iscsi.windows-target": Harm.ALL_VMS_STOP,
+    "quorum.disk-only": Harm.ALL_VMS_STOP,
+    "voters.one-left": Harm.ALL_VMS_STOP,
+    "survival.one-chassis": Harm.ALL_VMS_STOP,
+    "survival.one-rack": Harm.ALL_VMS_STOP,
+    "node-count": Harm.ALL_VMS_STOP,
+    "memory": Harm.SOME_VMS_STAY_DOWN,
+    "capacity.vm-fits-lost-nodes-only": Harm.SOME_VMS_STAY_DOWN,
+    "fitting.no-place-after-failures": Harm.SOME_VMS_STAY_DOWN,
+    "reserve.none-for-a-site": Harm.SOME_VMS_STAY_DOWN,
+    "survival.one-feed": Harm.CONNECTION_LOST,
+    "single_points.single-switch": Harm.CONNECTION_LOST,
+    "paths.single-path": Harm.CONNECTION_LOST,
+    "paths.one-card": Harm.CONNECTION_LOST,
+    CARDS.key: Harm.CONNECTION_LOST,
+    PORTS.key: Harm.CONNECTION_LOST,
+}
+OUTAGES = {
+    Outage.NO_NODES: "the cluster stops",
+    Outage.NO_QUORUM: "the cluster stops",
+    Outage.NO_STORAGE: "all VMs stop",
+    Outage.NO_HOST: "all VMs stop",
+    Outage.UNREACHABLE: "users can lose access to all VMs",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """The findings that have one cause, starting with the most severe."""
+
+    cause: Cause
+    harm: Harm
+    title: str
+    remedy: str
+    findings: tuple[Finding, ...]
+    plan: Plan = field(repr=False, compare=False)
+
+    @property
+    def key(self) -> str:
+        """Return an identifier that stays the same for as long as the cause exists."""
+        return self.cause.key
+
+    @property
+    def level(self) -> Level:
+        return self.findings[0].level
+
+    @property
+    def is_fault(self) -> bool:
+        """Return whether the problem is a risk or worse."""
+        return self.level in FAULTS
+
+    @property
+    def parts(self) -> tuple[str, ...]:
+        """Return the paths of the hardware to mark in the drawing."""
+        if self.cause.switches:
+            return tuple(path("switches", name) for name in self.cause.switches)
+        found = (part for each in self.findings[:MAX_PINNED] for part in parts_of(each, self.plan))
+        return tuple(dict.fromkeys(found))
+
+
+def problems(plan: Plan, report: Report) -> tuple[Problem, ...]:
+    """Return the problems that need attention, without open questions and accepted findings."""
+    return as_problems(plan, (each for each in report.findings if not each.is_waived))
+
+
+def as_problems(plan: Plan, findings: Iterable[Finding]) -> tuple[Problem, ...]:
+    """Group findings by cause, and sort the groups by level and then by the harm they can do."""
+    found = (_problem(plan, *each) for each in group_by_cause(plan, findings).items())
+    return tuple(sorted(found, key=_urgency))
+
+
+def _urgency(problem: Problem) -> tuple[int, int]:
+    """Leave blockers in the report's order, because a cluster that cannot be built cannot fail."""
+    return problem.level.rank, 0 if problem.level is Level.BLOCKER else problem.harm
+
+
+def _problem(plan: Plan, cause: Cause, findings: Sequence[Finding]) -> Problem:
+    rule = findings[0].rule
+    title, remedy, harm = rule.title, rule.remedy, _usual_harm(plan, cause)
+    if any(each.rule is not rule for each in findings):
+        title, remedy = cause.title or title, cause.remedy or remedy
+    if len({stack_of(plan, name) for name in cause.switches}) == 1:
+        title = f"No redundancy for {one_unit(plan, cause.switches[0])}"
+    for part, name in dict(_suspects(plan, cause, findings)).items():
+        if outage := _outage(plan, part):
+            title = f"If {name} fails, {OUTAGES[outage]}"
+            harm = Harm.ALL_VMS_UNREACHABLE if outage is Outage.UNREACHABLE else Harm.ALL_VMS_STOP
+            break
+    return Problem(cause, harm, title, remedy, tuple(findings), plan)
+
+
+def _usual_harm(plan: Plan, cause: Cause) -> Harm:
+    if cause.key == "witness" and len(plan.nodes) == 2:
+        return Harm.ALL_VMS_STOP
+    return Harm.CONNECTION_LOST if cause.switches else HARMS.get(cause.key, Harm.OTHER)
+
+
+def _suspects(
+    plan: Plan, cause: Cause, findings: Sequence[Finding]
+) -> Iterator[tuple[Component, str]]:
+    """Yield the components whose failure shows what a cause can do, with their names."""
+    for switch in cause.switches:
+        yield Component("switch", (switch,)), one_unit(plan, switch)
+    if cause is CARDS and findings[0].level in FAULTS:
+        node = nodes_of(plan, findings[0])[0]
+        for port in ports_of(findings[0], plan, node):
+            if port.card:
+                yield Component("card", (node.name, port.card)), "one network card"
+
+
+def _outage(plan: Plan, part: Component) -> Outage | None:
+    """Return the outage that a component's failure causes. Ruling one out places no VMs."""
+    if not impact_of(plan, [part], failed_components(plan, [part]), SharedResults(plan)).is_outage:
+        return None
+    result = simulate_failure(plan, [part])
+    return result.outage if result.label == OUTAGE else None
