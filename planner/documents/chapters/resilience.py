@@ -52,7 +52,9 @@ def worst_impact(plan: Plan, *kinds: str) -> str | None:
     """
     losses = (row.loss for row in single_failures(plan, *kinds))
     worst = max(losses, key=lambda e: (RANKS[e.effect], not e.is_undecided), default=None)
-    return worst.label if worst else None
+    if worst is None:
+        return None
+    return UNKNOWN if worst.is_undecided else worst.effect
 
 
 def is_redundant(plan: Plan, *kinds: str) -> bool:

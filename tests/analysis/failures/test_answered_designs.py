@@ -21,6 +21,7 @@ IMPACTS = {
     "8-intel-and-amd": {
         **dict.fromkeys(("LAN-A", "LAN-B"), "outage"),
         **dict.fromkeys(("NIC1", "NIC2", "NIC4", "Onboard", "Card 2"), "degraded"),
+        "NIC3": "no_live_migration",
     },
 }
 FAULTS = {
