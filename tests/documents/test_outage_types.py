@@ -72,3 +72,17 @@ def test_vm_that_never_ran_is_not_stopped_by_a_failure():
 
     assert failure.vms_not_placed == ("Huge",)
     assert failure.symptoms == (Symptom.RESTARTED,)
+
+
+def test_cut_off_vms_wait_for_a_manual_move_if_another_node_has_their_network():
+    plan = quick_start(UNTEAMED)
+    pinned = replace(plan, vms=tuple(replace(vm, highly_available=False) for vm in plan.vms))
+
+    failure = fail(plan, "nic", "NIC1")
+
+    assert len(failure.cut_off) == 3
+    assert outcome_of(failure).needs_manual_move
+    assert "someone moves them" in failure.why
+    assert any("someone moves them" in row[-1].text for row in failure_table(plan).rows)
+    assert not fail(pinned, "nic", "NIC1").needs_manual_move
+    assert not fail(plan, "switch", "LAN-A").needs_manual_move
