@@ -77,8 +77,6 @@
     target.search = new URLSearchParams({ client: form.elements.client.value });
   });
 
-  form.elements.export?.addEventListener("change", () => document.getElementById("import").click());
-
   // A link to another page of the plan saves the changed answers on its way.
   document.addEventListener("click", (event) => {
     const link = event.target.closest("a[data-goto]");

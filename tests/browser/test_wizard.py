@@ -174,7 +174,7 @@ def test_link_in_list_of_steps_saves_changed_answers(page, row):
 
 
 @with_script
-def test_selected_export_is_submitted_once_and_shows_progress(page, row):
+def test_step_is_submitted_only_once(page, row):
     open_step(page, row, "workload")
     page.evaluate(
         """window.sent = 0;
@@ -184,10 +184,6 @@ def test_selected_export_is_submitted_once_and_shows_progress(page, row):
         })"""
     )
     page.get_by_text("Import from RVTools or a list").click()
-    export = {"name": "vms.csv", "mimeType": "text/csv", "buffer": b"Name,vCPUs"}
-
-    page.set_input_files("[name=export]", export)
-    expect(page.locator("#answers [role=status]")).to_contain_text("Importing vms.csv")
     next_button(page).click()
 
     assert page.evaluate("window.sent") == 1

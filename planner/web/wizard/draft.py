@@ -11,8 +11,6 @@ from planner.designer.questions.answers import Answers
 from planner.designer.questions.question import AnswersError
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import WITH_QUESTIONS, Step
-from planner.web.wizard.vm_export import Export
-from planner.web.wizard.workload import WorkloadForm
 
 Form = TypeVar("Form", bound=StepForm)
 FOLLOWING = ("nodes", "card_1_rdma")  # the choices whose defaults depend on earlier steps
@@ -36,22 +34,15 @@ class Draft:
         steps: Sequence[Step],
         base: Plan,
         sent: Mapping[str, Any],
-        files: Any = None,
         others: tuple[Plan, ...] = (),
     ) -> None:
         self.steps, self.base = steps, base
-        self.forms = [step.form(base, sent, files) for step in steps if step.form]
+        self.forms = [step.form(base, sent) for step in steps if step.form]
         self.before = replace(answers_of(base), others=others)
         self.general_errors: list[str] = []
 
     def form(self, kind: type[Form]) -> Form | None:
         return next((each for each in self.forms if isinstance(each, kind)), None)
-
-    @property
-    def export(self) -> Export | None:
-        """Return the VM export that the user uploaded, if any."""
-        form = self.form(WorkloadForm)
-        return form.imported if form and self.plan else None
 
     @property
     def answers(self) -> Answers | None:

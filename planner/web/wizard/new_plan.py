@@ -71,7 +71,7 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     base = _default_plan(team)
     if team != shown:  # whose defaults the page was showing
         sent = rebase(steps, sent, _default_plan(shown), base).sent
-    draft = Draft(steps, base, sent, request.FILES)
+    draft = Draft(steps, base, sent)
     cast(ProjectForm, draft.form(ProjectForm)).ask_for_team(teams)
     if draft.plan and wants_to_save(request):
         row = saving.create(request, draft, draft.plan, team)

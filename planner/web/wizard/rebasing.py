@@ -17,16 +17,14 @@ class Rebased(NamedTuple):
     conflicts: list[str]
 
 
-def rebase(
-    steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan, files: Any = None
-) -> Rebased:
+def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan) -> Rebased:
     """Move input that was entered for the plan ``old`` onto ``new``.
 
     The fields that the user left alone take the colleague's values.
     """
     kept, conflicts = dict(sent), list[str]()
     for kind in (step.form for step in steps if step.form):
-        mine, theirs = kind(old, sent, files), kind(new, {})
+        mine, theirs = kind(old, sent), kind(new, {})
         changed = list(filter(mine.has, mine.shown))
         kept |= mine.shown | theirs.shown | {name: mine.data[name] for name in changed}
         for table, newer in _tables_to_keep(mine, theirs):
@@ -35,7 +33,7 @@ def rebase(
             if newer.stored != table.stored:
                 conflicts.append(f"The list of {table.noun}s has changed")
         conflicts += _conflicts(changed, mine, theirs, kind(new, kept))
-        conflicts += mine.upload_conflicts(theirs.answers)
+        conflicts += mine.list_conflicts(theirs.answers)
     kept.pop("add_size", None)  # its row is among the kept fields now
     return Rebased(kept, list(dict.fromkeys(conflicts)))
 

@@ -10,12 +10,10 @@ from planner.models import Plan as PlanRow, Team
 from planner.plan_json import InvalidPlanError
 from planner.services.clients.client_choice import CHOICES, ClientChange
 from planner.services.library import with_known_certifications
-from planner.services.moves import pack_inventory, store_vm_export
 from planner.services.offers.options import TooManyOptionsError, save_as_option
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.revisions import WIZARD
 from planner.services.plans.saving import create_plan, save_with_others
-from planner.services.plans.shared_changes import open_options
 from planner.web.grid.undo import message_saved, with_changed_options
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan
@@ -45,7 +43,6 @@ class NotSavedError(Exception):
 def create(request: PageRequest, draft: Draft, plan: Plan, team: Team) -> PlanRow:
     plan = with_known_certifications(plan, team)
     row = create_plan(team=team, plan=plan, by=request.user, summary=f"{WIZARD}Plan created")
-    _keep_export(request, draft, row)
     _tell_followed_defaults(request, draft, plan)
     return row
 
@@ -74,7 +71,6 @@ def save(request: PageRequest, review: Review) -> PlanRow:
         ) from None
     except TooManyOptionsError:
         raise NotSavedError(TOO_MANY_OPTIONS) from None
-    _keep_export(request, review.draft, row)
     _tell_followed_defaults(request, review.draft, plan)
     return row
 
@@ -120,14 +116,3 @@ def _tell_followed_defaults(request: PageRequest, draft: Draft, plan: Plan) -> N
     if phrases := draft.followed_defaults(plan):
         text = "Some defaults were adjusted to match your other answers."
         messages.info(request, f"{text} {'. '.join(phrases)}.")
-
-
-def _keep_export(request: PageRequest, draft: Draft, row: PlanRow) -> None:
-    """Store the uploaded export, if there is one, for the plan's migration pages."""
-    if (export := draft.export) is None:
-        return
-    for option in open_options(row, request.user) or [row]:
-        store_vm_export(option, pack_inventory(export.inventory), export.name)
-    messages.success(request, export.description)
-    if export.unset:
-        messages.warning(request, export.unset)

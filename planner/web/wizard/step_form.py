@@ -16,7 +16,6 @@ from planner.core.plan import VERSIONS, Plan
 from planner.designer.answering import answers_of
 from planner.designer.questions.answers import Answers
 from planner.schema.fields import Version
-from planner.web.forms.upload_form import UploadForm
 from planner.web.wizard.row_table import RowTable, Values
 
 SUGGEST = "suggest_"
@@ -38,7 +37,7 @@ class StepField(forms.BoundField):
         return f"{super().aria_describedby or ''} {own}".strip()
 
 
-class StepForm(UploadForm):
+class StepForm(forms.Form):
     """The questions of one step, filled in from a plan.
 
     Only the fields that the user changes count. A value that the plan already has is never an
@@ -53,8 +52,8 @@ class StepForm(UploadForm):
     board_template: ClassVar[str] = ""  # shown below the checks, and updated like them
     bound_field_class = StepField
 
-    def __init__(self, plan: Plan, sent: Mapping[str, Any], files: Any = None) -> None:
-        super().__init__({}, files)
+    def __init__(self, plan: Plan, sent: Mapping[str, Any]) -> None:
+        super().__init__({})
         self.plan, self.answers, self.sent = plan, answers_of(plan), sent
         self.shown: dict[str, str] = {}
         self.suggested: dict[str, str] = {}
@@ -142,8 +141,8 @@ class StepForm(UploadForm):
         """Return the fields in which a colleague's change conflicts with an answer in this one."""
         return (name.removesuffix("_other"),)
 
-    def upload_conflicts(self, newer: Answers) -> list[str]:
-        """Describe the changes in the ``newer`` answers that an uploaded file would overwrite."""
+    def list_conflicts(self, newer: Answers) -> list[str]:
+        """Describe the changes in the ``newer`` answers that a replaced list would overwrite."""
         return []
 
     def entered(self, name: str) -> str:

@@ -12,7 +12,7 @@ from planner.web.http import PageRequest
 from planner.web.recovered_input import take_input
 from planner.web.wizard.steps import LAST, STEPS, Step
 
-PREVIEWS = ("check", "set", "add_size", "discard_file")  # the buttons that save nothing
+PREVIEWS = ("check", "set", "add_size")  # the buttons that save nothing
 SET_BY_BUTTON = ("nodes",)
 PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*")
 
@@ -29,11 +29,9 @@ def read_input(request: PageRequest) -> dict[str, Any]:
 
 
 def wants_to_save(request: PageRequest) -> bool:
-    """Return whether to save. A newly uploaded VM export is first shown with its report."""
     return (
         request.method == "POST"
         and not request.htmx
-        and "export" not in request.FILES
         and not any(name in request.POST for name in PREVIEWS)
     )
 
@@ -44,6 +42,9 @@ def destination(request: PageRequest, code: UUID, steps: Sequence[Step]) -> str:
     if fix := request.POST.get("fix"):
         query = urlencode({"fix": fix, "back": plan + (steps[0] if len(steps) == 1 else LAST).path})
         return f"{reverse('plan-findings', args=[code])}?{query}#preview"
+    if "import_vms" in request.POST:
+        origin = "workload" if len(steps) == 1 else "wizard"
+        return reverse("plan-requirements-import", args=[code], query={"from": origin})
     path = request.POST.get("goto")
     if path is None or not PATH_IN_PLAN.fullmatch(path):
         path = STEPS[STEPS.index(steps[-1]) + 1].path

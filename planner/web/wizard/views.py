@@ -36,7 +36,8 @@ from planner.web.wizard.review import Review
 from planner.web.wizard.steps import BY_SLUG, LAST, WITH_QUESTIONS, Step
 from planner.web.wizard.submission import destination, read_input, wants_to_save
 
-CARRIED = ("goto", "fix", "as_option", "new_option", "reviewed")  # through a review or a question
+# The fields that are carried through a review or a question.
+CARRIED = ("goto", "fix", "import_vms", "as_option", "new_option", "reviewed")
 
 
 @recoverable_form_page
@@ -84,7 +85,7 @@ def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) 
     if conflict and not request.htmx:
         draft.general_errors.append(conflict)
     elif draft.plan and draft.answers and wants_to_save(request):
-        if draft.plan == opened.plan and not ("as_option" in request.POST or draft.export):
+        if draft.plan == opened.plan and "as_option" not in request.POST:
             return redirect(destination(request, opened.row.code, steps))
         review = Review(request, opened, draft, draft.answers, draft.plan)
         result = _save_or_ask(request, review)
@@ -104,14 +105,14 @@ def _read_draft(
     version = _version_seen(request, opened, sent.get("version", ""))
     if version != row.version:
         seen = with_design(plan_as_of(row, version, opened.plan), others)
-        sent, conflicts = rebase(steps, sent, seen, base, request.FILES)
+        sent, conflicts = rebase(steps, sent, seen, base)
         if conflicts:
             conflict = (
                 f"While you were editing, {row.last_save.author or 'someone'} changed the same "
                 f"answers: {and_list(conflicts)}. Your answers are still below. Submit them again "
                 "to use them instead."
             )
-    return Draft(steps, base, sent, request.FILES, others), conflict
+    return Draft(steps, base, sent, others), conflict
 
 
 def _version_seen(request: PageRequest, opened: OpenedPlan, text: str) -> int:

@@ -8,7 +8,6 @@ from typing import Any, ClassVar, cast
 
 from crispy_forms.layout import Layout
 from django import forms
-from django.core import signing
 
 from planner.core.formatting import number as format_number, pluralize
 from planner.core.plan import Plan
@@ -16,8 +15,6 @@ from planner.designer.questions.answer_checks import MAX_GROWTH_PERCENT
 from planner.designer.questions.answers import Answers
 from planner.designer.shared_workload import differing_vms
 from planner.designer.stages.vms import vm_row
-from planner.importers.vms.files import NotAnExportError
-from planner.importers.vms.scenario import scenario_after_import
 from planner.schema import Vm
 from planner.sizing.vms import powered_off_note
 from planner.web.wizard.fields import AmountField, Choice, TextField, number_options
@@ -31,7 +28,6 @@ from planner.web.wizard.step_form import (
     side_by_side,
     stacked,
 )
-from planner.web.wizard.vm_export import Export
 from planner.web.wizard.vm_totals import VmTotals, average_vms, entered_totals
 
 MAX_ROWS = 12  # longer lists are edited on the Requirements page
@@ -76,11 +72,9 @@ class WorkloadForm(StepForm):
 
     def questions(self) -> None:
         answers = self.answers
-        self.imported: Export | None = None
         self.rows = list(self._rows()) if len(answers.vms) <= MAX_ROWS else []
         for row in self.rows:
             self._ask_for_row(row)
-        self._ask_for_export()
         rates = number_options((0, 5, 10, 20), answers.growth_percent, "{}%")
         rates[0] = rates[0]._replace(label="None")
         self.ask("growth", Choice("Growth per year", rates), answers.growth_percent)
@@ -149,15 +143,6 @@ class WorkloadForm(StepForm):
         plan = self.plan
         return not (plan.recovery or plan.accepted or any(vm.depends_on for vm in plan.vms))
 
-    def _ask_for_export(self) -> None:
-        self.fields["export"] = forms.FileField(
-            label="Inventory file",
-            required=False,
-            allow_empty_file=True,
-            widget=forms.FileInput(attrs={"accept": ".xlsx,.csv,.txt,.tsv"}),
-        )
-        self.ask("held", forms.CharField(label="Inventory file", required=False))
-
     def layout(self) -> Layout:
         cells = [name for name in self.fields if name.startswith("vm_")]
         count = pluralize(sum(vm.count for vm in self.answers.vms), "VM")
@@ -165,10 +150,10 @@ class WorkloadForm(StepForm):
         totals = Include("wizard/_vm_totals.html", *TOTALS)
         return stacked(
             Include("wizard/_vm_table.html", *cells) if self.rows else listed,
-            Include("wizard/_vm_import.html", "export", "held"),
+            Include("wizard/_vm_import.html"),
             side_by_side(choice("growth"), choice("failures")),
             MoreOptions(
-                totals if self.rows and not self.imported else None,
+                totals if self.rows else None,
                 side_by_side("growth_other", "failures_other"),
                 side_by_side(RATIO),
             ),
@@ -198,40 +183,22 @@ class WorkloadForm(StepForm):
         return [self[name] for name in self.errors if name.startswith("vm_")]
 
     def is_asked(self, name: str) -> bool:
-        """Leave out what an export replaces, and the sizes of a removed row."""
-        if name in TOTALS:
-            return not self.imported
+        """Leave out the sizes of a removed row."""
         if not name.startswith("vm_"):
             return True
         count = f"{name[: name.index('_', len('vm_'))]}_count"
         is_removed = self.data[count].strip() == "0" or (
             self.shown[count] and not self.data[count].strip()
         )
-        return not self.imported and (name == count or not is_removed)
+        return name == count or not is_removed
 
-    def field_for(self, answer: str) -> str | None:
-        return "export" if answer == "vms" and self.imported else super().field_for(answer)
-
-    def upload_conflicts(self, newer: Answers) -> list[str]:
-        has_export = "export" in self.files or (
-            self.has("held") and "discard_file" not in self.sent
-        )
-        return (
-            ["The VM list has changed"]
-            if (has_export or self.has(*TOTALS))
-            and differing_vms(self.plan, replace(self.plan, vms=newer.vms))
-            else []
-        )
-
-    def add_error(self, field: str | None, error: Any) -> None:
-        """Add the error. An export that is refused is dropped, so that another can be selected."""
-        super().add_error(field, error)
-        if field == "export":
-            self._hold(None)
+    def list_conflicts(self, newer: Answers) -> list[str]:
+        if self.has(*TOTALS) and differing_vms(self.plan, replace(self.plan, vms=newer.vms)):
+            return ["The VM list has changed"]
+        return []
 
     def clean(self) -> dict[str, Any]:
-        """Read the export, or else require at least one VM, in complete rows with unique names."""
-        self._read_export()
+        """Require at least one VM, in complete rows with unique names."""
         super().clean()
         if self._has_new_totals:
             self._check_totals()
@@ -268,25 +235,6 @@ class WorkloadForm(StepForm):
         if self._has_changed_rows and not self.errors:
             self.add_error("total_vms", "Clear the totals, or undo your changes to the VM sizes")
 
-    def _read_export(self) -> None:
-        file, held = self.value("export"), self.value("held")
-        try:
-            if file:
-                self._hold(Export.read(file))
-            elif held and "discard_file" not in self.sent:
-                self.imported = Export.from_text(held)
-            else:
-                self._hold(None)
-        except NotAnExportError as error:
-            self.add_error("export", str(error))
-        except signing.BadSignature:
-            self.add_error("export", "Select the file again")
-
-    def _hold(self, export: Export | None) -> None:
-        """Keep what was read from a file in the page, because a browser does not send it twice."""
-        self.imported = export
-        self.data = {**self.data, "held": export.as_text() if export else ""}
-
     @property
     def _has_changed_rows(self) -> bool:
         return self.has(*(name for name in self.shown if name.startswith("vm_")))
@@ -301,13 +249,7 @@ class WorkloadForm(StepForm):
         return bool(self.value(count) if self.has(count) else row.vm)
 
     def change(self, answers: Answers) -> Answers:
-        if self.imported:
-            answers = answers.given(
-                vms=self.imported.vms(answers.windows_server),
-                powered_off_vms=self.imported.powered_off,
-                scenario=scenario_after_import(answers.scenario, self.imported.inventory),
-            )
-        elif self._has_new_totals:
+        if self._has_new_totals:
             answers = answers.given(vms=average_vms(VmTotals(*map(self.value, TOTALS))))
         elif self._has_changed_rows:
             answers = answers.given(vms=tuple(map(self._vm, filter(self._is_kept, self.rows))))

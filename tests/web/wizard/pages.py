@@ -61,7 +61,7 @@ class Page:
 
     @property
     def answers(self):
-        hidden = ("csrfmiddlewaretoken", "version", "held", "defaults_of")
+        hidden = ("csrfmiddlewaretoken", "version", "defaults_of")
         return {name: value for name, value in self.values.items() if name not in hidden}
 
     @property

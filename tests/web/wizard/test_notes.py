@@ -12,7 +12,7 @@ from planner.sizing import quick_start
 from planner.vmware.existing_vms import CountRules, with_counted_vms, with_powered_off
 from planner.web.wizard.storage_need import describe_need
 from tests.support.stored import now
-from tests.web.wizard.pages import EXPORT, a_file, open_step
+from tests.web.wizard.pages import EXPORT, open_step
 
 
 @pytest.fixture
@@ -22,8 +22,8 @@ def imported(tmp_path):
 
 
 @pytest.mark.slow
-def test_workload_step_keeps_saying_that_powered_off_vms_are_not_included(web, row):
-    open_step(web, row, "workload").submit(export=a_file()).apply()
+def test_workload_step_keeps_saying_that_powered_off_vms_are_not_included(web, store, imported):
+    row = store(imported)
 
     notes = open_step(web, row, "workload").texts("//*[@class='step-note']")
 

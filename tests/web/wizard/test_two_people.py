@@ -4,7 +4,7 @@ import pytest
 
 from planner.sizing import quick_start
 from tests.support.stored import now
-from tests.web.wizard.pages import a_file, browser_of, open_step
+from tests.web.wizard.pages import browser_of, open_step
 
 pytestmark = pytest.mark.slow
 
@@ -145,28 +145,3 @@ def test_change_saved_during_review_is_kept(web, bobs, edited):
     review.submit("Apply")
 
     assert [node.processor.vendor for node in now(edited).nodes] == ["amd"] * 4
-
-
-def test_import_replaces_colleagues_vm_changes_only_when_submitted_again(web, bobs, row):
-    mine = open_step(web, row, "workload")
-    count = next(name for name in mine.values if name.endswith("_count"))
-    open_step(bobs, row, "workload").submit(**{count: "7"})
-
-    page = mine.submit("Import", export=a_file())
-
-    (conflict,) = page.summary
-    assert "Bob" in conflict
-    assert "The VM list has changed" in conflict
-    assert now(row).vms[0].count == 7
-    page.apply()
-    assert [vm.name for vm in now(row).vms] == ["SQL01", "WEB01"]
-
-
-def test_import_is_no_conflict_when_colleague_left_the_vms_alone(web, bobs, row):
-    mine = open_step(web, row, "workload")
-    open_step(bobs, row, "nodes").submit(nodes="4")
-
-    mine.submit("Import", export=a_file()).apply()
-
-    assert [vm.name for vm in now(row).vms] == ["SQL01", "WEB01"]
-    assert len(now(row).nodes) == 4

@@ -1,17 +1,16 @@
-"""Tests for the Workload step's table of VM sizes and its import."""
+"""Tests for the Workload step's table of VM sizes."""
 
 from dataclasses import replace
 
 import pytest
 
 from planner.designer.answering import derive
-from planner.models import Move
 from planner.rules import check
 from planner.schema import Vm, VmDisk
 from planner.sizing import quick_start
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.stored import now
-from tests.web.wizard.pages import EXPORT, a_file, example, open_step
+from tests.web.wizard.pages import example, open_step
 
 WEB = {"name": "Web", "count": "3", "vcpus": "2", "memory_gib": "4", "disk_gib": "1 TiB"}
 
@@ -92,74 +91,6 @@ def test_changing_vcpus_keeps_sizes_of_vm_with_several_disks(web, store):
     assert [disk.size_gib for disk in saved.disks] == [80.125, 500]
 
 
-def test_import_replaces_vms_with_those_that_are_powered_on(page, row):
-    page = page.submit("Import", export=a_file()).submit("Import 2 VMs")
-
-    assert (page.step, names(row)) == ("workload", ["SQL01", "WEB01"])
-    assert "Imported 2 VMs from vms.csv. The sizing excludes 1 powered-off VM" in page.text
-
-
-@pytest.mark.slow
-def test_unreadable_memory_is_imported_as_not_set_and_reported(page, row):
-    page = page.submit(export=a_file(EXPORT.replace(b"SQL01,8,64", b"SQL01,8,lots")))
-    assert "Columns used" in page.text
-    assert '"lots" must be a number' in page.text
-    assert page.row.version == 1
-
-    page = page.submit()
-
-    assert [vm.memory_gib for vm in now(row).vms] == [None, 8]
-    assert 'memory for SQL01 ("lots" in the file)' in page.text
-
-
-@pytest.mark.slow
-def test_file_survives_error_in_another_field(one_page):
-    page = one_page.submit(export=a_file(), nodes_other="many")
-    assert "The 2 VMs in vms.csv will replace" in page.text
-
-    assert names(page.submit(nodes_other="").row) == ["SQL01", "WEB01"]
-
-
-@pytest.mark.slow
-def test_file_survives_review(web, edited):
-    review = open_step(web, edited, "workload").submit(export=a_file()).submit("Import 2 VMs")
-    assert "36 fewer VMs" in review.text
-
-    assert review.submit("Apply").step == "workload"
-    assert names(edited) == ["SQL01", "WEB01"]
-
-
-@pytest.mark.slow
-def test_discarded_file_is_not_imported(one_page):
-    page = one_page.submit("Import", export=a_file(), client="Contoso").submit("Discard the file")
-
-    assert now(page.submit().row) == quick_start({"client": "Contoso"})
-
-
-@pytest.mark.parametrize(
-    ("data", "message"),
-    [
-        (b"", "empty"),
-        (b"no list of anything", "No list of VMs was found"),
-        (EXPORT.replace(b",on", b",off"), "does not contain any powered-on VMs"),
-        (b"Name,vCPUs\nSQL01,8\n", "both a vCPU count and a memory size"),
-    ],
-)
-@pytest.mark.slow
-def test_unusable_file_is_explained_and_another_can_be_selected(page, row, data, message):
-    page = page.submit("Import", export=a_file(data))
-
-    assert message in page.errors["export"]
-    assert page.row.version == 1
-    page.submit("Import", export=a_file()).apply()
-    assert names(row) == ["SQL01", "WEB01"]
-
-
-@pytest.mark.slow
-def test_altered_copy_of_file_is_refused(page):
-    assert page.submit(held="made up").errors == {"export": "Select the file again"}
-
-
 @pytest.mark.slow
 def test_size_of_plan_without_edits_can_be_renamed_but_not_to_another_rows_name(web, row):
     page = open_step(web, row, "workload")
@@ -192,17 +123,6 @@ def test_plan_without_vms_offers_one_empty_row(web, store):
     page.apply(**new_row(**WEB))
 
     assert names(row) == ["Web"]
-
-
-@pytest.mark.slow
-def test_newer_export_is_stored_even_if_its_vms_are_the_same(web, page, row):
-    page.submit("Import", export=a_file()).submit()
-    Move.objects.all().delete()
-
-    again = open_step(web, row, "workload").submit("Import", export=a_file()).submit()
-
-    assert "Imported" in again.text
-    assert Move.objects.filter(plan=row).exists()
 
 
 @pytest.mark.slow
