@@ -2,7 +2,7 @@
 
 Each function returns the document as bytes, and also writes it to ``file`` if a path is given. PDF
 and Word files are generated in subprocesses with time and memory limits, which exit when the file
-is done.
+is done. ``paper`` is "a4" or "letter".
 """
 
 from __future__ import annotations
@@ -12,24 +12,37 @@ from typing import TYPE_CHECKING
 from clusterwright.arguments import require_plan
 from clusterwright.dates import Date, day_of
 from clusterwright.files import FilePath, written
+from planner.core.paper import DEFAULT_PAPER
 from planner.core.plan import Plan
 
 if TYPE_CHECKING:
     from planner.documents.content.document_info import DocumentInfo
 
 
-def pdf(plan: Plan, file: FilePath | None = None, *, date: Date | None = None) -> bytes:
+def pdf(
+    plan: Plan,
+    file: FilePath | None = None,
+    *,
+    date: Date | None = None,
+    paper: str = DEFAULT_PAPER,
+) -> bytes:
     """Generate the build plan as a PDF, with ``date`` (default: today) on its cover."""
     from planner.documents.pdf.process import render
 
-    return written(render(require_plan(plan), _info(date)), file)
+    return written(render(require_plan(plan), _info(date, paper)), file)
 
 
-def word(plan: Plan, file: FilePath | None = None, *, date: Date | None = None) -> bytes:
+def word(
+    plan: Plan,
+    file: FilePath | None = None,
+    *,
+    date: Date | None = None,
+    paper: str = DEFAULT_PAPER,
+) -> bytes:
     """Generate the build plan as a Word document (.docx)."""
     from planner.documents.pdf.process import render
 
-    return written(render(require_plan(plan), _info(date), form="docx"), file)
+    return written(render(require_plan(plan), _info(date, paper), form="docx"), file)
 
 
 def registers(plan: Plan, file: FilePath | None = None, *, date: Date | None = None) -> bytes:
@@ -40,7 +53,12 @@ def registers(plan: Plan, file: FilePath | None = None, *, date: Date | None = N
 
 
 def build_kit(
-    plan: Plan, file: FilePath | None = None, *, date: Date | None = None, annex: bool = False
+    plan: Plan,
+    file: FilePath | None = None,
+    *,
+    date: Date | None = None,
+    annex: bool = False,
+    paper: str = DEFAULT_PAPER,
 ) -> bytes:
     """Generate the build kit (.zip) with the build plan, build workbook and scripts.
 
@@ -49,10 +67,10 @@ def build_kit(
     """
     from planner.documents.build_zip import build_zip
 
-    return written(build_zip(require_plan(plan), _info(date), annex=annex), file)
+    return written(build_zip(require_plan(plan), _info(date, paper), annex=annex), file)
 
 
-def _info(date: Date | None) -> DocumentInfo:
+def _info(date: Date | None, paper: str) -> DocumentInfo:
     from planner.documents.content.document_info import DocumentInfo
 
-    return DocumentInfo(made_on=day_of(date))
+    return DocumentInfo(made_on=day_of(date), paper=paper)

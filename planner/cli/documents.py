@@ -10,6 +10,7 @@ from planner.cli import server
 from planner.cli.files import UnusableError, is_stored, read_plan, write_output
 from planner.cli.options import add_plan_argument
 from planner.cli.output import OK
+from planner.core.paper import DEFAULT_PAPER, PAPERS
 from planner.schema.fields import normalize_date
 
 
@@ -53,6 +54,7 @@ def _add_document_options(command: argparse.ArgumentParser, output: str, output_
         type=normalize_date,
         help="date to print in the document, as YYYY-MM-DD (default: today)",
     )
+    command.add_argument("--paper", choices=PAPERS, help=f"paper size (default: {DEFAULT_PAPER})")
 
 
 def _write_document(options: argparse.Namespace, make: Callable[..., bytes], kind: str) -> int:
@@ -67,10 +69,17 @@ def _write_document(options: argparse.Namespace, make: Callable[..., bytes], kin
             "--date cannot be used with a plan on a server because the server sets the document "
             "date. Omit --date, or export the plan first."
         )
+    if from_server and options.paper:
+        raise UnusableError(
+            "--paper cannot be used with a plan on a server because the team's settings determine "
+            "the paper size. Omit --paper, or export the plan first."
+        )
     if from_server:
         made = server.read_document(options.file, kind)
     else:
-        made = make(read_plan(options.file), date=options.date)
+        made = make(
+            read_plan(options.file), date=options.date, paper=options.paper or DEFAULT_PAPER
+        )
     write_output(options.output, made)
     return OK
 
