@@ -14,9 +14,11 @@ FORMER_WORDING = {
     "number open": "quantity not set",
 }
 
-# Cost lines that earlier versions stored with their own prices.
-FORMER_COSTS = frozenset({"Servers", "Windows Server licences", "Migration", "New storage"})
-# Names that earlier versions stored for the lines that are calculated from the offer.
-RENAMED_COSTS = frozenset(
-    {"Licences", "Our work", "Windows for desktops", "Yearly prices of this proposal"}
+# Cost lines in which earlier versions stored the offer's own prices, not always with a source.
+FORMER_SERVER_COSTS = "Servers"
+FORMER_COSTS = frozenset(
+    {FORMER_SERVER_COSTS, "Windows Server licences", "Migration", "New storage"}
+    | {"Licences", "Our work", "Windows for desktops", "Yearly prices of this proposal"}
+    | {"Hardware", "Licenses", "Services", "Windows desktop licenses"}
+    | {"Annual costs in this proposal"}
 )

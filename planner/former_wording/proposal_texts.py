@@ -1,7 +1,16 @@
-"""The former wording of the proposal's standard texts."""
+"""Every wording in which offers and teams may have stored the proposal's standard texts."""
 
 import json
 from pathlib import Path
 
-# Maps wording from earlier versions, which teams and offers may have stored, to its replacement.
-FORMER_TEXTS: dict[str, str] = json.loads(Path(__file__).with_suffix(".json").read_bytes())
+_WORDINGS: dict[str, list[str]] = json.loads(Path(__file__).with_suffix(".json").read_bytes())
+CLAUSE_KEYS = {text: key for key, texts in _WORDINGS.items() for text in texts}
+
+# Earlier versions stored only the title of the migration method.
+METHOD_KEYS = {
+    "Restore from backup": "backup",
+    "System Center VMM 2025": "scvmm",
+    "StarWind V2V Converter": "starwind",
+    "Windows Admin Center (VM Conversion)": "wac",
+    "In-guest migration": "guest",
+}

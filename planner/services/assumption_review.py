@@ -1,5 +1,6 @@
 """Applies the assumptions that a client did not confirm to the accepted design."""
 
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import TypeVar
 
@@ -7,8 +8,9 @@ from django.db import transaction
 
 from planner.analysis.failures.components import powered_components
 from planner.core.plan import Plan
-from planner.documents.proposal.english.scope import TWO_CIRCUITS
 from planner.models import ClientReply, Plan as PlanRow, User
+from planner.offers.clauses import Clause
+from planner.offers.stored_texts import clause_of
 from planner.schema import Node, StorageArray, Switch
 from planner.services.acceptance_answers import NO, not_confirmed, to_review
 from planner.services.client_replies import settle_reply
@@ -18,13 +20,17 @@ from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import load_stored_plan
 
 Device = TypeVar("Device", Node, Switch, StorageArray)
-ONE_CIRCUIT = f"{TWO_CIRCUITS.removesuffix('.')}: {NO}"
+
+
+def has_one_circuit(answers: Iterable[str]) -> bool:
+    """Return whether the client denied having two power circuits, in any version's wording."""
+    return Clause.TWO_CIRCUITS in (clause_of(each.replace(f": {NO}", ".")) for each in answers)
 
 
 def with_answers(plan: Plan, reply: ClientReply) -> Plan:
     """Return the plan with the client's answers in its notes, and in its values where possible."""
     answers = not_confirmed(reply)
-    if ONE_CIRCUIT in answers:
+    if has_one_circuit(answers):
         plan = _on_one_circuit(plan)
     notes = (f"{each} ({reply.name}, {date_text(reply.at)})" for each in answers)
     return replace(plan, notes="\n\n".join(filter(None, (plan.notes, *notes))))

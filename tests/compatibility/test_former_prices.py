@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.documents.proposal.english.pieces import former_price_names
+from planner.documents.proposal.english.stored_prices import former_price_names
 from planner.offers.licences import DESKTOPS
 from planner.offers.schema import Piece
 from planner.schema import Storage, StorageArray

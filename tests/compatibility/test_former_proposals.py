@@ -5,13 +5,17 @@ from dataclasses import replace
 import pytest
 
 from planner.core.price_list import ListedPrice
-from planner.documents.proposal.english.pieces import is_name_of
 from planner.documents.proposal.english.standard_texts import TEXTS
+from planner.documents.proposal.english.stored_prices import is_name_of
 from planner.documents.proposal.english.words import quantity
 from planner.documents.proposal.preparation import prepare
+from planner.former_wording.proposal_texts import CLAUSE_KEYS
+from planner.offers.clauses import Clause
 from planner.offers.licences import DESKTOPS
+from planner.offers.phases import MIGRATION
 from planner.offers.placeholders import map_standard_texts
 from planner.offers.schema import Goal, Offer, Phase, Piece
+from planner.offers.stored_texts import CLAUSES, with_current_wording
 from planner.services.offer_defaults import find_list_price, new_offer
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan
@@ -37,7 +41,23 @@ def test_every_former_standard_text_is_printed_in_its_current_wording():
     stored = with_former_texts(current)
 
     assert stored != current
-    assert TEXTS.with_current_wording(stored) == current
+    assert with_current_wording(stored) == current
+
+
+def test_current_wording_is_recorded_so_that_stored_copies_survive_a_rewording():
+    assert [each for each in Clause if CLAUSE_KEYS.get(each.value) != each.name] == []
+
+
+def test_keywords_in_a_standard_text_do_not_change_the_scope(monkeypatch):
+    text = "You have enough rack space for the new hardware and its cables."
+    monkeypatch.setitem(CLAUSES, text, Clause.SERVER_ROOM)
+
+    standard, usual, own = (
+        TEXTS.with_scope(Offer(assumptions=each), PLANS).exclusions
+        for each in ((text,), (), ("You supply the cables.",))
+    )
+
+    assert standard == usual != own
 
 
 def test_former_objective_is_omitted_if_the_plan_does_not_meet_it():
@@ -50,9 +70,10 @@ def test_former_objective_is_omitted_if_the_plan_does_not_meet_it():
 
 
 @pytest.mark.django_db
-def test_new_proposal_takes_days_from_phase_with_former_name(team, alice):
+@pytest.mark.parametrize("phase", [Phase(name="Move"), replace(MIGRATION, name="Go-live")])
+def test_new_proposal_takes_days_from_phase_with_another_name(team, alice, phase):
     row = create_plan(team=team, plan=PLANS["A"], by=alice)
-    earlier = replace(offer_for(PLANS), phases=(Phase(name="Move", days={"A": 7}),))
+    earlier = replace(offer_for(PLANS), phases=(replace(phase, days={"A": 7}),))
     create_offer(row=row, offer=earlier, by=alice)
 
     plans = {"A": replace(PLANS["A"], scenario="vmware_migration")}

@@ -13,6 +13,7 @@ from planner.offers.offer_json import dumps, loads
 from planner.offers.prices import total
 from planner.offers.schedule import calendar
 from planner.offers.schema import FORMAT, Migration, MoveWave, Offer, Phase, Piece, Price
+from planner.offers.tailoring import tailor
 from tests.documents.conftest import example
 from tests.support.offers import offer_for
 
@@ -58,7 +59,7 @@ def test_renaming_a_price_line_changes_no_date_and_no_total(offer):
 def test_renamed_migration_stays_in_scope():
     offer = renamed(Offer(phases=(Phase(name="Migration"),)), "phases", 0, "Go-live")
 
-    assert TEXTS.adapt(offer, PLANS).exclusions is None
+    assert tailor(offer, PLANS).exclusions is None
 
 
 def test_offer_without_kinds_infers_them_and_is_saved_without_them():

@@ -8,7 +8,8 @@ from django.utils.html import strip_tags
 
 from planner.core.formatting import storage_size
 from planner.documents.chapters.growth import years
-from planner.documents.proposal.english.pieces import is_name_of, price_name
+from planner.documents.proposal.english.pieces import price_name
+from planner.documents.proposal.english.stored_prices import is_name_of
 from planner.offers.schema import Piece
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start

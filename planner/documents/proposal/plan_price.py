@@ -9,7 +9,7 @@ from typing import Any
 
 from planner.core.faults import ArgumentError
 from planner.core.plan import Plan
-from planner.documents.proposal.english.pieces import former_price_names
+from planner.documents.proposal.english.stored_prices import former_price_names
 from planner.documents.proposal.hardware_prices import plan_prices
 from planner.documents.proposal.languages import LANGUAGES
 from planner.offers import prices

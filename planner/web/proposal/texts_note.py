@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
-from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
 from planner.offers.schema import Offer
+from planner.offers.stored_texts import with_current_wording
 from planner.services.offer_defaults import standard_parts
 from planner.services.offers.drafts import Draft
 from planner.services.offers.storing import PARTS
@@ -19,7 +19,7 @@ WITH_SAMPLES = (*SINGLE_LISTS, "duties", "terms")  # sample texts are printed wh
 def describe_texts_origin(row: PlanRow, offer: Offer, found: Draft) -> str:
     """Return a note on whether the payment terms and texts are the team's standard ones."""
     standard = standard_parts(row.team, next(iter(found.plans.values())))
-    ours, usual = map(LANGUAGES["en"].texts.with_current_wording, (offer, Offer(**standard)))
+    ours, usual = map(with_current_wording, (offer, Offer(**standard)))
     if ours.payment_days is None:  # older offers lack this field
         usual = replace(usual, payment_days=None)
     states: dict[str, str] = {}  # by the label of a part, which can span several fields

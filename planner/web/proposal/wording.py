@@ -4,11 +4,11 @@ from collections.abc import Mapping
 from dataclasses import fields, replace
 
 from planner.core.plan import Plan
-from planner.documents.proposal.languages import LANGUAGES
+from planner.offers.phases import with_vm_phase
 from planner.offers.placeholders import map_standard_texts, standard_fields
-from planner.offers.schema import Duties, Migration, Offer, Term
-
-TEXTS = LANGUAGES["en"].texts
+from planner.offers.schema import Duties, Migration, Offer
+from planner.offers.stored_texts import with_current_wording
+from planner.offers.tailoring import tailoring_for
 
 
 class PrintedWording:
@@ -23,32 +23,13 @@ class PrintedWording:
         self, stored: Offer, plans: Mapping[str, Plan], migration: Migration | None
     ) -> None:
         self.stored = stored
-        current = replace(TEXTS.with_current_wording(stored), migration=migration)
-        phases = current.phases and TEXTS.with_vm_phase(current.phases, current, plans)
-        # Terms are reworded but never omitted, and assumptions are both.
-        texts = tuple(text for _, text in standard_fields(stored))
-        samples = tuple(map(TEXTS.current, texts))
-        terms = tuple(Term(title=text, text=text) for text in samples)
-        sample = replace(current, phases=phases, assumptions=samples, terms=terms)
-        sample = TEXTS.with_vm_texts(TEXTS.adapt(sample, plans), plans)
-        printed = {text: term.text for text, term in zip(texts, sample.terms or (), strict=True)}
-        self.omitted = {text for text in texts if printed[text] not in (sample.assumptions or ())}
-        self.general = {new: text for text, new in printed.items() if text not in self.omitted}
-        shown = map_standard_texts(self._without_omitted(), lambda _, text: printed[text])
-        self.shown = replace(shown, phases=sample.phases)
-
-    def _without_omitted(self) -> Offer:
-        def kept(texts: tuple[str, ...]) -> tuple[str, ...]:
-            return tuple(each for each in texts if each not in self.omitted)
-
-        offer, duties = self.stored, self.stored.duties
-        return replace(
-            offer,
-            goals=offer.goals and tuple(e for e in offer.goals if e.goal not in self.omitted),
-            duties=duties and Duties(provider=kept(duties.provider), client=kept(duties.client)),
-            assumptions=offer.assumptions and kept(offer.assumptions),
-            exclusions=offer.exclusions and kept(offer.exclusions),
-        )
+        current = replace(with_current_wording(stored), migration=migration)
+        phases = current.phases and with_vm_phase(current.phases, current, plans)
+        tailoring = tailoring_for(replace(current, phases=phases), plans)
+        printed = {text: tailoring.printed(text) for _, text in standard_fields(stored)}
+        self.omitted = {text for text, new in printed.items() if new is None}
+        self.general = {new: text for text, new in printed.items() if new}
+        self.shown = replace(tailoring.apply(stored), phases=phases)
 
     def to_store(self, edited: Offer) -> Offer:
         """Return an edit of ``shown`` with the general wording for the texts that are unchanged.

@@ -6,12 +6,13 @@ import pytest
 
 from planner.core.plan_templates import for_other_clients
 from planner.documents.build_steps import steps
-from planner.documents.proposal.english.scope import CLIENT_HARDWARE, SIZED, SUPPORT_FOR_OWNED
-from planner.documents.proposal.english.standard_texts import GO_ON, MAINTAINED, ROOM, TEXTS
+from planner.documents.proposal.english.scope import SUPPORT_FOR_OWNED
+from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.preparation import prepare
 from planner.offers import offer_json
 from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.clauses import Clause
 from planner.offers.materials import OWNED
 from planner.offers.pieces import pieces
 from planner.offers.prices import sums, total
@@ -45,7 +46,7 @@ def test_owned_hardware_is_listed_but_neither_ordered_nor_charged(name):
     offer, lines = proposal.offer, bill_of_materials(plan)
     assert sums(offer, "A") == sums(offer_for({"A": new}), "A") | {"hardware": 0}
     assert (proposal.open, offer.hardware_support_years) == ((), None)
-    assert CLIENT_HARDWARE in offer.assumptions
+    assert Clause.CLIENT_HARDWARE.value in offer.assumptions
     assert SUPPORT_FOR_OWNED in offer.exclusions
     assert {line.group for line in lines} == {"Cables", "Licenses", OWNED}
     assert {line.item for line in lines} == {line.item for line in bill_of_materials(new)}
@@ -102,9 +103,13 @@ def test_copy_for_another_client_sells_everything():
 @pytest.mark.parametrize(
     ("owned", "unconfirmed", "goals"),
     [
-        ((), set(), {GO_ON, MAINTAINED, ROOM}),
-        ((ARRAYS,), set(), {GO_ON, MAINTAINED}),
-        ((SWITCHES,), {"switch", "power"}, {GO_ON, MAINTAINED, ROOM}),
+        ((), set(), {Clause.FAILOVER.value, Clause.MAINTENANCE.value, Clause.GROWTH.value}),
+        ((ARRAYS,), set(), {Clause.FAILOVER.value, Clause.MAINTENANCE.value}),
+        (
+            (SWITCHES,),
+            {"switch", "power"},
+            {Clause.FAILOVER.value, Clause.MAINTENANCE.value, Clause.GROWTH.value},
+        ),
         ((SERVERS,), {"connection", "switch", "power", "controller", "server"}, set()),
     ],
 )
@@ -116,8 +121,14 @@ def test_nothing_is_promised_on_guessed_hardware(owned, unconfirmed, goals):
         e for line in facts.failures if line.outcome.is_open for e in line.subjects
     } == unconfirmed
     assert facts.is_highly_available == (not unconfirmed)
-    assert {each.goal for each in offer.goals} & {GO_ON, MAINTAINED, ROOM} == goals
-    assert offer.assumptions[0].startswith(SIZED.partition("{")[0]) == (ROOM in goals)
+    assert {each.goal for each in offer.goals} & {
+        Clause.FAILOVER.value,
+        Clause.MAINTENANCE.value,
+        Clause.GROWTH.value,
+    } == goals
+    assert offer.assumptions[0].startswith(Clause.SIZED.value.partition("{")[0]) == (
+        Clause.GROWTH.value in goals
+    )
 
 
 @pytest.mark.parametrize(("owned", "is_met"), [((), True), ((SERVERS,), None)])

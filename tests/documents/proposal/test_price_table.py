@@ -11,6 +11,7 @@ from planner.documents.proposal.proposal import Proposal
 from planner.offers import offer_json
 from planner.offers.prices import total
 from planner.offers.schema import Price, Term
+from planner.offers.stored_texts import clause_of
 from planner.schema import Hba, Nic, Node
 from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import INFO, sections, text_of
@@ -72,7 +73,7 @@ def test_stored_promise_to_report_a_delay_on_the_same_day_is_reworded():
 
     stored = f"{start}. If a date changes, we will notify you the same day."
 
-    assert TEXTS.current(stored) == term.text != stored
+    assert clause_of(stored).value == term.text != stored
 
 
 def test_only_generated_price_names_are_put_in_reading_order():

@@ -5,7 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.standard_texts import MIGRATION, TEXTS
+from planner.documents.proposal.english.standard_texts import TEXTS
+from planner.offers.phases import MIGRATION
 from planner.offers.schema import Migration, Phase, Price, Situation
 from tests.documents.conftest import example
 from tests.documents.proposal.test_buyer_figures import whole

@@ -4,8 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.standard_texts import TEXTS
+from planner.offers.clauses import Clause
+from planner.offers.phases import MIGRATION
 from planner.offers.placeholders import standard_fields
+from planner.offers.tailoring import NEW_VMS
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option
 from planner.services.offers.storing import current_offer, save_offer
@@ -17,7 +19,7 @@ from tests.support.pages import form_data
 from tests.web.proposal.test_proposal import offer_of, priced, totals
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
-MIGRATION_TEXTS = TEXTS.deployment.reworded.keys()
+MIGRATION_TEXTS = {each.value for each in NEW_VMS}
 
 
 @pytest.fixture
@@ -84,7 +86,7 @@ def test_editor_shows_printed_wording_and_saves_nothing_unchanged(web, row, prop
     assert stored
     for each in stored:
         assert each not in text
-        assert TEXTS.deployment.reworded[each] in text
+        assert NEW_VMS[Clause(each)].value in text
     assert current_offer(row).version == version
 
 
@@ -103,7 +105,7 @@ def test_edited_texts_still_follow_the_project_into_a_migration(web, row, propos
 
 def test_days_of_work_keep_deployment_from_becoming_migration(web, row, proposal_url, alice):
     offer = offer_of(row)
-    phases = (*offer.phases[:3], TEXTS.deployment.replaces, *offer.phases[4:])
+    phases = (*offer.phases[:3], MIGRATION, *offer.phases[4:])
     save_offer(stored=current_offer(row), offer=replace(offer, phases=phases), version=2, by=alice)
 
     web.post(proposal_url, form_data(web.get(proposal_url)) | {"days-3-A": "2"})

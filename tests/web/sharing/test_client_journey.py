@@ -7,8 +7,8 @@ from planner.designer.answering import derive
 from planner.designer.questions.answers import Answers
 from planner.designer.stages.vms import vm_row
 from planner.documents.proposal.english.options import options
-from planner.documents.proposal.english.scope import TWO_CIRCUITS
 from planner.models import ClientReply
+from planner.offers.clauses import Clause
 from planner.offers.schema import Provider
 from planner.rules import check
 from planner.services import sharing
@@ -66,7 +66,7 @@ def one_circuit(client, team, alice):
     """A plan whose client accepted the proposal but denied having two power circuits."""
     row, _, url = send(team, alice, {"A": a_wizard_plan()})
     client.post(url, {**ORDER, "assumption0": "No", "assumption1": "No"})
-    assert f"{TWO_CIRCUITS[:-1]}: No" in ClientReply.objects.get().text
+    assert f"{Clause.TWO_CIRCUITS.value[:-1]}: No" in ClientReply.objects.get().text
     return row
 
 

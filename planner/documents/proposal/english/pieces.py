@@ -1,18 +1,15 @@
 """English names for hardware and license line items, and reasons why a price is missing."""
 
-import re
 from collections.abc import Collection, Iterator
 
 from planner.core.formatting import format_rounded, gib_to_tb, join_names, number
 from planner.core.grouping import by_key
 from planner.core.labels import choices
-from planner.documents.proposal.english.words import GIB_IN_A_TIB, storage_size
-from planner.former_wording.price_names import FORMER_WORDING
+from planner.documents.proposal.english.words import storage_size
 from planner.offers.licences import DESKTOPS, is_pack
 from planner.offers.open_prices import OpenPrice
 from planner.offers.schema import Offer, Piece
 
-SIZES = re.compile(r"([\d,.]+) (cores|GiB|TiB|TB)")
 NOUNS = {"server": "server", "drive": "drive", "storage": "storage array", "switch": "switch"}
 DESKTOP_LICENSES = "Windows desktop licenses"  # shown for the stored model ``DESKTOPS``
 PROVIDED = "provided by you"
@@ -35,7 +32,7 @@ LACKS = {  # what a plan needs before a quantity is known
 
 def price_name(piece: Piece) -> str:
     """Return an item's name for the price table, prefixed with its cluster if there are several."""
-    return f"{piece.cluster}: " * bool(piece.cluster) + ", ".join(_name(piece))
+    return f"{piece.cluster}: " * bool(piece.cluster) + ", ".join(name_parts(piece))
 
 
 def name_for_client(name: str, piece: Piece) -> str:
@@ -45,7 +42,7 @@ def name_for_client(name: str, piece: Piece) -> str:
     follows that key is kept, and so is a name that a user chose instead.
     """
     cluster = f"{piece.cluster}: " * bool(piece.cluster)
-    key, *sizes = _name(piece)
+    key, *sizes = name_parts(piece)
     model = piece.model or (piece.type if piece.kind == "drive" else "")
     title = key
     if model and (noun := NOUNS.get(piece.kind)):
@@ -71,7 +68,7 @@ def price_names(pieces: Collection[Piece]) -> dict[Piece, str]:
     return names
 
 
-def _name(piece: Piece) -> Iterator[str]:
+def name_parts(piece: Piece) -> Iterator[str]:
     size = piece.size_gib
     if piece.kind == "server":
         yield f"Server {piece.model}".rstrip()
@@ -100,80 +97,9 @@ def _name(piece: Piece) -> Iterator[str]:
         yield from piece.inside
 
 
-def is_name_of(text: str, piece: Piece) -> bool:
-    """Return whether ``text``, from a price line, names the hardware or license item ``piece``.
-
-    The text may continue after a comma, but all sizes in it must equal those in the item's name.
-    The names that older proposals used also match. Those omitted the switch type and the Windows
-    Server version, gave storage in another unit, or used the wording in ``FORMER_WORDING``.
-    """
-    current = _with_current_wording(text)
-    if text != current and f"{current},".casefold().startswith(f"{price_name(piece)},".casefold()):
-        return _details_match(current, piece)
-    former = {
-        "switch": [f"Switch {piece.model}".rstrip()],
-        "licences": [piece.model],
-        "storage": _former_storage_names(piece),
-    }.get(piece.kind, [])
-    return any(
-        f"{text},".casefold().startswith(f"{name},".casefold())
-        and SIZES.findall(text) == SIZES.findall(name)
-        for name in {price_name(piece), *former}
-        if name and not piece.lacks
-    )
-
-
-def former_price_names(name: str, piece: Piece) -> list[str]:
-    """Return what earlier versions called the item that ``price_names`` calls ``name``."""
-    if piece.kind == "storage" and piece.size_gib:
-        return [
-            name.replace(", ".join(_name(piece)), each) for each in _former_storage_names(piece)
-        ]
-    for former, current in FORMER_WORDING.items():
-        name = name.replace(current, former, 1)
-    return [name]
-
-
-def _former_storage_names(piece: Piece) -> list[str]:
-    """Return an array's former names, starting with the rounder size that version 1.0.0 chose."""
-    size_gib = piece.size_gib or 0
-    sizes = (size_gib / GIB_IN_A_TIB, "TiB"), (gib_to_tb(size_gib), "TB")
-    return [
-        f"{f'{noun} {piece.model}'.rstrip()}, {format_rounded(size)} {unit} usable"
-        for noun in ("Storage system", "Storage array")
-        for size, unit in sorted(sizes, key=lambda each: abs(each[0] - round(each[0])))
-    ]
-
-
-def _with_current_wording(text: str) -> str:
-    """Replace the former wording wherever it starts a price name or one of the name's details."""
-    for former, current in FORMER_WORDING.items():
-        text = re.sub(rf"(^|[:,] ){re.escape(former)}", rf"\1{current}", text, flags=re.IGNORECASE)
-    return text
-
-
-def _details_match(text: str, piece: Piece) -> bool:
-    """Return whether the details that follow the item's name in an older price name fit ``piece``.
-
-    Older names no longer equal the results of ``price_names``, so the details that it adds to tell
-    similar items apart are compared here.
-    """
-    name = price_name(piece)
-    added = text[len(name) :]
-    if piece.lacks:
-        return not added or added.endswith(NO_QUANTITY)
-    types = choices("StorageArray", "type")
-    other_types = {f", {label}" for value, label in types.items() if value != piece.type}
-    return (
-        SIZES.findall(text) == SIZES.findall(name)
-        and added not in other_types
-        and not added.endswith(NO_QUANTITY)
-    )
-
-
 def _details(piece: Piece) -> Iterator[str]:
     """Yield every detail that distinguishes an item from others of the same type."""
-    yield from _name(piece)
+    yield from name_parts(piece)
     if piece.processor:
         yield piece.processor
     if piece.sockets:
@@ -234,7 +160,7 @@ def _change(old: Piece, new: Piece) -> str:
     gone = join_names([each for each in before if each not in after])
     added = [each for each in after if each not in before]
     if gone and added:
-        unnamed = join_names([each for each in added if each not in _name(new)])
+        unnamed = join_names([each for each in added if each not in name_parts(new)])
         return f"the price is for {gone}{unnamed and f', not {unnamed}'}"
     if gone:
         return f"the price includes {gone}"

@@ -1,6 +1,6 @@
 """Makes sure that each side cost of a design is either priced, assumed or excluded.
 
-Costs are recognized by keywords, because users name price lines and write exclusions freely.
+Keywords find these costs in price lines and in users' own texts, but never in standard texts.
 """
 
 import re
@@ -8,22 +8,21 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from planner.core.formatting import and_list, pluralize
-from planner.core.guessed_hardware import (
-    SIZES,
-    guessed_topics,
-)
+from planner.core.guessed_hardware import SIZES, guessed_topics
 from planner.core.guest_os import is_desktop, parse_guest_os
 from planner.core.plan import Plan
 from planner.core.vms import vms_by_guest
-from planner.documents.proposal.english.pieces import PROVIDED
 from planner.documents.proposal.english.recovery import external_recovery
 from planner.documents.proposal.english.words import join_with_or, sentence
 from planner.documents.proposal.failures import assumes_power_feeds
 from planner.documents.proposal.headroom import rooms, storage_shortage
 from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
 from planner.offers.pieces import buys_hardware, owned_pieces
 from planner.offers.schema import OWN_TERMS, Offer, Price
+from planner.offers.stored_texts import clause_of, own_texts
+from planner.offers.tailoring import Tailoring
 
 APPLICATIONS = {
     "sql_server": "SQL Server",
@@ -31,29 +30,20 @@ APPLICATIONS = {
     "exchange": "Exchange Server",
     "sharepoint": "SharePoint Server",
 }
-SIZED = (
-    "The design is sized for the current resource requirements of your {systems}, plus "
-    "growth of {growth}."
-)
 MORE_STORAGE = (
     "The storage volumes will need to be expanded, and the price covers only the storage listed "
     "in this proposal."
 )
-NO_BACKUP = "Backup software and licenses"
-NO_DISPOSAL = "Removal and disposal of existing hardware"
-NO_OPERATIONS = "Ongoing operations after acceptance"
-NO_MIGRATION = "Migration of your existing VMs"
-NO_APPLICATIONS = "Installation of applications in the new VMs, and transfer of data to them"
 NO_SERVICE = "^(?!services: ).*"  # Work on a product does not include its license.
 # Standard exclusions, and the price lines that would contradict them.
-CONTRADICTED_BY = {
-    NO_BACKUP: rf"{NO_SERVICE}(backup (software|licen)|veeam|commvault)",
-    NO_DISPOSAL: r"disposal|recycling|decommission",
-    NO_OPERATIONS: (
+CONTRADICTED_BY: dict[Clause | None, str] = {
+    Clause.NO_BACKUP: rf"{NO_SERVICE}(backup (software|licen)|veeam|commvault)",
+    Clause.NO_DISPOSAL: r"disposal|recycling|decommission",
+    Clause.NO_OPERATIONS: (
         r"managed service|^(?!hardware: |.*(software|licen|training)).*(operations|monitoring)"
     ),
-    NO_MIGRATION: r"^services: .*(?<!live )migrat",
-    NO_APPLICATIONS: r"^services: .*(application|data transfer|SQL|exchange|sharepoint)",
+    Clause.NO_MIGRATION: r"^services: .*(?<!live )migrat",
+    Clause.NO_APPLICATIONS: r"^services: .*(application|data transfer|SQL|exchange|sharepoint)",
 }
 CABLES = "Cables and optical transceivers, which you will need to order separately"
 MORE_CABLES = "Any cables and optical transceivers that you do not already have"
@@ -61,9 +51,6 @@ EXTENDED_SUPPORT = "Hardware support beyond the manufacturer's standard warranty
 SUPPORT_FOR_OWNED = (
     "Support and repairs for the hardware that you provide, unless listed in the prices"
 )
-TWO_CIRCUITS = "Your server room has two separate power circuits."
-SUPPLIES = "Supplies and installs the hardware and licenses in this proposal"
-CLIENT_HARDWARE = f"The hardware marked “{PROVIDED}” is available and suitable for this design."
 CALS = r"\bCALs?\b|client access"
 REMOTE_DESKTOP = r"\bRDS\b|remote desktop"
 BACKUP_SETUP = (
@@ -156,18 +143,23 @@ def _azure(plan: Plan) -> str:
     )
 
 
+def _needs_directory(plan: Plan, *, outside: bool = False) -> bool:
+    """Return whether a new cluster needs a domain, or a domain controller ``outside`` itself."""
+    directories = [each.directory for each in _plans(plan) if not each.is_existing]
+    has_domain = any(each.mode in ("domain", "ad_detached") for each in directories)
+    return has_domain and (not outside or any(each.controller_outside for each in directories))
+
+
 def _directory(plan: Plan) -> str:
-    identities = [each.directory for each in _plans(plan) if not each.is_existing]
-    if not any(each.mode in ("domain", "ad_detached") for each in identities):
-        return ""
-    outside = ", with a domain controller outside the cluster"
-    has_outside = any(each.controller_outside for each in identities)
-    return f"You will provide Active Directory and DNS{outside * has_outside}."
+    text = "You will provide Active Directory and DNS"
+    if _needs_directory(plan, outside=True):
+        return f"{text}, with a domain controller outside the cluster."
+    return f"{text}." if _needs_directory(plan) else ""
 
 
 def _domain_controller(plan: Plan) -> str:
     text = "Supply and setup of a domain controller outside the cluster"
-    return text if "outside" in _directory(plan) else ""
+    return text if _needs_directory(plan, outside=True) else ""
 
 
 def _disaster_recovery(plan: Plan) -> str:
@@ -176,7 +168,7 @@ def _disaster_recovery(plan: Plan) -> str:
 
 
 def _power(plan: Plan) -> str:
-    return TWO_CIRCUITS * any(map(assumes_power_feeds, _plans(plan)))
+    return Clause.TWO_CIRCUITS.value * any(map(assumes_power_feeds, _plans(plan)))
 
 
 def _backups(plan: Plan) -> str:
@@ -208,6 +200,7 @@ def _witness_share(plan: Plan) -> str:
     )
 
 
+SUPPORT_COST = SideCost(HARDWARE_SUPPORT, lambda plan: EXTENDED_SUPPORT * buys_hardware(plan))
 SIDE_COSTS = (
     SideCost(rf"^(?!.*({REMOTE_DESKTOP}|SQL|exchange|sharepoint)).*({CALS})", _client_access),
     SideCost(
@@ -225,7 +218,7 @@ SIDE_COSTS = (
         r"|\boptics\b|transceiver|\b(DAC|AOC)s?\b",
         _cables,
     ),
-    SideCost(HARDWARE_SUPPORT, lambda plan: EXTENDED_SUPPORT * buys_hardware(plan)),
+    SUPPORT_COST,
     SideCost(
         r"(support|warranty|maintenance).*(existing|you provide)",
         lambda plan: SUPPORT_FOR_OWNED * bool(owned_pieces(plan)),
@@ -282,13 +275,14 @@ def _for_options(text: str, keys: list[str], offer: Offer) -> str:
 
 def _notes(offer: Offer, plans: Mapping[str, Plan], *, assumptions: bool) -> Iterator[str]:
     """Yield the assumptions, or else the exclusions, for the costs that the offer is silent on."""
-    written = [*(offer.assumptions or ()), *(offer.exclusions or ())]
-    written += [f"{each.title}: {each.text}" for each in offer.terms or ()]
+    written = own_texts((*(offer.assumptions or ()), *(offer.exclusions or ())))
+    written += [f"{e.title}: {e.text}" for e in offer.terms or () if not clause_of(e.text)]
     written += [getattr(offer, name) or "" for name in OWN_TERMS]
     if assumptions and offer.duties:
-        written += (*offer.duties.provider, *offer.duties.client)
-    written += ["Hardware support"] * bool(offer.hardware_support_years)
+        written += own_texts((*offer.duties.provider, *offer.duties.client))
     for cost in SIDE_COSTS:
+        if cost is SUPPORT_COST and offer.hardware_support_years:
+            continue
         if cost.is_assumption != assumptions or any(_mentions(cost.keywords, e) for e in written):
             continue
         unpriced = {k: e for k, e in plans.items() if not _is_priced(offer, cost.keywords, k)}
@@ -306,7 +300,7 @@ def _notes(offer: Offer, plans: Mapping[str, Plan], *, assumptions: bool) -> Ite
 def _uncontradicted(offer: Offer) -> Iterator[str]:
     """Yield the offer's exclusions, limiting standard ones to the options that lack the item."""
     for text in offer.exclusions or ():
-        keywords = CONTRADICTED_BY.get(text)
+        keywords = CONTRADICTED_BY.get(clause_of(text))
         keys = [key for key in offer.keys if not (keywords and _is_priced(offer, keywords, key))]
         if keys:
             yield _for_options(_unless_ordered(text, keywords, offer, keys), keys, offer)
@@ -315,7 +309,7 @@ def _uncontradicted(offer: Offer) -> Iterator[str]:
 def _assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
     """Yield the offer's assumptions, with the claim about the sizing only as far as it holds."""
     for text in offer.assumptions or ():
-        if text != SIZED:
+        if clause_of(text) is not Clause.SIZED:
             yield text
         elif fitting := [key for key, plan in plans.items() if _is_sized(plan)]:
             keys = [key for key in fitting if _is_too_small(plans[key], 1)]
@@ -323,8 +317,8 @@ def _assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
             start = "" if len(keys) == len(offer.keys) else which
             limit = f" {sentence(start + _limit([plans[key] for key in keys]))}."
             short = [key for key in fitting if any(map(storage_shortage, _plans(plans[key])))]
-            sized = text.replace("The design is", "The processors and memory are")
-            yield _for_options(sized if short else text, fitting, offer) + limit * bool(keys)
+            sized = Clause.SERVERS_SIZED if short else Clause.SIZED
+            yield _for_options(sized.value, fitting, offer) + limit * bool(keys)
             if short:
                 yield _for_options(MORE_STORAGE, short, offer)
 
@@ -373,12 +367,12 @@ def client_hardware(offer: Offer) -> list[Price]:
 
 def _with_client_items(offer: Offer) -> Offer:
     """Return the offer without a promise to supply what the client already has."""
-    if offer.duties and free_lines(offer):
-        limited = f"{SUPPLIES}, except for any that you provide"
-        duties = tuple(limited if each == SUPPLIES else each for each in offer.duties.provider)
-        offer = replace(offer, duties=replace(offer.duties, provider=duties))
-    if client_hardware(offer) and CLIENT_HARDWARE not in (offer.assumptions or ()):
-        return replace(offer, assumptions=(*(offer.assumptions or ()), CLIENT_HARDWARE))
+    if free_lines(offer):
+        offer = Tailoring(({Clause.SUPPLIES: Clause.SUPPLIES_THE_REST},)).apply(offer)
+    if client_hardware(offer):
+        return replace(
+            offer, assumptions=(*(offer.assumptions or ()), Clause.CLIENT_HARDWARE.value)
+        )
     return offer
 
 
@@ -388,8 +382,9 @@ def with_scope(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
     They become part of the offer so that a published version keeps the scope that was signed.
     """
     offer = _with_client_items(offer)
+    assumptions = (*_assumptions(offer, plans), *_notes(offer, plans, assumptions=True))
     return replace(
         offer,
-        assumptions=(*_assumptions(offer, plans), *_notes(offer, plans, assumptions=True)),
+        assumptions=tuple(dict.fromkeys(assumptions)),
         exclusions=(*_uncontradicted(offer), *_notes(offer, plans, assumptions=False)),
     )

@@ -1,0 +1,84 @@
+"""Finds the item that a name in an offer file or a price list refers to."""
+
+import re
+
+from planner.core.formatting import format_rounded, gib_to_tb
+from planner.core.labels import choices
+from planner.documents.proposal.english.pieces import NO_QUANTITY, name_parts, price_name
+from planner.documents.proposal.english.words import GIB_IN_A_TIB
+from planner.former_wording.price_names import FORMER_WORDING
+from planner.offers.schema import Piece
+
+SIZES = re.compile(r"([\d,.]+) (cores|GiB|TiB|TB)")
+
+
+def is_name_of(text: str, piece: Piece) -> bool:
+    """Return whether ``text``, from a price line, names the hardware or license item ``piece``.
+
+    The text may continue after a comma, but all sizes in it must equal those in the item's name.
+    The names that older proposals used also match. Those omitted the switch type and the Windows
+    Server version, gave storage in another unit, or used the wording in ``FORMER_WORDING``.
+    """
+    current = _with_current_wording(text)
+    if text != current and f"{current},".casefold().startswith(f"{price_name(piece)},".casefold()):
+        return _details_match(current, piece)
+    former = {
+        "switch": [f"Switch {piece.model}".rstrip()],
+        "licences": [piece.model],
+        "storage": _former_storage_names(piece),
+    }.get(piece.kind, [])
+    return any(
+        f"{text},".casefold().startswith(f"{name},".casefold())
+        and SIZES.findall(text) == SIZES.findall(name)
+        for name in {price_name(piece), *former}
+        if name and not piece.lacks
+    )
+
+
+def former_price_names(name: str, piece: Piece) -> list[str]:
+    """Return what earlier versions called the item that ``price_names`` calls ``name``."""
+    if piece.kind == "storage" and piece.size_gib:
+        return [
+            name.replace(", ".join(name_parts(piece)), each)
+            for each in _former_storage_names(piece)
+        ]
+    for former, current in FORMER_WORDING.items():
+        name = name.replace(current, former, 1)
+    return [name]
+
+
+def _former_storage_names(piece: Piece) -> list[str]:
+    """Return an array's former names, starting with the rounder size that version 1.0.0 chose."""
+    size_gib = piece.size_gib or 0
+    sizes = (size_gib / GIB_IN_A_TIB, "TiB"), (gib_to_tb(size_gib), "TB")
+    return [
+        f"{f'{noun} {piece.model}'.rstrip()}, {format_rounded(size)} {unit} usable"
+        for noun in ("Storage system", "Storage array")
+        for size, unit in sorted(sizes, key=lambda each: abs(each[0] - round(each[0])))
+    ]
+
+
+def _with_current_wording(text: str) -> str:
+    """Replace the former wording wherever it starts a price name or one of the name's details."""
+    for former, current in FORMER_WORDING.items():
+        text = re.sub(rf"(^|[:,] ){re.escape(former)}", rf"\1{current}", text, flags=re.IGNORECASE)
+    return text
+
+
+def _details_match(text: str, piece: Piece) -> bool:
+    """Return whether the details that follow the item's name in an older price name fit ``piece``.
+
+    Older names no longer equal the results of ``price_names``, so the details that it adds to tell
+    similar items apart are compared here.
+    """
+    name = price_name(piece)
+    added = text[len(name) :]
+    if piece.lacks:
+        return not added or added.endswith(NO_QUANTITY)
+    types = choices("StorageArray", "type")
+    other_types = {f", {label}" for value, label in types.items() if value != piece.type}
+    return (
+        SIZES.findall(text) == SIZES.findall(name)
+        and added not in other_types
+        and not added.endswith(NO_QUANTITY)
+    )

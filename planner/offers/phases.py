@@ -1,0 +1,134 @@
+"""The default phases and payments of an offer, and the work that an offer contains."""
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+
+from planner.core.plan import Plan
+from planner.offers.clauses import Clause
+from planner.offers.clusters import clusters_of
+from planner.offers.name_keywords import PhaseKind, infer_phase_kinds
+from planner.offers.pieces import buys_hardware
+from planner.offers.schema import Offer, Payment, Phase, Situation
+from planner.offers.stored_texts import clause_of, own_texts
+
+
+def _phase(name: Clause, result: Clause, *kinds: PhaseKind, weeks: int | None = None) -> Phase:
+    return Phase(name=name.value, result=result.value, kinds=kinds, weeks=weeks)
+
+
+MIGRATION = _phase(Clause.MIGRATION, Clause.MIGRATED, "migration")
+DEPLOYMENT = _phase(Clause.DEPLOYMENT, Clause.DEPLOYED)
+HANDOVER = _phase(Clause.HANDOVER, Clause.HANDED_OVER)
+PHASES = (
+    _phase(Clause.DESIGN, Clause.ORDERED),
+    _phase(Clause.DELIVERY, Clause.DELIVERED, "delivery", weeks=6),
+    _phase(Clause.BUILD, Clause.TESTED, "testing"),
+    MIGRATION,
+    HANDOVER,
+)
+ON_DELIVERY = Payment(percent=100, of="hardware and licences", when=Clause.ON_DELIVERY.value)
+PAYMENTS = (
+    ON_DELIVERY,
+    Payment(percent=40, of="services", when=Clause.AFTER_TESTING.value),
+    Payment(percent=60, of="services", when=Clause.ON_ACCEPTANCE.value),
+)
+MIGRATION_WORDS = re.compile(r"(?<!live )migrat|\b[PV]2V\b", re.IGNORECASE)
+
+
+@dataclass(frozen=True, slots=True)
+class Work:
+    """A type of work. Standard phases have its ``clauses``, and users' texts its ``keywords``."""
+
+    clauses: tuple[Clause, ...]
+    keywords: str
+    kind: PhaseKind | None = None
+
+    def is_in(self, offer: Offer) -> bool:
+        phases = offer.phases or ()
+        texts = [text for each in phases for text in (each.name, each.result)]
+        written = (*own_texts(texts), *_services(offer))
+        return (
+            any(self.kind in (each.explicit_kinds or ()) for each in phases)
+            or any(clause_of(text) in self.clauses for text in texts)
+            or any(re.search(self.keywords, text, re.IGNORECASE) for text in written)
+        )
+
+
+MIGRATING = Work(
+    (Clause.MIGRATION, Clause.MIGRATED, Clause.MIGRATED_TO_CLUSTER),
+    rf"{MIGRATION_WORDS.pattern}|\bmov(e|ing)|cut.?over|conver(t|sion)|VMs (are )?run",
+    "migration",
+)
+BUILDING = Work(
+    (Clause.BUILD, Clause.TESTED, Clause.DEPLOYMENT, Clause.IMPLEMENTATION),
+    r"\bbuil(d(?! plan)|t)|install|implement|configur|set.?up|deploy|commission|test",
+    "testing",
+)
+HANDING_OVER = Work(
+    (Clause.HANDOVER, Clause.HANDED_OVER), r"hand.?o(ver|ff)|documentation|training"
+)
+
+
+def are_existing(plans: Mapping[str, Plan]) -> bool:
+    """Return whether every cluster in every option is already running."""
+    return all(each.is_existing for plan in plans.values() for _, each in clusters_of(plan))
+
+
+def default_phases(plans: Mapping[str, Plan]) -> tuple[Phase, ...]:
+    if are_existing(plans):
+        return _phase(Clause.IMPLEMENTATION, Clause.IMPLEMENTED), HANDOVER
+    has_delivery = any(map(buys_hardware, plans.values()))
+    return tuple(each for each in PHASES if has_delivery or not each.is_for("delivery"))
+
+
+def default_payments(plans: Mapping[str, Plan]) -> tuple[Payment, ...]:
+    if are_existing(plans):
+        return ON_DELIVERY, Payment(percent=100, of="services", when=Clause.ON_ACCEPTANCE.value)
+    return PAYMENTS
+
+
+def migrates(offer: Offer, plans: Mapping[str, Plan]) -> bool:
+    """Return whether the project migrates existing VMs instead of creating new ones."""
+    return (
+        offer.migration is not None
+        or offer.situation not in (None, Situation())
+        or any(e.is_vmware_migration for plan in plans.values() for _, e in clusters_of(plan))
+        or any(map(MIGRATION_WORDS.search, _services(offer)))
+        or any(map(_promises_migration, offer.phases or ()))
+    )
+
+
+def with_vm_phase(
+    phases: tuple[Phase, ...], offer: Offer, plans: Mapping[str, Plan]
+) -> tuple[Phase, ...]:
+    """Return ``phases`` with the default phase for VMs as a migration or as a deployment."""
+    old, new = (DEPLOYMENT, MIGRATION) if migrates(offer, plans) else (MIGRATION, DEPLOYMENT)
+    return tuple(
+        replace(each, name=new.name, result=new.result, kinds=new.kinds)
+        if _clauses(each) == _clauses(old)
+        else each
+        for each in phases
+    )
+
+
+def _clauses(phase: Phase) -> tuple[Clause | None, Clause | None]:
+    return clause_of(phase.name), clause_of(phase.result)
+
+
+def _promises_migration(phase: Phase) -> bool:
+    """Return whether a phase tells the client to expect a migration.
+
+    The default migration phase is no evidence of one until it has billable days.
+    """
+    if _clauses(phase) == _clauses(MIGRATION):
+        return any(phase.days.values())
+    name = clause_of(phase.name)
+    is_named = name is Clause.MIGRATION if name else "migration" in infer_phase_kinds(phase.name)
+    return is_named or phase.is_for("migration")
+
+
+def _services(offer: Offer) -> list[str]:
+    """Return the names of the services that the offer's price includes."""
+    lines = (e for e in offer.prices or () if e.group == "services" and not e.optional)
+    return [each.name for each in lines if any(each.quantity.values())]

@@ -1,0 +1,131 @@
+"""Fits an offer's standard texts to its project, so that they promise only what is sold."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from planner.core.plan import Plan
+from planner.offers.clauses import Clause
+from planner.offers.phases import (
+    BUILDING,
+    HANDING_OVER,
+    MIGRATING,
+    MIGRATION_WORDS,
+    are_existing,
+    migrates,
+)
+from planner.offers.pieces import buys_hardware, owned_pieces
+from planner.offers.placeholders import map_standard_texts
+from planner.offers.schema import Duties, Offer
+from planner.offers.stored_texts import clause_of, own_texts
+
+Changes = Mapping[Clause, Clause | None]  # None omits the clause
+
+NO_BUILD: Changes = {
+    **dict.fromkeys((Clause.BUILDS, Clause.FAILOVER, Clause.MAINTENANCE, Clause.PATCHING)),
+    Clause.ACCEPTANCE: Clause.ACCEPTANCE_WITHOUT_TESTS,
+}
+NO_HANDOVER: Changes = {Clause.HANDS_OVER: None}
+NO_MIGRATION: Changes = {
+    **dict.fromkeys((Clause.MIGRATES, Clause.TESTS_MIGRATED_VMS, Clause.BACKS_UP)),
+    Clause.MIGRATION_HOURS: Clause.WORKING_HOURS,
+    Clause.GROWTH_PROOF: Clause.FINAL_GROWTH_PROOF,
+}
+NEW_VMS: Changes = {
+    **NO_MIGRATION,
+    Clause.MIGRATES: Clause.DEPLOYS,
+    Clause.TESTS_MIGRATED_VMS: Clause.TESTS_NEW_VMS,
+    Clause.BACKS_UP: Clause.CONFIRMS_VMS,
+    Clause.NO_UPGRADES: Clause.NO_APPLICATIONS,
+}
+EXISTING_CLUSTER: Changes = {
+    **NO_BUILD,
+    **NO_MIGRATION,
+    **dict.fromkeys((Clause.GROWTH, Clause.PREPARES_ROOM, Clause.VENDORS)),
+    **dict.fromkeys((Clause.SERVER_ROOM, Clause.NO_DISPOSAL)),
+    Clause.BACKS_UP: Clause.BACKS_UP_BEFORE_WORK,
+}
+SOME_HARDWARE_OWNED: Changes = {
+    Clause.WARRANTY: Clause.WARRANTY_IF_SUPPLIED,
+    Clause.MIGRATES: Clause.MIGRATES_TO_CLUSTER,
+    Clause.MIGRATED: Clause.MIGRATED_TO_CLUSTER,
+    Clause.DEPLOYS: Clause.DEPLOYS_ON_CLUSTER,
+    Clause.DEPLOYED: Clause.DEPLOYED_ON_CLUSTER,
+    Clause.VENDORS: Clause.VENDORS_ON_CLUSTER,
+}
+ALL_HARDWARE_OWNED: Changes = {
+    **dict.fromkeys((Clause.SERVER_ROOM, Clause.NO_DISPOSAL)),
+    Clause.SUPPLIES: Clause.SUPPLIES_LICENSES,
+    Clause.PREPARES_ROOM: Clause.PREPARES_HARDWARE,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Tailoring:
+    """The changes that a project makes to the standard texts, in the order in which they apply."""
+
+    changes: tuple[Changes, ...]
+
+    def printed(self, text: str) -> str | None:
+        """Return a text as the proposal prints it, or None if the proposal omits it."""
+        clause = clause_of(text)
+        if clause is None:
+            return text
+        for each in self.changes:
+            clause = each.get(clause, clause) if clause else None
+        return clause.value if clause else None
+
+    def apply(self, offer: Offer) -> Offer:
+        def kept(texts: tuple[str, ...]) -> tuple[str, ...]:
+            return tuple(filter(self.printed, texts))
+
+        duties = offer.duties
+        offer = replace(
+            offer,
+            goals=offer.goals and tuple(each for each in offer.goals if self.printed(each.goal)),
+            duties=duties and Duties(provider=kept(duties.provider), client=kept(duties.client)),
+            assumptions=offer.assumptions and kept(offer.assumptions),
+            exclusions=offer.exclusions and kept(offer.exclusions),
+        )
+        return map_standard_texts(offer, lambda _, text: self.printed(text) or text)
+
+
+def tailoring_for(offer: Offer, plans: Mapping[str, Plan]) -> Tailoring:
+    return Tailoring((*_for_work(offer, plans), *_for_hardware(offer, plans)))
+
+
+def tailor(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
+    """Return the offer with the standard texts that apply to its plans and its work."""
+    tailoring = tailoring_for(offer, plans)
+    offer = tailoring.apply(offer)
+    if ALL_HARDWARE_OWNED in tailoring.changes:
+        offer = replace(offer, hardware_support_years=None)
+    excluded = offer.exclusions or ()
+    written = own_texts((*(offer.duties or Duties()).provider, *excluded))
+    if NO_MIGRATION in tailoring.changes and not any(map(MIGRATION_WORDS.search, written)):
+        return replace(offer, exclusions=(*dict.fromkeys((Clause.NO_MIGRATION.value, *excluded)),))
+    return offer
+
+
+def _for_work(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:
+    if is_existing := are_existing(plans):
+        yield EXISTING_CLUSTER
+    elif offer.phases:
+        if not BUILDING.is_in(offer):
+            yield NO_BUILD
+        if not HANDING_OVER.is_in(offer):
+            yield NO_HANDOVER
+    if not migrates(offer, plans):
+        yield NEW_VMS
+    elif not (is_existing or offer.migration or MIGRATING.is_in(offer)):
+        yield NO_MIGRATION
+
+
+def _for_hardware(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:
+    if not any(map(owned_pieces, plans.values())):
+        return
+    yield SOME_HARDWARE_OWNED
+    lines = (e for e in offer.prices or () if e.group == "hardware" and e.piece is None)
+    if not any(map(buys_hardware, plans.values())) and not any(
+        any(e.quantity.values()) for e in lines
+    ):
+        yield ALL_HARDWARE_OWNED
