@@ -44,12 +44,23 @@ def impact_of(
     ``out`` holds the devices, ports and links that are down as a result. ``last`` is the impact of
     earlier failures, if there were any.
     """
+    impacts = possible_impacts(plan, parts, out, memory, last)
+    return impacts[0] if len(impacts) == 1 else max(impacts, key=lambda each: RANKS[each.effect])
+
+
+def possible_impacts(
+    plan: Plan,
+    parts: Sequence[Component],
+    out: FailedComponents,
+    memory: SharedResults,
+    last: Impact | None = None,
+) -> list[Impact]:
+    """Return an impact for each partition that may survive. Ranking them would place the VMs."""
     before = last.run.placement if last else None
-    impacts = [
+    return [
         Impact(plan, tuple(parts), now, volume_state(plan, now), memory, before)
         for now in cluster_states(plan, out, memory.reaches, last.now if last else None)
     ]
-    return impacts[0] if len(impacts) == 1 else max(impacts, key=lambda each: RANKS[each.effect])
 
 
 def impact_of_each_step(

@@ -32,7 +32,6 @@ FAULTS = {
         "redundancy.shared-card",
         "redundancy.shared-switch",
     },
-    "5-one-rdma-card": {"redundancy.shared-card"},
     LACP: {"bandwidth.no-guarantee", "redundancy.shared-switch"},
     "8-intel-and-amd": {
         "nodes.mixed-processor-makes",

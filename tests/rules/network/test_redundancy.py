@@ -1,10 +1,18 @@
+from dataclasses import replace
+
 import pytest
 
-from planner.rules import Problem, Unknown
+from planner.analysis.failures import Component, simulate_failure
+from planner.core.accepted_findings import subject_state
+from planner.rules import Problem, Unknown, check
 from planner.rules.checks.network.redundancy import shared_card, shared_switch
+from planner.schema import AcceptedFinding
+from planner.sizing import quick_start
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_switch, an_interface
 
 NETWORKS = (a_network("LAN", "management", "vm"), a_network("Heartbeat", "cluster"))
+SAME_NIC = "Management and heartbeat traffic on HV01 share a single NIC (NIC1)."
+SAME_CARD = "All cluster traffic on HV01 uses NIC1 and NIC2, which are on one card (Slot 1)."
 
 
 def two_nics(*nics, vias=("NIC1", "NIC2"), switches=()):
@@ -21,8 +29,7 @@ def two_nics(*nics, vias=("NIC1", "NIC2"), switches=()):
             [
                 Problem(
                     "nodes/HV01",
-                    "The management and heartbeat NICs on HV01 (NIC1 and NIC2) are on the same "
-                    "network card (Slot 1).",
+                    SAME_CARD,
                 )
             ],
         ),
@@ -45,13 +52,6 @@ def two_nics(*nics, vias=("NIC1", "NIC2"), switches=()):
 )
 def test_management_and_heartbeat_on_same_card_are_reported(plan, expected):
     assert list(shared_card(plan)) == expected
-
-
-SAME_NIC = "Management and heartbeat traffic on HV01 share a single NIC (NIC1)."
-SAME_CARD = (
-    "The management and heartbeat NICs on HV01 (NIC1 and NIC2) are on the same network card "
-    "(Slot 1)."
-)
 
 
 @pytest.mark.parametrize(
@@ -80,6 +80,58 @@ def test_any_heartbeat_network_on_separate_card_prevents_shared_nic_card_finding
     assert list(shared_card(a_plan(node, networks=networks))) == [
         Problem("nodes/HV01", each) for each in expected
     ]
+
+
+def converged_on_one_card(count, witness):
+    plan = quick_start(
+        {
+            "client": "Fabrikam",
+            "nodes": count,
+            "nics": "2 x 25",
+            "storage": "SAS",
+            "vms": "4 x 2/4/80",
+        }
+    )
+    nodes = (
+        replace(n, nics=tuple(replace(e, card="OCP", port=None) for e in n.nics))
+        for n in plan.nodes
+    )
+    quorum = replace(plan.quorum, witness=replace(plan.quorum.witness, type=witness))
+    return replace(plan, nodes=tuple(nodes), quorum=quorum)
+
+
+def card_findings(plan):
+    return [each for each in check(plan).findings if each.rule.check is shared_card]
+
+
+@pytest.mark.parametrize(
+    ("nodes", "witness", "label", "level"),
+    [
+        (4, "disk", "failover", "advice"),
+        (2, "cloud", "failover", "advice"),
+        (2, "disk", "outage", "risk"),
+        (2, None, "unknown", "risk"),
+    ],
+)
+def test_shared_card_level_follows_the_failure_analysis(nodes, witness, label, level):
+    plan = converged_on_one_card(nodes, witness)
+
+    findings = card_findings(plan)
+
+    assert simulate_failure(plan, [Component("card", ("HV01", "OCP"))]).label == label
+    assert [each.level for each in findings] == [level] * nodes
+    assert ("outage" in findings[0].message) == (label == "outage")
+
+
+@pytest.mark.parametrize(("nodes", "level", "holds"), [(4, "risk", True), (2, "advice", False)])
+def test_shared_card_acceptance_lapses_only_if_the_level_rises(nodes, level, holds):
+    plan = converged_on_one_card(nodes, "disk")
+    state = subject_state(plan, "nodes/HV01", level)
+    accepted = AcceptedFinding(
+        rule="redundancy.shared-card", subject="nodes/HV01", reason="No free slot", state=state
+    )
+
+    assert bool(card_findings(replace(plan, accepted=(accepted,)))[0].accepted) == holds
 
 
 def on_switches(one, other, *switches):
