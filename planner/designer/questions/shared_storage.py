@@ -105,11 +105,11 @@ def controllers(plan: Plan) -> int | None:
 
 def with_controllers(plan: Plan, answers: Answers) -> Plan:
     number = answers.controllers or len(SIDES)
-    new = map_parts(plan, "storage/arrays/*/ports", lambda _, e: _with_controllers(e, number))
+    new = map_parts(plan, "storage/arrays/*/ports", lambda _, e: ports_for_controllers(e, number))
     return assume_changes(plan, new)
 
 
-def _with_controllers(ports: Sequence[ArrayPort], number: int) -> tuple[ArrayPort, ...]:
+def ports_for_controllers(ports: Sequence[ArrayPort], number: int) -> tuple[ArrayPort, ...]:
     """Return an array's ports with one controller fewer, or with a copy of the first controller."""
     ports = ports or [ArrayPort(name=f"A{n}", controller="A") for n in range(len(SIDES))]
     if not any(port.controller for port in ports):

@@ -1,0 +1,52 @@
+"""A change to a plan, and the remedies that propose changes."""
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from planner.analysis.failures.phrases import names_text
+from planner.core.parts import Names
+from planner.core.plan import Plan
+from planner.rules import Finding
+
+
+class Purchase(NamedTuple):
+    quantity: int
+    item: str
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """Something to do or to buy. ``parts`` are the paths of the hardware that it affects.
+
+    The search fills in ``resolves``, the findings that return without this change, and ``reason``.
+    """
+
+    key: str
+    title: str
+    actions: tuple[str, ...] = ()
+    purchases: tuple[Purchase, ...] = ()
+    parts: tuple[Names, ...] = ()
+    resolves: tuple[Finding, ...] = ()
+    reason: str = ""
+
+
+Changed = tuple[Plan, Change] | None  # None if the plan needs no such change, or cannot take it
+Step = Callable[[Plan], Changed]
+Option = Sequence[Step]  # steps that are tried together
+
+
+class Remedy(NamedTuple):
+    """Proposes options for the findings of some rules, the cheapest first.
+
+    ``rules`` holds rule IDs, or their beginnings.
+    """
+
+    rules: tuple[str, ...]
+    options: Callable[[Plan, Sequence[Finding]], Iterable[Option]]
+
+
+def nodes_text(plan: Plan, names: Sequence[str]) -> str:
+    if len(names) == 1:
+        return names[0]
+    return "each node" if len(names) == len(plan.nodes) else f"each of {names_text(names)}"

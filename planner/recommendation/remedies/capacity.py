@@ -1,0 +1,173 @@
+"""Adds memory, cores or nodes, whichever is the smaller purchase."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import dropwhile, islice
+
+from planner.core.formatting import and_list, gib
+from planner.core.grouping import by_key
+from planner.core.parts import map_parts
+from planner.core.plan import Plan
+from planner.designer.node_copies import with_node_count
+from planner.recommendation.change import (
+    Change,
+    Changed,
+    Option,
+    Purchase,
+    Remedy,
+    Step,
+    nodes_text,
+)
+from planner.recommendation.remedies.replacement import counted, server_text, to_buy
+from planner.recommendation.remedies.space import with_best_resiliency
+from planner.recommendation.remedies.storage_paths import more_host_ports, with_direct_cables
+from planner.rules import RULES, Finding
+from planner.rules.fixes.edits import faulty_subjects
+from planner.sizing.node_count import max_cluster_nodes
+from planner.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB
+
+MEMORY_RULES = (
+    *("capacity.too-little-memory", "capacity.too-little-memory-after-failures"),
+    *("capacity.vm-fits-lost-nodes-only", "capacity.vm-larger-than-any-node"),
+    *("hardware.too-little-memory", "hosting.vm-needs-numa-spanning", "reserve.none-for-a-site"),
+)
+PROCESSOR_RULES = tuple(each for each in RULES if each.startswith("processors."))
+NODE_RULES = (
+    *("nodes.nobody-to-take-over", "nodes.too-few-nodes", "reserve.no-node-left"),
+    *("nodes.too-few-nodes-for-storage-spaces-direct", "voters.too-few-for-failures"),
+    *("capacity.too-many-vms-per-host", "capacity.too-many-vms-per-host-after-failures"),
+    "resiliency.fewer-copies-than-failures",
+)
+MAX_ADDED_NODES = 8
+COMPARED, TRIED = 6, 5  # options
+USUAL_MAX_GIB = 1536  # A server is not expected to take more, unless another node already has it.
+# Rough prices that only rank the options, in GiB of memory. A core includes its licenses.
+SERVER_COST, CORE_COST = 800, 40
+
+
+def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+    """Yield the cheapest combinations that resolve everything, and then those without a node."""
+    if not plan.nodes:
+        return
+    rules = {each.rule.id for each in faults}
+    sites = len({node.site for node in plan.nodes})
+    most = min(MAX_ADDED_NODES, max_cluster_nodes(plan) - len(plan.nodes))
+    wanted = rules if plan.environment == "lab" else {*MEMORY_RULES, *PROCESSOR_RULES}
+
+    def options_with(count: int, cores: Sequence[int]) -> Iterator[Option]:
+        nodes: Option = [partial(_with_nodes, count), with_best_resiliency] if count else []
+        larger = _after(plan, nodes[:1])
+        steps = [partial(_with_cores, each) for each in (0, *cores)]
+        for processors in _enough(larger, steps, rules.intersection(PROCESSOR_RULES))[:1]:
+            for memory in memory_for(larger):
+                yield [memory, processors, *nodes]
+
+    def memory_for(each: Plan) -> Sequence[Step]:
+        """Return two sizes, since the total may fit although the VMs cannot be placed."""
+        return _enough(each, _memory_steps(plan), wanted.intersection(MEMORY_RULES))[:2]
+
+    are_chosen = plan.is_existing or any(e.owned or e.processor.model for e in plan.nodes)
+    counts = range(sites if rules.intersection(NODE_RULES) else 0, most + 1, sites)
+    found = (e for n in counts for e in options_with(n, () if are_chosen else CORES_PER_SOCKET))
+    yield from sorted(islice(found, COMPARED), key=lambda each: _cost(_after(plan, each)))[:TRIED]
+    yield from islice(options_with(0, CORES_PER_SOCKET), 1)
+    yield from ([each] for each in memory_for(plan))
+
+
+def _after(plan: Plan, steps: Iterable[Step]) -> Plan:
+    for step in steps:
+        plan = changed[0] if (changed := step(plan)) else plan
+    return plan
+
+
+def _enough(plan: Plan, steps: Sequence[Step], rules: set[str]) -> Sequence[Step]:
+    """Return those of the increasingly large steps after which the rules find nothing."""
+
+    def is_enough(step: Step) -> bool:
+        new = _after(plan, [step])
+        return not any(faulty_subjects(new, rule) for rule in rules)
+
+    return list(dropwhile(lambda step: not is_enough(step), steps))
+
+
+def _cost(plan: Plan) -> float:
+    return sum(
+        SERVER_COST + CORE_COST * (e.processor.cores or 0) + (e.memory_gib or 0) for e in plan.nodes
+    )
+
+
+def _memory_steps(plan: Plan) -> list[Step]:
+    present = {node.memory_gib or 0 for node in plan.nodes}
+    sizes = present.union(e for e in MEMORY_GIB if min(present) < e <= USUAL_MAX_GIB)
+    return [partial(_with_memory, each) for each in sorted(sizes)]
+
+
+def _with_memory(size_gib: float, plan: Plan) -> Changed:
+    added = {
+        e.name: size_gib - e.memory_gib
+        for e in plan.nodes
+        if e.memory_gib and e.memory_gib < size_gib
+    }
+    if not added:
+        return None
+    amounts = by_key((amount, name) for name, amount in added.items())
+    nodes = nodes_text(plan, list(added))
+    new = map_parts(plan, "nodes/*/memory_gib", lambda at, old: size_gib if at[1] in added else old)
+    return new, Change(
+        "memory",
+        f"Add {gib(*amounts)} of memory to {nodes}"
+        if len(amounts) == 1
+        else f"Increase the memory of {nodes} to {gib(size_gib)}",
+        (f"Check in the vendor's population rules which modules give a total of {gib(size_gib)}.",),
+        tuple(
+            Purchase(len(names), f"{gib(amount)} of memory") for amount, names in amounts.items()
+        ),
+        tuple(("nodes", name) for name in added),
+    )
+
+
+def _with_cores(cores: int, plan: Plan) -> Changed:
+    small = {e.name: e for e in plan.nodes if (e.processor.cores_per_socket or cores) < cores}
+    if not small:
+        return None
+    new = map_parts(
+        plan,
+        "nodes/*/processor",
+        lambda at, e: replace(e, cores_per_socket=cores, model=None) if at[1] in small else e,
+    )
+    sockets = sum(each.processor.sockets or 1 for each in small.values())
+    return new, Change(
+        "processors",
+        f"Use {cores}-core processors in {nodes_text(plan, list(small))}",
+        ("Check that the server takes them. The additional cores need Windows Server licenses.",),
+        (Purchase(sockets, f"Processor with {cores} cores"),),
+        tuple(("nodes", name) for name in small),
+    )
+
+
+def _with_nodes(count: int, plan: Plan) -> Changed:
+    new = with_node_count(plan, len(plan.nodes) + count, ())
+    added = tuple(map(to_buy, new.nodes[len(plan.nodes) :]))
+    names = [node.name for node in added]
+    new = map_parts(
+        replace(new, nodes=plan.nodes + added),
+        "storage/volumes/*/presented_to",
+        lambda _, nodes: (*nodes, *names) if nodes and len(nodes) == len(plan.nodes) else nodes,
+    )
+    if (cabled := with_direct_cables(plan, new)) is None:
+        return None
+    return cabled, Change(
+        "nodes",
+        "Add a node" if count == 1 else f"Add {count} nodes",
+        (
+            f"Equip, cable and license {and_list(names)} like the other nodes.",
+            "If their generation of processor is no longer sold, the VMs need compatibility mode.",
+            *more_host_ports(plan, cabled),
+        ),
+        counted([server_text(node) for node in added]),
+        tuple(("nodes", name) for name in names),
+    )
+
+
+REMEDIES = (Remedy((*MEMORY_RULES, *PROCESSOR_RULES, *NODE_RULES, "fitting."), _options),)

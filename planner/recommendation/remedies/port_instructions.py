@@ -1,0 +1,71 @@
+"""Describes a new port layout as instructions."""
+
+from collections import Counter
+from collections.abc import Iterator
+
+from planner.analysis.network_layout.cables import STORAGE, port_groups
+from planner.core.formatting import and_list, gbps, pluralize
+from planner.core.grouping import by_key
+from planner.core.parts import PartIndex, parts_at
+from planner.core.plan import Plan
+from planner.recommendation.change import nodes_text
+from planner.schema import Node
+
+
+def instructions(before: Plan, after: Plan) -> tuple[str, ...]:
+    pairs = zip(before.nodes, after.nodes, strict=True)
+    uses = by_key(
+        (text, new.name) for old, new in pairs for text in _port_uses(before, old, after, new)
+    )
+    return (
+        *_networks(before, after),
+        *(
+            f"{text}." if len(e) == len(after.nodes) else f"{text} on {nodes_text(after, e)}."
+            for text, e in uses.items()
+        ),
+        *_array_ports(before, after),
+        *_switch_ports(before, after),
+    )
+
+
+def _networks(before: Plan, after: Plan) -> Iterator[str]:
+    for each in after.networks:
+        old = before.network_by_name.get(each.name.casefold())
+        if old is None:
+            vlan = f" on VLAN {each.vlan}" if each.vlan else ""
+            use = "storage" if STORAGE & set(each.purposes) else "heartbeats and live migration"
+            yield f"Add the network {each.name} for {use}, such as {each.subnet}{vlan}."
+        elif each.purposes == ("iscsi",) != old.purposes:
+            yield f"Reserve the network {each.name} for iSCSI, and close it to cluster traffic."
+
+
+def _port_uses(before: Plan, old: Node, after: Plan, new: Node) -> Iterator[str]:
+    was = {tuple(nic.name for nic in each.nics): each.networks for each in port_groups(before, old)}
+    for each in port_groups(after, new):
+        names = tuple(nic.name for nic in each.nics)
+        if was.get(names) != each.networks:
+            traffic = [*sorted(each.networks), *(["the VMs"] if "vm" in each.purposes else [])]
+            yield f"{'Team' if names[1:] else 'Use'} {and_list(names)} for {and_list(traffic)}"
+
+
+def _array_ports(before: Plan, after: Plan) -> Iterator[str]:
+    former = PartIndex(before)
+    ports = parts_at(after, "storage/arrays/*/ports/*")
+    moved = by_key(
+        ((at[2], e.network), at) for at, e in ports if former[*at, "network"] != e.network
+    )
+    for (array, network), places in moved.items():
+        names = and_list(at[-1] for at in places)
+        note = "" if all(former[at] for at in places) else " Check that it has these ports free."
+        yield f"Connect {names} on {array} to {network}, and use MPIO.{note}"
+
+
+def _switch_ports(before: Plan, after: Plan) -> Iterator[str]:
+    was, now = (
+        Counter(e.speed_gbps for node in plan.nodes for e in node.nics if e.switch and e.speed_gbps)
+        for plan in (before, after)
+    )
+    if more := [
+        f"{pluralize(n, 'more switch port')} at {gbps(speed)}" for speed, n in (now - was).items()
+    ]:
+        yield f"The nodes need {and_list(more)}."

@@ -1,0 +1,154 @@
+"""Replaces hardware that is not certified or cannot run in the cluster."""
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any, TypeVar
+
+from planner.analysis.failures.phrases import names_text
+from planner.core.formatting import gbps, gib, join_names, pluralize, storage_size
+from planner.core.grouping import by_key
+from planner.core.hardware import model_name
+from planner.core.parts import Names, map_parts, parts_at
+from planner.core.plan import Plan, names_in
+from planner.designer.stages.nodes import FEATURES
+from planner.recommendation.change import Change, Changed, Option, Purchase, Remedy, nodes_text
+from planner.rules import Finding
+from planner.schema import Hba, Nic, Node, StorageArray
+
+Part = TypeVar("Part", Node, Nic, Hba, StorageArray)
+UNCERTIFIED = "certification.not-certified"
+MIXED_VENDORS = "nodes.mixed-processor-makes"
+LOOK_UP = "Check the new model in the Windows Server Catalog before you order it."
+
+
+def to_buy(part: Part, *, same_model: bool = True) -> Part:
+    """Return a new part like this one. Its certification is left for the user to look up."""
+    is_refused = part.certification and part.certification.status == "not_certified"
+    cleared = ["certification", "serial", "wwpn", "wwnn", "owned_memory_gib", "owned_usable_gib"]
+    if is_refused or not same_model:
+        cleared += ["vendor", "model", "driver", "firmware"]
+    values: dict[str, Any] = {name: None for name in cleared if hasattr(part, name)}
+    if isinstance(part, Node):
+        values["nics"] = tuple(replace(to_buy(each), owned=None) for each in part.nics)
+        values["hbas"] = tuple(replace(to_buy(each), owned=None) for each in part.hbas)
+        values["drives"] = tuple(replace(each, owned=None) for each in part.drives)
+    return replace(part, owned=False, **values)
+
+
+def server_text(node: Node) -> str:
+    vendor = {"intel": "Intel ", "amd": "AMD "}.get(node.processor.vendor or "", "")
+    cores, memory_gib = node.processor.cores, node.memory_gib
+    size = (
+        f" with {cores} {vendor}cores and {gib(memory_gib)} of memory"
+        if cores and memory_gib
+        else ""
+    )
+    return (f"{model_name(node)} server" if node.model else "Server") + size
+
+
+def card_text(port: Nic | Hba, count: int) -> str:
+    kinds = {"fibre_channel": "Fibre Channel HBA", "sas": "SAS HBA", "iscsi": "iSCSI HBA"}
+    kind = "Network card" if isinstance(port, Nic) else kinds.get(port.kind or "", "HBA")
+    speed = f" at {gbps(port.speed_gbps)}" if port.speed_gbps else ""
+    rdma = {"iwarp": " and iWARP", "roce_v2": " and RoCE v2"}.get(getattr(port, "rdma", ""), "")
+    model = f" ({port.model})" if port.model else ""
+    return f"{kind} with {pluralize(count, 'port')}{speed}{rdma}{model}"
+
+
+def counted(items: Collection[str]) -> tuple[Purchase, ...]:
+    return tuple(Purchase(count, item) for item, count in Counter(items).items())
+
+
+def _places(faults: Sequence[Finding]) -> set[Names]:
+    return {tuple(names_in(each.subject)) for each in faults}
+
+
+def _server_options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+    places = _places(faults)
+    unfit = {
+        e.name for e in plan.nodes if places & {("nodes", e.name), ("nodes", e.name, "processor")}
+    }
+    kept = by_key(
+        (e.processor.vendor, e) for e in plan.nodes if e.name not in unfit and e.processor.vendor
+    )
+    most = max(
+        kept.values(),
+        key=lambda nodes: (len(nodes), sum(e.memory_gib or 0 for e in nodes)),
+        default=[],
+    )
+    if any(each.rule.id == MIXED_VENDORS for each in faults):
+        unfit |= {node.name for nodes in kept.values() if nodes is not most for node in nodes}
+    if unfit:
+        yield [partial(_with_new_servers, unfit, next(iter(most), None))]
+
+
+def _with_new_servers(names: Collection[str], like: Node | None, plan: Plan) -> Changed:
+    """Replace servers with ones ``like`` a node that stays, or else with a model yet to choose."""
+    old = [each for each in plan.nodes if each.name in names]
+    values: dict[str, Any] = {"processor": replace(old[0].processor, model=None, **FEATURES)}
+    if like:
+        values = {
+            e: getattr(like, e) for e in ("vendor", "model", "firmware", "processor", "numa_nodes")
+        }
+    new = {e.name: replace(to_buy(e, same_model=False), ecc_memory=True, **values) for e in old}
+    kind = "a {}server" if len(new) == 1 else "{}servers"
+    kind = f"{kind.format('')} like {like.name}" if like else kind.format("certified ")
+    return map_parts(plan, "nodes/*", lambda _, node: new.get(node.name, node)), Change(
+        "replace-servers",
+        f"Replace {names_text(new)} with {kind}",
+        (LOOK_UP,),
+        counted([server_text(each) for each in new.values()]),
+        tuple(("nodes", name) for name in new),
+    )
+
+
+def _with_new_cards(places: Collection[Names], plan: Plan) -> Changed:
+    patterns = ("nodes/*/nics/*", "nodes/*/hbas/*")
+    ports = (each for pattern in patterns for each in parts_at(plan, pattern))
+    cards = by_key(((at[1], port.card or port.name), (at, port)) for at, port in ports)
+    cards = {key: each for key, each in cards.items() if any(at in places for at, _ in each)}
+    new = {at: to_buy(port, same_model=False) for each in cards.values() for at, port in each}
+    if not new:
+        return None
+    nodes = nodes_text(plan, list(dict.fromkeys(node for node, _ in cards)))
+    change = Change(
+        "replace-cards",
+        f"Replace the uncertified cards in {nodes}",
+        (f"This applies to {join_names(card for _, card in cards)}.", LOOK_UP),
+        counted([card_text(new[each[0][0]], len(each)) for each in cards.values()]),
+        tuple(each[0][0] for each in cards.values()),
+    )
+    for pattern in patterns:
+        plan = map_parts(plan, pattern, new.get)
+    return plan, change
+
+
+def _with_new_arrays(places: Collection[Names], plan: Plan) -> Changed:
+    arrays = parts_at(plan, "storage/arrays/*")
+    new = {at: to_buy(each, same_model=False) for at, each in arrays if at in places}
+    if not new:
+        return None
+    sizes = (
+        f" with {storage_size(e.usable_gib)} usable" if e.usable_gib else "" for e in new.values()
+    )
+    return map_parts(plan, "storage/arrays/*", new.get), Change(
+        "replace-array",
+        f"Replace {join_names(e.name for e in new.values())} with certified storage",
+        (
+            "First ask the vendor whether the array is certified with newer firmware.",
+            LOOK_UP,
+        ),
+        counted([f"Storage array{each}" for each in sizes]),
+        tuple(new),
+    )
+
+
+REMEDIES = (
+    Remedy(
+        (UNCERTIFIED, MIXED_VENDORS, "hardware.no-slat", "hardware.not-64-bit"), _server_options
+    ),
+    Remedy((UNCERTIFIED,), lambda _, faults: [[partial(_with_new_cards, _places(faults))]]),
+    Remedy((UNCERTIFIED,), lambda _, faults: [[partial(_with_new_arrays, _places(faults))]]),
+)

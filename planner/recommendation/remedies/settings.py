@@ -1,0 +1,112 @@
+"""Changes that need no hardware: the automatic fixes, a witness and a domain controller."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+
+from planner.core.formatting import join_names
+from planner.core.name_series import next_name
+from planner.core.parts import with_value
+from planner.core.plan import Plan, names_in
+from planner.core.subject_labels import subject_label
+from planner.recommendation.change import Change, Changed, Option, Purchase, Remedy
+from planner.rules import Finding
+from planner.rules.fixes import FIXES, ChosenFix, Fix, apply_fixes
+from planner.schema import DomainController, Witness
+
+WITNESS = FIXES["propose-witness"]
+NOT_RECOMMENDED = frozenset(
+    (
+        # These give up protection or a feature, which is for the client to decide.
+        *("bitlocker-off", "ntlm-allowed", "no-virtual-fibre-channel", "no-copy-to-itself"),
+        # These are part of other remedies.
+        *(WITNESS.name, "second-path", "usual-mirror"),
+    )
+)
+
+
+def _fix_options(fix: Fix, _: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+    subjects = dict.fromkeys(each.subject for each in faults if each.rule.id in fix.resolves)
+    yield [partial(_fixed, fix, tuple(subjects))]
+
+
+def _fixed(fix: Fix, subjects: Sequence[str], plan: Plan) -> Changed:
+    fixed = apply_fixes(plan, (ChosenFix(fix, each) for each in subjects))
+    if not fixed.done:
+        return None
+    items = [each for each in subjects if "/" in each]
+    actions = (f"This applies to {join_names(map(subject_label, items))}.",) if items else ()
+    upgraded = sum(
+        fixed.plan.edition_of(new) != plan.edition_of(old)
+        for old, new in zip(plan.nodes, fixed.plan.nodes, strict=True)
+    )
+    licenses = (
+        (Purchase(upgraded, "Windows Server Datacenter licenses for one node"),) if upgraded else ()
+    )
+    parts = tuple(tuple(names_in(each)) for each in items)
+    return fixed.plan, Change(fix.name, fix.title, actions, licenses, parts)
+
+
+def _usual_witness(plan: Plan) -> Changed:
+    if (new := WITNESS.apply(plan, "quorum")) is None:
+        return None
+    if volume := new.quorum.witness.volume:
+        action = f"Present the volume {volume} to all nodes, and make it the witness."
+        return new, Change("witness", "Use a disk witness", (action,))
+    action = (
+        "It needs an Azure storage account, and HTTPS access from every node. Without those, use a "
+        "file share outside the cluster."
+    )
+    return new, Change("witness", "Use a cloud witness", (action,))
+
+
+def _share_witness(plan: Plan) -> Changed:
+    site = next((each.name for each in plan.sites if each.witness_only), None)
+    witness = Witness(type="file_share", site=site, on_cluster=False, uses_dfs=False)
+    action = "Create the share on a server outside the cluster, and enter its path in the plan."
+    change = Change("witness", "Use a file share witness", (action,))
+    return with_value(plan, "quorum/witness", witness), change
+
+
+def _outside_controller(plan: Plan) -> Changed:
+    listed = plan.directory.domain_controllers
+    if listed:
+        name = next_name(listed[-1].name, (each.name for each in (*listed, *plan.vms)))
+        listed += (
+            DomainController(name=name, site=listed[0].site, writable=True, on_cluster=False),
+        )
+    directory = replace(
+        plan.directory, domain_controllers=listed, domain_controllers_outside_cluster=True
+    )
+    return replace(plan, directory=directory), Change(
+        "domain-controller",
+        "Run a domain controller outside the cluster",
+        ("Install DNS on it too, and add it to the nodes' DNS servers.",),
+        (
+            Purchase(
+                1, "Small server with a Windows Server license, unless the client has a spare host"
+            ),
+        ),
+    )
+
+
+REMEDIES = (
+    Remedy(
+        (*WITNESS.resolves, "voters.too-few-for-failures"),
+        lambda *_: ([_usual_witness], [_share_witness]),
+    ),
+    *(
+        Remedy(fix.resolves, partial(_fix_options, fix))
+        for fix in FIXES.values()
+        if fix.name not in NOT_RECOMMENDED
+    ),
+    Remedy(
+        (
+            "directory.cold-start-without-domain-controller",
+            "directory.no-domain-controller-outside",
+            "directory.domain-controllers-on-one-node",
+            "domain_controllers.on-the-share-they-open",
+        ),
+        lambda *_: ([_outside_controller],),
+    ),
+)

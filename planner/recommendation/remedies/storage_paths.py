@@ -1,0 +1,147 @@
+"""Adds an HBA, an array controller or a Fibre Channel fabric."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+
+from planner.analysis.connections.storage_paths import storage_hbas
+from planner.core.copies import copy_as
+from planner.core.formatting import and_list
+from planner.core.grouping import common
+from planner.core.name_series import next_name
+from planner.core.parts import map_parts, with_value
+from planner.core.plan import Plan
+from planner.designer.edit import Edit
+from planner.designer.questions.shared_storage import ports_for_controllers
+from planner.designer.stages import cables
+from planner.designer.stages.storage import has_direct_hbas
+from planner.recommendation.change import Change, Changed, Option, Purchase, Remedy, nodes_text
+from planner.recommendation.remedies.replacement import card_text, counted, to_buy
+from planner.recommendation.remedies.switches import partner_of, recabled, with_partners
+from planner.schema import ArrayPort, Hba, Node
+
+FABRIC = "fibre_channel"
+
+
+def _options(*_: object) -> Iterator[Option]:
+    fabric = [partial(recabled, FABRIC), partial(with_partners, FABRIC)]
+    yield [_with_second_controller, _with_second_hba, *fabric]
+    yield [_with_second_hba, *fabric]
+    yield [_with_second_controller, *fabric]
+
+
+def with_mpio(plan: Plan) -> Plan:
+    mpio = plan.storage.mpio
+    return with_value(
+        plan, "storage/mpio", replace(mpio, enabled=True, dsm=mpio.dsm or "microsoft")
+    )
+
+
+def _with_second_hba(plan: Plan) -> Changed:
+    """Give a second card to each node that has one. It takes over half of the cables."""
+    cards = {node.name: ports for node in plan.nodes if (ports := _second_card(plan, node))}
+    if not cards:
+        return None
+
+    def equipped(_: object, node: Node) -> Node:
+        ports = {each.name: each for each in (*node.hbas, *cards.get(node.name, ()))}
+        return replace(node, hbas=tuple(ports.values()))
+
+    first = next(iter(cards))
+    is_moved = len(storage_hbas(plan, plan.node_by_name[first.casefold()])) > 1
+    names = and_list(each.name for each in cards[first])
+    new = with_mpio(map_parts(plan, "nodes/*", equipped))
+    if (cabled := new if is_moved else with_direct_cables(plan, new)) is None:
+        return None
+    return cabled, Change(
+        "hba",
+        f"Add a second HBA to {nodes_text(plan, list(cards))}",
+        (
+            f"Move the connection of {names} to the new card."
+            if is_moved
+            else "Cable it as a second path, and use MPIO.",
+            "Register the new ports on the array, and in the zoning if there is any.",
+            *more_host_ports(plan, cabled),
+        ),
+        counted([card_text(each[0], len(each)) for each in cards.values()]),
+        tuple(("nodes", name, "hbas", each[0].name) for name, each in cards.items()),
+    )
+
+
+def _second_card(plan: Plan, node: Node) -> list[Hba]:
+    ports = storage_hbas(plan, node, FABRIC, "sas")
+    cards = {each.card for each in ports}
+    if len(cards) != 1 or (ports[1:] and None in cards):
+        return []
+    first = ports[0]
+    card = next_name(first.card or "HBA card", (e.card or "" for e in (*node.nics, *node.hbas)))
+    added = copy_as(first, next_name(first.name, (each.name for each in node.hbas)))
+    added = replace(added, switch=partner_of(plan, first.switch) or first.switch)
+    return [replace(to_buy(each), card=card, port=None) for each in ports[1::2] or [added]]
+
+
+def _with_second_controller(plan: Plan) -> Changed:
+    arrays = plan.arrays_of("iscsi", FABRIC, "sas")
+    single = [
+        e.name
+        for e in arrays
+        if not e.runs_on_nodes and common(port.controller for port in e.ports)
+    ]
+    if not single:
+        return None
+    new = map_parts(
+        plan,
+        "storage/arrays/*/ports",
+        lambda at, ports: _on_two_controllers(ports) if at[2] in single else ports,
+    )
+    if (cabled := with_direct_cables(plan, with_mpio(new))) is None:
+        return None
+    return cabled, Change(
+        "controller",
+        f"Add a second controller to {and_list(single)}",
+        (
+            "Give every node a path to each controller.",
+            "If the model has no slot for a second controller, replace it with one that has two.",
+        ),
+        tuple(Purchase(1, f"Second controller for {name}") for name in single),
+        tuple(("storage", "arrays", name) for name in single),
+    )
+
+
+def _on_two_controllers(ports: tuple[ArrayPort, ...]) -> tuple[ArrayPort, ...]:
+    """Copy the controller. A direct iSCSI cable is a network, so half of those move instead."""
+    doubled = ports_for_controllers(ports, 2)
+    if not (ports[1:] and all(each.network and not each.switch for each in ports)):
+        return doubled
+    return tuple(
+        replace(e, controller=doubled[-1].controller) if n % 2 else e for n, e in enumerate(ports)
+    )
+
+
+def with_direct_cables(before: Plan, plan: Plan) -> Plan | None:
+    """Cable directly attached HBAs to the controllers in turn. Return None if ports are lacking."""
+    if not has_direct_hbas(plan):
+        return plan
+    plan = cables.array_ports.run(plan, Edit(before, plan))
+    plan = cables.direct_hbas.run(plan, Edit(before, plan, replaces=True))
+    return plan if has_direct_hbas(plan) else None
+
+
+def more_host_ports(before: Plan, after: Plan) -> list[str]:
+    pairs = zip(before.storage.arrays, after.storage.arrays, strict=True)
+    return [f"Check that {e.name} has {len(e.ports)} host ports." for old, e in pairs if e != old]
+
+
+REMEDIES = (
+    Remedy(
+        (
+            *("paths.single-path", "paths.one-card", "paths.one-switch"),
+            *(
+                "reach.array-on-one-switch",
+                "storage.single-controller",
+                "single_points.single-switch",
+            ),
+        ),
+        _options,
+    ),
+)

@@ -1,0 +1,281 @@
+"""Spreads cables that back each other up over two independent switches."""
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from planner.analysis.connections.storage_paths import fabric_of, network_of, stack_of
+from planner.analysis.network_layout.cables import port_groups
+from planner.core.copies import copy_as
+from planner.core.formatting import and_list, gbps, join_names, pluralize
+from planner.core.grouping import by_key
+from planner.core.name_series import next_name
+from planner.core.parts import Names, map_parts
+from planner.core.plan import Plan
+from planner.designer.stages.cables import PORTS
+from planner.designer.stages.switches import LINK_CABLES
+from planner.recommendation.change import Change, Changed, Purchase, nodes_text
+from planner.schema import Switch
+
+KEYS = {"ethernet": "switch", "fibre_channel": "fabric"}
+
+
+class End(NamedTuple):
+    """A port that is cabled to a switch. ``network`` is set for a storage path."""
+
+    at: Names
+    switch: str | None
+    speed_gbps: float | None = None
+    network: str | None = None
+
+
+class Group(NamedTuple):
+    """Ports that should not fail together."""
+
+    is_for_storage: bool
+    ends: list[End]
+
+
+def _groups(plan: Plan) -> Iterator[Group]:
+    for node in plan.nodes:
+        paths, rest = Group(is_for_storage=True, ends=[]), Group(is_for_storage=False, ends=[])
+        for each in port_groups(plan, node):
+            is_path = each.is_for_storage and len(each.nics) == 1
+            network = min(each.networks) if is_path else None
+            ends = [
+                End(("nodes", node.name, "nics", e.name), e.switch, e.speed_gbps, network)
+                for e in each.nics
+            ]
+            if len(ends) > 1:
+                yield Group(each.is_for_storage, ends)
+            else:
+                (paths if is_path else rest).ends.extend(ends)
+        hbas = [
+            End(("nodes", node.name, "hbas", e.name), e.switch, e.speed_gbps, e.network)
+            for e in node.hbas
+            if e.switch
+        ]
+        yield from (paths, rest, Group(is_for_storage=True, ends=hbas))
+    for array in plan.storage.arrays:
+        controllers = list(by_key((e.controller, e) for e in array.ports if e.switch).values())
+        for ports in controllers if all(each[1:] for each in controllers) else [list(array.ports)]:
+            at = ("storage", "arrays", array.name, "ports")
+            ends = [
+                End((*at, e.name), e.switch, None, getattr(network_of(plan, e), "name", None))
+                for e in ports
+            ]
+            yield Group(is_for_storage=True, ends=ends)
+
+
+def _on_one_switch(plan: Plan, kind: str) -> dict[Switch, list[Group]]:
+    """Return the groups whose ports are all on one switch of a kind."""
+    whole = (e for e in _groups(plan) if e.ends[1:] and len({end.switch for end in e.ends}) == 1)
+    pairs = ((plan.switch_by_name.get((e.ends[0].switch or "").casefold()), e) for e in whole)
+    return by_key((switch, group) for switch, group in pairs if switch and switch.kind == kind)
+
+
+def partner_of(plan: Plan, name: str | None) -> str | None:
+    """Return a switch that does the same job as this one or could, preferably independently."""
+    if (switch := plan.switch_by_name.get((name or "").casefold())) is None:
+        return None
+    jobs = by_key((end.switch, each.is_for_storage) for each in _groups(plan) for end in each.ends)
+    for_management = {node.management_switch for node in plan.nodes}
+
+    def is_alike(other: Switch) -> bool:
+        if other.name in jobs:
+            return all(jobs[other.name]) == all(jobs.get(name, ()))
+        return other.model == switch.model and other.name not in for_management
+
+    near = [e for e in plan.switches if (e.kind, e.site) == (switch.kind, switch.site)]
+    apart = [each for each in near if fabric_of(plan, each.name) != fabric_of(plan, name)]
+    linked = (e for e in apart if e.name in switch.connected_to or name in e.connected_to)
+    stacked = (e for e in near if e is not switch and e not in apart and e.kind == "ethernet")
+    found = (*filter(is_alike, apart), *(e for e in linked if e.name in jobs), *stacked)
+    return found[0].name if found else None
+
+
+def _moves(plan: Plan, kind: str, partners: Mapping[str, str | None]) -> dict[End, str]:
+    """Choose half of each group for the partner switch. A storage network stays together."""
+    sides = {
+        end.network: end.switch
+        for group in _groups(plan)
+        if len({each.switch for each in group.ends}) > 1
+        for end in group.ends
+    }
+    moves = {}
+    for switch, groups in _on_one_switch(plan, kind).items():
+        if not (partner := partners.get(switch.name)):
+            continue
+        for group in groups:
+            has_networks = len({each.network for each in group.ends}) > 1
+            for number, end in enumerate(group.ends):
+                side = partner if number % 2 else switch.name
+                if (sides.setdefault(end.network, side) if has_networks else side) == partner:
+                    moves[end] = partner
+    return moves
+
+
+def _moved(plan: Plan, moves: Mapping[End, str]) -> tuple[Plan, tuple[str, ...]]:
+    """Return the plan with the cables moved, and the instructions for that."""
+    targets = {end.at: switch for end, switch in moves.items()}
+
+    def move(at: Names, port: Any) -> Any:
+        return replace(port, switch=targets[at], switch_port=None) if at in targets else port
+
+    for pattern in PORTS:
+        plan = map_parts(plan, pattern, move)
+    ports = by_key(((at[0], at[-3], switch), at[-1]) for at, switch in sorted(targets.items()))
+    owners = by_key(
+        ((kind, and_list(names), to), owner) for (kind, owner, to), names in ports.items()
+    )
+    actions = tuple(
+        f"Connect {names} on {nodes_text(plan, e) if kind == 'nodes' else and_list(e)} to {to}."
+        for (kind, names, to), e in owners.items()
+    )
+    plan, more = _with_independent_teams(plan)
+    return plan, actions + more
+
+
+def _with_independent_teams(plan: Plan) -> tuple[Plan, tuple[str, ...]]:
+    """End link aggregation for teams that now span independent switches."""
+    stacks = by_key(
+        ((node.name, e.team), stack_of(plan, e.switch))
+        for node in plan.nodes
+        for e in node.nics
+        if e.switch
+    )
+    spread = {team for (_, team), each in stacks.items() if len(set(each)) > 1}
+    names = [
+        e.name
+        for e in plan.teams
+        if e.name in spread and e.mode not in (None, "switch_independent")
+    ]
+    new = map_parts(
+        plan, "teams/*/mode", lambda at, old: "switch_independent" if at[1] in names else old
+    )
+    action = f"Set {and_list(names)} to switch independent, and remove the port channels."
+    return new, (action,) if names else ()
+
+
+def recabled(kind: str, plan: Plan) -> Changed:
+    partners = {each.name: partner_of(plan, each.name) for each in _on_one_switch(plan, kind)}
+    if not (moves := _moves(plan, kind, partners)):
+        return None
+    new, actions = _moved(plan, moves)
+    title = f"Move {pluralize(len(moves), 'cable')} to {join_names(sorted(moves.values()))}"
+    return new, Change(
+        f"{KEYS[kind]}-cables",
+        title,
+        actions,
+        parts=tuple(("switches", e) for e in dict.fromkeys(moves.values())),
+    )
+
+
+def with_partners(kind: str, plan: Plan) -> Changed:
+    """Add a switch beside each one that has all the ports of a group."""
+    switches, added = list(plan.switches), dict[str, Switch]()
+    for switch, groups in _on_one_switch(plan, kind).items():
+        are_separate = all(len({end.network for end in e.ends}) > 1 for e in groups)
+        is_linked = kind == "ethernet" and not are_separate
+        added[switch.name] = new = _partner(switch, switches, is_linked=is_linked)
+        if is_linked:
+            links = (*switch.connected_to, new.name)
+            switches[switches.index(switch)] = replace(
+                switch, connected_to=links, link_cables=new.link_cables
+            )
+        switches.append(new)
+    if not (moves := _moves(plan, kind, {name: each.name for name, each in added.items()})):
+        return None
+    changed, actions = _moved(replace(plan, switches=tuple(switches)), moves)
+    second = "a second Fibre Channel fabric" if kind == "fibre_channel" else "a second switch"
+    is_only = sum(each.kind == kind for each in plan.switches) == 1
+    return changed, Change(
+        KEYS[kind],
+        f"Add {second}"
+        if is_only
+        else f"Add {second} beside {'each of ' if len(added) > 1 else ''}{and_list(added)}",
+        (*(_setup_text(name, each) for name, each in added.items()), *actions),
+        tuple(
+            _purchase(e, [end for end, to in moves.items() if to == e.name]) for e in added.values()
+        ),
+        tuple(("switches", each.name) for each in added.values()),
+    )
+
+
+def _partner(switch: Switch, switches: list[Switch], *, is_linked: bool) -> Switch:
+    return replace(
+        copy_as(switch, second_name(switch.name, [each.name for each in switches])),
+        fabric=switch.fabric and second_name(switch.fabric, [e.fabric or "" for e in switches]),
+        stacked_with=None,
+        connected_to=(switch.name, *switch.connected_to) if is_linked else (),
+        link_cables=switch.link_cables or LINK_CABLES if is_linked else None,
+        power_feeds=tuple(second_name(e, []) for e in switch.power_feeds)
+        if len(switch.power_feeds) == 1
+        else switch.power_feeds,
+    )
+
+
+def second_name(name: str, taken: list[str]) -> str:
+    """Return LAN-B for LAN-A, and otherwise the next free name in the series."""
+    lettered = re.sub(r"(?<![A-Za-z])A(?=\d*$)", "B", name)
+    if lettered == name and not re.search(r"\d", name):
+        lettered += "-2"
+    used = {each.casefold() for each in (name, *taken)}
+    return next_name(name, used) if lettered.casefold() in used else lettered
+
+
+def _setup_text(first: str, new: Switch) -> str:
+    if not new.connected_to:
+        return f"Set up {new.name} like {first}, and do not link the two."
+    uplink = ", and give it its own uplink" if new.uplink_cables != 0 else ""
+    return (
+        f"Link {new.name} to {first} with {pluralize(new.link_cables or 1, 'cable')}{uplink}. Do "
+        "not stack them."
+    )
+
+
+def _purchase(switch: Switch, ends: list[End]) -> Purchase:
+    kind = "Ethernet" if switch.kind == "ethernet" else "Fibre Channel"
+    ports = len(ends) + (switch.link_cables or 0) + (switch.uplink_cables or 0)
+    speeds = sorted({each.speed_gbps for each in ends if each.speed_gbps})
+    speed = f" for {and_list(map(gbps, speeds))}" if speeds else ""
+    model = f" ({switch.model})" if switch.model else ""
+    return Purchase(1, f"{kind} switch with at least {ports} ports{speed}{model}")
+
+
+def unstacked(plan: Plan) -> Changed:
+    """Turn each stack that has all the ports of a group into linked switches."""
+    spans = (
+        {stack_of(plan, end.switch or "") for end in e.ends} for e in _groups(plan) if e.ends[1:]
+    )
+    shared = {min(each) for each in spans if len(each) == 1}
+    stacks = by_key((stack_of(plan, e.name), e.name) for e in plan.switches if e.kind == "ethernet")
+    members = {
+        name: each for key, each in stacks.items() if key in shared and each[1:] for name in each
+    }
+    if not members:
+        return None
+
+    def separate(_: Names, switch: Switch) -> Switch:
+        if switch.name not in members:
+            return switch
+        links = tuple(
+            e
+            for e in dict.fromkeys((*switch.connected_to, *members[switch.name]))
+            if e != switch.name
+        )
+        return replace(
+            switch,
+            stacked_with=None,
+            connected_to=links,
+            link_cables=switch.link_cables or LINK_CABLES,
+        )
+
+    new, actions = _with_independent_teams(map_parts(plan, "switches/*", separate))
+    return new, Change(
+        "unstack",
+        f"Run {and_list(members)} as independent switches",
+        ("In a maintenance window, replace the stack with ordinary links or with MLAG.", *actions),
+        parts=tuple(("switches", name) for name in members),
+    )

@@ -1,0 +1,96 @@
+"""The recommended changes, the plan with them, and the problems that remain."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, replace
+from typing import Any
+
+from planner.core.faults import check_choice
+from planner.core.plan import Plan
+from planner.recommendation.change import Change, Step
+from planner.recommendation.trial import Trial, fault_key
+from planner.rules import Finding, Report
+from planner.rules.problems import Problem, problems
+
+FORMAT = "cluster-plan-changes/1"
+
+
+@dataclass(frozen=True)
+class Recommendation:
+    """The result of ``recommend``. If it ``stopped_early``, further changes may be possible."""
+
+    _before: Trial
+    _after: Trial
+    _changes: Mapping[Step, Change]
+    stopped_early: bool
+
+    @property
+    def changes(self) -> tuple[Change, ...]:
+        return tuple(self._changes.values())
+
+    @property
+    def plan(self) -> Plan:
+        """Return the plan with the changes."""
+        return self._after.plan
+
+    @property
+    def report(self) -> Report:
+        """Return the findings of the plan with the changes."""
+        return self._after.report
+
+    @property
+    def remaining(self) -> tuple[Problem, ...]:
+        """Return the blockers, unsupported findings and risks that the changes leave."""
+        return tuple(each for each in problems(self.plan, self.report) if each.is_fault)
+
+    def select(self, keys: Collection[str]) -> Recommendation:
+        """Apply only the changes with these keys, and check the result again.
+
+        A change is left out if it depends on one that is not selected. Raise ``ArgumentError`` for
+        an unknown key.
+        """
+        for key in keys:
+            check_choice("change", key, tuple(each.key for each in self.changes))
+        after = self._before.after(e for e in self._after.changes if self._changes[e].key in keys)
+        selected = {
+            step: replace(
+                after.changes[step],
+                reason=change.reason,
+                resolves=tuple(e for e in change.resolves if fault_key(e) not in after.faults),
+            )
+            for step, change in self._changes.items()
+            if step in after.changes
+        }
+        return replace(self, _after=after, _changes=selected)
+
+    def as_json(self) -> dict[str, Any]:
+        return {
+            "format": FORMAT,
+            "changes": [
+                {
+                    "key": each.key,
+                    "title": each.title,
+                    "reason": each.reason,
+                    "actions": list(each.actions),
+                    "purchases": [purchase._asdict() for purchase in each.purchases],
+                    "resolves": list(map(_reference, each.resolves)),
+                }
+                for each in self.changes
+            ],
+            "remaining": [
+                {
+                    "level": str(each.level),
+                    "title": each.title,
+                    "remedy": each.remedy,
+                    "findings": list(map(_reference, each.findings)),
+                }
+                for each in self.remaining
+            ],
+            "verdict": self.report.verdict,
+            "stopped_early": self.stopped_early,
+        }
+
+
+def _reference(finding: Finding) -> dict[str, str]:
+    return {"rule": finding.rule.id, "subject": finding.subject, "level": str(finding.level)}

@@ -1,0 +1,132 @@
+"""Tries each remedy in turn, and then drops the changes that others have made unnecessary."""
+
+from collections import Counter
+from dataclasses import replace
+from itertools import islice
+
+from planner.core.plan import Plan
+from planner.recommendation.change import Change, Remedy, Step
+from planner.recommendation.completion import keeps_identity
+from planner.recommendation.remedies import REMEDIES
+from planner.recommendation.result import Recommendation
+from planner.recommendation.trial import Trial, fault_key
+from planner.rules import Finding, Level, Report, check
+from planner.rules.problems import problems
+from planner.rules.stages import Stage
+from planner.rules.team_policy import NO_POLICY, TeamPolicy
+
+# The limits count checks instead of seconds, so that a plan always gets the same advice.
+MAX_CHECKS, MIN_CHECKS = 80, 16
+MAX_CHECKED_VMS = 50_000  # VM rows, summed over all checks
+MAX_OPTIONS = 8  # for one remedy
+
+
+def recommend(
+    plan: Plan, policy: TeamPolicy = NO_POLICY, today: str = "", stage: Stage | None = None
+) -> Recommendation:
+    """Return the changes that resolve the plan's blockers, unsupported findings and risks.
+
+    The arguments are those of ``check``.
+    """
+    search = _Search(plan, policy, today, stage)
+    best = search.without_needless_changes(search.run())
+    return Recommendation(search.start, best, search.explained(best), search.stopped_early)
+
+
+class _Search:
+    def __init__(self, plan: Plan, policy: TeamPolicy, today: str, stage: Stage | None) -> None:
+        self.terms = policy, today, stage
+        self.first = check(plan, *self.terms)
+        accepted = frozenset(fault_key(each) for each in self.first.findings if each.is_waived)
+        self.start = Trial(self.first.plan, self._check, accepted)
+        self.checks_left = max(MIN_CHECKS, min(MAX_CHECKS, MAX_CHECKED_VMS // (len(plan.vms) or 1)))
+        self.stopped_early = False
+        self.resolved: dict[Step, list[Finding]] = {}  # by the option that the step belongs to
+
+    def _check(self, plan: Plan) -> Report:
+        self.checks_left -= 1
+        return self.first if plan is self.first.plan else check(plan, *self.terms)
+
+    def run(self) -> Trial:
+        """Use each remedy at most once. One that failed gets another try after other changes."""
+        trial, tried_on = self.start, dict[Remedy, Trial | None].fromkeys(REMEDIES)
+        for remedy in (each for each in REMEDIES * 2 if tried_on.get(each, trial) is not trial):
+            tried_on[remedy] = trial
+            if (better := self._best_option(trial, remedy)) is not trial:
+                gone = [each for key, each in trial.faults.items() if key not in better.faults]
+                self.resolved = dict.fromkeys(better.changes, gone) | self.resolved
+                trial = better
+                del tried_on[remedy]
+        return trial
+
+    def _best_option(self, trial: Trial, remedy: Remedy) -> Trial:
+        """Return the first option that resolves all of the remedy's faults, or else the best."""
+        best, faults = trial, _faults_for(trial, remedy)
+        options = remedy.options(trial.report.judged, faults) if faults else ()
+        for option in islice(options, MAX_OPTIONS):
+            if self.checks_left <= 0:
+                self.stopped_early = True
+                break
+            new = trial.after(option)
+            if trial.plan.environment == "lab":
+                new = _with_essential_purchases(trial, new)
+            if _is_acceptable(trial, new) and new.severity < best.severity:
+                best = new
+                if not _faults_for(best, remedy):
+                    break
+        return best
+
+    def without_needless_changes(self, trial: Trial) -> Trial:
+        for step in sorted(trial.changes, key=lambda each: not trial.changes[each].purchases):
+            rest = self._without(trial, step)
+            if rest.faults.keys() <= trial.faults.keys() and _is_acceptable(self.start, rest):
+                return self.without_needless_changes(rest)
+        return trial
+
+    def _without(self, trial: Trial, step: Step) -> Trial:
+        return self.start.after(each for each in trial.changes if each is not step)
+
+    def explained(self, trial: Trial) -> dict[Step, Change]:
+        """Return the changes with what they resolve, starting with the worst problem."""
+        ranked = problems(self.first.plan, self.first) if trial.changes else ()
+        ranks = {fault_key(e): n for n, each in enumerate(ranked) for e in each.findings}
+        resolves = {step: self._resolved_by(trial, step) for step in trial.changes}
+        served = {step: {ranks[fault_key(e)] for e in each} for step, each in resolves.items()}
+        sharers = Counter(rank for each in served.values() for rank in each)
+
+        def explain(step: Step) -> Change:
+            own = min(served[step], key=lambda rank: (sharers[rank], rank))
+            return replace(trial.changes[step], resolves=resolves[step], reason=ranked[own].title)
+
+        return {step: explain(step) for step in sorted(served, key=lambda each: min(served[each]))}
+
+    def _resolved_by(self, trial: Trial, step: Step) -> tuple[Finding, ...]:
+        back = self._without(trial, step).faults.keys() - trial.faults.keys()
+        return tuple(
+            [e for key, e in self.start.faults.items() if key in back] or self.resolved[step]
+        )
+
+
+def _faults_for(trial: Trial, remedy: Remedy) -> list[Finding]:
+    return [each for each in trial.faults.values() if each.rule.id.startswith(remedy.rules)]
+
+
+def _is_acceptable(before: Trial, after: Trial) -> bool:
+    keys = [each.key for each in after.changes.values()]
+    is_repeated = len(set(keys)) < len(keys)
+    return not is_repeated and keeps_identity(before.plan, after.plan) and after.improves(before)
+
+
+def _with_essential_purchases(before: Trial, after: Trial) -> Trial:
+    """Leave out the purchases that remove no blocker, since a lab only has to work."""
+    steps = [each for each in after.changes if each not in before.changes]
+    for step in [each for each in steps if after.changes[each].purchases]:
+        rest = [each for each in steps if each is not step]
+        without = before.after(rest)
+        if not _blockers(without) or _blockers(without) <= _blockers(after):
+            steps, after = rest, without
+    return after
+
+
+def _blockers(trial: Trial) -> int:
+    return sum(level is Level.BLOCKER for _, _, level in trial.faults)

@@ -1,0 +1,75 @@
+"""Applies steps to a plan, and checks the result."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from planner.core.ownership import with_purchases_marked
+from planner.core.plan import Plan
+from planner.recommendation.change import Change, Step
+from planner.recommendation.completion import completed
+from planner.rules import Finding, Level, Report
+from planner.rules.report import FAULTS
+
+FaultKey = tuple[str, str, Level]
+
+
+def fault_key(finding: Finding) -> FaultKey:
+    return finding.rule.id, finding.subject, finding.level
+
+
+@dataclass(frozen=True)
+class Trial:
+    """A plan after some steps, with the change that each step made."""
+
+    plan: Plan
+    check: Callable[[Plan], Report]
+    ignored: frozenset[FaultKey] = frozenset()
+    changes: dict[Step, Change] = field(default_factory=dict)
+    _next: dict[Step, Trial] = field(default_factory=dict)
+
+    def after(self, steps: Iterable[Step]) -> Trial:
+        """Take further steps, skipping those that do not apply. No step is worked out twice."""
+        trial = self
+        for step in steps:
+            if step not in trial._next:
+                trial._next[step] = trial._after(step)
+            trial = trial._next[step]
+        return trial
+
+    def _after(self, step: Step) -> Trial:
+        if (changed := step(self.plan)) is None:
+            return self
+        plan = with_purchases_marked(self.plan, completed(self.plan, changed[0]))
+        return Trial(plan, self.check, self.ignored, {**self.changes, step: changed[1]})
+
+    @cached_property
+    def report(self) -> Report:
+        return self.check(self.plan)
+
+    @cached_property
+    def faults(self) -> dict[FaultKey, Finding]:
+        found = {fault_key(each): each for each in self.report.findings if each.level in FAULTS}
+        return {key: each for key, each in found.items() if key not in self.ignored}
+
+    @property
+    def severity(self) -> list[int]:
+        """Return a sort key by which better plans come first."""
+        counts = Counter(level for _, _, level in self.faults)
+        return [counts[level] for level in FAULTS]
+
+    def improves(self, other: Trial) -> bool:
+        """Return whether faults are gone, with none added and none turned into an open question.
+
+        Questions that wait until the hardware is ordered, such as its certification, do not count.
+        """
+        gone = {rule for rule, _, _ in other.faults.keys() - self.faults.keys()}
+        is_proven = gone.isdisjoint(self._open_rules - other._open_rules)
+        return is_proven and self.faults.keys() < other.faults.keys()
+
+    @property
+    def _open_rules(self) -> set[str]:
+        return {each.rule.id for each in self.report.for_stage("proposal").findings if each.missing}
