@@ -7,35 +7,28 @@ import argparse
 import json
 import sys
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import Any
 
 import clusterwright
 from planner.cli import server
 from planner.cli.files import UnusableError, is_stored, read_bytes, read_plan
+from planner.cli.findings_text import NOUNS, finding_lines, read_finding
 from planner.cli.output import OK, UNUSABLE
 from planner.cli.sarif import CheckedFile, sarif_log
 from planner.core.faults import ClusterwrightError
 from planner.core.formatting import VERDICT_WORDS, and_list, pluralize
-from planner.core.grouping import by_key
 from planner.core.labels import label
-from planner.core.name_ranges import abbreviate_names
-from planner.core.subject_labels import field_at, subject_label
-from planner.documents.chapters.verdict_reason import decisive_questions, verdict_label
-from planner.rules import RULES, Level, Report, TeamPolicy
+from planner.core.plan import Plan
+from planner.core.subject_labels import field_at
+from planner.documents.chapters.verdict_reason import WITH_RISKS, decisive_questions, verdict_label
+from planner.rules import Level, Report, TeamPolicy
+from planner.rules.causes import group_by_cause
 from planner.rules.policy_file import read_policy
 from planner.rules.stages import STAGES
 from planner.schema.fields import normalize_date
 
 NOT_ACCEPTABLE = 1
-PLACES_SHOWN = 12  # names or ranges listed per finding; the rest are only counted
-COUNTED = {
-    "blocker": ("blocker", "blockers"),
-    "unsupported": ("unsupported", "unsupported"),
-    "risk": ("risk", "risks"),
-    "advice": ("recommendation", "recommendations"),
-    "unknown": ("open question", "open questions"),
-}
 FAIL_ON = {  # worst first: each includes those before it
     "blocker": Level.BLOCKER,
     "unsupported": Level.UNSUPPORTED,
@@ -43,7 +36,6 @@ FAIL_ON = {  # worst first: each includes those before it
     "recommendation": Level.ADVICE,
     "question": Level.UNKNOWN,
 }
-POLICY = {"refused": " (team policy: must be fixed)", "raised": " (raised by team policy)"}
 SERVER_POLICY = (
     "--policy cannot be used with a plan on a server because the server applies the team policy. "
     "Omit --policy, or export the plan first."
@@ -62,8 +54,8 @@ def run_check(options: argparse.Namespace) -> int:
         data = b""
         try:
             if is_stored(file):
-                environment, report = _fetch_stored_report(file, options)
-                headlines = _headlines(file, environment, report)
+                plan, report = _fetch_stored_report(file, options)
+                headlines = _headlines(file, plan, report)
             else:
                 data = read_bytes(file)
                 plan = clusterwright.read(data)
@@ -84,15 +76,16 @@ def run_check(options: argparse.Namespace) -> int:
         if options.format == "json":
             _write({"file": file, **report})
         elif options.format == "text":
-            sys.stdout.write("\n".join([*headlines, *_all_findings(report), ""]))
+            lines = finding_lines(plan, [*map(read_finding, report["findings"])])
+            sys.stdout.write("\n".join([*headlines, *lines, ""]))
         worst = max(worst, NOT_ACCEPTABLE if _fails(report, options.fail_on) else OK)
     if options.format == "sarif":
         sys.stdout.write(json.dumps(sarif_log(checked), indent=2, ensure_ascii=False) + "\n")
     return worst
 
 
-def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[str, dict[str, Any]]:
-    """Fetch the plan ``code`` from the server; return its ``environment`` and findings report.
+def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[Plan, dict[str, Any]]:
+    """Fetch the plan ``code`` from the server, and return it with its findings report.
 
     Raise ``UnusableError`` if ``--policy`` was given, because the server applies its own team
     policy.
@@ -100,7 +93,7 @@ def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[str, d
     if options.policy:
         raise UnusableError(SERVER_POLICY)
     found = server.read_findings(code, stage=options.stage, today=options.date)
-    return read_plan(code).environment, found
+    return read_plan(code), found
 
 
 def _fails(report: Mapping[str, Any], fail_on: str | None) -> bool:
@@ -208,62 +201,28 @@ def _file_headlines(file: str, checked: Report, fail_on: str | None) -> list[str
         values = and_list(dict.fromkeys(label(*each) for each in asked))
         passes = "" if fail_on else " Until then, the check passes only with --stage proposal."
         return [
-            f"{file}: {verdict_label(shown).lower()} ({_counts(report)})",
+            f"{file}: {verdict_label(shown).lower()} ({_counts(checked.plan, report)})",
             f"  This verdict is provisional until the following values are set: {values}.{passes}",
         ]
     verdict = verdict_label(shown) if shown.verdict == checked.verdict else ""
-    return _headlines(file, checked.environment, report, verdict)
+    return _headlines(file, checked.plan, report, verdict)
 
 
-def _headlines(file: str, environment: str, report: dict[str, Any], verdict: str = "") -> list[str]:
+def _headlines(file: str, plan: Plan, report: dict[str, Any], verdict: str = "") -> list[str]:
     """Return the lines that say whether the verdict is acceptable for the plan's environment."""
-    verdict = (verdict or VERDICT_WORDS[report["verdict"]]).lower()
+    has_risks = report["verdict"] == "supported" and report["counts"][Level.RISK]
+    verdict = (verdict or (WITH_RISKS if has_risks else VERDICT_WORDS[report["verdict"]])).lower()
     fits = "acceptable" if report["acceptable"] else "not acceptable"
-    lines = [f"{file}: {verdict}, {fits} for {environment} ({_counts(report)})"]
+    lines = [f"{file}: {verdict}, {fits} for {plan.environment} ({_counts(plan, report)})"]
     if report.get("later"):
         count = pluralize(report["later"], "question")
         lines.append(f"  {count} can wait until after the {report['stage']} stage.")
     return lines
 
 
-def _counts(report: dict[str, Any]) -> str:
-    """Count findings as the pages do: once for each rule, and once for each open question."""
-    reported = {(each["level"], each["rule"]) for each in report["findings"]}
-    numbers = {**Counter(level for level, _ in reported), "unknown": report["questions"]}
-    counts = (pluralize(n, *nouns) for level, nouns in COUNTED.items() if (n := numbers.get(level)))
+def _counts(plan: Plan, report: dict[str, Any]) -> str:
+    """Count as the pages do: once for each problem, and once for each open question."""
+    groups = group_by_cause(plan, map(read_finding, report["findings"])).values()
+    numbers = {**Counter(group[0].level for group in groups), Level.UNKNOWN: report["questions"]}
+    counts = (pluralize(n, *nouns) for level, nouns in NOUNS.items() if (n := numbers.get(level)))
     return ", ".join(counts) or "no findings"
-
-
-def _all_findings(report: dict[str, Any]) -> list[str]:
-    identical = by_key((_grouping_key(finding), finding) for finding in report["findings"])
-    return [line for findings in identical.values() for line in finding_lines(findings)]
-
-
-def _grouping_key(finding: dict[str, Any]) -> tuple[str, ...]:
-    """Return the key that groups similar findings onto one line of output."""
-    what = finding["rule"] if finding["missing"] is None else finding["message"]
-    return (finding["level"], what, finding.get("policy", ""), str(finding["accepted"] is not None))
-
-
-def finding_lines(findings: Sequence[dict[str, Any]]) -> list[str]:
-    """Format a group of similar findings as two lines: the problem and its remediation."""
-    first = findings[0]
-    named = [subject_label(finding["subject"]) for finding in findings]
-    places = abbreviate_names(named, PLACES_SHOWN)
-    messages = list(dict.fromkeys(finding["message"] for finding in findings))
-    rule = RULES.get(first["rule"])  # None if only the server knows the rule
-    if rule and len(messages) > 1 and len(set(named)) == len(findings):
-        text = f"{rule.title}: {places}."
-    else:  # the locations alone would be ambiguous
-        more = len(messages) - PLACES_SHOWN
-        rest = [f"({more} more not shown)"] if more > 0 else []
-        place = f"{places}: " if places else ""  # plan-wide findings have no location
-        text = f"{place}{' '.join([*messages[:PLACES_SHOWN], *rest])}"
-    accepted = " (accepted)" if first["accepted"] else ""
-    policy = POLICY.get(first.get("policy", ""), "")
-    rules = ", ".join(dict.fromkeys(finding["rule"] for finding in findings))
-    remediation = "" if first["missing"] is not None else f"{first['remedy']} "
-    return [
-        f"  {COUNTED[first['level']][0]}{accepted}{policy}: {text}",
-        f"    {remediation}[{rules}]",
-    ]

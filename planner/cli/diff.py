@@ -6,8 +6,9 @@ import sys
 from collections.abc import Iterable, Iterator
 
 import clusterwright
-from planner.cli.check import COUNTED, add_policy_option, policy_in
+from planner.cli.check import add_policy_option, policy_in
 from planner.cli.files import read_plan
+from planner.cli.findings_text import NOUNS
 from planner.comparison import FindingLine, PlanComparison, lines_by_section
 from planner.core.formatting import VERDICT_WORDS
 from planner.core.plan import Plan
@@ -56,7 +57,7 @@ def _findings(title: str, lines: Iterable[FindingLine]) -> Iterator[str]:
         if not index:
             yield title
         where = f" ({line.where})" if line.where else ""
-        yield f"  {COUNTED[line.level][0]}: {line.title}{where} [{line.rule.id}]"
+        yield f"  {NOUNS[line.level][0]}: {line.title}{where} [{line.rule.id}]"
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:

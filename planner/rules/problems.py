@@ -113,7 +113,7 @@ def _urgency(problem: Problem) -> tuple[int, int]:
 def _problem(plan: Plan, cause: Cause, findings: Sequence[Finding]) -> Problem:
     rule = findings[0].rule
     title, remedy, harm = rule.title, rule.remedy, _usual_harm(plan, cause)
-    if any(each.rule is not rule for each in findings):
+    if any(each.rule.id != rule.id for each in findings):
         title, remedy = cause.title or title, cause.remedy or remedy
     if len({stack_of(plan, name) for name in cause.switches}) == 1:
         title = f"No redundancy for {one_unit(plan, cause.switches[0])}"

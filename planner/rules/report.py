@@ -12,6 +12,7 @@ from planner.core.faults import check_choice
 from planner.core.plan import Plan
 from planner.core.subject_labels import question_key, subject_label
 from planner.rules.base import Level, Rule
+from planner.rules.causes import group_by_cause
 from planner.rules.fixes import fixes_for
 from planner.rules.stages import STAGES, Stage, is_later, stage_of
 from planner.schema import AcceptedFinding
@@ -180,12 +181,14 @@ class Report:
 
     @cached_property
     def points(self) -> dict[str, int]:
-        """Map each severity level to the number of findings that people are shown.
+        """Map each severity level to the number of problems that people are shown.
 
-        Unlike in ``counts``, a rule counts once however many locations it reports, and open
-        questions about the same field count as one.
+        Unlike in ``counts``, findings with the same cause count once, at their worst level, and so
+        do open questions about the same field.
         """
-        return {**count_findings(self.findings), Level.UNKNOWN: self.question_count}
+        levels = [group[0].level for group in group_by_cause(self.plan, self.findings).values()]
+        counts = {str(level): levels.count(level) for level in Level}
+        return {**counts, Level.UNKNOWN: self.question_count}
 
     @cached_property
     def verdict(self) -> Verdict:

@@ -58,7 +58,7 @@ def test_half_typed_reason_for_accepting_finding_is_kept_when_findings_refresh(s
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/platform/")
     finding = scripted.locator("#findings .finding", has=scripted.locator(".accept")).first
-    finding.get_by_text("Details and remediation").click()
+    finding.get_by_text("Reason and source").click()
     finding.locator(".accept > summary").click()
     finding.locator("[name=reason]").fill("Agreed with")
 

@@ -7,11 +7,14 @@ import jsonschema
 import pytest
 
 from planner import cli, plan_json
+from planner.cli.findings_text import finding_lines, read_finding
 from planner.documents.chapters.cover import cover
 from planner.documents.content.document_info import DocumentInfo
 from planner.rules import check
+from planner.rules.problems import problems
 from planner.schema import AcceptedFinding
 from tests.support.builders import EXAMPLES, example
+from tests.support.client_designs import client_design
 
 FILE = str(EXAMPLES / "article-fc.json")  # with risks
 TEXT = {"type": "object", "required": ["text"], "properties": {"text": {"minLength": 1}}}
@@ -211,3 +214,25 @@ def test_text_leads_with_the_verdict_on_the_cover_and_says_why_the_check_fails(r
 )
 def test_text_gives_the_verdict_for_the_requested_stage(run, stage, expected):
     assert run("plan.json", "--stage", stage)[1].out.startswith(f"plan.json: {expected} (")
+
+
+def test_text_lists_each_problem_once_with_its_remedy_and_rules(run, tmp_path):
+    plan = client_design(1)
+    (tmp_path / "plan.json").write_text(plan_json.dumps(plan))
+
+    headline, *risks = run("plan.json")[1].out.split("\n  risk: ")
+
+    assert "(3 risks" in headline
+    for text, problem in zip(risks, problems(plan, check(plan))[:3], strict=True):
+        assert text.startswith(problem.title)
+        assert problem.remedy in text
+        assert all(each.rule.id in text for each in problem.findings)
+
+
+def test_text_includes_finding_of_a_rule_that_only_the_server_knows():
+    plan = example("article-fc")
+    data = check(plan).as_json()["findings"][0] | {"rule": "newer.rule", "remedy": "Replace it."}
+
+    text = " ".join(finding_lines(plan, [read_finding(data)]))
+
+    assert all(data[key] in text for key in ("rule", "message", "remedy"))

@@ -70,10 +70,10 @@ def test_check_command_text_output_shows_verdict_and_finding_location(capsys):
 
     assert code == 0
     assert out.startswith(f"{file('article-2nic-lab')}: unsupported, acceptable for lab (")
-    assert "LAB-HV1 / LAN" in out
+    assert "LAN on LAB-HV1" in out
 
 
-def test_check_command_text_output_groups_similar_findings_on_one_line(capsys, tmp_path):
+def test_check_command_text_output_groups_similar_findings(capsys, tmp_path):
     document = json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     for node in document["nodes"]:
         node["processor"]["hardware_virtualization"] = False
@@ -88,7 +88,7 @@ def test_check_command_text_output_groups_similar_findings_on_one_line(capsys, t
     lines = text.splitlines()
     index = next(index for index, line in enumerate(lines) if f"[{rule}]" in line)
     assert text.count(rule) == 1
-    assert lines[index - 1].endswith(f": {names[0]} to {names[-1]}.")
+    assert lines[index - 1].endswith(f": {names[3]} to {names[-1]}.")
     rows = [each["subject"] for each in json.loads(found)["findings"] if each["rule"] == rule]
     assert rows == [f"nodes/{name}" for name in names]
 
@@ -104,10 +104,10 @@ def test_check_command_text_output_keeps_distinct_messages_for_same_location(cap
 
     lines = text.splitlines()
     index = next(index for index, line in enumerate(lines) if "[lifecycle.out-of-support]" in line)
-    assert lines[index - 1] == (
-        "  risk: Nodes: Extended support for Windows Server 2012 R2 ended on 10 October 2023. "
-        "Extended support for Windows Server 2012 ended on 10 October 2023."
-    )
+    assert lines[index - 2 : index] == [
+        "    Extended support for Windows Server 2012 R2 ended on 10 October 2023.",
+        "    Extended support for Windows Server 2012 ended on 10 October 2023.",
+    ]
 
 
 def test_check_reads_standard_input(capsys, monkeypatch):

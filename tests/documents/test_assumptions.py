@@ -58,9 +58,9 @@ def test_verdict_at_proposal_stage_ignores_open_questions_that_only_matter_later
 
     assert (cover.title, cover.text) == (
         "Supported if the hardware is certified",
-        "The cluster can be built as planned, provided that all hardware is certified in the "
-        "Windows Server Catalog. This verdict is provisional until the open questions in "
-        "the appendix are answered.",
+        "The cluster can be built as planned. Microsoft supports a cluster only if its hardware is "
+        "certified and it passes validation. This verdict is provisional until the open questions "
+        "in the appendix are answered.",
     )
 
 

@@ -93,7 +93,7 @@ def test_cover_counts_the_risks_as_the_screen_does():
     text = build_plan(plan, report, INFO).cover.text
 
     assert text == verdict_sentence(report)
-    assert text.endswith("1 risk.")
+    assert "1 risk." in text
 
 
 def test_existing_cluster_gets_documentation_without_anything_to_order_or_build():

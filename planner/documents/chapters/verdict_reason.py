@@ -5,18 +5,22 @@ from collections import Counter
 from planner.core.formatting import VERDICT_WORDS, and_list, pluralize
 from planner.core.labels import version_name
 from planner.rules import Finding, Level, Report
+from planner.rules.causes import group_by_cause
 from planner.rules.checks.nodes.certification import components
 from planner.rules.report import GRAVE, count_findings
 
 NOT_CERTIFIED = "certification.not-certified"
 OUT_OF_SUPPORT = "lifecycle.out-of-support"
-PROVIDED = "provided that all hardware is certified in the Windows Server Catalog"
+SUPPORT_ENDED = "Valid, but out of support"
+WITH_RISKS = "Supported, with risks"
 
 
 def verdict_label(report: Report) -> str:
-    """Return the verdict in words, qualified if support has ended or certification is open."""
+    """Return the verdict in words, qualified by the end of support, risks or certification."""
     if report.verdict == "supported" and describe_ended_support(report):
-        return "Valid, but out of support"
+        return SUPPORT_ENDED
+    if report.verdict == "supported" and report.counts[Level.RISK]:
+        return WITH_RISKS
     if report.verdict == "supported" and report.is_certification_later:
         return "Supported if the hardware is certified"
     return VERDICT_WORDS[report.verdict]
@@ -41,22 +45,26 @@ def describe_ended_support(report: Report) -> str:
 def supported_sentence(report: Report) -> str:
     """Return the verdict text for a supported plan, with any caveats.
 
-    The caveats are the end of Windows support, risks, and pending hardware certification.
+    The caveats are the end of Windows support, risks, hardware certification and validation.
     """
-    risks = len({f.rule.id for f in report.at(Level.RISK) if f.accepted is None})
-    noun = "risk" if risks == report.points[Level.RISK] else "unaccepted risk"
-    has_risks = f"{'cluster' if report.plan.is_existing else 'plan'} has {pluralize(risks, noun)}"
+    is_open = report.is_certification_later
     if ended := describe_ended_support(report):
-        is_open = report.is_certification_later
-        return f"{ended} Hardware certification has not been confirmed yet." if is_open else ended
-    opening = _all_clear(report).removesuffix(" as planned") if risks else _all_clear(report)
-    if report.is_certification_later:
-        return f"{opening}, {PROVIDED}." + (f" The {has_risks}." if risks else "")
-    if risks:
-        return f"{opening}, but the {has_risks}."
-    if decisive_questions(report):
-        return f"{opening}."
-    return f"{opening}. It meets Microsoft's support requirements."
+        risks = f" The design has {_risks(report)}." if report.points[Level.RISK] > 1 else ""
+        return ended + risks + " Hardware certification has not been confirmed yet." * is_open
+    opening = _all_clear(report)
+    if report.counts[Level.RISK]:
+        whole = "cluster" if report.plan.is_existing else "plan"
+        opening = f"{opening.removesuffix(' as planned')}, but the {whole} has {_risks(report)}"
+    certified = "its hardware is certified and " if is_open else ""
+    return f"{opening}. Microsoft supports a cluster only if {certified}it passes validation."
+
+
+def _risks(report: Report) -> str:
+    total = report.points[Level.RISK]
+    left = len(group_by_cause(report.plan, (e for e in report.at(Level.RISK) if not e.is_waived)))
+    if not left:
+        return pluralize(total, "accepted risk")
+    return pluralize(left, "risk" if left == total else "unaccepted risk")
 
 
 def _all_clear(report: Report) -> str:

@@ -8,6 +8,7 @@ from planner.comparison.changed_values import WHOLE_PLAN
 from planner.core.hardware import like_subjects
 from planner.core.labels import label
 from planner.core.plan import Plan
+from planner.core.question_sentences import question_sentence
 from planner.core.subject_labels import field_at, question_key, subject_label, subjects_label
 from planner.rules import Finding, Level, Rule
 from planner.rules.stages import STAGE_TITLES, STAGES, Stage, stage_of
@@ -55,6 +56,15 @@ class Question:
     grave: bool = False
     findings: list[Finding] = field(default_factory=list)
     places: list[QuestionPlace] = field(default_factory=list)
+
+    @property
+    def sentence(self) -> str:
+        return question_sentence(self.first.subject, self.first.missing or "")
+
+    @property
+    def is_about_items(self) -> bool:
+        """Return whether the value belongs to named items, such as nodes, or to a whole section."""
+        return "/" in self.first.subject
 
     @property
     def rules(self) -> list[Rule]:

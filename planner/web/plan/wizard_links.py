@@ -5,9 +5,7 @@ from uuid import UUID
 
 from django.urls import reverse
 
-from planner.core.formatting import pluralize
 from planner.core.plan import Plan
-from planner.designer.improvements import with_more_nics, with_one_more_node
 from planner.web.plan.next_step.step import Link, NextStep
 
 
@@ -37,19 +35,4 @@ def _first_gap(plan: Plan) -> tuple[str, str] | None:
         return "storage", "The storage type has not been selected yet."
     if not plan.networks or not all(node.nics for node in plan.nodes):
         return "networking", "The NICs and networks have not been planned yet."
-    return None
-
-
-def suggest_improvement(plan: Plan, code: UUID) -> Link | None:
-    """Suggest more NIC ports or another node if that improves the verdict or removes a risk.
-
-    NIC ports are tried first. The link opens the wizard's step with the suggestion selected.
-    """
-    if (better := with_more_nics(plan)) is not None:
-        count = sum(card.ports for card in better.cards)
-        url = reverse("plan-wizard", args=[code, "networking"], query={"nics": count})
-        return Link(f"{pluralize(count, 'NIC port')} per node", url)
-    if (better := with_one_more_node(plan)) is not None:
-        url = reverse("plan-wizard", args=[code, "nodes"], query={"nodes": better.nodes})
-        return Link(pluralize(better.nodes, "node"), url)
     return None

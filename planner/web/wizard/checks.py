@@ -7,9 +7,11 @@ from itertools import chain, islice
 from planner.core.formatting import pluralize
 from planner.core.grouping import common
 from planner.core.plan import Plan, names_in
+from planner.core.question_sentences import question_sentence
+from planner.core.subject_labels import subjects_label
 from planner.diagrams.cluster.options import Pin
 from planner.rules import Finding, Level, Report, Rule
-from planner.rules.problems import Problem, as_problems
+from planner.rules.problems import Problem, as_problems, problems
 from planner.web.findings.fix_buttons import FixButton, fix_buttons_for
 from planner.web.wizard import passed_checks
 from planner.web.wizard.finding_steps import is_guess, open_findings, step_of
@@ -64,18 +66,29 @@ def checks_for(step: Step, report: Report) -> Checks:
         for group in open_findings(report)
         if step is LAST or step_of(group[0].rule, plan) == step.slug
     ]
-    problems = as_problems(plan, chain.from_iterable(groups))
-    faults = [each for each in problems if each.is_fault]
+    found = as_problems(plan, chain.from_iterable(groups))
+    faults = [each for each in found if each.is_fault]
     questions = [group for group in groups if group[0].missing]
     lines = chain(
-        (_problem(each, Pin(n, each.level, each.parts)) for n, each in enumerate(faults, start=1)),
+        _numbered(faults),
         (_guess(group[0].rule) for group in questions if is_guess(group[0])),
-        (_problem(each) for each in problems if not each.is_fault),
+        (_problem(each) for each in found if not each.is_fault),
         (_question(group, plan) for group in questions if not is_guess(group[0])),
         _other_lines(step, report),
     )
     room = max(USUAL_LINES, min(len(faults), MAX_FAULTS))
     return Checks(list(islice(lines, room)), max(0, len(groups) - room))
+
+
+def worst_faults(report: Report) -> Checks:
+    """Return only the problems that are a risk or worse, for the plan's overview."""
+    faults = [each for each in problems(report.plan, report) if each.is_fault]
+    return Checks(list(_numbered(faults[:USUAL_LINES])), len(faults[USUAL_LINES:]))
+
+
+def _numbered(faults: Iterable[Problem]) -> Iterator[Check]:
+    for number, each in enumerate(faults, start=1):
+        yield _problem(each, Pin(number, each.level, each.parts))
 
 
 def _problem(problem: Problem, pin: Pin | None = None) -> Check:
@@ -93,8 +106,10 @@ def _guess(rule: Rule) -> Check:
 
 def _question(findings: list[Finding], plan: Plan) -> Check:
     first = findings[0]
-    text = f"{first.title} ({first.place})." if first.subject else first.message
-    return Check(Level.UNKNOWN, text + _elsewhere(findings), fix=_fix(findings, plan))
+    text = question_sentence(first.subject, first.missing or "")
+    if places := subjects_label(each.subject for each in findings if "/" in each.subject):
+        text += f" ({places})"
+    return Check(Level.UNKNOWN, text, fix=_fix(findings, plan))
 
 
 def _fix(findings: Iterable[Finding], plan: Plan) -> FixButton | None:

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from planner.core.formatting import and_list, pluralize
 from planner.rules import Finding, Level, Report
+from planner.rules.causes import group_by_cause
 from planner.web.findings.change_preview import ChangePreview
 
 NOUNS = {
@@ -17,9 +18,9 @@ NOUNS = {
 
 @dataclass(frozen=True, slots=True)
 class FindingEffects:
-    """The rules that a change affects, each represented by its worst finding.
+    """The problems that a change affects, each represented by its worst finding.
 
-    A rule is ``new`` if it had no finding that was as severe, and has ``spread`` if it only has
+    A problem is ``new`` if it had no finding that was as severe, and has ``spread`` if it only has
     more findings than before. It is ``resolved`` once its last finding is gone.
     """
 
@@ -36,23 +37,23 @@ class FindingEffects:
 
 
 def finding_effects(preview: ChangePreview) -> FindingEffects:
-    was, now = _by_rule(preview.before), _by_rule(preview.after)
+    was, now = (group_by_cause(e.plan, e.findings) for e in (preview.before, preview.after))
     new, spread = [], []
-    for rule, findings in now.items():
+    for cause, findings in now.items():
         worst = findings[0]
         if worst.level not in NOUNS:
             continue
-        if rule not in was or worst.level.rank < was[rule][0].level.rank:
+        if cause not in was or worst.level.rank < was[cause][0].level.rank:
             new.append(worst)
-        elif len(findings) > len(was[rule]):
+        elif _per_rule(findings) - _per_rule(was[cause]):
             spread.append(worst)
     # A finding that has given way to an open question about the same object is not resolved.
     asked = {subject for subject, _ in _questions(preview.after) - _questions(preview.before)}
-    remaining = {*now, *(each.rule.id for each in preview.changed)}
+    changed = {each.rule.id for each in preview.changed}
     resolved = [
         findings[0]
-        for rule, findings in was.items()
-        if rule not in remaining and findings[0].level in NOUNS
+        for cause, findings in was.items()
+        if cause not in now and findings[0].rule.id not in changed and findings[0].level in NOUNS
         if asked.isdisjoint(each.subject for each in findings)
     ]
     return FindingEffects(new, spread, resolved)
@@ -63,13 +64,8 @@ def _questions(report: Report) -> set[tuple[str, str]]:
     return {(e.subject, e.missing) for e in report.all_findings if e.subject and e.missing}
 
 
-def _by_rule(report: Report) -> dict[str, list[Finding]]:
-    """Group a report's findings by rule ID, worst first and without the open questions."""
-    groups: dict[str, list[Finding]] = {}
-    for each in sorted(report.findings, key=lambda finding: finding.level.rank):
-        if each.level is not Level.UNKNOWN:
-            groups.setdefault(each.rule.id, []).append(each)
-    return groups
+def _per_rule(findings: Iterable[Finding]) -> Counter[str]:
+    return Counter(each.rule.id for each in findings if each.level in NOUNS)
 
 
 def _count(findings: Iterable[Finding], adjective: str = "") -> str:

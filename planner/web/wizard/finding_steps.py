@@ -2,6 +2,7 @@
 
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
+from planner.core.subject_labels import field_at
 from planner.rules import Finding, Report, Rule
 from planner.rules.causes import group_by_cause
 
@@ -55,7 +56,7 @@ def open_findings(report: Report) -> list[list[Finding]]:
     """
     findings = [each for each in report.findings if not each.is_waived]
     questions = by_key(
-        (each.rule.id if is_guess(each) else each.missing, each)
+        (each.rule.id if is_guess(each) else field_at(each.subject, each.missing), each)
         for each in findings
         if each.missing and not each.rule.id.startswith("certification.")
     )

@@ -8,6 +8,7 @@ from django.urls import reverse
 from planner import rules
 from planner.models import Membership, Plan as PlanRow
 from planner.rules import Level
+from planner.rules.causes import group_by_cause
 from planner.schema import AcceptedFinding
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
@@ -39,7 +40,8 @@ def shown(answer):
     """Return every finding that the page lists, including open questions."""
     questions = list(answer.context["questions"])
     questions += [question for stage in answer.context["later"] for question in stage.questions]
-    listed = [each.finding for fold in answer.context["folds"] for each in fold.findings]
+    folds = [fold for each in answer.context["problems"] for fold in each.folds]
+    listed = [each.finding for fold in folds for each in fold.findings]
     return listed + [each for question in questions for each in question.findings]
 
 
@@ -49,12 +51,14 @@ def keys(findings):
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("level", list(Level))
-def test_level_filter_shows_only_findings_of_that_level(web, stored, level):
+def test_level_filter_shows_only_problems_of_that_level(web, stored, level):
     row = stored()
 
     answer = web.get(url("plan-findings", row, f"?level={level}"))
 
-    assert keys(shown(answer)) == keys(f for f in findings_of(row) if f.level is level)
+    findings = findings_of(row)
+    groups = [*group_by_cause(snapshot(row), findings).values(), [f for f in findings if f.missing]]
+    assert keys(shown(answer)) == keys(f for e in groups for f in e if e[0].level is level)
 
 
 @pytest.mark.sampled(1)
@@ -101,8 +105,8 @@ def test_open_question_is_listed_once_with_links_to_all_rules_that_need_the_valu
     assert len(most_asked.rules) > 1
     for rule in most_asked.rules:
         assert reverse("rule", args=[rule.id]) in page
-    assert page.count(f">{most_asked.label}</a>") == sum(
-        each.label == most_asked.label for each in questions
+    assert page.count(f">{most_asked.sentence}</a>") == sum(
+        each.sentence == most_asked.sentence for each in questions
     )
 
 

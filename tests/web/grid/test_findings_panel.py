@@ -97,7 +97,7 @@ def test_questions_due_at_later_project_stage_are_listed_separately_and_name_tha
     assert page.context["questions"] == []
     assert "1 question for later stages</summary>" in page.text
     where = " and ".join(node.name for node in plan.nodes).replace(" and ", ", ")
-    assert f'Certification</a><span class="muted">: {where}</span>' in page.text
+    assert f'certified?</a> <span class="muted">{where}</span>' in page.text
     assert '<span class="muted">(order)</span>' in page.text
 
 

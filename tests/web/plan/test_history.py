@@ -280,7 +280,7 @@ def test_history_says_that_supported_depends_on_certification(web, team, alice):
     row = create_plan(team=team, plan=plan, by=alice)
     save_plan(row=row, plan=replace(plan, title="Second"), version=1, by=alice)
 
-    assert web.get(address("plan-history", row)).text.count("if the hardware is certified") == 2
+    assert web.get(address("plan-history", row)).text.count("Supported if certified") == 2
 
 
 def test_comparison_starts_with_the_storage_type_that_caused_the_other_changes(web, team, alice):

@@ -515,7 +515,7 @@ def test_shared_page_headline_names_capacity_risk_even_though_verdict_is_support
 
     assert report.verdict == "supported"
     assert "Microsoft support for Windows Server 2008 R2 has ended. The design has" in headline
-    assert headline.partition("<li>")[2].startswith(f"{short.rule.title}: {short.message}</li>")
+    assert f"<li>{short.rule.title}: {short.message}</li>" in headline
     assert 'data-verdict="supported"' not in headline
 
 

@@ -66,8 +66,8 @@ def test_share_link_shows_supported_verdict_with_certification_caveat(row, alice
 
     page = client.get(f"/s/{token}/").text
 
-    assert 'data-verdict="supported"' in page
-    assert "provided that all hardware is certified in the Windows Server Catalog." in page
+    assert 'data-verdict="incomplete"' in page  # the neutral color
+    assert "only if its hardware is certified" in page
 
 
 @pytest.mark.slow

@@ -316,7 +316,8 @@ def test_findings_page_shows_every_finding(web, stored, name):
 
     questions = list(answer.context["questions"])
     questions += [question for stage in answer.context["later"] for question in stage.questions]
-    findings = [each.finding for fold in answer.context["folds"] for each in fold.findings]
+    folds = [fold for each in answer.context["problems"] for fold in each.folds]
+    findings = [each.finding for fold in folds for each in fold.findings]
     findings += [each for question in questions for each in question.findings]
     shown = [(str(each.level), each.rule.id, each.subject) for each in findings]
     found = rules.check(snapshot(row)).findings
@@ -516,8 +517,9 @@ def test_findings_page_shows_at_most_100_findings_per_rule(web, team, alice, cou
 
     answer = web.get(url("plan-findings", row))
 
-    (fold,) = [each for each in answer.context["folds"] if each.rule.id == "identity.name-too-long"]
-    assert f"({count} locations)" in text(answer)
+    folds = (fold for each in answer.context["problems"] for fold in each.folds)
+    (fold,) = [each for each in folds if each.rule.id == "identity.name-too-long"]
+    assert ("and 1 more location" in text(answer)) == (count > shown)
     assert sum(f'id="f-{each.key}"' in text(answer) for each in fold.findings) == shown
 
 
@@ -538,4 +540,4 @@ def test_overview_warns_when_windows_server_support_has_ended(web, stored):
     old, new = stored("article-3nic-iscsi"), stored("iscsi-2node-2025")
 
     assert "support for Windows Server 2008 R2 has ended" in text(web.get(url("plan", old)))
-    assert "support requirements." in text(web.get(url("plan", new)))
+    assert "passes validation." in text(web.get(url("plan", new)))

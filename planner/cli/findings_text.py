@@ -1,0 +1,82 @@
+"""The text output of ``check``: problems with their remedies, and then the open questions."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from planner.core.grouping import by_key
+from planner.core.name_ranges import abbreviate_names
+from planner.core.plan import Plan
+from planner.core.question_sentences import question_sentence
+from planner.core.subject_labels import question_key, subjects_label
+from planner.rules import RULES, Finding, Level, Rule
+from planner.rules.base import always
+from planner.rules.facts import source
+from planner.rules.problems import Problem, as_problems
+from planner.schema import AcceptedFinding
+
+MAX_MESSAGES = 3  # per rule; the other findings are only named
+MAX_PLACES = 12  # names or ranges; the rest are only counted
+NOUNS = {
+    Level.BLOCKER: ("blocker", "blockers"),
+    Level.UNSUPPORTED: ("unsupported", "unsupported"),
+    Level.RISK: ("risk", "risks"),
+    Level.ADVICE: ("recommendation", "recommendations"),
+    Level.UNKNOWN: ("open question", "open questions"),
+}
+POLICY = {"refused": " (team policy: must be fixed)", "raised": " (raised by team policy)"}
+
+
+def read_finding(data: Mapping[str, Any]) -> Finding:
+    """Restore a finding from a server's report. A newer server may have additional rules."""
+    level = Level(data["level"])
+    rule = RULES.get(data["rule"]) or Rule(
+        id=data["rule"],
+        level=level,
+        title=data["rule"],
+        why="",
+        remedy=data["remedy"],
+        source=source("DERIVED"),
+        facts=(),
+        origin=source("DERIVED").origin,
+        tests=(),
+        applies=always,
+        check=lambda _: iter(()),
+    )
+    subject = data["subject"]
+    accepted = AcceptedFinding(rule=rule.id, subject=subject) if data["accepted"] else None
+    return Finding(
+        rule, level, subject, data["message"], data["missing"], accepted, policy=data.get("policy")
+    )
+
+
+def finding_lines(plan: Plan, findings: Sequence[Finding]) -> Iterator[str]:
+    for problem in as_problems(plan, findings):
+        yield from _problem_lines(problem)
+    questions = by_key((question_key(e.subject, e.missing), e) for e in findings if e.missing)
+    for group in questions.values():
+        question = question_sentence(group[0].subject, group[0].missing or "")
+        places = subjects_label(each.subject for each in group if "/" in each.subject)
+        yield f"  {_level(group)}: {question}{f' ({places})' if places else ''}"
+        yield f"    {_rule_ids(group)}"
+
+
+def _problem_lines(problem: Problem) -> Iterator[str]:
+    yield f"  {_level(problem.findings)}: {problem.title}."
+    is_open = not all(each.accepted for each in problem.findings)
+    for group in by_key(((e.rule.id, bool(e.accepted)), e) for e in problem.findings).values():
+        note = " (accepted)" if is_open and group[0].accepted else ""
+        yield from (f"    {each.message}{note}" for each in group[:MAX_MESSAGES])
+        if rest := group[MAX_MESSAGES:]:
+            places = abbreviate_names([each.place for each in rest], MAX_PLACES)
+            yield f"    {len(rest):,} more: {places}.{note}"
+    yield f"    What to do: {problem.remedy} {_rule_ids(problem.findings)}"
+
+
+def _level(findings: Sequence[Finding]) -> str:
+    accepted = " (accepted)" if all(each.accepted for each in findings) else ""
+    policies = (text for key, text in POLICY.items() if any(e.policy == key for e in findings))
+    return f"{NOUNS[findings[0].level][0]}{accepted}{next(policies, '')}"
+
+
+def _rule_ids(findings: Sequence[Finding]) -> str:
+    return f"[{', '.join(dict.fromkeys(each.rule.id for each in findings))}]"

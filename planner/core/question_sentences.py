@@ -1,0 +1,59 @@
+"""Words the request for one missing value as a question."""
+
+from planner.core.labels import label
+from planner.core.subject_labels import field_at
+
+QUESTIONS = {  # for the values that new plans usually lack, by "Class.field" or by field alone
+    "Plan.edition": "Which Windows Server edition do the nodes run?",
+    "Plan.installation": "Do the nodes run Server Core or Desktop Experience?",
+    "Plan.networks": "Which networks does the cluster use?",
+    "Plan.switches": "Which switches do the nodes connect to?",
+    "Cluster.name": "What is the name of the cluster?",
+    "Cluster.organizational_unit": "Which organizational unit holds the cluster's objects?",
+    "Host.time_source": "Which time source do the nodes use?",
+    "Node.certification": "Is the server model certified?",
+    "Node.drives": "Which drives does each server have?",
+    "Node.firmware": "Which BIOS or UEFI version do the servers run?",
+    "Node.hbas": "Which HBAs does each server have?",
+    "Node.memory_gib": "How much memory does each server have?",
+    "Node.model": "What is the server model?",
+    "Node.nics": "Which NICs does each server have?",
+    "Node.update_level": "Which cumulative update do the nodes run?",
+    "Processor.cores_per_socket": "How many cores does each processor have?",
+    "Processor.model": "What is the processor model?",
+    "Processor.sockets": "How many processors does each server have?",
+    "Processor.vendor": "Are the processors from Intel or AMD?",
+    "Nic.certification": "Are the NICs certified?",
+    "Nic.driver": "Which driver version do the NICs use?",
+    "Nic.firmware": "Which firmware version do the NICs run?",
+    "Nic.model": "What is the NIC model?",
+    "Hba.certification": "Are the HBAs certified?",
+    "Hba.driver": "Which driver version do the HBAs use?",
+    "Hba.firmware": "Which firmware version do the HBAs run?",
+    "Hba.model": "What is the HBA model?",
+    "Drive.firmware": "Which firmware version do the drives run?",
+    "Drive.model": "What is the drive model?",
+    "Storage.type": "Which type of storage does the cluster use?",
+    "StorageArray.certification": "Is the storage certified?",
+    "StorageArray.ports": "Which controllers and ports does the storage have?",
+    "StorageArray.usable_gib": "How much usable capacity does the storage have?",
+    "Operations.backup_product": "Which product backs up the VMs?",
+    "Operations.monitoring": "Which product monitors the cluster?",
+    "Operations.update_source": "Where do the nodes get their updates?",
+    "Vm.guest_os": "Which guest OS does each VM run?",
+    "Vm.memory_gib": "How much memory does each VM need?",
+    "Vm.vcpus": "How many vCPUs does each VM need?",
+    "card": "Which card is each port on?",
+    "dns_servers": "Which DNS servers do the nodes use?",
+    "power_feeds": "Which power feeds is each device connected to?",
+    "speed_gbps": "What is the speed of each port?",
+    "switch": "Which switch does each port connect to?",
+    "wwpn": "What is the WWPN of each port?",
+}
+
+
+def question_sentence(subject: str, field: str) -> str:
+    """Return the question that asks for ``field`` of the object at the path ``subject``."""
+    part, name = field_at(subject, field)
+    known = QUESTIONS.get(f"{part}.{name}") or QUESTIONS.get(name)
+    return known or f"What is the value of “{label(part, name)}”?"

@@ -1,0 +1,25 @@
+"""The verdict's badge, which is green only if nothing qualifies the verdict Supported."""
+
+from typing import NamedTuple
+
+from planner.core.formatting import VERDICT_WORDS
+from planner.documents.chapters.verdict_reason import SUPPORT_ENDED, WITH_RISKS
+
+
+class Badge(NamedTuple):
+    """``tone`` replaces the verdict's own color, and ``note`` is what the label has no room for."""
+
+    verdict: str
+    label: str
+    tone: str = ""
+    note: str = ""
+
+
+def badge(verdict: str, *, has_risks: bool, is_unchecked: bool, has_ended: bool = False) -> Badge:
+    """Return the badge, given whether certification is unchecked and whether support has ended."""
+    if verdict == "supported" and (has_ended or has_risks):
+        note = "certification not checked" if is_unchecked else ""
+        return Badge(verdict, SUPPORT_ENDED if has_ended else WITH_RISKS, "warning", note)
+    if verdict == "supported" and is_unchecked:
+        return Badge(verdict, "Supported if certified", "neutral")
+    return Badge(verdict, VERDICT_WORDS[verdict])

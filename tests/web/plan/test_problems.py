@@ -1,0 +1,81 @@
+"""Tests that the pages show the same problems, under a badge that tells the truth."""
+
+import pytest
+from django.urls import reverse
+from lxml import html
+
+from planner import schema
+from planner.core.plan import Plan
+from planner.core.question_sentences import QUESTIONS
+from planner.documents.chapters.verdict_reason import supported_sentence
+from planner.rules import check
+from planner.rules.problems import problems
+from planner.services.plans.saving import create_plan
+from planner.sizing import quick_start
+from tests.support.client_designs import client_design
+
+pytestmark = pytest.mark.django_db
+
+CERTIFIED = {"certification": "server certified, NIC certified, array certified"}
+
+
+def find(web, xpath, route, *args):
+    return html.fromstring(web.get(reverse(route, args=args)).text).xpath(xpath)
+
+
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize(
+    ("answers", "tone"),
+    [
+        ({}, "neutral"),
+        (CERTIFIED | {"switches": 1}, "warning"),
+        ({"switches": 1}, "warning"),
+        (CERTIFIED, None),
+    ],
+)
+def test_badge_is_green_only_if_certified_and_without_risks(web, team, alice, answers, tone):
+    row = create_plan(team=team, plan=quick_start({"client": "Contoso", **answers}), by=alice)
+    of_plan = [(route, row.code) for route in ("plan", "plan-findings", "plan-history")]
+
+    for page in [("plans",), ("team-clients", team.pk), *of_plan]:
+        (badge,) = find(web, "//*[@class='badge-verdict']", *page)
+        assert (badge.get("data-verdict"), badge.get("data-tone")) == ("supported", tone), page
+
+
+@pytest.mark.parametrize("answers", [{}, CERTIFIED])
+def test_verdict_names_validation_and_any_open_certification(answers):
+    sentence = supported_sentence(check(quick_start(answers), stage="proposal"))
+
+    assert ("validation" in sentence, "certified" in sentence) == (True, not answers)
+
+
+@pytest.mark.parametrize(
+    ("route", "xpath"),
+    [("plan", "//*[@class='checks']/li"), ("plan-findings", "//article[@data-level='risk']")],
+)
+def test_page_shows_each_problem_with_its_remedy_in_view(web, team, alice, route, xpath):
+    plan = client_design(1)
+    report = check(plan)
+
+    items = find(web, xpath, route, create_plan(team=team, plan=plan, by=alice).code)
+
+    assert report.points["risk"] == 3
+    for item, problem in zip(items, problems(plan, report)[:3], strict=True):
+        visible = "".join(item.xpath(".//text()[not(ancestor::details)]"))
+        assert problem.title in visible
+        assert problem.remedy in visible
+
+
+def test_each_question_of_the_default_plan_has_its_own_sentence(web, team, alice):
+    plan = quick_start({})
+    row = create_plan(team=team, plan=plan, by=alice)
+
+    asked = find(web, "//*[@class='questions asked']/li/span/a/text()", "plan-findings", row.code)
+
+    assert len(set(asked)) == check(plan).question_count
+    assert set(asked) <= set(QUESTIONS.values())
+
+
+def test_questions_name_existing_fields():
+    for part, name in (key.split(".") for key in QUESTIONS if "." in key):
+        assert name in (Plan if part == "Plan" else getattr(schema, part)).__dataclass_fields__
