@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 
 from planner.analysis.connections.storage_paths import storage_ports
-from planner.analysis.failures.single_points import single_points
+from planner.analysis.failures.single_points import single_points, storage_network_points
 from planner.core.host_ports import ports
 from planner.core.plan import Plan, names_in, path
 from planner.rules.report import Finding
@@ -12,11 +12,16 @@ from planner.schema import Hba, Nic, Node
 CLIENT_NETWORK = "client-network"  # the drawing's name for everything outside the cluster
 _ABOUT_PORTS = """
 adapters aggregation atc backbone bandwidth cabling heartbeat migration network paths rdma reach
-redundancy roce roles single_points teams traffic transfer uplinks guest_networks.beside-iscsi
+redundancy roce roles teams traffic transfer uplinks guest_networks.beside-iscsi
 nodes.unlike-nics s2d.no-full-mesh s2d.slow-network smb.no-network smb.no-rdma smb.single-nic
-smb.unequal-links subnets.two-nics-in-one-subnet
+smb.unequal-links subnets.two-nics-in-one-subnet single_points.single-nic
+single_points.storage-network
 """
 ABOUT_PORTS = frozenset(_ABOUT_PORTS.split())  # modules and rules
+POINTS = {
+    "single_points.single-nic": single_points,
+    "single_points.storage-network": storage_network_points,
+}
 MEMORY_RULES = ("capacity.too-little-memory", "capacity.too-little-memory-after-failures")
 
 
@@ -48,8 +53,8 @@ def ports_of(finding: Finding, plan: Plan, node: Node) -> Iterable[Nic | Hba]:
     if rule.startswith(("paths.", "reach.")):
         names = {port.name for port in storage_ports(plan, node, plan.storage.type)}
         return [port for port in ports(node) if port.name in names] or node.nics
-    if rule == "single_points.single-nic":
-        names = {each.part.last for each in single_points(plan) if node.name in each.nodes}
+    if rule in POINTS:
+        names = {each.part.last for each in POINTS[rule](plan) if node.name in each.nodes}
         return [nic for nic in node.nics if names & {nic.name, nic.card}]
     connections = plan.connections_by_node[node.name.casefold()]
     if rule == "redundancy.shared-card":
