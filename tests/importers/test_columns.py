@@ -2,7 +2,6 @@
 
 import csv
 import io
-import json
 
 from hypothesis import given, settings, strategies as st
 
@@ -12,11 +11,12 @@ from planner.importers import table_export
 from planner.importers.known_headers import SPELLINGS
 from planner.importers.left_out import TOTALS
 from planner.importers.vms import reader, rvtools
-from planner.importers.vms.inventory import Inventory
+from planner.importers.vms.files import MissingColumnsError
 from planner.importers.vms.merge import RowOutcome, merge_inventory
 from planner.importers.vms.own_list import vm_table
 from planner.importers.vms.selection import ImportChoices
 from planner.schema import Vm, VmDisk, VmNic
+from tests.importers.test_vm_exports import read
 from tests.support.builders import a_plan, a_volume, storage
 
 HOSTILE = (
@@ -39,11 +39,6 @@ def written(rows):
     return text.getvalue().encode()
 
 
-def read(*files):
-    request = json.dumps(list(map(len, files))).encode() + b"\n" + b"".join(files)
-    return plan_json.part_from_text(Inventory, reader.inventory_as_json(request))
-
-
 INFO = ["VM", "Powerstate", "CPUs", "Memory", "Firmware", "Cluster rule name(s)", "Network #1"]
 DISK = ["VM", "Disk", "Capacity MiB", "Thin", "Path"]
 LIST = [heads.split(",")[0] for heads in SPELLINGS["Vm"].values()]
@@ -54,7 +49,7 @@ LIST = [heads.split(",")[0] for heads in SPELLINGS["Vm"].values()]
 def test_vm_import_with_arbitrary_cells_yields_valid_plan(files):
     try:
         inventory = read(*files)
-    except sandbox.Refusal:  # no row has a name
+    except (sandbox.Refusal, MissingColumnsError):  # no row has a name
         return
 
     plan = canonical(merge_inventory(a_plan(), inventory, ImportChoices()).plan)

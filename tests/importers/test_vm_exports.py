@@ -3,32 +3,33 @@
 The tests call the reader directly, with the same request that the subprocess would get.
 """
 
-import json
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
-from planner import plan_json, sandbox
+from planner import sandbox
 from planner.importers import error_messages
 from planner.importers.vms import reader
-from planner.importers.vms.inventory import Inventory, SourceDisk, SourceNic
+from planner.importers.vms.files import MissingColumnsError, read_inventory
+from planner.importers.vms.inventory import SourceDisk, SourceNic
 from tests.support.workbooks import workbook
 
 SAMPLES = Path(__file__).parent.parent / "data" / "rvtools"
 
 
-def read(*files):
+def read(*files, assigned=()):
     """Parse VM export files, given as text or bytes, and return the ``Inventory`` of their VMs.
 
     Unlike in production, the files are parsed in this process rather than in a sandbox subprocess.
     """
     data = [each.encode() if isinstance(each, str) else each for each in files]
-    request = json.dumps(list(map(len, data))).encode() + b"\n" + b"".join(data)
-    return plan_json.part_from_text(Inventory, reader.inventory_as_json(request))
+    with patch.object(sandbox, "run", lambda _, request, __: reader.inventory_as_json(request)):
+        return read_inventory(*data, assigned=assigned)
 
 
 def refusal(*files):
-    with pytest.raises(sandbox.Refusal) as refused:
+    with pytest.raises((sandbox.Refusal, MissingColumnsError)) as refused:
         read(*files)
     return str(refused.value)
 
@@ -68,7 +69,7 @@ def test_disks_are_not_set_for_same_named_vms_without_ids():
     found = read(workbook({"vInfo": info, "vDisk": disks})).machines
 
     assert [each.disks for each in found] == [(), ()]
-    assert found[0].remarks == ("Disks were not imported because another VM has the same name",)
+    assert found[0].remarks[0] == "Disks were not imported because another VM has the same name"
 
 
 def csv(rows, sign=","):

@@ -18,10 +18,12 @@ def _by_word(words: Mapping[Any, str]) -> dict[str, Any]:
 WORDS = {
     "power": _by_word(
         {
-            "on": "running, on, powered on, active, online, started, ein, an, eingeschaltet, "
+            "on": "running, on, powered on, power on, "
+            "active, online, started, ein, an, eingeschaltet, "
             "l\u00e4uft, wird ausgef\u00fchrt, gestartet, allum\u00e9, allum\u00e9e, sous tension, "
             "en marche, en cours d'ex\u00e9cution",
             "off": "off, powered off, power off, stopped, aus, ausgeschaltet, gestoppt, "
+            "halted, shut off, shut down, deallocated, "
             "heruntergefahren, \u00e9teint, \u00e9teinte, hors tension, arr\u00eat\u00e9, "
             "arr\u00eat\u00e9e",
             "suspended": "saved, suspended, paused, angehalten, gespeichert, suspendu, en pause",

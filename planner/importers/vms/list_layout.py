@@ -1,19 +1,33 @@
 """Decides what each column of a VM list means, from its header and from its cells."""
 
 import re
+from bisect import insort
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from dataclasses import replace
 
 from planner.core.amounts import NOTHING, possible_values
-from planner.importers.column_headers import SUM, ColumnHeader, plain_header, read_headers
+from planner.importers.column_headers import (
+    SEVERAL_COLUMNS,
+    SUM,
+    ColumnHeader,
+    plain_header,
+    read_headers,
+    split_unit,
+    split_words,
+)
 from planner.importers.columns import SourceTable, amount_at, texts_of
 from planner.importers.left_out import reasons_left_out
+from planner.importers.vms.column_meanings import (
+    DISK_COUNT,
+    DISK_NAMES,
+    SIZES,
+    TOGETHER,
+    AssignedColumn,
+    assigned_by_index,
+)
 from planner.importers.vms.list_choices import CHOICES, read_choice
 
-SIZES = "disks.size_gib"
-TOGETHER = "disks.together_gib"
-DISK_COUNT = "disks.count"
 CORES = re.compile(r"(?<!v)(?:core|kerne|c(?:oe|\u0153)ur)", re.IGNORECASE)
 PROCESSORS = re.compile(r"cpu|pro[cz]ess", re.IGNORECASE)
 VIRTUAL = re.compile(r"\bv ?(?:cpu|core|kern|proc)|virtu|vcpu|^numcpu$", re.IGNORECASE)
@@ -22,8 +36,28 @@ FEW_DISKS = 10  # if all values in a "Disks" column are below this, they are dis
 FEW_BESIDE_SIZES = 30  # the same threshold if another column holds disk sizes
 # Export-Csv writes the name of a .NET type for a property that holds objects.
 TYPE_NAME = re.compile(r"(?:System|Microsoft|VMware)(?:\.\w+)+(?:[`\[].*)?")
-DISK_LABEL = re.compile(r"(?:hard ?disk|festplatte|disque dur) [0-9]{1,2}", re.IGNORECASE)
+DISK_FILE = re.compile(r".*\.(?:a?vhd[xs]?|vmdk|qcow2|vdi|raw|img|iso)", re.IGNORECASE)
+DISK_LABEL = re.compile(
+    r"(?:(?:hard ?|v)?disk|festplatte|disque(?: dur)?|(?:cd/)?dvd drive|scsi|sata|ide|virtio)"
+    rf" ?[0-9]{{1,2}}(?::[0-9])?|(?:xv|s|v)d[a-z]|[a-z]:\\?|{DISK_FILE.pattern}",
+    re.IGNORECASE,
+)
+MAXIMUM = re.compile(r"\bmax(?:imum)?\b", re.IGNORECASE)
+NAMES_A_DISK = frozenset({"disk", "harddisk", "diskname", "vhdname", "vhdpath", "vhdtype", "path"})
+PROCESSOR_KEYS = ("vcpus", "sockets", "cores_per_socket")
 SAYS_PERCENT = re.compile(r"%|percent(?!ile)|utili[sz]ation|auslastung", re.IGNORECASE)
+
+
+def read_vm_headers(texts: Sequence[str], ignored: Container[int] = ()) -> list[ColumnHeader]:
+    """Return the headers of a VM list. Beside a disk's name, "Size" is the size of that disk."""
+    usable = ["" if index in ignored else text for index, text in enumerate(texts)]
+    headers = read_headers(usable, "Vm")
+    if NAMES_A_DISK.isdisjoint(map(plain_header, texts)):
+        return headers
+    return [
+        replace(each, key=SIZES) if plain_header(split_unit(each.text)[0]) == "size" else each
+        for each in headers
+    ]
 
 
 class ListLayout:
@@ -38,9 +72,13 @@ class ListLayout:
     def __init__(self, table: SourceTable) -> None:
         texts = texts_of(table.headers)
         texts += [""] * (max(map(len, table.rows), default=0) - len(texts))
-        self.headers = read_headers(texts, "Vm")
-        keys = [header.key for header in self.headers]
-        names = keys.index("name") if "name" in keys else None  # pasted rows may have none
+        self.headers = read_vm_headers(texts)
+        self.assigned = assigned_by_index(texts, table.assigned)
+        candidates: list[tuple[int, AssignedColumn | ColumnHeader]] = [
+            *self.assigned.items(),
+            *enumerate(self.headers),
+        ]
+        names = next((index for index, each in candidates if each.key == "name"), None)
         self.left_out = reasons_left_out(table.rows, texts, names)
         self.rows = [row for row, why in zip(table.rows, self.left_out, strict=True) if not why]
         self.said: dict[str, str] = {}
@@ -49,8 +87,16 @@ class ListLayout:
         for index, header in enumerate(self.headers):
             self.places[header.key].append(index)
         self._find_disk_count()
+        self._prefer_maximum_size()
+        self._find_disk_names()
         self.cores_per_socket = self._find_cores()
+        self._assign()
         self._ignore_fractions()
+
+    def meaning(self, index: int) -> str:
+        """Return a column's key in ``MEANINGS``, or "" if it is ignored."""
+        key = self.headers[index].key
+        return "cores_per_socket" if key == "vcpus" and self.places["sockets"] else key
 
     def cells(self, index: int) -> list[str]:
         """Return the cells of a column that hold a value, without totals and repeated headers."""
@@ -59,16 +105,61 @@ class ListLayout:
 
     def _move(self, index: int, key: str) -> None:
         self.places[self.headers[index].key].remove(index)
-        self.places[key].append(index)
+        insort(self.places[key], index)
         self.headers[index] = replace(self.headers[index], key=key)
+
+    def _assign(self) -> None:
+        """Apply the user's choices, which displace the columns that were detected for a field."""
+        keys = (key for n, each in self.assigned.items() for key in (each.key, self.meaning(n)))
+        changes_processors = not set(keys).isdisjoint(PROCESSOR_KEYS)
+        for index in list(self.places["vcpus"]) if changes_processors else ():
+            self._move(index, self.meaning(index))
+        for index, each in self.assigned.items():
+            if each.key and each.key not in SEVERAL_COLUMNS:
+                self._ignore(each.key)
+            self._move(index, each.key)
+            header = self.headers[index]
+            self.said.pop(header.text, None)
+            self.headers[index] = replace(header, unit=each.unit or header.unit)
+        if changes_processors:
+            total, sockets, cores = (self.places[key] for key in PROCESSOR_KEYS)
+            self.cores_per_socket = bool(sockets and cores and not total)
+            if self.cores_per_socket:
+                self._move(cores[0], "vcpus")
+            else:
+                self._ignore("sockets", "cores_per_socket")
+
+    def _ignore(self, *keys: str) -> None:
+        for index in [index for key in keys for index in self.places[key]]:
+            self._move(index, "")
+            self.said.pop(self.headers[index].text, None)
+
+    def _find_disk_names(self) -> None:
+        """Use a column of labels such as "Hard disk 1", or of disk files, whatever its header."""
+        if self.places[DISK_NAMES] or len(self.places[SIZES] or self.places[TOGETHER]) != 1:
+            return
+        for index in self.places[""]:
+            cells = self.cells(index)
+            is_media = all(cell.casefold().endswith(".iso") for cell in cells)
+            if not is_media and all(map(DISK_LABEL.fullmatch, cells)):
+                self._move(index, DISK_NAMES)
+                return
+
+    def _prefer_maximum_size(self) -> None:
+        """Beside a disk's maximum size, take its other size for the space that it uses today."""
+        texts = {index: split_words(self.headers[index].text) for index in self.places[SIZES]}
+        others = [index for index, text in texts.items() if not MAXIMUM.search(text)]
+        if len(others) < len(texts):
+            for index in others:
+                self._move(index, "" if self.places["used_gib"] or others[1:] else "used_gib")
 
     def _ignore_misleading_columns(self, texts: Sequence[str]) -> None:
         """Ignore columns whose cells contradict their header, and use the next best instead."""
-        usable = list(texts)
+        ignored: set[int] = set()
         while wrong := [n for n, each in enumerate(self.headers) if self._is_misleading(n, each)]:
-            usable = ["" if index in wrong else text for index, text in enumerate(usable)]
-            headers = zip(read_headers(usable, "Vm"), texts, strict=True)
-            self.headers = [replace(header, text=text) for header, text in headers]
+            ignored.update(wrong)
+            headers = zip(self.headers, read_vm_headers(texts, ignored), strict=True)
+            self.headers = [replace(old, key=new.key) for old, new in headers]
 
     def _is_misleading(self, index: int, header: ColumnHeader) -> bool:
         cells = self.cells(index) if header.key not in ("", "name") else []
@@ -79,6 +170,8 @@ class ListLayout:
         if header.key.endswith("_percent"):
             if SAYS_PERCENT.search(header.text) or any("%" in cell for cell in cells):
                 return False
+            if "usage" in header.text.casefold():  # may be in MHz or GB
+                return True
             is_limit = "memory" in header.key and "max" in header.text.casefold()  # Dynamic Memory
             return is_limit or bool(header.unit) or max(self._numbers(index), default=0) > 100
         is_label = header.key == SIZES and all(map(DISK_LABEL.fullmatch, cells))
@@ -112,9 +205,7 @@ class ListLayout:
 
     def _find_cores(self) -> bool | None:
         """Choose the columns that give the vCPUs, and return whether they must be multiplied."""
-        count, sockets, each = (
-            next(iter(self.places[key]), None) for key in ("vcpus", "sockets", "cores_per_socket")
-        )
+        count, sockets, each = (next(iter(self.places[key]), None) for key in PROCESSOR_KEYS)
         if count is not None and sockets is None:
             if each is None:
                 self._prefer_cores(count)

@@ -6,27 +6,65 @@ from collections.abc import Iterable, Sequence
 from planner.core.formatting import and_list
 from planner.importers import error_messages
 from planner.importers.column_headers import read_headers
-from planner.importers.columns import ColumnIndex, texts_of
-from planner.importers.vms.plain_list import SIZE_KEYS
+from planner.importers.columns import ColumnIndex, SourceTable, texts_of
+from planner.importers.vms.column_meanings import (
+    SIZE_KEYS,
+    ListPreview,
+)
+from planner.importers.vms.list_columns import ListColumns
 from planner.importers.vms.workbook import Sheet
 
 LAST_HEAD = 10  # the header row must be within this many rows of the top
 ROWS_SEARCHED = 60
 HEADERS_QUOTED = 8
+MARKUP = ("{", "[", "<")  # JSON, XML or HTML
+NUMBER = re.compile(r"[0-9][0-9., ]*(?:[kmgt]i?[bo]?)?", re.IGNORECASE)
 CONSOLE_LINE = re.compile(r"-+(?: +-+)+|\w+ +: .*")  # from Format-Table and Format-List
 
 
+class UnreadListError(Exception):
+    """A table may be a VM list, but a user has to say what its columns mean."""
+
+    def __init__(self, table: SourceTable, cause: str = "") -> None:
+        self.preview = ListColumns(table).preview()
+        super().__init__(cause or missing_columns(self.preview) or error_messages.NO_VMS)
+
+
+def missing_columns(preview: ListPreview) -> str:
+    """Return a message about the columns that a VM list cannot do without, or "" if it has them."""
+    keys = {each.key for each in preview.columns}
+    has_sizes = keys & SIZE_KEYS or "cores_per_socket" in keys
+    if "name" in keys:
+        message = "" if has_sizes else error_messages.NO_SIZES
+    else:
+        message = error_messages.NO_NAMES if has_sizes else error_messages.UNKNOWN_HEADERS
+    return message.format(headers=_quote([each.header for each in preview.columns]))
+
+
 def explain_missing_list(sheets: Iterable[Sheet]) -> str:
-    """Return an error message for sheets or text files that have no recognized VM list."""
-    return next(filter(None, map(_cause, sheets)), error_messages.NO_VMS)
+    """Return why assigning columns would not make a VM list of these sheets, or "" if it may."""
+    return next(filter(None, map(_cause, sheets)), "")
+
+
+def likely_header_row(sheet: Sheet) -> int | None:
+    """Return the index of the fullest row of words at the top, if a table seems to start there."""
+    rows = [texts_of(row) for row in sheet.rows[:ROWS_SEARCHED]]
+    if next((row[0] for row in rows if any(row)), "{").startswith(MARKUP):
+        return None
+    worded = [n for n, row in enumerate(rows[:LAST_HEAD]) if not any(map(NUMBER.fullmatch, row))]
+    index = max(worded, key=lambda n: sum(map(bool, rows[n])), default=None)
+    if index is None or _keys(rows[index]) & {"name", *SIZE_KEYS}:
+        return index
+    has_numbers = any(NUMBER.fullmatch(text) for row in rows[index + 1 :] for text in row)
+    return index if has_numbers and sum(map(bool, rows[index])) > 1 else None
 
 
 def _cause(sheet: Sheet) -> str:
     rows = [texts_of(row) for row in sheet.rows[:ROWS_SEARCHED]]
     filled = [row for row in rows if any(row)]
-    if not filled or filled[0][0].startswith(("{", "[", "<")):  # JSON, XML or HTML
+    if not filled or filled[0][0].startswith(MARKUP):
         return ""
-    keys = [_keys(row) for row in rows]
+    keys = [set() if any(map(NUMBER.fullmatch, row)) else _keys(row) for row in rows]
     index = max(range(len(rows)), key=lambda n: (bool(keys[n] & SIZE_KEYS), len(keys[n])))
     best, headers = keys[index], rows[index]
     if "name" in best and best & SIZE_KEYS and index >= LAST_HEAD:
@@ -38,16 +76,7 @@ def _cause(sheet: Sheet) -> str:
     first_column = _keys([next(filter(None, row)) for row in filled])
     if len(best) < 2 and "name" in first_column and first_column & SIZE_KEYS:
         return error_messages.TRANSPOSED
-    quoted = _quote(headers)
-    if best & SIZE_KEYS and "name" not in best:
-        return error_messages.NO_NAMES.format(headers=quoted)
-    if "name" in best and not best & SIZE_KEYS:
-        return error_messages.NO_SIZES.format(headers=quoted)
-    if sum(text.isdecimal() for text in filled[0]) > 1:
-        return error_messages.NO_HEADERS
-    table = [row for row in filled if sum(map(bool, row)) > 1]
-    has_numbers = any(text.isdecimal() for row in table[1:] for text in row)
-    return error_messages.UNKNOWN_HEADERS.format(headers=_quote(table[0])) if has_numbers else ""
+    return error_messages.NO_HEADERS if sum(map(str.isdecimal, filled[0])) > 1 else ""
 
 
 def _quote(headers: Sequence[str]) -> str:

@@ -36,8 +36,8 @@ from planner.importers.list_rows import (
 )
 from planner.importers.text_tables import parse_pasted_cells
 from planner.importers.vms import platform_values
+from planner.importers.vms.column_meanings import DISK_COUNT, SIZES, TOGETHER
 from planner.importers.vms.list_columns import ListColumns
-from planner.importers.vms.list_layout import DISK_COUNT, SIZES, TOGETHER
 from planner.schema import Requirement, Vm
 from planner.web.grid.list_spec import ListSpec
 

@@ -1,0 +1,197 @@
+"""Reads the disks of a VM from its row or rows in a VM list."""
+
+import re
+from collections import Counter
+from collections.abc import Sequence
+from pathlib import PureWindowsPath
+from typing import Any
+
+from planner.core.amounts import NOTHING, UNKNOWN
+from planner.importers.column_headers import SUM, split_words
+from planner.importers.columns import Row, amount_at, text_at
+from planner.importers.vms import platform_values
+from planner.importers.vms.column_meanings import (
+    DISK_COUNT,
+    DISK_NAMES,
+    SIZES,
+    TOGETHER,
+)
+from planner.importers.vms.list_columns import ListColumns
+from planner.importers.vms.list_layout import DISK_FILE
+
+OPTICAL = re.compile(
+    r"^(?:cd|dvd|cd/dvd|floppy)(?:[- ]?(?:rom|drive))?[ 0-9]*$|\.iso\b|\bcd-?rom\b", re.IGNORECASE
+)
+EMPTY = re.compile(rf"(?:{NOTHING.pattern}|empty|no media|leer|vide)", re.IGNORECASE)
+DRIVE = re.compile(r"(?:[^;|\n,]|,(?=[0-9]|media=))+")  # one of several in a cell
+OF_ALL_DISKS = re.compile(rf"{SUM.pattern}|provisioned space", re.IGNORECASE)
+
+
+def read_disks(columns: ListColumns, rows: Sequence[Row], remarks: list[str]) -> dict[str, Any]:
+    """Return a VM's "disks", or "together_gib" if only their total size is known.
+
+    Messages for the user are appended to ``remarks``.
+    """
+    first = rows[0]
+    if rows[1:] and is_empty_drive(columns, first):
+        remarks.append("The drive in the VM's first row was skipped because it has no virtual disk")
+        rows = rows[1:]
+    elif not rows[1:] and not _names_one_disk(columns, first):
+        return _disks_in_one_row(columns, first, remarks)
+    key = SIZES if columns.places[SIZES] else TOGETHER
+    sizes = [_sizes(columns, key, row, remarks) for row in rows]
+    if key == TOGETHER and has_vm_totals(columns) and all(e in ([], sizes[0]) for e in sizes):
+        return {"together_gib": _sum(sizes[0]) or None}
+    disks = [
+        disk
+        for row, own in zip(rows, sizes, strict=True)
+        for disk in _disks(columns, row, own, _names(columns, row))
+    ]
+    if key == SIZES:
+        total = _sum(_sizes(columns, TOGETHER, first, remarks))
+        listed = [disk["size_gib"] for disk in disks]
+        if _uses_total(columns, listed, total, columns.count(first, DISK_COUNT, remarks), remarks):
+            return {"together_gib": total}
+    return {"disks": _with_unique_names(disks)}
+
+
+def used_gib(columns: ListColumns, rows: Sequence[Row], remarks: list[str]) -> float | None:
+    """Return the space that a VM uses. A figure that its rows only repeat is counted once."""
+    used = [columns.total(row, "used_gib", remarks) for row in rows]
+    if len(set(used)) > 1 or (rows[1:] and used == [columns.total(e, SIZES, []) for e in rows]):
+        return _sum(used) or None
+    return used[0]
+
+
+def has_vm_totals(columns: ListColumns) -> bool:
+    """Return whether a header says that its column adds up a VM's disks, unlike "Capacity"."""
+    headers = (split_words(columns.headers[index].text) for index in columns.places[TOGETHER])
+    return any(map(OF_ALL_DISKS.search, headers))
+
+
+def is_empty_drive(columns: ListColumns, row: Row) -> bool:
+    """Return whether the only drive in a row is empty or optical."""
+    sizes = [text_at(row, index) for index in columns.places[SIZES] or columns.places[TOGETHER]]
+    is_empty = any(sizes) and all(map(_has_no_disk, filter(None, sizes)))
+    return is_empty or bool(OPTICAL.search(columns.text(row, DISK_NAMES)))
+
+
+def _has_no_disk(drive: str) -> bool:
+    """Return whether a text such as "ide2: none" means no disk, rather than an unknown size."""
+    label, _, size = (each.strip(" ()") for each in drive.replace("=", ":").rpartition(":"))
+    if OPTICAL.search(drive) or OPTICAL.search(label) or OPTICAL.search(size):
+        return True
+    return bool(EMPTY.fullmatch(size)) and not UNKNOWN.fullmatch(size) if size else bool(label)
+
+
+def _without_empty_drives(cell: str, remarks: list[str]) -> str:
+    if cell.isdecimal() or NOTHING.fullmatch(cell):
+        return cell
+    drives = [each.strip() for each in DRIVE.findall(cell)]
+    empty = [*filter(_has_no_disk, drives)]
+    remarks += (f"“{each}” was skipped because it is not a virtual disk" for each in empty)
+    return "; ".join(each for each in drives if each and each not in empty) if empty else cell
+
+
+def _names_one_disk(columns: ListColumns, row: Row) -> bool:
+    """Return whether a column such as "Capacity" has the size of the one disk that a row names."""
+    has_other_sizes = columns.places[SIZES] or columns.places[DISK_COUNT]
+    return not has_other_sizes and len(_names(columns, row)) == 1
+
+
+def _disks_in_one_row(columns: ListColumns, row: Row, remarks: list[str]) -> dict[str, Any]:
+    number, names = columns.count(row, DISK_COUNT, remarks), _names(columns, row)
+    sizes, totals = (_sizes(columns, key, row, remarks) for key in (SIZES, TOGETHER))
+    if _uses_total(columns, sizes, _sum(totals), number, remarks) or not sizes:
+        sizes = totals
+        names = names or (["Hard disk 1"] if number == 1 and sizes else [])
+        number = number or 2 * len(sizes)
+    if len(sizes) == 1 and number > 1:
+        _note_unused(columns, row, 0)
+        return {"together_gib": sizes[0]}
+    if sizes and number and len(sizes) != number and columns.places[DISK_COUNT]:
+        remarks.append(f"The number of disks is {number}, but the row has {len(sizes)} sizes")
+    return {"disks": _with_unique_names(_disks(columns, row, sizes or [None] * number, names))}
+
+
+def _uses_total(
+    columns: ListColumns,
+    sizes: Sequence[float | None],
+    total: float,
+    number: int,
+    remarks: list[str],
+) -> bool:
+    """Return whether a VM has more disks than are listed, and remark on a total that differs."""
+    listed = _sum(sizes)
+    uses_total = bool(total) and (not listed or len(sizes) < number)
+    if listed and total and abs(total - listed) > max(len(sizes), total / 100):
+        remarks.append(
+            f"The listed disks add up to {listed:g} GiB, but “{columns.header(TOGETHER)}” is "
+            f"{total:g} GiB. The {'total was' if uses_total else 'listed disks were'} used"
+        )
+    return uses_total
+
+
+def _disks(
+    columns: ListColumns, row: Row, sizes: Sequence[float | None], names: Sequence[str]
+) -> list[dict[str, Any]]:
+    volumes, number = columns.texts(row, "disks.volume"), max(len(sizes), len(names))
+    _note_unused(columns, row, number)
+    return [
+        {
+            "name": text_at(names, index),
+            "size_gib": sizes[index] if index < len(sizes) else None,
+            "volume": text_at(volumes, index if volumes[1:] else 0),
+        }
+        for index in range(number)
+    ]
+
+
+def _note_unused(columns: ListColumns, row: Row, disks: int) -> None:
+    for key in (DISK_NAMES, "disks.volume"):
+        if any(columns.texts(row, key)[disks:]):
+            columns.said[columns.header(key)] = (
+                f"The “{columns.header(key)}” column was used only for disks that have their own "
+                "size in the list."
+            )
+
+
+def _names(columns: ListColumns, row: Row) -> list[str]:
+    """Return the names of a row's disks, without the folders of their files."""
+    names = columns.texts(row, DISK_NAMES)
+    return [PureWindowsPath(each).name if DISK_FILE.fullmatch(each) else each for each in names]
+
+
+def _with_unique_names(disks: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    seen = Counter[str]()
+    for position, disk in enumerate(disks, 1):
+        name = disk["name"] or f"Disk {position}"
+        seen[name.casefold()] += 1
+        if (number := seen[name.casefold()]) > 1:
+            disk["name"] = f"{name} ({number})"
+    return disks
+
+
+def _sum(sizes: Sequence[float | None]) -> float:
+    return sum(size or 0 for size in sizes)
+
+
+def _sizes(columns: ListColumns, key: str, row: Row, remarks: list[str]) -> list[float | None]:
+    """Return a row's sizes. A missing one keeps its position among the names and volumes."""
+    disk_sizes: list[float | None] = []
+    in_order = columns.places[DISK_NAMES] or columns.places["disks.volume"]
+    for column in columns.amounts[key]:
+        cell = amount_at(row, column.index)
+        cell = cell if columns.places[DISK_NAMES] else _without_empty_drives(cell, remarks)
+        for text in cell.split(";") if columns.places[DISK_NAMES] else [cell]:
+            values = columns.values(column, text, remarks)
+            if column.is_rounded(text):
+                name = column.header.text
+                disk_sizes += (
+                    platform_values.disk_gib(round(each * 1024), name, remarks) for each in values
+                )
+            else:
+                sizes = [each or None for each in values if each or in_order]
+                unread = text and not values and not NOTHING.fullmatch(text)
+                disk_sizes += [None] if unread or (in_order and text and not sizes) else sizes
+    return disk_sizes

@@ -1,0 +1,180 @@
+"""Decides which rows of a VM list are VMs, which are their further disks, and which are neither.
+
+A list may give each disk a row of its own, on which the VM's name is repeated or left empty.
+"""
+
+import math
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from planner.importers.columns import Row, texts_of
+from planner.importers.left_out import (
+    IS_NAMELESS,
+    IS_ONLY_A_NAME,
+    IS_TOTAL,
+    MAY_BE_TOTAL,
+    TOTALS,
+    has_only_a_name,
+)
+from planner.importers.vms.column_meanings import (
+    DISK_NAMES,
+    SIZES,
+    TOGETHER,
+)
+from planner.importers.vms.list_columns import ListColumns
+from planner.importers.vms.list_disks import has_vm_totals, is_empty_drive
+
+IS_EMPTY_DRIVE = "Drive without a virtual disk"
+DITTO = re.compile(r"[-\"'\u2013\u2014\u201d\u3003]*")
+# The fields in which the rows of one VM agree, unless they are empty.
+OF_THE_VM = (
+    "count",
+    "vcpus",
+    "sockets",
+    "memory_gib",
+    "guest_os",
+    "generation",
+    "power",
+    "running",
+    "template",
+    "cluster",
+    "datacenter",
+    "application",
+    "instance_uuid",
+    "mob_id",
+    "nics.address",
+)
+
+
+class ListRow(NamedTuple):
+    """A row with its number, and the values that show what it belongs to, in lowercase."""
+
+    number: int
+    cells: Row
+    name: str
+    of_the_vm: tuple[str, ...]
+    disk: str
+    disk_gib: float | None
+
+
+@dataclass(slots=True)
+class RowGroup:
+    """The rows of one VM, or a row that is ``left_out`` for that reason.
+
+    ``is_certain`` is false if the rows could also be different VMs.
+    """
+
+    rows: list[ListRow]
+    left_out: str = ""
+    is_certain: bool = True
+    disks: set[str] = field(default_factory=set)
+
+    def add(self, row: ListRow) -> None:
+        self.rows.append(row)
+        self.disks.add(row.disk)
+
+    def agrees_with(self, row: ListRow) -> bool:
+        pairs = zip(self.rows[0].of_the_vm, row.of_the_vm, strict=True)
+        return all(other in ("", own) for own, other in pairs)
+
+
+def group_rows(columns: ListColumns) -> list[RowGroup]:
+    """Return groups that contain each row of a list once, apart from empty rows."""
+    rows = list(_read_rows(columns))
+    grouping = _Grouping(columns, rows)
+    for row in rows:
+        grouping.take(row)
+    return grouping.groups
+
+
+def _read_rows(columns: ListColumns) -> Iterator[ListRow]:
+    keys = [key for key in OF_THE_VM if columns.places[key]]
+    for number, cells in enumerate(columns.rows, columns.first):
+        texts = (columns.text(cells, key).casefold() for key in ("name", DISK_NAMES, *keys))
+        name, disk, *values = ("" if DITTO.fullmatch(text) else text for text in texts)
+        if name or any(texts_of(cells)):
+            size = columns.total(cells, SIZES, []) or columns.total(cells, TOGETHER, [])
+            yield ListRow(number, cells, name, tuple(values), disk, size)
+
+
+class _Grouping:
+    def __init__(self, columns: ListColumns, rows: list[ListRow]) -> None:
+        self.columns = columns
+        self.groups: list[RowGroup] = []
+        self.by_name: dict[str, RowGroup] = {}
+        self.by_values: dict[tuple[str, ...], RowGroup] = {}
+        self.by_number: dict[int, RowGroup] = {}  # the VM that each row belongs to
+        self.disk_gib = 0.0  # of all VMs so far
+        self.has_amounts = any(map(columns.has_amounts, columns.rows))
+        self.lists_disks = bool(columns.places[SIZES]) or not has_vm_totals(columns)
+        self.last_sized = max((row.number for row in rows if row.disk_gib), default=0)
+        sizes = {(row.name, row.of_the_vm, row.disk_gib) for row in rows if row.name}
+        self.has_row_per_disk = len(sizes) > len({each[:2] for each in sizes})
+
+    def take(self, row: ListRow) -> None:
+        vm = self._candidate(row)
+        if reason := self._reason_left_out(row, vm):
+            self.groups.append(RowGroup([row], reason))
+            if vm and reason == IS_EMPTY_DRIVE:
+                self.by_number[row.number] = vm
+            return
+        if vm and self._is_disk_of(row, vm):
+            vm.is_certain &= not row.name or bool(row.disk and row.number - 1 == vm.rows[-1].number)
+        elif row.name:
+            vm = self.by_name[row.name] = self.by_values[row.name, *row.of_the_vm] = RowGroup([])
+            self.groups.append(vm)
+        else:
+            self.groups.append(RowGroup([row], IS_NAMELESS))
+            return
+        vm.add(row)
+        self.by_number[row.number] = vm
+        self.disk_gib += row.disk_gib or 0
+
+    def _candidate(self, row: ListRow) -> RowGroup | None:
+        """Return the earlier VM that a row could continue."""
+        if row.name:
+            vm = self.by_values.get((row.name, *row.of_the_vm)) or self.by_name.get(row.name)
+        else:
+            vm = self.by_number.get(row.number - 1)
+            if not self.columns.is_filled(row.cells, "vcpus", "memory_gib"):
+                return vm
+        return vm if vm and vm.agrees_with(row) else None
+
+    def _reason_left_out(self, row: ListRow, vm: RowGroup | None) -> str:
+        if reason := self.columns.left_out[row.number - self.columns.first]:
+            return reason
+        if self._is_total(row, vm):
+            return IS_TOTAL
+        if vm and is_empty_drive(self.columns, row.cells) and row.cells != vm.rows[0].cells:
+            return IS_EMPTY_DRIVE
+        if row.name and self.has_amounts and has_only_a_name(row.cells):
+            return IS_ONLY_A_NAME
+        return ""
+
+    def _is_total(self, row: ListRow, vm: RowGroup | None) -> bool:
+        """Return whether a row adds up the disks of the VM above it, or those of all VMs."""
+        if vm and TOTALS.fullmatch(row.disk):
+            return True
+        if row.name:
+            above = self.by_number.get(row.number - 1)
+            rest = MAY_BE_TOTAL.sub("", row.name).strip()
+            return above is not None and row.name != rest == above.rows[0].name
+        if vm is None or row.disk or not row.disk_gib:
+            return False
+        if vm.rows[-1].disk and math.isclose(row.disk_gib, sum(e.disk_gib or 0 for e in vm.rows)):
+            return True
+        is_last = row.number == self.last_sized and len(self.by_name) > 1
+        return is_last and math.isclose(row.disk_gib, self.disk_gib, rel_tol=0.001)
+
+    def _is_disk_of(self, row: ListRow, vm: RowGroup) -> bool:
+        if row.disk:
+            is_whole_vm = ";" in row.disk + vm.rows[0].disk  # one row names several disks
+            return not (row.name and (is_whole_vm or row.disk in vm.disks))
+        if not self.columns.is_filled(row.cells, SIZES, TOGETHER):
+            return False
+        if not row.name:  # with vCPUs or memory, it is a VM whose name is missing, or a total
+            return not self.columns.is_filled(row.cells, "vcpus", "memory_gib")
+        is_repeated = row.of_the_vm == vm.rows[0].of_the_vm
+        return not is_repeated or (self.lists_disks and self.has_row_per_disk)
