@@ -8,10 +8,9 @@ from collections.abc import Mapping
 from dataclasses import replace
 from itertools import zip_longest
 
-from django.http import QueryDict
 from django.utils.html import format_html
 
-from planner.core.assumptions import assumed_places, confirm
+from planner.core.assumptions import assumed_places
 from planner.core.plan import Plan, path
 from planner.core.references import member_name
 from planner.designer.current_reasons import current_reason
@@ -49,12 +48,6 @@ def _lies_below(place: str, wanted: str) -> bool:
         return not wanted or f"{place}/".startswith(f"{wanted}/")
     pairs = list(zip_longest(place.split("/"), wanted.split("/")))
     return all(there in (None, "*", here) for here, there in pairs)
-
-
-def confirm_pressed(plan: Plan, data: QueryDict, section: PlanSection) -> Plan:
-    """Confirm the assumed values that the clicked button refers to, and return the new plan."""
-    below = data.get("confirm", "").replace("\r\n", "\n")
-    return confirm(plan, places_on_page(plan, section, below))
 
 
 def mark_assumed(

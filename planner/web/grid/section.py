@@ -12,7 +12,6 @@ from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
 from planner.schema.fields import same_name
-from planner.web.grid.assumed import confirm_pressed
 from planner.web.grid.blocks import Block
 from planner.web.grid.empty_addresses import FILL, fill_empty_addresses
 from planner.web.grid.fill_actions import BUTTONS, find_fill_action
@@ -27,7 +26,7 @@ from planner.web.grid.section_save import Submission, save_section, submission
 from planner.web.grid.sections import PlanSection, Tab, list_on_page, sections_of_page
 from planner.web.grid.tab_links import tab_links
 from planner.web.http import PageRequest, wants_fragment
-from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page
+from planner.web.plan_access import open_plan, recoverable_form_page
 
 ALL_COLUMNS = "all-columns"  # session key for the grids that show all columns
 
@@ -76,7 +75,7 @@ def tab_page(
     pager = page_of_list(opened.plan, grid, request.GET) if grid else None
     form = PageForm(
         sent.data,
-        plan=apply_confirmations(request, opened, section),
+        plan=opened.plan,
         blocks=tab.blocks,
         readonly=not opened.editable,
         grid=grid if opened.editable else None,
@@ -97,16 +96,6 @@ def tab_page(
         return redirect_after_tab_save(request, code, form)
     extra = facts(opened.plan)
     return render_tab(request, opened, location, form, sent, template, pager, all_columns, extra)
-
-
-def apply_confirmations(request: PageRequest, opened: OpenedPlan, section: PlanSection) -> Plan:
-    """Return the plan, with assumed values confirmed if the request asks for that.
-
-    Earlier versions had confirm buttons on these pages, and their forms may still be open.
-    """
-    if "confirm" not in request.POST:
-        return opened.plan
-    return confirm_pressed(opened.plan, request.POST, section)
 
 
 def shows_all_columns(request: PageRequest, spec: ListSpec) -> bool:
@@ -165,7 +154,7 @@ def item(
         raise Http404
     form = PageForm(
         sent.data,
-        plan=apply_confirmations(request, opened, section),
+        plan=opened.plan,
         blocks=[Block.of_item(spec, index, opened.plan)],
         ref_kind=spec.ref_kind,
         readonly=not opened.editable,
@@ -260,7 +249,7 @@ def redirect_after_item_save(
     section, spec = location
     if "mend" in request.POST:
         return to_fixes(request, code)
-    if not {"stay", "confirm", FILL, PRESSED}.isdisjoint(request.POST) and index is not None:
+    if not {"stay", FILL, PRESSED}.isdisjoint(request.POST) and index is not None:
         return redirect("plan-item", code, section.page, spec.slug, index + 1)
     if "following" in request.POST and index is not None and index + 1 < total:
         return redirect("plan-item", code, section.page, spec.slug, index + 2)

@@ -1,11 +1,10 @@
-"""Tests for marking, counting and confirming assumed values in plan forms and grids.
+"""Tests for marking assumed values in plan forms and grids.
 
 An assumed value is one that the app filled in and that no user has confirmed yet.
 """
 
 import re
 from dataclasses import replace
-from fnmatch import fnmatchcase
 
 import pytest
 from django.urls import reverse
@@ -35,13 +34,6 @@ def step(row, slug):
 
 def assumed(row):
     return assumed_places(snapshot(PlanRow.objects.get(pk=row.pk)))
-
-
-def press(web, url, place, **typed):
-    data = {**form_data(web.get(url)), **typed, "confirm": place}
-    answer = web.post(url, data)
-    assert answer.status_code == 302, answer.content.decode()[:3000]
-    return answer
 
 
 def tag_of(page, name):
@@ -81,38 +73,12 @@ def test_field_does_not_show_an_outdated_stored_reason(web, team, alice):
     assert stored.reason not in page
 
 
-def test_confirming_one_field_leaves_other_fields_assumed(web, row):
-    before = assumed(row)
-    place = next(each for each in before if each.startswith("storage/mpio/"))
-
-    press(web, step(row, "storage"), place)
-
-    assert set(before) - set(assumed(row)) == {place}
-    summary = row.revisions.get(number=2).summary
-    assert summary == "Assumptions confirmed: MPIO installed on all nodes"
-
-
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(
-    ("slug", "name", "place"),
-    [
-        ("vms", "vms-0-disks-volume", "vms/*/disks/*/volume"),
-        ("adapters/interfaces", "meets-1-0-via", "nodes/HV02/interfaces/*/via"),
-    ],
+    ("slug", "name"), [("vms", "vms-0-disks-volume"), ("adapters/interfaces", "meets-1-0-via")]
 )
-def test_confirm_button_of_an_earlier_version_still_confirms_a_grid_cell(
-    web, row, slug, name, place
-):
-    url, before = step(row, slug), assumed(row)
-    assert "Assumed" in tag_of(web.get(url).text, name)
-
-    press(web, url, place)
-
-    gone = set(before) - set(assumed(row))
-    assert gone == {each for each in before if fnmatchcase(each, place)}
-    assert gone
-    after = web.get(url).content.decode()
-    assert "Assumed" not in tag_of(after, name)
+def test_cell_of_a_nested_list_is_marked_as_assumed(web, row, slug, name):
+    assert "Assumed" in tag_of(web.get(step(row, slug)).text, name)
 
 
 @pytest.mark.sampled(1)
@@ -137,45 +103,6 @@ def test_change_link_of_assumption_on_questions_page_points_to_its_first_field(
     assert address == f"/plans/{row.code}/{slug}/"
     assert re.fullmatch(f"(id_)?{cell}", anchor)
     assert f'id="{anchor}"' in web.get(address).content.decode()
-
-
-@pytest.mark.parametrize("slug", ["vms", "storage", "quorum"])
-def test_confirming_a_section_confirms_its_assumptions_and_leaves_the_networks(web, row, slug):
-    before = {place.partition("/")[0] for place in assumed(row)}
-
-    press(web, step(row, slug), "")
-
-    left = {place.partition("/")[0] for place in assumed(row)}
-    assert slug in before - left
-    assert "networks" in left
-
-
-def test_confirm_button_on_node_page_affects_only_that_node(web, row):
-    url = reverse("plan-item", args=[row.code, "servers", "nodes", 2])
-    before = assumed(row)
-    name = snapshot(row).nodes[1].name
-
-    answer = press(web, url, f"nodes/{name}")
-
-    gone = set(before) - set(assumed(row))
-    assert answer.url == url
-    assert gone
-    assert all(place.startswith(f"nodes/{name}/") for place in gone)
-
-
-@pytest.mark.slow
-def test_confirming_field_also_saves_other_edits(web, row):
-    """This holds even when the same request renames the confirmed item."""
-    url = reverse("plan-item", args=[row.code, "servers", "nodes", 2])
-    name = snapshot(row).nodes[1].name
-    place = f"nodes/{name}/memory_gib"
-    assert place in assumed(row)
-
-    press(web, url, place, **{"item-name": "HOST-B"})
-
-    assert snapshot(PlanRow.objects.get(pk=row.pk)).nodes[1].name == "HOST-B"
-    assert "nodes/HOST-B/memory_gib" not in assumed(row)
-    assert "nodes/HOST-B/processor/sockets" in assumed(row)
 
 
 def test_edited_cell_with_invalid_value_is_not_marked_as_assumed(web, row):
