@@ -9,11 +9,16 @@ from typing import Literal, NamedTuple
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan, path
-from planner.schema import Node
+from planner.schema import Node, StorageArray, Switch
 
 Topic = Literal["cores", "memory", "cards", "hbas", "drives", "switches", "capacity"]
 SERVER_SIZES: frozenset[Topic] = frozenset({"cores", "memory"})
 SIZES: frozenset[Topic] = SERVER_SIZES | {"drives", "capacity"}
+LISTS: dict[type, tuple[str, ...]] = {
+    Node: ("nodes",),
+    Switch: ("switches",),
+    StorageArray: ("storage", "arrays"),
+}
 RESULTS_ON_GUESSES = (
     "These results apply only if the client's hardware is as the plan assumes, which has not been "
     "confirmed."
@@ -41,6 +46,21 @@ def guessed_topics(plan: Plan) -> frozenset[Topic]:
 def guessed_places(plan: Plan) -> frozenset[str]:
     """Return the paths of the guessed values and lists, such as ``nodes/HV01/memory_gib``."""
     return frozenset(f"{e.subject}/{e.field}".lstrip("/") for e in guessed_hardware(plan))
+
+
+def has_guessed_feeds(plan: Plan, device: Node | Switch | StorageArray) -> bool:
+    """Return whether the plan merely assumes that the client's device has redundant power."""
+    if not device.owned or not device.power_feeds:
+        return False
+    return is_assumed(plan, *LISTS[type(device)], device.name, "power_feeds")
+
+
+def has_guessed_controllers(plan: Plan, array: StorageArray) -> bool:
+    """Return whether the plan merely assumes that the client's array has several controllers."""
+    if not array.owned or len({port.controller for port in array.ports}) < 2:
+        return False
+    ports = ("storage", "arrays", array.name, "ports")
+    return all(is_assumed(plan, *ports, each.name, "controller") for each in array.ports)
 
 
 def owns_servers(plan: Plan) -> bool:
