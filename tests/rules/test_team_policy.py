@@ -3,11 +3,12 @@ from dataclasses import replace
 from planner.rules import Level, TeamPolicy, check
 from tests.support.builders import example
 
-ADVICE, RISK = "lifecycle.in-extended-support", "hardware.single-power-feed"
+ADVICE, RISK = "host.balanced-power-plan", "hardware.single-power-feed"
 
 
 def plan_with_both():
     plan = example("iscsi-6node-2022")
+    plan = replace(plan, host=replace(plan.host, power_plan="balanced"))
     first, *rest = plan.nodes
     return replace(plan, nodes=(replace(first, power_feeds=("A",)), *rest))
 

@@ -7,8 +7,8 @@ from tests.support.builders import a_node, a_plan
 @pytest.mark.parametrize(
     ("today", "expected"),
     [
-        ("2022-01-11", None),
-        ("2022-01-12", ("advice", "ends")),
+        ("2024-01-11", None),
+        ("2024-01-12", ("advice", "ends")),
         ("2026-01-11", ("advice", "ends")),
         ("2026-01-12", ("risk", "ends")),
         ("2027-01-12", ("risk", "ends")),

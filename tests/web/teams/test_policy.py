@@ -4,6 +4,7 @@ import pytest
 from django.core.management import call_command
 from django.urls import reverse
 
+from planner.core.parts import with_value
 from planner.models import Membership, Plan as PlanRow
 from planner.rules.policy_file import read_policy
 from planner.services.plans.saving import create_plan
@@ -12,12 +13,13 @@ from planner.services.team_policy import policy_of_team
 from tests.support.builders import example
 
 pytestmark = pytest.mark.django_db
-RULE = "lifecycle.in-extended-support"  # yields a recommendation for the plan below
+RULE = "host.balanced-power-plan"  # yields a recommendation for the plan below
 
 
 @pytest.fixture
 def row(team, alice):
     plan = example("iscsi-6node-2022")
+    plan = with_value(plan, "host/power_plan", "balanced")
     return create_plan(team=team, plan=plan, by=alice)
 
 
