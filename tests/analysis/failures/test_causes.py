@@ -4,8 +4,10 @@ from dataclasses import replace
 
 import pytest
 
+from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.placement import place_after_failure
 from planner.sizing import quick_start
+from tests.support.builders import a_vm, a_vm_disk, example
 
 PLAN = quick_start({"client": "Fabrikam", "nodes": 3, "storage": "iSCSI", "vms": "9 x 2/64/80"})
 
@@ -18,3 +20,19 @@ def test_possible_owners_are_blamed_only_if_the_vms_have_any(owners, limit):
 
     assert placement.not_placed
     assert placement.limiting == limit
+
+
+def test_vms_on_a_volume_that_no_node_reaches_are_down_before_any_failure():
+    plan = example("iscsi-2node-2025")
+    (array,) = plan.storage.arrays
+    csv = next(each for each in plan.storage.volumes if each.purpose == "csv")
+    hidden = replace(csv, name="Hidden", array=array.name, presented_to=("Retired",))
+    stranded = a_vm("DB", count=2, memory_gib=2, vcpus=1, disks=(a_vm_disk(volume="Hidden"),))
+    storage = replace(plan.storage, volumes=(*plan.storage.volumes, hidden))
+    plan = replace(plan, storage=storage, vms=(*plan.vms, stranded))
+
+    for parts in ([], *([Component("node", (node.name,))] for node in plan.nodes)):
+        result = simulate_failure(plan, parts)
+        assert result.vms_not_placed == ("DB-1", "DB-2")
+        assert {"DB-1", "DB-2"}.isdisjoint((*result.hosts, *result.restarted, *result.stopped))
+    assert simulate_failure(replace(plan, vms=(stranded,)), []).effect == "outage"
