@@ -8,6 +8,7 @@ from collections import Counter
 from typing import NamedTuple
 
 from planner.analysis.capacity.array_space import volumes_by_array
+from planner.analysis.fault_domains import fault_domains
 from planner.analysis.quorum.sites import site_topology
 from planner.core.plan import Plan
 
@@ -47,3 +48,15 @@ def preferred_site(plan: Plan) -> PreferredSite | None:
         return PreferredSite(first, "the primary storage is there")
     compared = zip(REASONS, scores[first], scores[second], strict=True)
     return PreferredSite(first, next((why for why, one, other in compared if one != other), TIE))
+
+
+def nodes_outside_preferred_site(plan: Plan) -> frozenset[str]:
+    """Return the casefolded names of the nodes that lose their vote first in a tie.
+
+    The build sets the preferred site, so a cluster that already exists is not known to have one.
+    """
+    domains = None if plan.is_existing else fault_domains(plan)
+    site = preferred_site(plan) if domains and domains.kind == "site" else None
+    return frozenset(
+        node.name.casefold() for node in plan.nodes if site and not site.is_named(node.site or "")
+    )

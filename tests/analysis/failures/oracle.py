@@ -246,7 +246,8 @@ class Rest:
         if not static and len(names) % 2:
             witness = False
         elif not static and not witness:
-            without = names
+            preferred = self.plan.storage.arrays[0].site or "East"
+            without = [node.name for node in self.plan.nodes if node.site != preferred]
         winners = []
         for silent in without:
             voters = set(names) - {silent}

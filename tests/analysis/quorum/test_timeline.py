@@ -88,11 +88,28 @@ def test_two_nodes_without_witness_are_assumed_to_stop_on_failure():
     )
 
 
-def test_higher_priority_site_survives_site_link_failure():
-    story = simulate_events(two_rooms("none"), [LINE], lower_priority=["hv3", "hv4"])
+def test_preferred_site_survives_site_link_failure():
+    story = simulate_events(two_rooms("none"), [LINE])
 
     assert story.now.running == {"hv1", "hv2"}
     assert story.now.answers == {0}
+
+
+@pytest.mark.parametrize(
+    ("witness", "values", "is_certain"),
+    [
+        ("none", {}, True),
+        ("none", {"windows_server": "2012r2"}, False),
+        ("none", {"scenario": "existing_cluster"}, False),
+        ("cloud", {}, False),
+    ],
+)
+def test_preferred_site_breaks_a_tie_but_not_a_race_for_the_witness(witness, values, is_certain):
+    plan = two_rooms(witness, site_links=(SiteLink(name="WAN", a="A", b="B"),), **values)
+
+    result = simulate_failure(plan, [Component("link", ("WAN",))])
+
+    assert (not result.by_chance and result.nodes_up == ("HV1", "HV2")) == is_certain
 
 
 def test_one_site_is_assumed_to_win_when_both_reach_cloud_witness():
