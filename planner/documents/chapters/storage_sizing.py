@@ -210,9 +210,7 @@ def _arrays(plan: Plan, spaces: list[ArraySpace]) -> Table:
             f"The usable capacity of {names_text(names)} is an estimate based on the volume sizes."
         )
     if any(each.array.replicated_by == "storage_replica" for each in spaces):
-        notes.append(
-            "Any Storage Replica log LUNs that are not listed as volumes use unassigned space."
-        )
+        notes.append("The Replicas column includes the Storage Replica log LUNs.")
     return _figures_table("Shared storage (GiB)", headers, rows, " ".join(notes))
 
 

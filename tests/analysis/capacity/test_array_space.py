@@ -1,4 +1,5 @@
 from planner.analysis.capacity.array_space import array_spaces
+from planner.rules.checks.storage.storage import array_too_small
 from tests.support.builders import a_plan, a_volume, an_array, storage
 
 
@@ -23,3 +24,15 @@ def test_array_free_space_is_unknown_without_snapshot_reserve():
 
     assert (found.volumes_gib, found.spare_gib) == (400, None)
     assert found.undecided == (("storage/volumes/V1", "snapshot_reserve_percent"),)
+
+
+def test_storage_replica_logs_use_space_on_both_arrays():
+    source = an_array("A", usable_gib=415, replicates_to="B", replicated_by="storage_replica")
+    arrays = (source, an_array("B", usable_gib=500), an_array("C", usable_gib=500))
+    volumes = tuple(
+        a_volume(name, array="A", size_gib=200, snapshot_reserve_percent=0) for name in ("V1", "V2")
+    )
+    plan = storage(a_plan(), type="iscsi", arrays=arrays, volumes=volumes)
+
+    assert [each.spare_gib for each in array_spaces(plan)] == [-5, 80, 500]
+    assert [each.subject for each in array_too_small(plan)] == ["storage/arrays/A"]
