@@ -4,7 +4,7 @@ A network uses a link only if it has ports on both sides. An iSCSI network on a 
 therefore stays there, even if that switch is linked to another one for the LAN.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from planner.analysis.connections.storage_paths import network_of
 from planner.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
@@ -66,8 +66,12 @@ def _switches(plan: Plan, network: Network) -> Iterator[str]:
 @once_per_plan
 def linked_groups(plan: Plan) -> Mapping[str, Names]:
     """Map each switch's name to the switches that it reaches over links, including itself."""
+    return _join(plan, switch_links(plan))
+
+
+def _join(plan: Plan, links: Iterable[SwitchLink]) -> Mapping[str, Names]:
     groups = {switch.name: frozenset({switch.name}) for switch in plan.switches}
-    for link in switch_links(plan):
+    for link in links:
         joined = groups[link.a] | groups[link.b]
         groups.update(dict.fromkeys(joined, joined))
     return groups
@@ -101,6 +105,15 @@ def uses_uplinks(plan: Plan, network: Network) -> bool:
 def link_networks(plan: Plan, link: SwitchLink) -> tuple[Network, ...]:
     """Return the networks that a link between two switches must carry."""
     return tuple(each for each in plan.networks if {link.a, link.b} <= _route(plan, each, link.a))
+
+
+def networks_that_need(plan: Plan, link: SwitchLink) -> tuple[Network, ...]:
+    """Return the networks that neither other links nor uplinks carry if ``link`` fails."""
+    groups = _join(plan, (each for each in switch_links(plan) if each != link))
+    if link.b in groups[link.a]:
+        return ()
+    is_bridged = all(groups[end] & uplinked(plan) for end in (link.a, link.b))
+    return tuple(e for e in link_networks(plan, link) if not (is_bridged and uses_uplinks(plan, e)))
 
 
 def uplink_networks(plan: Plan, switch: str) -> tuple[Network, ...]:
