@@ -1,5 +1,6 @@
 """The witness, and the settings of the cluster, its hosts, live migration and updates."""
 
+from collections import Counter
 from dataclasses import asdict, replace
 from itertools import count
 
@@ -170,12 +171,12 @@ def small_volumes(plan: Plan, edit: Edit) -> Plan:
 
 
 def _with_luns(plan: Plan, edit: Edit) -> Plan:
-    taken = [each.lun_id for each in plan.storage.volumes]
+    taken = Counter(each.lun_id for each in plan.storage.volumes)
     free = (number for number in count(1) if number not in taken)
 
     def numbered(volume: Volume) -> Values:
         is_entered = edit.is_entered("storage", "volumes", volume.name, "lun_id")
-        is_numbered = volume.lun_id is not None and (is_entered or taken.count(volume.lun_id) == 1)
+        is_numbered = volume.lun_id is not None and (is_entered or taken[volume.lun_id] == 1)
         is_lun = plan.storage_of(volume) in BLOCK_STORAGE
         return {"lun_id": next(free)} if is_lun and not is_numbered else {}
 

@@ -2,11 +2,12 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import islice
 from math import ceil, inf
 
 from planner.core.assumptions import is_assumed
 from planner.core.grouping import by_key
-from planner.core.name_series import next_name
+from planner.core.name_series import names_after
 from planner.core.parts import with_value
 from planner.core.plan import Plan
 from planner.core.vms import volumes_of
@@ -62,13 +63,15 @@ def volume_list(plan: Plan, edit: Edit) -> Plan:
         e for e in loose if not e.name.startswith(prefix) and e.name.startswith(_prefix(before))
     ]
     gone = gone or loose[: max(0, len(present) - count)]
-    volumes = [each for each in present if each not in gone]
-    others = [each for each in plan.storage.volumes if each not in present]
-    while len(volumes) < count:
-        name = next_name(
-            volumes[-1].name if volumes else f"{prefix}00", (e.name for e in (*volumes, *others))
-        )
-        volumes.append(Volume(name=name, purpose="csv", bitlocker=False, **volume_format(plan)))
+    removed = {each.name for each in gone}
+    volumes = [each for each in present if each.name not in removed]
+    others = [each for each in plan.storage.volumes if each.purpose != "csv"]
+    last = volumes[-1].name if volumes else f"{prefix}00"
+    names = names_after(last, [each.name for each in (*volumes, *others)])
+    volumes += (
+        Volume(name=name, purpose="csv", bitlocker=False, **volume_format(plan))
+        for name in islice(names, max(0, count - len(volumes)))
+    )
     return with_value(plan, "storage/volumes", (*volumes, *others))
 
 
@@ -153,8 +156,9 @@ def _placed(
         (e for n, e in enumerate(vms) if n not in moving), (e.name for e in volumes)
     )
     fixed, room = _entered_sizes(volumes, edit), volume_room(plan)
+    largest_gib = max(fixed.values(), default=0)
     for name, size_gib in fixed.items():
-        loads[name] += (max(fixed.values()) - size_gib) / room
+        loads[name] += (largest_gib - size_gib) / room
     placed = dict(zip(rows, place_vms([vms[n] for n in rows], loads), strict=True))
     return tuple(placed.get(n, vm) for n, vm in enumerate(vms)), list(loads.values())
 
@@ -214,8 +218,9 @@ def _with_sizes(
 def _with_sized_array(
     plan: Plan, edit: Edit, array: StorageArray, volumes: Sequence[Volume]
 ) -> Plan:
+    sized = {each.name for each in volumes}
     on_array = [each for each in plan.storage.volumes if each.array in (None, array.name)]
-    rest_gib = max(SMALL_VOLUMES_GIB, sum(e.size_gib or 0 for e in on_array if e not in volumes))
+    rest_gib = max(SMALL_VOLUMES_GIB, sum(e.size_gib or 0 for e in on_array if e.name not in sized))
     is_open = edit.is_open("storage", "arrays", array.name, "usable_gib")
     limit_gib = inf if is_open or not array.usable_gib else array.usable_gib - rest_gib
     plan, total_gib = _with_sizes(plan, edit, volumes, limit_gib)
@@ -239,11 +244,15 @@ def _with_sized_pool(plan: Plan, edit: Edit, volumes: Sequence[Volume]) -> Plan:
     ):
         resiliency = kept
 
+    names = {each.name for each in volumes}
+
     def usual(volume: Volume) -> Values:
-        is_open = volume in volumes and edit.is_open(
+        is_open = volume.name in names and edit.is_open(
             "storage", "volumes", volume.name, "resiliency"
         )
-        is_new = volume in volumes and not volume.resiliency and edit.changed(plan, "storage/type")
+        is_new = (
+            volume.name in names and not volume.resiliency and edit.changed(plan, "storage/type")
+        )
         return resiliency_values(resiliency) if is_open or is_new else {}
 
     sized = edit.suggest(plan, "storage/volumes/*", usual, fill=True)
