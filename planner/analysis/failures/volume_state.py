@@ -39,12 +39,13 @@ def volume_state(plan: Plan, now: ClusterState) -> VolumeState:
     copied: set[str] = set()
     far: dict[str, set[str]] = {name: set() for name in now.powered}
     access: dict[object, tuple[frozenset[str], bool]] = {}
+    witness = _disk_in_use(plan) if now.broken.witness else None
     for volume in plan.storage.volumes:
         key = volume.name.casefold()
         if plan.storage_of(volume) == "storage_spaces_direct" and volume.array is None:
             if not pool.is_online(volume):
                 lost.add(key)
-        elif now.broken.witness and volume is _disk_in_use(plan):
+        elif volume is witness:
             lost.add(key)
         elif array := array_of_volume(plan, volume):
             kind = (array, volume.presented_to, volume.purpose == "witness")
