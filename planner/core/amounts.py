@@ -62,12 +62,15 @@ Readings = dict[Values, str]  # each interpretation with its unambiguous spellin
 class AmbiguousError(ValueError):
     """An amount such as ``1,500`` can be read in more than one way.
 
-    If only one interpretation is within the usual range, ``likely`` holds its values.
+    ``spellings`` holds an unambiguous text for each interpretation. If only one interpretation is
+    within the usual range, ``likely`` holds its values.
     """
 
     def __init__(self, texts: Iterable[str], likely: Values | None = None) -> None:
-        self.likely = likely
-        super().__init__(f"could mean {' or '.join(texts)}. Enter the value that you intended")
+        self.spellings, self.likely = tuple(texts), likely
+        super().__init__(
+            f"could mean {' or '.join(self.spellings)}. Enter the value that you intended"
+        )
 
 
 def unambiguous_text(value: float) -> str:
@@ -85,7 +88,8 @@ class AmountReader:
     separator, if known. ``integer`` forbids decimals and ``maximum`` is the upper limit, which
     together resolve many ambiguous amounts such as ``1,500``. The ``usual`` range only indicates
     which interpretation is likely. With ``vendor_units``, GB and TB are decimal, as on a data
-    sheet, and the result is rounded down to a whole number.
+    sheet, and ``rounds_down`` makes their result a whole number. ``words`` is a pattern for what
+    may accompany the number, as in "4 nodes".
 
     The methods raise ``ValueError`` with a message that is meant to follow the field's name, such
     as "must be a number …".
@@ -98,6 +102,8 @@ class AmountReader:
     maximum: float = LARGEST
     usual: tuple[float, float] = (0, LARGEST)
     vendor_units: bool = False
+    rounds_down: bool = True
+    words: str = ""
 
     def fit_to_column(
         self, texts: Iterable[str], said: str = "", *, several: bool = False
@@ -131,13 +137,15 @@ class AmountReader:
 
     def unit_in(self, text: str) -> str:
         """Return the unit written in ``text``, falling back to the unit of the column."""
-        match = _AMOUNT.fullmatch(text.translate(_FULL_WIDTH).strip())
+        match = self._match(text)
         return (match and match[2]) or self.said or self.unit
 
     def one(self, text: str) -> float:
         """Parse a single amount, such as ``8``, ``8 GB`` or ``8,192 MiB``."""
         amount = self._resolve_readings([self._readings(text, several=False)])[0]
-        return int(amount) if self._vendor_factor(self.unit_in(text)) else amount
+        return (
+            int(amount) if self.rounds_down and self._vendor_factor(self.unit_in(text)) else amount
+        )
 
     def several(self, text: str) -> Values:
         """Parse a cell that may hold several amounts. ``2 x 100`` gives two amounts of 100.
@@ -154,6 +162,13 @@ class AmountReader:
         if None in factors and not self.said and factors - {None, 1}:
             raise ValueError("includes a unit for only some values. Add a unit to each value")
         return self._resolve_readings(readings)
+
+    def _match(self, text: str) -> re.Match[str] | None:
+        text = text.translate(_FULL_WIDTH).strip()
+        if self.words:  # Only at the ends, so that "2 nodes 100" does not become 2 100.
+            words = rf"(?<![a-z])(?:{self.words})(?![a-z])"
+            text = re.sub(rf"^{words}|{words}(?=\D{{0,40}}$)", "", text, flags=re.IGNORECASE)
+        return _AMOUNT.fullmatch(text.strip())
 
     def _vendor_factor(self, unit: str) -> float | None:
         return vendor_factor(unit, self.unit) if self.vendor_units else None
@@ -181,7 +196,7 @@ class AmountReader:
         An interpretation is a tuple of numbers in the reader's unit. With ``several``, text such as
         ``60,80`` may also be read as two numbers.
         """
-        match = _AMOUNT.fullmatch(text.translate(_FULL_WIDTH).strip())
+        match = self._match(text)
         if match is None:
             raise ValueError(NO_AMOUNT)
         unit = match[2] or self.said or self.unit

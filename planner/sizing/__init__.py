@@ -20,14 +20,17 @@ def quick_start(
     """Create a complete plan from the same answers that ``clusterwright quick-start`` takes.
 
     The answers can name a VM export in ``folder``. Without ``folder``, no file is read. Raise
-    ``AnswersError``, a ``ValueError``, which names the invalid answer. Remarks on the export are
-    issued as one ``UserWarning``, with the ``stacklevel`` of ``warnings.warn``.
+    ``AnswersError``, a ``ValueError``, which names the invalid answer. Remarks on the export and on
+    the answers are each one ``UserWarning``, with the ``stacklevel`` of ``warnings.warn``.
     """
-    from planner.designer.answering import derive
-    from planner.designer.questions.answer_file import read_answers  # lazy: it imports this package
+    from planner.designer.answering import derive  # lazy: the designer imports this package
+    from planner.designer.questions.answer_file import answer_warnings, read_answers
 
     reports: list[ImportReport] = []
-    plan = derive(read_answers(json.dumps(dict(answers)), folder, reports))
+    given = read_answers(json.dumps(dict(answers)), folder, reports)
+    plan = derive(given)
+    if doubts := answer_warnings(given, plan):
+        warnings.warn("\n".join(["Review these answers:", *doubts]), stacklevel=stacklevel)
     if remarks := [str(remark) for report in reports for remark in report.remarks]:
         text = "\n".join(["Review these remarks on the VM export:", *remarks])
         warnings.warn(text, stacklevel=stacklevel)

@@ -77,6 +77,16 @@
     target.search = new URLSearchParams({ client: form.elements.client.value });
   });
 
+  // A text field would drop the line breaks of spreadsheet rows, which the server spreads over the table.
+  form.addEventListener("paste", (event) => {
+    const value = event.clipboardData.getData("text/plain");
+    if (event.target.matches("[data-paste] input") && /[\t\n]/.test(value.trim())) {
+      event.preventDefault();
+      form.append(Object.assign(document.createElement("input"), { type: "hidden", name: event.target.name, value }));
+      form.requestSubmit(form.querySelector(".step-nav [name=check]"));
+    }
+  });
+
   // A link to another page of the plan saves the changed answers on its way.
   document.addEventListener("click", (event) => {
     const link = event.target.closest("a[data-goto]");

@@ -270,3 +270,17 @@ def test_servers_can_be_added_and_removed_by_keyboard(page, row):
 
     assert page.url.endswith("/storage/")
     assert [node.owned for node in snapshot(PlanRow.objects.get()).nodes] == [True, True]
+
+
+@with_script
+def test_spreadsheet_rows_can_be_pasted_into_the_vm_table(page, row):
+    open_step(page, row, "workload")
+    page.context.grant_permissions(["clipboard-write"])
+    rows = "SQL\t2\t8\t64\t500\nWeb\t7\t2\t4\t80\n"
+    page.evaluate("text => navigator.clipboard.writeText(text)", rows)
+
+    page.get_by_label("Large: name").press("Control+V")
+
+    expect(page.get_by_label("New size: quantity")).to_have_value("7")
+    expect(page.get_by_label("Large: name")).to_have_value("SQL")
+    expect(page.get_by_label("Large: name")).to_be_focused()

@@ -92,6 +92,7 @@ def test_storage_size_accepts_point_or_comma_separators(text, terabytes):
     ("text", "expected"),
     [
         ("10.9.0.0/24", (None, 0)),
+        ("10.9.0.0 255.255.255.0, VLAN7", (None, 7)),
         ("10.9.0.0/24, untagged", (None, 0)),
         ("10.9.0.0/24 VLAN 7, Gateway 10.9.0.1", ("10.9.0.1", 7)),
     ],
@@ -115,6 +116,13 @@ def test_windows_server_answer_accepts_common_spellings(text):
         ("Intel Xeon Gold 6526Y, 2 x 16 cores", ("Intel Xeon Gold 6526Y", 2, 16)),
         ("Intel Xeon Gold 6526Y (16 cores) 2.8 GHz", ("Intel Xeon Gold 6526Y 2.8 GHz", None, 16)),
         ("2 x Intel Xeon Gold 6526Y", ("Intel Xeon Gold 6526Y", 2, None)),
+        ("dual Xeon 16C", ("Xeon", 2, 16)),
+        ("single-socket EPYC 9354P 32C/64T", ("EPYC 9354P", 1, 32)),
+        ("2 Xeon Gold 6430, 32C", ("Xeon Gold 6430", 2, 32)),
+        ("Xeon 32C total", ("Xeon 32C total", None, None)),
+        ("2x16c", (None, 2, 16)),
+        ("2 x Xeon Platinum 8375C", ("Xeon Platinum 8375C", 2, None)),
+        ("Quad-Core Xeon E5450", ("Quad-Core Xeon E5450", None, None)),
         ("Intel Xeon Gold 6526Y", ("Intel Xeon Gold 6526Y", None, None)),
     ],
 )
@@ -134,7 +142,7 @@ def test_growth_answer_accepts_fraction_or_percentage(growth, percent):
     ("text", "example"),
     [
         ("S2D, 6 x 7.68 NVMe", "S2D, 40 TB"),
-        ("FC, 40 TBytes", "FC, Dell PowerStore 500T, 40 TB"),
+        ("FC, 40 tons", "FC, Dell PowerStore 500T, 40 TB"),
     ],
 )
 def test_unclear_storage_answer_is_refused_with_valid_example(text, example):
@@ -161,9 +169,9 @@ def test_blank_or_to_be_chosen_server_answer_leaves_server_specification_unset(t
         ("nics", "4"),
         ("nics", "4 x 25 fast"),
         ("storage", "floppy"),
-        ("storage", "iSCSI, 40 TBytes"),
+        ("storage", "iSCSI, 40 tons"),
         ("storage", "iSCSI, 1.200 TB"),
-        ("server", "512 GByte"),
+        ("server", "512 DIMMs"),
         ("vms", "30 machines"),
         ("vms", "file:nowhere.xlsx"),
         ("vms", "file:answer-sets.json"),
@@ -207,3 +215,42 @@ def test_layout_controllers_and_certification_are_parsed():
 def test_answer_file_without_json_object_is_refused(text):
     with pytest.raises(AnswersError, match="The file"):
         read_answers(text, DATA)
+
+
+def test_answers_take_the_units_and_words_of_the_wizard():
+    answers = read(
+        vms="30 x 2/8 GB/1,5 TB; 2 VMs x 4 vCPUs/512 MB/80G",
+        nodes="4 nodes",
+        nics="2 x 10000 Mbit/s, 2 x 25 Gb/s RoCE",
+        server="512 GByte",
+        storage="iSCSI, 25G, 1 PiB",
+    )
+
+    sizes = [(vm.count, vm.vcpus, vm.memory_gib, vm.disks[0].size_gib) for vm in answers.vms]
+    assert sizes == [(30, 2, 8, 1536), (2, 4, 0.5, 80)]
+    assert [speed for speed, _ in answers.nics] == [10, 10, 25, 25]
+    assert (answers.nodes, answers.memory_gib, answers.usable_gib) == (4, 512, 2**20)
+    assert answers.warnings == ()
+
+
+@pytest.mark.parametrize(
+    ("key", "text", "named"),
+    [
+        ("nics", "4 x 10000", "800 Gbit/s"),
+        ("vms", "1 x 99999/8/80", "2,048"),
+        ("vms", "1 x 2/8/1,500", "1.5"),
+        ("server", "2 x 999 cores", "288"),
+        ("storage", "iSCSI, 20 PB", "10,000 TB"),
+        ("storage", "iSCSI, 1,200 TB", "1.2 TB"),
+        ("growth", 0.15, "0.15%"),
+        ("domain", "10.0.0.5", "10.0.0.5"),
+        ("domain", "DNS 224.0.0.1", "224.0.0.1"),
+    ],
+)
+def test_value_that_the_wizard_refuses_loads_with_a_warning(key, text, named):
+    answers = read(**{key: text})
+
+    (warning,) = answers.warnings
+    assert warning.place == key
+    assert named in warning.message
+    assert derive(answers).nodes

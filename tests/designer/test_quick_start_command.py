@@ -36,3 +36,8 @@ def test_missing_vm_sizes_are_reported_on_stderr(tmp_path, capsys):
     output = str(tmp_path / "plan.json")
     assert cli.main(["quick-start", answers_file(tmp_path, vms="file:vms.csv"), "-o", output]) == 0
     assert "memory and disk size for SQL01" in capsys.readouterr().err
+
+
+def test_value_out_of_range_gives_a_plan_and_a_warning(tmp_path, capsys):
+    assert cli.main(["quick-start", answers_file(tmp_path, nics="4 x 10000")]) == 0
+    assert "800 Gbit/s" in capsys.readouterr().err

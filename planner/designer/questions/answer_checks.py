@@ -16,6 +16,7 @@ from planner.core.formatting import pluralize
 from planner.core.labels import version_name
 from planner.core.parts import with_value
 from planner.core.plan import Plan
+from planner.core.quantities import GROWTH
 from planner.designer.nic_cards import MAX_NICS
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import FIRST_VERSION, POOL, storage_types
@@ -27,7 +28,6 @@ if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
 
 MAX_HBA_PORTS = 8
-MAX_GROWTH_PERCENT = 100
 LABEL = r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?"
 DOMAIN = re.compile(rf"{LABEL}(?:\.{LABEL})+", re.IGNORECASE)
 TOO_LONG = f"Enter no more than {derived_values.MAX_TITLE_LENGTH} characters."
@@ -76,8 +76,9 @@ def vms(_: Plan, answers: Answers) -> str | None:
 
 
 def growth(_: Plan, answers: Answers) -> str | None:
-    message = f"Enter a percentage from 0 to {MAX_GROWTH_PERCENT}."
-    return _unless(0 <= answers.growth_percent <= MAX_GROWTH_PERCENT, message)
+    return _unless(
+        GROWTH.allows(answers.growth_percent), f"Enter a percentage from {GROWTH.range}."
+    )
 
 
 def failures(plan: Plan, answers: Answers, nodes: int = 0) -> str | None:

@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from planner.core.formatting import plain_text
+from planner.core.plan import Plan
 from planner.designer.questions.answers import QUESTIONS, Answers, default_answers
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import POOL
@@ -13,10 +14,12 @@ from planner.importers.import_report import ImportReport
 from planner.importers.vms.files import MAX_BYTES, NotAnExportError, read_inventory
 from planner.importers.vms.scenario import scenario_after_import
 from planner.schema.fields import Version, normalize_line
+from planner.sizing.plan_limits import limit_fault
 from planner.sizing.vms import count_powered_off, running_vms
 
 KEYS = {each.key: each.parse for each in QUESTIONS.values() if each.parse}
 SHAPES = {each.key: each.shape for each in QUESTIONS.values() if each.parse}
+ADDITIVE = {"networks", "warnings"}  # Several keys contribute to these.
 ALTERNATIVES = (("server", "servers"), ("nics", "cards"), ("layout", "ports"))
 ANSWERS = {name: each.key for name, each in QUESTIONS.items() if each.key}  # for error messages
 
@@ -57,6 +60,12 @@ def read_answers(
     return default_answers(**_completed(given))
 
 
+def answer_warnings(answers: Answers, plan: Plan) -> list[str]:
+    """Return what the wizard would have refused in an answer file, given the resulting plan."""
+    beyond = limit_fault(None, plan)
+    return [*map(str, answers.warnings), *([f"vms: {beyond}"] if beyond else [])]
+
+
 def _completed(given: dict[str, Any]) -> dict[str, Any]:
     """Add what one answer implies about another."""
     if len(given.get("node_names", ())) > 1:
@@ -74,14 +83,14 @@ def _completed(given: dict[str, Any]) -> dict[str, Any]:
 
 def _merged(given: Mapping[str, Any], more: Mapping[str, Any], key: str) -> dict[str, Any]:
     """Add the answers in one more key, which must agree with the earlier ones."""
-    for name in sorted(given.keys() & more.keys() - {"networks"}):
+    for name in sorted(given.keys() & more.keys() - ADDITIVE):
         if given[name] != more[name]:
             message = (
                 f"This answer gives {more[name]}, but “{ANSWERS[name]}” gives {given[name]}. "
                 "Correct one of them."
             )
             raise AnswersError(key, message)
-    return {**given, **more, "networks": given.get("networks", ()) + more.get("networks", ())}
+    return {**given, **more, **{e: given.get(e, ()) + more.get(e, ()) for e in ADDITIVE}}
 
 
 def _value(value: Any, key: str) -> Any:

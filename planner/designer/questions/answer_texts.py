@@ -2,11 +2,12 @@
 
 import re
 from collections.abc import Callable, Sequence
-from math import inf
 from typing import Any, get_args
 
-from planner.core.amounts import possible_values, unambiguous_text
+from planner.core import quantities
 from planner.core.hardware import split_vendor
+from planner.core.typed_addresses import read_dns_server, read_domain
+from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.certification import Lookup
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
@@ -17,15 +18,27 @@ from planner.schema.fields import Version, normalize_date, normalize_line
 NOT_CHOSEN = ("", "to be chosen", "to be decided", "not chosen", "open", "unknown")
 
 NUMBER = r"\d+(?:[.,]\d+)*"
-VM = re.compile(rf"(?:([^:]+):\s*)?(\d+)\s*x\s*(\d+)\s*/\s*({NUMBER})\s*/\s*({NUMBER})")
-SIZE = re.compile(rf"({NUMBER})\s*([gtp]i?b)(?:\s+(?:ram|memory|usable))?", re.IGNORECASE)
+VM = re.compile(r"(?:([^:]+):\s*)?(\d[^x*/]*)[x*]([^/]+)/([^/]+)/([^/]+)", re.IGNORECASE)
+WITH_UNIT = (
+    rf"{NUMBER}\s*(?:[mgtp]i?[bo]|(?:[mgtp]|mega|giga|tera|peta)bytes?|t|(?<=\d{{3}})g|(?<=\s)g)"
+)
+SIZE = re.compile(rf"({WITH_UNIT})(?:\s+(?:ram|memory|usable))?", re.IGNORECASE)
 SEPARATOR = re.compile(r"\s*(?:;|,(?=\D|$|\d+\s*x)|(?<=\D),)\s*")  # "1,5 TB" is one value
 ONLY_A_NUMBER = re.compile(r"[\d.,]+(?:\s.*)?")  # a number with an unknown unit
-CORES = re.compile(r"(?:(\d+)\s*x\s*)?(\d+)\s*cores?", re.IGNORECASE)
 PROCESSOR = re.compile(r"\b(?:intel|xeon|amd|epyc|opteron)\b", re.IGNORECASE)
-# Counts around a processor name: "2 x AMD EPYC 9124 16-Core Processor", "… (16 cores)"
-TIMES = re.compile(r"(\d+)\s*x\s*", re.IGNORECASE)
-EACH = re.compile(r"\s*\(?\b(\d+)[\s-]*cores?\b(?:\s+(?:each|processor)\b)?\)?", re.IGNORECASE)
+NUMBERS = {"one": 1, "single": 1, "two": 2, "dual": 2, "four": 4, "quad": 4}
+COUNT = rf"\d{{1,9}}|{'|'.join(NUMBERS)}"
+# Counts around a processor name: "2 x AMD EPYC 9124 16-Core Processor", "dual Xeon 16C/32T"
+TIMES = re.compile(
+    rf"({COUNT})(?:[\s-]*(?:socket|cpu|processor)s?\b|\s*x(?!eon)"
+    r"|(?<=[a-z])[\s-]+(?![\s-]|core)|(?<=^\d)\s+(?=intel|xeon|amd|epyc))\s*",
+    re.IGNORECASE,
+)
+EACH = re.compile(  # A Xeon 8375C has 32 cores.
+    r"\s*\(?\b(\d+(?=[\s-]*core)|(?<!-)\d{1,3})(?:[\s-]*cores?|c)(?:\s?/?\s?\d+t)?\b"
+    r"(?:\s+(?:each|processor)\b)?\)?",
+    re.IGNORECASE,
+)
 ALL = re.compile(r"\b(?:total|in all|together)\b", re.IGNORECASE)
 FEATURE = re.compile(r"(no\s+)?(64-bit|(?:hardware\s+)?virtualization|dep)", re.IGNORECASE)
 FEATURES = {"64-bit": "x64", "virtualization": "hardware_virtualization", "dep": "dep"}
@@ -48,46 +61,30 @@ def client(text: str) -> dict[str, str]:
 def domain(text: str) -> dict[str, Any]:
     """Parse a domain and its DNS servers, either of which may be left out."""
     domain, *dns_servers = re.split(r"(?:[\s,;]+|^(?=dns\s))(?:dns\s+)?", text.lower())
-    return {"dns_servers": tuple(dns_servers)} | ({"domain": domain} if domain else {})
+    reader = ValueReader("domain")
+    reader.check(read_domain, domain)
+    for each in dns_servers:
+        reader.check(read_dns_server, each)
+    return reader.answers(dns_servers=tuple(dns_servers)) | ({"domain": domain} if domain else {})
 
 
-def nodes(text: str) -> dict[str, int]:
-    return {"nodes": _number(text, "nodes", int, 3)}
+def amount(
+    key: str, quantity: quantities.Quantity, name: str = ""
+) -> Callable[[str], dict[str, Any]]:
+    """Return the parser for an answer that is one number, whose ``name`` is the key by default."""
+
+    def parse(text: str) -> dict[str, Any]:
+        reader = ValueReader(key)
+        return reader.answers(**{name or key: reader.amount(quantity, text)})
+
+    return parse
 
 
-def failures(text: str) -> dict[str, int]:
-    return {"failures": _number(text, "failures", int, 1)}
-
-
-def _number(text: str, key: str, kind: Callable[[str], Any], example: float) -> Any:
-    text = text.removesuffix("%").strip()
-    if kind is float:
-        text = text.replace(",", ".")
-    try:
-        return kind(text)
-    except ValueError:
-        what = "a whole number" if kind is int else "a number"
-        raise AnswersError(
-            key, f"“{text}” is not {what}. Enter a value such as {example}."
-        ) from None
-
-
-def growth(text: str) -> dict[str, float]:
-    """Return the ``growth`` answer as a yearly percentage.
-
-    A number between 0 and 1 without a percent sign is a fraction, so 0.1 means 10%. Spreadsheets
-    store percentages that way.
-    """
-    value: float = _number(text, "growth", float, 10)
-    is_share = 0 < value < 1 and "%" not in text
-    return {"growth_percent": round(value * 100, 6) if is_share else value}
-
-
-def vcpus_per_core(text: str) -> dict[str, float]:
-    ratio = _number(text.removesuffix(":1"), "vcpus_per_core", float, 4)
-    if not 0 < ratio < inf:
-        raise AnswersError("vcpus_per_core", "Enter a number greater than 0, such as 4.")
-    return {"vcpus_per_core_limit": ratio}
+def vcpus_per_core(text: str) -> dict[str, Any]:
+    reader = ValueReader("vcpus_per_core")
+    if not (ratio := reader.amount(quantities.VCPUS_PER_CORE, text)):
+        raise AnswersError(reader.key, "Enter a number greater than 0, such as 4.")
+    return reader.answers(vcpus_per_core_limit=ratio)
 
 
 def one_of(key: str, *choices: str) -> Callable[[str], dict[str, str]]:
@@ -112,19 +109,6 @@ def split_parts(text: str) -> list[str]:
     return [part for part in SEPARATOR.split(text) if part]
 
 
-def read_amount(text: str, answer: str) -> float:
-    """Parse a number that has a decimal point or comma, or raise ``AnswersError`` if unclear.
-
-    A comma before three digits separates thousands. ``answer`` names the quick start answer for the
-    error.
-    """
-    values = possible_values(text)
-    if not values or (len(values) > 1 and "." in text):
-        meant = " or ".join(map(unambiguous_text, values)) or "a number such as 1.5"
-        raise AnswersError(answer, f"“{text}” is ambiguous or is not a number. Enter {meant}.")
-    return values[0]
-
-
 def windows_server(text: str) -> dict[str, Any]:
     """Parse a Windows Server version and optional edition, such as ``2012 R2 standard``."""
     normalized = re.sub(r"^(?:windows\s+)?(?:server\s+)?|\s+edition$", "", text.lower())
@@ -141,28 +125,35 @@ def windows_server(text: str) -> dict[str, Any]:
 
 
 def server(text: str) -> dict[str, Any]:
+    reader = ValueReader("server")
+    return reader.answers(**_server(text, reader))
+
+
+def _server(text: str, reader: ValueReader) -> dict[str, Any]:
     """Parse a server's model, processor, cores and memory, all of which are optional."""
     if text.lower() in NOT_CHOSEN:
         return {}
     values: dict[str, Any] = {}
     for part in split_parts(text):
-        if cores := CORES.fullmatch(part):
-            if cores[1] is None:
+        counts, name = _processor_counts(part, reader)
+        if counts and not name:
+            values |= counts
+            if "sockets" not in values or (
+                "sockets" not in counts and part.lower().endswith("cores")
+            ):
                 message = (
                     "Enter both the number of processors and the cores per processor, such as "
-                    f"“2 x {cores[2]} cores”."
+                    f"“2 x {counts['cores_per_socket']} cores”."
                 )
                 raise AnswersError("server", message)
-            values |= {"sockets": int(cores[1]), "cores_per_socket": int(cores[2])}
         elif size := SIZE.fullmatch(part):
-            is_tib = size[2].lower().startswith("t")  # memory comes in powers of two
-            values["memory_gib"] = read_amount(size[1], "server") * (1024 if is_tib else 1)
+            values["memory_gib"] = reader.amount(quantities.NODE_MEMORY, size[1])
         elif feature := FEATURE.fullmatch(part):
             values[FEATURES[feature[2].lower().split()[-1]]] = not feature[1]
         elif part.lower() in ("intel", "amd"):
             values["processor_vendor"] = part.lower()
         elif PROCESSOR.search(part):
-            values |= _processor(part)
+            values |= {**counts, "processor": name}
         elif "server_model" in values or ONLY_A_NUMBER.fullmatch(part):
             message = (
                 f"“{part}” was not recognized. Use the format “Dell PowerEdge R660, Intel Xeon "
@@ -175,31 +166,33 @@ def server(text: str) -> dict[str, Any]:
 
 
 def servers(texts: Sequence[str]) -> dict[str, Any]:
-    described = []
+    described, reader = [], ValueReader("servers")
     for number, text in enumerate(texts, 1):
         try:
-            described.append(Server(**server(text)))
+            described.append(Server(**_server(text, reader)))
         except AnswersError as error:
             raise AnswersError("servers", f"Server {number}: {error.message}") from None
     if len(described) < 2:
         raise AnswersError("servers", "List one description for each node, and at least two.")
-    return {"servers": tuple(described), "nodes": len(described)}
+    return reader.answers(servers=tuple(described), nodes=len(described))
 
 
-def _processor(text: str) -> dict[str, Any]:
-    """Parse a processor name, along with the sockets and cores per socket if they are given."""
-    times, each = TIMES.match(text), EACH.search(text)
-    if each and ALL.search(text):
+def _processor_counts(text: str, reader: ValueReader) -> tuple[dict[str, int], str]:
+    """Return the sockets and the cores per socket that a text gives, and the rest of the text."""
+    if EACH.search(text) and ALL.search(text):
+        if "core" not in text.lower():  # "32C total" stays part of the name.
+            return {}, text
         message = f"“{text}” is ambiguous. Use the format “2 x Intel Xeon Gold 6526Y (16 cores)”."
         raise AnswersError("server", message)
-    values: dict[str, Any] = {
-        "processor": EACH.sub("", text[times.end() if times else 0 :]).strip()
-    }
+    times = TIMES.match(text)
+    rest, counts = text[times.end() if times else 0 :], {}
     if times:
-        values["sockets"] = int(times[1])
-    if each:
-        values["cores_per_socket"] = int(each[1])
-    return values
+        counts["sockets"] = NUMBERS.get(times[1].lower()) or reader.count(
+            quantities.SOCKETS, times[1]
+        )
+    if each := EACH.search(rest):
+        counts["cores_per_socket"] = reader.count(quantities.CORES, each[1])
+    return counts, EACH.sub("", rest).strip()
 
 
 def vms(text: str) -> dict[str, Any]:
@@ -208,7 +201,7 @@ def vms(text: str) -> dict[str, Any]:
             "VMs cannot be imported from a file here. List the VMs instead, such as “30 x 2/8/80”."
         )
         raise AnswersError("vms", message)
-    vms = []
+    vms, reader = [], ValueReader("vms")
     for part in split_parts(text):
         kind = VM.fullmatch(part)
         if kind is None:
@@ -221,13 +214,13 @@ def vms(text: str) -> dict[str, Any]:
         vms.append(
             vm_row(
                 name=_normalized(normalize_line, (kind[1] or "").strip(), "vms", "The text"),
-                count=int(kind[2]),
-                vcpus=int(kind[3]),
-                memory_gib=read_amount(kind[4], "vms"),
-                disk_gib=read_amount(kind[5], "vms"),
+                count=reader.count(quantities.VM_COUNT, kind[2]),
+                vcpus=reader.count(quantities.VCPUS, kind[3]),
+                memory_gib=reader.amount(quantities.VM_MEMORY, kind[4]),
+                disk_gib=reader.amount(quantities.VM_DISK, kind[5]),
             )
         )
-    return {"vms": tuple(vms)}
+    return reader.answers(vms=tuple(vms))
 
 
 def certification(text: str) -> dict[str, Any]:

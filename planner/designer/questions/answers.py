@@ -1,9 +1,11 @@
 """The wizard's questions. Answers are written to a plan in the order of their declaration."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, field, fields, replace
 from typing import Any, Literal, get_args
 
+from planner.core import quantities
+from planner.core.faults import FieldFault
 from planner.core.grouping import common
 from planner.core.parts import parts_at
 from planner.core.plan import VERSIONS, Plan
@@ -103,7 +105,7 @@ class Answers:
         write=project.with_growth,
         check=checks.growth,
         key="growth",
-        parse=texts.growth,
+        parse=texts.amount("growth", quantities.GROWTH, "growth_percent"),
     )
     failures: int = question(
         "capacity/node_failures_to_tolerate",
@@ -111,7 +113,7 @@ class Answers:
         usual=lambda _: 1,
         check=checks.failures,
         key="failures",
-        parse=texts.failures,
+        parse=texts.amount("failures", quantities.FAILURES),
     )
     vcpus_per_core_limit: float | None = question(
         "capacity/vcpus_per_core_limit",
@@ -129,7 +131,7 @@ class Answers:
         write=hardware.with_nodes,
         check=checks.nodes,
         key="nodes",
-        parse=texts.nodes,
+        parse=texts.amount("nodes", quantities.NODES),
     )
     server_vendor: str | None = question("nodes/*/vendor", key="server", parse=texts.server)
     server_model: str | None = question(
@@ -423,6 +425,7 @@ class Answers:
     defaults: frozenset[str] = frozenset()
     others: tuple[Plan, ...] = ()
     leaving: tuple[str, ...] = ()
+    warnings: tuple[FieldFault, ...] = field(default=(), compare=False)  # about an answer file
 
     def given(self, **values: Any) -> "Answers":
         """Return a copy with these answers given by the user, so that they are not defaults."""

@@ -5,19 +5,23 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from planner.core import quantities
 from planner.core.name_series import extend_names
+from planner.core.typed_addresses import with_prefix_length
 from planner.designer.nic_cards import Rdma
 from planner.designer.questions.addresses import Numbering, name_key
 from planner.designer.questions.answer_texts import (
     NUMBER,
-    read_amount,
     split_parts,
 )
+from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
 
 RDMA: dict[str, Rdma] = {"": "none", "roce": "roce_v2", "rocev2": "roce_v2", "iwarp": "iwarp"}
-NIC = re.compile(rf"(\d+)\s*x\s*({NUMBER})\s*(?:g|gb|gbe|gbit/s|gbps)?\s*(roce(?:v2)?|iwarp|)")
+NIC = re.compile(
+    rf"(\d{{1,9}})\s*(?:ports?\s*)?x\s*({NUMBER}\s*[a-z/]*?)\s*(roce(?:v2)?|iwarp|)", re.IGNORECASE
+)
 TRAFFIC = {
     **dict.fromkeys(("management", "mgmt"), "management"),
     **dict.fromkeys(("vms", "vm"), "vm"),
@@ -31,35 +35,40 @@ TRAFFIC = {
 }
 NAME_RANGE = re.compile(r"(.{0,62}\D)(\d{1,3})(?:-|\.\.)\1(\d{1,3})")
 NUMBERING = re.compile(
-    r"gateway\s+(?P<gateway>\S+)|vlan\s+(?P<vlan>\d{1,9})|(?P<untagged>untagged)"
+    r"gateway\s+(?P<gateway>\S+)|vlan\s*(?:id\s*)?(?P<vlan>\d{1,9})|(?P<untagged>untagged)"
     r"|first(?:\s+node)?(?:\s+address)?\s+(?P<first>\S+)|(?P<subnet>\S+/\d+)|(?P<unknown>\S+)"
 )
 
 
-def nics(text: str, key: str = "nics") -> dict[str, Any]:
+def nics(text: str) -> dict[str, Any]:
+    reader = ValueReader("nics")
+    return reader.answers(nics=_nics(text, reader))
+
+
+def _nics(text: str, reader: ValueReader) -> tuple[tuple[float, Rdma], ...]:
     nics: list[tuple[float, Rdma]] = []
-    for part in split_parts(text.lower()):
+    for part in split_parts(text):
         nic = NIC.fullmatch(part)
         if nic is None or int(nic[1]) > 99:
             message = (
                 f"“{part}” was not recognized. Enter the number of ports and their speed in "
                 "Gbit/s, such as “4 x 25” or “2 x 25 RoCE”."
             )
-            raise AnswersError(key, message)
-        nics += [(read_amount(nic[2], key), RDMA[nic[3]])] * int(nic[1])
-    return {"nics": tuple(nics)}
+            raise AnswersError(reader.key, message)
+        nics += [(reader.amount(quantities.SPEED, nic[2]), RDMA[nic[3].lower()])] * int(nic[1])
+    return tuple(nics)
 
 
 def cards(texts: Mapping[str, str]) -> dict[str, Any]:
-    found = []
+    found, reader = [], ValueReader("cards")
     for name, text in texts.items():
-        kinds = Counter(nics(text, "cards")["nics"])
+        kinds = Counter(_nics(text, reader))
         if not (name and kinds and all(speed for speed, _ in kinds)):
             raise AnswersError(
                 "cards", 'Enter a name and ports for each card, as in {"Onboard": "4 x 1"}.'
             )
         found += [Card(name, number, *kind) for kind, number in kinds.items()]
-    return {"cards": tuple(found)}
+    return reader.answers(cards=tuple(found))
 
 
 def ports(texts: Mapping[str, str]) -> dict[str, Any]:
@@ -134,6 +143,10 @@ def networks(texts: Mapping[str, str]) -> dict[str, Any]:
 
 def _numbering(name: str, text: str, key: str) -> tuple[Numbering, str | None]:
     """Return a network's numbering and its gateway."""
+    try:
+        text = with_prefix_length(text)
+    except ValueError as error:
+        raise AnswersError(key, f"The {name} network {error}.") from None
     matches = NUMBERING.finditer(re.sub("[,;]", " ", text.lower()))
     pairs = [(label, e) for each in matches for label, e in each.groupdict().items() if e]
     found = dict(pairs)

@@ -16,8 +16,6 @@ from planner.designer.stages.addresses import lan_of
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
 
-GIB_PER_TB = 1e12 / 2**30  # storage vendors use decimal units
-
 
 class AnswersError(InputError):
     """Raised when an answer is invalid.

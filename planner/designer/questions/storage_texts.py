@@ -4,16 +4,19 @@ import re
 from typing import Any, get_args
 
 from planner.core.hardware import split_vendor
+from planner.core.quantities import CAPACITY, DRIVE_SIZE, in_terabytes
 from planner.designer.questions.addresses import name_key
 from planner.designer.questions.answer_texts import (
-    NUMBER,
+    COUNT,
+    NUMBERS,
     ONLY_A_NUMBER,
     SIZE,
-    read_amount,
+    WITH_UNIT,
     split_parts,
 )
+from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.pool import MEDIA, Cache
-from planner.designer.questions.question import GIB_PER_TB, AnswersError
+from planner.designer.questions.question import AnswersError
 from planner.sizing.pool import Resiliency
 
 STORAGE: dict[str, str] = {
@@ -26,19 +29,17 @@ STORAGE: dict[str, str] = {
     "s2d": "storage_spaces_direct",
     "storage spaces direct": "storage_spaces_direct",
 }
-GIB = {"gb": 1e9 / 2**30, "gib": 1, "tb": GIB_PER_TB, "tib": 1024, "pb": 1e15 / 2**30}
 COUNTS = {
     "controller": "controllers",
     "hba port": "hba_ports",
     "hba card": "hba_cards",
     "fabric": "fabrics",
 }
-NUMBERS = {"one": 1, "single": 1, "two": 2, "dual": 2, "four": 4}
-COUNTED = re.compile(rf"(\d{{1,9}}|{'|'.join(NUMBERS)})[\s-]*({'|'.join(COUNTS)})s?", re.IGNORECASE)
-SPEED = re.compile(r"\d{1,2}\s*G(?:b|bE|bps|bit/s|FC)")  # unlike GB, which is a capacity
+COUNTED = re.compile(rf"({COUNT})[\s-]*({'|'.join(COUNTS)})s?", re.IGNORECASE)
+SPEED = re.compile(r"\d{1,2}\s*Gb|(?:\d{1,2}|[124]00)\s*G(?:bE|bps|b/s|bit/s|FC)?")  # not GB
 DIRECT = ("direct", "directattached", "switchless", "backtoback")
 DRIVES = re.compile(
-    rf"(?:(?:cache|capacity)\s+)?(\d{{1,9}})\s*x\s*({NUMBER})\s*([gt]i?b)(?:\s+(?:nvme|sas|sata|ssd|hdd|cache|capacity|drive)s?)*",
+    rf"(?:(?:cache|capacity)\s+)?(\d{{1,9}})\s*x\s*({WITH_UNIT})(?:\s+(?:nvme|sas|sata|ssd|hdd|cache|capacity|drive)s?)*",
     re.IGNORECASE,
 )
 STANDBY = re.compile(
@@ -79,8 +80,9 @@ def storage(text: str) -> dict[str, Any]:
         )
         raise AnswersError("storage", message)
     values: dict[str, Any] = {"storage": STORAGE[kind.lower()]}
+    reader = ValueReader("storage")
     for part in (each for each in parts if not SPEED.fullmatch(each)):
-        if detail := _detail(part):
+        if detail := _detail(part, reader):
             if any(values["storage"] not in ONLY_FOR[name] for name in detail.keys() & ONLY_FOR):
                 raise AnswersError("storage", f"“{part}” does not apply to {kind}. Remove it.")
             if "drives" in detail and "drives" in values and "drive_media" in values | detail:
@@ -98,17 +100,17 @@ def storage(text: str) -> dict[str, Any]:
             raise AnswersError("storage", message)
         else:
             values["array_vendor"], values["array_model"] = split_vendor(part)
-    return values
+    return reader.answers(**values)
 
 
-def _detail(text: str) -> dict[str, Any]:
+def _detail(text: str, reader: ValueReader) -> dict[str, Any]:
     """Parse a part of the storage answer, or return nothing if it may be the array's model."""
     if size := SIZE.fullmatch(text):
-        return {"usable_gib": read_amount(size[1], "storage") * GIB[size[2].lower()]}
+        return {"usable_gib": reader.amount(in_terabytes(CAPACITY), size[1])}
     if counted := COUNTED.fullmatch(text):
         return {COUNTS[counted[2].lower()]: NUMBERS.get(counted[1].lower()) or int(counted[1])}
     if drives := DRIVES.fullmatch(text):
-        count, size_gib = int(drives[1]), read_amount(drives[2], "storage") * GIB[drives[3].lower()]
+        count, size_gib = int(drives[1]), reader.amount(in_terabytes(DRIVE_SIZE), drives[2])
         media = next((each for each in MEDIA if each in text.lower()), None)
         if "cache" in text.lower():
             return {"cache": Cache(count, size_gib, media or "nvme")}

@@ -14,10 +14,11 @@ from django.http import QueryDict
 from planner.core.formatting import join_names, pluralize
 from planner.core.plan import Plan, path
 from planner.core.positions import Place
+from planner.core.typed_addresses import read_address
 from planner.importers.list_rows import quote_row
 from planner.importers.text_tables import parse_pasted_cells
 from planner.schema import Interface, Node
-from planner.web.forms.fields import UnknownNameError, read_address, read_name, sentence
+from planner.web.forms.fields import UnknownNameError, read_name, sentence
 from planner.web.forms.part_form import row_count
 from planner.web.grid.new_names import CreateOffer, create_offers
 from planner.web.grid.page_table import PageError, PageTable

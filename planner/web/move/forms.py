@@ -3,6 +3,7 @@
 import datetime
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from django import forms
@@ -14,6 +15,7 @@ from planner.core.amounts import AmountReader
 from planner.core.formatting import pluralize
 from planner.core.labels import choices
 from planner.core.plan import Plan
+from planner.core.quantities import VCPUS_PER_CORE, Percentage
 from planner.importers.hardware_list import FaultyListError
 from planner.importers.import_report import ImportReport
 from planner.importers.server_list import COLUMNS, ServerOffer, read_servers
@@ -42,8 +44,8 @@ OWN_GROWTH = {  # resources with their own growth rate, and their plan fields
 STORAGE = ("fibre_channel", "iscsi", "sas", "smb", "storage_spaces_direct")
 
 
-def parse_positive_number(text: str, maximum: float = 1000) -> float:
-    value = AmountReader(maximum=maximum).one(text)
+def parse_positive_number(text: str, maximum: float = 1000, words: str = "") -> float:
+    value = AmountReader(maximum=maximum, words=words).one(text)
     if not value:
         raise ValueError("must be greater than 0")
     return value
@@ -81,7 +83,7 @@ class SizingForm(forms.Form):
                 "Node failures to tolerate", policy.node_failures_to_tolerate, maximum=MAX_FAILURES
             ),
             "ratio": ParsedField(
-                read=parse_positive_number,
+                read=partial(parse_positive_number, words=VCPUS_PER_CORE.amounts.words),
                 show=show_number,
                 original=pools.general if pools.general and is_current else ratio,
                 label="vCPUs per core",
@@ -180,9 +182,9 @@ class SizingForm(forms.Form):
 
 
 def _growth_field(label: str, original: float | None, *, required: bool = True) -> ParsedField:
-    reader = AmountReader("%", maximum=1000)
+    growth = Percentage(AmountReader("%", maximum=1000))
     return ParsedField(
-        read=reader.one, show=show_number, original=original, label=label, required=required
+        read=growth.read, show=show_number, original=original, label=label, required=required
     )
 
 

@@ -1,15 +1,20 @@
 """The form for entering VM totals, which gives a first estimate without an export."""
 
+from functools import partial
 from typing import Any
 
 from django import forms
 
-from planner.core.amounts import AmountReader
+from planner.core import quantities
+from planner.core.limits import MAX_VMS
 from planner.sizing.totals import Totals
-from planner.web.forms.fields import ParsedField, read_whole
+from planner.web.forms.fields import ParsedField, read_count
 
-MAX_VMS, MAX_AMOUNT = 100_000, 10_000_000
-MAX_VCPUS = 2048  # per VM
+
+def _read_size(quantity: quantities.Quantity, text: str) -> float:
+    if (size_gib := quantity.read(text)) > quantity.limits[1]:
+        raise ValueError(f"must not exceed {quantity.limits[1]:,} GiB")
+    return size_gib
 
 
 class TotalsForm(forms.Form):
@@ -17,11 +22,6 @@ class TotalsForm(forms.Form):
 
     def __init__(self, sent: Any = None) -> None:
         super().__init__(sent)
-        vms, any_number = (
-            AmountReader(integer=True, maximum=maximum) for maximum in (MAX_VMS, MAX_AMOUNT)
-        )
-        gib = AmountReader("GiB", maximum=MAX_AMOUNT)
-        largest = AmountReader(integer=True, maximum=MAX_VCPUS)
 
         def field(label: str, read: Any, *, required: bool = True, help_text: str = "") -> Any:
             return ParsedField(
@@ -29,25 +29,27 @@ class TotalsForm(forms.Form):
             )
 
         self.fields |= {
-            "vms": field("VMs", read_whole(vms, 1)),
+            "vms": field("VMs", read_count(quantities.VM_COUNT)),
             "windows_vms": field(
                 "Windows VMs",
-                read_whole(vms, 0),
+                read_count(quantities.VM_COUNT.between(0, MAX_VMS)),
                 required=False,
                 help_text="Leave blank if all VMs run Windows",
             ),
-            "vcpus": field("Total vCPUs", read_whole(any_number, 1)),
-            "memory_gib": field("Total memory (GiB)", gib.one),
-            "disk_gib": field("Total disk space (GiB)", gib.one, required=False),
+            "vcpus": field("Total vCPUs", read_count(quantities.TOTAL_VCPUS)),
+            "memory_gib": field("Total memory (GiB)", partial(_read_size, quantities.TOTAL_MEMORY)),
+            "disk_gib": field(
+                "Total disk space (GiB)", partial(_read_size, quantities.TOTAL_DISK), required=False
+            ),
             "largest_memory_gib": field(
                 "Largest VM memory (GiB)",
-                gib.one,
+                partial(_read_size, quantities.VM_MEMORY),
                 required=False,
                 help_text="Determines the minimum server size",
             ),
             "largest_vcpus": field(
                 "Largest VM vCPUs",
-                read_whole(largest, 1),
+                read_count(quantities.VCPUS),
                 required=False,
             ),
         }

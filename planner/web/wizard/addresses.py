@@ -6,6 +6,7 @@ from typing import Any
 from crispy_forms.layout import Layout
 
 from planner.core.plan import Plan
+from planner.core.quantities import VLAN
 from planner.designer.questions.addresses import (
     Numbering,
     dns_servers,
@@ -20,13 +21,13 @@ from planner.schema import Network
 from planner.web.wizard.address_table import address_table
 from planner.web.wizard.fields import (
     UNTAGGED,
+    AmountField,
     Choice,
     Option,
     TextField,
-    VlanField,
-    read_addresses,
-    read_domain,
-    read_subnet,
+    read_dns_servers,
+    read_full_domain,
+    read_interface,
 )
 from planner.web.wizard.row_table import Column, Row, Values, cell_field
 from planner.web.wizard.step_form import (
@@ -45,8 +46,8 @@ CONTROLLERS = (
     Option("none", "No domain"),
 )
 COLUMNS = (
-    Column("vlan", VlanField("VLAN"), "xs"),
-    Column("subnet", TextField("Subnet", read=read_subnet)),
+    Column("vlan", AmountField("VLAN", VLAN), "xs"),
+    Column("subnet", TextField("Subnet", read=read_interface)),
     Column("first_address", TextField("First node"), "m"),
     Column("gateway", TextField("Gateway"), "m"),
 )
@@ -59,6 +60,7 @@ class AddressesForm(StepForm):
 
     board_template = "wizard/_addresses.html"
     columns = COLUMNS
+    implied_gateway = ""
 
     def questions(self) -> None:
         answers = self.answers
@@ -71,13 +73,13 @@ class AddressesForm(StepForm):
         )
         self.ask("node_names", names, ", ".join(answers.node_names))
         self._ask_for_networks()
-        domain = TextField("Active Directory domain", read=read_domain)
+        domain = TextField("Active Directory domain", read=read_full_domain)
         self.ask("domain", domain, None if "domain" in answers.defaults else answers.domain)
-        dns = TextField("DNS servers", "Separate the addresses with commas.", read=read_addresses)
+        dns = TextField("DNS servers", "Separate the addresses with commas.", read=read_dns_servers)
         self.ask("dns_servers", dns, ", ".join(answers.dns_servers))
         controllers = Choice("Domain controllers", CONTROLLERS)
         self.ask("domain_controllers", controllers, domain_controllers(self.plan))
-        self.ask("vm_vlan", VlanField("VLAN for VMs"), _vlan_text(answers.vm_vlan))
+        self.ask("vm_vlan", AmountField("VLAN for VMs", VLAN), _vlan_text(answers.vm_vlan))
         self.ask(
             "organizational_unit", TextField("Organizational unit"), answers.organizational_unit
         )
@@ -119,12 +121,39 @@ class AddressesForm(StepForm):
     def field_for_part(self, answer: str, part: tuple[Any, str]) -> str | None:
         return self.cells.get(part[0], {}).get(part[1]) if answer == "networks" else None
 
+    def clean(self) -> dict[str, Any]:
+        super().clean()
+        for cells in self.cells.values():
+            if self.value(cells["subnet"]):
+                self._split_subnet(cells)
+        return self.cleaned_data
+
+    def _split_subnet(self, cells: dict[str, str]) -> None:
+        """Keep the address in an entry such as 10.1.2.254/24 as the gateway, or ask what it is."""
+        name = cells["subnet"]
+        address, subnet = self.value(name).ip, self.value(name).network
+        self.cleaned_data[name] = str(subnet)
+        typed = (self.entered(cells[e]) for e in ("gateway", "first_address") if e in cells)
+        if address == subnet[0] or any(f".{address}".endswith(f".{e.lstrip('.')}") for e in typed):
+            return
+        has_gateway = "gateway" in cells
+        if has_gateway and not self.entered("gateway") and address in (subnet[1], subnet[-2]):
+            self.implied_gateway = str(address)
+        else:
+            role = "the gateway or the first node" if has_gateway else "the first node"
+            message = (
+                f"{address} is an address in {subnet}. Enter it as {role}, or enter only the subnet"
+            )
+            self.add_error(name, message)
+
     def change(self, answers: Answers) -> Answers:
         for name in (each for each in self.shown if each in QUESTIONS and self.has(each)):
             if (value := self.value(name)) is not None:
                 answers = answers.given(**{name: value})
             else:
                 answers = answers.handed_back(name)
+        if self.implied_gateway:
+            answers = answers.given(gateway=self.implied_gateway)
         changed = tuple(new for e in answers.networks if (new := self._numbering(e)) != e)
         return answers.given(networks=changed) if changed else answers
 

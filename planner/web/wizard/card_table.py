@@ -6,6 +6,7 @@ from functools import cached_property
 from itertools import count
 from typing import Any
 
+from planner.core import quantities
 from planner.core.formatting import choice, plain_text, pluralize
 from planner.designer.nic_cards import MAX_NICS, PORTS_PER_CARD, usual_nics
 from planner.designer.questions.cards import FACTS, Card, added_card
@@ -27,12 +28,8 @@ class CardTable(RowTable):
         rdma = RDMA | {e.rdma: choice(e.rdma, "Nic.rdma") for e in present if e.rdma not in RDMA}
         columns = (
             Column("name", TextField("Name")),
-            Column("ports", AmountField("Ports", limits=(1, MAX_NICS), example=2), "s"),
-            Column(
-                "speed",
-                AmountField("Gbit/s", limits=(0.1, 800), example=25, unit="Gbit/s", integer=False),
-                "s",
-            ),
+            Column("ports", AmountField("Ports", quantities.PORTS.between(1, MAX_NICS)), "s"),
+            Column("speed", AmountField("Gbit/s", quantities.SPEED), "s"),
             Column("rdma", select("RDMA", rdma.items()), "m", initial=self.usual.rdma),
         )
         form.sent = {**_added_by_link(present, form.sent.get("nics", "")), **form.sent}

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Iterable
-from ipaddress import ip_address, ip_network
+from ipaddress import IPv4Interface, IPv6Interface, ip_interface
 from typing import Any, Literal, NamedTuple
 
 from django import forms
@@ -10,9 +10,10 @@ from django.core.exceptions import ValidationError
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
-from planner.analysis.network_layout.free_ranges import LAST_VLAN
-from planner.core.amounts import AmbiguousError, AmountReader
+from planner.core import typed_addresses
+from planner.core.amounts import AmbiguousError
 from planner.core.formatting import plain_text
+from planner.core.quantities import Quantity, SeveralValuesError
 from planner.designer.questions.answer_checks import DOMAIN
 from planner.schema.fields import normalize_line
 
@@ -125,6 +126,8 @@ class TextField(forms.CharField):
 
     def clean(self, value: Any) -> Any:
         """Return the parsed value, or None if the field is empty."""
+        if self.read is str and str(value).strip().count("\t") > 1:
+            raise ValidationError("The text holds several spreadsheet cells. Paste one at a time")
         try:
             text = normalize_line(super().clean(value))
         except ValueError as error:
@@ -135,31 +138,13 @@ class TextField(forms.CharField):
 
 
 class AmountField(forms.CharField):
-    """A numeric field with lower and upper limits.
-
-    For a field without a ``unit``, ``typed_unit`` is a suffix that users may type after the number.
-    A ``needed`` field cannot be left empty.
-    """
+    """A field for a quantity within its limits. A ``needed`` field cannot be left empty."""
 
     def __init__(
-        self,
-        label: str,
-        help_text: str = "",
-        *,
-        limits: tuple[float, float],
-        example: float,
-        unit: str = "",
-        typed_unit: str = "",
-        integer: bool = True,
-        needed: bool = False,
+        self, label: str, quantity: Quantity, help_text: str = "", *, needed: bool = False
     ) -> None:
-        self.limits, self.integer, self.typed_unit = limits, integer, typed_unit
-        self.needed = needed
-        self.reader = AmountReader(unit=unit, integer=integer)
-        minimum, maximum = (f"{each:g}" if each < 1 else f"{each:,}" for each in limits)
-        shown = " ".join(filter(None, (maximum, unit or typed_unit)))
-        self.wrong = f"Enter a value from {minimum} to {shown}, such as {example:g}"
-        mode = "numeric" if integer else "decimal"
+        self.quantity, self.needed = quantity, needed
+        mode = "numeric" if quantity.amounts.integer else "decimal"
         attrs = {"class": "form-control", "inputmode": mode, "autocomplete": "off"}
         super().__init__(
             label=label,
@@ -174,56 +159,44 @@ class AmountField(forms.CharField):
         if not text and not self.needed:
             return None
         try:
-            amount = self.reader.one(text.removesuffix(self.typed_unit))
-        except AmbiguousError as error:
+            amount = self.quantity.read(text)
+        except (AmbiguousError, SeveralValuesError) as error:
             raise ValidationError(f"{text} {error}") from None
         except ValueError:
-            raise ValidationError(self.wrong) from None
-        if not self.limits[0] <= amount <= self.limits[1]:
-            raise ValidationError(self.wrong)
-        return int(amount) if self.integer else amount
+            unread = f"“{text}” was not recognized. " if text else ""
+            raise ValidationError(unread + self.quantity.advice) from None
+        if not self.quantity.allows(amount):
+            raise ValidationError(self.quantity.advice)
+        return amount
 
 
-class VlanField(AmountField):
-    """A VLAN ID, which is 0 for an untagged network."""
-
-    def __init__(self, label: str) -> None:
-        super().__init__(label, limits=(0, LAST_VLAN), example=10)
-
-    def clean(self, value: Any) -> float | int | None:
-        is_untagged = str(value or "").strip().capitalize() in (UNTAGGED, "Untagged")
-        return 0 if is_untagged else super().clean(value)
-
-
-def read_subnet(text: str) -> str:
-    address = (text := "".join(text.split())).partition("/")[0]
+def read_interface(text: str) -> IPv4Interface | IPv6Interface:
+    """Parse a subnet, which may be given by one of its addresses."""
+    text = _checked(typed_addresses.with_prefix_length, text)
     try:
-        ip_address(address)
-    except ValueError:
-        message = f"{address} is not an IP address. Enter a subnet such as 10.20.10.0/24"
-        raise ValidationError(message) from None
-    try:
-        subnet = ip_network(text, strict=False)
+        interface = ip_interface(text)
     except ValueError:
         raise ValidationError(WRONG_SUBNET) from None
-    if subnet.prefixlen < 8 or subnet.num_addresses < 4:
+    if interface.network.prefixlen < 8 or interface.network.num_addresses < 4:
         raise ValidationError(WRONG_SUBNET)
-    return str(subnet)
+    return interface
 
 
-def read_domain(text: str) -> str:
-    name = text.lower().removesuffix(".")
+def read_full_domain(text: str) -> str:
+    name = _checked(typed_addresses.read_domain, text).lower().removesuffix(".")
     if not DOMAIN.fullmatch(name):
         raise ValidationError(WRONG_DOMAIN)
     return name
 
 
-def read_addresses(text: str) -> tuple[str, ...]:
+def read_dns_servers(text: str) -> tuple[str, ...]:
     """Parse a list of IP addresses and drop duplicates."""
+    entries = re.findall(r"[^\s,;]+", text)
+    return tuple(dict.fromkeys(_checked(typed_addresses.read_dns_server, e) for e in entries))
+
+
+def _checked(read: Callable[[str], str], text: str) -> str:
     try:
-        addresses = [str(ip_address(each)) for each in re.split(r"[\s,;]+", text) if each]
-    except ValueError:
-        raise ValidationError(
-            "Enter IP addresses separated by commas, such as 10.20.4.11, 10.20.4.12"
-        ) from None
-    return tuple(dict.fromkeys(addresses))
+        return read(text)
+    except ValueError as error:
+        raise ValidationError(f"{text} {error}") from None

@@ -7,6 +7,7 @@ from typing import Any, cast
 
 from crispy_forms.layout import Div, Layout
 
+from planner.core import quantities
 from planner.core.assumptions import assumed_fields
 from planner.core.derived_values import processor_vendor
 from planner.core.formatting import pluralize
@@ -46,14 +47,13 @@ FEATURES = {
     "dep": "Data Execution Prevention (DEP)",
 }
 SIZES = {"sockets": "sockets", "cores": "cores_per_socket", "memory": "memory_gib"}
-MEMORY = AmountField("Memory (GiB)", limits=(4, 48 * 1024), example=512, unit="GiB", integer=False)
 COLUMNS = (
-    Column("count", AmountField("Quantity", limits=(1, 64), example=2), "xs"),
+    Column("count", AmountField("Quantity", quantities.NODES), "xs"),
     Column("product", TextField("Model (optional)")),
     Column("processor", TextField("Processor", placeholder="Intel or AMD"), "m"),
-    Column("sockets", AmountField("Sockets", limits=(1, 8), example=2), "xs"),
-    Column("cores", AmountField("Cores per socket", limits=(1, 288), example=16), "xs"),
-    Column("memory", MEMORY, "xs"),
+    Column("sockets", AmountField("Sockets", quantities.SOCKETS), "xs"),
+    Column("cores", AmountField("Cores per socket", quantities.CORES), "xs"),
+    Column("memory", AmountField("Memory (GiB)", quantities.NODE_MEMORY), "xs"),
 )
 ABOUT_SIZING = ("nodes", "nodes_other", "suggest_nodes", "processor_vendor")
 GRAY = "Gray values are suggestions. Type a value to confirm or replace one."
@@ -84,7 +84,9 @@ class NodesForm(StepForm):
         options = (Option(str(each), pluralize(each, "node")) for each in self.counts)
         self.ask("nodes", Choice("Number of nodes", options, "row"), len(plan.nodes) or None)
         most = max_cluster_nodes(plan)
-        other = AmountField("Another number of nodes", f"2 to {most}", limits=(2, most), example=6)
+        other = AmountField(
+            "Another number of nodes", quantities.NODES.between(2, most), f"2 to {most}"
+        )
         self.ask("nodes_other", other)
         if NAMES in assumed_fields(plan) and len(self.kinds) == 1:
             self.ask_to_suggest("nodes", "Let the number of nodes follow the workload")

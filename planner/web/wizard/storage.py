@@ -5,16 +5,17 @@ from typing import Any, ClassVar
 
 from crispy_forms.layout import Div, Layout
 
+from planner.core import quantities
 from planner.core.array_types import uses_single_subnet
 from planner.core.formatting import choice as choice_label
 from planner.core.grouping import common
 from planner.core.hardware import model_name, split_vendor
 from planner.core.labels import version_name
 from planner.core.plan import Plan, at_least
+from planner.core.quantities import GIB_PER_TB, in_terabytes
 from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.pool import MEDIA, Cache, drive_of, has_simple_drives
-from planner.designer.questions.question import GIB_PER_TB
 from planner.designer.questions.shared_storage import OVER_HBAS, hba_cards, hba_ports
 from planner.designer.questions.switches import CAN_BE_DIRECT
 from planner.designer.stages.storage import BLOCK_STORAGE, FIRST_VERSION, POOL, has_simple_storage
@@ -113,7 +114,11 @@ class StorageForm(StepForm):
         arrays, answers = self.plan.storage.arrays, self.answers
         if len({array.usable_gib for array in arrays}) <= 1:
             label = "Usable capacity per array (TB)" if arrays[1:] else "Usable capacity (TB)"
-            self.ask("capacity", _terabytes(label, 40), _in_tb(answers.usable_gib))
+            self.ask(
+                "capacity",
+                AmountField(label, in_terabytes(quantities.CAPACITY)),
+                _in_tb(answers.usable_gib),
+            )
         if len(set(map(model_name, arrays))) <= 1:
             self.ask("array", TextField("Array model (optional)"), common(map(model_name, arrays)))
         count = str(answers.controllers or ("" if arrays else 2))
@@ -156,10 +161,13 @@ class StorageForm(StepForm):
             )
             self.ask(
                 names[0],
-                AmountField(f"{role} drives per node", limits=(1, 4 * MAX_DRIVES), example=4),
+                AmountField(
+                    f"{role} drives per node", quantities.DRIVES.between(1, 4 * MAX_DRIVES)
+                ),
                 count,
             )
-            self.ask(names[1], _terabytes(f"{role} drive size (TB)", 3.84), _in_tb(size_gib))
+            size = AmountField(f"{role} drive size (TB)", in_terabytes(quantities.DRIVE_SIZE))
+            self.ask(names[1], size, _in_tb(size_gib))
             self.ask(names[2], select(f"{role} drive type", kinds.items()), media)
         possible = (
             *Pool(len(self.plan.nodes), self.version).possible_resiliencies,
@@ -289,7 +297,7 @@ class StorageForm(StepForm):
 
     def _array_changes(self) -> Iterator[tuple[str, Any]]:
         if self.has("capacity"):
-            yield "usable_gib", _in_gib(self.value("capacity"))
+            yield "usable_gib", self.value("capacity")
         if self.has("array"):
             yield from zip(
                 ("array_vendor", "array_model"),
@@ -308,12 +316,12 @@ class StorageForm(StepForm):
     def _drive_changes(self) -> Iterator[tuple[str, Any]]:
         count, size, media = map(self.value, DRIVES)
         if self.has(*DRIVES[:2]):
-            yield "drives", (count, _in_gib(size)) if count else None
+            yield "drives", (count, size) if count else None
         if self.has("drive_media"):
             yield "drive_media", media
         count, size, media = map(self.value, CACHE)
         if self.has(*CACHE):
-            yield "cache", Cache(count, size * GIB_PER_TB, media or "nvme") if count else None
+            yield "cache", Cache(count, size, media or "nvme") if count else None
 
     def suggestions(self, result: Plan) -> Values:
         drive = drive_of(result) or NVME
@@ -339,13 +347,5 @@ def _shown_for(*names: str) -> str:
     return " ".join(("by-type", *(f"for-{kind}" for kind in kinds)))
 
 
-def _terabytes(label: str, example: float) -> AmountField:
-    return AmountField(label, limits=(0.1, 10_000), example=example, typed_unit="TB", integer=False)
-
-
 def _in_tb(size_gib: float | None, decimals: int = 2) -> float | None:
     return size_gib and round(size_gib / GIB_PER_TB, decimals)
-
-
-def _in_gib(size_tb: float | None) -> float | None:
-    return size_tb and size_tb * GIB_PER_TB

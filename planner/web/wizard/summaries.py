@@ -52,8 +52,12 @@ def workload(plan: Plan) -> Summary:
     brief = _join(vms, memory_gib and gib(round(memory_gib)))
     per_year, total = plan.capacity.growth_percent_per_year, plan.capacity.growth_percent
     is_rate = per_year and per_year == round(per_year, 1)  # and not worked out from the total
-    growth = f"{percent(per_year)} growth per year" if is_rate else f"{percent(total)} growth"
-    return Summary(brief, _join(brief, growth if total else "no growth"))
+    growth = (
+        f"{percent(per_year)} growth per year"
+        if is_rate or not total
+        else f"{percent(total)} growth"
+    )
+    return Summary(brief, _join(brief, growth if total or per_year else "no growth"))
 
 
 def nodes(plan: Plan) -> Summary:

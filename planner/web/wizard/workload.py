@@ -2,16 +2,18 @@
 
 import hashlib
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, ClassVar, cast
+from itertools import product
+from typing import Any, ClassVar
 
 from crispy_forms.layout import Layout
 from django import forms
 
+from planner.core import quantities
 from planner.core.formatting import number as format_number, pluralize
+from planner.core.limits import MAX_VMS
 from planner.core.plan import Plan
-from planner.designer.questions.answer_checks import MAX_GROWTH_PERCENT
 from planner.designer.questions.answers import Answers
 from planner.designer.shared_workload import differing_vms
 from planner.designer.stages.vms import vm_row
@@ -28,22 +30,24 @@ from planner.web.wizard.step_form import (
     side_by_side,
     stacked,
 )
+from planner.web.wizard.vm_paste import has_several_cells, read_rows
 from planner.web.wizard.vm_totals import VmTotals, average_vms, entered_totals
 
 MAX_ROWS = 12  # longer lists are edited on the Requirements page
-MAX_VMS, MAX_TOTAL = 10_000, 10_000_000
-COLUMNS = {  # the label, the limits, the unit and an example
-    "count": ("quantity", (0, MAX_VMS), "", 10),
-    "vcpus": ("vCPUs", (1, 2048), "", 4),
-    "memory_gib": ("memory", (0.1, 240 * 1024), "GiB", 16),
-    "disk_gib": ("disk", (1, 64 * 1024), "GiB", 200),
+COLUMNS = {
+    "count": quantities.VM_COUNT.between(0, MAX_VMS),
+    "vcpus": quantities.VCPUS,
+    "memory_gib": quantities.VM_MEMORY,
+    "disk_gib": quantities.VM_DISK,
 }
-TOTALS = {  # the label, the column that it adds up and an example, in the order of ``VmTotals``
-    "total_vms": ("Number of VMs", "count", 40),
-    "total_vcpus": ("Total vCPUs", "vcpus", 120),
-    "total_memory": ("Total memory (GiB)", "memory_gib", 480),
-    "total_disk": ("Total disk (GiB)", "disk_gib", 6000),
+LABELS = {"count": "quantity", "vcpus": "vCPUs", "memory_gib": "memory", "disk_gib": "disk"}
+TOTALS = {  # in the order of ``COLUMNS`` and ``VmTotals``
+    "total_vms": ("Number of VMs", quantities.VM_COUNT),
+    "total_vcpus": ("Total vCPUs", quantities.TOTAL_VCPUS),
+    "total_memory": ("Total memory (GiB)", quantities.TOTAL_MEMORY),
+    "total_disk": ("Total disk (GiB)", quantities.TOTAL_DISK),
 }
+CELLS = ("name", *COLUMNS)
 RATIO = "vcpus_per_core_limit"
 
 
@@ -53,6 +57,11 @@ class Row:
 
     key: str
     vm: Vm | None = None
+
+    @classmethod
+    def named(cls, name: str, vm: Vm | None = None) -> "Row":
+        """Return a row whose key stays the same when a colleague adds or removes others."""
+        return cls(hashlib.sha256(name.casefold().encode()).hexdigest()[:8], vm)
 
     def field(self, column: str) -> str:
         return f"vm_{self.key}_{column}"
@@ -67,33 +76,36 @@ class Row:
         return sizes | ({"disk_gib": vm.disks[0].size_gib} if len(vm.disks) == 1 else {})
 
 
+NEW_ROWS = tuple(Row(f"new{number}") for number in range(MAX_ROWS))
+
+
 class WorkloadForm(StepForm):
     field_of_answer: ClassVar = {"growth_percent": "growth"}
+    pasted_at = ""
 
     def questions(self) -> None:
         answers = self.answers
-        self.rows = list(self._rows()) if len(answers.vms) <= MAX_ROWS else []
+        self.rows: list[Row] = []
+        self.paste_errors: dict[str, str] = {}
+        self.paste_remarks: list[str] = []
+        if len(answers.vms) <= MAX_ROWS:
+            self._spread_pasted_cells()
+            self.rows = self._rows()
         for row in self.rows:
             self._ask_for_row(row)
+        if self.pasted_at in self.fields:
+            self.fields[self.pasted_at].widget.attrs["autofocus"] = True
         rates = number_options((0, 5, 10, 20), answers.growth_percent, "{}%")
         rates[0] = rates[0]._replace(label="None")
         self.ask("growth", Choice("Growth per year", rates), answers.growth_percent)
         failures = Choice("Node failures to tolerate", number_options((1, 2), answers.failures))
         self.ask("failures", failures, answers.failures)
-        limits = (0, MAX_GROWTH_PERCENT)
-        rate = AmountField(
-            "Another rate (%)", limits=limits, example=15, typed_unit="%", integer=False
-        )
-        self.ask("growth_other", rate)
-        number = AmountField("Another number of failures", limits=(0, 63), example=3)
-        self.ask("failures_other", number)
+        self.ask("growth_other", AmountField("Another rate (%)", quantities.GROWTH))
+        self.ask("failures_other", AmountField("Another number of failures", quantities.FAILURES))
         ratio = AmountField(
             "Maximum vCPUs per core",
+            quantities.VCPUS_PER_CORE,
             "Use a lower ratio for busy VMs, such as database servers.",
-            limits=(1, 32),
-            example=4,
-            typed_unit=":1",
-            integer=False,
         )
         self.ask(RATIO, ratio, None if RATIO in answers.defaults else answers.vcpus_per_core_limit)
         if self.rows:
@@ -104,20 +116,43 @@ class WorkloadForm(StepForm):
 
     def _ask_for_totals(self) -> None:
         entered = dict(zip(TOTALS, entered_totals(self.plan.vms) or (), strict=False))
-        for name, (label, column, example) in TOTALS.items():
-            limits, unit = (1, MAX_VMS if column == "count" else MAX_TOTAL), COLUMNS[column][2]
-            field = AmountField(label, limits=limits, example=example, unit=unit, integer=not unit)
-            self.ask(name, field, entered.get(name))
+        for name, (label, quantity) in TOTALS.items():
+            self.ask(name, AmountField(label, quantity), entered.get(name))
 
-    def _rows(self) -> Iterator[Row]:
-        """Yield the plan's rows under keys that outlast a colleague's edits, and then new rows."""
-        for vm in self.plan.vms:
-            yield Row(hashlib.sha256(vm.name.casefold().encode()).hexdigest()[:8], vm)
-        added = sum(f"vm_new{number}_name" in self.sent for number in range(MAX_ROWS))
-        for number in range(
-            min(MAX_ROWS, max(added, not self.plan.vms) + ("add_size" in self.sent))
-        ):
-            yield Row(f"new{number}")
+    def _rows(self) -> list[Row]:
+        """Return the plan's rows, and then new rows."""
+        added = sum(row.field("name") in self.sent for row in NEW_ROWS)
+        new = NEW_ROWS[: max(added, not self.plan.vms) + ("add_size" in self.sent)]
+        return [*(Row.named(vm.name, vm) for vm in self.plan.vms), *new]
+
+    def _spread_pasted_cells(self) -> None:
+        """Fill the table from each cell that holds several, adding rows as needed."""
+        rows = [*(row for row in self._rows() if row.vm), *NEW_ROWS]
+        for index, column in product(range(len(rows)), CELLS):
+            if has_several_cells(self.sent.get(cell := rows[index].field(column), "")):
+                try:
+                    self._paste(rows[index:], column)
+                except ValueError as error:
+                    self.paste_errors[cell] = f"The pasted text {error}"
+
+    def _paste(self, rows: Sequence[Row], start: str) -> None:
+        sent, cell = dict(self.sent), rows[0].field(start)
+        pasted = read_rows(sent.pop(cell), start, COLUMNS)
+        if len(pasted.rows) > len(rows):
+            raise ValueError(
+                f"has {len(pasted.rows):,} rows, but only {len(rows)} fit here. Import it as a list"
+            )
+        for row, texts in zip(rows, pasted.rows, strict=False):
+            if row.vm is None:
+                sent.setdefault(row.field("name"), "")
+            elif "disk_gib" in texts.keys() - row.sizes.keys():
+                pasted.said.append(f"{row.vm.name} keeps its disks. Edit them in the VM list.")
+            sent |= {row.field(column): text for column, text in texts.items()}
+        self.sent, self.pasted_at = sent, cell
+        if "check" in sent:
+            self.paste_remarks += pasted.said
+        elif pasted.said:  # Saving at once would hide them.
+            self.paste_errors[cell] = " ".join([*pasted.said, "Check the rows, and then continue"])
 
     def _ask_for_row(self, row: Row) -> None:
         name = row.vm.name if row.vm else "New size"
@@ -126,15 +161,8 @@ class WorkloadForm(StepForm):
         elif self._may_rename:
             self.ask(row.field("name"), TextField(f"{name}: name", needed="Enter a name"), name)
         for column, value in row.sizes.items():
-            label, limits, unit, example = COLUMNS[column]
-            field = AmountField(
-                f"{name}: {label}",
-                limits=limits,
-                example=example,
-                unit=unit,
-                integer=not unit,
-                needed=value is not None and column != "count",
-            )
+            is_needed = value is not None and column != "count"
+            field = AmountField(f"{name}: {LABELS[column]}", COLUMNS[column], needed=is_needed)
             self.ask(row.field(column), field, value and round(value, 2))
 
     @property
@@ -192,6 +220,11 @@ class WorkloadForm(StepForm):
         )
         return name == count or not is_removed
 
+    def field_for(self, answer: str) -> str | None:
+        sizes = (row.field(column) for row in self.rows for column in COLUMNS)
+        changed = filter(self.has, (*TOTALS, *sizes))
+        return next(changed, None) if answer == "vms" else super().field_for(answer)
+
     def list_conflicts(self, newer: Answers) -> list[str]:
         if self.has(*TOTALS) and differing_vms(self.plan, replace(self.plan, vms=newer.vms)):
             return ["The VM list has changed"]
@@ -200,14 +233,17 @@ class WorkloadForm(StepForm):
     def clean(self) -> dict[str, Any]:
         """Require at least one VM, in complete rows with unique names."""
         super().clean()
+        for cell in self.paste_errors.keys() & self.fields.keys():
+            self.errors.pop(cell, None)
+            self.add_error(cell, self.paste_errors[cell])
         if self._has_new_totals:
             self._check_totals()
         if self.errors or not self._has_changed_rows:
             return self.cleaned_data
         for row in filter(self._is_added, self.rows):
-            for cell in map(row.field, COLUMNS):
-                if self.value(cell) is None:
-                    self.add_error(cell, cast(AmountField, self.fields[cell]).wrong)
+            for column, quantity in COLUMNS.items():
+                if self.value(row.field(column)) is None:
+                    self.add_error(row.field(column), quantity.advice)
         names = Counter(self._name(row).casefold() for row in filter(self._is_kept, self.rows))
         for row in self.rows:
             name = self._name(row).casefold()
@@ -224,8 +260,8 @@ class WorkloadForm(StepForm):
     def _check_totals(self) -> None:
         """Require all four totals, which must give each VM a size that the table would accept."""
         vms = self.value("total_vms")
-        for name, (_, column, _) in TOTALS.items():
-            total, (_, (_, most), unit, _) = self.value(name), COLUMNS[column]
+        for name, each in zip(TOTALS, COLUMNS.values(), strict=True):
+            total, most, unit = self.value(name), each.limits[1], each.amounts.unit
             if total is None and name not in self.errors:
                 self.add_error(name, "Enter all four totals, or clear them")
             elif total and vms and not vms <= total <= vms * most:
@@ -240,7 +276,7 @@ class WorkloadForm(StepForm):
         return self.has(*(name for name in self.shown if name.startswith("vm_")))
 
     def _is_added(self, row: Row) -> bool:
-        is_filled_in = row.vm is None and self.has(*map(row.field, (*COLUMNS, "name")))
+        is_filled_in = row.vm is None and self.has(*map(row.field, CELLS))
         return is_filled_in and self.value(row.field("count")) != 0
 
     def _is_kept(self, row: Row) -> bool:

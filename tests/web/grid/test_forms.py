@@ -12,6 +12,7 @@ from planner.core.name_series import next_name
 from planner.core.plan import Plan
 from planner.core.positions import position_text
 from planner.core.references import field_annotations, part_of
+from planner.core.typed_addresses import read_subnet
 from planner.schema import (
     AcceptedFinding,
     Assumption,
@@ -30,13 +31,12 @@ from planner.schema import (
     VmDisk,
     Volume,
 )
-from planner.schema.fields import normalize_address, normalize_subnet
+from planner.schema.fields import normalize_address
 from planner.web.forms.field_factory import LONGEST_LINE
 from planner.web.forms.fields import (
     read_list,
     read_name,
     read_names,
-    read_subnet,
     read_whole,
     show_number,
 )
@@ -310,7 +310,7 @@ def test_multi_select_with_many_choices_takes_one_name_per_line_instead_of_check
     ],
 )
 def test_subnet_is_parsed_in_prefix_or_netmask_notation(text, subnet):
-    assert read_subnet(normalize_subnet)(text) == subnet
+    assert read_subnet(text) == subnet
 
 
 @pytest.mark.parametrize(
@@ -333,7 +333,7 @@ def test_invalid_subnet_raises_value_error(text):
     with pytest.raises(
         ValueError, match=r"^(must be in CIDR notation|has host bits|contains .* subnet mask)"
     ):
-        read_subnet(normalize_subnet)(text)
+        read_subnet(text)
 
 
 @pytest.mark.parametrize("text", ["", "1.5", "-1", "0x10", "\u0663", "nan", "1" * 19])
@@ -357,6 +357,10 @@ def test_integer_parser_enforces_minimum_and_maximum():
     [
         (Vm, "memory_gib", "8192 MB", 8),
         (Vm, "vcpus", "4 vCPU", 4),
+        (Vm, "count", "30 VMs", 30),
+        (Node, "memory_gib", "1,024", 1024),
+        (Network, "vlan", "VLAN 10", 10),
+        (Network, "vlan", "untagged", 0),
         (Volume, "size_gib", "4 TB", 4096),
         (Volume, "size_gib", "1'500,5", 1500.5),
         (Drive, "size_gib", "3.84 TB", 3576),
@@ -378,9 +382,12 @@ def test_amount_with_unit_is_converted_to_field_unit(kind, key, text, value):
     [
         (Vm, "memory_gib", "1,500", "could mean 1500 or 1.5"),
         (Vm, "memory_gib", "1.500 GB", "could mean 1500 GB or 1.5 GB"),
+        (Volume, "snapshot_reserve_percent", "0.2", "20% or 0.2%"),
+        (Node, "domain", "10.0.0.5", "IP address"),
+        (Network, "dns_servers", "10.0.0.5, 255.255.255.255", "255.255.255.255"),
         (Volume, "size_gib", "2,125", "could mean 2125 or 2.1250"),
         (Volume, "size_gib", "10 Gbit/s", "must be in GiB, not Gbit/s"),
-        (VmDisk, "size_gib", "60 100", "could mean 60100 or 60; 100"),
+        (VmDisk, "size_gib", "60 100", "could mean 60100 or the separate values 60 and 100"),
         (VmDisk, "size_gib", "60 GB + 100 GB", "contains more than one value"),
     ],
 )

@@ -92,3 +92,18 @@ def test_one_page_drops_the_networks_of_another_storage_type(one_page):
     page = one_page.submit("Check", storage="fibre_channel")
 
     assert "network_iscsia_subnet" in one_page.values.keys() - page.values.keys()
+
+
+@pytest.mark.parametrize(
+    ("typed", "subnet", "gateway"),
+    [
+        ({"subnet": "10.1.0.0 255.255.255.0"}, "10.1.0.0/24", "10.1.0.1"),
+        ({"subnet": "10.1.2.254/24"}, "10.1.2.0/24", "10.1.2.254"),
+        ({"subnet": "10.1.2.99/24", "gateway": ".99"}, "10.1.2.0/24", "10.1.2.99"),
+    ],
+)
+def test_subnet_is_read_from_a_mask_or_the_gateways_address(web, row, typed, subnet, gateway):
+    open_step(web, row, "addresses").apply(**typed)
+
+    lan = now(row).networks_for("management")[0]
+    assert (lan.subnet, lan.gateway) == (subnet, gateway)

@@ -21,7 +21,7 @@ KNOWN = {"servers": "known"}
         ("nodes", {"nodes_other": "three"}, "nodes_other", "from 2 to 64, such as 6"),
         ("addresses", {"gateway": "10.20.11.1"}, "gateway", "not a valid host address"),
         ("project", {"client": "x" * 201}, "client", "200 characters"),
-        ("workload", {"growth_other": "101"}, "growth_other", "from 0 to 100 %"),
+        ("workload", {"growth_other": "101"}, "growth_other", "from 0 to 100%"),
         ("nodes", {"nodes_other": "1"}, "nodes_other", "from 2 to 64, such as 6"),
         ("nodes", KNOWN | {"server_1_memory": "2"}, "server_1_memory", "from 4 to 49,152 GiB"),
         ("nodes", KNOWN | {"server_1_count": "1"}, "server_1_count", "2 to 64"),
@@ -35,7 +35,14 @@ KNOWN = {"servers": "known"}
         ("addresses", {"gateway": "fw01"}, "gateway", "IPv4 or IPv6 address"),
         ("addresses", {"vlan": "4095"}, "vlan", "from 0 to 4,094, such as 10"),
         ("addresses", {"domain": "CONTOSO"}, "domain", "Enter the full DNS name"),
-        ("addresses", {"dns_servers": "dc01"}, "dns_servers", "separated by commas"),
+        ("addresses", {"dns_servers": "dc01"}, "dns_servers", "dc01 is not a valid IPv4"),
+        ("addresses", {"domain": "10.0.0.5"}, "domain", "IP address"),
+        ("addresses", {"dns_servers": "10.0.0.5, 0.0.0.0"}, "dns_servers", "0.0.0.0 cannot"),
+        ("addresses", {"subnet": "10.1.0.0 255.0.255.0"}, "subnet", "subnet mask"),
+        ("addresses", {"subnet": "10.1.2.21/24"}, "subnet", "10.1.2.0/24"),
+        ("addresses", {"subnet": "10.1.2.254/24", "gateway": ".1"}, "subnet", "10.1.2.254"),
+        ("workload", {"growth_other": "0.15"}, "growth_other", "15% or 0.15%"),
+        ("nodes", KNOWN | {"server_1_product": "R660\tXeon\t2"}, "server_1_product", "cells"),
         ("certification", {"nic_1_model": "x" * 201}, "nic_1_model", "200 characters"),
     ],
 )
@@ -133,3 +140,11 @@ def test_recovered_input_is_explained_and_keeps_what_was_saved_meanwhile(web, ro
         "cluster_name": "HVC",
         "domain": "corp.contoso.com",
     }
+
+
+def test_fields_take_units_and_their_own_words(one_page):
+    typed = {"nodes_other": "4 nodes", "capacity": "40 TiB", "vlan": "VLAN 10"}
+
+    row = one_page.apply(**typed).row
+
+    assert now(row) == quick_start({"nodes": 4, "storage": "iSCSI, 40 TiB", "lan": "VLAN 10"})

@@ -3,12 +3,16 @@
 from dataclasses import replace
 
 import pytest
+from django.urls import reverse
 
+from planner import plan_json
+from planner.core.limits import MAX_VMS, MAX_VOLUMES
 from planner.designer.answering import derive
 from planner.rules import check
 from planner.schema import Vm, VmDisk
 from planner.sizing import quick_start
 from tests.sizing.answer_sets import THREE_NODES
+from tests.support.pages import form_data, tab_url
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step
 
@@ -184,3 +188,41 @@ def test_vcpu_ratio_sizes_the_servers_until_it_is_cleared(web, page, row):
     page.apply(vcpus_per_core_limit="")
 
     assert now(row) == before
+
+
+PASTED = "Web 1\t3\t2\t4\t80\r\nSQL\t2\t8\t64\t1 TB\r\nFile server\t1\t4\t16\t500\r\n"
+WITH_HEADERS = (
+    "Name\tvCPUs\tQuantity\tMemory (MB)\tDisk (GiB)\n"
+    "Web 1\t2\t3\t4096\t80\nSQL\t8\t2\t65536\t1024\nFile server\t4\t1\t16384\t500"
+)
+
+
+@pytest.mark.parametrize("line_break", ["\n", " "])
+@pytest.mark.parametrize("text", [PASTED, WITH_HEADERS])
+def test_pasted_rows_fill_the_table_from_their_cell(page, row, text, line_break):
+    pasted = {page.name_of("Medium: name"): line_break.join(text.splitlines())}
+
+    page.submit("Check", **pasted).apply()
+
+    assert [
+        (e.name, e.count, e.vcpus, e.memory_gib, e.disks[0].size_gib) for e in now(row).vms
+    ] == [
+        ("Small", 30, 2, 8, 100),
+        ("Web 1", 3, 2, 4, 80),
+        ("SQL", 2, 8, 64, 1024),
+        ("File server", 1, 4, 16, 500),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("label", "text"),
+    [
+        ("Small: name", PASTED * 6),
+        ("Small: name", "Web\t3\t2\t4\t80\tLinux\n"),
+        ("Small: disk", "60 100"),
+    ],
+)
+def test_input_that_does_not_fit_the_table_is_not_saved(page, label, text):
+    page = page.submit(**{page.name_of(label): text})
+
+    assert (list(page.errors), page.row.version) == ([page.name_of(label)], 1)
