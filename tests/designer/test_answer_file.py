@@ -254,3 +254,16 @@ def test_value_that_the_wizard_refuses_loads_with_a_warning(key, text, named):
     assert warning.place == key
     assert named in warning.message
     assert derive(answers).nodes
+
+
+@pytest.mark.parametrize(
+    ("vendor", "model"),
+    [(None, "ProLiant DL380 Gen11"), (None, "PowerVault ME5024"), ("Dell EMC", "Unity 380")],
+)
+def test_only_a_known_vendor_is_split_from_the_model(vendor, model):
+    name = f"{vendor or ''} {model}"
+
+    answers = read(server=name, storage=f"iSCSI, {name}")
+
+    assert (answers.server_vendor, answers.server_model) == (vendor, model)
+    assert (answers.array_vendor, answers.array_model) == (vendor, model)
