@@ -11,6 +11,7 @@ from planner.core.plan import Plan, path
 from planner.core.positions import part_at, position_text
 from planner.core.references import ReferenceFault, reference_faults
 from planner.core.renaming import canonical
+from planner.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import sentence
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.blocks import Block, BoundBlock, with_new_row
@@ -134,6 +135,9 @@ class PageForm:
         except ExtraActionError as error:
             self.add_error(str(error))
             return (ReferenceFault((), str(error)),)
+        if beyond := limit_fault(self.plan, put):
+            self.add_error(beyond)
+            return (ReferenceFault((), beyond),)
         if self.table is not None and self.table.in_the_way:
             what = (
                 "The items that you are removing are referenced elsewhere in the plan. Confirm "

@@ -8,7 +8,9 @@ from typing import Any, NamedTuple, TypeVar
 from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.questions.answers import Answers
+from planner.designer.questions.project import with_growth
 from planner.designer.questions.question import AnswersError
+from planner.sizing.plan_limits import limit_fault
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import WITH_QUESTIONS, Step
 
@@ -62,6 +64,7 @@ class Draft:
         try:
             for form in self.forms:
                 answers = form.change(answers.handed_back(*form.handed_back))
+            self._check_limits(answers)
             plan = change_answers(self.base, answers)
         except AnswersError as error:
             self._add_error(error)
@@ -69,6 +72,16 @@ class Draft:
         for form in self.forms:
             plan = form.edit(plan)
         return answers, plan
+
+    def _check_limits(self, answers: Answers) -> None:
+        """Refuse a workload that is too large, before any time is spent on its design."""
+        wanted = replace(self.base, vms=answers.vms)
+        if answers.growth_percent != self.before.growth_percent:
+            wanted = with_growth(wanted, answers)
+        if message := limit_fault(self.base, wanted):
+            raise AnswersError(
+                "growth_percent" if answers.vms == self.before.vms else "vms", message
+            )
 
     def _add_error(self, error: AnswersError) -> None:
         """Show an error at the answer's field, or else at the first field that was changed."""

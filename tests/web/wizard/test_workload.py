@@ -226,3 +226,27 @@ def test_input_that_does_not_fit_the_table_is_not_saved(page, label, text):
     page = page.submit(**{page.name_of(label): text})
 
     assert (list(page.errors), page.row.version) == ([page.name_of(label)], 1)
+
+
+@pytest.mark.parametrize(("limit", "disk"), [(MAX_VMS, "1"), (MAX_VOLUMES, "65536")])
+def test_workload_beyond_a_limit_is_refused(page, limit, disk):
+    cell = page.name_of("Small: quantity")
+
+    page = page.submit(**{cell: str(limit), page.name_of("Small: disk"): disk})
+
+    assert f"{limit:,}" in page.errors[cell]
+    assert page.row.version == 1
+
+
+@pytest.mark.slow
+def test_stored_plan_beyond_the_limits_opens_saves_and_exports_but_does_not_grow(web, store):
+    plan = quick_start({})
+    row = store(replace(plan, vms=(replace(plan.vms[0], count=3 * MAX_VMS), *plan.vms[1:])))
+    grid = tab_url(row.code, "vms")
+
+    open_step(web, row, "project").apply(title="Huge")
+    refused = web.post(grid, form_data(web.get(grid)) | {"vms-0-count": 4 * MAX_VMS})
+
+    assert f"limit for one plan is {MAX_VMS:,}" in refused.text
+    exported = plan_json.loads(web.get(reverse("plan-json", args=[row.code])).content)
+    assert (exported.title, exported.vms[0].count) == ("Huge", 3 * MAX_VMS)
