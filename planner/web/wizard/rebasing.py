@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 from typing import Any, NamedTuple
 
+from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.web.wizard.row_table import RowTable
 from planner.web.wizard.step_form import StepForm
@@ -11,10 +12,28 @@ from planner.web.wizard.steps import Step
 
 
 class Rebased(NamedTuple):
-    """Input moved onto a newer plan, with a phrase for each field that both people changed."""
+    """Input moved onto a newer plan.
+
+    ``conflicts`` has a phrase for each field that both people changed, and ``lost`` has one for
+    each answer whose field is gone.
+    """
 
     sent: dict[str, Any]
     conflicts: list[str]
+    lost: list[str]
+
+    def message(self, author: str) -> str:
+        """Return what the user must know before saving, or "" if the changes do not overlap."""
+        if not (phrases := self.conflicts + self.lost):
+            return ""
+        advice = (
+            "Answers for what is no longer in the plan cannot be saved. Check the answers below, "
+            "and submit them again to save them as shown."
+            if self.lost
+            else "Your answers are still below. Submit them again to use them instead."
+        )
+        listed = and_list(phrases)
+        return f"While you were editing, {author} changed the same answers: {listed}. {advice}"
 
 
 def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan) -> Rebased:
@@ -22,20 +41,33 @@ def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan)
 
     The fields that the user left alone take the colleague's values.
     """
-    kept, conflicts = dict(sent), list[str]()
+    kept, conflicts, lost = dict(sent), list[str](), list[str]()
     for kind in (step.form for step in steps if step.form):
         mine, theirs = kind(old, sent), kind(new, {})
         changed = list(filter(mine.has, mine.shown))
-        kept |= mine.shown | theirs.shown | {name: mine.data[name] for name in changed}
+        renamed = mine.renamed_fields(new)
+        kept |= (
+            mine.shown
+            | theirs.shown
+            | {renamed.get(name, name): mine.data[name] for name in changed}
+        )
         for table, newer in _tables_to_keep(mine, theirs):
             kept |= {name: mine.data[name] for name in table.names}
             changed = [name for name in changed if name not in table.names]
             if newer.stored != table.stored:
                 conflicts.append(f"The list of {table.noun}s has changed")
-        conflicts += _conflicts(changed, mine, theirs, kind(new, kept))
+        both = kind(new, kept)
+        for name in changed:
+            if (now := renamed.get(name, name)) in both.shown and both.is_asked(now):
+                conflicts += _conflicts(name, mine, theirs, renamed)
+            else:
+                text = mine.describe(name, mine.data[name])
+                lost.append(
+                    f"{mine.label(name)} is no longer part of the plan (you entered {text})"
+                )
         conflicts += mine.list_conflicts(theirs.answers)
     kept.pop("add_size", None)  # its row is among the kept fields now
-    return Rebased(kept, list(dict.fromkeys(conflicts)))
+    return Rebased(kept, list(dict.fromkeys(conflicts)), lost)
 
 
 def _tables_to_keep(mine: StepForm, theirs: StepForm) -> Iterator[tuple[RowTable, RowTable]]:
@@ -50,14 +82,10 @@ def _tables_to_keep(mine: StepForm, theirs: StepForm) -> Iterator[tuple[RowTable
 
 
 def _conflicts(
-    changed: Sequence[str], mine: StepForm, theirs: StepForm, both: StepForm
+    name: str, mine: StepForm, theirs: StepForm, renamed: Mapping[str, str]
 ) -> Iterator[str]:
-    for name in changed:
-        if name not in both.shown or not both.is_asked(name):
-            entered = mine.describe(name, mine.data[name])
-            yield f"{mine.label(name)} is no longer part of the plan (you entered {entered})"
-            continue
-        for each in (e for e in mine.contested_by(name) if e in theirs.shown):
-            text = theirs.shown[each]
-            if theirs.is_asked(each) and text not in (mine.shown[each], mine.entered(each)):
-                yield f"{mine.label(each)} is now {theirs.describe(each, text)}"
+    for each in mine.contested_by(name):
+        if (now := renamed.get(each, each)) in theirs.shown and theirs.is_asked(now):
+            text = theirs.shown[now]
+            if text not in (mine.shown[each], mine.entered(each)):
+                yield f"{mine.label(each)} is now {theirs.describe(now, text)}"

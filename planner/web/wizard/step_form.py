@@ -141,6 +141,10 @@ class StepForm(forms.Form):
         """Return the fields in which a colleague's change conflicts with an answer in this one."""
         return (name.removesuffix("_other"),)
 
+    def renamed_fields(self, newer: Plan) -> Mapping[str, str]:
+        """Return the new name of each field whose row a colleague renamed in the ``newer`` plan."""
+        return {}
+
     def list_conflicts(self, newer: Answers) -> list[str]:
         """Describe the changes in the ``newer`` answers that a replaced list would overwrite."""
         return []

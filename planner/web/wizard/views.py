@@ -8,7 +8,6 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_safe
 
-from planner.core.formatting import and_list
 from planner.designer.answering import with_design
 from planner.rules import check
 from planner.services.clients.client_choice import ClientQuestionError
@@ -105,13 +104,8 @@ def _read_draft(
     version = _version_seen(request, opened, sent.get("version", ""))
     if version != row.version:
         seen = with_design(plan_as_of(row, version, opened.plan), others)
-        sent, conflicts = rebase(steps, sent, seen, base)
-        if conflicts:
-            conflict = (
-                f"While you were editing, {row.last_save.author or 'someone'} changed the same "
-                f"answers: {and_list(conflicts)}. Your answers are still below. Submit them again "
-                "to use them instead."
-            )
+        rebased = rebase(steps, sent, seen, base)
+        sent, conflict = rebased.sent, rebased.message(str(row.last_save.author or "someone"))
     return Draft(steps, base, sent, others), conflict
 
 

@@ -14,6 +14,7 @@ from planner.core import quantities
 from planner.core.formatting import number as format_number, pluralize
 from planner.core.limits import MAX_VMS
 from planner.core.plan import Plan
+from planner.core.rename_detection import find_renames
 from planner.designer.questions.answers import Answers
 from planner.designer.shared_workload import differing_vms
 from planner.designer.stages.vms import vm_row
@@ -224,6 +225,13 @@ class WorkloadForm(StepForm):
         sizes = (row.field(column) for row in self.rows for column in COLUMNS)
         changed = filter(self.has, (*TOTALS, *sizes))
         return next(changed, None) if answer == "vms" else super().field_for(answer)
+
+    def renamed_fields(self, newer: Plan) -> dict[str, str]:
+        return {
+            Row.named(each.old).field(column): Row.named(each.new).field(column)
+            for each in find_renames(self.plan, newer, ("vms",))
+            for column in CELLS
+        }
 
     def list_conflicts(self, newer: Answers) -> list[str]:
         if self.has(*TOTALS) and differing_vms(self.plan, replace(self.plan, vms=newer.vms)):

@@ -145,3 +145,24 @@ def test_change_saved_during_review_is_kept(web, bobs, edited):
     review.submit("Apply")
 
     assert [node.processor.vendor for node in now(edited).nodes] == ["amd"] * 4
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_renaming_a_size_and_changing_its_quantity_are_both_kept(web, bobs, row, order):
+    pages = [open_step(each, row, "workload") for each in (web, bobs)]
+    edits = [("Small: name", "Web"), ("Small: quantity", "33")][::order]
+
+    for page, (label, text) in zip(pages, edits, strict=True):
+        page.apply(**{page.name_of(label): text})
+
+    assert (now(row).vms[0].name, now(row).vms[0].count) == ("Web", 33)
+
+
+def test_answer_for_a_removed_size_is_reported_as_not_saved(web, bobs, row):
+    mine = open_step(web, row, "workload")
+    cell = mine.name_of("Small: quantity")
+    open_step(bobs, row, "workload").apply(**{cell: "0"})
+
+    (conflict,) = mine.submit(**{cell: "33"}).summary
+
+    assert "cannot be saved" in conflict
