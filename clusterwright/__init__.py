@@ -4,7 +4,7 @@ See ``docs/api.md`` for usage. Invalid input raises ``ClusterwrightError``, whos
 the location of each problem and the values that are allowed there.
 """
 
-from clusterwright.analysis import capacity, check, diff, fail, failures, price
+from clusterwright.analysis import capacity, check, diff, fail, failures, price, recommend
 from clusterwright.documents import build_kit, pdf, registers, word
 from clusterwright.plans import quick_start, read, size, write
 from planner import __version__
@@ -25,6 +25,7 @@ __all__ = [
     "price",
     "quick_start",
     "read",
+    "recommend",
     "registers",
     "size",
     "word",

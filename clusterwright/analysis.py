@@ -27,6 +27,7 @@ from planner.rules.team_policy import NO_POLICY
 
 if TYPE_CHECKING:
     from planner.documents.proposal.plan_price import PlanPrice
+    from planner.recommendation import Recommendation
 
 Policy = TeamPolicy | Mapping[str, Any] | FilePath
 
@@ -47,6 +48,19 @@ def check(
     policy file or a dictionary with the content of one.
     """
     return rules.check(require_plan(plan), _policy(policy), today=day_of(date), stage=stage)
+
+
+def recommend(
+    plan: Plan, *, date: Date | None = None, policy: Policy | None = None
+) -> Recommendation:
+    """Return the ``changes`` that resolve a plan's problems, and the improved ``plan``.
+
+    ``remaining`` lists the problems that no change resolves, and ``select(keys)`` applies only some
+    of the changes. ``date`` and ``policy`` are as for ``check``.
+    """
+    from planner import recommendation  # loads the designer
+
+    return recommendation.recommend(require_plan(plan), _policy(policy), day_of(date), "proposal")
 
 
 def capacity(plan: Plan, failures: int | None = None) -> PlanCapacity:

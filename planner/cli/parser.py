@@ -4,7 +4,7 @@ import argparse
 from collections.abc import Callable, Collection
 
 from planner import __version__
-from planner.cli import check, cluster_report, diff, server
+from planner.cli import check, cluster_report, diff, recommend, server
 from planner.cli.analyses import (
     add_capacity_options,
     add_forecast_options,
@@ -72,6 +72,7 @@ def add_commands(top: argparse.ArgumentParser) -> Collection[str]:
         return added
 
     check.add_options(command("check", check.run_check))
+    recommend.add_options(command("recommend", recommend.run_recommend))
     diff.add_options(command("diff", diff.run_diff))
     add_forecast_options(command("forecast", run_forecast))
     add_capacity_options(command("capacity", run_capacity))

@@ -14,6 +14,7 @@ from planner.rules import Finding, Report
 from planner.rules.problems import Problem, problems
 
 FORMAT = "cluster-plan-changes/1"
+STOPPED_EARLY = "The search reached its limit, so more changes may be recommended after these."
 
 
 @dataclass(frozen=True)
@@ -52,7 +53,11 @@ class Recommendation:
         """
         for key in keys:
             check_choice("change", key, tuple(each.key for each in self.changes))
-        after = self._before.after(e for e in self._after.changes if self._changes[e].key in keys)
+        if all(each.key in keys for each in self.changes):
+            return self
+        after = self._before.alone().after(
+            e for e in self._after.changes if self._changes[e].key in keys
+        )
         selected = {
             step: replace(
                 after.changes[step],
@@ -88,6 +93,7 @@ class Recommendation:
                 for each in self.remaining
             ],
             "verdict": self.report.verdict,
+            "questions": self.report.question_count,
             "stopped_early": self.stopped_early,
         }
 

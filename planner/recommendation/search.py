@@ -2,22 +2,24 @@
 
 from collections import Counter
 from dataclasses import replace
+from functools import partial
 from itertools import islice
 
 from planner.core.plan import Plan
+from planner.core.renaming import respell_references
 from planner.recommendation.change import Change, Remedy, Step
 from planner.recommendation.completion import keeps_identity
 from planner.recommendation.remedies import REMEDIES
 from planner.recommendation.result import Recommendation
 from planner.recommendation.trial import Trial, fault_key
-from planner.rules import Finding, Level, Report, check
-from planner.rules.problems import problems
+from planner.rules import Finding, Level, check
+from planner.rules.problems import as_problems, problems
 from planner.rules.stages import Stage
 from planner.rules.team_policy import NO_POLICY, TeamPolicy
 
 # The limits count checks instead of seconds, so that a plan always gets the same advice.
-MAX_CHECKS, MIN_CHECKS = 80, 16
-MAX_CHECKED_VMS = 50_000  # VM rows, summed over all checks
+MAX_CHECKS, MIN_CHECKS = 40, 16
+MAX_CHECKED_VMS = 40_000  # VM rows, summed over all checks
 MAX_OPTIONS = 8  # for one remedy
 
 
@@ -30,22 +32,16 @@ def recommend(
     """
     search = _Search(plan, policy, today, stage)
     best = search.without_needless_changes(search.run())
-    return Recommendation(search.start, best, search.explained(best), search.stopped_early)
+    return Recommendation(search.start.alone(), best, search.explained(best), search.stopped_early)
 
 
 class _Search:
     def __init__(self, plan: Plan, policy: TeamPolicy, today: str, stage: Stage | None) -> None:
-        self.terms = policy, today, stage
-        self.first = check(plan, *self.terms)
-        accepted = frozenset(fault_key(each) for each in self.first.findings if each.is_waived)
-        self.start = Trial(self.first.plan, self._check, accepted)
+        checked = partial(check, policy=policy, today=today, stage=stage)
+        self.start = Trial(respell_references(plan), checked)
         self.checks_left = max(MIN_CHECKS, min(MAX_CHECKS, MAX_CHECKED_VMS // (len(plan.vms) or 1)))
         self.stopped_early = False
         self.resolved: dict[Step, list[Finding]] = {}  # by the option that the step belongs to
-
-    def _check(self, plan: Plan) -> Report:
-        self.checks_left -= 1
-        return self.first if plan is self.first.plan else check(plan, *self.terms)
 
     def run(self) -> Trial:
         """Use each remedy at most once. One that failed gets another try after other changes."""
@@ -68,6 +64,7 @@ class _Search:
                 self.stopped_early = True
                 break
             new = trial.after(option)
+            self.checks_left -= new is not trial
             if trial.plan.environment == "lab":
                 new = _with_essential_purchases(trial, new)
             if _is_acceptable(trial, new) and new.severity < best.severity:
@@ -88,15 +85,20 @@ class _Search:
 
     def explained(self, trial: Trial) -> dict[Step, Change]:
         """Return the changes with what they resolve, starting with the worst problem."""
-        ranked = problems(self.first.plan, self.first) if trial.changes else ()
+        ranked = problems(self.start.plan, self.start.report) if trial.changes else ()
         ranks = {fault_key(e): n for n, each in enumerate(ranked) for e in each.findings}
         resolves = {step: self._resolved_by(trial, step) for step in trial.changes}
         served = {step: {ranks[fault_key(e)] for e in each} for step, each in resolves.items()}
         sharers = Counter(rank for each in served.values() for rank in each)
 
         def explain(step: Step) -> Change:
-            own = min(served[step], key=lambda rank: (sharers[rank], rank))
-            return replace(trial.changes[step], resolves=resolves[step], reason=ranked[own].title)
+            own = ranked[min(served[step], key=lambda rank: (sharers[rank], rank))]
+            rest = self._without(trial, step)
+            if rest.faults.keys().isdisjoint(map(fault_key, resolves[step])):
+                # The change prevents a problem that the other changes would bring.
+                back = (each for key, each in rest.faults.items() if key not in trial.faults)
+                own = next(iter(as_problems(rest.plan, back)), own)
+            return replace(trial.changes[step], resolves=resolves[step], reason=own.title)
 
         return {step: explain(step) for step in sorted(served, key=lambda each: min(served[each]))}
 

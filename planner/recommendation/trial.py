@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from planner.core.ownership import with_purchases_marked
@@ -27,7 +27,7 @@ class Trial:
 
     plan: Plan
     check: Callable[[Plan], Report]
-    ignored: frozenset[FaultKey] = frozenset()
+    inherited: frozenset[FaultKey] | None = None
     changes: dict[Step, Change] = field(default_factory=dict)
     _next: dict[Step, Trial] = field(default_factory=dict)
 
@@ -40,20 +40,31 @@ class Trial:
             trial = trial._next[step]
         return trial
 
+    def alone(self) -> Trial:
+        """Return a copy that does not keep the further trials in memory."""
+        return replace(self, _next={})
+
     def _after(self, step: Step) -> Trial:
         if (changed := step(self.plan)) is None:
             return self
         plan = with_purchases_marked(self.plan, completed(self.plan, changed[0]))
-        return Trial(plan, self.check, self.ignored, {**self.changes, step: changed[1]})
+        return Trial(plan, self.check, self._accepted, {**self.changes, step: changed[1]})
 
     @cached_property
     def report(self) -> Report:
         return self.check(self.plan)
 
     @cached_property
+    def _accepted(self) -> frozenset[FaultKey]:
+        """Return what the user accepted in the first plan, even if a change makes that lapse."""
+        if self.inherited is not None:
+            return self.inherited
+        return frozenset(fault_key(each) for each in self.report.findings if each.is_waived)
+
+    @cached_property
     def faults(self) -> dict[FaultKey, Finding]:
         found = {fault_key(each): each for each in self.report.findings if each.level in FAULTS}
-        return {key: each for key, each in found.items() if key not in self.ignored}
+        return {key: each for key, each in found.items() if key not in self._accepted}
 
     @property
     def severity(self) -> list[int]:

@@ -309,6 +309,7 @@ WRITES = (
     ),
 )
 WITHOUT_PAGE = {
+    "POST /api/tools/recommend/": "It improves the plan that is sent and stores nothing.",
     "POST /api/tools/check/": "It checks the plan that is sent and stores nothing.",
     "POST /api/tools/size/": "It sizes servers for an export and stores nothing.",
     "POST /api/tools/quick-start/": "It returns a plan without storing it.",

@@ -112,3 +112,10 @@ def test_documents_of_stored_plan_are_downloaded_from_server(
     code, _ = run(*command, str(refused.code), "-o", str(tmp_path / "made"))
 
     assert (code, (tmp_path / "made").read_bytes()) == (0, b"of the server")
+
+
+def test_stored_plan_gets_the_same_recommendation_as_its_file(run, alice, team):
+    row = create_plan(team=team, plan=example("article-3nic-iscsi"), by=alice)
+
+    for options in ([], ["--change", "ports", "-o", "-"]):
+        assert run("recommend", str(row.code), *options) == (0, run("recommend", FILE, *options)[1])

@@ -1,11 +1,16 @@
 """Generates the clusters that clients really have, as answers to the wizard."""
 
+import json
 from contextlib import suppress
+from pathlib import Path
 from random import Random
 
 from planner.core.faults import InputError
+from planner.rules import check
+from planner.rules.report import FAULTS
 from planner.sizing import quick_start
 
+DRAWN = Path(__file__).parents[1] / "designer" / "designs" / "1-unlike-servers.json"
 CARDS = (
     ("2 x 1",), ("4 x 1",), ("2 x 10",), ("4 x 10",), ("2 x 25 iWARP",), ("2 x 1", "2 x 1"),
     ("4 x 1", "2 x 10"), ("2 x 1", "2 x 10"), ("2 x 10", "2 x 10"), ("2 x 10", "2 x 25 RoCE"),
@@ -86,3 +91,12 @@ def any_design(seed, **fixed):
     while True:
         with suppress(InputError):
             return quick_start(any_answers(random) | fixed)
+
+
+def drawn_design(**changed):
+    """Return two unlike servers with one switch, and with both storage ports on one card."""
+    return quick_start(json.loads(DRAWN.read_text()) | changed)
+
+
+def faults(plan):
+    return {(e.rule.id, e.subject, e.level) for e in check(plan).findings if e.level in FAULTS}

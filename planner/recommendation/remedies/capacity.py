@@ -7,6 +7,7 @@ from itertools import dropwhile, islice
 
 from planner.core.formatting import and_list, gib
 from planner.core.grouping import by_key
+from planner.core.guessed_hardware import guessed_topics
 from planner.core.parts import map_parts
 from planner.core.plan import Plan
 from planner.designer.node_copies import with_node_count
@@ -48,7 +49,7 @@ SERVER_COST, CORE_COST = 800, 40
 
 def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     """Yield the cheapest combinations that resolve everything, and then those without a node."""
-    if not plan.nodes:
+    if not plan.nodes or "memory" in guessed_topics(plan):
         return
     rules = {each.rule.id for each in faults}
     sites = len({node.site for node in plan.nodes})

@@ -50,13 +50,21 @@ def redundant_layout(plan: Plan, converged: frozenset[str], *, isolates_iscsi: b
     new = _with_isolated_iscsi(plan) if isolates_iscsi else plan
     new = _with_cluster_network(_with_second_path(new))
     new = _with_teams(_converged(new, converged))
-    if added := {each.name for each in new.networks[len(plan.networks) :]}:
-        ranges = FreeRanges(new, default_supernet(new), default_first_vlan(new), len(added))
-        new = NetworkDefaults(new, ranges, LayoutOptions(), added, set()).apply_to_plan()
+    if added := new.networks[len(plan.networks) :]:
+        new = _numbered(new, added)
     if new.live_migration != plan.live_migration:
         new = with_migration_networks(new)
     is_same = [e.interfaces for e in new.nodes] == [e.interfaces for e in plan.nodes]
     return new if is_same else with_weights(new, {each.name for each in new.networks}, limit=inf)
+
+
+def _numbered(plan: Plan, added: Sequence[Network]) -> Plan:
+    """Continue the plan's series of VLANs and subnets. An untagged direct cable stays so."""
+    vlans = {each.name: each.vlan for each in added}
+    plan = map_parts(plan, "networks/*/vlan", lambda at, old: None if at[1] in vlans else old)
+    ranges = FreeRanges(plan, default_supernet(plan), default_first_vlan(plan), len(added))
+    plan = NetworkDefaults(plan, ranges, LayoutOptions(), set(vlans), set()).apply_to_plan()
+    return map_parts(plan, "networks/*/vlan", lambda at, new: 0 if vlans.get(at[1]) == 0 else new)
 
 
 def _with_placeholder(node: Node, like: Nic, **values: Any) -> Node:

@@ -1,12 +1,12 @@
 """Describes a new port layout as instructions."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from planner.analysis.network_layout.cables import STORAGE, port_groups
 from planner.core.formatting import and_list, gbps, pluralize
 from planner.core.grouping import by_key
-from planner.core.parts import PartIndex, parts_at
+from planner.core.parts import Names, PartIndex, parts_at
 from planner.core.plan import Plan
 from planner.recommendation.change import nodes_text
 from planner.schema import Node
@@ -23,6 +23,7 @@ def instructions(before: Plan, after: Plan) -> tuple[str, ...]:
             f"{text}." if len(e) == len(after.nodes) else f"{text} on {nodes_text(after, e)}."
             for text, e in uses.items()
         ),
+        *_cables(before, after),
         *_array_ports(before, after),
         *_switch_ports(before, after),
     )
@@ -45,7 +46,24 @@ def _port_uses(before: Plan, old: Node, after: Plan, new: Node) -> Iterator[str]
         names = tuple(nic.name for nic in each.nics)
         if was.get(names) != each.networks:
             traffic = [*sorted(each.networks), *(["the VMs"] if "vm" in each.purposes else [])]
-            yield f"{'Team' if names[1:] else 'Use'} {and_list(names)} for {and_list(traffic)}"
+            start = "Team the ports" if names[1:] else "Use the port"
+            yield f"{start} {and_list(names)} for {and_list(traffic)}"
+
+
+def _cables(before: Plan, after: Plan) -> Iterator[str]:
+    """Say where the new cables go, if there is more than one switch to choose from."""
+    former, nics = PartIndex(before), parts_at(after, "nodes/*/nics/*")
+    if len({nic.switch for _, nic in nics} - {None}) > 1:
+        new = {at: e.switch for at, e in nics if e.switch and e.switch != former[*at, "switch"]}
+        yield from cable_instructions(after, new)
+
+
+def cable_instructions(plan: Plan, switches: Mapping[Names, str]) -> Iterator[str]:
+    ports = by_key(((at[0], at[-3], switch), at[-1]) for at, switch in sorted(switches.items()))
+    owners = by_key(((kind, and_list(e), to), owner) for (kind, owner, to), e in ports.items())
+    for (kind, names, switch), each in owners.items():
+        owner = nodes_text(plan, each) if kind == "nodes" else and_list(each)
+        yield f"Connect {names} on {owner} to {switch}."
 
 
 def _array_ports(before: Plan, after: Plan) -> Iterator[str]:

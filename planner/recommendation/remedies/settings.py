@@ -23,6 +23,20 @@ NOT_RECOMMENDED = frozenset(
         *(WITNESS.name, "second-path", "usual-mirror"),
     )
 )
+CAUTIONS = {
+    **dict.fromkeys(
+        ("basic-disk", "gpt", "ntfs", "refs", "large-allocation-unit"),
+        "On an existing volume, this erases the data. Move the VMs to another volume first.",
+    ),
+    **dict.fromkeys(
+        ("generation-1", "generation-2"),
+        "An existing VM cannot change its generation, so it must be created again.",
+    ),
+    **dict.fromkeys(
+        ("vhd", "vhdx", "vhdx-for-this-disk", "file-on-the-volume", "processor-compatibility-on"),
+        "An existing VM must be shut down for this.",
+    ),
+}
 
 
 def _fix_options(fix: Fix, _: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
@@ -35,7 +49,8 @@ def _fixed(fix: Fix, subjects: Sequence[str], plan: Plan) -> Changed:
     if not fixed.done:
         return None
     items = [each for each in subjects if "/" in each]
-    actions = (f"This applies to {join_names(map(subject_label, items))}.",) if items else ()
+    place = f"This applies to {join_names(map(subject_label, items))}." if items else ""
+    actions = tuple(filter(None, (place, CAUTIONS.get(fix.name))))
     upgraded = sum(
         fixed.plan.edition_of(new) != plan.edition_of(old)
         for old, new in zip(plan.nodes, fixed.plan.nodes, strict=True)

@@ -10,6 +10,7 @@ from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.network_layout.networks import free_name
 from planner.core.formatting import and_list, choice, gib, gib_to_tb, join_names, pluralize, tb
 from planner.core.grouping import by_key
+from planner.core.guessed_hardware import guessed_topics
 from planner.core.parts import Names, map_parts
 from planner.core.plan import Plan, names_in
 from planner.designer.stages.volumes import resiliency_values
@@ -33,7 +34,9 @@ MIRROR_RULES = (
 VOLUME_STEP_GIB = 256
 
 
-def _options(_: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+    if guessed_topics(plan) & {"capacity", "drives"}:
+        return
     full = {names_in(each.subject)[-1] for each in faults}
     if any(each.rule.id in MIRROR_RULES for each in faults):
         yield [partial(_with_space, full), with_best_resiliency]

@@ -15,7 +15,8 @@ from planner.core.parts import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.stages.cables import PORTS
 from planner.designer.stages.switches import LINK_CABLES
-from planner.recommendation.change import Change, Changed, Purchase, nodes_text
+from planner.recommendation.change import Change, Changed, Purchase
+from planner.recommendation.remedies.port_instructions import cable_instructions
 from planner.schema import Switch
 
 KEYS = {"ethernet": "switch", "fibre_channel": "fabric"}
@@ -125,16 +126,8 @@ def _moved(plan: Plan, moves: Mapping[End, str]) -> tuple[Plan, tuple[str, ...]]
 
     for pattern in PORTS:
         plan = map_parts(plan, pattern, move)
-    ports = by_key(((at[0], at[-3], switch), at[-1]) for at, switch in sorted(targets.items()))
-    owners = by_key(
-        ((kind, and_list(names), to), owner) for (kind, owner, to), names in ports.items()
-    )
-    actions = tuple(
-        f"Connect {names} on {nodes_text(plan, e) if kind == 'nodes' else and_list(e)} to {to}."
-        for (kind, names, to), e in owners.items()
-    )
     plan, more = _with_independent_teams(plan)
-    return plan, actions + more
+    return plan, (*cable_instructions(plan, targets), *more)
 
 
 def _with_independent_teams(plan: Plan) -> tuple[Plan, tuple[str, ...]]:

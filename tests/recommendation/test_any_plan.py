@@ -1,0 +1,81 @@
+"""What a recommendation promises, for generated designs, the examples and running clusters."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner import plan_json
+from planner.core.assumptions import is_assumed
+from planner.core.parts import changes
+from planner.recommendation import recommend
+from planner.rules import Level
+from tests.designs import DESIGNS
+from tests.recommendation.designs import any_design, faults
+from tests.support.builders import example
+
+EXAMPLES = ("article-2nic-lab", "article-3nic-iscsi", "article-fc", "half-done-2019")
+
+
+def assert_keeps_promises(plan):
+    found = recommend(plan)
+    new = plan_json.loads(plan_json.dumps(found.plan))
+    before, after, keys = faults(plan), faults(new), {each.key for each in found.changes}
+
+    assert after <= before
+    assert bool(found.remaining) == bool(after)
+    for change in found.changes:
+        claimed = {(each.rule.id, each.subject, each.level) for each in change.resolves}
+        assert claimed
+        assert claimed <= before - after
+        assert faults(found.select(keys - {change.key}).plan) - after
+    assert [(e.name, e.count, e.vcpus, e.memory_gib) for e in new.vms] == [
+        (e.name, e.count, e.vcpus, e.memory_gib) for e in plan.vms
+    ]
+    assert (new.capacity, new.requirements, new.environment) == (
+        plan.capacity,
+        plan.requirements,
+        plan.environment,
+    )
+    for each in changes(plan, new):
+        assert each.new != "certified"
+        if each.old and each.names[-1] in ("name", "address", "subnet"):
+            assert is_assumed(plan, *each.names)
+    return found
+
+
+@pytest.mark.sampled(6)
+@pytest.mark.parametrize("seed", range(40))
+def test_changes_to_any_design_are_sufficient_harmless_and_all_needed(seed):
+    assert_keeps_promises(any_design(seed))
+
+
+@pytest.mark.parametrize(
+    "name", [*EXAMPLES, pytest.param("broken-everything", marks=pytest.mark.slow)]
+)
+def test_changes_to_an_example_are_sufficient_harmless_and_all_needed(name):
+    assert_keeps_promises(example(name))
+
+
+@pytest.mark.sampled(3)
+@pytest.mark.parametrize("name", DESIGNS)
+def test_handmade_design_with_one_card_and_little_memory_keeps_the_promises(name):
+    plan = DESIGNS[name]()
+    nodes = (
+        replace(
+            node,
+            memory_gib=node.memory_gib / 4,
+            nics=tuple(replace(e, card="Onboard", port=None) for e in node.nics),
+        )
+        for node in plan.nodes
+    )
+
+    assert_keeps_promises(replace(plan, nodes=tuple(nodes)))
+
+
+@pytest.mark.sampled(3)
+@pytest.mark.parametrize("seed", range(12))
+def test_lab_buys_only_what_removes_a_blocker(seed):
+    found = assert_keeps_promises(any_design(seed, environment="lab"))
+
+    bought = [each for each in found.changes if each.purchases]
+    assert all(Level.BLOCKER in {e.level for e in each.resolves} for each in bought)

@@ -1,0 +1,136 @@
+"""The advice for particular faults."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.core.faults import ArgumentError
+from planner.core.parts import with_value
+from planner.recommendation import recommend, search
+from planner.schema import AcceptedFinding
+from planner.sizing import quick_start
+from tests.recommendation.designs import drawn_design, faults
+
+SMALL = {"vms": "10 x 2/8/120", "nodes": 2}
+ON_ONE_CARD = {"NIC1, NIC2": "management, VMs, heartbeat, live migration", "NIC3, NIC4": "iSCSI"}
+
+
+def bought(found):
+    return {each.key: sum(e.quantity for e in each.purchases) for each in found.changes}
+
+
+def test_default_plan_needs_no_change():
+    found = recommend(plan := quick_start({}))
+
+    assert (found.changes, found.remaining, found.plan) == ((), (), plan)
+
+
+def test_drawn_design_needs_a_switch_two_cards_and_memory_for_one_node():
+    found = recommend(drawn_design())
+
+    assert list(bought(found).items()) == [("switch", 1), ("ports", 2), ("memory", 1)]
+    assert not faults(found.plan)
+    assert [(e.memory_gib, e.owned_memory_gib) for e in found.plan.nodes] == [
+        (384, 256),
+        (384, None),
+    ]
+    assert [e.speed_gbps for e in found.plan.nodes[0].nics if e.owned is False] == [10, 10]
+    assert [each.owned for each in found.plan.switches] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("answers", "expected"),
+    [
+        ({"witness": "none"}, {"witness": 0}),
+        ({"domain_controllers": "inside"}, {"domain-controller": 1}),
+        ({"switches": "2, stacked"}, {"unstack": 0}),
+        ({"cards": {"A": "2 x 10", "B": "2 x 10"}, "ports": ON_ONE_CARD}, {"ports": 0}),
+        ({"cards": {"A": "2 x 10"}}, {"ports": 2}),
+        ({"storage": "FC, 1 HBA port"}, {"hba": 2, "fabric": 1}),
+        ({"storage": "SAS, 1 HBA card"}, {"hba": 2}),
+        ({"storage": "iSCSI, 1 controller"}, {"controller": 1}),
+        ({"storage": "iSCSI, 1 controller", "storage_cabling": "direct"}, {"controller": 1}),
+        ({"storage": "iSCSI, 1 TB"}, {"space": 1}),
+        ({"storage": "S2D, 4 x 480 GB SSD", "nodes": 3}, {"space": 9}),
+        ({"server": "1 x 4 cores, 256 GB"}, {"processors": 2}),
+        ({"server": "1 x 4 cores, 256 GB", "owned": "servers"}, {"nodes": 1}),
+        ({"servers": ["Intel, 256 GB", "AMD, 192 GB"]}, {"replace-servers": 1}),
+        ({"certification": "NIC not certified"}, {"replace-cards": 4}),
+        ({"certification": "array not certified"}, {"replace-array": 1}),
+        ({"certification": "server not certified"}, {"replace-servers": 2}),
+    ],
+    ids=str,
+)
+def test_one_fault_gets_its_own_remedy(answers, expected):
+    found = recommend(quick_start(SMALL | answers))
+
+    assert bought(found) == expected
+    assert not faults(found.plan)
+
+
+def test_idle_second_switch_is_used_instead_of_buying_one():
+    plan = quick_start(SMALL | {"storage": "FC"})
+    plan = with_value(
+        with_value(plan, "nodes/*/nics/*/switch", "LAN-A"), "nodes/*/nics/*/switch_port", None
+    )
+
+    assert bought(recommend(plan)) == {"switch-cables": 0}
+
+
+def test_large_cluster_gets_one_node_instead_of_memory_in_all():
+    plan = quick_start({"nodes": 16, "server": "2 x 16 cores, 512 GB", "vms": "330 x 1/16/60"})
+
+    assert bought(recommend(plan)) == {"nodes": 1}
+
+
+def test_guessed_memory_of_the_clients_servers_gets_no_upgrade():
+    plan = with_value(quick_start(SMALL | {"owned": "servers"}), "vms/*/count", 14)
+    plan = with_value(plan, "vms/*/disks/*/size_gib", 10)
+
+    assert faults(plan)
+    assert bought(recommend(plan)) == {}
+
+
+def test_lab_is_not_told_to_buy_redundancy():
+    found = recommend(drawn_design(environment="lab", witness="none"))
+
+    assert not any(bought(found).values())
+    assert "witness" in bought(found)
+    assert found.remaining
+
+
+def test_accepted_findings_are_left_alone():
+    plan = drawn_design()
+    findings = recommend(plan).changes[0].resolves
+    accepted = (
+        AcceptedFinding(rule=e.rule.id, subject=e.subject, reason="Budget") for e in findings
+    )
+
+    found = recommend(replace(plan, accepted=tuple(accepted)))
+
+    assert set(bought(found)) == {"ports", "memory"}
+    assert not found.remaining
+
+
+def test_selection_is_checked_again():
+    found = recommend(plan := quick_start(SMALL | {"storage": "FC, 1 HBA port"}))
+
+    assert found.select(["hba"]).remaining
+    assert faults(found.select(["fabric"]).plan) >= {
+        e for e in faults(plan) if e[0] == "paths.single-path"
+    }
+    assert found.select([]).plan == plan
+    with pytest.raises(ArgumentError):
+        found.select(["memory"])
+
+
+def test_search_says_that_it_stopped_early(monkeypatch):
+    plan = drawn_design(witness="none")
+    assert not recommend(plan).stopped_early
+    monkeypatch.setattr(search, "MAX_CHECKS", 1)
+    monkeypatch.setattr(search, "MIN_CHECKS", 1)
+
+    found = recommend(plan)
+
+    assert found.stopped_early
+    assert bought(found) == {"witness": 0}
