@@ -10,16 +10,13 @@ from planner.core.assumptions import assumed_places, confirm, confirm_edited
 from planner.core.references import reference_faults
 from planner.core.renaming import rename_own_nics, rename_references
 from planner.core.vms import volumes_of
-from planner.designer import improvements
 from planner.designer.answering import answers_of, change_answers, derive
 from planner.designer.design import STAGES
 from planner.designer.edit import Edit, run_stages
-from planner.designer.improvements import with_more_nics, with_one_more_node
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.vms import vm_row
 from planner.rules import Level, check
-from planner.rules.fixes.edits import has_finding
 from planner.schema import Certification
 from planner.sizing import quick_start
 from tests.sizing import answer_sets
@@ -286,45 +283,6 @@ def test_changing_answers_of_unedited_plan_gives_same_plan_as_new_quick_start(pl
     found = changed(plan, **answers)
 
     assert found == derive(replace(THREE_NODES, **answers))
-
-
-def test_more_nics_are_suggested_only_when_they_fix_findings(plan):
-    weak = derive(replace(THREE_NODES, nics=((25, "none"),) * 2))
-
-    found = with_more_nics(weak)
-
-    assert has_finding(weak, "traffic.iscsi-with-heartbeat")
-    assert not has_finding(change_answers(weak, found), "traffic.iscsi-with-heartbeat")
-    assert sum(card.ports for card in found.cards) == 4
-    assert with_more_nics(plan) is None
-
-
-def test_extra_node_is_suggested_only_when_capacity_is_short(plan):
-    small = answer_sets.answers_of("2022-small-server")
-    tight = derive(replace(small, memory_gib=384))
-
-    found = with_one_more_node(tight)
-
-    assert "capacity.too-little-memory-after-failures" in faults_of(tight)
-    assert found.nodes == 3
-    assert with_one_more_node(plan) is None
-
-
-def test_identical_vms_of_large_plan_are_grouped_when_evaluating_extra_node_suggestion(monkeypatch):
-    vms = tuple(
-        vm_row(name=f"VM{number}", count=1, vcpus=4, memory_gib=16, disk_gib=100 + number % 2)
-        for number in range(40)
-    )
-    server = {"memory_gib": 512, "sockets": 2, "cores_per_socket": 32}
-    tight = derive(replace(THREE_NODES, vms=vms, nodes=2, **server))
-    monkeypatch.setattr(improvements, "MANY_VMS", 10)
-    monkeypatch.setattr(
-        improvements, "answers_of", lambda plan: seen.append(plan) or answers_of(plan)
-    )
-    seen = []
-
-    assert with_one_more_node(tight).nodes == 3
-    assert [vm.count for vm in seen[0].vms] == [1, 20, 19]
 
 
 def test_suggested_addresses_of_edited_plan_avoid_dns_servers_and_gateway(plan):

@@ -18,7 +18,14 @@ from planner.diagrams.cluster.ports import node_ports
 from planner.rules import RULES, Report
 from planner.web.wizard.certification import Model, models_of
 
-PARTS = {"node": "node", "nic": "NIC", "hba": "HBA", "switch": "switch", "controller": "controller"}
+PARTS = {
+    "node": "node",
+    "nic": "NIC",
+    "hba": "HBA",
+    "card": "card",
+    "switch": "switch",
+    "controller": "controller",
+}
 NAME_RULES = (
     "identity.name-too-long",
     "identity.name-refused",

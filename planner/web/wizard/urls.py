@@ -2,10 +2,11 @@
 
 from django.urls import path
 
-from planner.web.wizard import views
+from planner.web.wizard import result, views
 
 urlpatterns = [
     path("wizard/", views.all_steps, name="plan-wizard-all"),
-    path("wizard/build-plan/", views.build_plan, name="plan-wizard-result"),
+    path("wizard/build-plan/", result.page, name="plan-wizard-result"),
+    path("changes/", result.changes, name="plan-changes"),
     path("wizard/<slug:slug>/", views.step, name="plan-wizard"),
 ]

@@ -1,4 +1,4 @@
-"""The wizard's pages for a saved plan: one step, all steps on one page, and the build plan."""
+"""The wizard's pages for a saved plan: one step, or all steps on one page."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -6,7 +6,7 @@ from uuid import UUID
 
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
-from django.views.decorators.http import require_http_methods, require_safe
+from django.views.decorators.http import require_http_methods
 
 from planner.designer.answering import with_design
 from planner.rules import check
@@ -21,18 +21,16 @@ from planner.web.plan_access import (
     OpenedPlan,
     may_see_revision,
     open_plan,
-    plan_page,
     read_version,
     recoverable_form_page,
 )
 from planner.web.wizard import first_run, saving
-from planner.web.wizard.checks import checks_for
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.navigation import navigation
 from planner.web.wizard.page import live_parts
 from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.review import Review
-from planner.web.wizard.steps import BY_SLUG, LAST, WITH_QUESTIONS, Step
+from planner.web.wizard.steps import BY_SLUG, WITH_QUESTIONS, Step
 from planner.web.wizard.submission import destination, read_input, wants_to_save
 
 # The fields that are carried through a review or a question.
@@ -52,26 +50,6 @@ def step(request: PageRequest, code: UUID, slug: str) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 def all_steps(request: PageRequest, code: UUID) -> HttpResponse:
     return _questions(request, open_plan(request, code), WITH_QUESTIONS)
-
-
-@plan_page
-@require_safe
-def build_plan(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show the last step, with the verdict, the build plan and a summary of every answer."""
-    opened = open_plan(request, code)
-    row, report = opened.row, opened.report
-    first_run.end(request, row)
-    context = {
-        **navigation(LAST, report, is_first_run=False),
-        "row": row,
-        "plan": opened.plan,
-        "report": report,
-        "editable": opened.editable,
-        "checks": checks_for(LAST, report),
-        "may_propose": opened.edits_for_team,
-        "has_proposal": not opened.is_guest and bool(current_offer(row.option_of or row)),
-    }
-    return render(request, "wizard/build_plan.html", context)
 
 
 def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) -> HttpResponse:

@@ -10,4 +10,5 @@ ROUTES = {
     "plan-wizard": plan(READ, EDIT, read_only=302),
     "plan-wizard-all": plan(READ, EDIT, read_only=302),
     "plan-wizard-result": plan(READ),
+    "plan-changes": plan(READ, EDIT, shown=302),
 }

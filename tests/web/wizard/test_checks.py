@@ -197,7 +197,7 @@ def test_last_step_claims_only_failures_that_the_cluster_survives(web, store):
         for each in ("iSCSI", "iSCSI, 1 controller")
     )
 
-    assert sound.startswith("Any one node, NIC, switch or controller can fail")
+    assert sound.startswith("Any one node, NIC, card, switch or controller can fail")
     assert "controller" not in weak
 
 

@@ -1,0 +1,146 @@
+"""The wizard's last step: the verdict, the recommended changes and the documents."""
+
+from collections.abc import Collection
+from functools import lru_cache
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.http import require_http_methods, require_safe
+
+from planner.core.formatting import join_names, pluralize
+from planner.core.labels import lower_first
+from planner.core.plan import path
+from planner.diagrams.cluster.options import Pin
+from planner.models import Plan as PlanRow
+from planner.recommendation import Change, Recommendation, recommend
+from planner.recommendation.result import STOPPED_EARLY
+from planner.rules.report import FAULTS
+from planner.services.offers.options import TooManyOptionsError, letter_to_add, save_as_option
+from planner.services.offers.storing import current_offer
+from planner.services.plans.saving import save_derived_plan
+from planner.web.grid.items import save_from_button
+from planner.web.grid.undo import message_done
+from planner.web.http import PageRequest
+from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version
+from planner.web.wizard import first_run
+from planner.web.wizard.checks import checks_for
+from planner.web.wizard.navigation import navigation
+from planner.web.wizard.passed_checks import of_whole_plan
+from planner.web.wizard.saving import TOO_MANY_OPTIONS
+from planner.web.wizard.steps import LAST
+
+OUTDATED = (
+    "Nothing was applied because the plan or its findings have changed. Review the changes again."
+)
+_recommend = lru_cache(maxsize=4)(recommend)  # Each click on a checkbox needs the result again.
+
+
+class Line(NamedTuple):
+    """A recommended change. One that is selected is not applied if it depends on another."""
+
+    number: int
+    change: Change
+    is_selected: bool
+    is_applied: bool
+
+
+@plan_page
+@require_safe
+def page(request: PageRequest, code: UUID) -> HttpResponse:
+    """Show the result. With ``selected``, only the changes that ``change`` names are checked."""
+    opened = open_plan(request, code)
+    row, report = opened.row, opened.report
+    first_run.end(request, row)
+    context = {
+        **navigation(LAST, report, is_first_run=False),
+        "row": row,
+        "plan": opened.plan,
+        "report": report,
+        "editable": opened.editable,
+        "checks": checks_for(LAST, report),
+        "may_propose": opened.edits_for_team,
+        "has_proposal": not opened.is_guest and bool(current_offer(row.option_of or row)),
+    }
+    has_faults = any(each.level in FAULTS for each in report.findings)
+    found = _recommend(opened.plan, *opened.terms) if has_faults else None
+    context["stopped_early"] = STOPPED_EARLY if found and found.stopped_early else ""
+    if not (found and found.changes):
+        return render(request, "wizard/build_plan.html", context)
+    keys = set(request.GET.getlist("change")) if "selected" in request.GET else _keys(found)
+    context |= _selection(found, keys & _keys(found))
+    context["letter"] = letter_to_add(row) if opened.edits_for_team else ""
+    return render(request, "wizard/changes.html", context)
+
+
+def _keys(found: Recommendation) -> set[str]:
+    return {each.key for each in found.changes}
+
+
+def _selection(found: Recommendation, keys: Collection[str]) -> dict[str, Any]:
+    chosen = found.select(keys)
+    applied = {each.key: each for each in chosen.changes}
+    lines = [
+        Line(number, applied.get(e.key, e), e.key in keys, e.key in applied)
+        for number, e in enumerate(found.changes, 1)
+    ]
+    pins = (
+        Pin(e.number, "change", tuple(path(*at) for at in e.change.parts))
+        for e in lines
+        if e.is_applied
+    )
+    return {
+        "lines": lines,
+        "chosen": chosen,
+        "pins": tuple(pins),
+        "passed": list(of_whole_plan(chosen.report)),
+    }
+
+
+@plan_page
+@require_http_methods(["GET", "HEAD", "POST"])
+def changes(request: PageRequest, code: UUID) -> HttpResponse:
+    """Apply the selected changes or save them as an option, and return to the result."""
+    opened, keys = open_plan(request, code), request.POST.getlist("change")
+    if "preview" in request.POST:
+        return redirect(
+            reverse("plan-wizard-result", args=[code], query={"selected": 1, "change": keys})
+        )
+    saved = _save(request, opened, keys) if request.method == "POST" else None
+    return redirect("plan-wizard-result", (saved or opened.row).code)
+
+
+def _save(request: PageRequest, opened: OpenedPlan, keys: Collection[str]) -> PlanRow | None:
+    as_option = "as_option" in request.POST
+    if as_option:
+        open_plan(request, opened.row.code, for_team=True)
+    found = _recommend(opened.plan, *opened.terms)
+    if read_version(request, opened.row) != opened.row.version or not _keys(found).issuperset(keys):
+        messages.warning(request, OUTDATED)
+        return None
+    chosen = found.select(keys)
+    if not chosen.changes:
+        messages.warning(
+            request, "Nothing was applied. Select a change, along with any that it depends on."
+        )
+        return None
+    summary = f"Recommended changes: {join_names(lower_first(e.title) for e in chosen.changes)}"
+    try:
+        saved = save_from_button(
+            request,
+            opened,
+            chosen.plan,
+            summary,
+            save_as_option if as_option else save_derived_plan,
+        )
+    except TooManyOptionsError:
+        messages.error(request, TOO_MANY_OPTIONS)
+        return None
+    if saved and as_option:
+        messages.success(request, f"Saved as {saved.part}.")
+    elif saved:
+        message_done(request, saved, f"Applied {pluralize(len(chosen.changes), 'change')}.")
+    return saved

@@ -1,0 +1,77 @@
+"""The recommended changes on the wizard's last step."""
+
+import pytest
+from django.urls import reverse
+
+from planner.models import Plan as PlanRow
+from planner.services.plans.stored_plan import snapshot
+from tests.recommendation.designs import drawn_design, faults
+from tests.web.wizard.pages import open_step
+
+ALL = ["switch", "ports", "memory"]
+
+
+@pytest.fixture
+def row(store):
+    return store(drawn_design())
+
+
+def post(web, row, keys, **more):
+    data = {"version": row.version, "change": keys, **more}
+    return web.post(reverse("plan-changes", args=[row.code]), data, follow=True)
+
+
+def stored(row):
+    return snapshot(PlanRow.objects.get(pk=row.pk))
+
+
+def test_applied_changes_leave_a_sound_plan_with_nothing_more_to_recommend(web, row):
+    response = post(web, row, ALL)
+
+    assert not faults(stored(row))
+    assert "lines" not in response.context[0]
+
+
+def test_applied_changes_survive_the_next_edit_in_the_wizard(web, row):
+    post(web, row, ALL)
+    nodes = stored(row).nodes
+
+    open_step(web, row, "storage").apply(witness="cloud")
+
+    assert (stored(row).quorum.witness.type, stored(row).nodes) == ("cloud", nodes)
+
+
+def test_changes_saved_as_an_option_leave_the_first_plan_alone(web, row):
+    option = post(web, row, ALL, as_option="").context["row"]
+
+    assert (stored(row), faults(stored(option))) == (drawn_design(), set())
+
+
+@pytest.mark.parametrize(("keys", "left"), [(ALL, 0), (ALL[:2], 1), ([], 3), (["unknown"], 3)])
+def test_selection_is_checked_without_being_saved(web, row, keys, left):
+    response = post(web, row, keys, preview="")
+
+    assert len(response.context["chosen"].remaining) == left
+    assert stored(row) == drawn_design()
+
+
+@pytest.mark.parametrize("keys", [[], ["switch", "unknown"]])
+def test_empty_or_unknown_selection_saves_nothing(web, row, keys):
+    response = post(web, row, keys)
+
+    assert [each.level_tag for each in response.context["messages"]] == ["warning"]
+    assert stored(row) == drawn_design()
+
+
+def test_changes_for_an_older_revision_are_not_applied(web, row):
+    post(web, row, ["memory"])
+
+    post(web, row, ["switch"])
+
+    assert len(stored(row).switches) == 1
+
+
+def test_live_update_does_not_search(web, row, monkeypatch):
+    monkeypatch.delattr("planner.recommendation.search._Search")
+
+    assert open_step(web, row, "networking").type(switches="2").checks
