@@ -8,6 +8,7 @@ from typing import Literal, NamedTuple
 
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
+from planner.core.ownership import existing_array, existing_server, is_owned
 from planner.core.plan import Plan, path
 from planner.schema import Node, StorageArray, Switch
 
@@ -57,6 +58,7 @@ def has_guessed_feeds(plan: Plan, device: Node | Switch | StorageArray) -> bool:
 
 def has_guessed_controllers(plan: Plan, array: StorageArray) -> bool:
     """Return whether the plan merely assumes that the client's array has several controllers."""
+    array = existing_array(array)
     if not array.owned or len({port.controller for port in array.ports}) < 2:
         return False
     ports = ("storage", "arrays", array.name, "ports")
@@ -75,10 +77,11 @@ def _has_existing_network(plan: Plan) -> bool:
 def _guesses(plan: Plan) -> Iterator[Guess]:
     for node in plan.nodes:
         if node.owned:
-            yield from _server_guesses(plan, node)
+            yield from _server_guesses(plan, existing_server(node))
     if _has_existing_network(plan) and any(
         each.kind == "ethernet" and is_assumed(plan, "switches", each.name, "kind")
         for each in plan.switches
+        if each.owned is not False
     ):
         yield Guess("switches", "", "switches")
     for array in plan.storage.arrays:
@@ -89,6 +92,7 @@ def _guesses(plan: Plan) -> Iterator[Guess]:
 
 def _server_guesses(plan: Plan, node: Node) -> Iterator[Guess]:
     subject = path("nodes", node.name)
+    new = {each.name for each in plan.switches if each.owned is False}
 
     def is_guess(part: object, *names: str) -> bool:
         return getattr(part, names[-1]) is not None and is_assumed(plan, "nodes", node.name, *names)
@@ -104,10 +108,17 @@ def _server_guesses(plan: Plan, node: Node) -> Iterator[Guess]:
     of_hbas = [is_guess(each, "hbas", each.name, "kind") for each in node.hbas]
     if len(node.hbas) > 1:  # Several ports are redundant only on separate cards and switches.
         of_hbas += (is_guess(each, "hbas", each.name, "card") for each in node.hbas)
-        of_hbas += (is_assumed(plan, "switches", e.switch, "kind") for e in node.hbas if e.switch)
+        of_hbas += (
+            is_assumed(plan, "switches", e.switch, "kind")
+            for e in node.hbas
+            if e.switch and e.switch not in new
+        )
     if any(of_hbas):
         yield Guess("hbas", subject, "hbas")
     if any(
-        is_guess(e, "drives", e.name, key) for e in node.drives for key in ("count", "size_gib")
+        is_guess(e, "drives", e.name, key)
+        for e in node.drives
+        if is_owned(node, e)
+        for key in ("count", "size_gib")
     ):
         yield Guess("drives", subject, "drives")

@@ -4,15 +4,33 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import TypeVar
 
+from planner.core.grouping import by_key
+from planner.core.host_ports import ports
 from planner.core.plan import Plan
-from planner.schema import Drive, Hba, Nic, Node, StorageArray, Switch
+from planner.schema import ArrayPort, Drive, Hba, Nic, Node, StorageArray, Switch
 
-Part = TypeVar("Part", Node, Switch, StorageArray, Nic, Hba, Drive)
+Part = TypeVar("Part", Node, Switch, StorageArray, Nic, Hba, Drive, ArrayPort)
 
 
-def is_owned(node: Node, part: Nic | Hba | Drive) -> bool:
-    """Return whether the client has a node's port or drives. A new server has only new parts."""
-    return bool(node.owned) and part.owned is not False
+def is_owned(device: Node | StorageArray, part: Nic | Hba | Drive | ArrayPort) -> bool:
+    """Return whether the client has a device's port or drives. A new device has only new parts."""
+    return bool(device.owned) and part.owned is not False
+
+
+def added_cards(node: Node) -> list[list[Nic | Hba]]:
+    """Return the ports of each card to buy for a server that the client owns.
+
+    One new port makes its whole card new, and a port without a card counts as a card of its own.
+    """
+    cards = by_key((port.card.casefold() if port.card else port, port) for port in ports(node))
+    return [card for card in cards.values() if node.owned and any(e.owned is False for e in card)]
+
+
+def added_controllers(array: StorageArray) -> list[str]:
+    """Return the names of the controllers to buy for an array that the client owns."""
+    owners = by_key((port.controller, port.owned) for port in array.ports if port.controller)
+    is_hardware = array.owned and not array.runs_on_nodes
+    return [name for name, owned in owners.items() if is_hardware and set(owned) == {False}]
 
 
 def added_memory_gib(node: Node) -> float:
@@ -23,6 +41,27 @@ def added_memory_gib(node: Node) -> float:
 def added_capacity_gib(array: StorageArray) -> float:
     """Return the usable capacity to buy for an array that the client owns."""
     return _increase(array.owned_usable_gib, array.usable_gib) if array.owned else 0
+
+
+def existing_server(node: Node) -> Node:
+    """Return a node without the memory and the cards that are to be added to it."""
+    added = [port for card in added_cards(node) for port in card]
+    return replace(
+        node,
+        memory_gib=node.owned_memory_gib if added_memory_gib(node) else node.memory_gib,
+        nics=tuple(each for each in node.nics if each not in added),
+        hbas=tuple(each for each in node.hbas if each not in added),
+    )
+
+
+def existing_array(array: StorageArray) -> StorageArray:
+    """Return an array without the capacity and the controllers that are to be added to it."""
+    added = added_controllers(array)
+    return replace(
+        array,
+        usable_gib=array.owned_usable_gib if added_capacity_gib(array) else array.usable_gib,
+        ports=tuple(each for each in array.ports if each.controller not in added),
+    )
 
 
 def _increase(existing: float | None, planned: float | None) -> float:
@@ -66,7 +105,8 @@ def _upgraded(old: Node, node: Node) -> Node:
 
 
 def _expanded(old: StorageArray, array: StorageArray) -> StorageArray:
-    is_first = array.owned and array.owned_usable_gib is None
-    if is_first and _increase(old.usable_gib, array.usable_gib):
-        return replace(array, owned_usable_gib=old.usable_gib)
-    return array
+    if not array.owned:
+        return array
+    if array.owned_usable_gib is None and _increase(old.usable_gib, array.usable_gib):
+        array = replace(array, owned_usable_gib=old.usable_gib)
+    return replace(array, ports=_with_new(old.ports, array.ports)) if old.ports else array

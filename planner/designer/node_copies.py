@@ -58,6 +58,7 @@ def with_node_count(
             e.name for e in reversed(nodes) if e.site == like.site and any(map(str.isdigit, e.name))
         )
         copy = copy_as(like, next_name(next(series, f"HV{len(nodes):02}"), taken))
+        copy = replace(copy, owned=False, owned_memory_gib=None) if like.owned else copy
         direct = {nic.name for nic in like.nics if is_cabled_directly(nic)}  # nothing to plug into
         interfaces = tuple(each for each in copy.interfaces if each.via not in direct)
         nodes.append(replace(copy, interfaces=interfaces))

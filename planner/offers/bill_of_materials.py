@@ -30,6 +30,7 @@ from planner.core.guessed_hardware import Topic, guessed_hardware
 from planner.core.host_ports import physical_port, ports
 from planner.core.hosted_arrays import hosted_arrays, is_hosted, physical_arrays
 from planner.core.labels import version_name
+from planner.core.ownership import added_cards, existing_array, existing_server, is_owned
 from planner.core.plan import VERSIONS, Plan, names_in
 from planner.offers.clusters import clusters_of
 from planner.offers.licences import (
@@ -50,8 +51,9 @@ from planner.offers.materials import (
     not_set,
 )
 from planner.offers.network_materials import cable_lines, switch_line
-from planner.offers.pieces import Hardware, buys_hardware, drives_of, hardware, has_pool
+from planner.offers.pieces import Hardware, drives_of, hardware, has_pool, pieces
 from planner.offers.schema import Piece
+from planner.offers.upgrades import UPGRADES, card_piece
 from planner.schema import Hba, Nic, Node, StorageArray, Switch
 
 __all__ = ["Material", "bill_of_materials", "not_included"]
@@ -67,6 +69,12 @@ TOPICS: dict[str, tuple[Topic, ...]] = {  # what may be a guess about each kind 
     "storage": ("capacity",),
     "switch": ("switches",),
 }
+UPGRADE_REMARKS = {
+    "memory": "Confirm the free slots, and match the installed modules.",
+    "capacity": "Ask the vendor which drives or shelves provide this capacity.",
+    "controller": "Confirm that the array has a slot for another controller.",
+}
+FREE_SLOT = "Confirm that each server has a free slot."
 UNCOUNTED_LICENSES = {
     "cores": "The quantity depends on the processors, which have not been chosen yet.",
     "edition": "Choose an edition that supports clustering.",
@@ -84,19 +92,47 @@ def bill_of_materials(plan: Plan) -> tuple[Material, ...]:
             for line in bill_of_materials(own)
         )
     priced = [
-        (e.piece.kind, _by_owner(plan, _hardware_line(plan, e), e.device, *TOPICS[e.piece.kind]))
-        for e in hardware(plan)
+        (each.piece.kind, _unless_added(plan, _hardware_line(plan, each), each))
+        for each in hardware(plan)
+        if each.piece.kind != "upgrade"
     ]
     lines = (
         *(line for kind, line in priced if kind == "server"),
         *_chassis(plan),
         *(line for node in plan.nodes for line in _adapters(plan, node)),
         *(line for kind, line in priced if kind != "server"),
+        *_upgrades(plan),
         *_other_drives(plan),
         *cable_lines(plan),
         *(_license(plan, piece, count) for piece, count in licence_pieces(plan).items()),
     )
     return in_group_order(merge_identical(lines))
+
+
+def _unless_added(plan: Plan, line: Material, item: Hardware) -> Material:
+    return line if item.is_added else _by_owner(plan, line, item.device, *TOPICS[item.piece.kind])
+
+
+def _upgrades(plan: Plan) -> Iterator[Material]:
+    """Yield what is added to the client's servers and arrays, apart from cards and drives."""
+    for each in hardware(plan):
+        piece, device = each.piece, each.device
+        if piece.kind != "upgrade" or piece.type not in UPGRADE_REMARKS or device is None:
+            continue
+        amount = join_details(
+            piece.memory_gib and gib(piece.memory_gib),
+            piece.size_gib and f"{storage_size(piece.size_gib, with_gib=True)} usable",
+            *piece.inside,
+        )
+        yield Material(
+            "Servers" if isinstance(device, Node) else "Storage",
+            UPGRADES[piece.type],
+            1,
+            amount,
+            UPGRADE_REMARKS[piece.type],
+            devices=(device.name,),
+            piece=piece,
+        )
 
 
 def _by_owner(
@@ -124,9 +160,10 @@ def not_included(plan: Plan) -> tuple[str, ...]:
     off_lan = [each.name for each in plan.arrays_of("smb") if needs_lan_connection(plan, each)]
     has_drives = any(node.drives for node in plan.nodes)
     has_servers = plan.nodes and all(node.owned for node in plan.nodes)
+    buys_devices = any(each.kind in ("server", "storage", "switch") for each in pieces(plan))
     items = (
         "" if has_servers else "A second boot drive for each server, to mirror the first",
-        "Rack rails and power cords" if buys_hardware(plan) else "",
+        "Rack rails and power cords" if buys_devices else "",
         "Cables for array replication, and a host for the mediator if the vendor requires one"
         if any(e.replicates_to and e.replicated_by != "storage_replica" for e in arrays)
         else "",
@@ -162,7 +199,7 @@ def _hardware_line(plan: Plan, each: Hardware) -> Material:
     if piece.kind == "switch":
         return switch_line(plan, piece, device if isinstance(device, Switch) else None)
     if isinstance(device, Node):
-        return _server(plan, piece, device)
+        return _server(plan, piece, existing_server(device))
     if isinstance(device, StorageArray):
         return _array(plan, piece, device)
     if piece.kind == "server":
@@ -228,7 +265,9 @@ def _adapters(plan: Plan, node: Node) -> Iterator[Material]:
     for name, members in cards.items():
         line = _adapter(plan, node, members)
         yield replace(line, item=f"{line.item} (onboard)") if ONBOARD.search(name) else line
-    loose = by_key((_adapter(plan, node, [port]), port) for port in ports(node) if not port.card)
+    yield from (_adapter(plan, node, card) for card in added_cards(node) if not card[0].card)
+    others = (port for port in ports(existing_server(node)) if not port.card)
+    loose = by_key((_adapter(plan, node, [port]), port) for port in others)
     for members in loose.values():
         line = _adapter(plan, node, members, " per server")
         remark = line.remark if node.owned else not_set({"number of cards": None})
@@ -246,14 +285,15 @@ def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = 
     speeds = sorted({each.speed_gbps for each in whole if each.speed_gbps})
     teams = (plan.nics_below(node, each.name)[0] for each in plan.teams if each.kind == "set")
     partners = [nic for team in teams if any(e in nics for e in team) for nic in team]
-    must_match = not (model or node.owned) and any(nic not in nics for nic in partners)
+    is_old = all(is_owned(node, each) for each in members)
+    must_match = not (model or is_old) and any(nic not in nics for nic in partners)
     cards = {nic.card.casefold() for nic in partners if nic.card and must_match and not scope}
     matched = ([e for e in ports(node) if (e.card or "").casefold() == card] for card in cards)
     count = pluralize(max(len(set(map(physical_port, e))) for e in (members, *matched)), "port")
     rdma = dict.fromkeys(choice(e.rdma, "Nic.rdma") for e in nics if e.rdma not in (None, "none"))
     specification = join_details(
         model,
-        f"{'' if node.owned else 'at least '}{count}{f' at {gbps(speed)}' if speed else ''}{scope}",
+        f"{'at least ' * (not is_old)}{count}{f' at {gbps(speed)}' if speed else ''}{scope}",
         len(speeds) > 1 and f"support for mixed port speeds ({and_list(map(gbps, speeds))})",
         rdma and f"RDMA ({and_list(rdma)})",
         any(each.sr_iov for each in nics) and "SR-IOV",
@@ -273,6 +313,8 @@ def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = 
         worst,
         (node.name,),
     )
+    if node.owned and not is_old:
+        return replace(line, remark=f"{line.remark} {FREE_SLOT}".strip(), piece=card_piece(members))
     return _by_owner(plan, line, node, "cards" if nics else "hbas")
 
 
@@ -306,12 +348,13 @@ def _other_drives(plan: Plan) -> Iterator[Material]:
     """Yield the local drives of a plan without Storage Spaces Direct, which no proposal counts."""
     for node in () if has_pool(plan) else plan.nodes:
         for each in drives_of(node):
-            yield _by_owner(plan, replace(_drives(each), piece=None), node, "drives")
+            yield _unless_added(plan, replace(_drives(each), piece=None), each)
 
 
-def _array(plan: Plan, piece: Piece, array: StorageArray) -> Material:
+def _array(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
+    array = existing_array(planned)
     kind = STORAGE_TYPES.get(piece.type, "")
-    minimum = "at least " if is_calculated_minimum(plan, array) else ""
+    minimum = "at least " if is_calculated_minimum(plan, planned) else ""
     usable = array.usable_gib and f"{minimum}{storage_size(array.usable_gib, with_gib=True)} usable"
     values: dict[str, object] = {"usable capacity": usable}
     if is_hosted(plan, array):
@@ -337,7 +380,7 @@ def _array(plan: Plan, piece: Piece, array: StorageArray) -> Material:
     power = len(array.power_feeds) > 1 and not is_hosted(plan, array) and "redundant power supplies"
     specification = join_details(piece.model, *details, usable, replicates and "replication", power)
     status = certification_status(plan, array, plan.node_versions)
-    remark = f"{not_set(values)} {TOO_SMALL if is_too_small(plan, array) else ''}".strip()
+    remark = f"{not_set(values)} {TOO_SMALL if is_too_small(plan, planned) else ''}".strip()
     return Material("Storage", item, 1, specification, remark, status, (array.name,), piece)
 
 

@@ -31,8 +31,8 @@ class Material:
 
     ``quantity`` is None if the plan leaves it open. ``remark`` holds whole sentences, which above
     all say what is still open. ``devices`` names the nodes, arrays or switches that the line is
-    for. ``piece`` is the item under which a proposal prices the line. It is None for adapters,
-    which are priced with their server, and for what a proposal does not sell, such as cables.
+    for. ``piece`` is the item under which a proposal prices the line. It is None for adapters
+    that are priced with their server, and for what a proposal does not sell, such as cables.
     """
 
     group: Group

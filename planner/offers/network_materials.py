@@ -2,15 +2,18 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 
 from planner.analysis.connections.cable_counts import (
     CableKind,
     Medium,
     Purpose,
     cable_counts,
+    count_cables,
     switch_port_counts,
 )
-from planner.analysis.connections.cabled_ports import BMC, cabled_ports
+from planner.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
+from planner.analysis.connections.direct_cables import direct_partners
 from planner.analysis.connections.joining_links import joining_links
 from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import (
@@ -22,14 +25,17 @@ from planner.analysis.connections.switch_networks import (
     switch_mtu,
     switches_by_network,
 )
+from planner.analysis.failures.components import powered_components
 from planner.core.formatting import NARROW, and_list, gbps, number, pluralize
 from planner.core.grouping import by_key
 from planner.core.hosted_arrays import physical_arrays
+from planner.core.ownership import added_cards
 from planner.core.plan import Plan
-from planner.offers.materials import Material, join_details, not_set
+from planner.core.positions import part_at
+from planner.offers.materials import OWNED, Material, join_details, not_set
 from planner.offers.pieces import priced_ports
 from planner.offers.schema import Piece
-from planner.schema import Switch
+from planner.schema import ArrayPort, Node, Switch
 
 CABLES_PER_LINK = 2
 MEDIA: dict[str | None, str] = {
@@ -148,8 +154,13 @@ def _without_uplink(plan: Plan) -> set[str]:
 
 
 def cable_lines(plan: Plan) -> Iterator[Material]:
-    """Yield the cables that the plan states, and then the usual minimum of those it omits."""
-    for kind, count in cable_counts(plan).items():
+    """Yield the cables that the plan states, and then the usual minimum of those it omits.
+
+    A cable is ordered only if the hardware on at least one of its ends is new.
+    """
+    for kind, count in count_cables(plan, lambda port: _joins_owned(plan, port)).items():
+        yield replace(_cable(kind, count, "Confirm that the client has these cables."), group=OWNED)
+    for kind, count in count_cables(plan, lambda port: not _joins_owned(plan, port)).items():
         open_values = {"port type": kind.medium, "speed": kind.speed_gbps}
         remark = ADVICE.get(kind.purpose, not_set(open_values))
         if kind.medium == "sas":
@@ -158,20 +169,43 @@ def cable_lines(plan: Plan) -> Iterator[Material]:
             remark = f"{remark} Connections inside a chassis need no cable.".strip()
         yield _cable(kind, count, remark)
     is_direct = any(kind.purpose == "node_to_array" for kind in cable_counts(plan))
-    if not is_direct and any(not array.ports for array in physical_arrays(plan)):
+    if not is_direct and any(not (array.ports or array.owned) for array in physical_arrays(plan)):
         yield _cable(CableKind("array", None), None, "Order one cable per storage port.")
     remark = "The quantity assumes two cables per link."
     for kind, links in _omitted_links(plan).items():
         yield _cable(kind, CABLES_PER_LINK * links, f"{remark} {ADVICE[kind.purpose]}")
-    if switches := _without_uplink(plan):
+    if switches := _without_uplink(plan) - _owned_switches(plan):
         remark = f"The quantity assumes one uplink per switch. {ADVICE['uplink']}"
         yield _cable(CableKind("uplink", "ethernet"), len(switches), remark)
     connected = {port.device.name for port in cabled_ports(plan) if port.name == BMC}
-    others = (node for node in plan.nodes if node.name not in connected)
+    others = (node for node in plan.nodes if node.name not in connected and not node.owned)
     if count := len({(node.chassis or node.name).casefold() for node in others}):
         unit = "server or chassis" if any(node.chassis for node in plan.nodes) else "server"
         remark = f"The quantity assumes one cable per {unit}."
         yield _cable(CableKind("bmc", "ethernet"), count, remark)
+
+
+def _joins_owned(plan: Plan, port: CabledPort) -> bool:
+    """Return whether the client owns the hardware on both ends of a port's cable."""
+    if not _is_owned_port(plan, port):
+        return False
+    if switch := plan.switch_by_name.get((port.switch or "").casefold()):
+        return bool(switch.owned)
+    if partner := direct_partners(plan).get(port.subject):
+        return _is_owned_port(plan, partner)
+    is_uplink = isinstance(port.device, Switch)
+    return is_uplink or all(e.owned for e in powered_components(plan))  # The other end is unknown.
+
+
+def _is_owned_port(plan: Plan, port: CabledPort) -> bool:
+    part, device = part_at(plan, port.place), port.device
+    if isinstance(device, Node) and any(part in card for card in added_cards(device)):
+        return False
+    return bool(device.owned) and not (isinstance(part, ArrayPort) and part.owned is False)
+
+
+def _owned_switches(plan: Plan) -> set[str]:
+    return {each.name for each in plan.switches if each.owned}
 
 
 def _omitted_links(plan: Plan) -> Counter[CableKind]:
@@ -191,6 +225,7 @@ def _omitted_links(plan: Plan) -> Counter[CableKind]:
         for medium, sets in by_medium.items()
         for names in sets
         for pair, purpose in joining_links(plan, names)
+        if not _owned_switches(plan).issuperset(pair)
     }
     return Counter(kind for _, kind in sorted(links.items()))
 

@@ -32,6 +32,8 @@ def _variants(plan: Plan, item: Hardware) -> Iterator[Piece]:
     piece, device = item.piece, item.device
     if isinstance(device, Switch):
         yield switch_piece(plan, replace(device, model=None))
+    elif piece.kind == "upgrade":  # A card has its own model, and other upgrades name the device's.
+        yield replace(piece, model="") if piece.model else replace(piece, inside=())
     elif piece.kind == "drive":
         yield replace(piece, model="")
     elif isinstance(device, StorageArray):

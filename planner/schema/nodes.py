@@ -305,7 +305,7 @@ class Node:
     )
     owned: bool | None = optional(
         "Owned by the client",
-        "Select Yes if the client already has this server, including its cards and drives.",
+        "Select Yes if the client already has this server. You can mark upgrades separately.",
         client_data=True,
         added=True,
     )

@@ -43,6 +43,13 @@ class ArrayPort:
     network: NetworkRef | None = optional("Network")
     switch_port: Text | None = optional("Switch port", client_data=False, unique=True, added=True)
     cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
+    owned: bool | None = optional(
+        "Owned by the client",
+        "Select No for all ports of a controller that is to be bought for the client's array.",
+        empty="Same as array",
+        client_data=True,
+        added=True,
+    )
 
 
 @plan_model

@@ -2,7 +2,7 @@
 
 import math
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Literal, get_args
 
@@ -48,13 +48,18 @@ class CableKind:
 
 @once_per_plan
 def cable_counts(plan: Plan) -> Mapping[CableKind, int]:
-    """Return the number of cables of each kind, in the order of ``Purpose``.
+    """Return the number of cables of each kind, in the order of ``Purpose``."""
+    return count_cables(plan, lambda _: True)
+
+
+def count_cables(plan: Plan, is_counted: Callable[[CabledPort], bool]) -> Mapping[CableKind, int]:
+    """Count the cables of each kind, given a test that receives one end of each cable.
 
     Direct ports whose other end the plan does not name are taken to be cabled to each other.
     """
     counts: Counter[CableKind] = Counter()
     unpaired: Counter[CableKind] = Counter()
-    for port, kind in _cables(plan):
+    for port, kind in (each for each in _cables(plan) if is_counted(each[0])):
         is_half = kind.purpose == "node_to_node" and port.subject not in direct_partners(plan)
         (unpaired if is_half else counts)[kind] += 1
     counts.update({kind: math.ceil(ends / 2) for kind, ends in unpaired.items()})

@@ -6,7 +6,6 @@ from typing import Any, Literal, get_args
 
 from planner.core import quantities
 from planner.core.faults import FieldFault
-from planner.core.grouping import common
 from planner.core.parts import parts_at
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.nic_cards import NicKind, usual_nics
@@ -48,11 +47,14 @@ SOCKETS = "nodes/*/processor/sockets"
 
 
 def _owned(pattern: str, **declaration: Any) -> Any:
-    """Declare the question whether the client already owns all the hardware at a pattern."""
+    """Declare the question whether the client already owns the hardware at a pattern.
+
+    The answer applies to the devices that the plan has at the time. Those added later are new.
+    """
     at = f"{pattern}/owned"
     return question(
         at,
-        read=lambda plan: common(e for _, e in parts_at(plan, at)) or None,
+        read=lambda plan: any(e for _, e in parts_at(plan, at)) or None,
         key="owned",
         **declaration,
     )
@@ -321,9 +323,7 @@ class Answers:
         turn=Turn.AFTER_DESIGN,
         key="storage",
     )
-    owns_switches: bool | None = _owned(
-        "switches/*", turn=Turn.AFTER_DESIGN, repeats_after="switches fabrics"
-    )
+    owns_switches: bool | None = _owned("switches/*", turn=Turn.AFTER_DESIGN)
     layout: str | None = question(  # a short way to give ``ports`` for a new plan
         WIRING,
         read=lambda _: None,

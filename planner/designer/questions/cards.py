@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 FACTS = ("card", "speed_gbps", "rdma")  # the fields of a NIC that a card gives
 FIELDS = [f"nodes/*/nics/*/{each}" for each in FACTS]
-OF_MODEL = ("model", "certification", "driver", "firmware", "sr_iov", "slot", "mtu")
+OF_MODEL = ("model", "certification", "driver", "firmware", "sr_iov", "slot", "mtu", "owned")
 
 
 class Card(NamedTuple):

@@ -69,7 +69,10 @@ def _with_count(plan: Plan, answers: Answers, usual: Sequence[Switch], *, is_giv
         ]
         kept.sort(key=present.index)
         taken = [e.name for each in (plan, *answers.others) for e in each.switches]
-        kept += [replace(each, name=free_name(each.name, taken)) for each in usual[len(kept) :]]
+        # A number that replaces a guess describes the client's switches. Any other adds new ones.
+        is_theirs = any(each.owned for each in present) and not entered_count(plan, kind or "")
+        added = (replace(each, owned=is_theirs or None) for each in usual[len(kept) :])
+        kept += [replace(each, name=free_name(each.name, taken)) for each in added]
         rest = [each for each in plan.switches if each not in present]
         new = replace(plan, switches=tuple(kept + rest if kind == "ethernet" else rest + kept))
         new = _unplugged_from(new, {each.name for each in present})

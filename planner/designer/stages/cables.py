@@ -20,6 +20,7 @@ from planner.analysis.network_layout.cables import (
 )
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
+from planner.core.ownership import added_controllers
 from planner.core.parts import Names, map_parts, parts_at, with_value
 from planner.core.plan import Plan
 from planner.designer.edit import Edit, stage
@@ -157,8 +158,11 @@ def _usual_ports(plan: Plan, array: StorageArray) -> Iterator[ArrayPort]:
             cables = ceil(len(parts_at(plan, HBAS)) / len(controllers)) if _paths(plan) else 0
             cables = min(cables, MAX_SAS_PORTS) if plan.storage.type == "sas" else cables
             own = [None] * max(len(SIDES), cables)
+        owned = False if controller in added_controllers(array) else None
         for number, network in enumerate(own):
-            yield ArrayPort(name=f"{controller}{number}", controller=controller, network=network)
+            yield ArrayPort(
+                name=f"{controller}{number}", controller=controller, network=network, owned=owned
+            )
 
 
 def _extended_ports(

@@ -22,6 +22,7 @@ PORTS = ListSpec(
         Column("address", "m", when=storage_is("iscsi", "smb")),
         Column("wwpn", "l", when=storage_is("fibre_channel")),
         Column("switch_port", more=True, rare=True),
+        Column("owned", when=has("storage/arrays/owned"), more=True, rare=True),
         *CABLE,
     ),
     when=SHARED,

@@ -16,6 +16,7 @@ from planner.designer.stages.switches import switch_names
 from planner.designer.teaming import teaming_of, usual_teaming
 from planner.web.wizard.card_table import CardTable
 from planner.web.wizard.fields import Checkbox, Choice, Option
+from planner.web.wizard.owned_checkbox import owned_checkbox
 from planner.web.wizard.row_table import Values
 from planner.web.wizard.step_form import (
     Include,
@@ -65,7 +66,11 @@ class NetworkingForm(StepForm):
         self.ask(
             "switches", field, None if "switches" in guessed_topics(self.plan) else count or None
         )
-        self.ask("owns_switches", Checkbox("Already owned"), self.answers.owns_switches)
+        self.ask(
+            "owns_switches",
+            owned_checkbox("Already owned", self.plan.switches),
+            self.answers.owns_switches,
+        )
 
     def _teamings(self) -> Iterator[Option]:
         version = self.version

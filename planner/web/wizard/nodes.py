@@ -19,8 +19,9 @@ from planner.designer.questions.answers import Answers
 from planner.designer.questions.servers import Server
 from planner.schema import Node
 from planner.sizing.node_count import max_cluster_nodes
-from planner.web.wizard.fields import AmountField, Checkbox, Choice, Option, TextField
+from planner.web.wizard.fields import AmountField, Choice, Option, TextField
 from planner.web.wizard.node_counts import count_card, counts_to_offer
+from planner.web.wizard.owned_checkbox import owned_checkbox
 from planner.web.wizard.row_table import Column, RowTable, Values
 from planner.web.wizard.step_form import (
     Include,
@@ -105,7 +106,7 @@ class NodesForm(StepForm):
         is_preset = "set" in self.sent or "servers" not in self.sent
         if is_preset and self.sent.get("servers", self.shown["servers"]) == "known":
             self._preset_quantity(self.sent.get("nodes", ""))
-        owned = Checkbox("The client already owns these servers")
+        owned = owned_checkbox("The client already owns these servers", self.plan.nodes)
         self.ask("owns_servers", owned, answers.owns_servers)
         texts = {value: text for text, value in IS_CONFIRMED.items()}
         for name, label in FEATURES.items():

@@ -30,6 +30,7 @@ from planner.web.wizard.fields import (
     number_options,
     select,
 )
+from planner.web.wizard.owned_checkbox import owned_checkbox
 from planner.web.wizard.row_table import Values
 from planner.web.wizard.step_form import (
     Include,
@@ -129,7 +130,9 @@ class StorageForm(StepForm):
             "controllers", Choice("Controllers", options), "standby" if answers.standby else count
         )
         self.ask(
-            "owns_storage", Checkbox("The client already owns this storage"), answers.owns_storage
+            "owns_storage",
+            owned_checkbox("The client already owns this storage", arrays),
+            answers.owns_storage,
         )
         subnets = None if answers.single_subnet is None else SUBNETS[answers.single_subnet].value
         self.subnets = SuggestedChoice(self, "subnets", Choice("iSCSI subnets", SUBNETS), subnets)

@@ -48,7 +48,7 @@ def test_owned_hardware_is_listed_but_neither_ordered_nor_charged(name):
     assert (proposal.open, offer.hardware_support_years) == ((), None)
     assert Clause.CLIENT_HARDWARE.value in offer.assumptions
     assert SUPPORT_FOR_OWNED in offer.exclusions
-    assert {line.group for line in lines} == {"Cables", "Licenses", OWNED}
+    assert {line.group for line in lines} == {"Licenses", OWNED}
     assert {line.item for line in lines} == {line.item for line in bill_of_materials(new)}
 
 

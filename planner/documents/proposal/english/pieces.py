@@ -9,6 +9,7 @@ from planner.documents.proposal.english.words import storage_size
 from planner.offers.licences import DESKTOPS, is_pack
 from planner.offers.open_prices import OpenPrice
 from planner.offers.schema import Offer, Piece
+from planner.offers.upgrades import UPGRADES
 
 NOUNS = {"server": "server", "drive": "drive", "storage": "storage array", "switch": "switch"}
 DESKTOP_LICENSES = "Windows desktop licenses"  # shown for the stored model ``DESKTOPS``
@@ -68,14 +69,27 @@ def price_names(pieces: Collection[Piece]) -> dict[Piece, str]:
     return names
 
 
+def _server_name(piece: Piece) -> Iterator[str]:
+    yield f"Server {piece.model}".rstrip()
+    if piece.cores:
+        yield f"{piece.cores} cores"
+    if piece.memory_gib:
+        yield f"{format_rounded(piece.memory_gib)} GiB of memory"
+
+
+def _upgrade_name(piece: Piece) -> Iterator[str]:
+    yield f"{UPGRADES.get(piece.type, 'Upgrade')} {piece.model}".rstrip()
+    if piece.memory_gib:
+        yield f"{format_rounded(piece.memory_gib)} GiB"
+    if piece.size_gib:
+        yield f"{storage_size(piece.size_gib)} usable"
+    yield from piece.inside
+
+
 def name_parts(piece: Piece) -> Iterator[str]:
     size = piece.size_gib
     if piece.kind == "server":
-        yield f"Server {piece.model}".rstrip()
-        if piece.cores:
-            yield f"{piece.cores} cores"
-        if piece.memory_gib:
-            yield f"{format_rounded(piece.memory_gib)} GiB of memory"
+        yield from _server_name(piece)
     elif piece.kind == "drive":
         yield " ".join(filter(None, ("Drive", piece.model or piece.type)))
         if size:  # decimal TB, as drives are sold
@@ -88,6 +102,8 @@ def name_parts(piece: Piece) -> Iterator[str]:
         kind = "Switch" if piece.model else SWITCHES.get(piece.type, "Switch")
         yield f"{kind} {piece.model}".rstrip()
         yield from piece.inside
+    elif piece.kind == "upgrade":
+        yield from _upgrade_name(piece)
     elif piece.model == DESKTOPS:
         yield DESKTOP_LICENSES
         yield from piece.inside

@@ -1,0 +1,56 @@
+"""The parts to buy for servers and arrays that the client already owns, other than drives."""
+
+from collections.abc import Iterator, Sequence
+
+from planner.core.formatting import number, pluralize
+from planner.core.hardware import model_name
+from planner.core.host_ports import physical_port
+from planner.core.ownership import (
+    added_capacity_gib,
+    added_cards,
+    added_controllers,
+    added_memory_gib,
+)
+from planner.offers.schema import Piece
+from planner.schema import Hba, Nic, Node, StorageArray
+
+UPGRADES = {  # by ``Piece.type``
+    "memory": "Memory upgrade",
+    "nic": "Network adapter",
+    "fibre_channel": "Fibre Channel HBA",
+    "sas": "SAS HBA",
+    "hba": "HBA",
+    "capacity": "Storage expansion",
+    "controller": "Storage controller",
+}
+
+
+def server_upgrades(node: Node) -> Iterator[Piece]:
+    if memory := added_memory_gib(node):
+        yield Piece(kind="upgrade", type="memory", memory_gib=memory, inside=_fits(node))
+    yield from map(card_piece, added_cards(node))
+
+
+def array_upgrades(array: StorageArray) -> Iterator[Piece]:
+    if capacity := added_capacity_gib(array):
+        yield Piece(kind="upgrade", type="capacity", size_gib=capacity, inside=_fits(array))
+    for _ in added_controllers(array):
+        yield Piece(kind="upgrade", type="controller", inside=_fits(array))
+
+
+def card_piece(card: Sequence[Nic | Hba]) -> Piece:
+    """Return the item to price for the card with these ports."""
+    kind = "nic" if isinstance(card[0], Nic) else card[0].kind or "hba"
+    count = pluralize(len(set(map(physical_port, card))), "port")
+    speed = max(each.speed_gbps or 0 for each in card)
+    return Piece(
+        kind="upgrade",
+        type=kind if kind in UPGRADES else "hba",
+        model=next((each.model for each in card if each.model), ""),
+        inside=(count, f"{number(speed)} Gbit/s") if speed else (count,),
+    )
+
+
+def _fits(device: Node | StorageArray) -> tuple[str, ...]:
+    """Name the model that an upgrade is for, because its price does not apply to others."""
+    return (f"for {name}",) if (name := model_name(device)) else ()

@@ -1,0 +1,13 @@
+"""The checkbox for hardware that the client already owns."""
+
+from collections.abc import Sequence
+
+from planner.core.formatting import join_names
+from planner.schema import Node, StorageArray, Switch
+from planner.web.wizard.fields import Checkbox
+
+
+def owned_checkbox(label: str, devices: Sequence[Node | Switch | StorageArray]) -> Checkbox:
+    """Return a checkbox that names the devices to buy, if the client owns only the others."""
+    new = [each.name for each in devices if not each.owned]
+    return Checkbox(f"{label}, except {join_names(new)}" if 0 < len(new) < len(devices) else label)
