@@ -2,7 +2,8 @@
 
 Each function returns the document as bytes, and also writes it to ``file`` if a path is given. PDF
 and Word files are generated in subprocesses with time and memory limits, which exit when the file
-is done. ``paper`` is "a4" or "letter".
+is done. ``paper`` is "a4" or "letter". ``part`` limits the build plan to its "summary",
+"design", "preparation", "build" or "handover".
 """
 
 from __future__ import annotations
@@ -25,11 +26,12 @@ def pdf(
     *,
     date: Date | None = None,
     paper: str = DEFAULT_PAPER,
+    part: str | None = None,
 ) -> bytes:
     """Generate the build plan as a PDF, with ``date`` (default: today) on its cover."""
     from planner.documents.pdf.process import render
 
-    return written(render(require_plan(plan), _info(date, paper)), file)
+    return written(render(require_plan(plan), _info(date, paper), part=part), file)
 
 
 def word(
@@ -38,11 +40,12 @@ def word(
     *,
     date: Date | None = None,
     paper: str = DEFAULT_PAPER,
+    part: str | None = None,
 ) -> bytes:
     """Generate the build plan as a Word document (.docx)."""
     from planner.documents.pdf.process import render
 
-    return written(render(require_plan(plan), _info(date, paper), form="docx"), file)
+    return written(render(require_plan(plan), _info(date, paper), form="docx", part=part), file)
 
 
 def registers(plan: Plan, file: FilePath | None = None, *, date: Date | None = None) -> bytes:

@@ -11,6 +11,7 @@ from planner.cli.files import UnusableError, is_stored, read_plan, write_output
 from planner.cli.options import add_plan_argument
 from planner.cli.output import OK
 from planner.core.paper import DEFAULT_PAPER, PAPERS
+from planner.documents.optional_chapters import PARTS
 from planner.schema.fields import normalize_date
 
 
@@ -18,13 +19,20 @@ def add_pdf_options(command: argparse.ArgumentParser) -> None:
     _add_document_options(
         command, "OUT.pdf", "file to write; use a .docx extension to create a Word document"
     )
+    command.add_argument("--part", choices=PARTS, help="create only this part of the build plan")
 
 
 def run_pdf(options: argparse.Namespace) -> int:
     """Generate the build plan as a PDF or Word document."""
-    if options.output.lower().endswith(".docx"):
-        return _write_document(options, clusterwright.word, "build_plan_word")
-    return _write_document(options, clusterwright.pdf, "build_plan")
+    part = options.part
+    if not options.output.lower().endswith(".docx"):
+        return _write_document(options, partial(clusterwright.pdf, part=part), part or "build_plan")
+    if part and is_stored(options.file):
+        raise UnusableError(
+            "The server creates parts only as PDF files. Use a .pdf file name, or export the plan "
+            "first."
+        )
+    return _write_document(options, partial(clusterwright.word, part=part), "build_plan_word")
 
 
 def add_zip_options(command: argparse.ArgumentParser) -> None:

@@ -15,13 +15,6 @@ from planner.analysis.connections.direct_cables import (
     spare_array_ports,
 )
 from planner.analysis.connections.racks import Device, in_rack_order
-from planner.analysis.connections.subnets import network_with
-from planner.analysis.connections.switch_links import switch_links
-from planner.analysis.connections.switch_networks import (
-    link_networks,
-    network_nics,
-    uplink_networks,
-)
 from planner.core.formatting import UNDECIDED
 from planner.core.grouping import by_key
 from planner.core.host_ports import card_text, is_direct
@@ -30,9 +23,7 @@ from planner.core.plan import Plan
 from planner.core.positions import part_at
 from planner.documents.build_steps.switch_ports import (
     carried_networks,
-    trunk_port_text,
     vlan_and_name,
-    with_guest_vlans,
 )
 from planner.importers.build_workbook.layout import Cell, SheetLayout, cells_to_fill
 from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
@@ -149,32 +140,16 @@ def _facts(plan: Plan, port: CabledPort) -> _Facts:
         elif isinstance(part, Hba):
             carried = choices("Hba", "kind").get(part.kind)
         else:
-            carried = carried_networks(with_guest_vlans(plan), plan.nodes[int(port.place[1])], part)
-            carried = carried or _untagged_vm_networks(plan, part)
+            carried = carried_networks(plan, port)
         return _Facts(card_text(part), carried, part.speed_gbps)
     if isinstance(part, ArrayPort) and isinstance(device, StorageArray):
         network = plan.network_by_name.get((part.network or "").casefold())
         kind = choices("Hba", "kind").get(plan.type_of(device))
         return _Facts(part.controller, vlan_and_name(network) if network else kind)
     if isinstance(part, Node):
-        network = network_with(plan, part.management_address) if part.management_address else None
-        return _Facts(networks=f"untagged: {vlan_and_name(network)}" if network else "BMC network")
-    return _Facts(port.name or None, _switch_networks(plan, port))
-
-
-def _untagged_vm_networks(plan: Plan, nic: Nic) -> str:
-    """Describe the networks on a port that carries only VMs without a VLAN ID."""
-    untagged = (each for each in plan.networks_for("vm") if each.vlan == 0)
-    return trunk_port_text(tuple(each for each in untagged if nic in network_nics(plan, each)))
-
-
-def _switch_networks(plan: Plan, port: CabledPort) -> str:
-    """Describe the networks on a switch's uplink, or on its link to another switch."""
-    name = port.device.name
-    if port.switch is None:
-        return trunk_port_text(uplink_networks(with_guest_vlans(plan), name)) or "uplink"
-    link = next(each for each in switch_links(plan) if (each.a, each.b) == (name, port.switch))
-    return trunk_port_text(link_networks(with_guest_vlans(plan), link)) or "between switches"
+        return _Facts(networks=carried_networks(plan, port) or "BMC network")
+    purpose = "between switches" if port.switch else "uplink"
+    return _Facts(port.name or None, carried_networks(plan, port) or purpose)
 
 
 def _cable(plan: Plan, port: CabledPort, cable: Cable) -> Row:

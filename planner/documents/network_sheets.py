@@ -4,6 +4,7 @@ from planner.analysis.connections.storage_paths import paths
 from planner.analysis.connections.subnets import subnet_uses
 from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import link_networks
+from planner.core.formatting import and_list
 from planner.core.name_ranges import name_ranges, natural_sorted
 from planner.core.plan import Plan
 from planner.core.traffic_classes import roce_nics, traffic_classes
@@ -113,7 +114,7 @@ def firewall(plan: Plan) -> SheetLayout:
             Cell(each.target),
             Cell(_format_addresses(each.target_addresses)),
             Cell(each.protocol),
-            Cell(each.ports),
+            Cell(and_list(each.ports)),
             Cell(each.reason),
         )
         for each in openings(plan)

@@ -1,7 +1,31 @@
-"""Build plan chapters that a team may omit, because no signature or release depends on them."""
+"""The parts of the build plan, and the chapters that a team may omit from them."""
 
+from typing import NamedTuple
+
+
+class Part(NamedTuple):
+    title: str
+    reader: str
+    contents: str
+
+
+SUMMARY = "summary"  # the first page of the design, which is also a document of its own
+PARTS = {
+    SUMMARY: Part("Summary", "Everyone", "The design, its risks and the recommended changes"),
+    "design": Part("Design", "Whoever approves it", "Summary, decisions and sizing"),
+    "preparation": Part("Preparation", "The client's teams", "What each team must prepare"),
+    "build": Part("Build", "The engineer", "Values, cabling, steps and tests"),
+    "handover": Part("Handover", "The operations team", "Operating procedures"),
+}
+AS_BUILT_PARTS = {
+    SUMMARY: PARTS[SUMMARY],
+    "design": Part("Assessment", "The cluster's owner", "Summary, findings and capacity"),
+    "build": Part("Configuration", "The engineer", "Nodes, networks, storage and VMs"),
+    "handover": PARTS["handover"]._replace(title="Operations"),
+}
+
+# No signature or release depends on these chapters.
 CHAPTERS = {
-    "failures": "Double failures",
     "nodes": "Nodes and networks",
     "wiring": "Cabling and host networking",
     "storage": "Storage",

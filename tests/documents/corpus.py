@@ -7,6 +7,7 @@ from functools import cache
 import pytest
 
 from planner.documents.build_plan import build_plan
+from planner.documents.chapters.prerequisites import team_sheets
 from planner.documents.content.blocks import Figure
 from planner.rules import check
 from planner.sizing import quick_start
@@ -112,5 +113,10 @@ def texts_of(part):
             yield from texts_of(each)
     elif is_dataclass(part):
         for each in fields(part):
-            if each.name not in ("kind", "role", "mark", "logo"):
+            if each.name not in ("kind", "role", "mark", "logo", "tone", "swatch"):
                 yield from texts_of(getattr(part, each.name))
+
+
+def sheets_of(plan):
+    """Return the teams' sheets in the order in which they are printed."""
+    return tuple(team_sheets(plan, check(plan), INFO))

@@ -10,11 +10,12 @@ import pytest
 from planner.core.assumptions import assumed_places, confirm
 from planner.designer.answering import derive
 from planner.designer.topic_values import guests
-from planner.documents.build_plan import build_plan
+from planner.documents.build_plan import annex, build_plan
 from planner.documents.chapters.assumptions import tables_to_confirm
+from planner.documents.html import document_html
 from planner.rules import check
 from planner.schema import Assumption
-from tests.documents.conftest import INFO, ISSUED, example, html_of
+from tests.documents.conftest import INFO, ISSUED, example
 from tests.documents.corpus import plan_named
 from tests.sizing.answer_sets import THREE_NODES
 
@@ -45,7 +46,7 @@ def rows_of(plan):
 
 @pytest.mark.slow
 def test_build_plan_with_assumed_values_lists_them_in_the_appendix(derived):
-    html = html_of(derived)
+    html = document_html(annex(derived, check(derived), INFO))
 
     assert html.index("Assumed values") < html.index("To be confirmed by Fabrikam")
     assert "Full speed" not in html
@@ -60,7 +61,7 @@ def test_verdict_at_proposal_stage_ignores_open_questions_that_only_matter_later
         "Supported if the hardware is certified",
         "The cluster can be built as planned. Microsoft supports a cluster only if its hardware is "
         "certified and it passes validation. This verdict is provisional until the open questions "
-        "in the appendix are answered.",
+        "are answered.",
     )
 
 
@@ -85,7 +86,7 @@ def test_cover_at_proposal_stage_says_open_questions_can_wait_until_order_is_pla
     cover = document_of(replace(plan, nodes=nodes, assumed=(MEMORY,))).cover
 
     assert cover.title == "Valid, but out of support"
-    assert cover.text.endswith("to be confirmed and are listed in the appendix.")
+    assert cover.text.endswith("to be confirmed.")
 
 
 def test_verdict_on_the_cover_stays_the_same_after_assumed_values_are_confirmed(derived):

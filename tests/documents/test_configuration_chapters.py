@@ -11,7 +11,7 @@ from planner.documents.chapters.settings import settings
 from planner.documents.chapters.storage_layout import storage_layout
 from planner.documents.chapters.vms import MAX_ROWS, vms
 from planner.documents.chapters.wiring import wiring
-from planner.documents.content.blocks import Figure, Heading, Table, TableCell, Text
+from planner.documents.content.blocks import Figure, Heading, Table, TableCell
 from planner.documents.content.lean import fit_columns, lean
 from planner.sizing import quick_start
 from tests.documents.corpus import for_every_plan, plan_named, random_answers, texts_of
@@ -28,11 +28,10 @@ def a_table(headers, *rows):
 
 
 @for_every_plan
-def test_chapters_open_with_a_sentence_and_have_no_single_column_or_cut_off_label(name):
+def test_chapters_have_no_single_column_or_cut_off_label(name):
     plan = plan_named(name)
 
     for chapter in filter(None, (f(plan) for f in (nodes, wiring, storage_layout, settings, vms))):
-        assert isinstance(chapter[0], Text)
         assert all(len(each.headings) > 1 for each in chapter if isinstance(each, Table))
         drawn = "".join(each.svg for each in chapter if isinstance(each, Figure))
         assert f"{ELLIPSIS}</text>" not in drawn

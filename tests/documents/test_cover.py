@@ -40,13 +40,13 @@ def test_subtitle_adds_what_the_title_does_not_say(title, client, expected):
 
 
 @pytest.mark.slow
-def test_cluster_drawing_is_on_the_cover_and_nowhere_else():
+def test_cluster_drawing_is_on_the_cover_and_in_the_summary():
     plan = example("article-3nic-iscsi")
     svg = standalone_svg(draw_cluster(plan))
 
     cover, _, chapters = document_html(build_plan(plan, check(plan), INFO)).partition("<h2")
 
-    assert (cover.count(svg), chapters.count(svg)) == (1, 0)
+    assert (cover.count(svg), chapters.count(svg)) == (1, 1)
 
 
 def test_cover_of_a_plan_without_nodes_has_no_drawing():
@@ -79,10 +79,10 @@ def test_crowded_cover_of_a_published_two_site_plan_is_one_page():
 
     pdf = Typesetter().document(replace(made, sections=made.sections[:1]))
 
-    cover, contents, *_ = (each.extract_text() for each in pypdf.PdfReader(io.BytesIO(pdf)).pages)
+    cover, summary, *_ = (each.extract_text() for each in pypdf.PdfReader(io.BytesIO(pdf)).pages)
     assert "EAST-HV1" in cover
-    assert "delivery team only" in " ".join(cover.split())
-    assert contents.startswith("Contents")
+    assert "Fingerprint" in " ".join(cover.split())
+    assert summary.startswith("Summary")
 
 
 def test_cover_counts_the_risks_as_the_screen_does():
@@ -104,5 +104,10 @@ def test_existing_cluster_gets_documentation_without_anything_to_order_or_build(
     titles = {each.title for each in document.sections}
     assert (document.kind, document.footer[:22]) == ("As-built documentation",) * 2
     assert {"Summary", "Storage", "Operations"} <= titles
-    assert not titles & {"Bill of materials", "Prerequisites", "Build steps", "Acceptance tests"}
+    assert not titles & {
+        "Bill of materials",
+        "For the site team",
+        "Build steps",
+        "Acceptance tests",
+    }
     assert "can be built" not in document.cover.text

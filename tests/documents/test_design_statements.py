@@ -9,9 +9,10 @@ from planner.designer.topic_values import guests
 from planner.documents.cable_sheet import cables
 from planner.documents.chapters.bill_of_materials import materials
 from planner.documents.chapters.decisions import decisions
-from planner.documents.chapters.failure_summary import failure_table
+from planner.documents.chapters.failure_summary import describe_result, failure_table
 from planner.documents.chapters.key_assumptions import key_assumptions
 from planner.documents.chapters.nodes import network_tables
+from planner.documents.chapters.question_owners import WHO
 from planner.documents.chapters.storage import array_table
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.chapters.verdict_reason import verdict_label
@@ -101,7 +102,7 @@ def test_omitted_powered_off_vms_are_disclosed():
     plan = replace(wizard_plan(), powered_off_vms=2)
 
     assert "The sizing excludes 2 powered-off VMs" in text_of(vms(plan))
-    assert "two powered-off VMs" in text_of(key_assumptions(plan, check(plan)))
+    assert "two powered-off VMs" in text_of(key_assumptions(plan, *WHO))
 
 
 def test_standard_licenses_state_how_many_vms_a_node_may_run():
@@ -196,7 +197,7 @@ def test_network_table_names_the_other_networks_that_carry_cluster_traffic():
 
 def test_migrated_vms_are_not_said_to_need_new_addresses():
     def about_network(plan):
-        texts = texts_of(key_assumptions(plan, check(plan)))
+        texts = texts_of(key_assumptions(plan, *WHO))
         return [text for text in texts if "VLAN" in text or "address" in text]
 
     plan = plan_named("answers:2019-sas")
@@ -232,22 +233,16 @@ def test_guest_os_of_a_migrated_vm_is_marked_if_it_is_assumed():
 
 def test_summary_does_not_assume_that_both_controllers_are_active():
     plan = wizard_plan()
-    text = text_of(key_assumptions(plan, check(plan)))
+    text = text_of(key_assumptions(plan, *WHO))
 
     assert "SAN01 has two controllers and" in text
 
 
-def test_summary_lists_the_loss_of_both_fibre_channel_switches_once():
-    text = text_of(failure_table(wizard_plan()))
-
-    assert "Both Fibre Channel switches" in text
-    assert "fabric B" not in text
-
-
 def test_loss_of_all_ethernet_switches_has_no_better_case():
-    cells = [each for each in texts_of(failure_table(wizard_plan(nodes=2))) if each]
+    plan = wizard_plan(nodes=2)
+    row = next(e for e in failure_matrix(plan).pairs if e.title == "Both Ethernet switches")
 
-    assert cells[cells.index("Both Ethernet switches") + 2] == "Users cannot reach any VM."
+    assert describe_result(plan, row) == "Users cannot reach any VM."
 
 
 def test_appendix_does_not_list_known_vm_values_as_assumed():
@@ -265,7 +260,7 @@ def test_certification_of_pool_drives_is_an_assumption_that_does_not_qualify_the
 
     assert not report.is_certification_open
     assert verdict_label(report) == "Supported"
-    assert "Only hardware that is certified" in text_of(key_assumptions(plan, report))
+    assert "pool drives are certified" in text_of(key_assumptions(plan, "vendor"))
 
 
 def test_switch_with_mixed_server_speeds_needs_a_speed_setting_per_port():

@@ -49,13 +49,15 @@ def test_date_of_the_report_is_in_the_notes_and_not_in_the_title():
     assert re.fullmatch(r"The configuration was collected on \d+ \w+ \d{4}\.", plan.notes)
 
 
-def test_nic_drivers_are_printed_and_the_summary_says_what_is_not_covered():
+def test_nic_drivers_are_printed_and_the_scope_says_what_is_not_covered():
     report = report_of(PLANNED)
     report["nodes"][0]["Get-NetAdapter"][0]["DriverVersionString"] = "9.8.7.6"
     plan = new_plan(read(report))
 
     assert "9.8.7.6" in text(wiring(plan))
-    assert "which node currently owns" in text(build_plan(plan, check(plan), INFO).sections[0].body)
+    assert "which node currently owns" in text(
+        build_plan(plan, check(plan), INFO, "design").sections
+    )
 
 
 def test_mtu_that_differs_is_printed_for_each_node_and_reported():

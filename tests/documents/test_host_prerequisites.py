@@ -6,12 +6,13 @@ import pytest
 
 from planner.documents.build_steps import steps
 from planner.documents.cable_sheet import cables
+from planner.documents.chapters.prerequisites import firewall_table
 from planner.documents.prerequisites import prerequisites
+from tests.documents.test_port_tables import rows_of
 from tests.support.builders import a_vm, a_vm_nic, example
 
 ISCSI = example("iscsi-2node-2025")
 POOL = example("s2d-4node-2022")
-UPLINKS = "The ports that connect SW-LAN-A and SW-LAN-B to the client's network are configured"
 
 
 def asked(plan):
@@ -31,11 +32,9 @@ def test_vlan_that_only_vms_name_is_on_the_node_ports_links_and_uplinks():
     nic = a_vm_nic(virtual_switch=ISCSI.virtual_switches[0].name, vlan=3100)
     plan = replace(ISCSI, vms=(a_vm(nics=(nic,)),))
 
-    found = asked(plan)
+    ends = {end for _, _, end, _, tagged in rows_of(plan) if "3100" in tagged}
 
-    assert [what for what in found if "VLAN 3100" in what and "tagged" in what]
-    assert "VLAN 3100" in found["The ports that link SW-LAN-A and SW-LAN-B are configured"]
-    assert "VLAN 3100" in found[UPLINKS]
+    assert ends >= {"SW-LAN-A", "SW-LAN-B", "Uplink", f"{plan.nodes[0].name} SET-1"}
     assert "3100" in str(cables(plan).rows)
 
 
@@ -44,7 +43,7 @@ def test_only_iwarp_needs_its_firewall_port(rdma, is_needed):
     nics = tuple(replace(nic, rdma=rdma) for nic in POOL.nodes[0].nics)
     plan = with_nodes(POOL, nics=nics)
 
-    assert ("5445" in asked(plan)["Firewalls allow traffic between the nodes"]) is is_needed
+    assert ("5445" in str(firewall_table(plan))) is is_needed
     assert ("iWARP-In-TCP" in step_of(plan, "enable-rdma").commands[-1]) is is_needed
 
 

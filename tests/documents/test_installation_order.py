@@ -5,12 +5,10 @@ from dataclasses import replace
 
 from planner.documents.build_steps.move import move
 from planner.documents.build_steps.preparation import rack_and_cables
-from planner.documents.chapters.prerequisites import TITLES, ready
-from planner.documents.chapters.question_owners import WHO
 from planner.documents.prerequisites import prerequisites
 from planner.documents.prerequisites.storage import storage
 from planner.offers.bill_of_materials import bill_of_materials
-from tests.documents.corpus import for_every_plan, plan_named, texts_of
+from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 
 
 def test_restored_backup_is_taken_after_the_shutdown():
@@ -39,10 +37,10 @@ def test_nothing_that_needs_the_new_hardware_or_cluster_is_due_before_the_build(
 
 
 def test_prerequisites_do_not_repeat_the_work_of_build_steps():
-    text = " ".join(texts_of(ready(plan_named("example:iscsi-2node-2025"))))
+    text = " ".join(texts_of(sheets_of(plan_named("example:iscsi-2node-2025"))))
 
-    assert re.findall("are linked|is registered|Present the|clussvc|has been granted", text) == []
-    assert text.index("Network team: before the build") < text.index("Network team: during the")
+    assert re.findall("is registered|Present the|clussvc|has been granted", text) == []
+    assert text.index("Before the build") < text.index("During the")
 
 
 def test_rolling_upgrade_asks_for_no_racks_vlans_or_luns():
@@ -50,10 +48,6 @@ def test_rolling_upgrade_asks_for_no_racks_vlans_or_luns():
 
     assert re.findall("Rack space|VLAN|provisioned|delivered|delegation", text) == []
     assert "test VM" in text
-
-
-def test_teams_have_the_same_names_as_in_the_open_questions():
-    assert all(TITLES[who].casefold() == WHO[who].casefold() for who in TITLES.keys() & WHO.keys())
 
 
 def test_file_server_without_cabling_gets_switch_ports_and_networks():

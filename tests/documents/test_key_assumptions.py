@@ -3,9 +3,8 @@
 from dataclasses import replace
 
 from planner.documents.chapters.key_assumptions import key_assumptions
-from planner.rules import check
+from planner.documents.chapters.question_owners import WHO
 from planner.schema import Certification
-from planner.sizing import quick_start
 from tests.documents.corpus import plan_named
 from tests.documents.test_opening_chapters import TWO_NODES, text_of
 
@@ -13,7 +12,7 @@ SAS = "answers:2019-sas"
 
 
 def assumptions_of(plan):
-    return text_of(key_assumptions(plan, check(plan)))
+    return text_of(key_assumptions(plan, *WHO))
 
 
 def test_uncertified_array_is_not_assumed_to_be_certified():
@@ -22,8 +21,7 @@ def test_uncertified_array_is_not_assumed_to_be_certified():
 
     text = assumptions_of(replace(plan, storage=replace(plan.storage, arrays=(array,))))
 
-    assert "Only hardware that is certified for Windows Server 2019 will be used." in text
-    assert "All hardware" not in text
+    assert "certified" not in text
 
 
 def test_controllers_and_vcpu_ratio_are_listed_only_while_they_are_assumed():
@@ -32,11 +30,3 @@ def test_controllers_and_vcpu_ratio_are_listed_only_while_they_are_assumed():
     for statement in ("SAN01 has two controllers and at least", "A ratio of 4:1"):
         assert statement in derived
         assert statement not in entered
-
-
-def test_gateway_is_listed_only_if_it_was_not_entered():
-    def with_lan(lan):
-        return assumptions_of(quick_start({"nodes": 2, "storage": "iSCSI", "lan": lan}))
-
-    assert "The default gateway is 10.1.2.1." in with_lan("10.1.2.0/24")
-    assert "gateway" not in with_lan("10.1.2.0/24, gateway 10.1.2.1")

@@ -58,10 +58,12 @@ def test_short_group_of_rows_stays_on_one_page():
     assert table.kept_with_previous == {1, 2, 3, 4}
 
 
-def test_only_the_first_chapter_starts_a_new_page():
+def test_every_part_and_team_sheet_starts_a_new_page():
     sections = document_named("answers:2019-sas").sections
 
-    assert [each.number for each in sections if each.starts_page] == ["1"]
+    first = {each.part: each for each in reversed(sections)}.values()
+    sheets = [each for each in sections if each.part == "Part 2: Preparation"]
+    assert [each.starts_page for each in (*first, *sheets)] == [True] * 8
 
 
 def test_numbered_lines_are_paragraphs_with_a_hanging_number():

@@ -1,7 +1,6 @@
-"""Tests for the wording and the owners of the open questions in the appendix."""
+"""Tests for the wording and the owners of the open questions."""
 
 from planner.documents.chapters.open_points import open_questions
-from planner.documents.chapters.prerequisites import TITLES
 from planner.documents.chapters.question_owners import WHO
 from planner.documents.chapters.resilience import capitalize
 from planner.rules import check
@@ -22,4 +21,4 @@ def test_open_questions_name_the_objects_in_plain_lists():
 
 def test_a_team_has_the_same_name_in_every_chapter_and_on_the_pages():
     for team in ("network", "storage", "directory", "client"):
-        assert capitalize(WHO[team]) == TITLES[team] == suggested_owner.TITLES[team]
+        assert capitalize(WHO[team]) == suggested_owner.TITLES[team]

@@ -12,12 +12,9 @@ from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.analysis.placement.drain import drain_node
 from planner.analysis.placement.tolerance import placement_tolerance
-from planner.documents.chapters.appendix import appendix, remediations
-from planner.documents.chapters.cover import cover
 from planner.documents.chapters.decisions import decisions
 from planner.documents.chapters.failure_summary import failure_table
-from planner.documents.chapters.key_assumptions import key_assumptions
-from planner.documents.chapters.open_points import serious_findings
+from planner.documents.chapters.open_points import open_questions, remediations
 from planner.documents.chapters.overview import overview
 from planner.documents.chapters.resilience import sized_failures
 from planner.documents.chapters.sizing import sizing
@@ -25,7 +22,7 @@ from planner.documents.chapters.summary import describe_design
 from planner.documents.content.blocks import Table
 from planner.rules import check
 from planner.schema import Certification, Quorum, Witness
-from tests.documents.conftest import INFO
+from tests.documents.conftest import INFO, html_of
 from tests.documents.corpus import for_every_plan, plan_named, texts_of
 
 TWO_NODES = "example:iscsi-2node-2025"
@@ -37,7 +34,7 @@ def text_of(blocks):
 
 def summary_of(plan):
     report = check(plan)
-    return text_of(overview(plan, report, cover(plan, report, INFO)))
+    return text_of(overview(plan, report, INFO))
 
 
 def figure(cell):
@@ -102,8 +99,7 @@ def test_headlines_agree_with_the_analysis(name):
         if f"Any one {noun} can fail" in text:
             assert {e.loss.label for e in singles if e.parts[0].kind == kind} == {"unnoticed"}
     for row in singles:
-        assert row.loss.label != "outage" or row.title in text or "(see annex.pdf)" in text
-    assert all(len(each.rows) <= 12 for each in key_assumptions(plan, check(plan)))
+        assert row.loss.label != "outage" or row.title in text or "annex.pdf" in text
 
 
 def test_cluster_that_loses_quorum_is_never_called_resilient():
@@ -136,7 +132,7 @@ def test_failure_table_names_lost_vm_network_before_redirected_storage():
     table = failure_table(replace(plan, nodes=tuple(nodes)))
 
     (result,) = (row[2].text for row in table.rows if row[0].text.startswith("Card 1"))
-    assert result.index("network connection") < result.index("redirected")
+    assert result.index("unreachable") < result.index("redirected")
 
 
 def test_summary_names_every_uncertified_component():
@@ -148,11 +144,10 @@ def test_summary_names_every_uncertified_component():
     arrays = tuple(replace(each, certification=refused) for each in plan.storage.arrays)
     plan = replace(plan, nodes=nodes, storage=replace(plan.storage, arrays=arrays))
 
-    text = text_of(serious_findings(check(plan)))
+    text = text_of(remediations(plan, check(plan)))
 
     assert arrays[0].name in text
-    assert f"on {nodes[0].name}" in text
-    assert f"on {nodes[1].name} to {nodes[-1].name}" in text
+    assert f"on {nodes[0].name} to {nodes[-1].name}" in text
 
 
 def test_existing_cluster_gets_remediations_but_no_decisions_or_assumptions():
@@ -160,11 +155,11 @@ def test_existing_cluster_gets_remediations_but_no_decisions_or_assumptions():
     plan = replace(new, scenario="existing_cluster")
     report = check(plan)
 
-    assert "Assumptions to confirm" in summary_of(new)
-    assert "Assumptions to confirm" not in summary_of(plan)
+    assert "these assumptions" in html_of(new)
+    assert "these assumptions" not in html_of(plan)
     assert decisions(plan, "2026-12-26") == ()
     assert report.findings[0].rule.remedy in text_of(remediations(plan, report))
-    assert not re.search("[Bb]efore the|ordering", text_of(appendix(plan, report)))
+    assert not re.search("[Bb]efore the|ordering", text_of(open_questions(plan, report)))
 
 
 def test_summary_of_a_migration_names_vmware():

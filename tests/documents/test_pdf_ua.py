@@ -10,6 +10,7 @@ import pytest
 from tests.documents import ua
 from tests.documents.tagged import Tagged
 from tests.documents.ua_faults import FAULTS, small_document
+from tests.documents.ua_links import parts_on_the_cover
 from tests.support.builders import EXAMPLES
 
 DEFAULT = ("article-3nic-iscsi",)
@@ -39,9 +40,9 @@ def test_example_build_plan_passes_pdf_ua_check(tagged, name, statement):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_table_of_contents_parser_finds_more_than_ten_entries(tagged, name):
+def test_table_of_contents_parser_finds_the_four_parts(tagged, name):
     """Guard against the table of contents check passing by comparing two empty lists."""
-    assert len(ua.contents(tagged(name))) > 10
+    assert len(parts_on_the_cover(tagged(name))) == 4
 
 
 @pytest.mark.slow

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.build_steps.data_file import cluster_data
-from planner.documents.chapters.prerequisites import ready
+from planner.documents.chapters.prerequisites import firewall_table
 from planner.offers.bill_of_materials import bill_of_materials
-from tests.documents.corpus import plan_named
+from tests.documents.corpus import plan_named, sheets_of
 from tests.documents.test_host_prerequisites import ISCSI, asked, step_of
 from tests.support.builders import example
 
@@ -29,7 +29,7 @@ def test_switches_must_pass_the_headers_of_jumbo_frames_too():
 def test_workgroup_needs_the_live_migration_port_only_where_it_can_live_migrate(version, is_needed):
     plan = replace(plan_named(WORKGROUP), windows_server=version)
 
-    assert ("6600" in asked(plan)["Firewalls allow traffic between the nodes"]) is is_needed
+    assert ("6600" in str(firewall_table(plan))) is is_needed
 
 
 def test_workgroup_script_gets_the_time_server_that_the_step_prints():
@@ -88,7 +88,7 @@ def test_lsass_policy_is_mentioned_only_for_the_version_that_has_it(version):
 
 
 def test_workgroup_cluster_asks_nothing_of_an_active_directory_team():
-    text = str(ready(plan_named("design:workgroup_2025")))
+    text = str(sheets_of(plan_named("design:workgroup_2025")))
 
     assert "local administrator account" in text
     assert "Active Directory" not in text

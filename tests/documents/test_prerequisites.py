@@ -1,38 +1,33 @@
 import dataclasses
-import re
 from dataclasses import replace
 from typing import get_args
 
 import pytest
 
+from planner.documents.chapters.prerequisites import firewall_table
 from planner.documents.prerequisites import Owner, prerequisites
 from planner.rules.facts import facts
 from planner.schema import (
-    ArrayPort,
     Cluster,
     ClusterAddress,
     Directory,
     NicTeam,
     Processor,
     Quorum,
-    Storage,
-    VirtualSwitch,
     Vm,
     Witness,
 )
 from tests.designs import DESIGNS
 from tests.documents.conftest import example
-from tests.documents.corpus import for_every_plan, plan_named
+from tests.documents.corpus import for_every_plan, plan_named, sheets_of
 from tests.support.builders import (
     EXAMPLES,
     a_network,
-    a_nic,
     a_node,
     a_plan,
     a_switch,
     a_vm,
     a_vm_disk,
-    a_vm_nic,
     a_volume,
     an_array,
     an_hba,
@@ -48,7 +43,7 @@ def asked(plan, owner):
 
 @pytest.mark.parametrize("name", NAMES)
 def test_every_responsible_party_has_prerequisites_and_all_cited_fact_ids_exist(name):
-    found = prerequisites(example(name))
+    found = prerequisites(replace(example(name), environment="production"))
 
     assert tuple(found) == get_args(Owner)
     for needs in found.values():
@@ -67,25 +62,6 @@ def test_rack_space_prerequisite_counts_rack_units_shared_by_blades_only_once():
     assert room[
         "Rack space, power and cooling are available in rack R1 for HV00 to HV02 and HV04"
     ].values == ("HV00 to HV02 and HV04 need 5 rack units in total.",)
-
-
-def test_prerequisites_list_bmc_ports():
-    nodes = [
-        a_node(
-            one,
-            nics=(a_nic(switch_port=f"{other} NIC1", speed_gbps=25),),
-            management_switch="SW-M",
-            management_switch_port=port,
-        )
-        for one, other, port in (("HV01", "HV02", "7"), ("HV02", "HV01", "8"))
-    ]
-    plan = a_plan(*nodes, switches=(a_switch("SW-M"),))
-
-    ports = asked(plan, "network")[
-        "A switch port and an IP address are assigned to each node's BMC"
-    ]
-
-    assert ports.values == ("The BMCs connect to ports 7 and 8 on SW-M.",)
 
 
 @pytest.mark.parametrize("name", [name for name in NAMES if name != "broken-everything"])
@@ -109,111 +85,6 @@ def test_no_responsible_party_is_given_the_same_prerequisite_twice():
         for needs in prerequisites(example(name)).values():
             texts = [(need.what, need.values) for need in needs]
             assert len(texts) == len(set(texts))
-
-
-def test_vlan_prerequisites_list_ports_of_each_switch():
-    needs = asked(example("iscsi-6node-2022"), "network")
-
-    vlans = (
-        "VLAN 110 (Management), VLAN 111 (Cluster), VLAN 112 (Live Migration), "
-        "VLAN 210 (VM-Server) and VLAN 220 (VM-DMZ)"
-    )
-    assert needs[f"{vlans} are tagged on the nodes' switch ports"].values == (
-        "The nodes connect to ports 1/1/1 to 1/1/6 on SW-LAN-A and SW-LAN-B.",
-    )
-    assert needs["The switch ports for iSCSI-A are access ports in VLAN 121"].values == (
-        "The nodes connect to ports 1/1/1 to 1/1/6 on SW-SAN-A.",
-        "Ports A-P0 and B-P0 of PST01 connect to SW-SAN-A.",
-    )
-
-
-@pytest.mark.parametrize(
-    ("name", "vlans"),
-    [
-        (
-            "article-3nic-iscsi",
-            [
-                "(LAN) is tagged on the nodes' switch ports",
-                "The switch ports for Heartbeat are access ports",
-                "The switch ports for iSCSI are access ports",
-            ],
-        ),
-        (
-            "s2d-4node-2022",
-            [
-                "(Management) and VLAN 610 (VM-Server) are tagged on the nodes' switch ports",
-                "(Storage-1) is tagged on the nodes' switch ports",
-                "(Storage-2) is tagged on the nodes' switch ports",
-            ],
-        ),
-    ],
-)
-def test_prerequisites_request_tagged_switch_ports_for_vlans_that_nodes_tag(name, vlans):
-    """Virtual switches and RoCE NICs add VLAN tags even when they carry only one network."""
-    needs = asked(example(name), "network")
-
-    found = [what for what in needs if re.search(r"VLAN \d", what)]
-    assert [re.sub(r"^VLAN \d+ | in VLAN \d+$", "", what) for what in found] == vlans
-
-
-def test_vlan_tagged_only_by_vms_is_requested_as_tagged():
-    nic = a_vm_nic(virtual_switch="V", vlan=5)
-    plan = a_plan(networks=(a_network("LAN", "vm", vlan=5),), vms=(a_vm(nics=(nic,)),))
-    other = dataclasses.replace(plan, networks=(a_network("LAN", "vm", vlan=6),))
-
-    assert "VLAN 5 (LAN) is tagged on the nodes' switch ports" in asked(plan, "network")
-    assert "The switch ports for LAN are access ports in VLAN 6" in asked(other, "network")
-
-
-@pytest.mark.parametrize(
-    ("vlan", "expected"),
-    [
-        (None, "The LAN network is configured on its switch ports"),
-        (0, "LAN traffic is untagged on the switch ports"),
-        (1, "The switch ports for LAN are access ports in VLAN 1"),
-    ],
-)
-def test_vlan_prerequisite_handles_unset_and_untagged_vlans(vlan, expected):
-    plan = a_plan(networks=(a_network(vlan=vlan),))
-
-    assert expected in asked(plan, "network")
-
-
-def test_vm_vlan_is_requested_only_on_uplinks_of_its_virtual_switch():
-    nodes = (
-        a_node(
-            nics=(
-                a_nic("A", switch="SW1", switch_port="1"),
-                a_nic("B", switch="SW1", switch_port="2"),
-            )
-        ),
-    )
-    plan = a_plan(
-        *nodes,
-        networks=(a_network("Guests", "vm", vlan=30),),
-        switches=(a_switch("SW1"),),
-        virtual_switches=(
-            VirtualSwitch(name="V1", via="A", type="external"),
-            VirtualSwitch(name="V2", via="B", type="external"),
-        ),
-        vms=(a_vm(nics=(a_vm_nic(virtual_switch="V2", vlan=30),)),),
-    )
-
-    (need,) = [n for n in prerequisites(plan)["network"] if n.what.startswith("VLAN 30")]
-    assert need.values[-1] == "The nodes connect to port 2 on SW1."
-
-
-@pytest.mark.parametrize(("port", "expected"), [(None, "SW1"), ("48", "port 48 on SW1")])
-def test_vlan_prerequisite_lists_switch_ports_of_storage_array(port, expected):
-    ports = (ArrayPort(name="P1", switch="SW1", switch_port=port, network="iSCSI"),)
-    plan = a_plan(
-        networks=(a_network("iSCSI", "iscsi", vlan=30),),
-        switches=(a_switch("SW1"),),
-        storage=Storage(type="iscsi", arrays=(an_array(ports=ports),)),
-    )
-
-    (need,) = [n for n in prerequisites(plan)["network"] if n.what.endswith("VLAN 30")]
-    assert need.values[-1] == f"Port P1 of SAN01 connects to {expected}."
 
 
 @pytest.mark.parametrize(("mtu", "count"), [(1500, 0), (1501, 1)])
@@ -247,23 +118,14 @@ def test_prerequisites_request_reservation_of_cluster_ip_address():
     addresses = (ClusterAddress(network="LAN", address="10.0.0.20"),)
     plan = a_plan(cluster=Cluster(name="CL", addresses=addresses), networks=(a_network(),))
 
-    need = asked(plan, "network")[
-        "The planned IP addresses are reserved and outside all DHCP ranges"
-    ]
-
-    assert need.values == (
-        "The addresses are listed on the “IP addresses” sheet of the build workbook.",
-    )
+    assert "10.0.0.20" in str(sheets_of(plan)[0])
 
 
 @pytest.mark.parametrize(("nodes", "count"), [(1, 0), (2, 1)])
 def test_inter_node_firewall_ports_are_requested_only_for_multiple_nodes(nodes, count):
     plan = a_plan(*(a_node(f"HV{index}") for index in range(nodes)))
 
-    what = "Firewalls allow traffic between the nodes"
-    found = [n for n in asked(plan, "network") if n == what]
-
-    assert len(found) == count
+    assert str(firewall_table(plan)).count("3343") == count
 
 
 def test_cloud_witness_adds_firewall_prerequisite():
@@ -271,9 +133,7 @@ def test_cloud_witness_adds_firewall_prerequisite():
         quorum=Quorum(witness=Witness(type="cloud")),
     )
 
-    assert list(asked(plan, "network")) == [
-        "Firewalls allow traffic from every node to the cloud witness storage account",
-    ]
+    assert [row[1].text for row in firewall_table(plan)[0].rows] == ["TCP 443"]
 
 
 def test_iscsi_prerequisites_list_target_initiators_and_luns():
@@ -283,7 +143,7 @@ def test_iscsi_prerequisites_list_target_initiators_and_luns():
         "SAN01 supports SCSI-3 persistent reservations",
         "The same version of the vendor's DSM is available for all nodes",
         "The iSCSI target and portals are configured on SAN01",
-        "The LUNs Witness, CSV01 and Validation are provisioned on SAN01",
+        "The LUNs are provisioned, and no host outside this cluster can access them",
         "A storage administrator is available to register the nodes on SAN01 and present the LUNs",
         "Each controller can serve every volume on SAN01",
     ]
@@ -444,7 +304,7 @@ def test_switch_counts_toward_rack_totals_if_height_and_power_are_set():
 
 
 def test_power_prerequisite_claims_no_redundancy_for_single_feed():
-    needs = asked(example("article-2nic-lab"), "facilities")
+    needs = asked(replace(example("article-2nic-lab"), environment="production"), "facilities")
 
     power = " ".join(value for need in needs.values() for value in need.values)
     assert "360\u202fW in total" in power
@@ -464,13 +324,7 @@ def test_installation_media_prerequisite_names_minimum_windows_build_for_process
 def test_domain_controller_ports_are_requested_only_in_domain_mode(mode, named):
     plan = a_plan(a_node(), directory=Directory(mode=mode))
 
-    needs = asked(plan, "network")
-
-    what = "Firewalls allow traffic from every node to the domain controllers"
-    assert (what in needs) is named
-    assert not named or all(
-        port in needs[what].values[0] for port in ("464", "UDP 123", "TCP 3268")
-    )
+    assert {port in str(firewall_table(plan)) for port in ("464", "3268")} == {named}
 
 
 def words(plan):
@@ -526,8 +380,7 @@ def test_kerberos_delegation_is_requested_only_for_2012_or_later(version, expect
 def test_arrays_and_switches_get_management_addresses():
     plan = storage(a_plan(switches=(a_switch("SW1"),)), type="iscsi", arrays=(an_array(),))
 
-    assert "an IP address are assigned to each array and switch" in words(plan)
-    assert "SAN01 and SW1" in words(plan)
+    assert "Each switch and array controller has a management port" in words(plan)
 
 
 @pytest.mark.parametrize("installation", ["server_core", None])

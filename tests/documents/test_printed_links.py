@@ -25,7 +25,7 @@ LINKED = (
 )
 OUTWARD = "VLAN 110 (Management), VLAN 210 (VM-Server) and VLAN 220 (VM-DMZ)"
 UPLINKS = "The ports that connect SW-LAN-A and SW-LAN-B to the client's network are configured"
-LOOPS = "Loops through SW-LAN-A and SW-LAN-B are prevented by MLAG or spanning tree"
+LOOPS = "Loops through SW-LAN-A and SW-LAN-B are prevented by MLAG, RSTP or MSTP"
 
 
 def asked(plan, source=links_and_uplinks):
@@ -36,13 +36,11 @@ def steps(plan):
     return {step.key: step.how for step in rack_and_cables(plan).steps}
 
 
-def test_network_team_is_asked_for_link_uplinks_and_loop_prevention():
+def test_network_team_is_asked_for_port_channel_and_loop_prevention():
     found = asked(PLAN, network)
 
-    link = found["The ports that link SW-LAN-A and SW-LAN-B are configured"]
-    assert link[:2] == ("Bundle the ports in one LACP port channel.", f"Allow {LINKED}.")
-    assert found[UPLINKS] == (f"Allow {OUTWARD}.",)
-    assert found[LOOPS][-2].endswith("do not carry the Cluster and Live Migration networks.")
+    assert "SW-LAN-A and SW-LAN-B are linked with one LACP port channel" in found
+    assert "Cluster and Live Migration" in found[LOOPS][-1]
 
 
 def test_plan_that_states_no_links_still_asks_for_them_except_on_isolated_iscsi_switches():
@@ -67,7 +65,7 @@ def test_two_sites_are_linked_through_two_pairs_of_switches():
 def test_stack_needs_no_port_channel_or_loop_prevention():
     found = asked(with_switch_values(PLAN, "SW-LAN-A", stacked_with="SW-LAN-B"))
 
-    assert list(found) == ["SW-LAN-A and SW-LAN-B are stacked and operate as one switch", UPLINKS]
+    assert list(found) == ["SW-LAN-A and SW-LAN-B are stacked and operate as one switch"]
 
 
 def test_switch_that_is_stated_to_have_no_uplink_is_not_asked_for_one():
@@ -76,7 +74,7 @@ def test_switch_that_is_stated_to_have_no_uplink_is_not_asked_for_one():
 
 def test_link_that_carries_roce_storage_needs_jumbo_frames_and_flow_control():
     link = asked(DESIGNS["converged_direct_2025"]())[
-        "The ports that link TOR-1 and TOR-2 are configured"
+        "TOR-1 and TOR-2 are linked with one LACP port channel"
     ]
 
     assert link[-2:] == (

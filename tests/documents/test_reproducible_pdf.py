@@ -10,7 +10,7 @@ import pytest
 
 from planner import plan_json
 from planner.documents.content.document_info import DocumentInfo
-from planner.documents.html import colours, document_html
+from planner.documents.html import document_html, team_style
 from planner.documents.pdf.process import render
 from planner.documents.printing import build_plan_document
 from planner.sandbox import ROOT
@@ -79,7 +79,7 @@ def test_pdf_is_independent_of_hash_seed_time_zone_and_locale(plan, alone):
 def test_document_metadata_changes_what_is_typeset(plan, other):
     def source(info):
         document = build_plan_document(plan, info)
-        return document_html(document, printed=True), colours(document.accent)
+        return document_html(document, printed=True), team_style(document.accent, "a4")
 
     assert source(replace(INFO, **other)) != source(INFO)
 

@@ -10,7 +10,7 @@ from planner.documents.chapters.nodes import nodes
 from planner.documents.chapters.settings import settings
 from planner.documents.chapters.storage_layout import storage_layout
 from planner.documents.chapters.vms import vms
-from planner.documents.chapters.wiring import wiring
+from planner.documents.chapters.wiring import cabling, wiring
 from planner.documents.content.blocks import Table, Text
 from tests.documents.corpus import for_every_plan, plan_named
 
@@ -110,7 +110,7 @@ FLAGS = {
     "EnforcedAntiAffinity": "Enforce anti-affinity: Yes",
     "Dhcp": "DHCP",
     "WithoutSmb": "Disable the “Client for Microsoft Networks”",
-    "WithoutRdma": r": NIC \|",  # as opposed to "NIC with iWARP"
+    "WithoutRdma": "",  # only the NICs with RDMA are marked
     "Multipath": "multi-path enabled",
     "Embedded": "Switch Embedded Teaming",
     "Compute": "Traffic types:.*Compute",
@@ -139,7 +139,14 @@ RANGE = re.compile(r"(\S*?)(\d+)(\D*?) to \1(\d+)\3")
 
 def printed_text(plan):
     """Return the configuration chapters with a line per row, each value after its label."""
-    blocks = (*nodes(plan), *wiring(plan), *storage_layout(plan), *settings(plan), *vms(plan))
+    blocks = (
+        *nodes(plan),
+        *cabling(plan),
+        *wiring(plan),
+        *storage_layout(plan),
+        *settings(plan),
+        *vms(plan),
+    )
     lines = [block.text for block in blocks if isinstance(block, Text)]
     for table in (block for block in blocks if isinstance(block, Table)):
         labels = [heading.label for heading in table.headings]

@@ -7,22 +7,22 @@ import pytest
 
 from planner.analysis.capacity.memory import memory_with_nodes_down
 from planner.analysis.failures import failure_matrix
-from planner.analysis.failures.failed_components import failed_components
 from planner.core.parts import map_parts
 from planner.documents.build_plan import build_plan
-from planner.documents.chapters.appendix import appendix, remediations
+from planner.documents.chapters.assumptions import tables_to_confirm
 from planner.documents.chapters.decisions import decisions
-from planner.documents.chapters.failure_summary import double_failures, failure_table
-from planner.documents.chapters.key_assumptions import key_assumptions
+from planner.documents.chapters.failure_summary import failure_table
+from planner.documents.chapters.open_points import open_questions, remediations
 from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.storage_sizing import storage_sizing
+from planner.documents.content.blocks import DASH, Table
 from planner.documents.html import document_html
 from planner.rules import check
 from planner.rules.stages import stage_of
 from planner.schema import Quorum, Witness
 from planner.sizing import quick_start
 from tests.documents.conftest import INFO
-from tests.documents.corpus import for_every_plan, plan_named, texts_of
+from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 from tests.documents.test_opening_chapters import TWO_NODES, summary_of, text_of
 
 SAS = "answers:2019-sas"
@@ -66,31 +66,6 @@ def test_rack_has_one_impact_if_the_racks_of_the_nodes_are_not_set(racks, expect
     assert rack_impacts(replace(plan, switches=switches, nodes=nodes)) == expected
 
 
-@for_every_plan
-def test_no_double_failure_is_dropped_without_a_note(name):
-    plan = plan_named(name)
-    summary, chapter = text_of((failure_table(plan),)), text_of(double_failures(plan))
-    seen = set()
-
-    def failed_devices(row):
-        return failed_components(plan, row.parts)
-
-    for row in failure_matrix(plan).pairs:
-        if len(plan.nodes) == 2 and {part.kind for part in row.parts} == {"node"}:
-            continue
-        if failed_devices(row) in seen:
-            continue  # An earlier row names the same failure after the fabric's only switch.
-        seen.add(failed_devices(row))
-        pairs = [e[0].upper() + e[1:] for e in row.title.split(", or ") if e != "a similar pair"]
-        listed = summary if row.loss.label == "outage" else chapter or summary
-        assert all(each in listed for each in pairs) or "annex.pdf" in listed
-        if row.loss.label == "outage":
-            is_shared = all(part.kind == "switch" for part in row.parts)
-            is_listed = all(each in summary for each in pairs)
-            assert is_listed or ("annex.pdf" in summary and not is_shared)
-    assert not re.search(r"\d VMs? (restart|lose)", summary + chapter)
-
-
 def test_rack_failure_is_not_called_harmless_at_best():
     plan = map_parts(plan_named(SAS), "switches/*/rack", lambda at, _: f"Rack of {at[1]}")
 
@@ -102,7 +77,7 @@ def test_rack_failure_is_not_called_harmless_at_best():
 def test_summary_describes_the_cluster_before_its_findings():
     text = summary_of(plan_named("example:article-fc"))
 
-    assert text.index("is designed to run") < text.index("version out of support")
+    assert text.index("is designed to run") < text.index("Unresolved problems")
 
 
 def test_sizing_without_quorum_states_the_headroom_with_a_node_down():
@@ -127,7 +102,7 @@ def test_local_disks_are_neither_charged_to_the_volumes_nor_asked_about():
 
     assert "All volumes" not in text
     assert "of virtual disks is stored outside these volumes" in text
-    assert "Volume for" not in text_of(appendix(plan, report))
+    assert "Volume for" not in text_of(open_questions(plan, report))
     assert "files to cluster storage" in text_of(remediations(plan, report))
 
 
@@ -136,8 +111,8 @@ def test_2008_r2_assumes_no_later_features():
     nodes = tuple(replace(node, secure_boot=False) for node in plan.nodes)
     old = replace(plan, windows_server="2008r2", nodes=nodes)
 
-    assert "Secure Boot, " in text_of(appendix(plan, check(plan)))
-    assert not re.search("Secure Boot, |[Ss]tartup priority", text_of(appendix(old, check(old))))
+    assert "Secure Boot, " in text_of(tables_to_confirm(plan))
+    assert not re.search("Secure Boot, |[Ss]tartup priority", text_of(tables_to_confirm(old)))
 
 
 def test_remediations_are_about_the_cluster():
@@ -187,15 +162,11 @@ def test_summary_mentions_volumes_that_are_too_small():
     assert ["too small" in summary_of(each) for each in (sound, plan)] == [False, True]
 
 
-def test_double_failures_get_no_chapter_that_only_repeats_the_summary():
-    assert double_failures(plan_named("example:article-fc")) == ()
-
-
-def test_summary_asks_to_confirm_the_vlan_that_the_wizard_gave_the_vms():
+def test_network_team_confirms_the_vlan_that_the_wizard_gave_the_vms():
     plan = plan_named(SAS)
 
-    assert f"All VMs connect to VLAN {plan.vms[0].nics[0].vlan}." in summary_of(plan)
-    assert "All VMs connect to" not in summary_of(replace(plan, assumed=()))
+    assert f"All VMs connect to VLAN {plan.vms[0].nics[0].vlan}." in text_of(sheets_of(plan)[0])
+    assert "All VMs connect to" not in text_of(sheets_of(replace(plan, assumed=())))
 
 
 @pytest.mark.parametrize(("memory_gib", "is_shortfall"), [(512, False), (64, True)])
@@ -225,10 +196,9 @@ def test_existing_vm_network_is_not_assumed_to_be_unused():
     servers = replace(plan.networks[-1], name="Servers", purposes=("vm",), subnet="10.9.9.0/24")
     plan = replace(plan, networks=(*plan.networks, servers), scenario="vmware_migration")
 
-    text = " ".join(texts_of(key_assumptions(plan, check(plan))))
+    *_, unused, in_use = next(e for e in sheets_of(plan)[0].body if isinstance(e, Table)).rows
 
-    assert "not in use" in text
-    assert "10.9.9.0" not in text
+    assert (unused[-1].text, in_use[-1].text) == ("Whole subnet", DASH)
 
 
 def test_summary_says_when_a_harmless_failure_stops_live_migration():
@@ -241,19 +211,12 @@ def test_summary_says_when_a_harmless_failure_stops_live_migration():
     assert "live migration" not in text_of((failure_table(plan_named(SAS)),))
 
 
-def test_a_few_double_failures_join_the_summary():
-    plan = quick_start(OLD_CLUSTER)
-
-    assert double_failures(plan) == ()
-    assert "NIC3 and NIC4 on either node" in text_of((failure_table(plan),))
-
-
 def test_finding_about_a_row_of_vms_says_how_many_it_affects():
     plan = plan_named(TWO_NODES)
     first, *others = plan.vms
     nics = tuple(replace(nic, vlan=999) for nic in first.nics)
     plan = replace(plan, vms=(replace(first, count=7, nics=nics), *others))
 
-    text = " ".join(texts_of(appendix(plan, check(plan))))
+    text = " ".join(texts_of(remediations(plan, check(plan))))
 
     assert f"every VM in the {first.name} group (7 VMs)." in text

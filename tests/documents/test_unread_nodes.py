@@ -10,9 +10,9 @@ from planner.analysis.failures import failure_matrix
 from planner.core.formatting import number
 from planner.diagrams.cluster import draw_cluster, standalone_svg
 from planner.documents.build_plan import build_plan
-from planner.documents.chapters.appendix import remediations
 from planner.documents.chapters.as_built import unread_warning
 from planner.documents.chapters.nodes import nodes
+from planner.documents.chapters.open_points import remediations
 from planner.documents.chapters.sizing import sizing
 from planner.importers.cluster_report import new_plan, read_cluster_report
 from planner.rules import check
@@ -43,11 +43,11 @@ def test_document_warns_of_the_unread_node_and_states_none_of_its_settings():
     chapters = {each.title: each.body for each in document.sections}
 
     assert document.cover.text.endswith(f"No data was collected from {LAST}.")
-    for title in ("Summary", "Findings and remediations"):
+    for title in ("Summary", "Findings"):
         assert "Do not update or restart" in chapters[title][0].text
     assert "not set" not in texts_of(chapters["Sizing"])
-    assert "SLAT" not in " ".join(texts_of(chapters["Appendix"]))
-    hardware = {label.text: value.text for label, value in chapters["Nodes and networks"][1].rows}
+    assert "SLAT" not in " ".join(texts_of(chapters["Scope"]))
+    hardware = {label.text: value.text for label, value in chapters["Nodes and networks"][0].rows}
     assert hardware["Operating system"].startswith(PLANNED.nodes[0].name)
     assert f"not read on {LAST}" in " ".join(texts_of(chapters["Cluster and host settings"]))
 
@@ -70,17 +70,16 @@ def test_warning_replaces_the_failure_results():
 
     assert "another node failure may take the volumes offline" in chapters["Summary"][0].text
     assert text.count("the impact of a node failure cannot be determined") == 1
-    assert "Double failures" not in chapters
     for phrase in ("At worst", "All VMs keep running", "open questions", "unless you have conf"):
         assert phrase not in text
 
 
 @pytest.mark.parametrize(("more", "refers"), [("", False), ("\nA disk is offline.", True)])
-def test_findings_refer_to_the_notes_only_if_they_add_to_the_warning(more, refers):
+def test_findings_include_the_notes_of_the_report(more, refers):
     plan = read_without_last_node("Down")
     plan = replace(plan, notes="\n".join(plan.notes.splitlines()[:2]) + more)
 
-    assert ("See the notes" in " ".join(texts_of(remediations(plan, check(plan))))) == refers
+    assert ("A disk is offline" in " ".join(texts_of(remediations(plan, check(plan))))) == refers
 
 
 def test_sizing_states_a_lower_bound_from_the_nodes_that_were_read():

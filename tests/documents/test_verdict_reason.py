@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.chapters.cover import cover
 from planner.documents.chapters.overview import overview
 from planner.rules import Level, check
 from planner.schema import Certification
@@ -15,7 +14,7 @@ REFUSED = Certification(status="not_certified")
 
 def verdict_box(plan):
     report = check(plan)
-    return overview(plan, report, cover(plan, report, INFO))[0]
+    return overview(plan, report, INFO)[0]
 
 
 def with_uncertified_nics(node):

@@ -55,7 +55,7 @@ ORDER = {
 
 @pytest.fixture(scope="module")
 def parts():
-    cover = Cover("supported", "Supported", "As planned", None, "Confidential", ())
+    cover = Cover("supported", "Supported", "As planned", None, ())
     document = replace(a_document(), cover=cover)
     with zipfile.ZipFile(io.BytesIO(write_word(document, no_pictures))) as file:
         names = ("document", "styles", "numbering", "settings", "footer1")

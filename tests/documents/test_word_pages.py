@@ -30,7 +30,7 @@ STEPS = Table(
         (TableCell("Second", below=(INNER,)), TableCell("", "check")),
     ),
 )
-COVER = Cover("supported", "Supported", "As planned", None, "Confidential", ())
+COVER = Cover("supported", "Supported", "As planned", None, ())
 
 
 def written(*body, titles=("All of it",), **changes):
@@ -66,7 +66,7 @@ def test_table_of_contents_is_toc_field_linking_to_headings():
         for link in all_of(word, "hyperlink")
     }
     assert list(targets.values()) == ["Networks", "Storage"]
-    assert links == dict(zip(targets, (["1", "Networks"], ["2", "Storage"]), strict=True))
+    assert links == dict(zip(targets, (["Networks"], ["Storage"]), strict=True))
     assert [each.text.split()[0] for each in all_of(word, "instrText")] == ["TOC"]
     # With updateFields set, Word would prompt everyone who opens the file.
     assert word.settings.element.find(qn("w:updateFields")) is None

@@ -6,7 +6,6 @@ violate one requirement. The checks are our own interpretation of part of the st
 """
 
 from tests.documents import ua_content, ua_document, ua_links, ua_structure
-from tests.documents.ua_links import contents
 from tests.documents.ua_list import STATEMENTS
 
-__all__ = ["STATEMENTS", "contents", "ua_content", "ua_document", "ua_links", "ua_structure"]
+__all__ = ["STATEMENTS", "ua_content", "ua_document", "ua_links", "ua_structure"]

@@ -15,13 +15,10 @@ from planner.importers.cluster_report.hardware import HardwareItem
 
 NOT_COMPARED = "This version of the plan was not compared with the running cluster."
 AS_BUILT = "As built"
-SCOPE = (
-    Text("Scope", "heading"),
-    Text(
-        "This document describes how the cluster is configured. It does not show which node "
-        "currently owns each VM or volume, or how much disk space is in use. It also does not "
-        "cover the settings of clustered roles other than VMs."
-    ),
+SCOPE = Text(
+    "This document describes how the cluster is configured. It does not show which node "
+    "currently owns each VM or volume, or how much disk space is in use. It also does not "
+    "cover the settings of clustered roles other than VMs."
 )
 
 

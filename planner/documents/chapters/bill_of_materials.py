@@ -1,62 +1,73 @@
 """The bill of materials chapter, which lists everything to order without prices."""
 
-from planner.analysis.connections.cable_counts import cable_counts
+from collections.abc import Sequence
+from dataclasses import replace
+from operator import itemgetter
+
 from planner.core.grouping import by_key
+from planner.core.labels import lower_first
 from planner.core.plan import Plan
-from planner.documents.content.blocks import Block, Bullets, Heading, TableCell, Text, make_cell
+from planner.documents.content.blocks import (
+    Block,
+    Column,
+    Heading,
+    Strong,
+    Table,
+    TableCell,
+    Text,
+    make_cell,
+    table,
+)
 from planner.documents.content.groups import join_groups
 from planner.documents.prerequisites.model import names_in_sentence
 from planner.offers.bill_of_materials import Material, bill_of_materials, not_included
 from planner.offers.materials import OWNED
+from planner.recommendation import Change
 
-CHECK_OWNED = " Check the client's own hardware against its specification."
+TO_BUY: tuple[Column[tuple[str, str]], ...] = (
+    Column("Quantity", 12, itemgetter(0)),
+    Column("Item", 88, itemgetter(1)),
+)
+CAPACITY_ONLY = "Storage is sized for capacity only. Have the vendor confirm its performance."
 HEADINGS = (
-    Heading("Qty", 8, "number"),
-    Heading("Item", 24, "text"),
-    Heading("Specification", 52, "text"),
-    Heading("Certification", 16, "text"),
+    Heading("Qty", 7, "number"),
+    Heading("Item", 21, "text"),
+    Heading("Specification", 57, "text"),
+    Heading("Certification", 15, "text"),
 )
 
 
 def materials(plan: Plan) -> tuple[Block, ...]:
     groups = by_key((line.group, _row(plan, line)) for line in bill_of_materials(plan))
-    deducted = "any cables and licenses" if OWNED in groups else "anything"
     return (
-        Text(
-            "This list covers the hardware and licenses in the design. Before you order, deduct "
-            f"{deducted} that the client already owns, and choose a model wherever none is named. "
-            "The Certification column shows the Windows Server Catalog status recorded in this "
-            f"plan.{CHECK_OWNED * (OWNED in groups)}"
-        ),
-        join_groups(
-            HEADINGS,
-            groups.items(),
-            note=_cables_note(plan),
-        ),
-        Text("Items not included", "heading"),
-        Bullets(
-            "You may also need to order the following:",
-            not_included(plan),
-        ),
+        replace(join_groups(HEADINGS, groups.items()), dense=True),
+        Text(CAPACITY_ONLY),
+        Text((Strong("Not included: "), "; ".join(map(lower_first, not_included(plan))) + ".")),
     )
 
 
-def _cables_note(plan: Plan) -> str:
-    """Refer to the Cables sheet, which lists only the cables that the plan itself specifies."""
-    listed = sum(cable_counts(plan).values())
-    if not listed:
-        return ""
-    lines = [line for line in bill_of_materials(plan) if line.group == "Cables"]
-    ordered = [line.quantity for line in lines]
-    note = "The Cables sheet in the build workbook lists the individual cables"
-    if None in ordered:
-        return f"{note} but omits any with an assumed or unknown quantity."
-    if (total := sum(filter(None, ordered))) > listed:
-        for_bmcs = sum(line.quantity or 0 for line in lines if "BMC" in line.specification)
-        if total - listed == for_bmcs and all(e.purpose != "bmc" for e in cable_counts(plan)):
-            return "The Cables sheet in the build workbook lists all cables except the BMC cables."
-        return f"{note} but omits any with an assumed quantity."
-    return f"{note}."
+def purchases(plan: Plan, changes: Sequence[Change]) -> tuple[Table, ...]:
+    """Return the summary's short list of what to buy, which leaves out the cables."""
+    lines = () if plan.is_existing or plan.environment == "lab" else bill_of_materials(plan)
+    rows = (
+        (
+            str(e.quantity or "TBD"),
+            f"{e.item}, {lower_first(e.specification)}"
+            if e.specification and e.group == "Licenses"
+            else e.item,
+        )
+        for e in lines
+        if e.group not in (OWNED, "Cables")
+    )
+    more = (
+        (str(each.quantity), f"{each.item} (change {number})")
+        for number, change in enumerate(changes, start=1)
+        for each in change.purchases
+    )
+    note = "The bill of materials has the specifications and the cables"
+    note += ", but not the changes." if changes else "."
+    found = table("What to buy", (*more, *rows), TO_BUY, note=note if lines else "")
+    return (replace(found, dense=True),) if found.rows else ()
 
 
 def _row(plan: Plan, line: Material) -> tuple[TableCell, ...]:

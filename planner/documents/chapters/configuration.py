@@ -10,11 +10,12 @@ from planner.core.formatting import and_list, gib, whole_gib
 from planner.core.grouping import by_key
 from planner.core.name_ranges import name_ranges
 from planner.core.plan import Plan
+from planner.diagrams.wiring import network_family
 from planner.documents.build_steps.data_file import plan_data
 from planner.documents.content.blocks import Column, Heading, Kind, Table, make_cell
 from planner.documents.content.groups import make_grouped_table
 from planner.documents.content.lean import fit_columns, lean
-from planner.schema import Node
+from planner.schema import Network, Node
 
 T = TypeVar("T")
 Values = Mapping[str, Any]
@@ -86,7 +87,17 @@ def rows_table(
         tuple(make_cell(text, each.kind) for text, each in zip(row, headings, strict=True))
         for row in rows
     )
-    return tidy(Table(caption, headings, cells, note=note), sentences)
+    return tidy(Table(caption, headings, cells, note=note, dense=True), sentences)
+
+
+def with_key(found: Table, column: int, networks: Iterable[Sequence[Network]]) -> Table:
+    """Mark a column with the color that the first of each row's networks has in the drawings."""
+    families = (network_family(each[0]) if each else "other" for each in networks)
+    rows = (
+        (*row[:column], replace(row[column], swatch=family), *row[column + 1 :])
+        for row, family in zip(found.rows, families, strict=True)
+    )
+    return fit_columns(replace(found, rows=tuple(rows)))
 
 
 def _capitalized(text: str) -> str:

@@ -81,10 +81,10 @@ def decisions(plan: Plan, today: str) -> tuple[Block, ...]:
         *_identity(plan),
     )
     columns: tuple[Column[Decision], ...] = (
-        Column("Topic", 15, lambda row: row.topic, "strong"),
-        Column("Decision", 39, lambda row: row.decision),
+        Column("Topic", 14, lambda row: row.topic, "strong"),
+        Column("Decision", 37, lambda row: row.decision),
         Column(
-            "Reason and consequences", 46, lambda row: " ".join(filter(None, row.reasons)) or DASH
+            "Reason and consequences", 49, lambda row: " ".join(filter(None, row.reasons)) or DASH
         ),
     )
     return (table("", rows, columns),)
@@ -338,7 +338,7 @@ def _identity(plan: Plan) -> Iterator[Decision]:
         ]
         yield Decision("Identity", "Workgroup cluster", reasons)
     elif directory.mode == "domain":
-        reasons = ["Nodes and administrators authenticate with domain accounts."]
+        reasons = []
         if directory.controller_outside and not at_least(plan.oldest_version, "2012"):
             reasons.append(
                 "At least one domain controller runs outside the cluster, because a Windows "

@@ -298,7 +298,7 @@ def _table(caption: str, lines: list[SizingLine], note: str = "") -> Table:
     )
     totals = frozenset(index for index, line in enumerate(lines) if line.is_total)
     printed = table(caption, lines, columns, note=note)
-    return replace(printed, totals=totals, is_shortfall=lines[-1].is_negative)
+    return replace(printed, totals=totals, dense=True, is_shortfall=lines[-1].is_negative)
 
 
 def _sites(plan: Plan) -> Iterator[Block]:

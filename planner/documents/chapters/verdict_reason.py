@@ -54,7 +54,7 @@ def supported_sentence(report: Report) -> str:
     opening = _all_clear(report)
     if report.counts[Level.RISK]:
         whole = "cluster" if report.plan.is_existing else "plan"
-        opening = f"{opening.removesuffix(' as planned')}, but the {whole} has {_risks(report)}"
+        opening = f"{_all_clear(report, as_planned=False)}, but the {whole} has {_risks(report)}"
     certified = "its hardware is certified and " if is_open else ""
     return f"{opening}. Microsoft supports a cluster only if {certified}it passes validation."
 
@@ -67,10 +67,10 @@ def _risks(report: Report) -> str:
     return pluralize(left, "risk" if left == total else "unaccepted risk")
 
 
-def _all_clear(report: Report) -> str:
+def _all_clear(report: Report, *, as_planned: bool = True) -> str:
     if report.plan.is_existing:
         return "The configuration is valid"
-    return "The cluster can be built as planned"
+    return "The cluster can be built as planned" if as_planned else "The cluster can be built"
 
 
 def why_not_buildable(report: Report) -> str:
@@ -89,7 +89,7 @@ def why_unsupported(report: Report) -> str:
         return f"This configuration is not vendor-supported. {_state_first(findings)}"
     others = len({each.rule.id for each in findings}) - 1
     more = f", and for {pluralize(others, 'other reason')}" if others else ""
-    hardware = _describe_uncertified(report, subjects)
+    hardware = describe_uncertified(report, subjects)
     return f"Microsoft will not support this cluster because {hardware}{more}."
 
 
@@ -99,11 +99,13 @@ def _state_first(findings: tuple[Finding, ...]) -> str:
     return f"{findings[0].message}{more}"
 
 
-def _describe_uncertified(report: Report, subjects: set[str]) -> str:
+def describe_uncertified(report: Report, subjects: set[str]) -> str:
     """Return a clause such as "its servers and 2 of its NICs are not certified"."""
     hardware = components(report.judged)
     totals = Counter(each.kind for each in hardware)
     affected = Counter(each.kind for each in hardware if each.subject in subjects)
+    if affected == totals:
+        return "none of the hardware is certified"
     names = []
     for kind, count in affected.items():
         whole = f"its {kind}" if totals[kind] == 1 else f"its {kind}s"

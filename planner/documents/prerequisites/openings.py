@@ -16,10 +16,10 @@ DYNAMIC = "49152 to 65535"
 EVERY_NODE = "every node"
 OTHER_NODES = "the other nodes"
 DOMAIN_PORTS = (
-    ("TCP and UDP", "53, 88, 389 and 464", "DNS, Kerberos, LDAP and password changes"),
-    ("TCP", f"135, 445 and {DYNAMIC}", "RPC and SMB"),
-    ("TCP", "3268", "global catalog"),
-    ("UDP", "123", "time synchronization"),
+    ("TCP and UDP", ("53", "88", "389", "464"), "DNS, Kerberos, LDAP and password changes"),
+    ("TCP", ("135", "445", DYNAMIC), "RPC and SMB"),
+    ("TCP", ("3268",), "global catalog"),
+    ("UDP", ("123",), "time synchronization"),
 )
 
 
@@ -32,15 +32,10 @@ class Opening:
     target: str
     target_addresses: tuple[str, ...] = ()
     protocol: str = "TCP"
-    ports: str = ""
+    ports: tuple[str, ...] = ()
     reason: str
     advice: str = ""
     facts: tuple[str, ...] = ()
-
-    @property
-    def what(self) -> str:
-        """Return the protocol and ports as text, such as "TCP 445"."""
-        return f"{self.protocol} {self.ports}".strip()
 
 
 def openings(plan: Plan) -> Iterator[Opening]:
@@ -55,10 +50,12 @@ def openings(plan: Plan) -> Iterator[Opening]:
 def _administration(plan: Plan) -> Iterator[Opening]:
     if not plan.nodes:
         return
-    found = [("2179", "VM console access")] if plan.vms else []
+    found: list[tuple[tuple[str, ...], str]] = (
+        [(("2179",), "VM console access")] if plan.vms else []
+    )
     if has_server_core(plan) or at_least(plan.oldest_version, "2012"):
-        found.append(("5985", "WinRM"))
-    found.append((f"135, 445 and {DYNAMIC}", "management consoles"))
+        found.append((("5985",), "WinRM"))
+    found.append((("135", "445", DYNAMIC), "management consoles"))
     cluster = _in_order(each.address for each in plan.cluster.addresses)
     for ports, reason in found:
         yield Opening(
@@ -86,20 +83,20 @@ def _between_nodes(plan: Plan) -> Iterator[Opening]:
     if len(plan.nodes) < 2:
         return
     own = node_addresses(plan, "management", "cluster", "live_migration", "smb")
-    found = [
-        ("TCP and UDP", "3343", "Cluster service", "PORT-01"),
-        ("TCP", f"135 and {DYNAMIC}", "RPC", "PORT-03"),
-        ("TCP", "445", "SMB", "PORT-04"),
+    found: list[tuple[str, tuple[str, ...], str, str]] = [
+        ("TCP and UDP", ("3343",), "Cluster service", "PORT-01"),
+        ("TCP", ("135", DYNAMIC), "RPC", "PORT-03"),
+        ("TCP", ("445",), "SMB", "PORT-04"),
     ]
     if can_live_migrate(plan):
-        found.append(("TCP", "6600", "live migration", "PORT-06"))
+        found.append(("TCP", ("6600",), "live migration", "PORT-06"))
     if uses_iwarp(plan):
-        found.append(("TCP", "5445", "SMB Direct over iWARP", ""))
+        found.append(("TCP", ("5445",), "SMB Direct over iWARP", ""))
     if uses_storage_replica(plan):
-        found.append(("TCP", "5445 and 5985", "Storage Replica", ""))
+        found.append(("TCP", ("5445", "5985"), "Storage Replica", ""))
     elif at_least(plan.oldest_version, "2012"):
-        found.append(("TCP", "5985", "WinRM", ""))
-    found.append(("ICMP", "", "cluster validation", "PORT-02"))
+        found.append(("TCP", ("5985",), "WinRM", ""))
+    found.append(("ICMP", (), "cluster validation", "PORT-02"))
     for protocol, ports, reason, fact in found:
         yield Opening(
             source=EVERY_NODE,
@@ -117,12 +114,12 @@ def _directory(plan: Plan) -> Iterator[Opening]:
     if not plan.nodes:
         return
     servers, source = plan.directory.dns_servers, plan.host.time_source
-    found: list[tuple[str, tuple[str, ...], str, str, str]] = []
+    found: list[tuple[str, tuple[str, ...], str, tuple[str, ...], str]] = []
     if plan.directory.mode != "workgroup":
         found += [("the domain controllers", servers, *each) for each in DOMAIN_PORTS]
     else:
-        found += [("the DNS servers", servers, "TCP and UDP", "53", "DNS")] if servers else []
-        found.append((source or "the time source", (), "UDP", "123", "time synchronization"))
+        found += [("the DNS servers", servers, "TCP and UDP", ("53",), "DNS")] if servers else []
+        found.append((source or "the time source", (), "UDP", ("123",), "time synchronization"))
     for target, addresses, protocol, ports, reason in found:
         yield Opening(
             source=EVERY_NODE,
@@ -143,7 +140,7 @@ def _storage(plan: Plan) -> Iterator[Opening]:
             source_addresses=node_addresses(plan, "iscsi"),
             target=f"every iSCSI portal{' at its site' if uses_storage_replica(plan) else ''}",
             target_addresses=_in_order(ports),
-            ports="3260",
+            ports=("3260",),
             reason="storage traffic",
             facts=("PORT-07",),
         )
@@ -153,14 +150,14 @@ def _storage(plan: Plan) -> Iterator[Opening]:
             source_addresses=node_addresses(plan, "smb"),
             target=array.name,
             target_addresses=_in_order(port.address for port in array.ports),
-            ports="445 and 5445" if uses_iwarp(plan) else "445",
+            ports=("445", "5445") if uses_iwarp(plan) else ("445",),
             reason="SMB storage",
         )
         yield Opening(
             source=EVERY_NODE,
             source_addresses=node_addresses(plan, "management", "smb"),
             target=array.name,
-            ports=f"135 and {DYNAMIC}",
+            ports=("135", DYNAMIC),
             reason="RPC for the SMB Witness service",
         )
 
@@ -172,7 +169,7 @@ def _witness(plan: Plan) -> Iterator[Opening]:
             source=EVERY_NODE,
             source_addresses=own,
             target="the cloud witness storage account",
-            ports="443",
+            ports=("443",),
             reason="HTTPS",
             advice="If the nodes use a proxy, it must also be configured for WinHTTP.",
             facts=("PORT-08", "QRM-22"),
@@ -182,7 +179,7 @@ def _witness(plan: Plan) -> Iterator[Opening]:
             source=EVERY_NODE,
             source_addresses=own,
             target=(witness.path or "").lstrip("\\").partition("\\")[0] or "the witness server",
-            ports="445",
+            ports=("445",),
             reason="quorum witness",
             facts=("PORT-04",),
         )

@@ -11,11 +11,9 @@ from planner.analysis.connections.switch_networks import (
     linked_groups,
     network_nics,
     switches_by_network,
-    uplink_networks,
     uplinked,
     uses_uplinks,
 )
-from planner.analysis.failures.phrases import by_number
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
@@ -24,7 +22,6 @@ from planner.documents.build_steps.plan_terms import jumbo_mtu
 from planner.documents.build_steps.switch_ports import trunk_text
 from planner.documents.prerequisites.model import (
     Prerequisite,
-    amount_text,
     names_in_sentence,
     need,
 )
@@ -50,8 +47,7 @@ def _link(plan: Plan, link: SwitchLink) -> Prerequisite:
     if link.stacked:
         return need(f"{link.a} and {link.b} are stacked and operate as one switch")
     return need(
-        f"The ports that link {link.a} and {link.b} are configured",
-        "Bundle the ports in one LACP port channel." if link.cables > 1 else "",
+        f"{link.a} and {link.b} are linked" + " with one LACP port channel" * (link.cables > 1),
         *_link_settings(plan, link_networks(plan, link)),
     )
 
@@ -63,16 +59,14 @@ def _omitted_links(plan: Plan) -> Iterator[Prerequisite]:
         yield need(
             f"The ports that link {_names(plan, names)} are configured",
             "The VLANs must be stretched between the sites." if len(sites - {""}) > 1 else "",
+            _carry(networks),
+            "The link must be at least as fast as the nodes' ports.",
             *_link_settings(plan, networks),
         )
 
 
 def _link_settings(plan: Plan, networks: Sequence[Network]) -> Iterator[str]:
     """Yield what a link needs in order to carry ``networks`` as well as the nodes' ports do."""
-    nics = [nic for each in networks for nic in network_nics(plan, each) if nic.switch]
-    yield _carry(networks)
-    if speed := max((nic.speed_gbps or 0 for nic in nics), default=0):
-        yield f"Each port must support at least {amount_text(speed, 'Gbit/s')}."
     if any(map(jumbo_mtu, networks)):
         yield "Enable jumbo frames."
     if carries_roce(plan, networks):
@@ -86,21 +80,12 @@ def carries_roce(plan: Plan, networks: Sequence[Network]) -> bool:
 
 
 def _uplinks(plan: Plan) -> Iterator[Prerequisite]:
-    alike = by_key(
-        ((each.cables, uplink_networks(plan, each.switch)), each.switch) for each in uplinks(plan)
-    )
-    for (cables, networks), names in alike.items():
-        bundle = f"Each uplink is an LACP port channel with {cables} cables." if cables > 1 else ""
-        yield _uplink_ports(names_in_sentence(names), bundle, _carry(networks))
+    if bundled := [each.switch for each in uplinks(plan) if each.cables > 1]:
+        yield need(f"The uplink cables of {names_in_sentence(bundled)} use LACP port channels")
     for lacking, same in by_key((lacking_uplink(plan, n), n) for n in plan.networks).items():
         if lacking:
-            yield _uplink_ports(_names(plan, lacking), _carry(same))
-
-
-def _uplink_ports(switches: str, *details: str) -> Prerequisite:
-    return need(
-        f"The ports that connect {switches} to the client's network are configured", *details
-    )
+            ports = f"The ports that connect {_names(plan, lacking)} to the client's network"
+            yield need(f"{ports} are configured", _carry(same))
 
 
 def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
@@ -117,15 +102,12 @@ def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
     private = [n.name for n in plan.networks if n in crossing and not uses_uplinks(plan, n)]
     pair = "both switches" if len(names) == 2 else "each switch pair"
     yield need(
-        f"Loops through {_names(plan, names)} are prevented by MLAG or spanning tree",
-        f"With MLAG or vPC, bundle the uplinks of {pair} in one port channel.",
-        "With spanning tree, use RSTP or MSTP.",
-        "Set the path costs so that spanning tree blocks an uplink rather than a link between "
-        f"these switches, because the uplinks do not carry the {and_list(private)} "
-        f"{by_number(private, 'network', 'networks')}."
+        f"Loops through {_names(plan, names)} are prevented by MLAG, RSTP or MSTP",
+        f"With MLAG, bundle the uplinks of {pair}.",
+        "Spanning tree must block an uplink, never the link that carries "
+        f"{and_list(private)} traffic."
         if private and names & outward
         else "",
-        "In either case, configure the ports for servers and storage as edge ports.",
     )
 
 

@@ -2,15 +2,15 @@
 
 from docx.enum.table import WD_TABLE_ALIGNMENT
 from docx.enum.text import WD_ALIGN_PARAGRAPH
-from docx.shared import Mm
+from docx.shared import Mm, RGBColor
 from docx.table import _Cell, _Row
 from docx.text.paragraph import Paragraph
 
-from planner.documents.content.blocks import Checkbox, Line, Strong, Table, TableCell
+from planner.documents.content.blocks import BLANK, Checkbox, Line, Strong, Table, TableCell
 from planner.documents.word.column_widths import column_widths
 from planner.documents.word.lines import Lines, Place
 from planner.documents.word.markup import BOX, TICKED, keep_whole, make_clickable, paint, set_widths
-from planner.documents.word.styles import BOX_FONT, HAIR, INK
+from planner.documents.word.styles import BOX_FONT, HAIR, INK, TONES
 
 CELL_GAP_MM, NUMBER_GAP_MM = 3, 5  # between columns; between number and text columns
 INDENT_MM = 5  # for a table nested below a row
@@ -153,7 +153,7 @@ class _Rows:
             boxes = source.boxes or (Checkbox(source.text),)
             first, *_ = (self.checkbox(cell, box) for box in boxes)
             return first
-        text: Line = source.text
+        text: Line = source.text + BLANK * (source.kind == "blank")
         if source.lead:
             aside = f" · {source.aside}" if source.aside else ""
             text = (Strong(source.lead), f"{aside}\n{source.text}".rstrip())
@@ -164,6 +164,8 @@ class _Rows:
         for run in line.runs:
             run.font.strike = True if source.kind == "was" else None
             run.font.italic = True if source.is_open else None
+            if source.tone:
+                run.font.color.rgb = RGBColor.from_string(TONES[source.tone])
         if source.note:
             self.lines.add(cell, "Cell Note", source.note)
         return line

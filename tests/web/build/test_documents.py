@@ -15,7 +15,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.documents.optional_chapters import CHAPTERS
+from planner.documents.optional_chapters import CHAPTERS, PARTS
 from planner.models import Export, Membership, User
 from planner.models.documents import document_storage
 from planner.services import jobs
@@ -491,3 +491,14 @@ def test_kit_and_word_file_of_option_that_was_not_chosen_carry_the_warning(web, 
     assert b"Do not order or build" in word.read("word/document.xml")
     pages = pypdf.PdfReader(io.BytesIO(kit.read("build-plan.pdf"))).pages
     assert all("not chosen by" in " ".join(e.extract_text().lower().split()) for e in pages[:3])
+
+
+def test_each_part_has_a_button_that_requests_a_document_of_its_own(web, row):
+    page = web.get(url("plan-documents", row)).text
+
+    for part in PARTS:
+        assert f'name="kind" value="{part}"' in page
+        web.post(url("plan-documents-make", row), {"kind": part})
+
+    names = {document_name(row, each) for each in row.exports.all()}
+    assert names == {f"branch-office-{part}-revision-1.pdf" for part in PARTS}

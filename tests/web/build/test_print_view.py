@@ -40,9 +40,9 @@ def test_print_view_matches_pdf_content_without_export_job(web, row):
 @pytest.mark.slow
 def test_print_view_omits_deselected_chapters(web, row):
     address = reverse("plan-documents-print", args=[row.code])
-    assert "</span> Storage</h2>" in web.get(address).text
+    assert ">Virtual machines</h2>" in web.get(address).text
 
-    chosen = [each for each in CHAPTERS if each != "storage"]
+    chosen = [each for each in CHAPTERS if each != "vms"]
 
-    assert "</span> Storage</h2>" not in web.post(address, {"chapters": chosen}, follow=True).text
-    assert "</span> Storage</h2>" not in web.get(address).text
+    assert ">Virtual machines</h2>" not in web.post(address, {"chapters": chosen}, follow=True).text
+    assert ">Virtual machines</h2>" not in web.get(address).text

@@ -1,0 +1,80 @@
+"""A table for each switch, with the cable, speed and VLANs of every port."""
+
+from collections.abc import Iterable, Iterator
+
+from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
+from planner.analysis.connections.port_numbers import SwitchPort, link_of, ports_by_switch
+from planner.analysis.connections.switch_networks import link_networks, network_nics
+from planner.core.formatting import number
+from planner.core.name_ranges import natural_sorted
+from planner.core.plan import Plan
+from planner.core.positions import part_at
+from planner.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
+from planner.documents.chapters.configuration import rows_table, with_key
+from planner.documents.content.blocks import BLANK, Block, Panel, Panels, Table, Text
+from planner.documents.content.lean import LINE, fit_columns
+from planner.schema import Hba, Network, Nic, Switch
+
+HEADERS = ("Port", "Cable to", "Gbit/s", "Untagged", "Tagged")
+MAX_ROWS_BESIDE, MAX_CHARACTERS_BESIDE = 20, 30  # of a table that takes half the page's width
+MODES = "Ports with tagged VLANs are trunks, and the others are access ports."
+SUGGESTED = "* Suggested port. If it is in use, choose another and tell the engineer."
+
+
+def port_tables(plan: Plan, *, fibre_channel: bool = False) -> Iterator[Block]:
+    """Yield the tables of the Ethernet or the Fibre Channel switches, in pairs if they fit."""
+    plan = with_guest_vlans(plan)
+    switches = (e for e in plan.switches if (e.kind == "fibre_channel") is fibre_channel)
+    ports = {each.name: ports_by_switch(plan)[each.name] for each in switches}
+    if not fibre_channel:
+        ports["Switch not chosen yet"] = tuple(
+            SwitchPort(BLANK, False, (each,))
+            for each in cabled_ports(plan)
+            if isinstance(part_at(plan, each.place), Nic) and not (each.switch or each.loose)
+        )
+    tables = [_table(plan, name, own) for name, own in ports.items() if own]
+    for pair in (tables[start : start + 2] for start in range(0, len(tables), 2)):
+        if len(pair) == 2 and all(map(_is_small, pair)):
+            yield Panels(tuple(Panel("", (fit_columns(each, LINE // 2),)) for each in pair))
+        else:
+            yield from pair
+    is_suggested = any(each.is_suggested for own in ports.values() for each in own)
+    if tables and (note := f"{MODES * (not fibre_channel)}\n{SUGGESTED * is_suggested}".strip()):
+        yield Text(note, "small")
+
+
+def _is_small(table: Table) -> bool:
+    width = sum(max(len(cell.text) for cell in column) for column in zip(*table.rows, strict=True))
+    return len(table.rows) <= MAX_ROWS_BESIDE and width <= MAX_CHARACTERS_BESIDE
+
+
+def _table(plan: Plan, switch: str, ports: Iterable[SwitchPort]) -> Table:
+    rows, carried = [], []
+    for port in ports:
+        sides = zip(*(cable_networks(plan, end) for end in port.ends), strict=True)
+        untagged, tagged = ([each for networks in side for each in networks] for side in sides)
+        name = (port.number or "Stack") + "*" * port.is_suggested
+        ends = ", ".join(_far_end(switch, end) for end in port.ends)
+        speed = _speed(plan, port.ends[0]) if len(port.ends) == 1 else None
+        rows.append((name, ends, number(speed), _vlans(untagged), _vlans(tagged)))
+        carried.append((*untagged, *tagged))
+    return with_key(rows_table(switch, HEADERS, rows)[0], 1, carried)
+
+
+def _far_end(switch: str, end: CabledPort) -> str:
+    if not isinstance(end.device, Switch):
+        return f"{end.device.name} {end.name}"
+    return (end.switch or "Uplink") if end.device.name == switch else end.device.name
+
+
+def _speed(plan: Plan, end: CabledPort) -> float | None:
+    """Return the speed of an adapter, or for a link, that of the fastest NIC that relies on it."""
+    if link := link_of(plan, end):
+        nics = (nic for each in link_networks(plan, link) for nic in network_nics(plan, each))
+        return max((e.speed_gbps for e in nics if e.switch and e.speed_gbps), default=None)
+    part = part_at(plan, end.place)
+    return part.speed_gbps if isinstance(part, Nic | Hba) else None
+
+
+def _vlans(networks: Iterable[Network]) -> str:
+    return ", ".join(natural_sorted(str(each.vlan or each.name) for each in networks))

@@ -1,0 +1,53 @@
+"""The engineer's page of values, with blanks for what is only found on site."""
+
+from collections.abc import Collection, Iterator
+
+from planner.core.formatting import and_list
+from planner.core.plan import Plan
+from planner.documents.build_steps.plan_terms import hbas_for
+from planner.documents.chapters import storage
+from planner.documents.chapters.configuration import Setting, rows_table, settings_table, tidy
+from planner.documents.chapters.nodes import address_tables
+from planner.documents.chapters.open_points import open_questions
+from planner.documents.chapters.settings import credential_guard
+from planner.documents.content.blocks import BLANK, Block, Table
+from planner.rules import Report
+
+
+def values(plan: Plan, report: Report, left_out: Collection[str] = ()) -> tuple[Block, ...]:
+    """Return the tables, except those that belong to the chapters in ``left_out``."""
+    tables = {
+        "settings": settings_table("", [("", _cluster(plan))]),
+        "nodes": (*address_tables(plan), *_found_on_site(plan)),
+        "storage": (*storage.lun_table(plan), *tidy(storage.share_table(plan))),
+    }
+    return (
+        *(each for key, own in tables.items() if key not in left_out for each in own),
+        *open_questions(plan, report, ("client", "vendor", "consultant"), ("build", "handover")),
+    )
+
+
+def _cluster(plan: Plan) -> Iterator[Setting]:
+    gateways = (each.gateway for each in plan.networks_for("management") if each.gateway)
+    yield "Cluster name", plan.cluster.name or BLANK
+    yield "Cluster IP address", and_list(e.address for e in plan.cluster.addresses if e.address)
+    if plan.directory.mode != "workgroup":
+        yield "Domain", plan.directory.domain or BLANK
+    yield "Default gateway", and_list(gateways)
+    yield "DNS servers", and_list(plan.directory.dns_servers) or BLANK
+    yield "Time zone", plan.host.time_zone or BLANK
+    yield "Credential Guard", credential_guard(plan)
+
+
+def _found_on_site(plan: Plan) -> Iterator[Table]:
+    nodes = ((e.name, e.management_address or BLANK, e.serial or BLANK) for e in plan.nodes)
+    yield from rows_table("Servers", ("Node", ("BMC address", "code"), "Serial number"), nodes)
+    initiators = [
+        (node.name, hba.name, hba.wwpn or BLANK)
+        for node in plan.nodes
+        for hba in hbas_for(node, "fibre_channel")
+    ]
+    yield from rows_table("", ("Node", "HBA port", ("WWPN", "code")), initiators)
+    if plan.has_storage("iscsi"):
+        names = ((node.name, node.iscsi_initiator or BLANK) for node in plan.nodes)
+        yield from rows_table("", ("Node", ("IQN", "code")), names)

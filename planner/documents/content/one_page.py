@@ -1,0 +1,47 @@
+"""Estimates the height of blocks, so that the summary fits one page in PDF, Word and browsers."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from textwrap import wrap
+
+from planner.documents.content.blocks import Callout, Table, Text
+
+LINE_MM, ROW_GAP_MM, TABLE_HEAD_MM, BOX_MM = 4.5, 1.4, 17, 14
+CHARACTERS = 108  # across the page
+MIN_ROWS = 2
+
+
+def height_mm(blocks: Iterable[Text | Callout | Table]) -> float:
+    total = 0.0
+    for block in blocks:
+        if isinstance(block, Table):
+            total += TABLE_HEAD_MM + _text_mm(block.note)
+            for row in block.rows:
+                cells = zip(row, block.headings, strict=True)
+                total += ROW_GAP_MM + max(_text_mm(c.text, h.width - 1) for c, h in cells)
+        else:
+            total += _text_mm("".join(block.text)) + (
+                BOX_MM if isinstance(block, Callout) else LINE_MM
+            )
+    return total
+
+
+def _text_mm(text: str, percent: int = 100) -> float:
+    return LINE_MM * len(wrap(text, CHARACTERS * percent // 100))
+
+
+def shorten(tables: Sequence[tuple[Table, str]], room_mm: float) -> list[Table]:
+    """Cut the last rows of the tallest tables until all fit, and note where the rest is.
+
+    Each table comes with the place that lists all of its rows, or with "" if it must stay whole.
+    """
+    shown = [each for each, _ in tables]
+    while height_mm(shown) > room_mm:
+        long = [i for i, each in enumerate(shown) if tables[i][1] and len(each.rows) > MIN_ROWS]
+        if not long:
+            break
+        index = max(long, key=lambda i: height_mm([shown[i]]))
+        (whole, place), rows = tables[index], shown[index].rows[:-1]
+        note = f"See {place} for {len(whole.rows) - len(rows)} more. {whole.note}"
+        shown[index] = replace(whole, rows=rows, note=note.strip())
+    return shown

@@ -1,0 +1,174 @@
+"""Tests that each part of the build plan gives its reader what they need, and nothing twice."""
+
+import io
+from dataclasses import replace
+
+import pypdf
+import pytest
+
+import clusterwright
+from bench.build_plan import LAB
+from planner import plan_json
+from planner.cli import main
+from planner.core.parts import map_parts
+from planner.documents.chapters.values import values
+from planner.documents.chapters.wiring import cabling
+from planner.documents.content.blocks import Bullets, Panels, Table
+from planner.documents.optional_chapters import PARTS
+from planner.documents.printing import build_plan_document
+from planner.recommendation import recommend
+from planner.rules import check
+from planner.sizing import quick_start
+from tests.documents.conftest import INFO
+from tests.documents.corpus import plan_named, texts_of
+
+DEFAULT = quick_start({})
+RISKY = quick_start(
+    {"nodes": 2, "storage": "iSCSI", "switches": 1, "owned": "servers, storage, switches"}
+)
+
+
+def blocks_of(plan, part=None):
+    return tuple(
+        e for section in build_plan_document(plan, INFO, part).sections for e in section.body
+    )
+
+
+def tables_in(blocks):
+    return {each.caption: each for each in blocks if isinstance(each, Table)}
+
+
+def test_parts_add_up_to_the_whole_and_the_summary_is_its_first_page():
+    summary, *parts = (build_plan_document(DEFAULT, INFO, key).sections for key in PARTS)
+    whole = build_plan_document(DEFAULT, INFO).sections
+
+    assert sum(parts, ()) == whole
+    assert summary[0].body == whole[0].body
+
+
+def test_summary_compares_a_risky_design_with_the_recommended_one():
+    blocks = blocks_of(RISKY, "summary")
+    tables = tables_in(blocks)
+    (drawings,) = (each.panels for each in blocks if isinstance(each, Panels))
+    switch = next(
+        e for e in tables["What happens when a component fails"].rows if e[0].text == "Switch"
+    )
+
+    assert len(tables["Recommended changes"].rows) == len(recommend(RISKY).changes)
+    assert drawings[0].body != drawings[1].body
+    assert [cell.tone for cell in switch[1:]] == ["bad", "good"]
+    assert "switch" in tables["What to buy"].rows[0][1].text
+    assert "Server" not in texts_of(tables["What to buy"])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name",
+    [
+        "example:article-fc",
+        "example:article-2nic-lab",
+        "example:half-done-2019",
+        "design:two_sites",
+        "existing_cluster:example:iscsi-2node-2025",
+    ],
+)
+def test_summary_fits_one_page_of_the_shorter_paper(setter, name):
+    summary = build_plan_document(plan_named(name), replace(INFO, paper="letter"), "summary")
+
+    assert len(pypdf.PdfReader(io.BytesIO(setter.document(summary))).pages) == 1
+
+
+def test_lab_has_one_line_on_certification_and_nothing_to_buy_or_sign():
+    plan = quick_start(LAB)
+    remedy = next(e.rule.remedy for e in check(plan).findings if e.level == "unsupported")
+    problem, advice = tables_in(blocks_of(plan, "summary"))["Unresolved problems"].rows[0]
+    text = " ".join(texts_of(blocks_of(plan, "design") + blocks_of(plan, "preparation")))
+
+    assert (problem.text, advice.text) == (
+        "Unsupported: None of the hardware is certified.",
+        remedy,
+    )
+    assert not [
+        e for e in ("What to buy", "bill of materials", "Signature", "Rack space") if e in text
+    ]
+
+
+@pytest.mark.parametrize(
+    "topic", ["independent", "can serve every", "single point", "SCSI-3", "domain controller and"]
+)
+def test_point_to_confirm_is_on_one_list(topic):
+    items = [
+        item for each in blocks_of(DEFAULT) if isinstance(each, Bullets) for item in each.items
+    ]
+
+    assert sum(topic in item for item in items) == 1
+
+
+def test_open_question_is_on_its_owners_sheet_only():
+    sections = build_plan_document(DEFAULT, INFO).sections
+
+    asking = [
+        e.title
+        for e in sections
+        if "DNS servers" in texts_of(tables_in(e.body).get("Open questions"))
+    ]
+
+    assert asking == ["For the directory team"]
+
+
+def test_owned_hardware_is_not_said_to_be_ordered():
+    text = " ".join(texts_of(blocks_of(RISKY)))
+
+    assert not [e for e in ("hardware is ordered", "quoted servers", "power draw") if e in text]
+
+
+@pytest.mark.parametrize(
+    ("label", "field", "value"),
+    [
+        ("BMC address", "management_address", "10.9.9.9"),
+        ("WWPN", "hbas/*/wwpn", "50:01:43:80:00:00:00:02"),
+    ],
+)
+def test_value_found_on_site_is_a_blank_until_the_plan_has_it(label, field, value):
+    def cells(given):
+        plan = map_parts(plan_named("example:article-fc"), f"nodes/*/{field}", lambda *_: given)
+        rows = (row for each in values(plan, check(plan)) for row in each.labeled_rows)
+        return {(cell.kind, cell.text) for row in rows for name, cell in row if name == label}
+
+    assert (cells(None), cells(value)) == ({("blank", "")}, {("code", value)})
+
+
+def test_cabling_shows_the_suggested_ports_and_does_not_call_a_nic_a_nic():
+    drawing, *tables = cabling(DEFAULT)
+
+    assert drawing.svg.count(">8</text>") == 2  # the array's second port on each switch
+    assert "LAN-B port 10" in texts_of(tuple(tables))
+    assert "NIC" not in texts_of(tuple(tables))
+
+
+def test_build_plan_has_no_filler():
+    text = " ".join(texts_of(blocks_of(DEFAULT)))
+
+    assert not [e for e in ("This chapter", "Maximum MTU", "Enabled by default") if e in text]
+
+
+@pytest.mark.slow
+def test_command_prints_one_part_without_attaching_the_plan(tmp_path):
+    source, target = tmp_path / "plan.json", tmp_path / "summary.pdf"
+    source.write_text(plan_json.dumps(DEFAULT))
+
+    main(["pdf", str(source), "-o", str(target), "--part", "summary", "--paper", "letter"])
+
+    pdf = pypdf.PdfReader(target)
+    assert ([round(page.mediabox.height) for page in pdf.pages], list(pdf.attachments)) == (
+        [792],
+        [],
+    )
+
+
+@pytest.mark.slow
+def test_existing_cluster_has_no_preparation_part():
+    with pytest.raises(
+        clusterwright.ClusterwrightError, match="summary, design, build and handover"
+    ):
+        clusterwright.pdf(replace(DEFAULT, scenario="existing_cluster"), part="preparation")
