@@ -8,7 +8,7 @@ from planner.analysis.failures.failed_components import WITNESS, Device
 from planner.analysis.failures.impact import Impact
 from planner.analysis.failures.wiring import wiring_by_kind, wiring_kinds
 from planner.core.caching import once_per_plan
-from planner.core.name_ranges import name_ranges, natural_sorted
+from planner.core.name_ranges import list_items, natural_sorted
 from planner.core.plan import Plan
 
 ON_THE_WAY = ("nic", "hba", "card", "switch", "fabric", "controller", "link")
@@ -20,15 +20,21 @@ def names_text(names: Iterable[str], last: str = "and") -> str:
 
     ``last`` is the conjunction before the final item.
     """
-    wanted = natural_sorted(names)
-    ranges = [
-        name
-        for run in name_ranges(wanted)
-        for name in ([run] if run in wanted or " to " in run else run.split(", "))
-    ]
+    ranges = list_items(natural_sorted(names))
     if len(ranges) > NAMED:
         ranges = [*ranges[: NAMED - 1], f"{len(ranges) - NAMED + 1} more"]
     return f" {last} ".join(filter(None, [", ".join(ranges[:-1]), *ranges[-1:]]))
+
+
+def is_cut_short(names: Iterable[str]) -> bool:
+    """Return whether ``names_text`` only counts some of these names."""
+    return len(list_items(natural_sorted(names))) > NAMED
+
+
+def has_range(names: Iterable[str]) -> bool:
+    """Return whether some of these names form a range, such as HV01 to HV04."""
+    ordered = natural_sorted(names)
+    return len(list_items(ordered)) < len(ordered)
 
 
 @once_per_plan

@@ -21,13 +21,19 @@ from planner.core.hosted_arrays import hosted_arrays
 from planner.schema import StorageArray, Volume
 
 
-def explain_volumes(after: Impact) -> Iterator[str]:
-    """Yield sentences that explain why volumes are offline or have failed over."""
+def explain_pool_volumes(after: Impact) -> Iterator[str]:
+    """Yield sentences that explain why Storage Spaces Direct volumes are offline."""
     plan = after.plan
     lost = [v for v in plan.storage.volumes if v.name.casefold() in after.data]
     if in_pool := [volume for volume in lost if array_of_volume(plan, volume) is None]:
         yield _explain_offline_pool_volumes(after, in_pool)
         yield from _explain_missing_fault_domains(after)
+
+
+def explain_array_volumes(after: Impact) -> Iterator[str]:
+    """Yield sentences that explain why volumes on arrays are offline or have failed over."""
+    plan = after.plan
+    lost = [v for v in plan.storage.volumes if v.name.casefold() in after.data]
     cut: dict[str, list[str]] = {}
     nodes = nodes_named(plan, after.now.running)
     for array in plan.storage.arrays:

@@ -4,10 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.failures import Component, simulate_failure
+from planner.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.analysis.placement import place_after_failure
+from planner.schema import Quorum, Witness
 from planner.sizing import quick_start
-from tests.support.builders import a_vm, a_vm_disk, example
+from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, example
 
 PLAN = quick_start({"client": "Fabrikam", "nodes": 3, "storage": "iSCSI", "vms": "9 x 2/64/80"})
 
@@ -36,3 +37,12 @@ def test_vms_on_a_volume_that_no_node_reaches_are_down_before_any_failure():
         assert result.vms_not_placed == ("DB-1", "DB-2")
         assert {"DB-1", "DB-2"}.isdisjoint((*result.hosts, *result.restarted, *result.stopped))
     assert simulate_failure(replace(plan, vms=(stranded,)), []).effect == "outage"
+
+
+def test_name_that_is_also_a_word_does_not_make_a_reason_an_example():
+    names = ("Only", "vote")
+    plan = a_plan(*map(a_node, names), quorum=Quorum(witness=Witness(type="none")))
+
+    (row,) = (each for each in failure_matrix(plan).singles if each.parts[0].kind == "node")
+
+    assert (row.is_example, row.names_example) == (True, False)
