@@ -107,11 +107,11 @@ def tls_1_3_forced(plan: Plan) -> Iterator[Problem | Unknown]:
 )
 def slow_rdma(plan: Plan) -> Iterator[Problem | Unknown]:
     """Report that SMB signing or encryption slows down RDMA on Windows Server 2016 and 2019."""
-    named = _describe_hardening(plan, "smb_signing", "smb_encryption")
+    features = {"smb_signing": "SMB signing", "smb_encryption": "SMB encryption"}
+    required = join_names(name for key, name in features.items() if key in plan.host.hardening)
     version = plan.oldest_version
     has_rdma = any(nic.rdma not in (None, "none") for node in plan.nodes for nic in node.nics)
-    if named and has_rdma and at_least(version, "2016") and not at_least(version, "2022"):
-        required = named.replace(" required", "")
+    if required and has_rdma and at_least(version, "2016") and not at_least(version, "2022"):
         yield Problem("host", f"The nodes use RDMA but also require {required}.", version)
 
 
