@@ -4,13 +4,12 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from planner.core.assumptions import assumed_fields, confirm, is_assumed
+from planner.core.assumptions import assumed_fields, confirm, is_assumed, reason_key
 from planner.core.grouping import by_key
 from planner.core.parts import Names, changes, field_of, map_parts, shape_of, values_at
 from planner.core.plan import Plan, path
 from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, Reason
-from planner.former_wording.reasons import reason_key
 from planner.schema import Assumption
 
 

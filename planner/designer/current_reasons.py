@@ -9,11 +9,11 @@ from planner.analysis.capacity.array_space import array_spaces
 from planner.analysis.capacity.storage_pool import pool_space
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.connections.switch_links import switch_links, uplinks
+from planner.core.assumptions import reason_key
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, SAN_KEPT, USUAL_NODE_COUNT
 from planner.designer.stages.servers import memory_fits, vcpus_fit
-from planner.former_wording.reasons import reason_key
 from planner.schema import Assumption
 
 # These say where a value came from, which no edit changes.

@@ -3,8 +3,6 @@
 These sentences are stored data. Leave them as they are when you reword a reason.
 """
 
-from planner.schema import Assumption
-
 SENTENCES = {
     "standard_costs_less": (
         "At list prices, Standard cost less than Datacenter for the Windows Server VMs that a node "
@@ -42,8 +40,3 @@ SENTENCES = {
     "san_kept": "The plan assumes that the existing SAN will be kept.",
 }
 KEYS = {sentence: key for key, sentence in SENTENCES.items()}
-
-
-def reason_key(assumption: Assumption) -> str | None:
-    """Return the key of a stored reason. Adding it to an old plan would change its fingerprint."""
-    return assumption.reason_key or KEYS.get(assumption.reason or "")

@@ -1,14 +1,26 @@
-"""Words the summary of an undo, and of a save that was carried to another plan of the project."""
+"""Reads stored revision summaries, and words those of an undo and of a carried save."""
 
 from planner.comparison import changes_summary
-from planner.comparison.summary import without_bookkeeping
+from planner.comparison.summary import ASSUMPTIONS_UPDATED
 from planner.comparison.workload import describe_workload
 from planner.core.formatting import join_names
+from planner.former_wording.revision_summaries import BOOKKEEPING
 from planner.services.plans.revisions import WIZARD
 from planner.services.plans.shared_changes import PlanChange
 
 UNDONE = "Undone: "
 REDONE = "Redone: "
+
+
+def without_bookkeeping(summary: str) -> str:
+    """Return a stored summary for display, without its phrases about assumed values.
+
+    The stored text cannot be corrected, because it is part of the revision's hash.
+    """
+    prefix = next((each for each in (UNDONE, REDONE) if summary.startswith(each)), "")
+    phrases = summary.removeprefix(prefix).split("; ")
+    kept = [each for each in phrases if not BOOKKEEPING.match(each)]
+    return prefix + "; ".join(kept or [ASSUMPTIONS_UPDATED])
 
 
 def undo_summary(undone: str) -> str:

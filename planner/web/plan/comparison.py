@@ -13,12 +13,13 @@ from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
 from planner.comparison import lines_by_section
-from planner.comparison.summary import causes_first, without_bookkeeping
+from planner.comparison.summary import causes_first
 from planner.models import Action, Plan as PlanRow
 from planner.services.clients.client_change import change_text
 from planner.services.documents import exports
 from planner.services.documents.exports import ExportOptions
 from planner.services.plans.comparison import compare_revisions
+from planner.services.plans.summaries import without_bookkeeping
 from planner.web.downloads import start_download
 from planner.web.findings.plan_pages import plan_page_context
 from planner.web.http import PageRequest

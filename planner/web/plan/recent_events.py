@@ -6,12 +6,12 @@ from dataclasses import dataclass
 
 from django.urls import reverse
 
-from planner.comparison.summary import without_bookkeeping
 from planner.models import Action, ClientReply, Plan as PlanRow, User
 from planner.models.releases import LARGE_OF_RELEASE
 from planner.services.client_replies import describe_reply
 from planner.services.clients.client_change import change_text, since_client_change
 from planner.services.comments import comments_on
+from planner.services.plans.summaries import without_bookkeeping
 from planner.services.proposal_links import proposals_of
 from planner.web.grid.comment_targets import CommentTarget
 from planner.web.plan_access import OpenedPlan, first_revision, visible_revisions
