@@ -69,7 +69,7 @@ def test_failure_table_reports_single_points_of_failure():
     assert found["a network switch"] == ("at worst, all VMs stop", "after repair")
     assert found["a cable or network adapter"] == (
         "at worst, some VMs lose network access",
-        "after repair",
+        "once an administrator has moved the affected VMs, or after repair",
     )
     assert found["maintenance"][0] == "all VMs stop"
 
