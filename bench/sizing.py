@@ -91,8 +91,8 @@ def pages(exports: dict[int, Path]) -> Iterator[tuple[int, str, float]]:
     """
     with own_server() as (web, user, team):
         from planner.importers.vms.files import read_inventory
-        from planner.services.import_vms import add_export
         from planner.services.plans.saving import create_plan
+        from tests.support.vm_imports import add_export
 
         for vms, export in exports.items():
             row = create_plan(team=team, plan=PLAN, by=user)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
+from typing import Self
 
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
@@ -15,6 +16,7 @@ from planner.sizing.counted_vms import VMWARE_OWN
 from planner.sizing.vms import POWERED_OFF
 
 WITH_VMWARE = "Retired with VMware"
+OTHER_CLUSTER = "Cluster not selected"
 REMOVED = "Removed from the plan"
 BY_SWITCH = (WITH_VMWARE, POWERED_OFF)  # exclusions that the page's toggles control
 
@@ -24,24 +26,40 @@ class CountRules:
     """Rules for which rows of an export become VMs in the plan.
 
     ``with_off`` includes powered-off VMs, and ``without_own`` excludes VMware appliances.
+    ``other_clusters`` are the export's clusters from which nothing was imported.
     """
 
     with_off: bool = False
     without_own: bool = False
+    other_clusters: tuple[str, ...] = ()
 
     @property
     def choices(self) -> ImportChoices:
         return ImportChoices(power=None if self.with_off else RUNNING, one_disk=True, format="vhdx")
 
     def apply(self, inventory: Inventory) -> Inventory:
-        """Return the export with VMware appliances marked as excluded if the rules say so."""
-        if not self.without_own:
+        """Return the export with the appliances and clusters that the rules exclude left out."""
+        if not (self.without_own or self.other_clusters):
             return inventory
-        machines = (
-            replace(vm, left_out=vm.left_out or WITH_VMWARE) if is_vmware_own(vm) else vm
-            for vm in inventory.machines
-        )
-        return replace(inventory, machines=tuple(machines))
+        return replace(inventory, machines=tuple(map(self._marked, inventory.machines)))
+
+    def _marked(self, vm: SourceVm) -> SourceVm:
+        is_entered = "physical" in vm.traits and not vm.cluster
+        if vm.cluster in self.other_clusters and not is_entered:
+            return replace(vm, left_out=vm.left_out or OTHER_CLUSTER)
+        if self.without_own and is_vmware_own(vm):
+            return replace(vm, left_out=vm.left_out or WITH_VMWARE)
+        return vm
+
+    def after_import(self, inventory: Inventory, given: Iterable[ImportedVm]) -> Self:
+        """Return the rules that describe which of an export's VMs have been imported."""
+        keys, vms = {each.key for each in given}, inventory.machines
+        taken = [vm for key, vm in zip(vm_keys(vms), vms, strict=True) if key in keys]
+        has_off = any(vm.power == "off" for vm in vms)
+        rules = replace(self, with_off=any(e.power == "off" for e in taken)) if has_off else self
+        why_out = exclusion_check(rules.choices)
+        others = {vm.cluster for vm in vms if not why_out(vm)} - {vm.cluster for vm in taken}
+        return replace(rules, other_clusters=tuple(sorted(others)))
 
 
 def is_vmware_own(vm: SourceVm) -> bool:
@@ -67,12 +85,24 @@ def with_counted_vms(
         vm = there.get(names.get(key, row.name.casefold()))
         if vm and why_out(row) in BY_SWITCH and _size(vm) == _size(row):
             gone[key] = vm.name
-    if gone:
-        left = tuple(vm for vm in plan.vms if vm.name not in set(gone.values()))
-        plan = replace(plan, vms=left)
-        plan = remove_references(plan, tuple(each.place for each in reference_faults(plan)))
+    plan = _without_vms(plan, set(gone.values()))
     kept = [each for each in given if each.key not in gone]
     return with_powered_off(merge_inventory(plan, inventory, rules.choices, kept))
+
+
+def without_other_vms(result: MergeResult) -> MergeResult:
+    """Return the result of an import, with only the VMs that it imports left in the plan."""
+    names = {line.name for line in result.lines}
+    others = {vm.name for vm in result.plan.vms} - names
+    given = tuple(each for each in result.given if each.name not in others)
+    return replace(result, plan=_without_vms(result.plan, others), given=given, absent=())
+
+
+def _without_vms(plan: Plan, names: set[str]) -> Plan:
+    if not names:
+        return plan
+    plan = replace(plan, vms=tuple(vm for vm in plan.vms if vm.name not in names))
+    return remove_references(plan, tuple(each.place for each in reference_faults(plan)))
 
 
 def with_powered_off(result: MergeResult) -> MergeResult:

@@ -10,7 +10,7 @@ from planner import plan_json
 from planner.importers.vms.files import read_inventory
 from planner.models import Action, Guest, Plan as PlanRow, Role
 from planner.schema import Client
-from planner.services import approval, build_records, cluster_reports, import_vms, moves, validation
+from planner.services import approval, build_records, cluster_reports, moves, validation
 from planner.services.clients.client_periods import confirm_same_client
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
@@ -18,6 +18,7 @@ from planner.services.plans.stored_plan import load_stored_plan
 from planner.validation.report_files.reader import report_from_file
 from tests.services.test_validation_files import DATA, REPORT
 from tests.support.cluster_reports import report_bytes
+from tests.support.vm_imports import add_export
 from tests.web.build.test_progress import NODE, PLAN, a_line, a_record, a_step, upload
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cluster_reports_here")]
@@ -225,7 +226,7 @@ def test_former_clients_guest_loses_every_permission(
 def import_inventory(row, user, name):
     """Import an inventory file with one VM, and return the plan's migration data."""
     inventory = read_inventory(f"VM,CPUs,Memory,Powerstate\n{name},2,4096,poweredOn\n".encode())
-    import_vms.add_export(row=row, by=user, inventory=inventory, file_name=f"{name}.csv")
+    add_export(row=row, by=user, inventory=inventory, file_name=f"{name}.csv")
     row.refresh_from_db()
     return moves.stored_move(row)
 

@@ -7,7 +7,6 @@ import pytest
 from planner.models import ListPrice, Plan as PlanRow
 from planner.rules import check
 from planner.services.plans.stored_plan import snapshot
-from planner.services.worker import run_batch
 from tests.browser.conftest import find_message, sign_in, violations
 from tests.sizing.worked_examples import LARGE, LARGE_OFF, sizes_of
 from tests.support.exports import OLD, rvtools, vm_row
@@ -29,7 +28,7 @@ def upload(page, rows, hosts=2):
         "[name=file]", {"name": "rvtools.xlsx", "mimeType": "application/xlsx", "buffer": data}
     )
     page.get_by_role("button", name="Import file").click()
-    find_message(page, "The result will open automatically").wait_for()
+    page.get_by_role("heading", name="Preview").wait_for()
     page.wait_for_load_state()
 
 
@@ -42,9 +41,6 @@ def test_vm_export_yields_server_sizing_costs_and_migration_waves(page, alice, t
     page.goto("/plans/new/")
     page.get_by_role("link", name="Migrate from VMware").click()
     upload(page, [*(vm_row(f"web{index}") for index in range(20)), vm_row("erp", guest=OLD)])
-    run_batch()
-    if not page.evaluate(HAS_SCRIPT):
-        page.get_by_role("link", name="Refresh").click()
     page.get_by_role("button", name="Import 21 VMs").click()
 
     check_page(page, "21 VMs to migrate (1 blocked)")
@@ -105,9 +101,8 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
     sign_in(page, "alice@example.org")
     page.goto("/plans/new/export/")
     page.fill("[name=client]", "Contoso")
-    upload(page, large_environment(), hosts=34)
     began = process_time()
-    run_batch()
+    upload(page, large_environment(), hosts=34)
     page.get_by_role("button", name="Import 763 VMs").click()
     page.get_by_role("heading", name="763 VMs to migrate").wait_for()
     steps.append((process_time() - began, "read"))

@@ -44,15 +44,6 @@ def test_report_of_an_export_covers_its_other_sheets():
     assert "1 disk that belongs to no VM" in remarks(found)
 
 
-def test_report_for_a_page_keeps_an_unreadable_value_ahead_of_many_rounded_ones():
-    rows = "".join(f"vm{number},2,1000\n" for number in range(250))
-
-    shown = read(f"Name,vCPUs,RAM MB\n{rows}last,many,1024").short_report.remarks
-
-    assert '"many"' in shown[1].text
-    assert (len(shown), shown[-1].text[:18]) == (201, "This list omits 52")
-
-
 def test_sheets_and_files_that_were_not_read_are_named():
     rows = [["Name", "vCPUs"], ["a", 2]]
 

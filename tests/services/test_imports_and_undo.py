@@ -14,6 +14,7 @@ from planner.services import import_vms
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.undo import restore_revision, undo_save
+from planner.services.vm_uploads import hold_inventory
 from tests.support.builders import a_plan
 
 pytestmark = pytest.mark.django_db
@@ -42,9 +43,7 @@ def imported(team, alice):
 
     def bring(row, *machines):
         inventory = Inventory("RVTools", machines)
-        held = import_vms.hold_inventory(
-            row=row, by=alice, inventory=inventory, file_name="vms.xlsx"
-        )
+        held = hold_inventory(row=row, by=alice, inventory=inventory, file_name="vms.xlsx")
         plan = load_stored_plan(row)
         joined = merge_inventory(
             plan, inventory, ImportChoices(), import_vms.imported_vms(row, plan)

@@ -11,6 +11,7 @@ from planner.models import ImportedVmValues, VmImport
 from planner.services import import_vms as vm_import
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import load_stored_plan, snapshot
+from planner.services.vm_uploads import hold_inventory
 from tests.support.builders import a_plan, a_vm, a_vm_disk
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -30,7 +31,7 @@ def vms(count):
 def import_vms(row, alice):
     """Return a function that imports the given VMs into the plan."""
     inventory = Inventory("RVTools", ())
-    held = vm_import.hold_inventory(row=row, by=alice, inventory=inventory, file_name="vms.xlsx")
+    held = hold_inventory(row=row, by=alice, inventory=inventory, file_name="vms.xlsx")
 
     def work(machines):
         plan = replace(load_stored_plan(row), vms=machines)

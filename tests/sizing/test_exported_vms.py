@@ -38,8 +38,8 @@ def test_vm_without_memory_size_is_imported_and_reported():
     assert [vm.memory_gib for vm in plan.vms] == [8, None]
     assert plan.nodes == derive(replace(THREE_NODES, vms=vms[:1])).nodes
     assert check(plan, stage="proposal").question_count == 1
-    assert unset_sizes(vms, (WEB, sql)) == (
-        'The inventory file is missing these values: memory for SQL01 ("lots" in the file). '
+    assert unset_sizes(vms) == (
+        "The inventory file is missing these values: memory for SQL01. "
         "Enter them in the plan's VM list."
     )
     assert unset_sizes(vms[:1]) == ""

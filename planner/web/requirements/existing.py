@@ -16,14 +16,14 @@ from planner.core.labels import version_name
 from planner.importers.vms.inventory import SourceHost, SourceVm
 from planner.importers.vms.not_checked import not_checked
 from planner.services.import_vms import add_physical_servers, count_vms
-from planner.services.moves import change_settings
+from planner.services.moves import change_settings, stored_move
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.measured_use import idle, too_large
 from planner.sizing.totals import vms_of_totals
 from planner.sizing.vms import POWERED_OFF
 from planner.vmware.costs import cores_billed
-from planner.vmware.existing_vms import CountRules, is_vmware_own, used_gib
+from planner.vmware.existing_vms import is_vmware_own, used_gib
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import MoveSettings
 from planner.vmware.obstacles import (
@@ -253,7 +253,11 @@ def _save_changes(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
                 lambda now: replace(now, owners=_with_owner(now, slug, owner)),
             )
         return redirect(f"{request.path}#obstacles")
-    rules = CountRules(with_off="off" in request.POST, without_own="own" not in request.POST)
+    rules = replace(
+        stored_move(opened.row).settings.count,
+        with_off="off" in request.POST,
+        without_own="own" not in request.POST,
+    )
     version = read_version(request, opened.row)
     plan = plan_as_of(opened.row, version, opened.plan)
     save = partial(count_vms, rules=rules)

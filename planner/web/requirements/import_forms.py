@@ -8,6 +8,7 @@ from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from django.http import HttpRequest, QueryDict
 
+from planner.core.limits import MAX_VMS
 from planner.core.plan import Plan
 from planner.importers.vms.files import (
     MAX_BYTES,
@@ -16,7 +17,7 @@ from planner.importers.vms.files import (
 )
 from planner.importers.vms.inventory import Inventory, SourceRule
 from planner.importers.vms.physical_servers import HEADERS, PhysicalList, read_physical_servers
-from planner.importers.vms.selection import LEFT_OUT, POWER, ImportChoices
+from planner.importers.vms.selection import LEFT_OUT, POWER, ImportChoices, exclusion_check
 from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm
 from planner.web.list_preview import posted_files
 from planner.web.rate_limits import within_limit
@@ -26,6 +27,7 @@ MAX_CLUSTERS = 60  # above this, the values are not real clusters and no filter 
 MAX_DATASTORES = 12
 ONLY_VHD = "2008r2"
 TICKS = ("templates", "placeholders", "one_disk", "prefer_source", "again")
+LEADING = ("clusters", "power", "replaces")  # the other options are folded away
 
 
 class ImportForm(UploadForm):
@@ -52,7 +54,7 @@ class ImportForm(UploadForm):
     name = ""
 
     def clean(self) -> dict[str, Any]:
-        """Check the upload's size and keep its contents. The background worker parses them."""
+        """Check the upload's size and keep its contents."""
         files: Sequence[UploadedFile[Any]] = self.cleaned_data.get("file") or ()
         rows = self.cleaned_data.get("rows", "").strip()
         if self.errors:
@@ -141,19 +143,35 @@ class ImportChoicesForm(forms.Form):
         label="If individual disks are not listed, add one disk with the total size", required=False
     )
     prefer_source = forms.BooleanField(label="Overwrite values edited in the plan", required=False)
+    replaces = forms.BooleanField(
+        label="Replace the VMs that are already in the plan", required=False
+    )
     again = forms.BooleanField(label="Reimport VMs that were removed from the plan", required=False)
 
     def __init__(
-        self, sent: QueryDict, *, inventory: Inventory, plan: Plan, again: bool = False
+        self,
+        sent: QueryDict,
+        *,
+        inventory: Inventory,
+        plan: Plan,
+        again: bool,
+        with_off: bool,
+        replaces: bool,
     ) -> None:
         """Build the fields that apply to the parsed VM export ``inventory`` and to the plan.
 
         ``sent`` holds the submitted options. ``again`` says whether earlier imports added VMs to
-        the plan.
+        the plan. ``with_off`` and ``replaces`` are defaults.
         """
-        self.inventory = inventory
+        self.inventory, self.plan = inventory, plan
         self.lists = lists = _lists(inventory)
-        super().__init__(sent if "chosen" in sent else _default_form_data(inventory, plan, lists))
+        data = sent
+        if "chosen" not in sent:
+            data = _default_form_data(inventory, plan, lists, with_off=with_off)
+            data["replaces"] = data["again"] = "on" if replaces else ""
+            for name, texts in sent.lists():
+                data.setlist(name, texts)
+        super().__init__(data)
         for name, names in lists.items():
             field = cast(forms.MultipleChoiceField, self.fields[name])
             field.choices = [(str(index), label) for index, label in enumerate(names.values())]
@@ -172,11 +190,12 @@ class ImportChoicesForm(forms.Form):
         choices = {
             **counts,
             "clusters": 1 < len(lists["clusters"]) <= MAX_CLUSTERS,
-            "power": len(lists["power"]) > 1,
+            "power": len(lists["power"]) > 1 or "off" in lists["power"],
             "apart": bool(inventory.rules),
             "format": has_disks and plan.oldest_version != ONLY_VHD,
             "volume": has_disks and bool(volumes),
             "prefer_source": bool(plan.vms),
+            "replaces": bool(plan.vms),
             "again": again,
         }
         for name, makes_a_difference in choices.items():
@@ -206,6 +225,18 @@ class ImportChoicesForm(forms.Form):
                 required=False,
             )
 
+    def clean(self) -> dict[str, Any]:
+        """Refuse too many VMs here, because merging them into the plan would take long."""
+        if not self.errors:
+            why_out = exclusion_check(self.choices())
+            count = sum(vm.count for vm in self.inventory.machines if not why_out(vm))
+            if count > max(MAX_VMS, sum(vm.count for vm in self.plan.vms)):
+                raise forms.ValidationError(
+                    f"The selection has {count:,} VMs, but the limit for one plan is {MAX_VMS:,}. "
+                    "Select fewer clusters, or divide the list among several plans."
+                )
+        return self.cleaned_data
+
     def choices(self) -> ImportChoices:
         """Return the selected import options. Call ``is_valid()`` first."""
         given = self.cleaned_data
@@ -232,11 +263,18 @@ class ImportChoicesForm(forms.Form):
         listed = list(self.lists[name])
         return frozenset(listed[int(index)] for index in self.cleaned_data[name])
 
-    def get_hidden_fields(self) -> list[tuple[str, str]]:
-        """Return the submitted field names and values, for the import button to post again."""
+    @property
+    def leading(self) -> list[forms.BoundField]:
+        return [self[name] for name in LEADING if name in self.fields]
+
+    @property
+    def further(self) -> list[forms.BoundField]:
+        return [field for field in self if field.name not in LEADING]
+
+    def as_query(self) -> dict[str, list[str]]:
+        """Return the submitted options as the parameters of a URL."""
         data = cast(QueryDict, self.data)
-        values = ((name, text) for name in self.fields for text in data.getlist(name))
-        return [("chosen", "1"), *values]
+        return {e: data.getlist(e, [] if e in self.lists else [""]) for e in self.fields}
 
 
 Lists = dict[str, dict[str, str]]
@@ -249,12 +287,17 @@ def _lists(inventory: Inventory) -> Lists:
     dict maps a value to a label that includes its VM count. Forms and URLs refer to the choices by
     index, to keep the client's cluster names out of logs.
     """
-    clusters = Counter(vm.cluster for vm in inventory.machines)
-    power = Counter(vm.power for vm in inventory.machines)
+    clusters, power = Counter[str](), Counter[str]()
+    for vm in (each for each in inventory.machines if not each.left_out):
+        count = 0 if vm.template or vm.placeholder else vm.count
+        clusters[vm.cluster] += count
+        power[vm.power] += count
     tied = Counter(rule for vm in inventory.machines for rule in vm.rules)
     return {
-        "clusters": {each: f"{each or 'No cluster'} ({n:,})" for each, n in clusters.most_common()},
-        "power": {each: f"{POWER[each]} ({power[each]:,})" for each in POWER if power[each]},
+        "clusters": {
+            each: f"{each or 'No cluster'} ({n:,})" for each, n in sorted(clusters.items())
+        },
+        "power": {e: f"{POWER[e].capitalize()} ({power[e]:,})" for e in POWER if e in power},
         "apart": {each.name: f"{each.name} ({tied[each.name]:,})" for each in _rules(inventory)},
     }
 
@@ -265,7 +308,9 @@ def _rules(inventory: Inventory) -> list[SourceRule]:
     return rules[:MAX_RULES]
 
 
-def _default_form_data(inventory: Inventory, plan: Plan, lists: Lists) -> QueryDict:
+def _default_form_data(
+    inventory: Inventory, plan: Plan, lists: Lists, *, with_off: bool
+) -> QueryDict:
     """Return the default VM import options as form data, as if the user had submitted them.
 
     ``lists`` holds the choices of the checkbox lists, as returned by ``_lists``.
@@ -273,8 +318,9 @@ def _default_form_data(inventory: Inventory, plan: Plan, lists: Lists) -> QueryD
     usual = QueryDict(mutable=True)
     usual["leave_out"] = ", ".join(LEFT_OUT)
     usual["one_disk"] = "on"
-    for name in ("clusters", "power"):
-        usual.setlist(name, [str(index) for index in range(len(lists[name]))])
+    usual.setlist("clusters", [str(index) for index in range(len(lists["clusters"]))])
+    states = enumerate(lists["power"])
+    usual.setlist("power", [str(index) for index, each in states if with_off or each != "off"])
     rules = enumerate(_rules(inventory))
     usual.setlist("apart", [str(index) for index, rule in rules if rule.apart])
     if plan.oldest_version != ONLY_VHD:

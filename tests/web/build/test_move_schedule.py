@@ -10,7 +10,6 @@ from planner.importers.vms.files import read_inventory
 from planner.offers.schema import Offer, Phase
 from planner.schema import CapacityPolicy, Vm, VmDisk
 from planner.services.documents.exports import export_key
-from planner.services.import_vms import add_export
 from planner.services.move_overview import calendar_of_draft, migration_waves
 from planner.services.moves import stored_move
 from planner.services.offers.drafts import draft
@@ -23,6 +22,7 @@ from tests.support.builders import a_plan
 from tests.support.deals import a_deal, release
 from tests.support.exports import rvtools, vm_row
 from tests.support.pages import form_data
+from tests.support.vm_imports import add_export
 
 pytestmark = pytest.mark.django_db
 VMS = tuple(

@@ -10,11 +10,12 @@ from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.models import Plan as PlanRow
 from planner.schema import Client
-from planner.services.import_vms import add_export, count_vms
+from planner.services.import_vms import count_vms
 from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.vmware.existing_vms import CountRules
+from tests.support.vm_imports import add_export
 
 pytestmark = pytest.mark.django_db
 SERVER = ServerOffer(name="R760", cores=32, memory_gib=512, price=14_000)

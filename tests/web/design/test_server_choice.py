@@ -11,7 +11,6 @@ from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceUse, SourceVm
 from planner.models import ListPrice, Plan as PlanRow
 from planner.rules import check
-from planner.services.import_vms import add_export
 from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
@@ -19,6 +18,7 @@ from planner.web.design.failure_chart import fitting_names
 from tests.support.builders import a_network, a_node, a_plan, a_vm
 from tests.support.pages import form_data, tab_url
 from tests.support.previews import confirm
+from tests.support.vm_imports import add_export
 
 pytestmark = pytest.mark.django_db
 SMALL = {"name_1": "Small", "cores_1": "32", "memory_1": "256", "price_1": "10000"}

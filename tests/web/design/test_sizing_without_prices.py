@@ -7,7 +7,6 @@ import pytest
 from django.urls import reverse
 
 from planner.importers.vms.files import read_inventory
-from planner.services.import_vms import add_export
 from planner.services.move_overview import move_overview
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.first_offer import create_first_offer
@@ -16,6 +15,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import a_node, a_plan, a_vm, example
 from tests.support.pages import form_data
+from tests.support.vm_imports import add_export
 from tests.web.design.test_clusters import EXPORT
 
 pytestmark = pytest.mark.django_db

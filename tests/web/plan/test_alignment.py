@@ -13,15 +13,17 @@ from planner.core.vms import total_load
 from planner.importers.vms.inventory import Inventory, SourceDisk, SourceVm
 from planner.models import Guest, Membership, Plan as PlanRow
 from planner.services.api_tokens import create_token
-from planner.services.import_vms import add_export, imported_vms, request_reading
+from planner.services.import_vms import imported_vms
 from planner.services.moves import stored_move
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan, save_plan
+from planner.services.vm_uploads import request_reading
 from planner.services.worker import run_batch
 from tests.support.deals import a_project, accept, release
 from tests.support.exports import rvtools, vm_row
 from tests.support.pages import form_data
 from tests.support.stored import now
+from tests.support.vm_imports import add_export
 from tests.web.wizard.pages import open_step
 
 WARNING = "The options have different"
@@ -120,14 +122,14 @@ def test_vm_import_reaches_other_option_until_it_is_undone(web, alice, project):
 @pytest.mark.slow
 def test_import_in_the_background_names_the_other_option(web, alice, project):
     row, files = project["A"], [rvtools([vm_row("ERP")])]
-    job = request_reading(row=row, by=alice, files=files, name="vms.xlsx", adds_vms=True)
+    job = request_reading(row=row, by=alice, files=files, name="vms.xlsx")
     run_batch()
 
     page = web.get(reverse("plan-requirements-reading", args=[row.code, job.code]), follow=True)
     page = web.post(page.request["PATH_INFO"], {"version": fresh(row).version}, follow=True)
 
     assert counts(project) == [1, 1]
-    assert "The VMs were imported." in page.text
+    assert "1 VM imported" in page.text
     assert "This also changed option B." in page.text
 
 

@@ -3,7 +3,6 @@
 import pytest
 
 from planner.importers.vms.files import read_inventory
-from planner.services.import_vms import add_export
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import load_stored_plan
@@ -11,6 +10,7 @@ from tests.support.builders import a_node, a_plan, example
 from tests.support.deals import a_project
 from tests.support.exports import rvtools, vm_row
 from tests.support.offers import offer_for
+from tests.support.vm_imports import add_export
 
 
 @pytest.fixture

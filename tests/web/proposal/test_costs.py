@@ -12,7 +12,6 @@ from planner.core.price_list import ListedPrice
 from planner.importers.vms.files import read_inventory
 from planner.offers.move_costs import OFFERED
 from planner.offers.prices import total
-from planner.services.import_vms import add_export
 from planner.services.moves import change_settings, stored_move
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
@@ -22,6 +21,7 @@ from tests.support.builders import EXAMPLES, a_plan
 from tests.support.deals import accept, release
 from tests.support.exports import HOSTS, INFO, rvtools, vm_row
 from tests.support.pages import form_data
+from tests.support.vm_imports import add_export
 from tests.support.workbooks import workbook
 from tests.web.proposal.test_proposal import price_names, rows_of
 

@@ -9,10 +9,11 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
 from planner import models
+from planner.core.limits import MAX_VMS
 from planner.importers.vms.inventory import Inventory, SourceDisk, SourceNic, SourceVm
-from planner.services.import_vms import hold_inventory
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.services.vm_uploads import delete_old_imports, hold_inventory
 from planner.services.worker import run_batch
 from tests.support.builders import a_plan, a_vm
 from tests.support.pages import form_data
@@ -67,7 +68,7 @@ def test_rvtools_workbook_import_adds_vms_to_plan(web, row):
     file = SimpleUploadedFile(SMALL.name, SMALL.read_bytes())
     page = upload(web, row, file=file)
 
-    done = bring_in(web, page)
+    done = bring_in(web, page, power=["0", "1"])
 
     assert "3 VMs imported from rvtools-small-complete.xlsx." in done.text
     assert [(vm.name, vm.vcpus, vm.memory_gib) for vm in stored().vms] == [
@@ -104,6 +105,41 @@ def test_unreadable_import_shows_error_and_stores_nothing(web, row, sent, messag
     assert "<title>Error: " in page.text
     assert message in page.text
     assert not models.VmImport.objects.exists()
+
+
+def test_update_of_scope_keeps_other_clusters_out(web, row, alice):
+    vms = [("A", "X", "on"), ("B", "X", "off"), ("C", "Y", "on")]
+    upload = held(row, alice, *(SourceVm(2, n, cluster=c, power=p) for n, c, p in vms))
+    bring_in(web, page_of(web, upload), clusters="0")
+
+    web.post(f"/plans/{row.code}/requirements/existing/", {"version": 2, "off": "on"})
+
+    assert [vm.name for vm in stored().vms] == ["A", "B"]
+
+
+def test_selection_must_be_neither_empty_nor_beyond_the_limit(web, row, alice):
+    vms = SourceVm(2, "A", cluster="X", count=MAX_VMS), SourceVm(3, "B", cluster="Y")
+    page = page_of(web, held(row, alice, *vms))
+
+    assert f"{MAX_VMS:,}" in bring_in(web, page).context["form"].non_field_errors()[0]
+    assert bring_in(web, page, clusters=[]).context["form"].errors
+    bring_in(web, page, clusters="1")
+    assert bring_in(web, page_of(web, held(row, alice, *vms)), clusters="0").context["fault"]
+
+    assert [vm.name for vm in stored().vms] == ["B"]
+
+
+def test_preview_accounts_for_every_row_and_counts_incomplete_vms(web, row):
+    rows = "Name,vCPUs,RAM GB,Disk GB,State\na,2,lots,80,on\n,,,90,\nb,2,8,70,off\n,,,60,\nTotal,4"
+
+    shown = upload(web, row, rows=rows).context["shown"]
+
+    assert [shown[e] for e in ("vm_rows", "disk_rows", "skipped_rows", "incomplete")] == [
+        1,
+        1,
+        3,
+        1,
+    ]
 
 
 def test_import_applies_cluster_selection_from_review_page(web, row, alice):
@@ -159,6 +195,7 @@ def test_pending_import_expires_after_one_day(web, row, alice):
 
     gone = page_of(web, vm_import).status_code
     hold_inventory(row=row, by=alice, inventory=Inventory("RVTools"), file_name="other.xlsx")
+    delete_old_imports()
 
     assert gone == 404
     assert [each.file_name for each in models.VmImport.objects.all()] == ["other.xlsx"]
@@ -193,11 +230,12 @@ def test_submitting_same_import_twice_creates_no_new_revision(web, row, alice):
     bring_in(web, first)
     again = held(row, alice, SourceVm(2, "A", key="1"))
 
-    done = web.post(
+    refreshed = web.post(
         f"/plans/{row.code}/requirements/import-vms/{again.code}/",
         form_data(first, "apply"),
         follow=True,
     )
+    done = bring_in(web, refreshed)
 
     assert (
         "No changes were made because the plan already contains all VMs from vms.xlsx." in done.text
@@ -216,7 +254,7 @@ def test_vm_with_only_total_disk_size_gets_single_disk(web, row, alice):
 
 def test_preview_and_message_count_the_quantity_of_each_row(web, row, alice):
     vms = (SourceVm(row=2, name="db", vcpus=4), SourceVm(row=3, name="web", vcpus=2, count=4))
-    page = page_of(web, held(row, alice, *vms), "?select=1")
+    page = page_of(web, held(row, alice, *vms))
 
     assert "5 VMs found" in page.text
     assert "Import 5 VMs" in page.text

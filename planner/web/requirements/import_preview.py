@@ -1,0 +1,193 @@
+"""The totals and rows that the VM importer shows before anything is saved."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from django.core.paginator import Paginator
+
+from planner.comparison.changed_values import NOTHING, REMOVED, changed_values
+from planner.core.formatting import NARROW, gib, number, storage_size, value_text
+from planner.core.labels import label
+from planner.core.plan import Plan
+from planner.importers.vms.inventory import SourceVm
+from planner.importers.vms.matching import KeptValue
+from planner.importers.vms.merge import ImportRow, MergeResult, RowOutcome
+from planner.importers.vms.selection import POWER
+from planner.schema import Vm
+from planner.sizing.vms import is_sized
+
+LINES_PER_PAGE = 40
+MAX_REASONS = 8
+TOLD, INCOMPLETE = "told", "incomplete"
+WORDS: dict[str, str] = {
+    RowOutcome.NEW: "New",
+    RowOutcome.CHANGED: "Changed",
+    RowOutcome.SAME: "Unchanged",
+    RowOutcome.OUT: "Skipped",
+    TOLD: "With notes",
+    INCOMPLETE: "Incomplete",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class ShownRow:
+    """A row of the import preview, with the VM's values, the import outcome and any remarks."""
+
+    row: int
+    name: str
+    outcome: RowOutcome
+    outcome_label: str
+    facts: str
+    remarks: tuple[str, ...]
+
+
+def build_preview_context(
+    before: Plan, joined: MergeResult, only: str, page: str | None
+) -> dict[str, Any]:
+    """Return the template context for one page of the VM import preview.
+
+    ``before`` is the current plan, and ``joined`` is the result of merging the imported VMs into
+    it. The context counts the rows for each outcome, such as new or changed. ``only`` limits the
+    rows to one outcome, and an empty string shows all rows.
+    """
+    selected = [line for line in joined.lines if line.name]
+    by_filter: dict[str, list[ImportRow]] = {
+        **{each: [line for line in joined.lines if line.outcome is each] for each in RowOutcome},
+        TOLD: [*filter(_has_remarks, selected)],
+        INCOMPLETE: [line for line in selected if _is_incomplete(line)],
+    }
+    rows = by_filter.get(only, [*selected, *by_filter[RowOutcome.OUT]])
+    shown = Paginator(rows, LINES_PER_PAGE).get_page(page)
+    disk_rows = sum(len(line.machine.disk_rows) for line in selected)
+    matched, left = {line.was for line in selected}, {vm.name for vm in joined.plan.vms}
+    others = [vm for vm in before.vms if vm.name not in matched]
+    reasons = Counter[str]()
+    for line in by_filter[RowOutcome.OUT]:
+        reasons[line.reason] += 1 + len(line.machine.disk_rows)
+    return {
+        "page": shown,
+        "lines": list(_present_rows(before, joined.plan, list(shown))),
+        "counts": [(key, WORDS[key], len(each)) for key, each in by_filter.items() if each],
+        "only": only,
+        "total": len(joined.lines),
+        "coming": count_vms(joined, RowOutcome.NEW, RowOutcome.CHANGED),
+        "figures": _figures([line.machine for line in selected]),
+        "vm_rows": len(selected),
+        "disk_rows": disk_rows,
+        "skipped_rows": reasons.total(),
+        "incomplete": sum(line.machine.count for line in by_filter[INCOMPLETE]),
+        "kept": sum(vm.count for vm in others if vm.name in left),
+        "removed": sum(vm.count for vm in others if vm.name not in left),
+        "reasons": reasons.most_common(MAX_REASONS),
+        "absent": joined.absent,
+    }
+
+
+def _has_remarks(line: ImportRow) -> bool:
+    """Return whether the row is an imported VM with notes to show in the import preview.
+
+    A note may say, for example, that the plan keeps a value that differs from the file.
+    """
+    return bool(line.name and (line.held or line.remarks or line.machine.remarks))
+
+
+def count_vms(joined: MergeResult, *outcomes: RowOutcome) -> int:
+    """Return the number of VMs in the rows with these outcomes. A row can have a quantity."""
+    return sum(line.machine.count for line in joined.lines if line.outcome in outcomes)
+
+
+def _is_incomplete(line: ImportRow) -> bool:
+    vm = line.machine
+    has_disks = vm.disk_gib and all(disk.size_gib for disk in vm.disks)
+    return line.outcome is RowOutcome.NEW and not (is_sized(vm) and has_disks)
+
+
+def _figures(vms: Sequence[SourceVm]) -> dict[str, str]:
+    return {
+        "VMs selected": number(sum(vm.count for vm in vms)),
+        "vCPUs": number(sum(vm.count * (vm.vcpus or 0) for vm in vms)),
+        "Memory": gib(round(sum(vm.count * (vm.memory_gib or 0) for vm in vms), 1)),
+        "Virtual disks": storage_size(sum(vm.count * vm.disk_gib for vm in vms)),
+    }
+
+
+def _present_rows(before: Plan, after: Plan, lines: Sequence[ImportRow]) -> Iterator[ShownRow]:
+    changed = [line for line in lines if line.outcome is RowOutcome.CHANGED]
+    was = _index_vms_by_name(before, {line.was for line in changed})
+    now = _index_vms_by_name(after, {line.name for line in changed})
+    for line in lines:
+        remarks = [line.reason] if line.reason else []
+        if line.outcome is RowOutcome.NEW and line.name != line.machine.name:
+            remarks.append(f"Renamed to {line.name} because another VM has the same name")
+        if line.outcome is RowOutcome.CHANGED:
+            remarks += _changes(before, was[line.was], now[line.name])
+        remarks += map(_describe_kept_value, line.held)
+        if line.outcome is not RowOutcome.OUT:
+            remarks += [*line.remarks, *line.machine.remarks]
+        yield ShownRow(
+            row=line.machine.row,
+            name=line.machine.name,
+            outcome=line.outcome,
+            outcome_label=WORDS[line.outcome],
+            facts=_facts(line),
+            remarks=tuple(remarks),
+        )
+
+
+def _index_vms_by_name(plan: Plan, names: set[str]) -> dict[str, Vm]:
+    return {vm.name: vm for vm in plan.vms if vm.name in names}
+
+
+def _changes(plan: Plan, was: Vm, now: Vm) -> Iterator[str]:
+    for each in changed_values(replace(plan, vms=(was,)), replace(plan, vms=(now,))):
+        if each.before == NOTHING:
+            yield each.after
+        elif each.after == REMOVED:
+            yield f"{REMOVED}: {each.before}"
+        else:
+            part = each.places[0].partition(" / ")[2]
+            where = f" ({part})" if part else ""
+            yield f"{each.label}{where} changed from {each.before} to {each.after}"
+
+
+def _describe_kept_value(value: KeptValue) -> str:
+    """Return a remark that a value in the plan is kept although the imported file differs."""
+    plan, source = (
+        value_text(value.part, value.field, each) for each in (value.plan, value.source)
+    )
+    where = f" ({value.name})" if value.name else ""
+    name = label(value.part.__name__, value.field)
+    return (
+        f"{name}{where}: the plan's value ({plan}) is kept instead of the value in the file "
+        f"({source})"
+    )
+
+
+def _facts(line: ImportRow) -> str:
+    """Return a short summary of a VM's sizes, VLANs and power state."""
+    vm = line.machine
+    if vm.left_out:
+        return ""
+    facts = []
+    if vm.vcpus is not None:
+        facts.append(f"{vm.vcpus}{NARROW}vCPU{'s' if vm.vcpus != 1 else ''}")
+    if vm.memory_gib is not None:
+        facts.append(f"{number(vm.memory_gib)}{NARROW}GiB")
+    sizes = [disk.size_gib for disk in vm.disks if disk.size_gib is not None]
+    if vm.together_gib and not sizes:
+        facts.append(f"{number(vm.together_gib)}{NARROW}GiB of disk space")
+    if sizes:
+        disks = "1 disk of" if len(sizes) == 1 else f"{len(sizes)} disks totaling"
+        facts.append(f"{disks} {number(sum(sizes))}{NARROW}GiB")
+    if vm.use and vm.use.cpu_percent is not None:
+        facts.append(f"{number(vm.use.cpu_percent)}% average CPU")
+    vlans = sorted({nic.vlan for nic in vm.nics if nic.vlan is not None})
+    if vlans:
+        facts.append(f"VLAN {', '.join(map(str, vlans))}")
+    if vm.power not in ("", "on"):
+        facts.append(POWER[vm.power])
+    if "physical" in vm.traits:
+        facts.append("physical server")
+    return ", ".join(facts) or "No size information"
