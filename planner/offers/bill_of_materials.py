@@ -159,10 +159,10 @@ def not_included(plan: Plan) -> tuple[str, ...]:
     arrays = physical_arrays(plan)
     off_lan = [each.name for each in plan.arrays_of("smb") if needs_lan_connection(plan, each)]
     has_drives = any(node.drives for node in plan.nodes)
-    has_servers = plan.nodes and all(node.owned for node in plan.nodes)
+    has_servers = any(node.owned for node in plan.nodes)
     buys_devices = any(each.kind in ("server", "storage", "switch") for each in pieces(plan))
     items = (
-        "" if has_servers else "A second boot drive for each server, to mirror the first",
+        "Remote console licenses for any BMCs that lack one" if has_servers else "",
         "Rack rails and power cords" if buys_devices else "",
         "Cables for array replication, and a host for the mediator if the vendor requires one"
         if any(e.replicates_to and e.replicated_by != "storage_replica" for e in arrays)
@@ -219,7 +219,9 @@ def _server(plan: Plan, piece: Piece, node: Node) -> Material:
         node.memory_gib and f"{gib(node.memory_gib)} of {'ECC ' * bool(node.ecc_memory)}memory",
         node.tpm not in (None, "none") and f"TPM {node.tpm}",
         (node.gpu_model or node.gpu_count) and f"{gpus}{node.gpu_model or 'GPU'}",
-        "separate boot drive of at least 200\u202fGB" if has_pool(plan) else "boot drive",
+        ("boot drive" if node.owned else "mirrored boot drives")
+        + " of at least 200\u202fGB outside the pool" * has_pool(plan),
+        not node.owned and "BMC with remote console",
         has_pool(plan)
         and any(drive.bus in ("sas", "sata") for drive in node.drives)
         and "storage controller in pass-through mode",

@@ -11,11 +11,13 @@ from bench.build_plan import LAB
 from planner import plan_json
 from planner.cli import main
 from planner.core.parts import map_parts
+from planner.documents.chapters.bill_of_materials import materials
 from planner.documents.chapters.values import values
 from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Bullets, Panels, Table
 from planner.documents.optional_chapters import PARTS
 from planner.documents.printing import build_plan_document
+from planner.offers.bill_of_materials import bill_of_materials
 from planner.recommendation import recommend
 from planner.rules import check
 from planner.sizing import quick_start
@@ -172,3 +174,20 @@ def test_existing_cluster_has_no_preparation_part():
         clusterwright.ClusterwrightError, match="summary, design, build and handover"
     ):
         clusterwright.pdf(replace(DEFAULT, scenario="existing_cluster"), part="preparation")
+
+
+def test_findings_state_the_licenses_to_buy_and_all_traffic_on_a_shared_nic():
+    plan = replace(quick_start(LAB), assumed=())
+    messages = {each.rule.id: each.message for each in check(plan).findings}
+    (packs,) = (each.quantity for each in bill_of_materials(plan) if each.group == "Licenses")
+
+    assert (
+        f"({packs * 16 // len(plan.nodes)} core licenses)"
+        in messages["licensing.more-guests-than-one-licence"]
+    )
+    assert "Live migration" in messages["traffic.iscsi-with-heartbeat"]
+
+
+@pytest.mark.parametrize("need", ["remote console", "mirrored boot drives", "capacity only"])
+def test_bill_of_materials_states_what_the_build_relies_on(need):
+    assert need in " ".join(texts_of(materials(DEFAULT)))
