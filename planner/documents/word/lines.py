@@ -85,14 +85,13 @@ class Lines:
         return self._add_columns(place, items, [width / number] * number, gap)
 
     def fit_columns(
-        self, place: Place, items: Sequence[tuple[str, str]], width: float, *, scale: float = 1
+        self, place: Place, items: Sequence[tuple[str, str]], width: float
     ) -> Iterator[tuple[_Cell, tuple[str, str]]]:
         """Add a row of columns sized to their texts, and return a (cell, item) pair per item.
 
-        Each item is a pair of short texts for one column. ``scale`` is the font size of the first
-        text relative to the second, and ``width`` is the total width in millimeters.
+        Each item is a pair of short texts for one column. ``width`` is the total, in millimeters.
         """
-        needs = [max(MIN_LETTERS, scale * len(one), len(other)) for one, other in items]
+        needs = [max(MIN_LETTERS, len(one), len(other)) for one, other in items]
         return self._add_columns(
             place, items, [width * need / sum(needs) for need in needs], GAP_MM
         )

@@ -167,7 +167,7 @@ class _Rows:
             if source.tone:
                 run.font.color.rgb = RGBColor.from_string(TONES[source.tone])
         if source.note:
-            self.lines.add(cell, "Cell Note", source.note)
+            self.align(self.lines.add(cell, "Cell Note", source.note), source.kind)
         return line
 
     def gap_after(self, column: int) -> float | None:
