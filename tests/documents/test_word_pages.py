@@ -89,7 +89,7 @@ def test_step_table_header_has_horizontal_text_and_repeats_on_every_page():
     (steps,) = (each for each in word.tables if each.rows[0].cells[0].text == "Step")
     assert steps.rows[0]._tr.trPr.find(qn("w:tblHeader")) is not None
     assert not all_of(word, "textDirection")
-    assert sum(column.width for column in steps.columns) == pytest.approx(Mm(166), abs=Mm(0.1))
+    assert sum(column.width for column in steps.columns) == pytest.approx(Mm(170), abs=Mm(0.1))
 
 
 def test_every_table_cell_ends_with_paragraph():
@@ -159,7 +159,7 @@ def test_figure_has_alt_text_and_is_only_slightly_enlarged_in_dense_layout():
     small, large = (written(figure, dense=dense).inline_shapes[0] for dense in (True, False))
 
     assert Mm(25.4) < small.width < Mm(25.4 * 1.4)
-    assert large.width == Mm(166)
+    assert large.width == Mm(170)
     assert small._inline.docPr.get("descr") == "A & B"
 
 

@@ -21,4 +21,4 @@ def approval(plan: Plan, report: Report) -> Section:
         return Section("", "Points to confirm", to_confirm)
     scope = Text(SCOPE + FINDINGS * any(not each.missing for each in report.findings))
     lines = rows_table("", ("Approved by", "Date", "Signature"), [(BLANK,) * 3])
-    return Section("", "Approval", (*to_confirm, scope, *lines))
+    return Section("", "Approval", (*to_confirm, scope, *lines), is_whole=True)

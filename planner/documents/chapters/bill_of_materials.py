@@ -49,16 +49,17 @@ def materials(plan: Plan) -> tuple[Block, ...]:
 def purchases(plan: Plan, changes: Sequence[Change]) -> tuple[Table, ...]:
     """Return the summary's short list of what to buy, which leaves out the cables."""
     lines = () if plan.is_existing or plan.environment == "lab" else bill_of_materials(plan)
-    rows = (
+    items = by_key(
         (
-            str(e.quantity or "TBD"),
             f"{e.item}, {lower_first(e.specification)}"
             if e.specification and e.group == "Licenses"
             else e.item,
+            e.quantity or 0,
         )
         for e in lines
         if e.group not in (OWNED, "Cables")
     )
+    rows = ((str(sum(counts)) if all(counts) else "TBD", item) for item, counts in items.items())
     more = (
         (str(each.quantity), f"{each.item} (change {number})")
         for number, change in enumerate(changes, start=1)

@@ -31,7 +31,7 @@ def _text_mm(text: str, percent: int = 100) -> float:
 
 
 def shorten(tables: Sequence[tuple[Table, str]], room_mm: float) -> list[Table]:
-    """Cut the last rows of the tallest tables until all fit, and note where the rest is.
+    """Cut the last rows of the longest tables until all fit, and note where the rest is.
 
     Each table comes with the place that lists all of its rows, or with "" if it must stay whole.
     """
@@ -40,7 +40,7 @@ def shorten(tables: Sequence[tuple[Table, str]], room_mm: float) -> list[Table]:
         long = [i for i, each in enumerate(shown) if tables[i][1] and len(each.rows) > MIN_ROWS]
         if not long:
             break
-        index = max(long, key=lambda i: height_mm([shown[i]]))
+        index = max(long, key=lambda i: len(shown[i].rows))
         (whole, place), rows = tables[index], shown[index].rows[:-1]
         note = f"See {place} for {len(whole.rows) - len(rows)} more. {whole.note}"
         shown[index] = replace(whole, rows=rows, note=note.strip())
