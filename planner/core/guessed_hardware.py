@@ -59,7 +59,8 @@ def has_guessed_feeds(plan: Plan, device: Node | Switch | StorageArray) -> bool:
 def has_guessed_controllers(plan: Plan, array: StorageArray) -> bool:
     """Return whether the plan merely assumes that the client's array has several controllers."""
     array = existing_array(array)
-    if not array.owned or len({port.controller for port in array.ports}) < 2:
+    is_stated = array.standby_controller or array.runs_on_nodes
+    if is_stated or not array.owned or len({port.controller for port in array.ports}) < 2:
         return False
     ports = ("storage", "arrays", array.name, "ports")
     return all(is_assumed(plan, *ports, each.name, "controller") for each in array.ports)

@@ -94,11 +94,13 @@ class Edit:
         is_kept = not self.replaces and not is_assumed(self.after, *names)
         return is_kept and self._now[names] not in UNSET
 
-    def owns(self, *names: str) -> bool:
+    def owns(self, *names: str, ignoring: tuple[str, ...] = ()) -> bool:
         """Return whether an item has no entered value, so that the designer may remove it."""
         part = self._now[names]
         return part is None or not any(
-            self.is_entered(*e.names) for e in changes(None, part, names)
+            self.is_entered(*e.names)
+            for e in changes(None, part, names)
+            if e.names[-1] not in ignoring
         )
 
     def is_open(self, *names: str) -> bool:

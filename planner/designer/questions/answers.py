@@ -181,6 +181,7 @@ class Answers:
         key="storage",
     )
     controllers: int | None = question(
+        "storage/arrays/*/ports/*/controller",
         read=shared_storage.controllers,
         write=shared_storage.with_controllers,
         check=checks.controllers,

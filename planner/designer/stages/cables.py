@@ -120,7 +120,8 @@ def array_ports(plan: Plan, edit: Edit) -> Plan:
     (array,) = plan.storage.arrays
     at, ports = ("storage", "arrays", array.name, "ports"), array.ports
     networks = [each.name for each in plan.networks_for(plan.storage.type or "")]
-    if is_other and all(edit.owns(*at, each.name) for each in ports):
+    carried_over = ("controller", "owned")
+    if is_other and all(edit.owns(*at, each.name, ignoring=carried_over) for each in ports):
         known = {(each.name, each.network): each for each in ports}
         ports = tuple(
             known.get((each.name, each.network), each) for each in _usual_ports(plan, array)

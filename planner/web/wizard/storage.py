@@ -9,6 +9,7 @@ from planner.core import quantities
 from planner.core.array_types import uses_single_subnet
 from planner.core.formatting import choice as choice_label
 from planner.core.grouping import common
+from planner.core.guessed_hardware import has_guessed_controllers
 from planner.core.hardware import model_name, split_vendor
 from planner.core.labels import version_name
 from planner.core.plan import Plan, at_least
@@ -16,7 +17,7 @@ from planner.core.quantities import GIB_PER_TB, in_terabytes
 from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.pool import MEDIA, Cache, drive_of, has_simple_drives
-from planner.designer.questions.shared_storage import OVER_HBAS, hba_cards, hba_ports
+from planner.designer.questions.shared_storage import OVER_HBAS, controllers, hba_cards, hba_ports
 from planner.designer.questions.switches import CAN_BE_DIRECT
 from planner.designer.stages.storage import BLOCK_STORAGE, FIRST_VERSION, POOL, has_simple_storage
 from planner.designer.stages.switches import switch_names
@@ -122,7 +123,8 @@ class StorageForm(StepForm):
             )
         if len(set(map(model_name, arrays))) <= 1:
             self.ask("array", TextField("Array model (optional)"), common(map(model_name, arrays)))
-        count = str(answers.controllers or ("" if arrays else 2))
+        is_guess = any(has_guessed_controllers(self.plan, each) for each in arrays)
+        count = "" if is_guess else str(controllers(self.plan) or ("" if arrays else 2))
         options = (
             Option(e, CONTROLLERS.get(e, e)) for e in dict.fromkeys((*CONTROLLERS, count)) if e
         )
@@ -307,9 +309,11 @@ class StorageForm(StepForm):
                 split_vendor(self.value("array") or ""),
                 strict=True,
             )
-        if self.has("controllers") and (controllers := self.value("controllers")):
-            yield "standby", controllers == "standby"
-            yield "controllers", 2 if controllers == "standby" else int(controllers)
+        if (chosen := self.value("controllers")) and (
+            self.has("controllers") or (self.has("owns_storage") and chosen in CONTROLLERS)
+        ):
+            yield "standby", chosen == "standby"
+            yield "controllers", 2 if chosen == "standby" else int(chosen)
         if self.has("subnets") and self.value("subnets"):
             yield "single_subnet", self.value("subnets") == "single"
         yield from ((name, int(count)) for name in HBAS if (count := self.new_number(name)))

@@ -104,7 +104,7 @@ def test_copy_for_another_client_sells_everything():
     ("owned", "unconfirmed", "goals"),
     [
         ((), set(), {Clause.FAILOVER.value, Clause.MAINTENANCE.value, Clause.GROWTH.value}),
-        ((ARRAYS,), set(), {Clause.FAILOVER.value, Clause.MAINTENANCE.value}),
+        ((ARRAYS,), {"controller", "power"}, {Clause.FAILOVER.value, Clause.MAINTENANCE.value}),
         (
             (SWITCHES,),
             {"switch", "power"},
@@ -118,7 +118,7 @@ def test_nothing_is_promised_on_guessed_hardware(owned, unconfirmed, goals):
 
     facts, offer = proposal.best, proposal.offer
     assert {
-        e for line in facts.failures if line.outcome.is_open for e in line.subjects
+        e for line in facts.failures if line.outcome.is_guess for e in line.subjects
     } == unconfirmed
     assert facts.is_highly_available == (not unconfirmed)
     assert {each.goal for each in offer.goals} & {
