@@ -18,7 +18,7 @@ class Badge(NamedTuple):
 def badge(verdict: str, *, has_risks: bool, is_unchecked: bool, has_ended: bool = False) -> Badge:
     """Return the badge, given whether certification is unchecked and whether support has ended."""
     if verdict == "supported" and (has_ended or has_risks):
-        note = "certification not checked" if is_unchecked else ""
+        note = "Certification not checked" if is_unchecked else ""
         return Badge(verdict, SUPPORT_ENDED if has_ended else WITH_RISKS, "warning", note)
     if verdict == "supported" and is_unchecked:
         return Badge(verdict, "Supported if certified", "neutral")

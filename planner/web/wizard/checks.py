@@ -6,6 +6,7 @@ from itertools import chain, islice
 
 from planner.core.formatting import pluralize
 from planner.core.grouping import common
+from planner.core.labels import lower_first
 from planner.core.plan import Plan, names_in
 from planner.core.question_sentences import question_sentence
 from planner.core.subject_labels import subjects_label
@@ -94,6 +95,9 @@ def _numbered(faults: Iterable[Problem]) -> Iterator[Check]:
 def _problem(problem: Problem, pin: Pin | None = None) -> Check:
     first, plan = problem.findings[0], problem.plan
     text = first.message + _elsewhere([e for e in problem.findings if e.rule is first.rule])
+    headline, *others = dict.fromkeys(each.rule.title for each in problem.findings)
+    if others and headline != problem.title:  # One message would tell only part of the problem.
+        text = f"{'; '.join([headline, *map(lower_first, others)])}."
     if plan.environment == "lab" and first.level is Level.UNSUPPORTED and first.policy != "refused":
         text += " This is acceptable for a lab."
     fix = _fix(problem.findings, plan)

@@ -236,3 +236,12 @@ def test_fix_button_saves_input_and_previews_fix_that_leads_back(web, store):
     done = web.post(form.action or preview.url, dict(form.form_values()))
     assert done.url.startswith(page.path)
     assert now(row).storage.mpio.enabled
+
+
+def test_button_of_a_risk_saves_the_step_and_leads_to_the_recommended_changes(web, row):
+    page = open_step(web, row, "networking").submit("Check", switches="1")
+
+    result = page.submit("Find a fix …")
+
+    assert len(now(row).switches) == 1
+    assert result.tree.xpath("//input[@name='change']")

@@ -117,3 +117,12 @@ def test_vendor_follows_the_processor_model(web, store):
     open_step(web, row, "nodes").apply(server_1_processor="AMD EPYC 9124")
 
     assert {node.processor.vendor for node in now(row).nodes} == {"amd"}
+
+
+def test_node_added_to_owned_servers_is_new_and_named_beside_the_checkbox(web, store):
+    row = store(quick_start({"nodes": 2, "server": "2 x 16 cores, 768 GB", "owned": "servers"}))
+
+    open_step(web, row, "nodes").apply(server_1_count="3")
+
+    assert [node.owned for node in now(row).nodes] == [True, True, False]
+    assert "HV03" in open_step(web, row, "nodes").texts("//label[@for='id_owns_servers']")[0]
