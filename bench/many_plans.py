@@ -39,17 +39,25 @@ def fill(template: Any) -> None:
 
     The plan's revision, nodes and search terms are copied too.
     """
-    from planner.models import Node, Plan as PlanRow, Revision, SearchTerm, Team
+    from planner.models import Node, Plan as PlanRow, Project, Revision, SearchTerm, Team
 
     teams = Team.objects.bulk_create([Team(name=f"Team {index}") for index in range(TEAMS)])
+    projects = Project.objects.bulk_create([Project() for _ in range(PLANS)])
     plans = PlanRow.objects.bulk_create(
         [
             copy_row(
-                template, team=teams[index % TEAMS], code=uuid.uuid4(), title=f"Cluster {index}"
+                template,
+                team=teams[index % TEAMS],
+                project=projects[index],
+                code=uuid.uuid4(),
+                title=f"Cluster {index}",
             )
             for index in range(PLANS)
         ]
     )
+    for project, plan in zip(projects, plans, strict=True):
+        project.first_plan = plan
+    Project.objects.bulk_update(projects, ["first_plan"], batch_size=500)
     for model in (Revision, Node, SearchTerm):
         rows = list(model.objects.filter(plan=template))
         model.objects.bulk_create(

@@ -1,4 +1,4 @@
-"""Keeps the client's requirements in sync across all plans of a deal (a sales opportunity).
+"""Keeps the client's requirements in sync across all plans of a project.
 
 The plans share one list of requirements, but each plan records separately whether and how it meets
 them.
@@ -33,7 +33,7 @@ def follow_requirements(
 ) -> Plan:
     """Return ``plan`` with the changes that a related plan made to the client's requirements.
 
-    The related plan belongs to the same deal (sales opportunity) and changed from ``old`` to
+    The related plan belongs to the same project and changed from ``old`` to
     ``new``. Requirements that only ``plan`` has are kept. ``before`` holds requirements that
     ``plan`` had earlier, so that a restored requirement gets its ``met`` and ``evidence`` values
     back.

@@ -28,8 +28,8 @@ def with_whole_plan(
     """Return the plan with the chosen servers and a design around them.
 
     Existing values are kept, and a plan that already has networks or storage gets only its nodes.
-    ``others`` are the deal's other clusters, which share the LAN but no names or addresses. Raise
-    ``AnswersError`` if the domain or subnet cannot be used.
+    ``others`` are the project's other clusters, which share the LAN but no names or addresses.
+    Raise ``AnswersError`` if the domain or subnet cannot be used.
     """
     if not is_bare(plan):
         return with_servers(plan, choice, plan.vms, others)

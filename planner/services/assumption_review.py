@@ -15,7 +15,7 @@ from planner.schema import Node, StorageArray, Switch
 from planner.services.acceptance_answers import NO, not_confirmed, to_review
 from planner.services.client_replies import settle_reply
 from planner.services.dates import date_text
-from planner.services.offers.options import clusters_of_deal
+from planner.services.offers.options import clusters_of_project
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import load_stored_plan
 
@@ -67,7 +67,7 @@ def review_assumptions(*, row: PlanRow, reply: ClientReply, by: User, apply: boo
     reply.refresh_from_db(fields=["read_at"])
     if not to_review(reply):
         return False
-    for each in (clusters_of_deal(row).values() or [row]) if apply else ():
+    for each in (clusters_of_project(row).values() or [row]) if apply else ():
         plan = with_answers(load_stored_plan(each), reply)
         summary = "Applied the client's answers to our assumptions"
         save_plan(row=each, plan=plan, version=each.version, by=by, summary=summary)

@@ -18,9 +18,9 @@ from planner.vmware.move_settings import ClusterSplit
 def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
     """Split a plan's VMs into several clusters, and return a new plan for each, largest first.
 
-    The new plans are offered to the client together, in a single proposal that is stored with the
-    first plan. Each new plan gets the imported VM inventory and the migration data for its own VMs.
-    The original plan is not changed.
+    The new plans form one project, and are offered to the client in a single proposal. Each new
+    plan gets the imported VM inventory and the migration data for its own VMs. The original plan is
+    not changed.
     """
     overview, stored = move_overview(row, plan)
     parts, split, pools = overview.parts, overview.split, stored.settings.pools
@@ -40,6 +40,5 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
         finish_import(row=new, vm_import=None, given=own)
         copy_move(new, replace(stored, inventory=export, settings=settings))
         rows.append(new)
-        new.cluster, new.option_of = part.name, rows[0] if len(rows) > 1 else None
-        new.save(update_fields=["cluster", "option_of"])
+        rows[0].project.add_plan(new, cluster=part.name)
     return rows

@@ -5,7 +5,6 @@ from django.utils import timezone
 
 from planner.models import Guest, Role, User
 from planner.services import audit
-from planner.services.deals import deal_changed
 from planner.services.teams.teams import GUEST_ROLES
 
 
@@ -37,7 +36,6 @@ def remove_guest(*, guest: Guest, by: User) -> None:
     """Remove a guest from a plan, keeping their comments and changes."""
     plan, user = guest.plan, guest.user
     guest.delete()
-    deal_changed(plan)  # it may have been waiting for the guest's approval
     left = user == by
     audit.record(
         team=plan.team,

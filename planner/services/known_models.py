@@ -3,7 +3,6 @@
 from dataclasses import dataclass, replace
 
 from django.db.models import Count, Max
-from django.db.models.functions import Coalesce
 
 from planner.core.formatting import pluralize, value_text
 from planner.core.hardware import HardwareModel, LikeParts, model_name, model_of
@@ -82,9 +81,9 @@ def known_models(
     models = {each.entry.name: KnownModel(each.entry.name, like.version, each) for each in items}
     if like.kind is Node:
         others = NodeRow.objects.filter(plan__team=row.team_id, plan__deleted_at=None)
-        others = others.exclude(plan__in=PlanRow.objects.of_deal(row)).exclude(model=None)
-        deals = Count(Coalesce("plan__option_of", "plan"), distinct=True)
-        servers = others.values("vendor", "model").annotate(plans=deals, latest=Max("plan"))
+        others = others.exclude(plan__in=PlanRow.objects.of_project(row)).exclude(model=None)
+        projects = Count("plan__project", distinct=True)
+        servers = others.values("vendor", "model").annotate(plans=projects, latest=Max("plan"))
         common = servers.order_by("-plans", "vendor", "model")[:MAX_SERVERS]
         latest = row.team.plans.in_bulk([each["latest"] for each in common])
         nodes = stored_servers(latest.values())

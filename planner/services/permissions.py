@@ -26,15 +26,16 @@ def authorize(
     """Return the plan with this code if the user may perform the action on it.
 
     ``others`` are further plans that the change writes to, and each must allow the action too. Set
-    ``for_team`` for things that belong to the team rather than to one plan: the proposal, a deal's
-    options and stage, the library, and copying or deleting. Only the user's team role counts then,
-    never a guest invitation.
+    ``for_team`` for things that belong to the team rather than to one plan: the proposal, a
+    project's options and stage, the library, and copying or deleting. Only the user's team role
+    counts then, never a guest invitation.
 
     Raise ``Plan.DoesNotExist`` if the user may not read the plan, and ``NotAllowedError`` if they
     may read it but not perform the action.
     """
     rows = PlanRow.objects.with_roles_of(user)
-    row = rows.visible_to(user).select_related("team", "changed_by", "option_of").get(code=code)
+    related = ("team", "changed_by", "project__first_plan")
+    row = rows.visible_to(user).select_related(*related).get(code=code)
     reached = [row, *rows.filter(pk__in=[each.pk for each in others])] if others else [row]
     if not all(action in allowed_actions(each, for_team=for_team) for each in reached):
         raise NotAllowedError(is_guest=not is_member(row))

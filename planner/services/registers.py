@@ -61,7 +61,7 @@ def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
 def _is_from_other_option(row: PlanRow, plan: Plan, origin: Origin) -> bool:
     """Return whether a workbook was made for another option of the same project and client."""
     for option in (
-        PlanRow.objects.of_deal(row).filter(cluster=None).exclude(pk=row.pk).order_by("pk")
+        PlanRow.objects.of_project(row).filter(cluster=None).exclude(pk=row.pk).order_by("pk")
     ):
         if source := _source_revision(option, origin):
             return not _is_for_former_client(source, option, plan)

@@ -53,8 +53,8 @@ class Location:
         """Return the project's plans that the user may switch to. Guests get only their own."""
         if self.is_guest or not (self.shown.letter or self.shown.cluster):
             return [self.shown]
-        rows = PlanRow.objects.visible_to(self.request.user).of_deal(self.shown)
-        return list(rows.select_related("option_of").order_by("letter", "pk"))
+        rows = PlanRow.objects.visible_to(self.request.user).of_project(self.shown)
+        return list(rows.select_related("project").order_by("letter", "pk"))
 
     @cached_property
     def row(self) -> PlanRow:
@@ -123,8 +123,7 @@ def not_chosen_notice(context: Context) -> dict[str, object]:
     here = _locate(context)
     if not here or not here.row.is_closed:
         return {}
-    first = here.row.option_of or here.row
-    accepted = next((each for each in here.rows if each.pk == first.accepted_id), None)
+    accepted = next((each for each in here.rows if each.pk == here.row.project.accepted_id), None)
     return {"row": here.row, "accepted": accepted, "url": accepted and here.url_in(accepted)}
 
 

@@ -120,7 +120,7 @@ def visible_documents(opened: OpenedPlan) -> tuple[QuerySet[Export], QuerySet[Of
     of_plan = Export.requested().filter(plan=row)
     if opened.is_guest:
         return since_client_change(of_plan, row), OfferDocument.objects.none()
-    return of_plan, OfferDocument.requested().filter(offer__plan=row.first_of_deal)
+    return of_plan, OfferDocument.requested().filter(offer__project__first_plan=row.proposal_plan)
 
 
 def find_document(opened: OpenedPlan, code: UUID) -> Export | OfferDocument | None:

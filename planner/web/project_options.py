@@ -27,7 +27,7 @@ class ProjectOption:
     @property
     def decision(self) -> str:
         """Return what the client decided about this option, or "" if there is no decision."""
-        if self.row.cluster or not (self.row.option_of or self.row).accepted_id:
+        if self.row.cluster or not self.row.project.accepted_id:
             return ""
         return "Not chosen" if self.row.is_closed else "Accepted"
 
@@ -37,7 +37,7 @@ def project_options(rows: Sequence[PlanRow], *, is_guest: bool) -> list[ProjectO
     names: Mapping[str, str] = {}
     if len(rows) > 1 and not rows[0].cluster:
         names = _names_by_design(tuple((each.letter, content_key(each.digests)) for each in rows))
-        if not is_guest and (stored := current_offer(rows[0].first_of_deal)):
+        if not is_guest and (stored := current_offer(rows[0])):
             with suppress(InvalidOfferError):  # one broken proposal must not hide every page
                 names = {**names, **{e.key: e.name for e in read_offer(stored).options if e.name}}
     return [ProjectOption(each, names.get(each.letter) or describe_design(each)) for each in rows]

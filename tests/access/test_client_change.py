@@ -26,15 +26,14 @@ from planner.services.clients.client_change import former_clients
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.clients import client_named
 from planner.services.clients.retention import erase_client
-from planner.services.deals import deal_of
 from planner.services.offers.storing import create_offer, current_offer
 from planner.services.plans.revisions import revision_text
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan, visible_releases
 from tests.access.test_client_isolation import as_archive
-from tests.support.deals import a_deal, accept, plans_of, release
 from tests.support.pages import form_data
+from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
 
 pytestmark = pytest.mark.django_db
 
@@ -46,10 +45,10 @@ QUESTION = "Is this a new name or a different client?"
 def row(team, alice, mallory):
     """Return the plan for option A, which the client has accepted.
 
-    The options are the alternative plans offered to the client in one deal. The returned plan has
-    been released and shared by link. It has a guest and a pending invitation.
+    The options are the alternative plans offered to the client in one project. The returned plan
+    has been released and shared by link. It has a guest and a pending invitation.
     """
-    first = a_deal(team, alice, client=Client(name=OLD))["A"]
+    first = a_bare_project(team, alice, client=Client(name=OLD))["A"]
     release_plan(row=first, by=alice, status="discussion")
     accept(release(first, alice), alice, "A")
     Guest.objects.create(plan=first, user=mallory, role="editor")
@@ -68,16 +67,16 @@ def fresh(row):
 
 
 def everything(row):
-    """Return the deal data that a change of client can hide, for comparison in assertions.
+    """Return the project data that a change of client can hide, for comparison in assertions.
 
-    The data is the proposal, the deal stage, the client's acceptance, and the numbers of releases,
-    share links, guests and invitations.
+    The data is the proposal, the project stage, the client's acceptance, and the numbers of
+    releases, share links, guests and invitations.
     """
     row = fresh(row)
     return {
         "offer": current_offer(row),
-        "stage": deal_of(row).stage,
-        "accepted": row.accepted_id,
+        "stage": current_status(row).stage,
+        "accepted": row.project.accepted_id,
         "releases": visible_releases(row, for_guest=True).count(),
         "links": row.links.open().count(),
         "guests": row.guests.filter(former_client="").count(),
@@ -168,7 +167,7 @@ def test_edit_conflict_stays_resolved_after_answering_client_rename_prompt(row, 
 
 
 @pytest.mark.slow
-def test_client_rename_keeps_deal_data_and_retention_record(row, web, team):
+def test_client_rename_keeps_project_data_and_retention_record(row, web, team):
     before = everything(row)
     ClientRetention.objects.create(team=team, client=OLD.casefold(), note="Keep for ten years")
 
@@ -196,7 +195,7 @@ def test_undo_reverts_client_change_and_redo_repeats_it(row, web, choice):
 
 
 @pytest.mark.slow
-def test_entering_former_client_name_restores_deal_data(row, web):
+def test_entering_former_client_name_restores_project_data(row, web):
     before = everything(row)
     choose(web, row, NEW, "different")
 
@@ -207,7 +206,7 @@ def test_entering_former_client_name_restores_deal_data(row, web):
     assert everything(row) == before
 
 
-def test_restoring_revision_from_before_rename_keeps_deal_data(row, web, alice):
+def test_restoring_revision_from_before_rename_keeps_project_data(row, web, alice):
     before, plan = everything(row), snapshot(row)
     save_name(row, alice, NEW, ClientChange.RENAME)
 

@@ -14,7 +14,7 @@ from django.db import connection
 from django.http import QueryDict
 from django.urls import resolve
 
-from planner.models import Plan as PlanRow, Team, User
+from planner.models import Plan as PlanRow, Project, Team, User
 from planner.services.documents import exports
 from planner.services.documents.exports import ExportOptions
 from tests.support import world
@@ -184,7 +184,7 @@ def post(there, url, data):
         for model in changed:
             assert digest(model, there.theirs.team) == before[model], f"{url} changed it: {data}"
             assert not mixed_up(there, model), f"{url} leads to another team: {data}"
-        return bool(set(changed) - {PlanRow})  # a write to the plan row alone does not count
+        return bool(set(changed) - {PlanRow, Project})  # writes to these alone do not count
 
 
 @cache

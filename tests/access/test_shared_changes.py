@@ -1,6 +1,6 @@
-"""Tests that a change that affects all plans of a deal requires permission to edit each plan.
+"""Tests that a change that affects all plans of a project requires permission to edit each plan.
 
-A deal groups the alternative plans, called options, that are offered to one client.
+A project groups the alternative plans, called options, that are offered to one client.
 """
 
 import json
@@ -18,8 +18,8 @@ from planner.services.offers.storing import current_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import a_plan
-from tests.support.deals import a_deal, accept, plans_of, release
 from tests.support.pages import form_data
+from tests.support.projects import a_bare_project, accept, plans_of, release
 
 pytestmark = pytest.mark.django_db
 
@@ -29,14 +29,14 @@ REFUSED = "apply to the whole project"
 
 
 @pytest.fixture
-def deal(team, alice, mallory):
+def project(team, alice, mallory):
     """Return two alternative plans for one client, keyed by option letter (A and B).
 
     Mallory is a guest editor of option B only.
     """
-    deal = a_deal(team, alice, client=CLIENT, requirements=(NIGHT,))
-    Guest.objects.create(plan=deal["B"], user=mallory, role="editor")
-    return deal
+    project = a_bare_project(team, alice, client=CLIENT, requirements=(NIGHT,))
+    Guest.objects.create(plan=project["B"], user=mallory, role="editor")
+    return project
 
 
 @pytest.fixture
@@ -53,45 +53,47 @@ def rest(client):
 
 
 def stored():
-    return list(PlanRow.objects.order_by("pk").values_list("version", "accepted", "deleted_at"))
+    return list(
+        PlanRow.objects.order_by("pk").values_list("version", "project__accepted", "deleted_at")
+    )
 
 
 def change(row, by, **values):
     return save_plan(row=row, plan=replace(snapshot(row), **values), version=row.version, by=by)
 
 
-def test_guest_of_rejected_option_cannot_change_client(deal, alice, mallory, rest):
-    accept(release(deal["A"], alice), alice, "A")
+def test_guest_of_rejected_option_cannot_change_client(project, alice, mallory, rest):
+    accept(release(project["A"], alice), alice, "A")
     before = stored()
 
-    answer = rest(mallory, "PATCH", deal["B"], {"client": {"name": "Globex"}})
+    answer = rest(mallory, "PATCH", project["B"], {"client": {"name": "Globex"}})
 
     assert (answer.status_code, stored()) == (403, before)
-    assert current_offer(plans_of(deal["A"])["A"]) is not None
+    assert current_offer(plans_of(project["A"])["A"]) is not None
 
 
 @pytest.mark.parametrize("patch", [{"requirements": []}, {"client": {"contact": "Me"}}])
-def test_guest_cannot_change_other_options_through_api(deal, mallory, rest, patch):
+def test_guest_cannot_change_other_options_through_api(project, mallory, rest, patch):
     before = stored()
 
-    answer = rest(mallory, "PATCH", deal["B"], {**patch, "notes": "Mine"})
+    answer = rest(mallory, "PATCH", project["B"], {**patch, "notes": "Mine"})
 
     assert (answer.status_code, stored()) == (403, before)
     assert REFUSED in answer.json()["detail"]
-    assert str(deal["A"].code) not in answer.text
+    assert str(project["A"].code) not in answer.text
 
 
-def test_guest_cannot_change_option_in_recycle_bin(deal, mallory, rest):
-    PlanRow.objects.filter(pk=deal["A"].pk).update(deleted_at=deal["A"].created_at)
+def test_guest_cannot_change_option_in_recycle_bin(project, mallory, rest):
+    PlanRow.objects.filter(pk=project["A"].pk).update(deleted_at=project["A"].created_at)
 
-    assert rest(mallory, "PATCH", deal["B"], {"requirements": []}).status_code == 403
+    assert rest(mallory, "PATCH", project["B"], {"requirements": []}).status_code == 403
 
 
-def test_form_keeps_input_when_guest_is_denied_change_that_affects_all_deal_options(
-    deal, mallory, sign_in
+def test_form_keeps_input_when_guest_is_denied_change_that_affects_all_project_options(
+    project, mallory, sign_in
 ):
     web, before = sign_in(mallory), stored()
-    address = reverse("plan-requirements-tab", args=[deal["B"].code, "engagement"])
+    address = reverse("plan-requirements-tab", args=[project["B"].code, "engagement"])
     data = form_data(web.get(address))
     contact = next(name for name in data if name.endswith("contact"))
 
@@ -104,10 +106,10 @@ def test_form_keeps_input_when_guest_is_denied_change_that_affects_all_deal_opti
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("way", ["undo", "restore", "file"])
-def test_guest_cannot_change_other_deal_options_by_undo_restore_or_file_upload(
-    deal, alice, mallory, sign_in, way
+def test_guest_cannot_change_other_project_options_by_undo_restore_or_file_upload(
+    project, alice, mallory, sign_in, way
 ):
-    row = change(deal["B"], alice, requirements=(NIGHT, Requirement(name="It is quiet")))
+    row = change(project["B"], alice, requirements=(NIGHT, Requirement(name="It is quiet")))
     web, before, version = sign_in(mallory), stored(), {"version": row.version}
 
     if way == "undo":
@@ -124,20 +126,20 @@ def test_guest_cannot_change_other_deal_options_by_undo_restore_or_file_upload(
     assert REFUSED in page.text
 
 
-def test_guest_can_edit_notes_and_requirement_evidence_in_deal_option_shared_with_them(
-    deal, mallory
+def test_guest_can_edit_notes_and_requirement_evidence_in_project_option_shared_with_them(
+    project, mallory
 ):
-    change(deal["B"], mallory, notes="Mine", requirements=(replace(NIGHT, evidence="Seen"),))
+    change(project["B"], mallory, notes="Mine", requirements=(replace(NIGHT, evidence="Seen"),))
 
-    assert {key: row.version for key, row in plans_of(deal["A"]).items()} == {"A": 1, "B": 2}
+    assert {key: row.version for key, row in plans_of(project["A"]).items()} == {"A": 1, "B": 2}
 
 
-def test_guest_editor_of_every_option_can_change_requirements(deal, mallory):
-    Guest.objects.create(plan=deal["A"], user=mallory, role="editor")
+def test_guest_editor_of_every_option_can_change_requirements(project, mallory):
+    Guest.objects.create(plan=project["A"], user=mallory, role="editor")
 
-    change(deal["B"], mallory, requirements=())
+    change(project["B"], mallory, requirements=())
 
-    assert snapshot(plans_of(deal["A"])["A"]).requirements == ()
+    assert snapshot(plans_of(project["A"])["A"]).requirements == ()
 
 
 def test_guest_can_correct_client_name_but_not_assign_plan_to_different_client(
@@ -152,17 +154,17 @@ def test_guest_can_correct_client_name_but_not_assign_plan_to_different_client(
     assert (refused.status_code, corrected.status_code) == (403, 200)
 
 
-def test_guest_cannot_delete_plan_through_api(deal, mallory, rest):
+def test_guest_cannot_delete_plan_through_api(project, mallory, rest):
     before = stored()
 
-    assert (rest(mallory, "DELETE", deal["B"]).status_code, stored()) == (404, before)
+    assert (rest(mallory, "DELETE", project["B"]).status_code, stored()) == (404, before)
 
 
-def test_team_viewer_who_is_guest_editor_of_one_option_cannot_change_deal(
-    deal, team, alice, mallory, rest, sign_in
+def test_team_viewer_who_is_guest_editor_of_one_option_cannot_change_project(
+    project, team, alice, mallory, rest, sign_in
 ):
     Membership.objects.create(team=team, user=mallory, role="viewer")
-    released, row, before = release(deal["A"], alice), deal["B"], stored()
+    released, row, before = release(project["A"], alice), project["B"], stored()
     withdrawal = {"withdrawn_because": "No"}
 
     answers = [

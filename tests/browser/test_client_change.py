@@ -5,13 +5,13 @@ from playwright.sync_api import expect
 
 from planner.schema import Client
 from tests.browser.conftest import barriers, find_message, sign_in
-from tests.support.deals import a_deal
+from tests.support.projects import a_bare_project
 
 pytestmark = pytest.mark.browser
 
 
 def ask(page, team, alice):
-    row = a_deal(team, alice, client=Client(name="Nordsee Logistics"))["A"]
+    row = a_bare_project(team, alice, client=Client(name="Nordsee Logistics"))["A"]
     sign_in(page, alice.email)
     page.goto(f"/plans/{row.code}/requirements/engagement/")
     name = page.locator('input[value="Nordsee Logistics"]')

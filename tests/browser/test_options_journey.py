@@ -14,7 +14,7 @@ from planner.models import Plan as PlanRow
 from planner.services import jobs, worker
 from tests.browser.conftest import barriers, sign_in, violations
 from tests.browser.walk import press
-from tests.support.deals import a_deal
+from tests.support.projects import a_bare_project
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
@@ -83,7 +83,9 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
 
 @pytest.mark.slow
 def test_plan_bar_fits_one_line_on_a_phone_and_works_by_keyboard(page, request, team, alice):
-    options = a_deal(team, alice, title="Hyper-V cluster for the harbor's container terminal")
+    options = a_bare_project(
+        team, alice, title="Hyper-V cluster for the harbor's container terminal"
+    )
     page.set_viewport_size(PHONE)
     sign_in(page, alice.email, f"/plans/{options['A'].code}/requirements/")
     bar = page.get_by_role("navigation", name="Plan", exact=True)

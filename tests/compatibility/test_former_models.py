@@ -1,4 +1,4 @@
-"""Tests that the model names of version 1.0.0 still work."""
+"""Tests that the model names of earlier versions still work."""
 
 from django.apps import apps
 
@@ -7,6 +7,7 @@ from planner.schema import Storage, StorageArray
 from planner.services.backup.rows import models_to_back_up
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan
+from tests.support.projects import a_bare_project, accept, release
 
 RENAMED = {
     "CommentLetters": "CommentEmailFrequency",
@@ -23,6 +24,18 @@ RENAMED = {
 def test_renamed_classes_are_exported_under_former_names():
     assert {name: getattr(models, name).__name__ for name in RENAMED} == RENAMED
     assert {*RENAMED, "StorageArray"} <= set(models.__all__)
+
+
+def test_plan_has_attributes_that_moved_to_its_project(team, alice):
+    row = a_bare_project(team, alice)["A"]
+    accept(release(row, alice), alice, "B")
+
+    first, second = models.Plan.objects.of_deal(row).order_by("letter")
+
+    assert (first.option_of, second.option_of, second.option_of_id) == (None, first, first.pk)
+    assert (first.owner, first.accepted, first.decided) == (alice, second, second)
+    assert (first.options.get(), first.offers.get().plan) == (second, first)
+    assert (second.options.count(), second.offers.count()) == (0, 0)
 
 
 def test_storage_arrays_exclude_storage_spaces_direct(team, alice):

@@ -14,7 +14,7 @@ from planner.models import ApiToken
 from planner.services.api_tokens import create_token
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan
-from tests.support.deals import a_deal, plans_of
+from tests.support.projects import a_bare_project, plans_of
 
 
 def write(client, user, row, method, change, *, is_former, query=""):
@@ -45,7 +45,7 @@ def write(client, user, row, method, change, *, is_former, query=""):
 def test_parameter_or_token_decides_whether_other_options_change(
     client, alice, team, method, is_former, query, is_shared
 ):
-    row = a_deal(team, alice)["A"]
+    row = a_bare_project(team, alice)["A"]
     change = {"title": "Lean", "vms": [{"name": "SQL01", "vcpus": 2, "memory_gib": 8}]}
 
     own, other = write(client, alice, row, method, change, is_former=is_former, query=query)
@@ -57,7 +57,9 @@ def test_parameter_or_token_decides_whether_other_options_change(
 def test_former_token_still_changes_client_of_all_options(client, alice, team):
     change = {"title": "Lean", "client": {"name": "Fabrikam"}}
 
-    _, other = write(client, alice, a_deal(team, alice)["A"], "patch", change, is_former=True)
+    _, other = write(
+        client, alice, a_bare_project(team, alice)["A"], "patch", change, is_former=True
+    )
 
     assert (other.title, other.client.name) == ("Harbour", "Fabrikam")
 

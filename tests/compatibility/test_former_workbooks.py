@@ -11,7 +11,7 @@ from planner.models import Plan as PlanRow
 from planner.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.plans.saving import save_plan
-from tests.support.deals import a_deal, plans_of
+from tests.support.projects import a_bare_project, plans_of
 
 
 @pytest.mark.sampled(2)
@@ -22,7 +22,7 @@ from tests.support.deals import a_deal, plans_of
 def test_only_workbook_of_same_clients_option_needs_no_confirmation(
     ask, client, alice, team, source, status, serial
 ):
-    rows = a_deal(team, alice, client=Client(name="Contoso"))
+    rows = a_bare_project(team, alice, client=Client(name="Contoso"))
     download = ask(alice, "GET", f"plans/{rows['A'].code}/registers.xlsx")
     book, data = openpyxl.load_workbook(io.BytesIO(download.content)), io.BytesIO()
     next(cell for cell in book["Nodes"][2] if cell.value == "CZ1").value = "7XK2"

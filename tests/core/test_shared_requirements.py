@@ -10,9 +10,9 @@ ALWAYS = replace(NIGHT, name="Runs always")
 
 
 def followed(*own, new):
-    """Return a plan's requirements after a requirement was edited in another plan of its deal.
+    """Return a plan's requirements after a requirement was edited in another plan of its project.
 
-    The plans of a deal are alternatives for one client and share their requirements. This plan
+    The plans of a project are alternatives for one client and share their requirements. This plan
     starts with the requirements ``own``. In the other plan, the requirement ``TESTED`` is changed
     to ``new``.
     """
@@ -29,15 +29,15 @@ def test_renamed_requirement_keeps_evidence_of_each_plan():
 
 
 def test_syncing_different_requirement_lists_keeps_all_entries():
-    """The alternative plans in one deal can have different lists of requirements.
+    """The alternative plans in one project can have different lists of requirements.
 
-    This happens if a plan was saved by an older Clusterwright version or was added to the deal
+    This happens if a plan was saved by an older Clusterwright version or was added to the project
     later.
     """
     assert followed(AUDIT, new=replace(TESTED, name="Runs always")) == (ALWAYS, AUDIT)
 
 
-def test_evidence_text_of_undecided_requirement_is_copied_to_other_plans_in_deal():
+def test_evidence_text_of_undecided_requirement_is_copied_to_other_plans_in_project():
     waits = Requirement(name="Restore", evidence="Test at the handover")
 
     assert followed(NIGHT, new=waits) == (waits,)

@@ -1,14 +1,13 @@
 """Tests for migration 0050, which links the alternative plans of each proposal to each other.
 
 A proposal offers the client one or more options, each of which is a plan. Before this migration,
-these plans were independent. Afterward, they form a group called a deal.
+these plans were independent. Afterward, they form a group called a project.
 """
 
 from importlib import import_module
 from types import SimpleNamespace
 
 import pytest
-from django.apps import apps
 from django.db import connection
 from django.utils import timezone
 
@@ -23,10 +22,11 @@ from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
+from tests.support import migrating
 from tests.support.builders import a_nic, a_node, a_plan
-from tests.support.deals import plans_of
+from tests.support.projects import plans_of
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 migration = import_module("planner.migrations.0050_options_of_plans")
 
 
@@ -44,9 +44,18 @@ def _renamed_storage_model(monkeypatch):
     monkeypatch.setattr(migration, "HARDWARE", {"Node": ("Nic", "Hba"), "Storage": ()})
 
 
-def migrate():
-    PlanRow.objects.update(option_of=None, letter="", accepted=None)
-    migration.fill(apps, SimpleNamespace(connection=connection))
+@pytest.fixture
+def migrate(latest):
+    """Return a function that runs the migration on the last tables that it can work with."""
+
+    def run():
+        try:
+            old = migrating.migrate(migrating.BEFORE_PROJECTS)
+            migration.fill(old, SimpleNamespace(connection=connection))
+        finally:
+            migrating.migrate(*latest)
+
+    return run
 
 
 @pytest.fixture
@@ -65,18 +74,19 @@ def propose(row, **plans):
     """
     options = tuple(Option(key=key, plan=str(each.code)) for key, each in plans.items())
     text, now = offer_json.dumps(Document(options=options)), timezone.now()
-    stored = Offer.objects.create(plan=row, document=text, made_at=now, changed_at=now)
+    stored = Offer.objects.create(project=row.project, document=text, made_at=now, changed_at=now)
     stored.revisions.create(number=1, made_at=now, summary="Created", document=text)
 
 
 def designs(row, user):
     """Map each option letter in the current proposal of ``row`` to that option's node names."""
+    row.refresh_from_db()
     found = draft(row, read_offer(current_offer(row)), user)
     return {key: [node.name for node in plan.nodes] for key, plan in found.plans.items()}
 
 
 def test_migration_links_plans_offered_in_proposal_to_plan_on_which_proposal_is_stored(
-    plan, alice, mallory
+    migrate, plan, alice, mallory
 ):
     one, two, three = plan("one"), plan("two"), plan("three")
     Guest.objects.create(plan=two, user=mallory)
@@ -87,10 +97,10 @@ def test_migration_links_plans_offered_in_proposal_to_plan_on_which_proposal_is_
     assert plans_of(one) == {"A": one, "C": two}
     assert plans_of(three) == {"": three}
     assert PlanRow.objects.visible_to(mallory).get() == two
-    assert current_offer(one).version == 1
+    assert current_offer(plans_of(one)["A"]).version == 1
 
 
-def test_plan_used_by_several_proposals_is_copied(plan, alice):
+def test_plan_used_by_several_proposals_is_copied(migrate, plan, alice):
     one, two, shared = plan("one"), plan("two"), plan("shared")
     save_plan(row=shared, plan=a_plan(a_node("shared1")), version=1, by=alice)
     propose(one, A=one, B=shared, C=two)
@@ -104,14 +114,16 @@ def test_plan_used_by_several_proposals_is_copied(plan, alice):
     assert plans_of(shared) == {"": PlanRow.objects.get(pk=shared.pk)}
     copy = plans_of(one)["B"]
     assert (copy.version, copy.guests.count()) == (2, 0)
-    stored = current_offer(one)
+    stored = current_offer(plans_of(one)["A"])
     assert stored.revisions.get().document == stored.document
     assert offer_json.dumps(read_offer(stored)) == stored.document
     assert not list(find_integrity_problems())
     assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 
-def test_plan_copied_by_migration_has_intact_revisions_even_if_its_history_was_split(plan, alice):
+def test_plan_copied_by_migration_has_intact_revisions_even_if_its_history_was_split(
+    migrate, plan, alice
+):
     one, two, split = plan("one"), plan("two"), plan("split", client=Client(name="Contoso"))
     other = a_plan(a_node("split1"), client=Client(name="Fabrikam"))
     split = save_plan(row=split, plan=other, version=1, by=alice)
@@ -126,7 +138,7 @@ def test_plan_copied_by_migration_has_intact_revisions_even_if_its_history_was_s
     assert not any(map(first_broken_revision, PlanRow.objects.all()))
 
 
-def test_plan_listed_twice_in_proposal_becomes_two_options(plan, alice):
+def test_plan_listed_twice_in_proposal_becomes_two_options(migrate, plan, alice):
     one, two = plan("one"), plan("two")
     three = plan("three")
     propose(one, A=one, B=one)
@@ -140,7 +152,9 @@ def test_plan_listed_twice_in_proposal_becomes_two_options(plan, alice):
     assert plans_of(two).keys() == {"A", "B", "C"}
 
 
-def test_offered_plan_stays_visible_if_proposal_is_stored_on_plan_in_recycle_bin(plan, alice):
+def test_offered_plan_stays_visible_if_proposal_is_stored_on_plan_in_recycle_bin(
+    migrate, plan, alice
+):
     one, two = plan("one"), plan("two")
     propose(one, A=one, B=two)
     move_to_recycle_bin(row=one, by=alice)
@@ -153,8 +167,8 @@ def test_offered_plan_stays_visible_if_proposal_is_stored_on_plan_in_recycle_bin
     }
 
 
-def test_migration_puts_plan_that_stores_proposal_in_deal_but_not_plan_of_another_client(
-    plan, alice
+def test_migration_puts_plan_that_stores_proposal_in_project_but_not_plan_of_another_client(
+    migrate, plan, alice
 ):
     one, two, foreign = plan("one"), plan("two"), plan("foreign", client=Client(name="Contoso"))
     PlanRow.objects.exclude(pk=foreign.pk).update(client_name="Fabrikam")

@@ -25,6 +25,6 @@ def test_stored_plan_is_owned_by_first_author_who_may_still_edit(latest, team, a
     finally:
         migrate(*latest)
 
-    owners = dict(PlanRow.objects.values_list("title", "owner__name"))
+    owners = dict(PlanRow.objects.values_list("title", "project__owner__name"))
     assert owners == {"Created": "Bob", "Taken over": "Alice", "Left": None}
     assert list(PlanRow.objects.values_list("changed_at")) == changed

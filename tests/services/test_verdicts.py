@@ -148,7 +148,9 @@ def test_migration_0038_sets_project_stage_of_plans_without_triggering_rule_chan
     release = release_plan(row=withdrawn, by=alice, status="as_built")
     withdraw_release(release=release, by=alice, because="A mistake")
     stored = {"verdict": "incomplete", "acceptable": False, "rule_pack": "older"}
-    PlanRow.objects.update(**stored, stage="proposal", grounds=["certification.not-looked-up"])
+    PlanRow.objects.update(
+        **stored, stage="proposal", verdict_rules=["certification.not-looked-up"]
+    )
 
     models_by_old_name = {"Plan": PlanRow, "Issue": Release}
     old_apps = SimpleNamespace(get_model=lambda _, name: models_by_old_name[name])
@@ -161,4 +163,4 @@ def test_migration_0038_sets_project_stage_of_plans_without_triggering_rule_chan
         ("build", "incomplete", 1, 0),
         ("proposal", "supported", 0, 1),
     ]
-    assert not PlanRow.objects.exclude(judged_anew=None).exists()
+    assert not PlanRow.objects.exclude(verdict_change=None).exists()

@@ -1,4 +1,4 @@
-"""Users in every role, plans in every deal state, and helpers to detect what a request writes."""
+"""Users in every role, plans in every state, and helpers to detect what a request writes."""
 
 import io
 import json
@@ -18,7 +18,7 @@ from django.utils import timezone
 
 from planner import models, plan_json, schema
 from planner.documents.registers import register_workbook
-from planner.models import Guest, Membership, Plan as PlanRow, Role, Team
+from planner.models import Guest, Membership, Plan as PlanRow, Project, Role, Team
 from planner.services import comments
 from planner.services.api_tokens import create_token
 from planner.services.client_replies import NewReply, save_reply
@@ -29,7 +29,7 @@ from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.releases import release_plan
 from planner.services.sharing import create_link
 from tests.designs.windows_2025 import converged_direct_2025
-from tests.support import deals
+from tests.support import projects
 from tests.support.offers import offer_for
 from tests.support.pages import form_data
 from tests.support.tenancy import tenant_models
@@ -49,8 +49,8 @@ ROLES = {  # the role in the team, and the role as a guest of the plan
 SINGLE, OPTION, CLOSED, ACCEPTED = "single plan", "open option", "closed option", "accepted option"
 # Merely opening a plan may refresh these columns, which only cache what follows from other data.
 CACHED_COLUMNS = {
-    *("verdict", "acceptable", "counts", "rule_pack", "grounds", "judged_anew"),
-    *("deal", "turn", "turn_until", "offer_value"),
+    PlanRow: {"verdict", "acceptable", "counts", "rule_pack", "verdict_rules", "verdict_change"},
+    Project: {"status", "status_valid_until", "waiting_on", "offer_value"},
 }
 
 
@@ -115,7 +115,7 @@ def stored_rows():
 def _queries():
     quote, queries = connection.ops.quote_name, {}
     for model in (Team, PlanRow, *tenant_models()):
-        ignored = CACHED_COLUMNS if model is PlanRow else ()
+        ignored = CACHED_COLUMNS.get(model, ())
         columns = [quote(each.column) for each in model._meta.fields if each.name not in ignored]
         table = quote(model._meta.db_table)
         queries[model.__name__] = f"SELECT {', '.join(columns)} FROM {table} ORDER BY 1"  # noqa: S608
@@ -151,7 +151,7 @@ class Scene:
                 plan=row, text="Mine", by=user, made_at=timezone.now(), for_guests=True
             )
             self.own_links[role], _ = create_link(row=row, by=user, label=role, days=9)
-        self.offer = current_offer(row.first_of_deal)
+        self.offer = current_offer(row)
         if self.offer:
             self.proposal = self.offer.releases.get()
             self.question = _ask_question(self.proposal, by)
@@ -165,7 +165,7 @@ class Scene:
         The form is read as if the client had not accepted any option yet.
         """
         with undone():
-            PlanRow.objects.update(accepted=None)
+            Project.objects.update(accepted=None)
             return self._form("plan-requirements-tab", "engagement")
 
     @cached_property
@@ -232,7 +232,7 @@ def _ask_question(proposal, by):
 def build_scenes():
     """Create four test plans and return a ``Scene`` for each, keyed by the plan's situation.
 
-    One plan stands alone. The others are options of a deal: one still undecided, one that the
+    One plan stands alone. The others are options of a project: one still undecided, one that the
     client did not choose, and one that the client accepted. The plans belong to a team whose
     releases need no approval.
     """
@@ -246,9 +246,9 @@ def build_scenes():
     by = colleague.user
     rows = {
         SINGLE: _create_plan(team, by),
-        OPTION: _create_deal(team, by)["B"],
-        CLOSED: _create_deal(team, by, accepted="A")["B"],
-        ACCEPTED: _create_deal(team, by, accepted="A")["A"],
+        OPTION: _create_project(team, by)["B"],
+        CLOSED: _create_project(team, by, accepted="A")["B"],
+        ACCEPTED: _create_project(team, by, accepted="A")["A"],
     }
     return {situation: Scene(row, colleague, people) for situation, row in rows.items()}
 
@@ -262,16 +262,16 @@ def _create_plan(team, by):
     return create_plan(team=team, plan=plan, by=by)
 
 
-def _create_deal(team, by, accepted=""):
-    """Create a deal with two options and a released proposal that has two revisions."""
+def _create_project(team, by, accepted=""):
+    """Create a project with two options and a released proposal that has two revisions."""
     first = _create_plan(team, by)
     add_option(row=first, by=by)
     first.refresh_from_db()
-    plans = {key: load_stored_plan(each) for key, each in deals.plans_of(first).items()}
+    plans = {key: load_stored_plan(each) for key, each in projects.plans_of(first).items()}
     offer = replace(offer_for(plans), options=options_of(first), valid_until="2099-12-31")
     stored = create_offer(row=first, offer=offer, by=by)
     save_offer(stored=stored, offer=replace(offer, reference="Q-2"), version=1, by=by)
-    proposal = deals.release(first, by)
+    proposal = projects.release(first, by)
     if accepted:
-        deals.accept(proposal, by, accepted)
-    return deals.plans_of(first)
+        projects.accept(proposal, by, accepted)
+    return projects.plans_of(first)

@@ -14,7 +14,7 @@ from planner.offers.schema import Piece
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
 from planner.web.analysis.capacity_answer import capacity_answer
-from tests.support.deals import a_project
+from tests.support.projects import a_project
 
 
 def text_of(web, name, row):

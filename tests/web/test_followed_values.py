@@ -68,10 +68,9 @@ def test_value_that_a_colleague_entered_meanwhile_does_not_follow(alice, row):
     assert (now(row).cluster.name, now(row).cluster.organizational_unit) == ("PROD", "OU=Own")
 
 
-def test_assumed_title_follows_the_client_in_the_other_plans_of_a_deal(alice, team, row):
+def test_assumed_title_follows_the_client_in_the_other_plans_of_a_project(alice, team, row):
     other = create_plan(team=team, plan=now(row), by=alice)
-    other.option_of = row
-    other.save()
+    row.project.add_plan(other)
 
     renamed = replace(now(row), client=Client(name="Fabrikam AG"))
     save_plan(row=row, plan=renamed, version=1, by=alice)

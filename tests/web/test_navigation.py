@@ -11,7 +11,7 @@ from planner.offers import offer_json
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan
-from tests.support.deals import a_deal, accept, plans_of, release
+from tests.support.projects import a_bare_project, accept, plans_of, release
 
 pytestmark = pytest.mark.django_db
 
@@ -25,7 +25,7 @@ def web(sign_in, alice):
 
 @pytest.fixture
 def options(team, alice):
-    return a_deal(team, alice)
+    return a_bare_project(team, alice)
 
 
 @pytest.fixture
@@ -213,5 +213,5 @@ def test_client_page_shows_the_accepted_option_with_its_stage(web, team, decided
     page = web.get(re.search(r'href="([^"]+/clients/\w+/)"', clients)[1])
 
     ((_, _, (line,)),) = page.context["groups"]
-    assert (line.row.decided, line.deal.title) == (decided["B"], "Accepted")
+    assert (line.row.chosen_option, line.status.title) == (decided["B"], "Accepted")
     assert "option B</small>" in page.text

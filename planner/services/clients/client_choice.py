@@ -6,7 +6,7 @@ from django.db.models import Model
 
 from planner.core.client_names import normalize_client_name, same_client, without_legal_form
 from planner.core.plan import Plan
-from planner.models import Export, Plan as PlanRow, Revision
+from planner.models import Export, Offer, Plan as PlanRow, Revision
 from planner.services.clients import client_change
 
 
@@ -122,15 +122,16 @@ def _can_return(row: PlanRow) -> bool:
     their changes in the plan. These changes must therefore be undone first.
     """
     kinds: set[type[Model]] = {*client_change.BY_REVISION, *client_change.BY_TIME}
-    work = [kind for kind in kinds - {Revision, Export} if hasattr(kind, "plan")]
-    for option in PlanRow.objects.of_deal(row):
+    work = {kind: "plan" for kind in kinds - {Revision, Export} if hasattr(kind, "plan")}
+    work[Offer] = Offer.plan_lookup
+    for option in PlanRow.objects.of_project(row):
         start = client_change.client_start(option)
         if start is None:  # this option was added for the present client
             return False
         if option.digests != start.digests:
             return False
-        for kind in work:
+        for kind, lookup in work.items():
             since = client_change.since_revision(kind, start.number, start.made_at)
-            if kind._base_manager.filter(since, plan=option).exists():
+            if kind._base_manager.filter(since, **{lookup: option}).exists():
                 return False
     return True

@@ -6,8 +6,9 @@ from planner.core.plan import Plan
 from planner.models import ClientReply, Plan as PlanRow
 from planner.offers.schema import Offer
 from planner.offers.sold_materials import Sale
-from planner.services.deals import Deal, deal_of
 from planner.services.offers.released import released_offer
+from planner.services.projects.status import ProjectStatus
+from planner.services.projects.status_cache import status_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -17,32 +18,36 @@ class AcceptedOrder:
     ``reply`` is None if the acceptance was recorded by the team.
     """
 
-    deal: Deal
+    status: ProjectStatus
     offer: Offer
     key: str
     reply: ClientReply | None
 
 
-def is_accepted(first: PlanRow) -> bool:
+def is_accepted(row: PlanRow) -> bool:
     """Return whether the client accepted an option of the newest published proposal."""
-    deal = deal_of(first)
-    return "accepted" in deal.dates and deal.offer.startswith("release") and not deal.lacks_option
+    status = status_of(row.project)
+    return (
+        "accepted" in status.dates
+        and status.offer.startswith("release")
+        and not status.lacks_option
+    )
 
 
-def accepted_order(first: PlanRow) -> AcceptedOrder | None:
-    """Return the accepted order of the project whose first plan is ``first``, or None."""
-    offer = released_offer(first) if is_accepted(first) else None
+def accepted_order(row: PlanRow) -> AcceptedOrder | None:
+    """Return the accepted order of the project that a plan belongs to, or None."""
+    offer = released_offer(row) if is_accepted(row) else None
     if offer is None:
         return None
-    deal = deal_of(first)
-    key = deal.option.partition(":")[0]
-    key = key if key in offer.keys else first.decided.letter or offer.best
+    status = status_of(row.project)
+    key = status.option.partition(":")[0]
+    key = key if key in offer.keys else row.proposal_plan.chosen_option.letter or offer.best
     if key not in offer.keys:
         return None
     replies = ClientReply.objects.filter(
-        release=int(deal.offer.split()[1]), kind=ClientReply.Kind.ACCEPTED
+        release=int(status.offer.split()[1]), kind=ClientReply.Kind.ACCEPTED
     )
-    return AcceptedOrder(deal, offer, key, replies.defer("page").first())
+    return AcceptedOrder(status, offer, key, replies.defer("page").first())
 
 
 def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
@@ -50,10 +55,10 @@ def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
 
     Items that belong to no cluster are listed with the project's first one.
     """
-    order = None if row.is_closed else accepted_order(row.option_of or row)
+    order = None if row.is_closed else accepted_order(row)
     if order is None:
         return None
-    is_first = not (row.cluster and row.option_of_id)
+    is_first = row.is_first or not row.cluster
     lines = (
         replace(each, piece=each.piece and replace(each.piece, cluster=""))
         for each in order.offer.prices or ()

@@ -1,4 +1,4 @@
-"""Total prices of a deal's options, from the accepted release or else the current draft."""
+"""Total prices of a project's options, from the accepted release or else the current draft."""
 
 from collections.abc import Mapping
 
@@ -10,17 +10,18 @@ from planner.services.offers.released import released_offer
 from planner.services.offers.storing import current_offer, read_offer
 
 
-def option_prices(first: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, int | None]]:
-    """Return a deal's offer and a mapping from option letter to total price in cents.
+def option_prices(row: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, int | None]]:
+    """Return a project's offer and a mapping from option letter to total price in cents.
 
-    ``first`` is the deal's first plan. Totals exclude VAT, and a total is None while any of its
-    items is not priced. Once the client has accepted an option, the released offer is used instead
-    of the draft. Return ``(None, {})`` if there is no offer.
+    Totals exclude VAT, and a total is None while any of its items is not priced. Once the client
+    has accepted an option, the released offer is used instead of the draft. Return ``(None, {})``
+    if there is no offer.
     """
+    first = row.proposal_plan
     stored = current_offer(first)
     if stored is None:
         return None, {}
-    accepted = released_offer(first) if first.accepted_id else None
+    accepted = released_offer(first) if first.project.accepted_id else None
     if accepted:  # the accepted price stands, even if the draft changes
         return accepted, {key: total(accepted, key) for key in accepted.keys}
     offer = read_offer(stored)

@@ -14,7 +14,7 @@ RECOVERED = "Restored after the client was renamed"
 def has_hidden_proposal(row: PlanRow) -> bool:
     """Return whether the plan has a proposal from before it was assigned to its current client."""
     client_since = row.client_since_at
-    return client_since is not None and row.offers.filter(made_at__lt=client_since).exists()
+    return client_since is not None and row.project.offers.filter(made_at__lt=client_since).exists()
 
 
 @transaction.atomic
@@ -26,8 +26,8 @@ def recover_renamed_client(*, row: PlanRow, by: User) -> None:
     history.
     """
     confirm_same_client(row=row, by=by)
-    first = PlanRow.objects.get(pk=row.option_of_id or row.pk)
-    offers = list(since_client_change(first.offers.select_for_update(), first))
+    first = PlanRow.objects.get(pk=row.project.first_plan_id)
+    offers = list(since_client_change(first.project.offers.select_for_update(), first))
     if len(offers) < 2:
         return
     kept = next((each for each in offers if each.releases.exists()), offers[-1])

@@ -17,18 +17,17 @@ def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
     """
     if not row.cluster:
         return ()
-    rows = PlanRow.objects.visible_to(user).of_deal(row).exclude(pk=row.pk)
+    rows = PlanRow.objects.visible_to(user).of_project(row).exclude(pk=row.pk)
     return tuple(map(load_stored_plan, rows.exclude(cluster=None).order_by("pk")))
 
 
 def is_committed(row: PlanRow) -> bool:
     """Return whether a plan is published, accepted, being built or in operation."""
-    first = row.first_of_deal
-    if row.stage != "proposal" or any(
-        e.accepted_at or e.ordered_at or e.in_operation_at for e in (row, first)
-    ):
+    project = row.project
+    is_marked = project.accepted_at or project.ordered_at or project.in_operation_at
+    if row.stage != "proposal" or is_marked:
         return True
-    covering = Q(plan=row) | Q(plan=first, offer__isnull=False)
+    covering = Q(plan=row) | Q(plan=row.proposal_plan, offer__isnull=False)
     since = row.client_since_at or row.created_at
     published = Release.objects.filter(covering, withdrawn_at=None, issued_at__gte=since)
     return published.exists() or row.step_records.exists()

@@ -8,7 +8,7 @@ from django.utils import timezone
 from planner.comparison import changes_summary
 from planner.core import sections
 from planner.core.plan import Plan
-from planner.models import Plan as PlanRow, Revision, SectionDocument, User
+from planner.models import Plan as PlanRow, Project, Revision, SectionDocument, User
 from planner.rules import pack_version
 from planner.services import comments, webhooks
 from planner.services.clients.client_choice import (
@@ -75,17 +75,12 @@ def write_revision(
     row.rule_pack = OPEN
     row.changed_by = by
     names = ("version", "digests", "history_sha256", "rule_pack", "changed_by", "changed_at")
-    client = ("client_since", "client_since_at")
-    row.save(update_fields=[*columns, *names, *client])
+    row.save(update_fields=[*columns, *names])
     revision.save(force_insert=True)
     webhooks.announce(webhooks.SAVED, row, revision=revision.number)
-    if row.option_of_id:  # lists show the last change of a deal
-        first = PlanRow.objects.filter(pk=row.option_of_id)
-        first.update(changed_at=revision.made_at, changed_by=by, turn=None)
-    elif old is not None:  # a deal's price and approval are those of a revision
-        with_either = PlanRow.objects.filter(pk=row.pk, deal__has_any_keys=["offer", "approval"])
-        if with_either.update(turn=None):
-            row.turn = None
+    # Of a project's status, only the price and the approval depend on a revision.
+    project = Project.objects.filter(pk=row.project_id)
+    project.filter(status__has_any_keys=["offer", "approval"]).expire_status()
 
 
 def _summarize_changes(old: Plan | None, new: Plan, changed: Iterable[str]) -> str:

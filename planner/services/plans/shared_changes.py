@@ -39,13 +39,13 @@ class PlanChange:
 
 
 def _has_other_plans(row: PlanRow) -> bool:
-    return bool(row.letter or row.cluster or row.option_of_id)
+    return bool(row.letter or row.cluster or not row.is_first)
 
 
 def lock_project(row: PlanRow) -> None:
     """Lock a project's plans in a fixed order, so that saves to two of them cannot deadlock."""
     if _has_other_plans(row):
-        list(PlanRow.objects.of_deal(row).select_for_update().order_by("pk").values_list("pk"))
+        PlanRow.objects.of_project(row).lock()
 
 
 def open_options(row: PlanRow, user: User, action: Action = Action.EDIT) -> list[PlanRow]:
@@ -56,8 +56,8 @@ def open_options(row: PlanRow, user: User, action: Action = Action.EDIT) -> list
     """
     if row.cluster or not _has_other_plans(row):
         return []
-    rows = PlanRow.objects.allowed(user, action).of_deal(row).filter(cluster=None)
-    rows = rows.select_related("team", "option_of").order_by("letter")
+    rows = PlanRow.objects.allowed(user, action).of_project(row).filter(cluster=None)
+    rows = rows.select_related("team", "project").order_by("letter")
     found = [each for each in rows if not each.is_closed]
     return found if row in found else []
 
@@ -76,7 +76,7 @@ def plans_of_batches(
     """Return the project's other plans that the user may see, by the saves that changed them."""
     if not batches:
         return {}
-    rows = PlanRow.objects.visible_to(user).of_deal(row).exclude(pk=row.pk).in_bulk()
+    rows = PlanRow.objects.visible_to(user).of_project(row).exclude(pk=row.pk).in_bulk()
     revisions = Revision.objects.filter(plan__in=rows.values(), batch__in=batches)
     pairs = revisions.order_by("plan__letter", "plan_id").values_list("batch", "plan_id")
     return by_key((batch, rows[pk]) for batch, pk in pairs)
@@ -107,7 +107,7 @@ def shared_changes(
     options = open_options(row, by) if all_options else []
     undone = row.revisions.get(number=undoes) if undoes and options else None
     changes = []
-    others = PlanRow.objects.of_deal(row).exclude(pk=row.pk).order_by("pk")
+    others = PlanRow.objects.of_project(row).exclude(pk=row.pk).order_by("pk")
     for other in others.select_related("team").select_for_update(of=("self",)):
         plan = load_stored_plan(other)
         reverted = _reverted(other, plan, undone) if undone and other in options else None
@@ -163,9 +163,9 @@ def authorize_shared(
 ) -> None:
     """Raise ``SharedChangeError`` unless the user may edit every plan that a save affects.
 
-    ``change`` is the save itself, and ``others`` are the changes that it causes in the deal's other
-    plans. Set ``for_team`` if the save assigns the plan to another client. That affects the team's
-    proposal, so only the user's team role counts.
+    ``change`` is the save itself, and ``others`` are the changes that it causes in the project's
+    other plans. Set ``for_team`` if the save assigns the plan to another client. That affects the
+    team's proposal, so only the user's team role counts.
     """
     if not (others or for_team):
         return

@@ -9,7 +9,7 @@ from collections import Counter
 from django.db import transaction
 from django.db.models import QuerySet
 
-from planner.models import Membership, Plan as PlanRow, Team, User
+from planner.models import Membership, Plan as PlanRow, Project, Team, User
 from planner.services import audit
 
 
@@ -22,21 +22,24 @@ def possible_owners(team: Team) -> QuerySet[User]:
 @transaction.atomic
 def change_owner(*, row: PlanRow, to: User, by: User) -> None:
     """Make ``to``, one of the ``possible_owners``, the owner of the project of ``row``."""
-    first = row.first_of_deal
-    PlanRow.objects.of_deal(row).update(owner=to)
-    if first.owner_id != to.pk:
+    if Project.objects.filter(pk=row.project_id).exclude(owner=to).update(owner=to):
         event_text = f"made {to} the project owner"
-        audit.record(team=row.team, kind="plan.owner", text=event_text, by=by, plan=first)
+        audit.record(
+            team=row.team, kind="plan.owner", text=event_text, by=by, plan=row.proposal_plan
+        )
 
 
 def projects_by_owner(team: Team) -> Counter[int]:
     """Return the number of a team's projects by their owner's ID, without the recycle bin."""
-    rows = PlanRow.objects.filter(team=team, deleted_at=None).one_per_deal()
-    return Counter(rows.filter(owner__in=possible_owners(team)).values_list("owner", flat=True))
+    rows = PlanRow.objects.filter(team=team, deleted_at=None)
+    owned = Project.objects.filter(pk__in=rows.values("project"), owner__in=possible_owners(team))
+    return Counter(owned.values_list("owner", flat=True))
 
 
 def hand_over_projects(team: Team, *, of: User, to: User) -> int:
     """Make ``to`` the owner of the team's projects that ``of`` owns, and return their number."""
     count = projects_by_owner(team)[of.pk]
-    PlanRow.objects.filter(team=team, owner=of).update(owner=to)
+    rows = PlanRow.objects.filter(team=team, project__owner=of)
+    rows.lock()
+    Project.objects.filter(pk__in=rows.values("project")).update(owner=to)
     return count

@@ -79,13 +79,12 @@ def open_plan(
     return OpenedPlan(row, load_stored_plan(row), may, is_closed=row.is_closed)
 
 
-def deal_of_team(request: HttpRequest, code: UUID, action: Action = Action.READ) -> PlanRow:
-    """Return the first plan of the deal that the plan ``code`` is in, for team members only.
+def find_proposal_plan(request: HttpRequest, code: UUID, action: Action = Action.READ) -> PlanRow:
+    """Return the ``proposal_plan`` of the plan ``code``, for team members only.
 
-    The first plan holds the deal's offer. Anybody outside the team gets a 404, because guests must
-    not see prices.
+    Anybody outside the team gets a 404, because guests must not see prices.
     """
-    return find_plan(request, code, action, for_team=True).first_of_deal
+    return find_plan(request, code, action, for_team=True).proposal_plan
 
 
 def log_api_download(

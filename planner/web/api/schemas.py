@@ -110,13 +110,15 @@ class PlanSummary(Schema):
     def of_rows(cls, rows: Iterable[PlanRow], user: User) -> list[PlanSummary]:
         """Build a ``PlanSummary`` for each plan row.
 
-        ``option_of`` and ``accepted`` refer to other plans in the same deal, and are None unless
+        ``option_of`` and ``accepted`` refer to other plans in the same project, and are None unless
         the user may read those plans.
         """
         rows = list(rows)
-        named = {pk for row in rows for pk in (row.pk, row.option_of_id, row.accepted_id) if pk}
-        visible = PlanRow.objects.visible_to(user).filter(pk__in=named).select_related("option_of")
+        related = PlanRow.objects.visible_to(user).filter(project__in={e.project_id for e in rows})
+        visible = list(related.select_related("project"))
         codes: dict[int | None, uuid.UUID] = {each.pk: each.code for each in visible}
+        option_of = {e.pk: e.project.first_plan_id for e in visible if not e.is_first}
+        accepted = {each.pk: each.project.accepted_id for each in visible if each.is_first}
         closed = {each.pk for each in visible if each.is_closed}
         same = cls.model_fields.keys() - {"client", "team", "option_of", "accepted", "is_closed"}
         return [
@@ -124,8 +126,8 @@ class PlanSummary(Schema):
                 **{name: getattr(row, name) for name in same},
                 client=row.client_name,
                 team=row.team.name,
-                option_of=codes.get(row.option_of_id),
-                accepted=codes.get(row.accepted_id),
+                option_of=codes.get(option_of.get(row.pk)),
+                accepted=codes.get(accepted.get(row.pk)),
                 is_closed=row.pk in closed,
             )
             for row in rows

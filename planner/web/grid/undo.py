@@ -163,7 +163,7 @@ def go_back(request: PageRequest, row: PlanRow) -> HttpResponse:
     except Resolver404:
         return redirect("plan", row.code)
     where = match.kwargs
-    rows = PlanRow.objects.visible_to(request.user).of_deal(row)
+    rows = PlanRow.objects.visible_to(request.user).of_project(row)
     shown = rows.filter(code=where["code"]).first() if "code" in where else None
     is_proposal_tab = (match.url_name or "").startswith("plan-proposal-edit-")
     if shown is None or not (match.url_name in PAGES or is_proposal_tab):

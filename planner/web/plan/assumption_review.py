@@ -23,7 +23,7 @@ def page(request: PageRequest, code: UUID, clientreply: int) -> HttpResponse:
     """Show the client's answers and their effect on the plan. POST applies or dismisses them."""
     opened = open_plan(request, code, Action.EDIT, for_team=True)
     row = opened.row
-    reply = get_object_or_404(all_replies(row.option_of or row), pk=clientreply)
+    reply = get_object_or_404(all_replies(row.proposal_plan), pk=clientreply)
     if opened.is_closed:
         return redirect("plan", code)
     if request.method == "POST":

@@ -151,10 +151,10 @@ def _render_comments(
     request: PageRequest, opened: OpenedPlan, topic: CommentTarget, form: CommentForm, made: int = 0
 ) -> HttpResponse:
     beside = wants_fragment(request)
-    options = list(PlanRow.objects.visible_to(request.user).of_deal(opened.row))
-    of_deal = comments.threads_on(options, for_guest=opened.is_guest)
+    options = list(PlanRow.objects.visible_to(request.user).of_project(opened.row))
+    of_project = comments.threads_on(options, for_guest=opened.is_guest)
     found = (
-        of_deal.annotate(
+        of_project.annotate(
             settled=ExpressionWrapper(Q(resolved_at__isnull=False), output_field=BooleanField()),
             mentions_user=mentions.has_unseen_mention(request.user),
         )
@@ -180,7 +180,7 @@ def _render_comments(
         "has_options": len(options) > 1,
         "has_guests": not opened.is_guest
         and Guest.objects.filter(plan__in=options, former_client="").exists(),
-        "open": of_deal.filter(resolved_at=None).count(),
+        "open": of_project.filter(resolved_at=None).count(),
         "people": mention_handles(each for each in people if each != request.user),
         "may_comment": Action.COMMENT in opened.may,
         "made": made,
@@ -200,7 +200,7 @@ def change_thread(request: PageRequest, code: UUID, comment: int) -> HttpRespons
     client).
     """
     opened = open_plan(request, code, Action.COMMENT)
-    able = list(PlanRow.objects.allowed(request.user, Action.COMMENT).of_deal(opened.row))
+    able = list(PlanRow.objects.allowed(request.user, Action.COMMENT).of_project(opened.row))
     seen = comments.comments_on(able, for_guest=opened.is_guest)
     seen |= comments.threads_on(able, for_guest=opened.is_guest)
     found = get_object_or_404(seen.select_related("plan__team"), pk=comment)

@@ -78,8 +78,7 @@ def _releases(opened: OpenedPlan) -> Iterator[Event]:
 
 def _proposals(opened: OpenedPlan) -> Iterator[Event]:
     url = reverse("plan-proposal-send", args=[opened.row.code])
-    deal = opened.row.option_of or opened.row
-    for each in proposals_of(deal).select_related("issued_by")[:SHOWN]:
+    for each in proposals_of(opened.row.proposal_plan).select_related("issued_by")[:SHOWN]:
         standing = "" if each.standing == each.Standing.VALID else each.get_standing_display()
         yield Event(each.issued_at, each.issued_by, each.title, url, standing)
 
@@ -90,7 +89,7 @@ def _replies(opened: OpenedPlan) -> Iterator[Event]:
     Unread questions are omitted for users who can answer them, because they already appear as the
     next step.
     """
-    row = opened.row.option_of or opened.row
+    row = opened.row.proposal_plan
     replies = ClientReply.objects.filter(link__plan=row).select_related("release")
     if Action.SHARE in opened.may:
         replies = replies.exclude(read_at=None, kind=ClientReply.Kind.QUESTION)

@@ -69,7 +69,7 @@ def settle_reply(request: PageRequest, code: UUID, clientreply: int) -> HttpResp
     opened = open_plan(request, code, Action.SHARE, for_team=True)
     # Every option's overview shows the replies to the proposal, which belong to the first option.
     own = unread_replies(opened.row).filter(pk=clientreply).first()
-    reply = own or get_object_or_404(unread_replies(opened.row.first_of_deal), pk=clientreply)
+    reply = own or get_object_or_404(unread_replies(opened.row.proposal_plan), pk=clientreply)
     answer = "" if "read" in request.POST else request.POST.get("answer", "").strip()[:LONGEST]
     if reply.kind == reply.Kind.QUESTION and not answer and "read" not in request.POST:
         messages.error(request, "Enter a reply, or mark the question as read.")

@@ -7,8 +7,8 @@ from planner.core.formatting import date
 from planner.documents.proposal.english.words import money
 from planner.models import Plan as PlanRow, User
 from planner.services.cluster_reports import running_cluster_state
-from planner.services.deals import Deal
 from planner.services.offers.value import offer_value
+from planner.services.projects.status import ProjectStatus
 from planner.services.releases import ApprovalState
 from planner.services.validation import newest_counts, report_state
 
@@ -29,16 +29,16 @@ class StatusLine:
 
 
 def status_lines(
-    row: PlanRow, deal: Deal | None, approval: ApprovalState, user: User
+    row: PlanRow, status: ProjectStatus | None, approval: ApprovalState, user: User
 ) -> Iterator[StatusLine]:
     """Yield the state of the proposal, the approval, validation and the running cluster.
 
-    ``deal`` is None for guests, who must not see anything about the proposal.
+    ``status`` is None for guests, who must not see anything about the proposal.
     """
-    if deal and deal.offer and deal.release:
-        yield StatusLine("Proposal", _proposal_state(row, deal, user), "plan-proposal")
-    if deal and deal.offer and deal.approval and "accepted" not in deal.dates:
-        text = APPROVAL[deal.approval.state].format(deal.approval.who)
+    if status and status.offer and status.release:
+        yield StatusLine("Proposal", _proposal_state(row, status, user), "plan-proposal")
+    if status and status.offer and status.approval and "accepted" not in status.dates:
+        text = APPROVAL[status.approval.state].format(status.approval.who)
         yield StatusLine("Proposal approval", text, "plan-proposal-send")
     if approval.has_begun:
         yield StatusLine("Build plan", approval.text, "plan-history")
@@ -48,22 +48,22 @@ def status_lines(
         yield StatusLine("Running cluster", state, "plan-validation-as-built")
 
 
-def _proposal_state(row: PlanRow, deal: Deal, user: User) -> str:
-    state = f"is valid until {date(deal.until)}" if deal.until else "has been sent"
-    if "accepted" in deal.dates:
-        state = f"was accepted{_describe_order(row.option_of or row, deal, user)}"
-    elif deal.is_declined:
+def _proposal_state(row: PlanRow, status: ProjectStatus, user: User) -> str:
+    state = f"is valid until {date(status.until)}" if status.until else "has been sent"
+    if "accepted" in status.dates:
+        state = f"was accepted{_describe_order(row, status, user)}"
+    elif status.is_declined:
         state = "was declined"
-    elif deal.is_over:
-        state = f"expired on {date(deal.until)}"
-    return f"version {deal.release} {state}"
+    elif status.is_over:
+        state = f"expired on {date(status.until)}"
+    return f"version {status.release} {state}"
 
 
-def _describe_order(first: PlanRow, deal: Deal, user: User) -> str:
+def _describe_order(row: PlanRow, status: ProjectStatus, user: User) -> str:
     """Return the accepted option and price as a remark in parentheses, if either is known."""
-    value = offer_value(first, deal, user)
-    letter = first.accepted.letter if first.accepted else ""
-    has_price = value and value.cents is not None and (letter or not first.letter)
+    value = offer_value(row, status, user)
+    letter = row.proposal_plan.chosen_option.letter if row.project.accepted_id else ""
+    has_price = value and value.cents is not None and (letter or not row.proposal_plan.letter)
     price = f"{money(value.cents, value.currency)} excluding VAT" if value and has_price else ""
     details = ", ".join(filter(None, (letter and f"option {letter}", price)))
     return details and f" ({details})"

@@ -8,6 +8,7 @@ from django.db.models import Exists, OuterRef, Q
 from django.urls import reverse
 
 from planner.models import ClientReply, Plan as PlanRow, Review, Team, UnseenMention, User
+from planner.models.plans import IS_FIRST
 from planner.services.approval import reviews_waiting_for
 from planner.services.clients.client_change import of_present_client
 from planner.services.mentions import unseen_mentions
@@ -49,17 +50,19 @@ def _client_questions(user: User) -> Iterator[InboxItem]:
     """Yield the unanswered questions on the user's projects and on links that the user sent."""
     projects = PlanRow.objects.filter(team__in=Team.objects.editable_by(user), deleted_at=None)
     # Looking up each question's plan keeps SQLite from scanning the plans of all teams.
-    project = PlanRow.objects.filter(pk=OuterRef("link__plan"), option_of=None)
+    project = PlanRow.objects.filter(IS_FIRST, pk=OuterRef("link__plan"))
     questions = ClientReply.objects.filter(
         Exists(project.assigned_to(user)) | (Exists(project) & Q(link__made_by=user)),
         link__plan__in=projects,
         kind=ClientReply.Kind.QUESTION,
         read_at=None,
     )
-    questions = of_present_client(questions, "link__plan").select_related("link__plan__accepted")
+    questions = of_present_client(questions, "link__plan").select_related(
+        "link__plan__project__accepted"
+    )
     for each in questions.defer("page").order_by("at"):
         row = each.link.plan
-        shown = row if row.decided.deleted_at else row.decided
+        shown = row if row.chosen_option.deleted_at else row.chosen_option
         url = reverse("plan", args=[shown.code], fragment="next")
         yield InboxItem("Client question", f"{each} asked a question", row, each.text, each.at, url)
 

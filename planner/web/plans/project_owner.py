@@ -9,26 +9,26 @@ from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
 from planner.models import Action, Plan as PlanRow, User
-from planner.services.deals import Deal, Turn
+from planner.services.projects.status import ProjectStatus, WaitingOn
 from planner.services.teams.project_owners import change_owner, possible_owners
 from planner.web.http import PageRequest
 from planner.web.plan.next_step import whose_turn
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
 
-def turn_for(user: User, row: PlanRow, deal: Deal) -> str:
+def turn_for(user: User, row: PlanRow, status: ProjectStatus) -> str:
     """Return who has to act next, naming the project owner if that is a colleague of the user."""
-    stored = row.first_of_deal.owner_id
-    is_colleagues = deal.turn == Turn.TEAM and stored != user.pk
+    stored = row.project.owner_id
+    is_colleagues = status.waiting_on == WaitingOn.TEAM and stored != user.pk
     if is_colleagues and (owner := possible_owners(row.team).filter(pk=stored or 0).first()):
         return f"Waiting on {owner}"
-    return whose_turn(row, deal)
+    return whose_turn(row, status)
 
 
 def owner_context(opened: OpenedPlan) -> dict[str, object]:
     """Return the context of ``plans/_project_owner.html``."""
     people = list(possible_owners(opened.row.team))
-    stored = opened.row.first_of_deal.owner_id
+    stored = opened.row.project.owner_id
     return {
         "project_owner": next((each for each in people if each.pk == stored), None),
         "possible_owners": people if Action.EDIT in opened.team_may else [],

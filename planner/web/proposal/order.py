@@ -49,13 +49,13 @@ def order_page(request: PageRequest, opened: OpenedProposal, order: AcceptedOrde
     if net is not None and tax is not None:
         sums.append((f"VAT ({percent(offer.vat_percent or 0)})", amount(tax, exact=exact)))
         sums.append(("Total including VAT", amount(net + tax, exact=exact)))
-    accepted = opened.row.decided
+    accepted = opened.row.chosen_option
     settle_verdicts([accepted])
     due = accepted.counts["due"]
     context = {
         "row": opened.option,
         "accepted": accepted,
-        "has_questions": order.deal.stage == "accepted" and bool(due["proposal"] or due["order"]),
+        "has_questions": order.status.stage == "accepted" and bool(due["proposal"] or due["order"]),
         "editable": opened.editable,
         "tabs": tab_links(opened, "order"),
         "order": order,

@@ -13,12 +13,14 @@ from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review
 from planner.offers.clusters import clusters_of
 from planner.offers.prices import total
 from planner.services import approval
-from planner.services.deals import Deal, deal_of, next_stage
 from planner.services.jobs import live_workers
 from planner.services.offers.documents import last_release_job
 from planner.services.offers.drafts import Draft, draft
 from planner.services.offers.released import released_offer
 from planner.services.offers.storing import current_offer, read_offer
+from planner.services.projects.stages import next_stage
+from planner.services.projects.status import ProjectStatus
+from planner.services.projects.status_cache import status_of
 from planner.services.proposal_links import client_links
 from planner.services.releases import is_up_to_date, visible_releases
 from planner.web.http import PageRequest, wants_fragment
@@ -36,7 +38,7 @@ class Proposal:
     """The current client proposal, as shown on the Send page.
 
     Alternative plans (options) share one proposal. ``first`` is the original plan, which the
-    proposal is stored with.
+    proposal is published under.
     """
 
     first: PlanRow
@@ -68,46 +70,47 @@ class OfferedOption:
 
 def load_proposal(request: PageRequest, opened: OpenedPlan) -> Proposal | None:
     """Return the plan's client proposal, or None if there is none or the user is a guest."""
-    first = opened.row.first_of_deal
+    first = opened.row.proposal_plan
     stored = None if opened.is_guest else current_offer(first)
     if stored is None:
         return None
-    stored.plan = first
     revision = stored.revisions.get(number=stored.version)
     return Proposal(first, stored, revision, draft(first, read_offer(stored), request.user))
 
 
 def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
     row, proposal = opened.row, load_proposal(request, opened)
-    deal = None if opened.is_guest else deal_of(row)
-    is_sold = deal is not None and "accepted" in deal.dates
+    status = None if opened.is_guest else status_of(row.project)
+    is_sold = status is not None and "accepted" in status.dates
     context: dict[str, object] = {
         "row": row,
         "plan": opened.plan,
         "proposal": proposal,
-        "deal": deal,
+        "status": status,
         "is_sold": is_sold,
-        "is_unsent": deal is not None and next_stage(deal) == "sent",
+        "is_unsent": status is not None and next_stage(status) == "sent",
         "may_release": Action.RELEASE in (opened.team_may if proposal else opened.may),
         "open": list(hurdles(proposal.draft) if proposal else _open_points(opened)),
         "releases": visible_releases(row, for_guest=opened.is_guest),
         **_approval(request, opened, proposal, is_sold=is_sold),
     }
-    if proposal and deal:
-        context |= _contents(proposal, deal, is_sold=is_sold) | _sending(request, opened, proposal)
+    if proposal and status:
+        context |= _contents(proposal, status, is_sold=is_sold) | _sending(
+            request, opened, proposal
+        )
         is_to_send = not (is_sold or context["up_to_date"] or context["job"])
         if (context["mine"] or is_to_send) and not wants_fragment(request):
             context["pages"] = preview_pages(proposal.draft)
     return context
 
 
-def _contents(proposal: Proposal, deal: Deal, *, is_sold: bool) -> dict[str, object]:
+def _contents(proposal: Proposal, status: ProjectStatus, *, is_sold: bool) -> dict[str, object]:
     """Return the options and dates of the draft, or of the version that the client accepted."""
     found = proposal.draft
     accepted = released_offer(proposal.first) if is_sold else None
     offer = accepted or found.prepared.proposal.offer
     totals = found.prepared.proposal.totals
-    marked = deal.option.partition(":")[0] if is_sold else offer.best
+    marked = status.option.partition(":")[0] if is_sold else offer.best
     state = "Accepted" if is_sold else "Recommended"
     options = []
     for each in offer.options:
@@ -153,7 +156,7 @@ def _sending(request: PageRequest, opened: OpenedPlan, proposal: Proposal) -> di
 
 def pending_reviews(opened: OpenedPlan) -> QuerySet[Review]:
     """Return the unanswered approval requests, which for team members include all options."""
-    plans = PlanRow.objects.of_deal(opened.row).filter(deleted_at=None)
+    plans = PlanRow.objects.of_project(opened.row).filter(deleted_at=None)
     reviews = opened.row.reviews.all() if opened.is_guest else Review.objects.filter(plan__in=plans)
     pending = reviews.filter(answer=Review.Answer.NONE)
     return opened.filter_visible(pending.select_related("plan", "reviewer", "asked_by"))

@@ -85,9 +85,8 @@ def tab_links(opened: OpenedPlan, current: str) -> list[TabLink]:
     the page that links to it.
     """
     option = opened.option if isinstance(opened, OpenedProposal) else opened.row
-    first = opened.row if isinstance(opened, OpenedProposal) else option.option_of or option
-    has_offer = current_offer(first) is not None
-    has_order = has_offer and is_accepted(first)
+    has_offer = current_offer(opened.row) is not None
+    has_order = has_offer and is_accepted(opened.row)
     tabs = TABS if Action.EDIT in opened.team_may else TABS[:1]
     pages = [] if has_offer else [("start", "Proposal", "plan-proposal")]
     if has_order:
@@ -95,7 +94,7 @@ def tab_links(opened: OpenedPlan, current: str) -> list[TabLink]:
     if has_offer:
         pages += [(each.slug, each.title, f"plan-proposal-edit-{each.slug}") for each in tabs]
     marks = {current: "page"}
-    if has_cost_source(first):
+    if has_cost_source(opened.row):
         pages.append(("costs", "Cost comparison", "plan-proposal-costs"))
     elif current == "costs":
         marks = {"prices" if has_offer else "start": "true"}

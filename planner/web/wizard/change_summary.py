@@ -13,12 +13,12 @@ from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
 from planner.offers.pieces import pieces
 from planner.offers.schema import Offer
-from planner.services.deals import deal_of
 from planner.services.move_overview import calendar_of_draft
 from planner.services.offer_defaults import find_list_price
 from planner.services.offers.released import released_calendar
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.prices import price_list
+from planner.services.projects.status_cache import status_of
 from planner.web.findings.change_preview import ChangePreview
 from planner.web.wizard.design_changes import describe_design
 from planner.web.wizard.finding_effects import FindingEffects, finding_effects
@@ -104,7 +104,7 @@ def summarize_change(
     price = dates = None
     if with_price:
         price = _price_change(row, before, after)
-        dates = _date_change(row.option_of or row)
+        dates = _date_change(row)
     return ChangeSummary(
         asked=and_list(answers),
         hardware=describe_hardware(before, after),
@@ -116,15 +116,14 @@ def summarize_change(
     )
 
 
-def _date_change(first: PlanRow) -> DateChange | None:
+def _date_change(row: PlanRow) -> DateChange | None:
     """Return how releasing the proposal again would shift the project's end date.
 
-    ``first`` is the plan that the proposal is stored with. Return None if the date would not
-    change, or if the proposal is not awaiting the client's decision.
+    Return None if the date would not change or the proposal is not awaiting the client's decision.
     """
-    if deal_of(first).stage not in ("sent", "asked"):
+    if status_of(row.project).stage not in ("sent", "asked"):
         return None
-    was, now = released_calendar(first), calendar_of_draft(first)
+    was, now = released_calendar(row), calendar_of_draft(row)
     return DateChange(was.end, now.end) if was and now and was.end != now.end else None
 
 
@@ -133,7 +132,7 @@ def _prices(row: PlanRow, plan: Plan) -> Offer:
 
     If no offer has been saved for the plan ``row``, start from an empty offer.
     """
-    stored = current_offer(row.option_of or row)
+    stored = current_offer(row)
     return with_pieces(read_offer(stored) if stored else Offer(), {"": plan}, TEXTS)
 
 

@@ -28,7 +28,7 @@ class Correction(NamedTuple):
 class Draft:
     """The forms of one or more steps, bound to the plan ``base``.
 
-    ``others`` are the plans of the deal's other clusters.
+    ``others`` are the plans of the project's other clusters.
     """
 
     def __init__(

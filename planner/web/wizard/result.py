@@ -63,7 +63,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "editable": opened.editable,
         "checks": checks_for(LAST, report),
         "may_propose": opened.edits_for_team,
-        "has_proposal": not opened.is_guest and bool(current_offer(row.option_of or row)),
+        "has_proposal": not opened.is_guest and bool(current_offer(row)),
     }
     has_faults = any(each.level in FAULTS for each in report.findings)
     found = _recommend(opened.plan, *opened.terms) if has_faults else None

@@ -51,7 +51,7 @@ class Review:
     def has_nothing_to_lose(self) -> bool:
         """Return whether the change replaces no entered value, and nobody relies on the design."""
         row = self.opened.row
-        if current_offer(row.first_of_deal) or is_committed(row):
+        if current_offer(row) or is_committed(row):
             return False
         return not replaces_entered_values(self.opened.plan, self.plan)
 

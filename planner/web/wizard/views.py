@@ -83,7 +83,7 @@ def _read_draft(
     if version != row.version:
         seen = with_design(plan_as_of(row, version, opened.plan), others)
         rebased = rebase(steps, sent, seen, base)
-        sent, conflict = rebased.sent, rebased.message(str(row.last_save.author or "someone"))
+        sent, conflict = rebased.sent, rebased.message(str(row.changed_by or "someone"))
     return Draft(steps, base, sent, others), conflict
 
 
@@ -134,6 +134,6 @@ def _render(
         **more,
     }
     if opened.edits_for_team and "new_option" in (request.POST or request.GET):
-        has_proposal = current_offer(opened.row.first_of_deal) is not None
+        has_proposal = current_offer(opened.row) is not None
         context["new_option"] = {"goto": "proposal/" if has_proposal else ""}
     return render(request, "wizard/step.html", context)

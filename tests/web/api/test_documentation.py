@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from planner import plan_json
-from planner.models import Plan as PlanRow
+from planner.models import Project
 from planner.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.offers.options import add_option
@@ -36,7 +36,7 @@ def test_api_documentation_examples_run_against_live_server(
     plan = replace(plan, client=Client(name="Fabrikam"))
     row = create_plan(team=team, plan=plan, by=alice)
     rejected = add_option(row=row, by=alice)
-    PlanRow.objects.filter(pk=row.pk).update(accepted=row)
+    Project.objects.filter(pk=row.project_id).update(accepted=row)
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
     monkeypatch.setenv("TOKEN", token)
 

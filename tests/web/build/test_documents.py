@@ -28,7 +28,7 @@ from planner.web.document_response import document_name
 from planner.web.rate_limits import TOO_MANY
 from tests.conftest import PASSWORD
 from tests.support.builders import a_plan
-from tests.support.deals import a_deal, accept, plans_of, release as release_proposal
+from tests.support.projects import a_bare_project, accept, plans_of, release as release_proposal
 
 pytestmark = pytest.mark.django_db
 
@@ -450,7 +450,7 @@ def test_release_document_can_be_requested_from_documents_page(web, row, alice):
 
 
 def test_acceptance_marks_only_the_drafts_of_the_option_that_was_not_chosen(web, team, alice):
-    first = a_deal(team, alice)["A"]
+    first = a_bare_project(team, alice)["A"]
     earlier = ask(first, alice, "done")
     version = release_plan(row=first, by=alice, status="approval")
     frozen = dict(version.frozen)
@@ -476,7 +476,7 @@ def test_acceptance_marks_only_the_drafts_of_the_option_that_was_not_chosen(web,
 
 @pytest.mark.slow
 def test_kit_and_word_file_of_option_that_was_not_chosen_carry_the_warning(web, team, alice):
-    first = a_deal(team, alice)["A"]
+    first = a_bare_project(team, alice)["A"]
     accept(release_proposal(first, alice), alice, "B")
     for kind in ("build_kit", "build_plan_word"):
         web.post(url("plan-documents-make", first), {"kind": kind})

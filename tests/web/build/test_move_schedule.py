@@ -19,9 +19,9 @@ from planner.services.offers.storing import create_offer, current_offer, read_of
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import a_plan
-from tests.support.deals import a_deal, release
 from tests.support.exports import rvtools, vm_row
 from tests.support.pages import form_data
+from tests.support.projects import a_bare_project, release
 from tests.support.vm_imports import add_export
 
 pytestmark = pytest.mark.django_db
@@ -65,10 +65,10 @@ def test_waves_of_every_option_fall_within_migration_phase(web, options):
 
 @pytest.mark.slow
 def test_option_migrates_imported_vms_on_dates_that_client_was_promised(team, alice):
-    first = a_deal(team, alice)["A"]
+    first = a_bare_project(team, alice)["A"]
     export = read_inventory(rvtools([vm_row(f"web{index:02}") for index in range(30)]))
     first = add_export(row=first, by=alice, inventory=export, file_name="a.xlsx")
-    second = first.options.get()
+    second = first.other_plans.get()
     save_plan(
         row=second,
         plan=replace(snapshot(second), vms=snapshot(first).vms),

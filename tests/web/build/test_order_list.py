@@ -14,7 +14,7 @@ from planner.offers.schema import Price
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import a_plan, example
-from tests.support.deals import a_project, accept, plans_of, release
+from tests.support.projects import a_project, accept, plans_of, release
 from tests.support.stored import now
 
 pytestmark = pytest.mark.django_db

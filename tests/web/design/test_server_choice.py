@@ -207,12 +207,12 @@ def test_choosing_server_creates_complete_plan_without_blockers(web, row):
 
 
 @pytest.mark.slow
-def test_second_cluster_of_deal_numbers_its_names_and_ip_addresses_after_first_clusters(
+def test_second_cluster_of_project_numbers_its_names_and_ip_addresses_after_first_clusters(
     web, row, team, alice
 ):
     other = create_plan(team=team, plan=stored(row), by=alice)
     PlanRow.objects.filter(pk=row.pk).update(cluster="Production")
-    PlanRow.objects.filter(pk=other.pk).update(cluster="DMZ", option_of=row)
+    row.project.add_plan(other, cluster="DMZ")
     for each in (row, other):
         web.post(address(each), SMALL)
         web.post(address(each, "plan-servers-create"), {"version": "1", "server": "Small"})

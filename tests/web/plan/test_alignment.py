@@ -19,9 +19,9 @@ from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.vm_uploads import request_reading
 from planner.services.worker import run_batch
-from tests.support.deals import a_project, accept, release
 from tests.support.exports import rvtools, vm_row
 from tests.support.pages import form_data
+from tests.support.projects import a_project, accept, release
 from tests.support.stored import now
 from tests.support.vm_imports import add_export
 from tests.web.wizard.pages import open_step
@@ -157,7 +157,7 @@ def test_rejected_option_keeps_its_workload_and_title_even_in_an_undo(web, alice
 def test_other_cluster_keeps_its_workload_and_title(web, team, alice, project):
     one, other = (create_plan(team=team, plan=now(project["A"]), by=alice) for _ in "12")
     PlanRow.objects.filter(pk=one.pk).update(cluster="Production")
-    PlanRow.objects.filter(pk=other.pk).update(cluster="Test", option_of=one)
+    one.project.add_plan(other, cluster="Test")
 
     change(one, alice, ("vms", 0, "count"), 50)
     change(one, alice, ("title",), "Production")

@@ -14,8 +14,8 @@ from planner.models import Comment, CommentNotice, Event, Guest, Membership, Pla
 from planner.services import comment_notifications, comments
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import a_network, a_nic, a_node, a_plan
-from tests.support.deals import a_deal
 from tests.support.pages import tab_url
+from tests.support.projects import a_bare_project
 
 pytestmark = pytest.mark.django_db
 
@@ -332,41 +332,42 @@ def test_guest_cannot_read_or_answer_team_only_comment(row, alice, mallory):
 
 
 @pytest.mark.slow
-def test_comments_page_shows_comments_from_all_options_of_the_deal(team, alice, bob):
-    deal = a_deal(team, alice)
-    say(alice, deal["A"], "About the array")
-    say(bob, deal["B"], "About the drives")
+def test_comments_page_shows_comments_from_all_options_of_the_project(team, alice, bob):
+    project = a_bare_project(team, alice)
+    say(alice, project["A"], "About the array")
+    say(bob, project["B"], "About the drives")
 
     web = web_of(alice)
-    for row in deal.values():
+    for row in project.values():
         page = web.get(address(row)).text
         assert all(each in page for each in ("About the array", "About the drives"))
-        assert all(f"Option {letter}</span>" in page for letter in deal)
+        assert all(f"Option {letter}</span>" in page for letter in project)
         assert "Comments (2 open)</a>" in web.get(reverse("plan", args=[row.code])).text
-    drives = Comment.objects.get(plan=deal["B"])
+    drives = Comment.objects.get(plan=project["B"])
     answered = web.post(
-        reverse("plan-comment", args=[deal["A"].code, drives.pk]), {"do": "answer", "text": "Yes"}
+        reverse("plan-comment", args=[project["A"].code, drives.pk]),
+        {"do": "answer", "text": "Yes"},
     )
 
-    assert answered["Location"] == f"{address(deal['A'])}#c-{drives.pk}"
-    assert drives.answers.get().plan == deal["B"]
+    assert answered["Location"] == f"{address(project['A'])}#c-{drives.pk}"
+    assert drives.answers.get().plan == project["B"]
 
 
 @pytest.mark.slow
-def test_guest_sees_comments_only_on_deal_options_they_were_invited_to(team, alice, mallory):
-    deal = a_deal(team, alice)
-    Guest.objects.create(plan=deal["A"], user=mallory, role="reviewer")
-    for letter, row in deal.items():
+def test_guest_sees_comments_only_on_project_options_they_were_invited_to(team, alice, mallory):
+    project = a_bare_project(team, alice)
+    Guest.objects.create(plan=project["A"], user=mallory, role="reviewer")
+    for letter, row in project.items():
         web_of(alice).post(address(row), {"text": f"On {letter}", "about": "", "for_guests": "on"})
-    other = Comment.objects.get(plan=deal["B"])
+    other = Comment.objects.get(plan=project["B"])
 
-    page = web_of(mallory).get(address(deal["A"])).text
+    page = web_of(mallory).get(address(project["A"])).text
     assert ["On A" in page, "On B" in page] == [True, False]
-    where = reverse("plan-comment", args=[deal["A"].code, other.pk])
+    where = reverse("plan-comment", args=[project["A"].code, other.pk])
     assert web_of(mallory).post(where, {"do": "resolve"}).status_code == 404
 
-    Guest.objects.create(plan=deal["B"], user=mallory, role="viewer")
-    page = web_of(mallory).get(address(deal["A"])).text
+    Guest.objects.create(plan=project["B"], user=mallory, role="viewer")
+    page = web_of(mallory).get(address(project["A"])).text
     assert ["On A" in page, "On B" in page] == [True, True]
     assert page.count('value="resolve"') == 1  # the guest is only a viewer of option B
     assert web_of(mallory).post(where, {"do": "resolve"}).status_code == 404

@@ -1,4 +1,4 @@
-"""Tests for how a deal's options (alternative plans for one client) appear in the interface.
+"""Tests for how a project's options (alternative plans for one client) appear in the interface.
 
 They cover the plan page, the plan list, search and the recycle bin.
 """
@@ -11,41 +11,42 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.models import Guest, Plan as PlanRow
+from planner.models import Guest, Plan as PlanRow, Project
 from planner.offers.schema import Price
 from planner.rules import pack_version
 from planner.schema import Client
 from planner.services.api_tokens import create_token
-from planner.services.deals import deal_changed, deal_of
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.validation import store_validation_report
 from planner.validation.report import ReportedTest, ValidationReport
 from tests.support.builders import a_node
-from tests.support.deals import a_deal, accept, plans_of, release
+from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def deal(team, alice):
-    """Return a deal's alternative plans, keyed by option letter; option B has two nodes."""
-    deal = a_deal(team, alice)
+def project(team, alice):
+    """Return a project's alternative plans, keyed by option letter; option B has two nodes."""
+    project = a_bare_project(team, alice)
     nodes = (a_node("HV01", serial="CZ1"), a_node("HV02", memory_gib=64))
-    save_plan(row=deal["B"], plan=replace(snapshot(deal["B"]), nodes=nodes), version=1, by=alice)
-    return plans_of(deal["A"])
+    save_plan(
+        row=project["B"], plan=replace(snapshot(project["B"]), nodes=nodes), version=1, by=alice
+    )
+    return plans_of(project["A"])
 
 
 def page_of(row):
     return reverse("plan", args=[row.code])
 
 
-def test_plan_page_lists_options_and_their_differences(sign_in, alice, deal):
-    page = sign_in(alice).get(page_of(deal["B"]))
+def test_plan_page_lists_options_and_their_differences(sign_in, alice, project):
+    page = sign_in(alice).get(page_of(project["B"]))
 
     options = page.context["options"]
-    assert [each.row for each in options] == [deal["A"], deal["B"]]
+    assert [each.row for each in options] == [project["A"], project["B"]]
     assert {each.price for each in options} == {"not priced"}
     assert "64 GiB" in options[1].differs
     assert "64 GiB" not in options[0].differs
@@ -54,58 +55,62 @@ def test_plan_page_lists_options_and_their_differences(sign_in, alice, deal):
 
 
 @pytest.mark.slow
-def test_guest_sees_only_deal_options_they_were_invited_to_and_no_prices(sign_in, mallory, deal):
-    Guest.objects.create(plan=deal["B"], user=mallory)
+def test_guest_sees_only_project_options_they_were_invited_to_and_no_prices(
+    sign_in, mallory, project
+):
+    Guest.objects.create(plan=project["B"], user=mallory)
     web = sign_in(mallory)
 
-    assert "options" not in web.get(page_of(deal["B"])).context
-    assert page_of(deal["B"]) in web.get("/plans/").text
-    assert web.get(page_of(deal["A"])).status_code == 404
+    assert "options" not in web.get(page_of(project["B"])).context
+    assert page_of(project["B"]) in web.get("/plans/").text
+    assert web.get(page_of(project["A"])).status_code == 404
 
-    Guest.objects.create(plan=deal["A"], user=mallory)
-    assert {each.price for each in web.get(page_of(deal["B"])).context["options"]} == {""}
+    Guest.objects.create(plan=project["A"], user=mallory)
+    assert {each.price for each in web.get(page_of(project["B"])).context["options"]} == {""}
 
 
 @pytest.mark.slow
-def test_plan_list_shows_number_of_deal_options_until_client_accepts_one(
-    sign_in, alice, mallory, deal
+def test_plan_list_shows_number_of_project_options_until_client_accepts_one(
+    sign_in, alice, mallory, project
 ):
-    Guest.objects.create(plan=deal["A"], user=mallory)
+    Guest.objects.create(plan=project["A"], user=mallory)
     assert "1 node, 2 options" in sign_in(alice).get("/plans/").text
     assert "2 options" not in sign_in(mallory).get("/plans/").text
 
-    accept(release(deal["A"], alice), alice, "B")
+    accept(release(project["A"], alice), alice, "B")
     assert "2 options" not in sign_in(alice).get("/plans/").text
 
 
 @pytest.mark.slow
-def test_adding_deal_option_creates_plan_with_next_letter_and_opens_it(sign_in, alice, deal):
-    answer = sign_in(alice).post(reverse("plan-option-add", args=[deal["B"].code]), follow=True)
+def test_adding_project_option_creates_plan_with_next_letter_and_opens_it(sign_in, alice, project):
+    answer = sign_in(alice).post(reverse("plan-option-add", args=[project["B"].code]), follow=True)
 
-    assert answer.context["row"] == plans_of(deal["A"])["C"]
+    assert answer.context["row"] == plans_of(project["A"])["C"]
     assert "Option C was added" in answer.text
 
 
 @pytest.mark.slow
-def test_all_options_share_one_proposal_page(sign_in, alice, deal):
+def test_all_options_share_one_proposal_page(sign_in, alice, project):
     web = sign_in(alice)
 
-    for row in deal.values():
+    for row in project.values():
         page = web.get(reverse("plan-proposal", args=[row.code]))
-        assert (page.context["row"], page.context["stored"].plan) == (row, deal["A"])
+        assert (page.context["row"], page.context["stored"].plan) == (row, project["A"])
 
 
 @pytest.mark.slow
 def test_option_that_client_did_not_choose_is_read_only_but_proposal_stays_editable(
-    sign_in, alice, deal
+    sign_in, alice, project
 ):
-    plan = replace(snapshot(deal["A"]), windows_server="2022")
-    first = save_plan(row=deal["A"], plan=plan, version=1, by=alice)
+    plan = replace(snapshot(project["A"]), windows_server="2022")
+    first = save_plan(row=project["A"], plan=plan, version=1, by=alice)
     accept(release(first, alice), alice, "B")
     web = sign_in(alice)
 
     assert not web.get(reverse("plan-servers-tab", args=[first.code, "nodes"])).context["editable"]
-    assert web.get(reverse("plan-servers-tab", args=[deal["B"].code, "nodes"])).context["editable"]
+    assert web.get(reverse("plan-servers-tab", args=[project["B"].code, "nodes"])).context[
+        "editable"
+    ]
     assert web.get(reverse("plan-proposal", args=[first.code])).context["editable"]
     refused = web.post(reverse("plan-undo", args=[first.code]), {"version": 2})
     assert refused.status_code == 404
@@ -115,66 +120,70 @@ def test_option_that_client_did_not_choose_is_read_only_but_proposal_stays_edita
 
 @pytest.mark.slow
 def test_option_that_client_did_not_choose_links_to_accepted_option_except_for_guests(
-    sign_in, alice, mallory, deal
+    sign_in, alice, mallory, project
 ):
-    accept(release(deal["A"], alice), alice, "B")
-    Guest.objects.create(plan=deal["A"], user=mallory, role="editor")
+    accept(release(project["A"], alice), alice, "B")
+    Guest.objects.create(plan=project["A"], user=mallory, role="editor")
 
-    step = sign_in(alice).get(page_of(deal["A"])).context["next"]
-    assert (step.title, step.url) == ("Continue working in option B", page_of(deal["B"]))
-    theirs = sign_in(mallory).get(page_of(deal["A"])).context["next"]
+    step = sign_in(alice).get(page_of(project["A"])).context["next"]
+    assert (step.title, step.url) == ("Continue working in option B", page_of(project["B"]))
+    theirs = sign_in(mallory).get(page_of(project["A"])).context["next"]
     assert (theirs.title, theirs.url) == ("The client accepted another option", "")
 
 
 @pytest.mark.slow
-def test_ordering_and_building_accepted_option_advances_stage_of_whole_deal(sign_in, alice, deal):
-    accept(release(deal["A"], alice), alice, "B")
+def test_ordering_and_building_accepted_option_advances_stage_of_whole_project(
+    sign_in, alice, project
+):
+    accept(release(project["A"], alice), alice, "B")
     web = sign_in(alice)
-    mark = reverse("plan-stage", args=[deal["B"].code])
+    mark = reverse("plan-stage", args=[project["B"].code])
 
-    assert web.get(page_of(deal["B"])).context["deal"].stage == "accepted"
-    assert web.post(mark, {"stage": "ordered"})["Location"] == page_of(deal["B"])
+    assert web.get(page_of(project["B"])).context["status"].stage == "accepted"
+    assert web.post(mark, {"stage": "ordered"})["Location"] == page_of(project["B"])
     report = ValidationReport((), "", "", (ReportedTest("Net", "Ping", "success", ""),))
-    store_validation_report(row=deal["B"], data=b"x", file_name="a", report=report, by=alice)
+    store_validation_report(row=project["B"], data=b"x", file_name="a", report=report, by=alice)
 
-    assert {deal_of(row).stage for row in plans_of(deal["A"]).values()} == {"built"}
-    assert page_of(deal["B"]) in web.get("/plans/").text
+    assert {current_status(row).stage for row in plans_of(project["A"]).values()} == {"built"}
+    assert page_of(project["B"]) in web.get("/plans/").text
 
 
 @pytest.mark.slow
-def test_marking_deal_accepted_requires_selecting_option(sign_in, alice, deal):
-    web, mark = sign_in(alice), reverse("plan-stage", args=[deal["A"].code])
-    release(deal["A"], alice)
-    deal_changed(deal["A"])
+def test_marking_project_accepted_requires_selecting_option(sign_in, alice, project):
+    web, mark = sign_in(alice), reverse("plan-stage", args=[project["A"].code])
+    release(project["A"], alice)
 
-    assert web.get(page_of(deal["A"])).text.count('name="option"') == 2
+    assert web.get(page_of(project["A"])).text.count('name="option"') == 2
     refused = web.post(mark, {"stage": "accepted"}, follow=True)
     assert "The stage was not changed. Select the option that the client accepted." in refused.text
-    assert (deal_of(deal["A"]).stage, plans_of(deal["A"])["A"].accepted) == ("sent", None)
+    assert (current_status(project["A"]).stage, plans_of(project["A"])["A"].project.accepted) == (
+        "sent",
+        None,
+    )
 
     page = web.post(mark, {"stage": "accepted", "option": "B"}, follow=True)
-    assert page.context["row"] == deal["B"]
-    first = plans_of(deal["A"])["A"]
-    assert (first.accepted, deal_of(first).option) == (deal["B"], "B")
-    plan = replace(snapshot(first.accepted), client=Client(reference="7"))
-    save_plan(row=first.accepted, plan=plan, version=1, by=alice)  # still the same client
-    assert plans_of(first)["A"].accepted == deal["B"]
+    assert page.context["row"] == project["B"]
+    first = plans_of(project["A"])["A"]
+    assert (first.project.accepted, current_status(first).option) == (project["B"], "B")
+    plan = replace(snapshot(first.project.accepted), client=Client(reference="7"))
+    save_plan(row=first.project.accepted, plan=plan, version=1, by=alice)  # still the same client
+    assert plans_of(first)["A"].project.accepted == project["B"]
 
     web.post(mark, {"undo": "accepted"})
-    assert plans_of(first)["A"].accepted is None
+    assert plans_of(first)["A"].project.accepted is None
 
 
-def test_accepted_prices_ignore_later_changes_to_draft_offer(sign_in, alice, deal):
-    stored = current_offer(deal["A"])
+def test_accepted_prices_ignore_later_changes_to_draft_offer(sign_in, alice, project):
+    stored = current_offer(project["A"])
     lines = (Price(group="hardware", name="All", unit_price_cents=700, quantity={"A": 1, "B": 2}),)
     offer = replace(read_offer(stored), prices=lines)
     save_offer(stored=stored, offer=offer, version=stored.version, by=alice)
-    accept(release(deal["A"], alice), alice, "B")
+    accept(release(project["A"], alice), alice, "B")
     stored.refresh_from_db()
     draft = replace(offer, prices=(replace(lines[0], unit_price_cents=900),))
     save_offer(stored=stored, offer=draft, version=stored.version, by=alice)
 
-    pages = [sign_in(alice).get(page_of(deal[key])) for key in "AB"]
+    pages = [sign_in(alice).get(page_of(project[key])) for key in "AB"]
 
     for page in pages:
         assert [each.price for each in page.context["options"]] == ["7", "14"]
@@ -183,44 +192,44 @@ def test_accepted_prices_ignore_later_changes_to_draft_offer(sign_in, alice, dea
     assert [bool(page.context["track"]) for page in pages] == [False, True]
 
 
-def test_search_leads_to_accepted_option_unless_only_another_one_matches(sign_in, alice, deal):
-    other = replace(snapshot(deal["A"]), nodes=(a_node("HV01", serial="ONLY-A"),))
-    save_plan(row=deal["A"], plan=other, version=deal["A"].version, by=alice)
-    accept(release(plans_of(deal["A"])["A"], alice), alice, "B")
+def test_search_leads_to_accepted_option_unless_only_another_one_matches(sign_in, alice, project):
+    other = replace(snapshot(project["A"]), nodes=(a_node("HV01", serial="ONLY-A"),))
+    save_plan(row=project["A"], plan=other, version=project["A"].version, by=alice)
+    accept(release(plans_of(project["A"])["A"], alice), alice, "B")
     by_title, in_both, in_a = (
         sign_in(alice).get("/search/", {"q": each}) for each in ("Harbour", "HV01", "ONLY-A")
     )
 
-    assert by_title.context["plans"] == [deal["B"]]
+    assert by_title.context["plans"] == [project["B"]]
     assert "Option B accepted" in by_title.text
-    assert [term.plan for term, _ in in_both.context["terms"]] == [deal["B"]]
+    assert [term.plan for term, _ in in_both.context["terms"]] == [project["B"]]
     assert "Option A not chosen" in in_a.text
 
 
-def test_accepted_option_can_be_selected_later_for_deal_marked_accepted_without_one(
-    sign_in, alice, deal
+def test_accepted_option_can_be_selected_later_for_project_marked_accepted_without_one(
+    sign_in, alice, project
 ):
     """Earlier versions of the app did not record which option the client accepted."""
-    web, mark = sign_in(alice), reverse("plan-stage", args=[deal["A"].code])
-    release(deal["A"], alice)
+    web, mark = sign_in(alice), reverse("plan-stage", args=[project["A"].code])
+    release(project["A"], alice)
     accepted_at = timezone.now()
-    PlanRow.objects.filter(pk=deal["A"].pk).update(accepted_at=accepted_at, turn=None)
+    Project.objects.update(accepted_at=accepted_at)
 
-    step = web.get(page_of(deal["A"])).context["next"]
+    step = web.get(page_of(project["A"])).context["next"]
     assert step.title == "Record which option the client accepted"
     web.post(mark, {"stage": "accepted", "option": "B"})
 
-    first = plans_of(deal["A"])["A"]
-    assert (first.accepted, first.accepted_at) == (deal["B"], accepted_at)
+    first = plans_of(project["A"])["A"]
+    assert (first.project.accepted, first.project.accepted_at) == (project["B"], accepted_at)
 
 
-def test_api_lists_all_deal_options_and_refuses_to_update_option_client_did_not_choose(
-    alice, client, deal
+def test_api_lists_all_project_options_and_refuses_to_update_option_client_did_not_choose(
+    alice, client, project
 ):
-    accept(release(deal["A"], alice), alice, "B")
+    accept(release(project["A"], alice), alice, "B")
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
     headers = {"Authorization": f"Bearer {token}"}
-    code = deal["A"].code
+    code = project["A"].code
     plan = client.get(f"/api/plans/{code}/", headers=headers).json() | {"title": "Changed"}
 
     refused = client.put(
@@ -231,59 +240,59 @@ def test_api_lists_all_deal_options_and_refuses_to_update_option_client_did_not_
     )
     listed = client.get("/api/plans/", headers=headers).json()["items"]
 
-    assert (refused.status_code, snapshot(deal["A"]).title) == (409, "Harbour")
+    assert (refused.status_code, snapshot(project["A"]).title) == (409, "Harbour")
     found = {each["letter"]: (each["option_of"], each["accepted"]) for each in listed}
-    assert found == {"A": (None, str(deal["B"].code)), "B": (str(code), None)}
+    assert found == {"A": (None, str(project["B"].code)), "B": (str(code), None)}
 
 
 @pytest.mark.slow
-def test_plan_list_has_one_row_per_deal_with_rule_verdict_of_option_client_accepted(
-    sign_in, alice, mallory, deal
+def test_plan_list_has_one_row_per_project_with_rule_verdict_of_option_client_accepted(
+    sign_in, alice, mallory, project
 ):
-    Guest.objects.create(plan=deal["B"], user=mallory, role="editor")
-    own_title = replace(snapshot(deal["B"]), title="Harbour, option B")
-    save_plan(row=deal["B"], plan=own_title, version=deal["B"].version, by=mallory)
+    Guest.objects.create(plan=project["B"], user=mallory, role="editor")
+    own_title = replace(snapshot(project["B"]), title="Harbour, option B")
+    save_plan(row=project["B"], plan=own_title, version=project["B"].version, by=mallory)
     web = sign_in(alice)
 
     def listed(**query):
         return [line.row for line in web.get("/plans/", query).context["groups"][0][2]]
 
-    assert listed() == [deal["A"]]
-    assert listed(q="option B") == [deal["A"]]
-    accept(release(deal["A"], alice), alice, "B")
+    assert listed() == [project["A"]]
+    assert listed(q="option B") == [project["A"]]
+    accept(release(project["A"], alice), alice, "B")
     PlanRow.objects.update(verdict="supported", rule_pack=pack_version())
-    PlanRow.objects.filter(pk=deal["A"].pk).update(verdict="unsupported")
-    assert listed(verdict="supported") == [deal["A"]]
+    PlanRow.objects.filter(pk=project["A"].pk).update(verdict="unsupported")
+    assert listed(verdict="supported") == [project["A"]]
     assert web.get("/plans/", {"verdict": "unsupported"}).context["page"].paginator.count == 0
 
 
 @pytest.mark.slow
-def test_accepted_deal_pages_load_after_rule_pack_update(sign_in, alice, deal):
+def test_accepted_project_pages_load_after_rule_pack_update(sign_in, alice, project):
     web = sign_in(alice)
-    accept(release(deal["A"], alice), alice, "B")
+    accept(release(project["A"], alice), alice, "B")
     PlanRow.objects.update(rule_pack="", counts={})
 
-    pages = [web.get(url) for url in ("/plans/", f"/plans/{deal['A'].code}/")]
+    pages = [web.get(url) for url in ("/plans/", f"/plans/{project['A'].code}/")]
 
     assert [page.status_code for page in pages] == [200, 200]
 
 
-def test_search_lists_deal_once_with_matching_option_letters(sign_in, alice, deal):
+def test_search_lists_project_once_with_matching_option_letters(sign_in, alice, project):
     web = sign_in(alice)
 
     ((_, everywhere),) = web.get("/search/", {"q": "CZ1"}).context["terms"]
     ((_, in_b),) = web.get("/search/", {"q": "HV02"}).context["terms"]
 
     assert ([e.letter for e in everywhere], [e.letter for e in in_b]) == (["A", "B"], ["B"])
-    assert web.get("/search/", {"q": "Harbour"}).context["plans"] == [deal["A"]]
+    assert web.get("/search/", {"q": "Harbour"}).context["plans"] == [project["A"]]
 
 
-def test_recycle_bin_lists_deal_once_and_restores_all_options(sign_in, alice, team, deal):
+def test_recycle_bin_lists_project_once_and_restores_all_options(sign_in, alice, team, project):
     web = sign_in(alice)
-    web.post(reverse("plan-delete", args=[deal["B"].code]))
+    web.post(reverse("plan-delete", args=[project["B"].code]))
 
     ((row, _),) = web.get(reverse("team-recycle-bin", args=[team.pk])).context["plans"]
-    assert row == deal["A"]
+    assert row == project["A"]
     assert web.get(reverse("team", args=[team.pk])).context["binned_count"] == 1
 
     web.post(reverse("team-recycle-bin-restore", args=[team.pk, row.code]))

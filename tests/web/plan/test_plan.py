@@ -18,9 +18,9 @@ from planner.models import Guest, Membership
 from planner.schema import CapacityPolicy, Certification, Storage
 from planner.services.approval import request_review
 from planner.services.comments import start_thread
-from planner.services.deals import deal_of, enter_stage
 from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import settle_verdicts
+from planner.services.projects.stages import enter_stage
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from planner.web.findings.findings import verdict_sentence
@@ -31,6 +31,7 @@ from planner.web.places import PLACES
 from planner.web.plan.next_step import next_step
 from planner.web.sharing.plan_overview import verdict_text
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm, an_array, example
+from tests.support.projects import current_status
 
 NAMES = sorted(file.stem for file in EXAMPLES.glob("*.json"))
 CODE = UUID(int=7)
@@ -156,9 +157,9 @@ def test_next_step_is_to_send_proposal_only_to_named_production_client(
     row = create_plan(team=team, plan=plan, by=alice)
     settle_verdicts([row])
 
-    deals = [replace(deal_of(row), offer=offer) for offer in ("", "draft 1 1")]
+    statuses = [replace(current_status(row), offer=offer) for offer in ("", "draft 1 1")]
 
-    assert [next_step(row, deal).title for deal in deals] == titles
+    assert [next_step(row, status).title for status in statuses] == titles
 
 
 @pytest.mark.slow
@@ -169,7 +170,7 @@ def test_sales_pipeline_appears_once_proposal_exists(web, hub):
     web.post(reverse("plan-proposal", args=[code]))
 
     after = web.get(reverse("plan", args=[code]))
-    for text in ("Deal stages", "Action required since"):
+    for text in ("Project stages", "Action required since"):
         assert (text in before.text, text in after.text) == (False, True)
 
 
@@ -180,7 +181,7 @@ def test_plan_without_proposal_says_since_when_it_has_been_in_its_stage(web, tea
     page = web.get(reverse("plan", args=[row.code])).text
 
     assert f'Built since <time datetime="{release.issued_at:%Y-%m-%d}' in page
-    assert "Deal stages" not in page
+    assert "Project stages" not in page
 
 
 def next_title(web, row):

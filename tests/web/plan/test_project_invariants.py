@@ -38,8 +38,8 @@ from planner.services.plans.saving import save_with_others
 from planner.web.grid.undo import message_saved, undo
 from planner.web.plan.alignment import align, rename
 from tests.support.builders import a_vm, a_vm_disk
-from tests.support.deals import a_deal, accept, plans_of, release
 from tests.support.generated import count_cases
+from tests.support.projects import a_bare_project, accept, plans_of, release
 
 START = {
     "client": Client(name="Nordsee Logistics"),
@@ -96,7 +96,7 @@ class Project(RuleBasedStateMachine):
         super().__init__()
         self.savepoint = transaction.savepoint()
         self.member, self.guest = member, guest
-        self.rows = a_deal(team, member, **START)
+        self.rows = a_bare_project(team, member, **START)
         Guest.objects.create(plan=self.rows["B"], user=guest, role="editor")
         self.numbers = count(10)
         self.saves, self.accepted, self.reference = [], None, None

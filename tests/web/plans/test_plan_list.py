@@ -7,21 +7,20 @@ import pytest
 from django.urls import reverse
 
 from planner.documents.proposal.english.words import money
-from planner.models import ClientReply, Guest, Membership, Plan as PlanRow, Team
+from planner.models import ClientReply, Guest, Membership, Plan as PlanRow, Project, Team
 from planner.offers.prices import total
 from planner.schema import Client
 from planner.services import approval, comments, sharing
 from planner.services.client_replies import NewReply, save_reply
 from planner.services.clients.client_choice import ClientChange
 from planner.services.comment_notifications import choose_frequency
-from planner.services.deals import deal_changed
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.offers.value import OfferValue
 from planner.services.plans.saving import create_plan, save_plan
 from planner.web.plans import plan_list
 from tests.support.builders import a_plan, example
-from tests.support.deals import a_deal, a_project, accept, release
+from tests.support.projects import a_bare_project, a_project, accept, release
 
 pytestmark = pytest.mark.django_db
 
@@ -73,10 +72,10 @@ def test_only_own_projects_require_action(groups, row, team, alice, bob):
 
 
 def test_changing_owner_in_any_option_hands_over_the_project(groups, sign_in, team, alice, bob):
-    deal = a_deal(team, alice)
+    project = a_bare_project(team, alice)
 
     page = sign_in(bob).post(
-        reverse("plan-access-owner", args=[deal["B"].code]), {"owner": bob.pk}, follow=True
+        reverse("plan-access-owner", args=[project["B"].code]), {"owner": bob.pk}, follow=True
     )
 
     assert f'<option value="{bob.pk}" selected>' in page.text
@@ -88,7 +87,7 @@ def test_changing_owner_in_any_option_hands_over_the_project(groups, sign_in, te
 
 
 def test_overview_names_owner_instead_of_asking_colleagues_to_act(sign_in, team, alice, bob):
-    url = reverse("plan", args=[a_deal(team, alice)["B"].code])
+    url = reverse("plan", args=[a_bare_project(team, alice)["B"].code])
 
     assert "Action required since" in sign_in(alice).get(url).text
     assert "Waiting on Alice since" in sign_in(bob).get(url).text
@@ -103,7 +102,7 @@ def test_only_members_who_may_edit_can_become_owner(web, row, alice, bob, mallor
     page = web.post(reverse("plan-access-owner", args=[row.code]), {"owner": chosen}, follow=True)
 
     assert "Select a team member who can edit plans." in page.text
-    assert PlanRow.objects.get().owner == alice
+    assert PlanRow.objects.get().project.owner == alice
 
 
 @pytest.mark.parametrize("change", ["removed", "viewer", "deactivated", "deleted"])
@@ -129,7 +128,7 @@ def test_removing_member_hands_their_projects_to_successor(web, team, alice, bob
 
     web.post(reverse("team-remove", args=[team.pk, member.pk]), {"heir": alice.pk})
 
-    assert PlanRow.objects.get().owner == alice
+    assert PlanRow.objects.get().project.owner == alice
 
 
 def test_demoting_project_owner_warns_that_projects_are_unassigned(web, team, bob):
@@ -148,7 +147,7 @@ def test_moved_project_keeps_owner_only_if_they_can_edit_it(web, team, alice, bo
 
     web.post(reverse("plan-access-move", args=[row.code]), {"to": other.pk})
 
-    assert PlanRow.objects.get(team=other).owner.name == owner
+    assert PlanRow.objects.get(team=other).project.owner.name == owner
 
 
 # Mentions, approval requests and client questions
@@ -226,11 +225,11 @@ def test_approval_request_is_listed_for_its_reviewer(inbox, row, alice, bob):
 
 
 def test_client_question_is_listed_for_owner_and_sender_until_read(inbox, team, alice, bob):
-    ask(a_deal(team, alice)["A"], alice)
+    ask(a_bare_project(team, alice)["A"], alice)
     asked = ["Jane Doe (CFO) asked a question"]
     assert (inbox(alice), inbox(bob)) == (asked, [])
 
-    PlanRow.objects.update(owner=bob)
+    Project.objects.update(owner=bob)
     assert (inbox(alice), inbox(bob)) == (asked, asked)
 
     ClientReply.objects.update(read_at=ClientReply.objects.get().at)
@@ -241,7 +240,7 @@ def test_query_count_does_not_grow_with_what_is_waiting(
     web, team, alice, bob, django_assert_num_queries, django_assert_max_num_queries
 ):
     def add_project():
-        row = a_deal(team, bob)["A"]
+        row = a_bare_project(team, bob)["A"]
         ask(row, alice)
         comments.start_thread(row=row, text="@Alice", by=bob)
         approval.request_review(row=row, by=bob, reviewers=[alice])
@@ -261,16 +260,16 @@ def test_query_count_does_not_grow_with_what_is_waiting(
 
 
 def test_accepted_project_is_listed_with_accepted_design(web, team, alice):
-    deal = a_deal(team, alice)
-    design = replace(example("s2d-4node-2022"), client=deal["B"].document.client)
-    save_plan(row=deal["B"], plan=design, version=deal["B"].version, by=alice)
-    accept(release(deal["A"], alice), alice, "B")
+    project = a_bare_project(team, alice)
+    design = replace(example("s2d-4node-2022"), client=project["B"].document.client)
+    save_plan(row=project["B"], plan=design, version=project["B"].version, by=alice)
+    accept(release(project["A"], alice), alice, "B")
 
     page = web.get(reverse("plans")).text
 
     assert "4 nodes, Storage Spaces Direct, option B" in page
-    assert f'href="{reverse("plan", args=[deal["B"].code])}"' in page
-    assert str(deal["A"].code) not in page
+    assert f'href="{reverse("plan", args=[project["B"].code])}"' in page
+    assert str(project["A"].code) not in page
 
 
 @pytest.mark.parametrize("published", [True, False])
@@ -290,8 +289,7 @@ def test_price_stays_that_of_accepted_option_when_proposal_is_revised(web, team,
         accept(release(first, alice), alice, "B")
         release(first, alice)
     else:
-        PlanRow.objects.filter(pk=first.pk).update(accepted=second)
-    deal_changed(first)
+        Project.objects.filter(pk=first.project_id).update(accepted=second)
 
     ((_, _, (line,)),) = web.get(reverse("plans")).context["groups"]
 

@@ -71,7 +71,7 @@ def test_plan_list_shows_verdict_and_next_step_of_plans_without_proposal(web, st
 
     ((group, number, lines),) = page.context["groups"]
     assert (group, number) == ("Action required", 2)
-    steps = [(each.row.title, each.deal.title, each.step) for each in lines]
+    steps = [(each.row.title, each.status.title, each.step) for each in lines]
     assert steps == [
         (broken.title, "Draft", "Resolve 20 findings"),
         (half.title, "Draft", "Answer the open questions"),
@@ -81,7 +81,7 @@ def test_plan_list_shows_verdict_and_next_step_of_plans_without_proposal(web, st
     assert half.client_name in page.text
 
 
-def test_plan_list_shows_both_deal_stage_and_verdict(web, stored, alice):
+def test_plan_list_shows_both_project_stage_and_verdict(web, stored, alice):
     for row in (stored(), stored("broken-everything")):
         create_offer(row=row, offer=Offer(options=(Option(key="A", plan=str(row.code)),)), by=alice)
 
@@ -91,7 +91,7 @@ def test_plan_list_shows_both_deal_stage_and_verdict(web, stored, alice):
     assert re.findall(r'data-verdict="(\w+)"', page.text) == ["not_buildable", "incomplete"]
 
 
-def test_guest_sees_neither_deal_stage_nor_price(web, sign_in, stored, mallory, alice):
+def test_guest_sees_neither_project_stage_nor_price(web, sign_in, stored, mallory, alice):
     row = stored()
     Guest.objects.create(plan=row, user=mallory, role="editor")
     Membership.objects.filter(user=mallory).delete()
@@ -99,7 +99,7 @@ def test_guest_sees_neither_deal_stage_nor_price(web, sign_in, stored, mallory, 
     page = sign_in(mallory).get(reverse("plans"))
 
     ((group, _, (line,)),) = page.context["groups"]
-    assert (group, line.deal, line.price) == ("Other projects", None, "")
+    assert (group, line.status, line.price) == ("Other projects", None, "")
     assert "excluding VAT" not in page.text
     assert 'class="track"' not in sign_in(mallory).get(url("plan", row)).text
 

@@ -21,7 +21,7 @@ from planner.services.plans import recycle_bin
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from tests.support.builders import a_plan
-from tests.support.deals import a_deal, accept, release
+from tests.support.projects import a_bare_project, accept, release
 
 
 @pytest.fixture
@@ -164,7 +164,7 @@ def test_recycle_bin_query_count_is_constant(
 
 
 def test_confirmation_lists_every_option_and_the_acceptance(sign_in, team, alice):
-    rows = a_deal(team, alice)
+    rows = a_bare_project(team, alice)
     web, url = sign_in(alice), f"/plans/{rows['B'].code}/delete/"
     assert "has accepted" not in web.get(url).text
     accept(release(rows["A"], alice), alice, "B")

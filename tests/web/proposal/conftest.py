@@ -7,9 +7,9 @@ from planner.services.offers.storing import current_offer, read_offer, save_offe
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import a_node, a_plan, example
-from tests.support.deals import a_project
 from tests.support.exports import rvtools, vm_row
 from tests.support.offers import offer_for
+from tests.support.projects import a_project
 from tests.support.vm_imports import add_export
 
 

@@ -3,7 +3,7 @@
 from django.urls import reverse
 
 from planner.services.offers.accepted import accepted_order
-from tests.support.deals import a_deal, accept, plans_of, release
+from tests.support.projects import a_bare_project, accept, plans_of, release
 
 
 def test_versions_page_no_longer_invites_the_client_to_accept(sign_in, alice, project):
@@ -16,7 +16,7 @@ def test_versions_page_no_longer_invites_the_client_to_accept(sign_in, alice, pr
 
 
 def test_withdrawal_warns_that_it_ends_the_accepted_order(sign_in, team, alice):
-    web, row = sign_in(alice), a_deal(team, alice)["A"]
+    web, row = sign_in(alice), a_bare_project(team, alice)["A"]
     released, url = release(row, alice), f"/plans/{row.code}/proposal/send/1/withdraw/"
     assert "no longer counts" not in web.get(url).text
     accept(released, alice, "B")
@@ -26,4 +26,4 @@ def test_withdrawal_warns_that_it_ends_the_accepted_order(sign_in, team, alice):
     web.post(url, {"because": "Wrong prices"})
 
     first = plans_of(row)["A"]
-    assert (first.accepted, accepted_order(first)) == (None, None)
+    assert (first.project.accepted, accepted_order(first)) == (None, None)

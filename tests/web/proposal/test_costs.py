@@ -18,9 +18,9 @@ from planner.services.plans.saving import create_plan
 from planner.services.prices import list_digest, save_price_list
 from planner.vmware.move_settings import WaveSettings
 from tests.support.builders import EXAMPLES, a_plan
-from tests.support.deals import accept, release
 from tests.support.exports import HOSTS, INFO, rvtools, vm_row
 from tests.support.pages import form_data
+from tests.support.projects import accept, release
 from tests.support.vm_imports import add_export
 from tests.support.workbooks import workbook
 from tests.web.proposal.test_proposal import price_names, rows_of

@@ -14,8 +14,8 @@ from planner.services.offers.storing import current_offer, save_offer
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import load_stored_plan
 from tests.documents.proposal.reading import Html
-from tests.support.deals import accept, plans_of, release
 from tests.support.pages import form_data
+from tests.support.projects import accept, plans_of, release
 from tests.web.proposal.test_proposal import offer_of, priced, totals
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]

@@ -127,7 +127,7 @@ def test_price_from_stale_form_does_not_apply_to_changed_design(row, proposal_ur
 
 
 @pytest.mark.slow
-def test_deal_option_with_different_servers_gets_separate_price_line_without_a_price(
+def test_project_option_with_different_servers_gets_separate_price_line_without_a_price(
     row, proposal_url, alice, sign_in
 ):
     web = sign_in(alice)
@@ -189,7 +189,7 @@ def test_proposal_with_incomplete_total_cannot_be_released(row, proposal_url, al
 
 
 @pytest.mark.slow
-def test_deal_option_missing_work_days_for_a_phase_shows_warning_next_to_its_total(
+def test_project_option_missing_work_days_for_a_phase_shows_warning_next_to_its_total(
     row, proposal_url, alice, sign_in
 ):
     """It is easy to enter work days for one option and forget them for the other."""

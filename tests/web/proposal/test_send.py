@@ -17,8 +17,8 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import NotReleasedError, release_plan
 from tests.support.builders import EXAMPLES
-from tests.support.deals import a_deal, release
 from tests.support.pages import form_data
+from tests.support.projects import a_bare_project, release
 
 pytestmark = pytest.mark.django_db
 
@@ -326,7 +326,7 @@ def test_review_comment_is_kept_in_form_after_concurrent_save(row, alice, carol,
 
 @pytest.mark.slow
 def test_guest_can_approve_plan_but_not_proposal(team, alice, carol, mallory, sign_in):
-    row = a_deal(team, alice)["A"]
+    row = a_bare_project(team, alice)["A"]
     stored = current_offer(row)
     Guest.objects.create(plan=row, user=mallory, role="reviewer")
     approval.request_review(row=row, by=alice, reviewers=[carol, mallory])
@@ -354,7 +354,7 @@ def test_guest_can_approve_plan_but_not_proposal(team, alice, carol, mallory, si
 def test_legacy_approval_urls_for_plan_and_proposal_each_approve_only_their_own_document(
     team, alice, carol, sign_in
 ):
-    row = a_deal(team, alice)["A"]
+    row = a_bare_project(team, alice)["A"]
     revision = current_offer(row).revisions.get()
     old = f"/plans/{row.code}"
 
@@ -372,7 +372,7 @@ def test_legacy_approval_urls_for_plan_and_proposal_each_approve_only_their_own_
 
 
 def test_construction_release_does_not_supersede_proposal_release(team, alice, sign_in):
-    row = a_deal(team, alice)["A"]
+    row = a_bare_project(team, alice)["A"]
     proposal = release(row, alice)
 
     built = [release_plan(row=row, by=alice, status="construction") for _ in range(2)]
@@ -390,7 +390,7 @@ def test_construction_release_does_not_supersede_proposal_release(team, alice, s
 def test_approval_emails_mention_proposal_except_to_guests(
     team, alice, carol, mallory, mailoutbox, django_capture_on_commit_callbacks
 ):
-    row = a_deal(team, alice)["A"]
+    row = a_bare_project(team, alice)["A"]
     Guest.objects.create(plan=row, user=mallory, role="reviewer")
     offer = current_offer(row).revisions.get()
 
@@ -405,7 +405,7 @@ def test_approval_emails_mention_proposal_except_to_guests(
 
 
 def test_review_page_shows_title_that_client_will_read(team, alice, sign_in):
-    row = a_deal(team, alice)["A"]
+    row = a_bare_project(team, alice)["A"]
 
     text = strip_tags(sign_in(alice).get(page(row)).text.partition('id="contents">')[2])
 

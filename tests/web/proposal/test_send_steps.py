@@ -21,13 +21,12 @@ from planner.models import (
     User,
 )
 from planner.services import approval, releases, sharing, worker
-from planner.services.deals import deal_of
 from planner.services.offers.drafts import Draft
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.teams.members import remove_member
-from tests.support.deals import a_project, accept, plans_of
 from tests.support.pages import form_data
+from tests.support.projects import a_project, accept, current_status, plans_of
 from tests.web.proposal.test_proposal import price_names
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
@@ -83,7 +82,7 @@ def step(web, row):
 
 
 def stage(row):
-    return deal_of(plans_of(row)["A"]).stage
+    return current_status(plans_of(row)["A"]).stage
 
 
 def respond(web, row, answer, comment=""):
@@ -91,7 +90,7 @@ def respond(web, row, answer, comment=""):
     assert web.post(url(row, "proposal-send-answer"), sent).status_code == 302
 
 
-def test_publishing_ends_with_client_link_and_only_then_is_deal_sent(web, row, client):
+def test_publishing_ends_with_client_link_and_only_then_is_project_sent(web, row, client):
     assert step(web, row).title == SEND
     waiting = web.post(url(row, "proposal-send-release"), publish_form(web, row), follow=True)
     assert "Publishing proposal version 1" in waiting.text
@@ -261,7 +260,7 @@ def test_editor_cannot_give_approval_that_team_requires(web, row, alice, bob, si
 
 
 @pytest.mark.slow
-def test_deal_stops_waiting_on_reviewer_who_left_team(web, row, alice, carol):
+def test_project_stops_waiting_on_reviewer_who_left_team(web, row, alice, carol):
     web.post(url(row), {"reviewers": [carol.pk]})
     assert step(web, row).title == "Waiting on Carol"
 

@@ -23,8 +23,8 @@ from planner.services.teams.teams import document_branding
 from planner.web.sharing.proposal_content import load_released_proposal
 from tests.documents.proposal.reading import Html, plain
 from tests.support.builders import example
-from tests.support.deals import a_deal
 from tests.support.pages import form_data
+from tests.support.projects import a_bare_project
 from tests.support.released_proposals import release_offer
 
 pytestmark = pytest.mark.django_db
@@ -149,13 +149,13 @@ def test_client_page_and_email_name_company_of_proposal(client, team, alice, mai
 
 
 def test_company_name_reaches_documents_and_unsent_proposals(sign_in, team, alice):
-    row, web = a_deal(team, alice)["A"], sign_in(alice)
+    row, web = a_bare_project(team, alice)["A"], sign_in(alice)
     url = reverse("team-company", args=[team.pk])
 
     web.post(url, form_data(web.get(url)) | {"name": "Northwind GmbH"})
 
     assert document_branding(team)["team"] == "Northwind GmbH"
-    for each in (row, a_deal(team, alice)["A"]):
+    for each in (row, a_bare_project(team, alice)["A"]):
         assert read_offer(current_offer(each)).provider.name == "Northwind GmbH"
 
 

@@ -102,14 +102,14 @@ def test_editor_can_read_but_not_change_team_policy(sign_in, alice, bob, team):
 
 def test_judge_plans_command_rechecks_plans_last_checked_with_older_rule_pack(row, capsys):
     PlanRow.objects.update(
-        rule_pack="2020-01-01-0000000000", verdict="unsupported", grounds=["a.b"]
+        rule_pack="2020-01-01-0000000000", verdict="unsupported", verdict_rules=["a.b"]
     )
 
     call_command("judge_plans")
 
     row.refresh_from_db()
     assert row.verdict == "supported"
-    assert row.judged_anew == {"verdict": "unsupported", "acceptable": True, "rules": ["a.b"]}
+    assert row.verdict_change == {"verdict": "unsupported", "acceptable": True, "rules": ["a.b"]}
     assert capsys.readouterr().out.startswith("Checked 1 plan.\n")
 
 
@@ -119,7 +119,7 @@ def test_unchanged_verdict_is_not_flagged_after_rule_update(row):
 
     settle_verdicts([row])
 
-    assert row.judged_anew is None
+    assert row.verdict_change is None
     assert row.revisions.get().rule_pack == row.rule_pack
 
 

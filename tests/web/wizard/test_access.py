@@ -5,7 +5,7 @@ from django.urls import reverse
 
 from planner.models import Guest, Membership
 from planner.services.offers.options import add_option
-from tests.support.deals import a_deal, accept, plans_of, release
+from tests.support.projects import a_bare_project, accept, plans_of, release
 from tests.support.stored import now
 from tests.web.wizard.pages import browser_of, open_step
 
@@ -52,7 +52,7 @@ def test_guest_changes_only_their_plan_and_cannot_add_option(row, alice, mallory
 
 
 def test_closed_option_is_read_only(web, team, alice):
-    plans = a_deal(team, alice)
+    plans = a_bare_project(team, alice)
     page = open_step(web, plans["B"], "nodes")
     accept(release(plans["A"], alice), alice, "A")
 

@@ -129,7 +129,7 @@ def test_copied_node_avoids_the_addresses_of_the_other_cluster(web, store):
     save = open_grid(web, second, "networks/interfaces")
     save({save.cell_with("10.0.0.11"): "10.0.0.14"})
     PlanRow.objects.filter(pk=first.pk).update(cluster="First")
-    PlanRow.objects.filter(pk=second.pk).update(cluster="Second", option_of=first)
+    first.project.add_plan(second, cluster="Second")
 
     open_grid(web, first, NODES)(
         {"like": "nodes", "like-nodes-of": "HV03", "like-nodes-count": "1"}

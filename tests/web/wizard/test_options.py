@@ -8,7 +8,7 @@ from django.urls import reverse
 from planner.models import Guest
 from planner.rules import check
 from planner.services.plans.saving import save_plan
-from tests.support.deals import plans_of
+from tests.support.projects import plans_of
 from tests.support.stored import now
 from tests.web.wizard.pages import browser_of, open_step
 
@@ -40,7 +40,7 @@ def test_save_as_option_leaves_plan_unchanged(web, edited, from_review):
     else:
         page = page.submit("Save as option B", **POOL)
 
-    assert (page.row.letter, page.row.option_of) == ("B", edited)
+    assert (page.row.letter, page.row.project.first_plan) == ("B", edited)
     assert "Saved as option B." in page.text
     assert now(page.row).storage.type == "storage_spaces_direct"
     assert now(edited) == before

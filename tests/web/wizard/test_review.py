@@ -18,7 +18,7 @@ from planner.services.offers.storing import create_offer, save_offer
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from tests.support.builders import example
-from tests.support.deals import release
+from tests.support.projects import release
 from tests.support.stored import now
 from tests.web.wizard.pages import browser_of, open_step
 

@@ -1,6 +1,6 @@
 """Determines the next step that is suggested on a plan's page and in the plan list.
 
-The step depends on the stage of the deal with the client, such as draft or accepted, and on the
+The step depends on the stage of the project, such as draft or accepted, and on the
 counts stored in the ``PlanRow``. The plan's page also names the questions and findings involved.
 """
 
@@ -10,13 +10,13 @@ from django.urls import reverse
 
 from planner.core.formatting import pluralize
 from planner.models import Plan as PlanRow, User
-from planner.services.deals import Deal, Stage, Turn
 from planner.services.offers.value import OfferValue
+from planner.services.projects.status import ProjectStatus, Stage, WaitingOn
 from planner.web.plan.next_step import delivery, sale
 from planner.web.plan.next_step.design import answers_step, completion_step, design_step
 from planner.web.plan.next_step.step import NextStep
 
-_STEPS: dict[Stage, Callable[[PlanRow, Deal], NextStep]] = {
+_STEPS: dict[Stage, Callable[[PlanRow, ProjectStatus], NextStep]] = {
     "sent": sale.step_when_sent,
     "accepted": delivery.step_when_accepted,
     "ordered": delivery.step_when_ordered,
@@ -26,48 +26,48 @@ _STEPS: dict[Stage, Callable[[PlanRow, Deal], NextStep]] = {
 
 
 def next_step(
-    row: PlanRow, deal: Deal, value: OfferValue | None = None, user: User | None = None
+    row: PlanRow, status: ProjectStatus, value: OfferValue | None = None, user: User | None = None
 ) -> NextStep:
     """Return the action to suggest next for a plan, given how far the sale has progressed.
 
-    ``deal`` holds that progress, such as draft, accepted or ordered. ``value`` says what the
+    ``status`` holds that progress, such as draft, accepted or ordered. ``value`` says what the
     proposal still lacks. The step's links lead into the option that the client accepted. If the
-    deal awaits the approval of ``user``, the step asks for it.
+    project awaits the approval of ``user``, the step asks for it.
     """
-    row = row.decided
-    if deal.questions:
-        return NextStep(f"Reply to {deal.who}")
-    if deal.unconfirmed:
+    row = row.chosen_option
+    if status.questions:
+        return NextStep(f"Reply to {status.who}")
+    if status.unconfirmed:
         title = (
-            f"Review {pluralize(deal.unconfirmed, 'assumption')} that the client did not confirm"
+            f"Review {pluralize(status.unconfirmed, 'assumption')} that the client did not confirm"
         )
-        url = reverse("plan-assumption-review", args=[row.code, deal.reply])
+        url = reverse("plan-assumption-review", args=[row.code, status.reply])
         return NextStep(
             title, "The client's answers are not in the plan yet.", "Review answers", url
         )
-    if deal.lacks_option:
+    if status.lacks_option:
         return NextStep(
             "Record which option the client accepted", "The other options will become read-only."
         )
-    if deal.answers:
-        return answers_step(row, deal)
-    if step := sale.approval_step(row, deal, value, user):
+    if status.answers:
+        return answers_step(row, status)
+    if step := sale.approval_step(row, status, value, user):
         return step
-    if deal.stage == "draft" and deal.release:
-        return sale.step_when_published(row, deal)
-    if deal.stage == "draft":
-        return design_step(row, deal) or sale.step_when_designed(row, deal, value)
-    if deal.stage == "accepted" and (step := completion_step(row)):
+    if status.stage == "draft" and status.release:
+        return sale.step_when_published(row, status)
+    if status.stage == "draft":
+        return design_step(row, status) or sale.step_when_designed(row, status, value)
+    if status.stage == "accepted" and (step := completion_step(row)):
         return step
-    return _STEPS[deal.stage](row, deal)
+    return _STEPS[status.stage](row, status)
 
 
-def whose_turn(row: PlanRow, deal: Deal) -> str:
+def whose_turn(row: PlanRow, status: ProjectStatus) -> str:
     """Return a label that says who has to act next, such as "Waiting on the vendor"."""
-    if deal.turn != Turn.OTHERS:
-        return deal.turn.label
-    if deal.awaits_approval:
+    if status.waiting_on != WaitingOn.OTHERS:
+        return status.waiting_on.label
+    if status.awaits_approval:
         return "Awaiting approval"
-    if deal.stage == "sent":
+    if status.stage == "sent":
         return f"Waiting on {row.client_name or 'the client'}"
     return "Waiting on the vendor" if row.counts["due"]["build"] else "Waiting on the engineer"

@@ -12,13 +12,12 @@ from planner.documents.build_progress import BuildState
 from planner.models import Plan as PlanRow, Release
 from planner.offers.schedule import Calendar
 from planner.schema.fields import Version
-from planner.services import deals
-from planner.services.deals import Deal
+from planner.services.projects.status import ProjectStatus, Stage
 from planner.web.plan.next_step.design import completion_step, questions_step
 from planner.web.plan.next_step.step import Link, NextStep
 
 BUILD = "Build the cluster, then import its validation report"
-MARKS: dict[deals.Stage, str] = {  # button labels for the stages that users set manually
+MARKS: dict[Stage, str] = {  # button labels for the stages that users set manually
     "sent": "I sent the PDF myself",
     "accepted": "Record offline acceptance",
     "ordered": "Mark as ordered",
@@ -26,7 +25,7 @@ MARKS: dict[deals.Stage, str] = {  # button labels for the stages that users set
 }
 
 
-def step_when_accepted(row: PlanRow, deal: Deal) -> NextStep:
+def step_when_accepted(row: PlanRow, status: ProjectStatus) -> NextStep:
     order = Link("Open the order list", reverse("plan-documents-order", args=[row.code]))
     if step := questions_step(row, "order", "Answer the open questions, then order the hardware"):
         return replace(step, alternative=order)
@@ -39,12 +38,12 @@ def _publish_url(row: PlanRow, purpose: Release.Status) -> str:
     return reverse("plan-documents-release", args=args, query={"purpose": purpose})
 
 
-def step_when_ordered(row: PlanRow, deal: Deal) -> NextStep:
+def step_when_ordered(row: PlanRow, status: ProjectStatus) -> NextStep:
     if step := questions_step(row, "order", "Answer the questions that were due before the order"):
         return step
     if step := questions_step(row, "build", "Answer the open questions once the hardware arrives"):
         return step
-    if not deal.purpose:
+    if not status.purpose:
         text = "Publish the build plan first so that everyone works from the same revision."
         url = _publish_url(row, Release.Status.CONSTRUCTION)
         return NextStep(BUILD, text, "Publish build plan", url)
@@ -52,19 +51,19 @@ def step_when_ordered(row: PlanRow, deal: Deal) -> NextStep:
     return NextStep(BUILD, text, "Import report", reverse("plan-validation", args=[row.code]))
 
 
-def step_when_built(row: PlanRow, deal: Deal) -> NextStep:
+def step_when_built(row: PlanRow, status: ProjectStatus) -> NextStep:
     url = reverse("plan-validation", args=[row.code])
-    if deal.failed is None:
+    if status.failed is None:
         text = "Microsoft supports a cluster only if it has passed validation."
         return NextStep("Import the validation report", text, "Import report", url)
-    if deal.failed:
-        title = f"Resolve {pluralize(deal.failed, 'failed test')}, then run validation again"
+    if status.failed:
+        title = f"Resolve {pluralize(status.failed, 'failed test')}, then run validation again"
         return NextStep(title, "", "View report", url)
     if step := questions_step(
         row, "handover", "Answer the open questions, then hand over the cluster"
     ):
         return step
-    if deal.purpose != Release.Status.AS_BUILT:
+    if status.purpose != Release.Status.AS_BUILT:
         text = (
             "The as-built documentation gives the operations team an accurate record of what was "
             "built."
@@ -74,7 +73,7 @@ def step_when_built(row: PlanRow, deal: Deal) -> NextStep:
     return NextStep("Hand over to operations", "The as-built documentation has been published.")
 
 
-def step_when_in_operation(row: PlanRow, deal: Deal) -> NextStep:
+def step_when_in_operation(row: PlanRow, status: ProjectStatus) -> NextStep:
     """Return the findings to resolve, or else the end of support for the Windows Server version."""
     if row.counts["to_resolve"] and (step := completion_step(row)):
         return step
@@ -84,24 +83,24 @@ def step_when_in_operation(row: PlanRow, deal: Deal) -> NextStep:
     return NextStep(f"Support for {version_name(version)} {verb} on {date(end)}")
 
 
-def with_dates(step: NextStep, deal: Deal, dates: Calendar | None) -> NextStep:
+def with_dates(step: NextStep, status: ProjectStatus, dates: Calendar | None) -> NextStep:
     """Return the suggested ``step`` with the order deadline or delivery date added to its text.
 
     ``dates`` is the project schedule. The deadline is added once the client has accepted, and the
     delivery date once the hardware is ordered.
     """
-    if dates is None or not (dates.delivery and dates.order_by) or deal.lacks_option:
+    if dates is None or not (dates.delivery and dates.order_by) or status.lacks_option:
         return step
     today, arrives = timezone.localdate(), dates.delivery.end
     text = ""
-    if deal.stage == "accepted":
+    if status.stage == "accepted":
         text = (
             f"Place the order by {date(dates.order_by)} so that everything arrives by "
             f"{date(arrives)}."
         )
         if dates.order_by < today:
             text = f"The order deadline for delivery by {date(arrives)} was {date(dates.order_by)}."
-    elif deal.stage == "ordered" and today <= arrives:
+    elif status.stage == "ordered" and today <= arrives:
         text = f"Delivery is expected by {date(arrives)}."
     return replace(step, text=" ".join(filter(None, (text, step.text))))
 

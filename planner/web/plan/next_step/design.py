@@ -5,19 +5,19 @@ from django.urls import reverse
 from planner.core.formatting import pluralize
 from planner.models import Plan as PlanRow
 from planner.rules.stages import STAGES, Stage
-from planner.services.deals import Deal
+from planner.services.projects.status import ProjectStatus
 from planner.web.plan.next_step.step import Link, NextStep
 
 
-def design_step(row: PlanRow, deal: Deal) -> NextStep | None:
+def design_step(row: PlanRow, status: ProjectStatus) -> NextStep | None:
     """Return the next action needed to complete the design, or None if it is ready to send."""
-    if deal.answers:
-        return answers_step(row, deal)
+    if status.answers:
+        return answers_step(row, status)
     return completion_step(row) or questions_step(row, "proposal", "Answer the open questions")
 
 
-def answers_step(row: PlanRow, deal: Deal) -> NextStep:
-    title = f"Review {pluralize(deal.answers, 'answer')} to your questions"
+def answers_step(row: PlanRow, status: ProjectStatus) -> NextStep:
+    title = f"Review {pluralize(status.answers, 'answer')} to your questions"
     text = "Answers are applied to the plan only after you accept them."
     return NextStep(title, text, "Review answers", reverse("plan-questions", args=[row.code]))
 

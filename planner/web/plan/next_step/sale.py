@@ -6,25 +6,24 @@ from django.urls import reverse
 
 from planner.core.formatting import date, pluralize
 from planner.models import Plan as PlanRow, User
-from planner.services import deals
 from planner.services.approval import needs_approval, reviews_waiting_for
-from planner.services.deals import Deal
 from planner.services.offers.value import OfferValue
+from planner.services.projects.status import WITH_APPROVAL, ProjectStatus
 from planner.web.plan.next_step.step import Link, NextStep, build_plan
 
 
 def approval_step(
-    row: PlanRow, deal: Deal, value: OfferValue | None, user: User | None
+    row: PlanRow, status: ProjectStatus, value: OfferValue | None, user: User | None
 ) -> NextStep | None:
     """Return the step that follows from an approval that is under way, or None."""
-    approval = deal.approval
-    if approval is None or deal.stage not in deals.WITH_APPROVAL:
+    approval = status.approval
+    if approval is None or status.stage not in WITH_APPROVAL:
         return None
-    is_sold = deal.stage not in ("draft", "sent")
-    what = "proposal" if deal.offer and not is_sold else "build plan"
+    is_sold = status.stage not in ("draft", "sent")
+    what = "proposal" if status.offer and not is_sold else "build plan"
     url = reverse("plan-proposal-send", args=[approval.plan])
     if approval.state == "pending":
-        if user and reviews_waiting_for(user).filter(plan__in=PlanRow.objects.of_deal(row)):
+        if user and reviews_waiting_for(user).filter(plan__in=PlanRow.objects.of_project(row)):
             text = f"You have been asked to approve the {what}."
             return NextStep(f"Review the {what}", text, "Review and approve", url)
         text = f"Approval of the {what} has been requested. The response will appear here."
@@ -35,7 +34,7 @@ def approval_step(
     if is_sold or (value and not value.is_final):
         return None
     text = f"The {what} was approved by {approval.who}. Any further change needs a new approval."
-    if deal.offer:
+    if status.offer:
         publishes = "proposal" if approval.is_advisory else ""
         title = "Approved: send the proposal"
         return NextStep(title, text, "Review and send", url, publishes=publishes)
@@ -53,7 +52,7 @@ def with_approval(step: NextStep, row: PlanRow, user: User) -> NextStep:
     return replace(step, text=text, button="Request approval", url=url)
 
 
-def step_when_designed(row: PlanRow, deal: Deal, value: OfferValue | None) -> NextStep:
+def step_when_designed(row: PlanRow, status: ProjectStatus, value: OfferValue | None) -> NextStep:
     """Return the step after the design, which is a proposal only if there is a client to buy."""
     is_lab = row.environment == "lab"
     name_client = reverse("plan-wizard", args=[row.code, "project"])
@@ -62,7 +61,7 @@ def step_when_designed(row: PlanRow, deal: Deal, value: OfferValue | None) -> Ne
         state = "Hardware certification still needs to be checked before you order."
         url = reverse("plan-wizard", args=[row.code, "certification"])
         certify = Link("Check certification", url)
-    if not deal.offer and (is_lab or not row.client_name):
+    if not status.offer and (is_lab or not row.client_name):
         title = "Build the lab" if is_lab else "Review the build plan"
         alternative = None if is_lab else Link("Add a client for a proposal", name_client)
         step = build_plan(row.code)
@@ -89,45 +88,45 @@ def step_when_designed(row: PlanRow, deal: Deal, value: OfferValue | None) -> Ne
     return NextStep(title, text, "Review and send", send, certify, publishes="proposal")
 
 
-def _version_name(deal: Deal) -> str:
+def _version_name(status: ProjectStatus) -> str:
     """Return the name of the version for the client, such as "proposal version 2"."""
-    kind = "proposal" if deal.offer.startswith("release") else "build plan"
-    return f"{kind} version {deal.release}"
+    kind = "proposal" if status.offer.startswith("release") else "build plan"
+    return f"{kind} version {status.release}"
 
 
-def step_when_published(row: PlanRow, deal: Deal) -> NextStep:
+def step_when_published(row: PlanRow, status: ProjectStatus) -> NextStep:
     """Return the step for a version that has been published but has not reached the client."""
-    name, url = _version_name(deal), reverse("plan-proposal-send", args=[row.code])
-    if deal.is_over:
-        text = f"{name.capitalize()} expired on {date(deal.until)} before it was sent."
+    name, url = _version_name(status), reverse("plan-proposal-send", args=[row.code])
+    if status.is_over:
+        text = f"{name.capitalize()} expired on {date(status.until)} before it was sent."
         return NextStep("Publish a new version", text, "Review and send", url)
-    if not deal.offer.startswith("release"):
+    if not status.offer.startswith("release"):
         url = reverse("plan-access", args=[row.code], fragment="new-link")
     text = "This version has been published, but the client has no link to it yet."
     title = f"Send {name} to {row.client_name or 'the client'}"
     return NextStep(title, text, "Get a client link", url)
 
 
-def step_when_sent(row: PlanRow, deal: Deal) -> NextStep:
-    client, name = row.client_name or "the client", _version_name(deal).capitalize()
+def step_when_sent(row: PlanRow, status: ProjectStatus) -> NextStep:
+    client, name = row.client_name or "the client", _version_name(status).capitalize()
     send = reverse("plan-proposal-send", args=[row.code])
     revise = ("Open proposal", reverse("plan-proposal", args=[row.code]))
-    if not deal.offer:
+    if not status.offer:
         revise = ("Review and publish", send)
-    if deal.is_declined:
-        what = "proposal" if deal.offer else "build plan"
+    if status.is_declined:
+        what = "proposal" if status.offer else "build plan"
         return NextStep(f"Revise and resend the {what}", "", *revise)
-    if deal.is_over:
-        text = f"{name} expired on {date(deal.until)}. To extend it, publish a new version."
+    if status.is_over:
+        text = f"{name} expired on {date(status.until)}. To extend it, publish a new version."
         return NextStep(f"Follow up with {client}", text, *revise)
     title = (
-        f"Decision from {client} due by {date(deal.until)}"
-        if deal.until
+        f"Decision from {client} due by {date(status.until)}"
+        if status.until
         else f"Awaiting a decision from {client}"
     )
-    if not deal.has_link:
+    if not status.has_link:
         return NextStep(title, f"{name} has been sent. Record the decision when you receive it.")
-    if not deal.offer.startswith("release"):
+    if not status.offer.startswith("release"):
         send = reverse("plan-access", args=[row.code], fragment="links")
     text = f"{name} has been sent. The client's response will appear here."
     return NextStep(title, text, "Show client link", send)

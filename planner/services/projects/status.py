@@ -1,8 +1,8 @@
-"""Derives the stage of a deal, and who has to act next, from the records that it has so far."""
+"""Derives the stage of a project, and who has to act next, from the records that it has so far."""
 
 import datetime
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import dropwhile, takewhile
 from typing import Any, Literal
@@ -10,28 +10,29 @@ from typing import Any, Literal
 from django.db.models import F, Model
 from django.utils import timezone
 
+from planner.core.grouping import by_key
 from planner.models import (
     ClientReply,
     Offer,
     Plan as PlanRow,
+    Project,
     Question,
     Release,
     Review,
     ShareLink,
     ValidationFile,
 )
-from planner.plan_json import adapter
 from planner.services.acceptance_answers import to_review
-from planner.services.approval_progress import (
+from planner.services.clients.client_change import of_present_client
+from planner.services.projects.approval_progress import (
     ApprovalProgress,
     approval_progress,
-    reviews_by_deal,
+    reviews_by_project,
 )
-from planner.services.clients.client_change import of_present_client
 from planner.validation.report import ReportedOutcome
 
 Stage = Literal["draft", "sent", "asked", "accepted", "ordered", "built", "operation"]
-Turn = PlanRow.Turn
+WaitingOn = Project.WaitingOn
 Kind = ClientReply.Kind
 
 STAGES: dict[Stage, str] = {
@@ -57,8 +58,8 @@ DAY = datetime.timedelta(days=1)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Deal:
-    """The current state of a deal.
+class ProjectStatus:
+    """A project's stage, and who has to act next.
 
     ``dates`` holds the time at which each stage was reached. ``release`` is the number of the
     release for the client, which is valid through ``until`` and has not been sent yet if the stage
@@ -68,7 +69,7 @@ class Deal:
     questions that are waiting for review. ``unconfirmed`` counts the assumptions that the client
     did not confirm when accepting, until the team has reviewed them.
 
-    ``option`` is the accepted option. ``lacks_option`` is true if a user marked the deal as
+    ``option`` is the accepted option. ``lacks_option`` is true if a user marked the project as
     accepted without selecting one. ``purpose`` is the purpose of the plan's newest build release.
     ``failed`` counts the failed tests in the newest validation report, or is None without a report.
     ``offer`` identifies the release or draft that the price comes from. ``can_undo`` is true if a
@@ -77,7 +78,7 @@ class Deal:
 
     stage: Stage
     dates: dict[Stage, datetime.datetime]
-    turn: Turn
+    waiting_on: WaitingOn
     since: datetime.datetime
     release: int = 0
     until: datetime.date | None = None
@@ -102,7 +103,7 @@ class Deal:
 
     @property
     def reached_at(self) -> datetime.datetime:
-        """Return the time at which the deal reached its present stage."""
+        """Return the time at which the project reached its present stage."""
         return self.dates[self.stage]
 
     @property
@@ -120,13 +121,13 @@ class Deal:
         return bool(self.until and self.until < timezone.localdate())
 
 
-def compute_deals(rows: Sequence[PlanRow]) -> None:
-    """Compute each plan's sales status and set it on the row object, without saving it.
+def compute_statuses(projects: Sequence[Project]) -> Iterator[tuple[Project, ProjectStatus]]:
+    """Yield each project with its status.
 
-    The number of queries does not depend on the number of plans. The progress of the build is taken
-    from the option that the client accepted.
+    The number of queries does not depend on the number of projects. The progress of the build is
+    taken from the option that the client accepted.
     """
-    plans = {pk for row in rows for pk in (row.pk, row.accepted_id) if pk}
+    plans = {pk for each in projects for pk in (each.first_plan_id, each.accepted_id) if pk}
 
     def load_by_plan(model: type[Model], plan: str, *large: str) -> dict[int, list[Any]]:
         rows_by_plan = defaultdict(list)
@@ -135,25 +136,24 @@ def compute_deals(rows: Sequence[PlanRow]) -> None:
             rows_by_plan[each.of_plan].append(each)
         return rows_by_plan
 
-    if not rows:
+    if not projects:
         return
     releases = load_by_plan(Release, "plan", "plans")
     replies = load_by_plan(ClientReply, "link__plan", "page", "answer")
     answers = load_by_plan(Question, "link__plan")
     reports = load_by_plan(ValidationFile, "plan", "original", "content")
-    offers = load_by_plan(Offer, "plan", "document")
+    offers = load_by_plan(Offer, "project__first_plan", "document")
     links = defaultdict(list)
     for link in of_present_client(ShareLink.objects.filter(plan__in=plans), "plan").with_maker():
         links[link.plan_id].append(link)
-    reviews = reviews_by_deal([row.pk for row in rows])
-    options = defaultdict(list)
-    others = PlanRow.objects.filter(option_of__in=plans).order_by("pk")
-    for option in others.only("option_of", "letter", "cluster", "version", "deleted_at"):
-        options[option.option_of_id].append(option)
-    for row in rows:
-        key, built = row.pk, row.accepted_id or row.pk
-        deal = _History(
-            row=row,
+    reviews = reviews_by_project([each.pk for each in projects])
+    rows = PlanRow.objects.filter(project__in=projects).in_project_order()
+    plans_of = by_key((row.project_id, row) for row in rows.only(*PlanRow.status_fields, "version"))
+    for project in projects:
+        key = project.first_plan_id
+        built = project.accepted_id or key
+        history = _History(
+            project=project,
             proposals=[each for each in releases[key] if each.has_prices],
             releases=_of_plan_alone(releases[key]),
             replies=replies[key],
@@ -162,14 +162,10 @@ def compute_deals(rows: Sequence[PlanRow]) -> None:
             answers=answers[built],
             reports=reports[built],
             links=links[key],
-            reviews=reviews[key],
-            plans=[row, *options[key]],
-        ).deal()
-        row.deal = adapter(Deal).dump_python(deal, mode="json", exclude_defaults=True)
-        row.turn = deal.turn
-        row.turn_until = deal.until if deal.turn == Turn.OTHERS and deal.stage == "sent" else None
-        if deal.awaits_approval:  # checked daily, because a reviewer's account can be closed
-            row.turn_until = timezone.localdate()
+            reviews=reviews[project.pk],
+            plans=plans_of[project.pk],
+        )
+        yield project, history.status()
 
 
 def _of_plan_alone(releases: Iterable[Release]) -> list[Release]:
@@ -200,14 +196,14 @@ def _shows(link: ShareLink, release: Release) -> bool:
 
 @dataclass(kw_only=True)
 class _History:
-    """The releases, client replies and other records that determine a deal's sales status.
+    """The releases, client replies and other records that determine a project's sales status.
 
     Only records for the plan's current client are included, and all lists are ordered newest first.
     ``built_from`` (releases), ``answers`` and ``reports`` belong to the option that the client
-    accepted. ``plans`` holds the deal's first plan and then its other options.
+    accepted. ``plans`` holds the project's first plan and then its other options.
     """
 
-    row: PlanRow
+    project: Project
     proposals: list[Release]
     releases: list[Release]
     replies: list[ClientReply]
@@ -221,7 +217,8 @@ class _History:
 
     def __post_init__(self) -> None:
         """Determine the releases that are in effect, and the client's questions and decision."""
-        self.start = self.row.client_since_at or self.row.created_at
+        self.first = self.plans[0]
+        self.start = self.first.client_since_at or self.first.created_at
         # Build releases come after the release for the client's approval.
         self.for_build = list(takewhile(_is_for_build, _valid(self.built_from)))
         self.sent: Release | None = None
@@ -239,7 +236,7 @@ class _History:
         self.linked = [e.made_at for e in self.links if self.sent and _shows(e, self.sent)]
         self.linked += [each.at for each in self.replies if each.release_id == sent]
 
-    def deal(self) -> Deal:
+    def status(self) -> ProjectStatus:
         dates = self._dates()
         stage: Stage = [each for each in STAGES if each in dates and each != "asked"][-1]
         if stage == "sent" and self.unanswered:
@@ -247,15 +244,15 @@ class _History:
         elif stage == "sent":
             dates.pop("asked", None)  # all answered, so the client decides next
         approval = self._approval(is_sold="accepted" in dates)
-        turn, since = self._turn(stage, dates, approval)
+        waiting_on, since = self._waiting_on(stage, dates, approval)
         reply = self.unanswered[-1] if self.unanswered else self.decision
-        entered = "accepted" in dates and dates["accepted"] == self.row.accepted_at
+        entered = "accepted" in dates and dates["accepted"] == self.project.accepted_at
         option = self.decision.option if self.decision else ""
-        chosen = next((each for each in self.plans if each.pk == self.row.accepted_id), None)
-        return Deal(
+        chosen = next((each for each in self.plans if each.pk == self.project.accepted_id), None)
+        return ProjectStatus(
             stage=stage,
             dates=dates,
-            turn=turn,
+            waiting_on=waiting_on,
             since=since,
             release=self.sent.number if self.sent else 0,
             until=self.sent.valid_until if self.sent else None,
@@ -276,22 +273,22 @@ class _History:
         )
 
     def _is_entered(self, stage: Stage, reached_at: datetime.datetime) -> bool:
-        """Return whether the deal is at ``stage`` only because a user said so."""
+        """Return whether the project is at ``stage`` only because a user said so."""
         if stage == "sent":
             return not self.linked
-        return stage in ENTERED and reached_at == getattr(self.row, ENTERED[stage])
+        return stage in ENTERED and reached_at == getattr(self.project, ENTERED[stage])
 
     def _approval(self, *, is_sold: bool) -> ApprovalProgress | None:
-        """Return the approval of the proposal, or of the build plan once the deal is won."""
+        """Return the approval of the proposal, or of the build plan once the project is won."""
         offer = None if is_sold else next(iter(self.offers), None)
         published = self.proposals[:1] + ([] if offer else self.built_from[:1])
         after = max([self.start, *(each.issued_at for each in published)])
-        built = self.row.accepted_id if is_sold and not self.row.cluster else None
+        built = self.project.accepted_id if is_sold and not self.first.cluster else None
         reviews = [each for each in self.reviews if built in (None, each.plan_id)]
         return approval_progress(reviews, plans=self.plans, offer=offer, after=after)
 
     def _dates(self) -> dict[Stage, datetime.datetime]:
-        """Map each sales stage that the deal has reached to the time when it was reached.
+        """Map each sales stage that the project has reached to the time when it was reached.
 
         A release has been sent once a link shows it, or a user says that they sent its PDF.
         Publishing a new release for the client invalidates the client's earlier decision.
@@ -305,7 +302,7 @@ class _History:
         entered = {
             stage: timestamp
             for stage, column in ENTERED.items()
-            if (timestamp := getattr(self.row, column)) and timestamp >= self.start
+            if (timestamp := getattr(self.project, column)) and timestamp >= self.start
         }
         accepted = [each.issued_at for each in self.for_build[-1:]]  # building implies acceptance
         if self.decision and self.decision.kind == Kind.ACCEPTED:
@@ -331,39 +328,43 @@ class _History:
         """Return when the client submitted each answer that the team has not reviewed yet."""
         return [e.answered_at for e in self.answers if e.answered_at and not e.decided_at]
 
-    def _turn(
+    def _waiting_on(
         self,
         stage: Stage,
         dates: Mapping[Stage, datetime.datetime],
         approval: ApprovalProgress | None,
-    ) -> tuple[Turn, datetime.datetime]:
-        """Return who has to act next on the deal (a ``Turn``), and since when.
+    ) -> tuple[WaitingOn, datetime.datetime]:
+        """Return who has to act next on the project (a ``WaitingOn``), and since when.
 
-        ``stage`` is the deal's current sales stage, and ``dates`` says when each stage was reached.
+        ``stage`` is the project's current sales stage, and ``dates`` says when each stage was
+        reached.
         """
         if waiting := [*(each.at for each in self.unanswered), *self._unchecked]:
-            return Turn.TEAM, min(waiting)
+            return WaitingOn.TEAM, min(waiting)
         if stage == "ordered" and self.decision and to_review(self.decision):
-            return Turn.TEAM, self.decision.at
+            return WaitingOn.TEAM, self.decision.at
         is_publishing = stage in ("draft", "sent")  # later, an approval leaves the step as it is
         if approval and stage in WITH_APPROVAL and (is_publishing or approval.state != "approved"):
-            return Turn.OTHERS if approval.state == "pending" else Turn.TEAM, approval.since
+            return (
+                WaitingOn.OTHERS if approval.state == "pending" else WaitingOn.TEAM,
+                approval.since,
+            )
         since = dates[stage]
         if stage == "draft":  # also before a release is sent, and after it was withdrawn
             releases = (*self.proposals[:1], *self.releases[:1])
-            return Turn.TEAM, max([since, *(e.withdrawn_at or e.issued_at for e in releases)])
+            return WaitingOn.TEAM, max([since, *(e.withdrawn_at or e.issued_at for e in releases)])
         if stage == "sent" and self.sent:
             if self.decision:
-                return Turn.TEAM, self.decision.at
+                return WaitingOn.TEAM, self.decision.at
             if self.sent.valid_until and self.sent.valid_until < timezone.localdate():
                 end = datetime.datetime.combine(self.sent.valid_until + DAY, datetime.time.min)
-                return Turn.TEAM, timezone.make_aware(end)
-            return Turn.OTHERS, max([since, *(e.read_at for e in self.questions if e.read_at)])
-        others = {"ordered": Turn.OTHERS, "operation": Turn.NOBODY}
-        return others.get(stage, Turn.TEAM), since
+                return WaitingOn.TEAM, timezone.make_aware(end)
+            return WaitingOn.OTHERS, max([since, *(e.read_at for e in self.questions if e.read_at)])
+        others = {"ordered": WaitingOn.OTHERS, "operation": WaitingOn.NOBODY}
+        return others.get(stage, WaitingOn.TEAM), since
 
     def _offer(self) -> str:
-        """Return a string that identifies the release or draft that the deal's price is from.
+        """Return a string that identifies the release or draft that the project's price is from.
 
         This is ``release <ID>`` if the newest released proposal was not withdrawn, or else ``draft
         <offer ID> <revision>`` followed by the revision of each plan. It is "" without an offer.

@@ -1,4 +1,4 @@
-"""Tests for the stage and next step of a sales deal, as shown on the plan page and plan list."""
+"""Tests for the stage and next step of a sales project, as shown on the plan page and plan list."""
 
 import datetime
 import re
@@ -15,7 +15,6 @@ from planner.documents.build_progress import ONCE, step_progress
 from planner.models import ClientReply, Plan as PlanRow
 from planner.services import releases, sharing
 from planner.services.build_records import mark_tasks_complete
-from planner.services.deals import deal_changed, deal_of
 from planner.services.offers.drafts import draft
 from planner.services.offers.released import released_calendar
 from planner.services.offers.storing import current_offer, read_offer
@@ -27,6 +26,7 @@ from planner.services.validation import store_validation_report
 from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from tests.support.builders import example
 from tests.support.pages import form_data
+from tests.support.projects import current_status
 from tests.web.proposal.test_proposal import price_names
 
 pytestmark = pytest.mark.django_db
@@ -73,7 +73,7 @@ def complete(team, alice):
 
 
 def state(web, row):
-    """Return who must act next, the deal stage and the next step, as shown on the plan page.
+    """Return who must act next, the project stage and the next step, as shown on the plan page.
 
     Also assert that the plan list shows the same values.
     """
@@ -86,7 +86,7 @@ def state(web, row):
     stage = stage[1].strip().removesuffix(" since")
     step = page.context["next"].title
     ((group, number, (line,)),) = web.get(reverse("plans")).context["groups"]
-    assert (number, line.deal.title, line.step) == (1, stage, step)
+    assert (number, line.status.title, line.step) == (1, stage, step)
     assert group == (
         whose if whose in ("Action required", "No action required") else "Waiting on others"
     )
@@ -109,7 +109,7 @@ def report_of(outcome):
 
 
 @pytest.mark.slow
-def test_deal_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_operation(
+def test_project_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_operation(
     web, client, team, alice, release
 ):
     row = create_plan(team=team, plan=derive(ANSWERS), by=alice)
@@ -226,7 +226,7 @@ def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, al
 
 
 @pytest.mark.slow
-def test_deal_status_changes_to_your_turn_when_offer_expires_or_is_declined(
+def test_project_status_changes_to_your_turn_when_offer_expires_or_is_declined(
     web, client, complete, alice, monkeypatch
 ):
     today = timezone.localdate()
@@ -242,7 +242,6 @@ def test_deal_status_changes_to_your_turn_when_offer_expires_or_is_declined(
             f"Follow up with {complete.client_name}",
         )
 
-    deal_changed(complete)
     client.post(f"/s/{token}/", {"reply": "declined", "text": "Too dear", **KAREN})
     change = "Revise and resend the build plan"
     assert state(web, complete) == ("Action required", "Sent", change)
@@ -250,7 +249,7 @@ def test_deal_status_changes_to_your_turn_when_offer_expires_or_is_declined(
 
 
 @pytest.mark.slow
-def test_withdrawing_release_returns_deal_to_draft(web, complete, alice):
+def test_withdrawing_release_returns_project_to_draft(web, complete, alice):
     release = release_plan(row=complete, by=alice, status="approval")
     mark(web, complete, stage="sent")
     assert state(web, complete)[1] == "Sent"
@@ -261,7 +260,7 @@ def test_withdrawing_release_returns_deal_to_draft(web, complete, alice):
 
 
 @pytest.mark.slow
-def test_changing_client_resets_deal_to_draft(web, complete, alice):
+def test_changing_client_resets_project_to_draft(web, complete, alice):
     release_plan(row=complete, by=alice, status="approval")
     mark(web, complete, stage="accepted")
     mark(web, complete, stage="ordered")
@@ -272,12 +271,12 @@ def test_changing_client_resets_deal_to_draft(web, complete, alice):
 
     assert state(web, complete)[1] == "Draft"
     former = split_plan(row=complete, by=alice)
-    assert deal_of(former).stage == "ordered"
-    assert deal_of(PlanRow.objects.get(pk=complete.pk)).stage == "draft"
+    assert current_status(former).stage == "ordered"
+    assert current_status(PlanRow.objects.get(pk=complete.pk)).stage == "draft"
 
 
 @pytest.mark.slow
-def test_deal_stages_cannot_be_skipped(web, complete):
+def test_project_stages_cannot_be_skipped(web, complete):
     for sent in ({"stage": "ordered"}, {"stage": "operation"}, {"undo": "ordered"}):
         assert (
             "Your change was not applied because the plan has already moved to a different stage."

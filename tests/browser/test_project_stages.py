@@ -37,7 +37,7 @@ def phone(browser, live_server):
 
 
 def expect_step(page, turn, stage, step):
-    """Assert that the plan list and the plan's page show the expected deal stage and next step.
+    """Assert that the plan list and the plan's page show the expected project stage and next step.
 
     ``stage`` is a label such as "Sent", ``step`` is the text of the next step, and ``turn`` says
     who must act, such as "Action required". The browser is left on the plan's page.
@@ -47,7 +47,7 @@ def expect_step(page, turn, stage, step):
     expect(line).to_contain_text(f"{stage} {step}")
     line.get_by_role("link").click()
     expect(page.get_by_role("region", name=step)).to_contain_text(f"{turn} since")
-    stages = page.get_by_role("list", name="Deal stages").get_by_role("listitem")
+    stages = page.get_by_role("list", name="Project stages").get_by_role("listitem")
     expect(stages.and_(page.locator("[aria-current=step]"))).to_contain_text(stage)
 
 
@@ -118,7 +118,7 @@ def test_client_link_with_two_options_is_within_page_and_click_limits(scripted, 
 
 @pytest.mark.very_slow
 @pytest.mark.usefixtures("team", "stub_proposal_pdf")
-def test_deal_shows_correct_next_step_at_every_stage(scripted, phone, alice):
+def test_project_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     page, hand = scripted, Hand(scripted)
     sign_in(page, alice.email)
     create_plan(hand, FIRST)

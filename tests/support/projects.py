@@ -1,4 +1,4 @@
-"""Test helpers that create a deal with options, release its proposal and accept an option."""
+"""Test helpers that create a project with options, release its proposal and accept an option."""
 
 from datetime import timedelta
 from functools import cache
@@ -6,7 +6,7 @@ from functools import cache
 from django.utils import timezone
 
 from planner.designer.answering import answers_of, change_answers
-from planner.models import Plan as PlanRow, Release
+from planner.models import Plan as PlanRow, Project, Release
 from planner.plan_json import fingerprint_of
 from planner.services import sharing
 from planner.services.client_replies import NewReply, save_reply
@@ -15,12 +15,13 @@ from planner.services.offers.options import add_option, options_of, save_as_opti
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import load_stored_plan
+from planner.services.projects.status_cache import status_of
 from planner.sizing import quick_start
 from tests.support.builders import a_node, a_plan
 
 
-def a_deal(team, by, *, options=2, **values):
-    """Create a deal with a proposal and ``options`` alternative plans.
+def a_bare_project(team, by, *, options=2, **values):
+    """Create a project with a proposal and ``options`` alternative plans.
 
     Return a dict that maps each option letter ("A", "B" and so on) to its plan row.
     """
@@ -55,8 +56,14 @@ def a_project(team, by):
 
 
 def plans_of(row):
-    """Return the deal's plans, reloaded from the database, by option letter."""
-    return {each.letter: each for each in PlanRow.objects.of_deal(row).select_related("team")}
+    """Return the project's plans, reloaded from the database, by option letter."""
+    rows = PlanRow.objects.filter(project__plans=row).select_related("team")
+    return {each.letter: each for each in rows}
+
+
+def current_status(row):
+    """Return the status of the plan's project, as the next request would see it."""
+    return status_of(Project.objects.get(plans=row))
 
 
 def release(row, by):

@@ -1,4 +1,4 @@
-"""Works out how far the approval of a deal has come, for its next step and for the plan list."""
+"""Works out how far the approval of a project has come, for its next step and for the plan list."""
 
 import datetime
 from collections import defaultdict
@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from typing import Literal
 
 from django.db.models import Exists, F, OuterRef, Q
-from django.db.models.functions import Coalesce
 
 from planner.core.formatting import and_list
 from planner.models import ALLOWED, Action, Guest, Membership, Offer, Plan as PlanRow, Review
@@ -32,8 +31,8 @@ class ApprovalProgress:
     is_advisory: bool = False
 
 
-def reviews_by_deal(deals: Collection[int]) -> dict[int, list[Review]]:
-    """Return the reviews on all plans of each deal, keyed by the ID of the deal's first plan.
+def reviews_by_project(projects: Collection[int]) -> dict[int, list[Review]]:
+    """Return the reviews on all plans of each project, keyed by the project's ID.
 
     Pending requests come first, then the answers, newest first. A request is left out if its
     reviewer can no longer answer it.
@@ -43,16 +42,15 @@ def reviews_by_deal(deals: Collection[int]) -> dict[int, list[Review]]:
     guest = Guest.objects.filter(plan=OuterRef("plan"), former_client="", **able)
     can_answer = (Exists(member) | Exists(guest)) & Q(reviewer__is_active=True)
     reviews = (
-        Review.objects.filter(Q(plan__in=deals) | Q(plan__option_of__in=deals))
+        Review.objects.filter(plan__project__in=projects)
         .filter(~Q(answer=Answer.NONE) | can_answer, plan__deleted_at=None)
         .select_related("reviewer", "plan", "revision", "offer_revision")
         .defer("offer_revision__document")
         .order_by(F("answered_at").desc(nulls_first=True), "pk")
     )
     found: dict[int, list[Review]] = defaultdict(list)
-    of_deal = Coalesce("plan__option_of", "plan")
-    for each in of_present_client(reviews, "plan").annotate(deal=of_deal):
-        found[each.deal].append(each)
+    for each in of_present_client(reviews, "plan"):
+        found[each.plan.project_id].append(each)
     return found
 
 
@@ -65,9 +63,9 @@ def approval_progress(
 ) -> ApprovalProgress | None:
     """Return the state of the approval that is under way, or None if there is none.
 
-    ``reviews`` comes from ``reviews_by_deal``, and ``plans`` are the deal's plans. If ``offer`` is
-    given, an answer counts only if it covers that offer as it is now. ``after`` is the time of the
-    last publication, which ends an approval.
+    ``reviews`` comes from ``reviews_by_project``, and ``plans`` are the project's plans. If
+    ``offer`` is given, an answer counts only if it covers that offer as it is now. ``after`` is the
+    time of the last publication, which ends an approval.
     """
     latest: dict[int | None, Review] = {}
     for each in reviews:

@@ -44,7 +44,7 @@ def test_patch_changes_plan_values_and_comparison_lists_changes(ask, alice, row)
 
 
 @pytest.mark.slow
-def test_api_patches_offer_price_by_item_name_and_adds_and_lists_deal_options(ask, alice, row):
+def test_api_patches_offer_price_by_item_name_and_adds_and_lists_project_options(ask, alice, row):
     page = f"plans/{row.code}/offer/"
 
     made = ask(alice, "POST", page)
@@ -194,10 +194,10 @@ def test_errors_use_problem_json_unless_plain_json_is_requested(ask, alice):
     assert (problem.json()["status"], problem.json()["title"]) == (422, "Unprocessable Entity")
 
 
-def test_deal_with_several_clusters_has_one_option_with_worst_verdict(ask, alice, row, team):
+def test_project_with_several_clusters_has_one_option_with_worst_verdict(ask, alice, row, team):
     other = create_plan(team=team, plan=a_plan(), by=alice)
     PlanRow.objects.filter(pk=row.pk).update(cluster="Production")
-    PlanRow.objects.filter(pk=other.pk).update(cluster="DMZ", option_of=row)
+    row.project.add_plan(other, cluster="DMZ")
     verdicts = {
         each["code"]: each["verdict"] for each in ask(alice, "GET", "plans/").json()["items"]
     }

@@ -1,0 +1,85 @@
+"""The model for projects, which hold what the options or clusters of one proposal share."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from django.conf import settings
+from django.db import models, transaction
+
+from planner.models.status_sources import StatusSource, StatusSourceQuerySet
+
+if TYPE_CHECKING:
+    from planner.models.plans import Plan
+
+
+class ProjectQuerySet(StatusSourceQuerySet["Project"]):
+    @transaction.atomic(savepoint=False)
+    def start(self, plan: Plan, **values: Any) -> Project:
+        """Create a project with ``plan`` as its first plan, and save the plan if it is new."""
+        project = plan.project = self.create(**values)
+        plan.save(update_fields=["project"] if plan.pk else None)
+        project.first_plan = plan
+        project.save(update_fields=["first_plan"])
+        return project
+
+    def expire_status(self) -> None:
+        """Have the cached status recomputed when it is next needed."""
+        self.update(waiting_on=None)
+
+
+class Project(StatusSource):
+    """The work for one client on one proposal, with its ``plans`` and ``offers``.
+
+    The plans are either options, of which the client accepts one, or clusters, of which the client
+    gets all. Access is granted to plans and never to a project, so filter ``plans`` for the user.
+    The proposal is published and shared under ``first_plan``.
+    """
+
+    class WaitingOn(models.IntegerChoices):
+        """Who must act next, in the order in which the plan list shows the projects."""
+
+        TEAM = 1, "Action required"
+        OTHERS = 2, "Waiting on others"
+        NOBODY = 3, "No action required"
+
+    plan_lookup = "first_plan"
+    status_fields = ("accepted", "accepted_at", "ordered_at", "in_operation_at")
+
+    # Typed as non-null, because it is empty only inside ``ProjectQuerySet.start``.
+    first_plan: models.OneToOneField[Any, Plan] = models.OneToOneField(  # type: ignore[assignment]
+        "Plan", on_delete=models.CASCADE, null=True, related_name="+"
+    )
+    owner = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, blank=True, related_name="+"
+    )
+    accepted = models.ForeignKey(
+        "Plan", on_delete=models.SET_NULL, null=True, blank=True, related_name="+"
+    )
+
+    # The stages that users mark by hand
+    accepted_at = models.DateTimeField(null=True, blank=True)
+    ordered_at = models.DateTimeField(null=True, blank=True)
+    in_operation_at = models.DateTimeField(null=True, blank=True)
+
+    # Cached for lists. The status has expired if ``waiting_on`` is None or its last day is over.
+    status = models.JSONField(null=True, blank=True)
+    status_valid_until = models.DateField(null=True, blank=True)
+    waiting_on = models.PositiveSmallIntegerField(choices=WaitingOn, null=True, blank=True)
+    offer_value = models.JSONField(null=True, blank=True)
+
+    objects = ProjectQuerySet.as_manager()
+
+    def __str__(self) -> str:
+        return str(self.first_plan)
+
+    @transaction.atomic(savepoint=False)
+    def add_plan(self, plan: Plan, *, letter: str = "", cluster: str | None = None) -> None:
+        """Make ``plan`` an option or cluster of this project.
+
+        If the plan comes from another project, it must be the only one there. That project is
+        deleted.
+        """
+        plan.project, plan.letter, plan.cluster = self, letter, cluster
+        plan.save(update_fields=["project", "letter", "cluster"])
+        Project.objects.filter(first_plan=plan).exclude(pk=self.pk).delete()

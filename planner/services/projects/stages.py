@@ -1,0 +1,98 @@
+"""Marks the project stages that cannot be derived, such as ordered, or undoes that."""
+
+from django.db import transaction
+from django.utils import timezone
+
+from planner.models import (
+    Plan as PlanRow,
+    Project,
+    Release,
+    User,
+)
+from planner.services import audit
+from planner.services.clients.client_change import of_present_client
+from planner.services.plans.linked_options import update_accepted
+from planner.services.projects.status import ENTERED, STAGES, ProjectStatus, Stage
+from planner.services.projects.status_cache import status_of
+
+
+class OtherStageError(Exception):
+    """Raised when a user changes a project's sales stage from a page that is out of date.
+
+    The project is no longer at the stage that the page showed, so nothing is saved.
+    """
+
+
+class NoOptionError(Exception):
+    """Raised when a project is marked as accepted without selecting an option. Nothing is saved."""
+
+
+@transaction.atomic
+def enter_stage(
+    *, row: PlanRow, stage: Stage, by: User, undo: bool = False, option: str = ""
+) -> PlanRow:
+    """Move a project to a sales stage that users set by hand, such as ordered, or undo that.
+
+    ``option`` is the letter of the accepted option. Return the plan to continue working on, which
+    is the accepted option's plan after an acceptance. Raise ``OtherStageError`` unless the project
+    is at the previous stage (or at this stage, for ``undo``), and ``NoOptionError`` if there were
+    several options and none is selected.
+    """
+    PlanRow.objects.of_project(row).lock()
+    project = Project.objects.select_related("first_plan").get(pk=row.project_id)
+    first, status = project.first_plan, status_of(project)
+    expected = next_stage(status)
+    is_next = stage == expected or (stage, expected) == ("accepted", "sent")  # which implies it
+    if not (status.stage == stage and status.can_undo if undo else is_next):
+        raise OtherStageError
+    title = STAGES[stage].lower()
+    event_text = f"undid marking the plan as {title}" if undo else f"marked the plan as {title}"
+    timestamp = None if undo else project.accepted_at if status.lacks_option else timezone.now()
+    if stage == "sent":
+        proposals = of_present_client(first.releases.with_prices(), "plan")
+        releases = proposals if proposals.exists() else first.releases.without_prices()
+        releases.filter(number=status.release).update(sent_at=timestamp)
+    else:
+        Project.objects.filter(pk=project.pk).update(**{ENTERED[stage]: timestamp})
+    if stage == "accepted" and undo:
+        update_accepted(row)
+    elif stage == "accepted":
+        options = options_to_accept(first)
+        chosen = [each for each in options if len(options) == 1 or each.letter == option]
+        if not chosen:
+            raise NoOptionError
+        row = chosen[0]
+        Project.objects.filter(pk=project.pk).update(accepted=row)
+        event_text += f" (option {option})" if len(options) > 1 else ""
+    audit.record(team=row.team, kind="plan.stage", text=event_text, by=by, plan=first)
+    return row
+
+
+def options_to_accept(first: PlanRow) -> list[PlanRow]:
+    """Return the plans that the client can choose from when accepting a project.
+
+    ``first`` is the project's first plan. The result holds the options in the newest released
+    proposal that was not withdrawn, or else all of the project's options. For a project with
+    several clusters, it holds only ``first``.
+    """
+    if first.cluster:
+        return [first]
+    options = PlanRow.objects.of_project(first).filter(deleted_at=None).order_by("letter")
+    releases = Release.objects.filter(offer__project=first.project_id, withdrawn_at=None)
+    plans = releases.order_by("-number").values_list("plans", flat=True).first()
+    offered = options.filter(code__in=[each["code"] for each in (plans or {}).values()])
+    return list(offered) or list(options)
+
+
+def next_stage(status: ProjectStatus) -> Stage | None:
+    """Return the next sales stage that a user can set by hand for the project, or None.
+
+    If the project is marked as accepted but no option has been selected yet, return ``accepted``
+    again.
+    """
+    if status.lacks_option:
+        return "accepted"
+    if status.stage == "draft" and status.release and not (status.is_over or status.questions):
+        return "sent"
+    after: dict[Stage, Stage] = {"sent": "accepted", "accepted": "ordered", "built": "operation"}
+    return None if status.questions else after.get(status.stage)

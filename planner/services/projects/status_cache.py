@@ -1,0 +1,72 @@
+"""Caches each project's status for list pages. ``models.status_sources`` expires it."""
+
+from collections.abc import Iterable, Sequence
+
+from django.db import transaction
+from django.db.models import Max, Q
+from django.utils import timezone
+
+from planner.models import Project
+from planner.models.plans import PlanQuerySet
+from planner.plan_json import adapter
+from planner.services.outages import if_possible
+from planner.services.projects.status import ProjectStatus, WaitingOn, compute_statuses
+
+CACHED = ("status", "status_valid_until", "waiting_on")
+MAX_PER_REQUEST = 200
+
+
+def status_of(project: Project) -> ProjectStatus:
+    """Return a project's status, recomputing it if it had expired when the project was loaded."""
+    refresh_statuses([project])
+    status: ProjectStatus = adapter(ProjectStatus).validate_python(project.status)
+    return status
+
+
+def refresh_statuses(projects: Iterable[Project]) -> None:
+    """Recompute and store the status of those projects whose cached status has expired."""
+    today = timezone.localdate()
+    expired = {
+        each.pk: each
+        for each in projects
+        if each.waiting_on is None or (each.status_valid_until or today) < today
+    }
+    if not expired:
+        return
+    locked: list[Project] = []
+    with if_possible(), transaction.atomic():
+        # A concurrent change is either visible here, or waits for the lock and expires the result.
+        rows = Project.objects.select_for_update(no_key=True).filter(pk__in=expired)
+        locked = list(rows.order_by("pk"))
+        _set_statuses(locked)
+        Project.objects.bulk_update(locked, CACHED)
+    for each in locked:
+        for name in CACHED:
+            setattr(expired[each.pk], name, getattr(each, name))
+    # If the database is not writable, the status is computed without being stored.
+    _set_statuses([each for each in expired.values() if each.waiting_on is None])
+
+
+def refresh_newest_statuses(rows: PlanQuerySet, limit: int = MAX_PER_REQUEST) -> int:
+    """Refresh up to ``limit`` expired projects of these plans, and return their number.
+
+    The most recently changed ones go first. Call this before sorting a list by who has to act next.
+    The worker refreshes the rest, for example after a software update.
+    """
+    is_expired = Q(waiting_on=None) | Q(status_valid_until__lt=timezone.localdate())
+    expired = Project.objects.filter(is_expired, pk__in=rows.order_by().values("project"))
+    newest = list(expired.alias(saved=Max("plans__changed_at")).order_by("-saved")[:limit])
+    refresh_statuses(newest)
+    return len(newest)
+
+
+def _set_statuses(projects: Sequence[Project]) -> None:
+    for project, status in compute_statuses(projects):
+        project.status = adapter(ProjectStatus).dump_python(
+            status, mode="json", exclude_defaults=True
+        )
+        project.waiting_on = status.waiting_on
+        awaits_client = status.waiting_on == WaitingOn.OTHERS and status.stage == "sent"
+        project.status_valid_until = status.until if awaits_client else None
+        if status.awaits_approval:  # checked daily, because a reviewer's account can be closed
+            project.status_valid_until = timezone.localdate()
