@@ -90,5 +90,5 @@ def test_build_plan_page_is_accessible_and_prints_with_footer(scripted, team, al
     assert row.title in cover
     assert "Back to documents" not in cover
     for number, text in enumerate(pages, start=2):
-        assert f"{number} / {len(pages) + 1}" in text
+        assert f"{number}/{len(pages) + 1}" in text
         assert "Confidential." in text
