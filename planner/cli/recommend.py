@@ -13,7 +13,6 @@ from planner.cli.files import UnusableError, is_stored, read_plan, write_output
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
 from planner.core.plan import Plan
-from planner.recommendation.result import STOPPED_EARLY
 
 
 def run_recommend(options: argparse.Namespace) -> int:
@@ -60,10 +59,12 @@ def _recommendation(options: argparse.Namespace) -> tuple[dict[str, Any], Plan]:
 
 
 def _lines(result: Mapping[str, Any]) -> Iterator[str]:
+    yield from (f"{each}\n" for each in result["notes"])
     yield "Recommended changes:" if result["changes"] else "No changes are recommended."
     for number, change in enumerate(result["changes"], 1):
         yield f"\n{number}. {change['title']} [{change['key']}]"
         yield f"   Problem: {change['reason']}."
+        yield f"   Finding: {change['evidence']}"
         yield from (f"   Buy: {each['quantity']} x {each['item']}" for each in change["purchases"])
         yield from (f"   - {each}" for each in change["actions"])
     yield ""
@@ -75,5 +76,3 @@ def _lines(result: Mapping[str, Any]) -> Iterator[str]:
         yield f"{subject} rules find no blocker, unsupported finding or risk that needs attention."
     if result["questions"]:
         yield "Some checks need values that the plan lacks. The check command lists them."
-    if result["stopped_early"]:
-        yield STOPPED_EARLY

@@ -19,7 +19,9 @@ class Purchase(NamedTuple):
 class Change:
     """Something to do or to buy. ``parts`` are the paths of the hardware that it affects.
 
-    The search fills in ``resolves``, the findings that return without this change, and ``reason``.
+    The search fills in the rest. ``resolves`` holds the findings that return without this change.
+    ``reason`` is the title of their problem, and ``evidence`` is what the rules found. ``follows``
+    holds the keys of the changes that its ``actions`` build on.
     """
 
     key: str
@@ -29,6 +31,8 @@ class Change:
     parts: tuple[Names, ...] = ()
     resolves: tuple[Finding, ...] = ()
     reason: str = ""
+    evidence: str = ""
+    follows: tuple[str, ...] = ()
 
 
 Changed = tuple[Plan, Change] | None  # None if the plan needs no such change, or cannot take it

@@ -7,14 +7,31 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from planner.core.faults import check_choice
+from planner.core.formatting import and_list
+from planner.core.labels import lower_first
 from planner.core.plan import Plan
 from planner.recommendation.change import Change, Step
 from planner.recommendation.trial import Trial, fault_key
 from planner.rules import Finding, Report
+from planner.rules.causes import CARDS
 from planner.rules.problems import Problem, problems
 
 FORMAT = "cluster-plan-changes/1"
 STOPPED_EARLY = "The search reached its limit, so more changes may be recommended after these."
+STOPGAP = (
+    "This version of Windows Server is out of support, so these purchases are only a stopgap. "
+    "Compare them with the cost of a new cluster."
+)
+PRECAUTIONS = (
+    "On a running cluster, verify the backups and work in a maintenance window with console "
+    "access. Drain one node at a time, change one storage path at a time, and wait for storage "
+    "repairs to finish. Then validate the cluster again."
+)
+ONE_CARD = (
+    "A single card or cable can still cause a failover or slow down the storage. If that is not "
+    "acceptable, follow the recommendations in the plan's findings too."
+)
+MINOR_POINTS = ("redundancy.shared-card", "aggregation.one-card", "single_points.storage-network")
 
 
 @dataclass(frozen=True)
@@ -28,7 +45,33 @@ class Recommendation:
 
     @property
     def changes(self) -> tuple[Change, ...]:
-        return tuple(self._changes.values())
+        """Return the changes, worst problem first. Each says so if a later one must precede it."""
+        listed = list(self._changes.values())
+        for index, change in enumerate(listed):
+            if first := [lower_first(e.title) for e in listed[index:] if e.key in change.follows]:
+                listed[index] = replace(
+                    change, actions=(f"First {and_list(first)}.", *change.actions)
+                )
+        return tuple(listed)
+
+    @property
+    def notes(self) -> tuple[str, ...]:
+        """Return what the reader should know about the changes as a whole."""
+        plan, rules = (
+            self._before.plan,
+            {e.rule.id for e in self.report.findings if not e.is_waived},
+        )
+        has_risk = any(each.cause is CARDS for each in self.remaining)
+        applies = {
+            STOPGAP: "lifecycle.out-of-support" in rules and any(e.purchases for e in self.changes),
+            PRECAUTIONS: self.changes and (plan.is_existing or any(e.owned for e in plan.nodes)),
+            ONE_CARD: self.changes
+            and rules.intersection(MINOR_POINTS)
+            and not has_risk
+            and plan.environment != "lab",
+            STOPPED_EARLY: self.stopped_early,
+        }
+        return tuple(text for text, is_due in applies.items() if is_due)
 
     @property
     def plan(self) -> Plan:
@@ -62,6 +105,8 @@ class Recommendation:
             step: replace(
                 after.changes[step],
                 reason=change.reason,
+                evidence=change.evidence,
+                follows=change.follows,
                 resolves=tuple(e for e in change.resolves if fault_key(e) not in after.faults),
             )
             for step, change in self._changes.items()
@@ -77,6 +122,7 @@ class Recommendation:
                     "key": each.key,
                     "title": each.title,
                     "reason": each.reason,
+                    "evidence": each.evidence,
                     "actions": list(each.actions),
                     "purchases": [purchase._asdict() for purchase in each.purchases],
                     "resolves": list(map(_reference, each.resolves)),
@@ -92,6 +138,7 @@ class Recommendation:
                 }
                 for each in self.remaining
             ],
+            "notes": list(self.notes),
             "verdict": self.report.verdict,
             "questions": self.report.question_count,
             "stopped_early": self.stopped_early,

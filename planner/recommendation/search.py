@@ -98,9 +98,27 @@ class _Search:
                 # The change prevents a problem that the other changes would bring.
                 back = (each for key, each in rest.faults.items() if key not in trial.faults)
                 own = next(iter(as_problems(rest.plan, back)), own)
-            return replace(trial.changes[step], resolves=resolves[step], reason=own.title)
+                own = next((each for each in ranked if each.key == own.key), own)
+            return replace(
+                trial.changes[step],
+                resolves=resolves[step],
+                reason=own.title,
+                evidence=own.findings[0].message,
+                follows=self._prerequisites(trial, step),
+            )
 
         return {step: explain(step) for step in sorted(served, key=lambda each: min(served[each]))}
+
+    def _prerequisites(self, trial: Trial, step: Step) -> tuple[str, ...]:
+        """Return the keys of the changes without which a step would do something else."""
+
+        def work(each: Trial) -> object:
+            return (change := each.changes.get(step)) and (change.title, change.actions)
+
+        others = (each for each in trial.changes if each is not step)
+        return tuple(
+            trial.changes[e].key for e in others if work(self._without(trial, e)) != work(trial)
+        )
 
     def _resolved_by(self, trial: Trial, step: Step) -> tuple[Finding, ...]:
         back = self._without(trial, step).faults.keys() - trial.faults.keys()

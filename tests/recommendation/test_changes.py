@@ -10,13 +10,14 @@ from planner.recommendation import recommend, search
 from planner.schema import AcceptedFinding
 from planner.sizing import quick_start
 from tests.recommendation.designs import drawn_design, faults
+from tests.support.builders import example
 
 SMALL = {"vms": "10 x 2/8/120", "nodes": 2}
 ON_ONE_CARD = {"NIC1, NIC2": "management, VMs, heartbeat, live migration", "NIC3, NIC4": "iSCSI"}
 
 
 def bought(found):
-    return {each.key: sum(e.quantity for e in each.purchases) for each in found.changes}
+    return {each.key: sum(e.quantity for e in each.purchases[:1]) for each in found.changes}
 
 
 def test_default_plan_needs_no_change():
@@ -75,6 +76,28 @@ def test_idle_second_switch_is_used_instead_of_buying_one():
     )
 
     assert bought(recommend(plan)) == {"switch-cables": 0}
+
+
+def test_team_is_not_spread_to_a_switch_that_has_no_route_to_the_lan():
+    plan = recommend(example("article-3nic-iscsi")).plan
+
+    first, second = (plan.switch_by_name[e.switch.casefold()] for e in plan.nodes[0].nics if e.team)
+    assert second.name in first.connected_to
+
+
+def test_live_migration_keeps_its_faster_port():
+    ports = {"NIC1": "management, VMs", "NIC3": "heartbeat, live migration", "NIC4": "storage"}
+    answers = {"storage": "S2D", "cards": {"A": "2 x 1", "B": "2 x 10"}, "ports": ports}
+
+    plan = recommend(quick_start(SMALL | answers)).plan
+
+    used = (e for e in plan.connections if "live_migration" in e.network.purposes)
+    assert {nic.speed_gbps for each in used for nic in each.nics} == {10}
+    assert not faults(plan)
+
+
+def test_change_names_the_one_that_its_cabling_builds_on():
+    assert [each.follows for each in recommend(drawn_design()).changes] == [("ports",), (), ()]
 
 
 def test_large_cluster_gets_one_node_instead_of_memory_in_all():

@@ -21,10 +21,11 @@ from planner.recommendation.change import (
     nodes_text,
 )
 from planner.recommendation.remedies.replacement import counted, server_text, to_buy
-from planner.recommendation.remedies.space import with_best_resiliency
+from planner.recommendation.remedies.space import drive_text, with_best_resiliency
 from planner.recommendation.remedies.storage_paths import more_host_ports, with_direct_cables
 from planner.rules import RULES, Finding
 from planner.rules.fixes.edits import faulty_subjects
+from planner.schema import Node
 from planner.sizing.node_count import max_cluster_nodes
 from planner.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB
 
@@ -162,13 +163,19 @@ def _with_nodes(count: int, plan: Plan) -> Changed:
         "nodes",
         "Add a node" if count == 1 else f"Add {count} nodes",
         (
-            f"Equip, cable and license {and_list(names)} like the other nodes.",
+            f"Equip and cable {and_list(names)} like the other nodes.",
             "If their generation of processor is no longer sold, the VMs need compatibility mode.",
             *more_host_ports(plan, cabled),
         ),
-        counted([server_text(node) for node in added]),
+        counted([item for node in added for item in _items(node)]),
         tuple(("nodes", name) for name in names),
     )
+
+
+def _items(node: Node) -> Iterator[str]:
+    yield server_text(node)
+    yield from (drive_text(each) for each in node.drives for _ in range(each.count or 0))
+    yield "Windows Server licenses for one node"
 
 
 REMEDIES = (Remedy((*MEMORY_RULES, *PROCESSOR_RULES, *NODE_RULES, "fitting."), _options),)

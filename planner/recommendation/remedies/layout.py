@@ -52,6 +52,9 @@ def redundant_layout(plan: Plan, converged: frozenset[str], *, isolates_iscsi: b
     new = _with_teams(_converged(new, converged))
     if added := new.networks[len(plan.networks) :]:
         new = _numbered(new, added)
+        if more := [each.name for each in added if "live_migration" in each.purposes]:
+            order = dict.fromkeys((*more, *new.live_migration.networks))
+            new = with_value(new, "live_migration/networks", tuple(order))
     if new.live_migration != plan.live_migration:
         new = with_migration_networks(new)
     is_same = [e.interfaces for e in new.nodes] == [e.interfaces for e in plan.nodes]
@@ -263,13 +266,25 @@ def with_live_migration_on(plan: Plan, names: Sequence[str]) -> Plan:
 
 def _converged(plan: Plan, traffic: frozenset[str]) -> Plan:
     switch = switch_for_vms(plan, None)
+    if not (switch and switch.via):
+        return plan
+
+    def would_slow_migration(each: Connection) -> bool:
+        team_gbps = max(
+            (e.speed_gbps or 0 for e in plan.nics_below(each.node, switch.name)[0]), default=0
+        )
+        return (
+            "live_migration" in each.network.purposes and (each.nics[0].speed_gbps or 0) > team_gbps
+        )
+
     moving = [
         each
         for each in _connections(plan, *traffic)
         if not (each.team or each.virtual_switch or is_cabled_directly(each.nics[0]))
         and STORAGE.isdisjoint(each.network.purposes)
+        and ("management" in each.network.purposes or not would_slow_migration(each))
     ]
-    if not (moving and switch and switch.via):
+    if not moving:
         return plan
     plan = map_parts(
         plan,

@@ -57,7 +57,7 @@ PORT_RULES = (
         "adapters.slow-",
         "adapters.unlike-iscsi-nics",
     ),
-    *("teams.unlike-", "teams.one-card", "rdma.mixed-kinds", "standby.single-active-path"),
+    *("teams.unlike-", "aggregation.one-card", "rdma.mixed-kinds", "standby.single-active-path"),
 )
 WIRING = ("team", "switch", "switch_port", "direct_cable", "cable", "mtu")  # moves with the traffic
 # The cards that teams and storage paths must each span, from the most robust to the least.
@@ -223,7 +223,7 @@ def _with_private_migration(plan: Plan) -> Changed:
     if not by_speed:
         return None
     names = by_speed[max(by_speed)]
-    title = f"Move live migration to the {and_list(names)} network{'s' if names[1:] else ''}"
+    title = f"Use the {and_list(names)} network{'s' if names[1:] else ''} for live migration"
     return with_live_migration_on(plan, names), Change("live-migration", title)
 
 

@@ -11,6 +11,12 @@ from planner.core.plan import Plan
 from planner.recommendation.change import nodes_text
 from planner.schema import Node
 
+TEAM_KINDS: dict[str | None, str] = {
+    "set": "a SET team",
+    "lbfo": "an LBFO team",
+    "vendor": "a team from the NIC vendor's software",
+}
+
 
 def instructions(before: Plan, after: Plan) -> tuple[str, ...]:
     pairs = zip(before.nodes, after.nodes, strict=True)
@@ -23,7 +29,9 @@ def instructions(before: Plan, after: Plan) -> tuple[str, ...]:
             f"{text}." if len(e) == len(after.nodes) else f"{text} on {nodes_text(after, e)}."
             for text, e in uses.items()
         ),
+        *_teams(before, after),
         *_cables(before, after),
+        *_direct_cables(before, after),
         *_array_ports(before, after),
         *_switch_ports(before, after),
     )
@@ -48,6 +56,24 @@ def _port_uses(before: Plan, old: Node, after: Plan, new: Node) -> Iterator[str]
             traffic = [*sorted(each.networks), *(["the VMs"] if "vm" in each.purposes else [])]
             start = "Team the ports" if names[1:] else "Use the port"
             yield f"{start} {and_list(names)} for {and_list(traffic)}"
+
+
+def _teams(before: Plan, after: Plan) -> Iterator[str]:
+    for team in after.teams[len(before.teams) :]:
+        switch = next((each.name for each in after.virtual_switches if each.via == team.name), None)
+        start = f"Create {switch} again on" if switch else f"Make {team.name}"
+        yield f"{start} {TEAM_KINDS[team.kind]}."
+
+
+def _direct_cables(before: Plan, after: Plan) -> Iterator[str]:
+    former = PartIndex(before)
+    cables = dict.fromkeys(
+        " to ".join(sorted((f"{at[1]} {nic.name}", nic.switch_port)))
+        for at, nic in parts_at(after, "nodes/*/nics/*")
+        if nic.direct_cable and nic.switch_port not in (None, former[*at, "switch_port"])
+    )
+    if cables:
+        yield f"Cable {and_list(cables)}."
 
 
 def _cables(before: Plan, after: Plan) -> Iterator[str]:

@@ -98,7 +98,9 @@ def _with_new_servers(names: Collection[str], like: Node | None, plan: Plan) -> 
     return map_parts(plan, "nodes/*", lambda _, node: new.get(node.name, node)), Change(
         "replace-servers",
         f"Replace {names_text(new)} with {kind}",
-        (LOOK_UP,),
+        (LOOK_UP, "VMs must be shut down to move between Intel and AMD processors.")
+        if len({e.processor.vendor for e in plan.nodes} - {None}) > 1
+        else (LOOK_UP,),
         counted([server_text(each) for each in new.values()]),
         tuple(("nodes", name) for name in new),
     )

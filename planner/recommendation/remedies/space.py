@@ -114,20 +114,23 @@ def _with_drives(plan: Plan) -> Changed:
         )
         if count % (cache or 1) == 0 and not _is_pool_short(new):
             nodes, numbers = nodes_text(plan, list(added)), set(added.values())
-            kind = " ".join(
-                filter(
-                    None, (tb(like.size_gib or 0, 2), like.media and choice(like.media, "media"))
-                )
-            )
             return new, Change(
                 "space",
                 f"Add {pluralize(min(numbers), 'capacity drive')} to {nodes}"
                 if len(numbers) == 1
                 else f"Bring {nodes} up to {count} capacity drives",
-                purchases=(Purchase(sum(added.values()), f"{kind} drive, like the existing ones"),),
+                purchases=(Purchase(sum(added.values()), drive_text(like)),),
                 parts=tuple(("nodes", name) for name in added),
             )
     return None
+
+
+def drive_text(drive: Drive) -> str:
+    size, media = (
+        drive.size_gib and tb(drive.size_gib, 2),
+        drive.media and choice(drive.media, "media"),
+    )
+    return f"{size or 'Pool'} {media + ' ' if media else ''}drive, like the existing ones"
 
 
 def _with_added_drives(plan: Plan, node: Node, count: int) -> Node:
@@ -155,7 +158,10 @@ def with_best_resiliency(plan: Plan) -> Changed:
     change = Change(
         "resiliency",
         f"Use a {choice(best, 'resiliency').lower()} for {join_names(names)}",
-        ("An existing volume cannot be converted. Create a new one, and move the VMs to it.",),
+        (
+            "Existing volumes cannot be converted. Replace one at a time, moving its VMs to a "
+            "new one, and check first that the pool has room for both.",
+        ),
     )
     if bought := _with_drives(new):
         new, drives = bought

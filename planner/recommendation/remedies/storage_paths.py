@@ -48,6 +48,7 @@ def _with_second_hba(plan: Plan) -> Changed:
         return replace(node, hbas=tuple(ports.values()))
 
     first = next(iter(cards))
+    is_zoned = bool(cards[first][0].switch)
     is_moved = len(storage_hbas(plan, plan.node_by_name[first.casefold()])) > 1
     names = and_list(each.name for each in cards[first])
     new = with_mpio(map_parts(plan, "nodes/*", equipped))
@@ -60,7 +61,7 @@ def _with_second_hba(plan: Plan) -> Changed:
             f"Move the connection of {names} to the new card."
             if is_moved
             else "Cable it as a second path, and use MPIO.",
-            "Register the new ports on the array, and in the zoning if there is any.",
+            f"Register the new ports on the array{', and zone them' if is_zoned else ''}.",
             *more_host_ports(plan, cabled),
         ),
         counted([card_text(each[0], len(each)) for each in cards.values()]),

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from planner.analysis.connections.storage_paths import fabric_of, network_of, stack_of
+from planner.analysis.connections.switch_networks import switches_by_network, uplinked
 from planner.analysis.network_layout.cables import port_groups
 from planner.core.copies import copy_as
 from planner.core.formatting import and_list, gbps, join_names, pluralize
@@ -90,8 +91,12 @@ def partner_of(plan: Plan, name: str | None) -> str | None:
 
     near = [e for e in plan.switches if (e.kind, e.site) == (switch.kind, switch.site)]
     apart = [each for each in near if fabric_of(plan, each.name) != fabric_of(plan, name)]
-    linked = (e for e in apart if e.name in switch.connected_to or name in e.connected_to)
-    stacked = (e for e in near if e is not switch and e not in apart and e.kind == "ethernet")
+    linked = [e for e in apart if e.name in switch.connected_to or name in e.connected_to]
+    stacked = [e for e in near if e is not switch and e not in apart and e.kind == "ethernet"]
+    if switch.kind == "ethernet" and not all(jobs.get(name, ())):  # A team needs one LAN on both.
+        in_use = (switches_by_network(plan)[e.name] for e in plan.networks_for("management", "vm"))
+        on_lan = uplinked(plan).union(*in_use)
+        apart = [e for e in apart if e in linked or {name, e.name} <= on_lan]
     found = (*filter(is_alike, apart), *(e for e in linked if e.name in jobs), *stacked)
     return found[0].name if found else None
 
@@ -127,7 +132,7 @@ def _moved(plan: Plan, moves: Mapping[End, str]) -> tuple[Plan, tuple[str, ...]]
     for pattern in PORTS:
         plan = map_parts(plan, pattern, move)
     plan, more = _with_independent_teams(plan)
-    return plan, (*cable_instructions(plan, targets), *more)
+    return plan, (*more, *cable_instructions(plan, targets))
 
 
 def _with_independent_teams(plan: Plan) -> tuple[Plan, tuple[str, ...]]:
@@ -269,6 +274,6 @@ def unstacked(plan: Plan) -> Changed:
     return new, Change(
         "unstack",
         f"Run {and_list(members)} as independent switches",
-        ("In a maintenance window, replace the stack with ordinary links or with MLAG.", *actions),
+        (*actions, "Replace the stack with ordinary links. With MLAG, any port channels can stay."),
         parts=tuple(("switches", name) for name in members),
     )

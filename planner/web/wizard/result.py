@@ -17,7 +17,6 @@ from planner.core.plan import path
 from planner.diagrams.cluster.options import Pin
 from planner.models import Plan as PlanRow
 from planner.recommendation import Change, Recommendation, recommend
-from planner.recommendation.result import STOPPED_EARLY
 from planner.rules.report import FAULTS
 from planner.services.offers.options import TooManyOptionsError, letter_to_add, save_as_option
 from planner.services.offers.storing import current_offer
@@ -67,7 +66,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     }
     has_faults = any(each.level in FAULTS for each in report.findings)
     found = _recommend(opened.plan, *opened.terms) if has_faults else None
-    context["stopped_early"] = STOPPED_EARLY if found and found.stopped_early else ""
+    context["notes"] = found.notes if found else ()
     if not (found and found.changes):
         return render(request, "wizard/build_plan.html", context)
     keys = set(request.GET.getlist("change")) if "selected" in request.GET else _keys(found)
