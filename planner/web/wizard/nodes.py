@@ -103,8 +103,7 @@ class NodesForm(StepForm):
             for names in self.kinds.values()
         ]
         self.table = RowTable(self, "server", COLUMNS, stored, max_rows=MAX_KINDS)
-        is_preset = "set" in self.sent or "servers" not in self.sent
-        if is_preset and self.sent.get("servers", self.shown["servers"]) == "known":
+        if "servers" not in self.sent and self.shown["servers"] == "known":
             self._preset_quantity(self.sent.get("nodes", ""))
         owned = owned_checkbox("The client already owns these servers", self.plan.nodes)
         self.ask("owns_servers", owned, answers.owns_servers)
@@ -114,7 +113,7 @@ class NodesForm(StepForm):
             self.ask(name, Choice(label, CONFIRMATION), shown)
 
     def _preset_quantity(self, total: str) -> None:
-        """Make the last row add up to the number of nodes that a link or a button asks for."""
+        """Make the last row add up to the number of nodes that a link asks for."""
         *others, last = self.table.keys
         if total.isdecimal() and len(total) <= 2 and total != self.shown["nodes"]:
             count = int(total) - sum(len(self.kinds.get(key, ())) for key in others)

@@ -12,8 +12,7 @@ from planner.web.http import PageRequest
 from planner.web.recovered_input import take_input
 from planner.web.wizard.steps import LAST, STEPS, Step
 
-PREVIEWS = ("check", "set", "add_size")  # the buttons that save nothing
-SET_BY_BUTTON = ("nodes",)
+PREVIEWS = ("check", "add_size")  # the buttons that save nothing
 PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*")
 
 
@@ -21,11 +20,7 @@ def read_input(request: PageRequest) -> dict[str, Any]:
     """Return the posted or recovered answers, or those that a link presets in its query."""
     is_posted = request.method == "POST"
     data = request.POST if is_posted else take_input(request) or request.GET
-    sent: dict[str, Any] = data.dict()
-    name, _, value = sent.get("set", "").partition("=")
-    if name in SET_BY_BUTTON:
-        sent |= {name: value, f"{name}_other": ""}
-    return sent
+    return data.dict()
 
 
 def wants_to_save(request: PageRequest) -> bool:
