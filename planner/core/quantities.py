@@ -100,6 +100,13 @@ class Percentage(Quantity):
         return value
 
 
+class YearlyRate(Percentage):
+    def _read(self, text: str) -> float:
+        if re.search("week|month|quarter|years", text, re.IGNORECASE):
+            raise ValueError("must be a rate per year")
+        return super()._read(text)
+
+
 class DiskSize(Quantity):
     """People often list all of a VM's disks where the size of one is expected."""
 
@@ -147,7 +154,7 @@ VM_DISK = DiskSize(replace(DISKS, maximum=LARGEST), (1, DISKS.maximum), 200)
 TOTAL_VCPUS = Quantity(VCPUS.amounts, (1, MAX_TOTAL), 120)
 TOTAL_MEMORY = Quantity(VM_MEMORY.amounts, (1, MAX_TOTAL), 480)
 TOTAL_DISK = DiskTotal(AmountReader("GiB"), (1, MAX_TOTAL), 6000)
-GROWTH = Percentage(AmountReader("%", words=r"^\+|growth"), (0, 100), 15)
+GROWTH = YearlyRate(AmountReader("%", words=r"^\+|growth"), (0, 100), 15)
 FAILURES = Quantity(_count("nodes?|failures?|^n ?[+]"), (0, 63), 3)
 VCPUS_PER_CORE = Quantity(AmountReader(words=": ?1$|per core"), (1, 32), 4)
 

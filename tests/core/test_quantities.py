@@ -70,7 +70,13 @@ def test_several_values_are_not_joined_into_one(quantity, text):
 
 @pytest.mark.parametrize(
     ("quantity", "text"),
-    [(q.NODES, "30 VMs"), (q.VM_COUNT, "2 VMs 100"), (q.SPEED, "10 GB/s"), (q.VM_DISK, ";")],
+    [
+        (q.NODES, "30 VMs"),
+        (q.VM_COUNT, "2 VMs 100"),
+        (q.SPEED, "10 GB/s"),
+        (q.VM_DISK, ";"),
+        (q.GROWTH, "2% per month"),
+    ],
 )
 def test_text_of_another_kind_is_refused(quantity, text):
     with pytest.raises(ValueError, match="must be"):
