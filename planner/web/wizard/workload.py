@@ -146,6 +146,8 @@ class WorkloadForm(StepForm):
         for row, texts in zip(rows, pasted.rows, strict=False):
             if row.vm is None:
                 sent.setdefault(row.field("name"), "")
+            elif texts.get("name", row.vm.name) != row.vm.name and not self._may_rename:
+                raise ValueError(f"would overwrite {row.vm.name}. Add a size, and paste it there")
             elif "disk_gib" in texts.keys() - row.sizes.keys():
                 pasted.said.append(f"{row.vm.name} keeps its disks. Edit them in the VM list.")
             sent |= {row.field(column): text for column, text in texts.items()}

@@ -228,6 +228,15 @@ def test_input_that_does_not_fit_the_table_is_not_saved(page, label, text):
     assert (list(page.errors), page.row.version) == ([page.name_of(label)], 1)
 
 
+def test_pasted_rows_do_not_overwrite_vms_that_must_keep_their_names(web, store):
+    plan = quick_start({})
+    vms = (replace(plan.vms[0], depends_on=("Large",)), *plan.vms[1:])
+    page = open_step(web, store(replace(plan, vms=vms)), "workload")
+    cell = page.name_of("Small: quantity")
+
+    assert list(page.submit("Check", **{cell: WITH_HEADERS}).errors) == [cell]
+
+
 @pytest.mark.parametrize(("limit", "disk"), [(MAX_VMS, "1"), (MAX_VOLUMES, "65536")])
 def test_workload_beyond_a_limit_is_refused(page, limit, disk):
     cell = page.name_of("Small: quantity")
