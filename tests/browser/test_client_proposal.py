@@ -71,7 +71,7 @@ def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     pdf = pypdf.PdfReader(create_and_download(page, "Download PDF"))
     word = docx.Document(create_and_download(page, "Download Word file"))
     assert f"EUR {total}" in pdf.pages[0].extract_text().replace("\u00a0", " ")
-    assert 8 <= len(pdf.pages) <= 13  # each option has its own design, resilience and pricing
+    assert len(pdf.pages) == 7
     assert "Second way" in "".join(node.text or "" for node in word.element.body.iter())
 
     press(page, page.get_by_role("button", name="Review and send"))

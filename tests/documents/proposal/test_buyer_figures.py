@@ -44,10 +44,10 @@ def test_comparison_mentions_offline_vms_after_growth_and_names_the_scarce_resou
     table = next(e for e in sections(tight)["Comparison of options"] if isinstance(e, Table))
 
     rows = {row[0].text: [text_of(cell) for cell in row[1:]] for row in table.rows}
-    three, four = rows["Server failure during maintenance"]
+    three, four = rows["A server fails while another is under maintenance"]
     assert "restart on the remaining server and others may stay offline" in three
     assert "After the planned growth, this failure would leave some VMs offline" in four
-    for cell in rows["Capacity allocated with one server down"]:
+    for cell in rows["Load with one server down"]:
         assert re.search(r"\d+% of (memory|CPU capacity) today, \d+% after growth", cell)
 
 
@@ -87,7 +87,7 @@ def test_risks_are_described_by_their_consequences_instead_of_rule_titles():
 def test_license_note_says_how_many_cores_the_packs_cover():
     text = text_of(*sections(example("iscsi-2node-2025"))["Pricing"])
 
-    assert "The licenses come in 16-core packs. Together, the packs cover 64 cores." in text
+    assert "Each pack covers 16 cores." in text
 
 
 def test_recommendation_gives_a_reason_instead_of_repeating_when_to_choose_the_option():
@@ -95,12 +95,12 @@ def test_recommendation_gives_a_reason_instead_of_repeating_when_to_choose_the_o
     options = (Option(key="A", suits="If you want separate storage"), Option(key="B"))
     longer = tuple(replace(e, days={"A": 1, "B": 2}) for e in offer_for(plans).phases)
 
-    blocks = sections(plans, options=options, phases=longer)["Comparison of options"]
+    found = sections(plans, options=options, phases=longer)
 
-    (advice,) = (each.text for each in blocks if isinstance(each, Callout))
+    (advice,) = (each.text for each in found[""] if isinstance(each, Callout))
     assert "lower purchase price" in advice
     assert "VMs" not in advice  # Both options run the same VMs, so that is no reason.
-    assert text_of(*blocks).count("you want separate storage") == 1
+    assert whole(found).count("you want separate storage") == 1
 
 
 @pytest.mark.parametrize(
@@ -121,12 +121,12 @@ def test_growth_is_not_promised_for_an_option_whose_storage_is_too_small(factor,
     tight = replace(roomy, storage=replace(roomy.storage, volumes=volumes))
     promises = "design is sized|sized for growth|available for growth|enough capacity for all VMs"
 
-    comparison = text_of(*sections({"A": tight, "B": roomy})["Comparison of options"])
+    both = sections({"A": tight, "B": roomy})
 
     assert len(re.findall(promises, whole(sections(roomy)))) == 4
     assert re.findall(promises, whole(sections(tight))) == []
-    assert f"{row} Sufficient for your VMs and the planned growth" in comparison
-    assert f"The storage in option A {row.lower()}." in comparison
+    assert len(re.findall(promises, text_of(*both["Comparison of options"]))) == 1
+    assert f"The storage in option A {row.lower()}." in text_of(*both[""])
 
 
 def test_headroom_compares_the_virtual_disks_with_the_volumes():
@@ -139,7 +139,7 @@ def test_signed_assumptions_cover_power_circuits_and_backups_unless_the_provider
     own = Duties(provider=("Sets up backups for all VMs",))
 
     usual, provided = (
-        text_of(*sections(sixty_vms(), duties=duties)["Assumptions and exclusions"])
+        text_of(*sections(sixty_vms(), duties=duties)["Assumptions and terms"])
         for duties in (None, own)
     )
 

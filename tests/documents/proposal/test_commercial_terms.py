@@ -88,30 +88,21 @@ def test_every_option_is_itemized_with_its_own_total_and_payments():
     found = prepared(TWO)
     offer = found.proposal.offer
 
-    for key in TWO:
-        body = section(found, f"Pricing for option {key}")
-        items = [row for row in rows(body) if row[1]]
-        assert [row[0].rpartition(": ")[2].partition(". Includes ")[0] for row in items] == [
+    items, *_, payments = section(found, "Pricing")
+
+    for column, key in enumerate(TWO, start=1):
+        assert [
+            row[0].text.rpartition(": ")[2].replace("\xa0", " ")
+            for row in items.rows
+            if row[column].note
+        ] == [
             name_for_client(each.name, each.piece) if each.piece else each.name
             for each in lines_of(offer, key)
         ]
-        assert rows(body)[-1][-1].removesuffix(".00") == amount(total(offer, key))
-        due = body[-1].panels[0].body[0].items
-        assert [each.split()[1] for each in due] == [
+        assert items.rows[-1][column].text == amount(total(offer, key), exact=True)
+        assert [row[column].text for row in payments.rows] == [
             amount(each, exact=True) for each in amounts(offer.payments, sums(offer, key))
         ]
-
-
-def test_five_year_cost_includes_annual_costs_but_not_optional_ones():
-    annual, optional = line("Operations", "yearly"), line("On call", "yearly", optional=True)
-    found = prepared(ONE, annual, optional)
-
-    text = "".join(section(found, "Pricing")[-1].panels[1].body[0].text).replace("\xa0", " ")
-
-    cents = found.proposal.totals["A"] + 5 * 100_000
-    assert f"the five-year total is EUR {amount(cents)}." in text
-    assert f"EUR {round(cents / 100 / 60 / found.proposal.best.systems)} per VM" in text
-    assert "running costs, such as electricity" in text
 
 
 @pytest.mark.parametrize("name", COVERED)

@@ -42,14 +42,14 @@ def test_recovery_elsewhere_is_met_only_with_systems_that_the_price_does_not_inc
     assert "VMs start at the recovery site" not in found
 
 
-def test_comparison_names_unmet_requirements_and_first_page_names_the_options():
+def test_first_page_names_unmet_requirements_and_the_options():
     asked = (Requirement(name="Patching", measure="maintenance_failure"),)
     plans = {"A": replace(PLAN, requirements=asked), "B": sixty_vms(nodes=5)}
     options = (Option(key="A", name="Small"), Option(key="B", name="Large"))
 
     found = sections(plans, options=options)
 
-    assert "Not met: R1" in text_of(*found["Comparison of options"])
+    assert "Not met" in text_of(*found["Your requirements"])
     assert "Option A does not meet your requirement R1." in whole(found)
     assert "Option B does not meet" not in whole(found)
     assert "Option B: Large" in text_of(*found[""])
@@ -67,8 +67,8 @@ def test_item_at_a_price_of_zero_is_not_promised_as_new(kind, is_marked):
 
     sent = prepare(earlier, plans, INFO).proposal
 
-    assert ("(provided by you)" in text_of(*prices(sent, "A"))) == is_marked
-    assert "provided by you" not in text_of(*prices(Proposal(earlier, {}), "A"))
+    assert ("(provided by you)" in text_of(*prices(sent))) == is_marked
+    assert "provided by you" not in text_of(*prices(Proposal(earlier, {})))
     assert sent.offer.duties.provider[0].endswith("except for any that you provide")
 
 
@@ -116,7 +116,7 @@ def test_equal_protection_is_claimed_only_for_the_failures_that_are_compared():
 
     found = whole(sections(plans, recommended="B"))
 
-    assert "less than option B and offers the same protection against the failures in this" in found
+    assert "less than option B and offers the same protection if one server or the" in found
 
 
 def test_every_option_lists_its_servers_before_a_switch_that_the_options_share():

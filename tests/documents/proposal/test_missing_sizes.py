@@ -24,7 +24,7 @@ def test_buyer_is_warned_and_no_sizing_is_promised():
 def test_outages_stay_certain():
     found = proposal_with_unsized_vm(nodes=2)
 
-    assert "The entire storage array fails All VMs stop After repair or recovery from" in found
+    assert "The entire storage array fails All VMs stop After repair or a restore" in found
     assert "while the other is under maintenance All VMs stop" in found
 
 

@@ -10,6 +10,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.preparation import document, prepare
 from planner.offers.schema import Price
 from planner.rules import check
+from planner.sizing import quick_start
 from tests.documents.proposal.reading import plain
 from tests.support.builders import EXAMPLES, example
 from tests.support.offers import offer_for
@@ -69,6 +70,24 @@ def test_price_table_that_fills_its_page_leaves_no_orphan_page(setter):
 
     assert_no_orphan_page(
         setter, prepare(replace(offer, prices=(*offer.prices, *more)), plans, INFO)
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("paper", "height"), [("a4", 842), ("letter", 792)])
+def test_proposal_with_two_options_has_seven_pages(setter, paper, height):
+    plans = {"A": quick_start({}), "B": quick_start({"nodes": 3, "storage": "S2D"})}
+    info = replace(INFO, paper=paper)
+    made = document(prepare(offer_for(plans, recommended="B"), plans, info), info)
+
+    with pypdfium2.PdfDocument(setter.document(made, max_pages=len(made.sections))) as pdf:
+        assert [round(page.get_height()) for page in pdf] == [height] * 7
+
+
+@pytest.mark.slow
+def test_comparison_that_is_longer_than_a_page_starts_below_its_heading(setter):
+    assert_no_orphan_page(
+        setter, prepared("ABC", "s2d-4node-2022", "fc-8node-2025", "article-2nic-lab")
     )
 
 

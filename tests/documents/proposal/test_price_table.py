@@ -27,9 +27,9 @@ def test_server_line_names_its_adapters_only_in_versions_that_were_sent_with_the
     prepared = prepare(earlier, PLANS, INFO).proposal.offer
     sent = offer_json.loads(offer_json.dumps(prepared))
 
-    new, old = (text_of(*prices(Proposal(each, {}), "A")) for each in (sent, earlier))
+    new, old = (text_of(*prices(Proposal(each, {}))) for each in (sent, earlier))
 
-    assert new.count("GiB of memory. Includes four ") == 1
+    assert new.count("Includes four ") == 1
     assert "Includes" not in old
     assert [each.name for each in sent.prices] == [each.name for each in earlier.prices]
 
@@ -80,7 +80,7 @@ def test_only_generated_price_names_are_put_in_reading_order():
     offer = offer_for(PLANS)
     typed = Price(group="services", name="Server Room visit, on site", quantity={"A": 1})
 
-    found = text_of(*prices(Proposal(replace(offer, prices=(*offer.prices, typed)), {}), "A"))
+    found = text_of(*prices(Proposal(replace(offer, prices=(*offer.prices, typed)), {})))
 
     assert "Dell PowerEdge R660 server with 32 cores and " in found
     assert "Server Room visit, on site" in found

@@ -44,7 +44,7 @@ def text_of(*blocks):
 
 @cache
 def description_of(name):
-    found = sections(plan_named(name))
+    found = sections(plan_named(name), questions=())
     plan = (block for block in found["Project plan"] if isinstance(block, Table))
     return text_of(*(block for title in DESCRIPTIVE for block in found[title]), *plan)
 
@@ -69,7 +69,7 @@ def test_proposal_promises_only_states_that_the_cluster_survives(name):
     promises = (
         (bar.format("One server down"), nodes),
         ("even with one server down|its VMs restart automatically|highly available", nodes),
-        ("restarts? its VMs automatically|without taking VMs offline|VMs restart after a", nodes),
+        ("without taking VMs offline|VMs restart after a", nodes),
         (bar.format("Failure during maintenance"), pairs),
         ("even if a server fails while another", pairs),
         (bar.format("One site down"), sites),
@@ -169,11 +169,11 @@ def test_every_option_is_described_with_its_failures_and_warnings():
     found = sections(plans)
     short = sections(plans, replace(INFO, left_out=("resilience",)))
 
-    other = text_of(*found["Option B: Way B"], *found["Resilience and capacity of option B"])
-    for said in ("Not supported by Microsoft", "over iSCSI", "The entire storage array fails"):
+    other, shorter = (text_of(*each["Comparison of options"]) for each in (found, short))
+    for said in ("Option B: Not supported by Microsoft", "iSCSI", "The central storage fails"):
         assert said in other
-    assert "This section describes option A." in text_of(*found["Proposed solution"])
-    assert [title for title in short if "Resilience" in title] == []
+        assert said in shorter
+    assert ["A switch fails" in each for each in (other, shorter)] == [True, False]
 
 
 def test_vmware_proposal_says_how_the_vms_are_migrated():
@@ -202,7 +202,7 @@ def test_vmware_proposal_says_how_the_vms_are_migrated():
 def test_gap_between_end_of_support_and_migration_is_named(ends_on, said):
     found = sections(example("iscsi-2node-2025"), situation=Situation(support_ends_on=ends_on))
 
-    text = text_of(*found["Current environment"])
+    text = text_of(*found["Project plan"])
     assert said in text if said else "Gap in security updates" not in text
 
 

@@ -120,11 +120,10 @@ def test_solution_has_the_cluster_drawing_for_buyers():
     assert "HV01" not in solution
 
 
-def test_described_environment_has_its_own_section():
+def test_described_environment_introduces_the_solution():
     found = sections(example("iscsi-2node-2025"), situation=Situation(text=("Two old hosts.",)))
 
-    assert list(found)[1:3] == ["Current environment", "Proposed solution"]
-    assert "Two old hosts." in found["Current environment"]
+    assert "Two old hosts." in found["Proposed solution"]
 
 
 def test_proposal_without_a_client_name_says_who_it_is_from():
@@ -343,8 +342,8 @@ def test_open_questions_remain_when_resilience_chapter_is_omitted():
     made = document(prepare(offer_for({"A": plan}), {"A": plan}, info), info)
 
     assert [each.title for each in made.sections] == [
-        *("", "Proposed solution", "Pricing", "Project plan", "Assumptions and exclusions"),
-        *("Terms", "Order form"),
+        *("", "Proposed solution", "Pricing", "Project plan", "Assumptions and terms"),
+        "Order form",
     ]
     assert "Where will the servers be installed, and how will they be powered?" in repr(
         made.sections[-3]

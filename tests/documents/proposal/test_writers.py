@@ -54,7 +54,12 @@ def _texts(thing):
             yield from _texts(getattr(thing, each.name))
 
 
-HARMLESS = Html(document_html(document(prepared(offer_for({"A": PLAN, "B": PLAN})), INFO)))
+HARMLESS = Html(
+    "".join(
+        document_html(document(prepared(offer_for(dict.fromkeys(keys, PLAN))), INFO))
+        for keys in ("A", "AB")
+    )
+)
 
 
 @for_any(offers(), few=12, many=400)

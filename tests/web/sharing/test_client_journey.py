@@ -6,7 +6,8 @@ from django.urls import reverse
 from planner.designer.answering import derive
 from planner.designer.questions.answers import Answers
 from planner.designer.stages.vms import vm_row
-from planner.documents.proposal.english.options import options
+from planner.documents.proposal.english.comparison import comparison
+from planner.documents.proposal.english.options import recommendation
 from planner.models import ClientReply
 from planner.offers.clauses import Clause
 from planner.offers.schema import Provider
@@ -110,8 +111,9 @@ def test_client_page_compares_options_like_pdf(client, team, alice):
 
     page = text_of(client.get(url))
 
-    table, *_, advice = options(load_released_proposal(release, team.pk), "#000000")
-    texts = [advice.title, advice.text, *(cell.text for row in table.rows[:-1] for cell in row)]
+    proposal = load_released_proposal(release, team.pk)
+    (table, *_), (advice,) = comparison(proposal), recommendation(proposal)
+    texts = [advice.title, advice.text, *(cell.text for row in table.rows for cell in row)]
     assert [each for each in texts if plain(each) not in page] == []
 
 

@@ -118,8 +118,13 @@ def number(text):
 
 def price_lines(reading):
     """Return the name, quantity, unit price and total of each line, option after option."""
-    lines = [r for r in reading.rows if len(r) == 4 and all(re.fullmatch(AMOUNT, e) for e in r[2:])]
-    return [(name, *map(number, amounts)) for name, *amounts in lines]
+    cell = r"([\d,]+\.\d\d)\|?([\d.]+)[a-z]*\u00d7([\d,.]+)"
+    return [
+        (row[0].replace("|", ""), *map(number, found.group(2, 3, 1)))
+        for column in (1, 2)
+        for row in reading.rows
+        if len(row) == 3 and (found := re.fullmatch(cell, row[column]))
+    ]
 
 
 def steps(reading):
@@ -180,12 +185,12 @@ def test_pdf_word_excel_and_shared_page_show_same_figures(files):
     assert len(lines) > 18
     assert price_lines(pdf) == price_lines(word) == price_lines(page)
     # The workbook has only the name of a server, without the sentence about its adapters.
-    named = [(name.partition(".Includes")[0], *rest) for name, *rest in price_lines(pdf)]
+    named = [(name.partition("Includes")[0], *rest) for name, *rest in price_lines(pdf)]
     assert sorted(named) == sorted(lines)
 
     # Payments, terms and scope.
-    due = [re.findall(rf"EUR{AMOUNT}(?:ondel|afterfail|onacc)", e.text) for e in (pdf, word, page)]
-    assert len(due[0]) == 6
+    due = [[row for row in each.rows if "%of" in row[0]] for each in (pdf, word, page)]
+    assert len(due[0]) == 3
     assert due[0] == due[1] == due[2]
     for text in (
         "Invoices are payable within 14 days of the invoice date.",
@@ -196,23 +201,15 @@ def test_pdf_word_excel_and_shared_page_show_same_figures(files):
     ):
         assert [squeezed(text) in each.text for each in (pdf, word, page)] == [True] * 3, text
 
-    # Server models and other hardware with their quantities in each option.
-    hardware = [(name, row[4:6]) for name, row in sheet.items() if row[2] == "piece"]
-    shown = [f"{count}\u00d7{name}" for name, counts in hardware for count in counts if count]
-    assert [each for each in shown if each not in page.text] == []
-
-    # Totals and VAT of both options, and the sum of what the page lists for each.
-    totals = cells["TotalexcludingVAT"], cells["VAT8.1%"], cells["TotalincludingVAT"]
-    told = [[*map(number, row[1:])] for row in page.rows if "VAT" in row[0] and len(row) == 3]
-    assert told == [*totals]
-    parts = [row for row in page.rows if len(row) == 3 and "VAT" not in row[0]]
-    parts = [row[1:] for row in parts if re.search(r"\.\d\d(\||$)", "|".join(row[1:]))]
-    sums = [sum(number(row[column].replace("\u2013", "0")) for row in parts) for column in (0, 1)]
-    assert sums == totals[0]
+    # The totals of both options in the comparison, the prices and the order form.
+    net, gross = cells["TotalexcludingVAT"], cells["TotalincludingVAT"]
+    for each in (pdf, word, page):
+        told = [row[1:] for row in each.rows if row[0] == "TotalexcludingVAT"]
+        assert [[number(e.removeprefix("EUR")) for e in row] for row in told] == [net, net]
+        assert [*map(number, each.found(rf"EUR{AMOUNT}foroptionAandEUR{AMOUNT}"))] == gross
     for each in (pdf, word):
-        tax = each.found(rf"VATat8.1%addsEUR{AMOUNT},foratotalofEUR{AMOUNT}")
-        first, other = (each.found(rf"Way{key}(?:\(recommended\))?EUR{AMOUNT}") for key in "AB")
-        assert [*map(number, (*first, *tax, *other))] == [*(e[0] for e in totals), totals[0][1]]
+        ordered = (each.found(rf"Way{key}(?:\(recommended\))?EUR{AMOUNT}")[0] for key in "AB")
+        assert [*map(number, ordered)] == net
 
     # The PDF, Word file and page have the same tables of migration costs and waves.
     moves = [

@@ -1,34 +1,16 @@
 """The proposal's tables of the client's objectives and requirements."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from planner.analysis.failures.effects import UNNOTICED
 from planner.analysis.requirements import AnsweredRequirement
-from planner.documents.content.blocks import (
-    Block,
-    Heading,
-    Table,
-    TableCell,
-    Text,
-    make_trimmed_table,
-)
-from planner.documents.proposal.english.failures import (
-    describe_failure,
-    describe_user_impact,
-)
+from planner.documents.content.blocks import Block, Heading, Table, TableCell, make_trimmed_table
+from planner.documents.proposal.english.failures import describe_failure, describe_user_impact
 from planner.documents.proposal.english.recovery import recovery_conditions
-from planner.documents.proposal.english.words import (
-    growth,
-    sentence,
-    short_date,
-    titles,
-)
+from planner.documents.proposal.english.words import growth, sentence, short_date, titles
 from planner.documents.proposal.facts import Facts
-from planner.documents.proposal.failures import (
-    SUBJECTS,
-    FailureLine,
-    outcome_of,
-)
+from planner.documents.proposal.failures import SUBJECTS, FailureLine, outcome_of
 from planner.documents.proposal.proposal import Proposal
 from planner.rules import Level
 from planner.schema import Requirement
@@ -47,10 +29,12 @@ def goals(proposal: Proposal) -> Iterator[Block]:
     """Yield a table of the project goals and how each will be demonstrated to the client."""
     offered = proposal.offer.goals or ()
     if offered:
-        headings = (Heading("Objective", 43, "text"), Heading("How we demonstrate it", 57, "text"))
+        headings = (
+            Heading("Project objective", 43, "text"),
+            Heading("How we demonstrate it", 57, "text"),
+        )
         rows = ((TableCell(each.goal, "strong"), TableCell(each.proof or "")) for each in offered)
-        yield Text("Project objectives", "heading")
-        yield make_trimmed_table(headings, rows)
+        yield replace(make_trimmed_table(headings, rows), dense=True)
 
 
 def requirements(proposal: Proposal) -> Iterator[Block]:
@@ -70,7 +54,9 @@ def requirements(proposal: Proposal) -> Iterator[Block]:
         (
             TableCell(_format_attribution(row[0].requirement), lead=row[0].title),
             *(
-                TableCell(sentence(_explain_answer(each, of_option)), lead=verdict(each, of_option))
+                TableCell(
+                    sentence(_explain_answer(each, of_option)), lead=_verdict(each, of_option)
+                )
                 for each, of_option in zip(row, facts, strict=True)
             ),
         )
@@ -79,7 +65,7 @@ def requirements(proposal: Proposal) -> Iterator[Block]:
     yield Table("", headings, rows)
 
 
-def verdict(each: AnsweredRequirement, facts: Facts) -> str:
+def _verdict(each: AnsweredRequirement, facts: Facts) -> str:
     """Return a label, such as "Not met", for how far an option meets a client requirement."""
     return "Met with conditions" if _conditions(each, facts) else each.answer.title
 

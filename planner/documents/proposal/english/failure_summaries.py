@@ -1,4 +1,4 @@
-"""Short statements about failures for the proposal's summary and its comparison of options."""
+"""Short statements about failures for the proposal's summary."""
 
 from planner.analysis.failures.effects import FAILOVER, OUTAGE, UNNOTICED
 from planner.core.vms import manually_started_vms
@@ -10,24 +10,9 @@ from planner.documents.proposal.english.failures import (
     describe_recovery,
     describe_user_impact,
 )
-from planner.documents.proposal.english.words import (
-    sentence,
-)
+from planner.documents.proposal.english.words import sentence
 from planner.documents.proposal.facts import Facts
-from planner.documents.proposal.failures import (
-    FailureLine,
-    site_failure,
-)
-from planner.offers.pieces import has_pool
-
-
-def summarize_failure(facts: Facts, subject: str) -> str:
-    """Describe the worst failure of a type, such as "server", for a comparison of options."""
-    if line := facts.failure(subject):
-        return sentence(describe_with_recovery(line, facts))
-    if subject != "storage" or not all(has_pool(each.plan) for _, each in facts.clusters):
-        return ""
-    return "Not applicable, because the data is stored in the servers"
+from planner.documents.proposal.failures import FailureLine, site_failure
 
 
 def describe_with_recovery(line: FailureLine, facts: Facts) -> str:

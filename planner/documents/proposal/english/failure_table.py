@@ -1,24 +1,20 @@
 """The proposal section that lists the simulated failures."""
 
 from planner.core.formatting import and_list
-from planner.documents.content.blocks import (
-    Block,
-    Heading,
-    Table,
-    TableCell,
-    Text,
-)
+from planner.documents.content.blocks import Block, Heading, Table, TableCell, Text
 from planner.documents.proposal.english.failures import (
     describe_failure,
     describe_line,
     describe_recovery,
 )
 from planner.documents.proposal.english.headroom import headroom
-from planner.documents.proposal.english.words import (
-    sentence,
-)
+from planner.documents.proposal.english.words import sentence
 from planner.documents.proposal.facts import Facts
 
+LIMITS = (
+    "The results do not cover failures elsewhere in your network. You will still need backups to "
+    "recover from accidental deletion, data corruption or ransomware."
+)
 TESTED = {
     "connection": "cable",
     "switch": "switch",
@@ -36,14 +32,10 @@ def resilience(facts: Facts, accent: str) -> tuple[Block, ...]:
     return (
         Text(
             "We simulated the following failures to show how each one would affect your users."
-            f"{_describe_tests(facts)}"
+            f" {promised_tests(facts)}".rstrip()
         ),
         _failure_table(facts),
-        Text(
-            "These results do not cover failures elsewhere in your network. You will still need "
-            "backups to recover from accidental deletion, data corruption or ransomware.",
-            "small",
-        ),
+        Text(LIMITS, "small"),
         *headroom(facts, accent),
     )
 
@@ -66,11 +58,11 @@ def _failure_table(facts: Facts) -> Table:
     return Table("", headings, rows, dense=True)
 
 
-def _describe_tests(facts: Facts) -> str:
+def promised_tests(facts: Facts) -> str:
     """Return a sentence on which failures are also tested on the real hardware, or "" if none."""
     lines = (e for e in facts.failures if e.outcome.is_survived or e.outcome.is_guess)
     there = {each for line in lines for each in line.subjects}
     texts = [TESTED[each] for each in TESTED if each in there & facts.tested]
     if not texts or facts.plan.is_existing:
         return ""
-    return f" Before go-live, we will test how the platform handles {and_list(texts)} failures."
+    return f"Before go-live, we will test how the platform handles {and_list(texts)} failures."

@@ -32,10 +32,15 @@ def headroom(facts: Facts, accent: str) -> Iterator[Block]:
     when = " after growth" * any(facts.plan.capacity.growth)
     legend = ("Current VMs", added, "Shortfall")
     alt = "Share of the available capacity that is allocated to VMs. " + " ".join(map(_alt, rows))
-    texts = (_conclusion(facts), _limit(facts), _site_conclusion(facts), _storage(facts))
-    caption = " ".join(filter(None, (*texts, storage_warning(facts))))
+    caption = " ".join(filter(None, (capacity(facts), _limit(facts), _storage(facts))))
     yield Text(f"Capacity utilization{when}", "heading")
     yield Figure(room_picture(rows, legend, accent, alt), caption, alt=alt)
+
+
+def capacity(facts: Facts) -> str:
+    """Say what the servers and the storage are large enough for, if their sizes are known."""
+    servers = (_conclusion(facts), _site_conclusion(facts)) if facts.rooms and facts.systems else ()
+    return " ".join(filter(None, (*servers, storage_warning(facts))))
 
 
 def _row(name: str, room: Room, facts: Facts) -> RoomRow:
@@ -81,8 +86,8 @@ def _conclusion(facts: Facts) -> str:
         return text
     if not safe:
         return f"The {lacks} not have enough capacity for all VMs{grown}."
-    capacity = "computing capacity" if facts.storage_shortage else "capacity"
-    start = f"The {has} enough {capacity} for all VMs{grown}"
+    what = "computing capacity" if facts.storage_shortage else "capacity"
+    start = f"The {has} enough {what} for all VMs{grown}"
     if facts.servers == 1:
         return f"{start}."
     if not safe[-1].down and facts.outgrows_spare_server:

@@ -13,7 +13,7 @@ from planner.core.guest_os import is_desktop, parse_guest_os
 from planner.core.plan import Plan
 from planner.core.vms import vms_by_guest
 from planner.documents.proposal.english.recovery import external_recovery
-from planner.documents.proposal.english.words import join_with_or, sentence
+from planner.documents.proposal.english.words import join_with_or, options_named, sentence
 from planner.documents.proposal.failures import assumes_power_feeds
 from planner.documents.proposal.headroom import rooms, storage_shortage
 from planner.offers.bill_of_materials import bill_of_materials
@@ -51,6 +51,11 @@ EXTENDED_SUPPORT = "Hardware support beyond the manufacturer's standard warranty
 SUPPORT_FOR_OWNED = (
     "Support and repairs for the hardware that you provide, unless listed in the prices"
 )
+CABLING = (
+    r"(?<!power )\bcabl(e|es|ing)\b(?! management)"
+    r"|\boptics\b|transceiver|\b(DAC|AOC)s?\b"
+)
+AZURE = r"azure(?! edition| stack| local| backup| arc| site)|cloud witness"
 CALS = r"\bCALs?\b|client access"
 REMOTE_DESKTOP = r"\bRDS\b|remote desktop"
 BACKUP_SETUP = (
@@ -128,7 +133,7 @@ def _cable_counts(plans: Mapping[str, Plan], offer: Offer) -> str:
         for key, plan in plans.items()
     }
     if not all(counts.values()):
-        return _for_options("", [*plans], offer)
+        return for_options("", [*plans], offer)
     if len(counts) == len(offer.keys) and len({*counts.values()}) == 1:
         return f" (at least {pluralize(max(counts.values()), 'cable')})"
     return f" (at least {and_list(f'{n} cables for option {key}' for key, n in counts.items())})"
@@ -213,21 +218,13 @@ SIDE_COSTS = (
         r"application licen[sc]e",
         lambda plan: "Application licenses not listed in this proposal" * bool(plan.vms),
     ),
-    SideCost(
-        r"(?<!power )\bcabl(e|es|ing)\b(?! management)"
-        r"|\boptics\b|transceiver|\b(DAC|AOC)s?\b",
-        _cables,
-    ),
+    SideCost(CABLING, _cables),
     SUPPORT_COST,
     SideCost(
         r"(support|warranty|maintenance).*(existing|you provide)",
         lambda plan: SUPPORT_FOR_OWNED * bool(owned_pieces(plan)),
     ),
-    SideCost(
-        r"azure(?! edition| stack| local| backup| arc| site)|cloud witness",
-        _azure,
-        is_assumption=True,
-    ),
+    SideCost(AZURE, _azure, is_assumption=True),
     SideCost(
         r"^(?!(hardware|licen.es): ).*(active directory|domain controller)",
         _directory,
@@ -265,12 +262,11 @@ def _unless_ordered(text: str, keywords: str | None, offer: Offer, keys: list[st
     return f"{text.removesuffix('.')}, {proviso}{'.' * text.endswith('.')}"
 
 
-def _for_options(text: str, keys: list[str], offer: Offer) -> str:
+def for_options(text: str, keys: list[str], offer: Offer) -> str:
     """Return the text, followed by the options that it applies to unless that is all of them."""
     if len(keys) == len(offer.keys):
         return text
-    options = f"option{'s' * (len(keys) > 1)} {and_list(keys)}"
-    return f"{text.removesuffix('.')} ({options}){'.' * text.endswith('.')}"
+    return f"{text.removesuffix('.')} ({options_named(keys)}){'.' * text.endswith('.')}"
 
 
 def _notes(offer: Offer, plans: Mapping[str, Plan], *, assumptions: bool) -> Iterator[str]:
@@ -294,7 +290,7 @@ def _notes(offer: Offer, plans: Mapping[str, Plan], *, assumptions: bool) -> Ite
             yield text + _cable_counts(unpriced, offer)
         elif text:
             # Limiting an exclusion to one option would suggest that the others include the item.
-            yield _for_options(text, [*(texts if assumptions else unpriced)], offer)
+            yield for_options(text, [*(texts if assumptions else unpriced)], offer)
 
 
 def _uncontradicted(offer: Offer) -> Iterator[str]:
@@ -303,7 +299,7 @@ def _uncontradicted(offer: Offer) -> Iterator[str]:
         keywords = CONTRADICTED_BY.get(clause_of(text))
         keys = [key for key in offer.keys if not (keywords and _is_priced(offer, keywords, key))]
         if keys:
-            yield _for_options(_unless_ordered(text, keywords, offer, keys), keys, offer)
+            yield for_options(_unless_ordered(text, keywords, offer, keys), keys, offer)
 
 
 def _assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
@@ -313,14 +309,14 @@ def _assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
             yield text
         elif fitting := [key for key, plan in plans.items() if _is_sized(plan)]:
             keys = [key for key in fitting if _is_too_small(plans[key], 1)]
-            which = f"in option{'s' * (len(keys) > 1)} {and_list(keys)}, "
+            which = f"in {options_named(keys)}, "
             start = "" if len(keys) == len(offer.keys) else which
             limit = f" {sentence(start + _limit([plans[key] for key in keys]))}."
             short = [key for key in fitting if any(map(storage_shortage, _plans(plans[key])))]
             sized = Clause.SERVERS_SIZED if short else Clause.SIZED
-            yield _for_options(sized.value, fitting, offer) + limit * bool(keys)
+            yield for_options(sized.value, fitting, offer) + limit * bool(keys)
             if short:
-                yield _for_options(MORE_STORAGE, short, offer)
+                yield for_options(MORE_STORAGE, short, offer)
 
 
 def _limit(plans: list[Plan]) -> str:
@@ -376,6 +372,30 @@ def _with_client_items(offer: Offer) -> Offer:
     return offer
 
 
+def _price_notes(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
+    """Yield what the client must buy elsewhere before the cluster can run at all."""
+
+    def lacking(keywords: str, need: Callable[[Plan], str]) -> list[str]:
+        return [
+            key
+            for key, plan in plans.items()
+            if need(plan) and not _is_priced(offer, keywords, key)
+        ]
+
+    promises = (
+        *(offer.assumptions or ()),
+        *(offer.duties.provider if offer.duties else ()),
+        *(each.text for each in offer.terms or ()),
+    )
+    if (keys := lacking(CABLING, _cables)) and not _mentions(
+        CABLING, " ".join(own_texts(promises))
+    ):
+        yield for_options("The price excludes cables and optical transceivers.", keys, offer)
+    if keys := lacking(AZURE, _azure):
+        which = f"with {options_named(keys)}, " if len(keys) < len(offer.keys) else ""
+        yield sentence(f"{which}you also need an Azure subscription, which is billed separately.")
+
+
 def with_scope(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
     """Return the offer with an assumption or exclusion for each side cost that it does not cover.
 
@@ -385,6 +405,7 @@ def with_scope(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
     assumptions = (*_assumptions(offer, plans), *_notes(offer, plans, assumptions=True))
     return replace(
         offer,
+        price_notes=tuple(_price_notes(offer, plans)) or None,
         assumptions=tuple(dict.fromkeys(assumptions)),
         exclusions=(*_uncontradicted(offer), *_notes(offer, plans, assumptions=False)),
     )

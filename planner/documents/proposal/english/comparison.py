@@ -1,0 +1,200 @@
+"""Proposal section that shows where the options differ, followed by what they have in common."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from planner.analysis.failures.effects import UNNOTICED
+from planner.core.formatting import and_list, format_rounded
+from planner.core.grouping import by_key
+from planner.core.labels import system_name
+from planner.documents.content.blocks import DASH, Block, Heading, Strong, Table, TableCell, Text
+from planner.documents.proposal.english.failure_table import LIMITS
+from planner.documents.proposal.english.failures import describe_line, describe_recovery
+from planner.documents.proposal.english.headroom import capacity
+from planner.documents.proposal.english.options import (
+    WHEN,
+    configuration,
+    harm,
+    is_recommended,
+    option_name,
+    purpose,
+)
+from planner.documents.proposal.english.prices import TOTAL
+from planner.documents.proposal.english.risks import risks
+from planner.documents.proposal.english.summary import warning
+from planner.documents.proposal.english.words import (
+    has_cents,
+    money,
+    options_named,
+    sentence,
+    storage_size,
+)
+from planner.documents.proposal.facts import Facts
+from planner.documents.proposal.proposal import Proposal
+from planner.offers.pieces import has_pool
+from planner.offers.prices import annual_total
+
+FAILURES = {
+    **WHEN,
+    "connection": "a cable or adapter fails",
+    "switch": "a switch fails",
+    "power": "a power feed fails",
+    "controller": "a storage controller fails",
+    "drive": "a drive in a server fails",
+    "witness": "the witness (the cluster's tiebreaker) fails",
+    "chassis": "a chassis fails",
+    "rack": "a rack fails",
+    "room": "a site fails",
+    "line": "a link between the sites fails",
+}
+
+
+class Row(NamedTuple):
+    """A fact with a cell for each option, or with one cell if the options do not differ."""
+
+    label: str
+    cells: Sequence[TableCell]
+
+
+def comparison(proposal: Proposal, *, with_resilience: bool = True) -> Iterator[Block]:
+    """Yield the comparison. Without resilience, it has only the failures behind the advice."""
+    offer = proposal.offer
+    failures = (_failure(proposal, each) for each in (FAILURES if with_resilience else WHEN))
+    rows = [*_facts(proposal), *filter(None, failures)]
+    yield _differences(proposal, [*(e for e in rows if len(e.cells) > 1), *_costs(proposal)])
+    for key in (key for key in offer.keys if key != offer.best):
+        for each in warning(proposal.facts[key]):
+            yield replace(each, title=f"Option {key}: {each.title}")
+    for text, keys in by_key((risks(proposal.facts[key]), key) for key in offer.keys).items():
+        if text:
+            yield Text((Strong(f"Risks in {options_named(keys)}: "), text))
+    if with_resilience:
+        headings = Heading("Common features", 30, "text"), Heading("Description", 70, "text")
+        common = ((TableCell(e.label, "strong"), *e.cells) for e in rows if len(e.cells) == 1)
+        yield Table("", headings, tuple(common), dense=True)
+        yield Text(f"We simulated each of these failures. {LIMITS}", "small")
+
+
+def _differences(proposal: Proposal, rows: Sequence[Row]) -> Table:
+    offer = proposal.offer
+    width = 35 if len(offer.options) == 2 else 27
+    status = "recommended" if is_recommended(proposal) else "proposed"
+    columns = [
+        Heading(f"{option_name(each)} ({status})", width, "chosen")
+        if each.key == offer.best
+        else Heading(option_name(each), width, "option")
+        for each in offer.options
+    ]
+    body = tuple(
+        (
+            TableCell(label, "strong"),
+            *(replace(cell, kind=column.kind) for cell, column in zip(cells, columns, strict=True)),
+        )
+        for label, cells in rows
+    )
+    first = Heading("Differences", 100 - width * len(columns), "text")
+    return Table("", (first, *columns), body, totals=frozenset({len(body) - 1}), dense=True)
+
+
+def _facts(proposal: Proposal) -> Iterator[Row]:
+    facts = [proposal.facts[key] for key in proposal.offer.keys]
+    texts = {
+        "When to choose": [sentence(purpose(each)) for each in proposal.offer.options],
+        "Configuration": [*map(configuration, facts)],
+        "Operating system": [*map(_systems, facts)],
+        "Total memory": [*map(_memory, facts)],
+        "Storage for VMs": [storage_size(e.volumes_gib) if e.volumes_gib else "" for e in facts],
+        "Load with one server down": [*map(_allocation, facts)],
+        "Capacity": [*map(capacity, facts)],
+    }
+    for label, each in texts.items():
+        if any(each):
+            yield Row(
+                label, [TableCell(e or DASH) for e in (each if len({*each}) > 1 else each[:1])]
+            )
+
+
+def _costs(proposal: Proposal) -> Iterator[Row]:
+    offer, exact = proposal.offer, has_cents(proposal.offer)
+    annual = [annual_total(offer, key) for key in offer.keys]
+    rows = {"Annual costs (additional)": annual} if {*annual} != {0} else {}
+    for label, amounts in (rows | {TOTAL: [*proposal.totals.values()]}).items():
+        yield Row(
+            label, [TableCell(sentence(money(e, offer.currency, exact=exact))) for e in amounts]
+        )
+
+
+def _failure(proposal: Proposal, subject: str) -> Row | None:
+    """Return the row for a type of failure, or None if no option has such a component."""
+    facts = {key: proposal.facts[key] for key in proposal.offer.keys}
+    lines = {key: line for key, each in facts.items() if (line := each.failure(subject))}
+    if not lines:
+        return None
+    label = sentence(FAILURES[subject])
+    cells = {key: _impact(each, subject) for key, each in facts.items()}
+    harms = {key: harm(each, subject) for key, each in facts.items()}
+    # Describing each outcome for the same cluster leaves only the differences that users notice.
+    largest = max(lines, key=lambda key: facts[key].servers)
+    impacts = {key: describe_line(line, facts[largest]) for key, line in lines.items()}
+    for key, line in lines.items():
+        alike = (other for other in lines if impacts[other] == impacts[key])
+        better = [other for other in alike if harms[other][:2] < harms[key][:2]]
+        if better and not line.outcome.is_open:
+            more = f"More VMs are affected than in {options_named(better)}."
+            cells[key] = replace(cells[key], text=f"{cells[key].text} {more}")
+    results = {
+        (impacts[key], describe_recovery(line, facts[key]), _is_slower(facts[key], subject))
+        for key, line in lines.items()
+    }
+    if len(results) > 1 or len({*harms.values()}) > 1:
+        return Row(label, [*cells.values()])
+    cell = cells[largest]
+    if len(lines) < len(facts):
+        cell = replace(cell, text=f"{cell.text} This applies to {options_named([*lines])}.")
+    return Row(label, [cell])
+
+
+def _impact(facts: Facts, subject: str) -> TableCell:
+    line = facts.failure(subject)
+    if line is None:
+        if subject == "storage" and has_pool(facts.plan):
+            return TableCell("Not applicable, because the data is stored in the servers.")
+        is_place = subject in ("power", "rack", "room")  # which exists even if no plan names it
+        return TableCell("Not simulated." if is_place else "Not applicable.")
+    recovery = describe_recovery(line, facts)
+    if line.outcome.effect == UNNOTICED and not line.outcome.stops_live_migration:
+        return TableCell(f"{sentence(recovery)}.")
+    text = f"{sentence(describe_line(line, facts))}."
+    if subject == "server" and line.outcome.restarted:
+        text += " A restarted VM loses any unsaved work."
+    if _is_slower(facts, subject):
+        text += " VMs may run more slowly."
+    return TableCell(text, note=f"Recovery: {recovery}")
+
+
+def _is_slower(facts: Facts, subject: str) -> bool:
+    return subject == "maintenance" and any(room.is_only_slower for room in facts.rooms[2:])
+
+
+def _systems(facts: Facts) -> str:
+    names = (system_name(each.version, each.plan.edition) for _, each in facts.clusters)
+    return and_list([*dict.fromkeys(names)])
+
+
+def _memory(facts: Facts) -> str:
+    sizes = [node.memory_gib or 0 for _, each in facts.clusters for node in each.plan.nodes]
+    return f"{format_rounded(sum(sizes))} GiB" if sizes and all(sizes) else ""
+
+
+def _allocation(facts: Facts) -> str:
+    """Return how much of the scarcest resource is allocated while one server is down."""
+    room = next((each for each in facts.rooms if each.down == 1), None)
+    if room is None:
+        return ""
+    name, usage = "memory", room.memory
+    if room.cpu and room.cpu.grown > usage.grown:
+        name, usage = "CPU capacity", room.cpu
+    today = round(100 * usage.today)
+    grown = f" today, {usage.percent}% after growth" * (usage.percent != today)
+    return f"{today}% of {name}{grown}"

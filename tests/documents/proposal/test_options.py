@@ -1,0 +1,73 @@
+"""Tests for how a proposal presents several options."""
+
+from dataclasses import replace
+
+from planner.documents.content.blocks import Callout, KeyFigures
+from planner.documents.proposal.english.comparison import FAILURES
+from planner.documents.proposal.english.words import money, sentence
+from planner.offers.prices import total
+from tests.documents.proposal.test_commercial_terms import TWO, line, prepared
+from tests.documents.proposal.test_promises import sections, sixty_vms, text_of
+from tests.documents.proposal.test_worst_cases import with_memory
+from tests.support.offers import offer_for
+
+
+def compared(plans):
+    """Return the cells of the differences and of the common features, by row label."""
+    tables = sections(plans)["Comparison of options"][:2]
+    return [{row[0].text: [*map(text_of, row[1:])] for row in each.rows} for each in tables]
+
+
+def test_first_page_has_the_reason_and_lists_the_options_in_order():
+    a, b = (total(offer_for(TWO), key) for key in TWO)
+
+    first = sections(TWO, recommended="B")[""]
+
+    advice, figures = (each for each in first if isinstance(each, Callout | KeyFigures))
+    assert money(b - a, "EUR") in text_of(advice)
+    assert [text_of(e) for e, _ in figures.items[:2]] == [
+        money(e, "EUR", exact=True) for e in (a, b)
+    ]
+
+
+def test_comparison_shows_equal_facts_only_once():
+    different, common = compared(TWO)
+
+    assert [label for label, (a, b) in different.items() if a == b] == []
+    assert sentence(FAILURES["storage"]) in different
+    assert sentence(FAILURES["server"]) in common
+
+
+def test_less_protection_shows_in_the_table_even_if_only_the_number_of_vms_differs():
+    plans = {"A": with_memory(sixty_vms(), 448), "B": with_memory(sixty_vms(), 384)}
+
+    better, worse = compared(plans)[0][sentence(FAILURES["maintenance"])]
+
+    assert FAILURES["maintenance"] in text_of(*sections(plans)[""])
+    assert ["option A" in each for each in (better, worse)] == [False, True]
+
+
+def test_cables_and_azure_are_stated_with_the_totals():
+    cables, azure = prepared(TWO).proposal.offer.price_notes
+
+    found = sections(TWO)
+
+    assert ("cables" in cables, "Azure" in azure) == (True, True)
+    for title in ("", "Pricing", "Order form"):
+        assert f"{cables} {azure}" in text_of(*found[title])
+
+
+def test_priced_or_promised_items_are_not_said_to_cost_extra():
+    azure, cables = (line(name, keys="AB") for name in ("Azure storage", "DAC, 3 m"))
+
+    priced = prepared(TWO, azure, cables)
+    promised = prepared(TWO, azure, assumptions=("The servers come with cables.",))
+
+    assert [each.proposal.offer.price_notes for each in (priced, promised)] == [None, None]
+
+
+def test_pricing_does_not_present_the_purchase_price_as_a_cost_per_vm():
+    plan = sixty_vms()
+    fewer = replace(plan, vms=tuple(replace(vm, count=vm.count // 2) for vm in plan.vms))
+
+    assert sections(plan)["Pricing"] == sections(fewer)["Pricing"]
