@@ -7,6 +7,7 @@ from django.db.models import QuerySet
 from django.urls import reverse
 
 from planner.core.formatting import pluralize
+from planner.documents.proposal.english.migration import wave_schedule
 from planner.documents.proposal.english.summary import title as default_title
 from planner.documents.proposal.english.words import has_cents, money, percent
 from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review
@@ -25,6 +26,7 @@ from planner.services.proposal_links import client_links
 from planner.services.releases import is_up_to_date, visible_releases
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import OpenedPlan, first_revision
+from planner.web.proposal.commitments import default_commitments, unplanned_migrations
 from planner.web.proposal.obstacles import Hurdle, hurdles
 from planner.web.proposal.preview import preview_pages
 from planner.web.public_links import get_share_link_url
@@ -101,6 +103,11 @@ def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
         is_to_send = not (is_sold or context["up_to_date"] or context["job"])
         if (context["mine"] or is_to_send) and not wants_fragment(request):
             context["pages"] = preview_pages(proposal.draft)
+        if (context["mine"] or is_to_send) and proposal.draft.has_nodes:
+            context["commitments"] = default_commitments(proposal.draft)
+            context["mismatches"] = list(unplanned_migrations(proposal.draft))
+        if (move := proposal.draft.prepared.proposal.offer.migration) and not is_sold:
+            context["waves"] = tuple(wave_schedule(move))
     return context
 
 

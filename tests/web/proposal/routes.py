@@ -17,6 +17,7 @@ ROUTES = {
     "plan-proposal-prices": plan(READ, shown=302, guests=False),
     "plan-proposal-send": plan(READ, EDIT, posted=200),
     "plan-proposal-send-answer": plan(None, APPROVE, posted=200, mine=True),
+    "plan-proposal-send-waves": plan(None, EDIT, guests=False),
     "plan-proposal-send-release": plan(None, RELEASE, guests=False),
     "plan-proposal-send-pdf": plan(READ, guests=False),
     "plan-proposal-send-withdraw": plan(RELEASE, RELEASE, posted=200, guests=False),

@@ -1,0 +1,96 @@
+"""What a draft promises although nobody entered it, for the consultant to check before sending."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from django.urls import reverse
+
+from planner.core.formatting import date
+from planner.documents.content.blocks import Line
+from planner.documents.proposal.english.failure_table import promised_tests
+from planner.documents.proposal.english.migration import approach
+from planner.documents.proposal.english.order import terms
+from planner.documents.proposal.english.prices import payment_name
+from planner.documents.proposal.languages import LANGUAGES
+from planner.offers.clusters import clusters_of
+from planner.offers.phases import MIGRATING, migrates
+from planner.offers.placeholders import standard_fields
+from planner.offers.schema import Duties, Offer
+from planner.services.moves import has_export
+from planner.services.offers.drafts import Draft
+from planner.web.proposal.obstacles import Hurdle
+
+
+class Commitments(NamedTuple):
+    """A group of default texts, and the route of the editor tab that changes them."""
+
+    title: str
+    route: str
+    texts: list[Line]
+
+
+def default_commitments(draft: Draft) -> list[Commitments]:
+    """Return the printed commitments that are samples, or were derived from the plans."""
+    proposal = draft.prepared.proposal
+    offer, duties = proposal.offer, proposal.offer.duties or Duties()
+    defaults = {text for place, text in standard_fields(offer) if place in draft.prepared.defaults}
+    is_usual = offer.payment_days == LANGUAGES["en"].texts.payment_days
+    samples = Offer(
+        terms=tuple(each for each in offer.terms or () if each.text in defaults),
+        payment_days=offer.payment_days if is_usual else None,
+    )
+    ours = (*duties.provider, *(each.proof or each.goal for each in offer.goals or ()))
+    groups: dict[tuple[str, str], list[Line]] = {
+        ("Your work", "texts"): [*(e for e in ours if e in defaults), *_methods(draft)],
+        ("Terms and payments", "terms"): [
+            *(text for _, text in terms(samples)),
+            *(payment_name(each) for each in offer.payments or () if each.when in defaults),
+        ],
+        ("Schedule", "schedule"): [*_dates(draft, defaults)],
+        ("Client responsibilities", "texts"): [each for each in duties.client if each in defaults],
+        ("Assumptions", "texts"): [each for each in offer.assumptions or () if each in defaults],
+        ("Exclusions", "texts"): [each for each in offer.exclusions or () if each in defaults],
+    }
+    return [
+        Commitments(title, f"plan-proposal-edit-{tab}", texts)
+        for (title, tab), texts in groups.items()
+        if texts
+    ]
+
+
+def _methods(draft: Draft) -> Iterator[Line]:
+    proposal = draft.prepared.proposal
+    yield from (each.text for each in approach(proposal))
+    if len(proposal.offer.keys) == 1 and "resilience" not in draft.info.left_out:
+        tests = (promised_tests(each) for _, each in proposal.best.clusters)
+        yield from dict.fromkeys(filter(None, tests))
+
+
+def _dates(draft: Draft, defaults: set[str]) -> Iterator[str]:
+    """Yield the start unless it was entered, and each phase with a default duration or result."""
+    proposal = draft.prepared.proposal
+    if proposal.phases and draft.offer.start_on != proposal.offer.start_on:
+        yield f"Work starts on {date(proposal.calendar.start)}."
+    for each in proposal.phases:
+        phase = each.phase
+        if phase.weeks is None or phase.result in defaults:
+            yield f"{phase.name} ends on {date(each.end)}. {phase.result or ''}"
+
+
+def unplanned_migrations(draft: Draft) -> Iterator[Hurdle]:
+    """Yield a warning if the proposal sells a migration for which a build plan has no steps."""
+    offer = draft.prepared.proposal.offer
+    if not (migrates(offer, draft.plans) and MIGRATING.is_in(offer)):
+        return
+    for key, option in draft.plans.items():
+        for name, plan in clusters_of(option):
+            row = draft.clusters.get(name) or draft.rows[key]
+            if not (plan.is_existing or plan.is_vmware_migration or has_export(row)):
+                yield Hurdle(
+                    "The proposal includes a migration, but the build plan creates empty VMs. "
+                    "Import the client's inventory to add the migration steps, or remove the "
+                    "migration from the proposal.",
+                    reverse("plan-requirements-import", args=[row.code]),
+                    "Import VMs",
+                )
+                return

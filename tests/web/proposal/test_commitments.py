@@ -1,0 +1,101 @@
+"""Tests that a proposal promises nothing that the consultant has not seen."""
+
+from dataclasses import replace
+
+import pytest
+from django.urls import reverse
+
+from planner.importers.vms.files import read_inventory
+from planner.offers.clauses import Clause
+from planner.offers.schema import Situation, Term
+from planner.services.offers.drafts import draft
+from planner.services.offers.first_offer import create_first_offer
+from planner.services.offers.storing import current_offer, read_offer, save_offer
+from planner.services.teams.teams import document_branding
+from planner.web.proposal.commitments import unplanned_migrations
+from planner.web.sharing.proposal_content import ProposalContent
+from tests.documents.proposal.test_promises import text_of
+from tests.support.exports import rvtools, vm_row
+from tests.support.pages import form_data
+from tests.support.vm_imports import add_export
+
+pytestmark = pytest.mark.django_db
+
+
+def edited(row, by, **changes):
+    """Save changes to the plan's offer, which is created if necessary, and return the draft."""
+    stored = current_offer(row) or create_first_offer(row=row, by=by)
+    offer = replace(read_offer(stored), **changes)
+    save_offer(stored=stored, offer=offer, version=stored.version, by=by)
+    return draft(row, offer, by)
+
+
+def test_send_page_lists_default_commitments_but_not_entered_ones(sign_in, alice, row):
+    own = Term(title="Travel", text="{client} pays for parking.")
+    terms = (own, Term(title="Warranty", text=Clause.WARRANTY.value))
+    offer = edited(row, alice, terms=terms).prepared.proposal.offer
+
+    page = sign_in(alice).get(reverse("plan-proposal-send", args=[row.code]))
+
+    listed = {text for group in page.context["commitments"] for text in group.texts}
+    assert {
+        *offer.duties.provider,
+        *offer.duties.client,
+        *offer.assumptions,
+        *offer.exclusions,
+    } < listed
+    assert [each.text in listed for each in offer.terms] == [False, True]
+
+
+def test_waves_are_printed_only_while_they_are_as_confirmed(sign_in, alice, moving):
+    web, url = sign_in(alice), reverse("plan-proposal-send-waves", args=[moving.code])
+    before = edited(moving, alice)
+    seen = {"waves": before.offer.migration.waves_digest}
+    assert seen["waves"] in web.get(reverse("plan-proposal-send", args=[moving.code])).text
+
+    web.post(url, seen)
+    confirmed = edited(moving, alice)
+    postponed = edited(moving, alice, start_on="2040-01-02")
+    web.post(url)
+    web.post(url, seen)
+
+    for each in (before, confirmed, postponed):
+        downtime = text_of(each.offer.migration.waves[0].downtime)
+        page = ProposalContent(each.prepared.proposal).migration
+        for blocks in (each.document().sections, page):
+            assert (downtime in text_of(*blocks)) == (each is confirmed)
+    assert before.prepared.proposal.calendar == confirmed.prepared.proposal.calendar
+    assert edited(moving, alice).offer.confirmed_waves is None
+
+
+def test_migration_without_build_steps_is_pointed_out(sign_in, alice, row, moving):
+    assert [*unplanned_migrations(edited(row, alice))] == []
+    assert [*unplanned_migrations(edited(moving, alice))] == []
+
+    (point,) = unplanned_migrations(edited(row, alice, situation=Situation(windows_server="2016")))
+
+    assert point.url in sign_in(alice).get(reverse("plan-proposal-send", args=[row.code])).text
+
+
+@pytest.mark.parametrize("hosts", [2, 0])
+def test_proposal_counts_the_vms_that_need_remediation(alice, moving, hosts):
+    old = [vm_row(f"old{n}", guest="Microsoft Windows XP (32-bit)") for n in range(13)]
+    inventory = read_inventory(rvtools([*old, vm_row("web00")], hosts=hosts))
+    assert edited(moving, alice).offer.vms_to_remediate is None
+
+    row = add_export(row=moving, by=alice, inventory=inventory, file_name="b.xlsx")
+
+    assert "13 VMs need" in text_of(*edited(row, alice).document().sections)
+
+
+def test_first_company_name_in_a_proposal_reaches_all_documents(
+    sign_in, alice, team, row, proposal_url
+):
+    web = sign_in(alice)
+    edited(row, alice)
+
+    for name in ("Pennine IT", "A partner's brand"):
+        web.post(proposal_url, form_data(web.get(proposal_url), "answers") | {"company": name})
+
+        assert read_offer(current_offer(row)).provider.name == name
+        assert document_branding(team)["team"] == "Pennine IT"
