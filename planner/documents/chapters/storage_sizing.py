@@ -122,8 +122,8 @@ def _describe_needs(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
     for array in plan.storage.arrays:
         if (needed := needed_array_gib(plan, array)) is None:
             continue
-        own = volumes_by_array(plan)[array.name.casefold()]
-        spare = [each.spare_gib or 0 for each in spaces if each.volume in own]
+        own = {each.name for each in volumes_by_array(plan)[array.name.casefold()]}
+        spare = [each.spare_gib or 0 for each in spaces if each.volume.name in own]
         if is_too_small(plan, array):
             terabytes = number(ceil(gib_to_tb(needed) * 10) / 10)
             yield (
