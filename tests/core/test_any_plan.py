@@ -21,6 +21,7 @@ from planner.core.plan import VERSIONS
 from planner.core.references import KEYS, reference_faults
 from planner.core.subject_labels import subject_label
 from planner.rules import RULES, Level, check
+from planner.rules.problems import problems
 from planner.validation.forecast import ExpectedOutcome, forecast
 from planner.web.findings.fix_links import PlanLinks
 from tests.support.any_plan import BENT, INVENTED, REAL, for_any
@@ -47,6 +48,8 @@ def found_by(plan):
         assert_consistent(report)
         assert_every_place_is_there(here, report)
         assert_the_forecast_follows(forecast(here, report))
+    for problem in problems(here, report):
+        assert all((problem.title, problem.remedy))
 
 
 def assert_consistent(report):

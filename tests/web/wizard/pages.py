@@ -85,7 +85,7 @@ class Page:
     @property
     def checks(self):
         """Return the level and the text of each line below the drawing."""
-        lines = self.tree.xpath("//ul[@class='checks']/li")
+        lines = self.tree.xpath("//ul[@aria-label='Checks']/li")
         return [(text_of(line[0]), text_of(line[1])) for line in lines]
 
     @property

@@ -113,7 +113,7 @@ def test_findings_have_the_same_numbers_on_their_parts_worst_first(web, store):
 
     page = open_step(web, store(plan), "build-plan")
 
-    pinned = "//*[@class='board-wide']//g[text[@class='d-number']=$number]/@data-part"
+    pinned = "(//*[@class='board-wide'])[1]//g[text[@class='d-number']=$number]/@data-part"
     numbers = page.tree.xpath("//*[@class='checks']//@data-number")
     parts = [page.tree.xpath(pinned, number=each) for each in numbers]
     assert parts == [[f"switches/{switch}"], ports, ["nodes/HD-HV1"]]
