@@ -5,11 +5,9 @@ from dataclasses import dataclass, field
 from enum import IntEnum, auto
 
 from planner.analysis.connections.storage_paths import stack_of
-from planner.analysis.failures import simulate_failure
-from planner.analysis.failures.assessment import impact_of
+from planner.analysis.failures.assessment import assess
 from planner.analysis.failures.components import Component
-from planner.analysis.failures.effects import OUTAGE, Outage
-from planner.analysis.failures.failed_components import failed_components
+from planner.analysis.failures.single_points import worse_than_failover
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.core.plan import Plan, path
 from planner.rules.base import Level
@@ -50,13 +48,6 @@ HARMS = {  # by the key of the cause, unless a simulated failure shows something
     "paths.one-card": Harm.CONNECTION_LOST,
     CARDS.key: Harm.CONNECTION_LOST,
     PORTS.key: Harm.CONNECTION_LOST,
-}
-OUTAGES = {
-    Outage.NO_NODES: "the cluster stops",
-    Outage.NO_QUORUM: "the cluster stops",
-    Outage.NO_STORAGE: "all VMs stop",
-    Outage.NO_HOST: "all VMs stop",
-    Outage.UNREACHABLE: "users can lose access to all VMs",
 }
 
 
@@ -119,8 +110,8 @@ def _problem(plan: Plan, cause: Cause, findings: Sequence[Finding]) -> Problem:
         title = f"No redundancy for {one_unit(plan, cause.switches[0])}"
     for part, name in dict(_suspects(plan, cause, findings)).items():
         if outage := _outage(plan, part):
-            title = f"If {name} fails, {OUTAGES[outage]}"
-            harm = Harm.ALL_VMS_UNREACHABLE if outage is Outage.UNREACHABLE else Harm.ALL_VMS_STOP
+            harm, consequence = outage
+            title = f"If {name} fails, {consequence}"
             break
     return Problem(cause, harm, title, remedy, tuple(findings), plan)
 
@@ -144,9 +135,13 @@ def _suspects(
                 yield Component("card", (node.name, port.card)), "one network card"
 
 
-def _outage(plan: Plan, part: Component) -> Outage | None:
-    """Return the outage that a component's failure causes. Ruling one out places no VMs."""
-    if not impact_of(plan, [part], failed_components(plan, [part]), SharedResults(plan)).is_outage:
+def _outage(plan: Plan, part: Component) -> tuple[Harm, str] | None:
+    """Rate and describe the outage that a component's failure causes, without placing any VMs."""
+    after = worse_than_failover(SharedResults(plan), part)
+    if not (after and after.is_outage) or assess([after]).is_undecided:
         return None
-    result = simulate_failure(plan, [part])
-    return result.outage if result.label == OUTAGE else None
+    if not after.now.running:
+        return Harm.ALL_VMS_STOP, "the cluster stops"
+    if after.offer.isolates and not after.offer.stops:
+        return Harm.ALL_VMS_UNREACHABLE, "users can lose access to all VMs"
+    return Harm.ALL_VMS_STOP, "all VMs stop"

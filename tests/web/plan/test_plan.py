@@ -78,8 +78,8 @@ def figures(answer):
     return [plain(f"{each.value} {each.label}") for each in answer.context["figures"]]
 
 
-def wizard_url(answer, step, **query):
-    return reverse("plan-wizard", args=[answer.context["row"].code, step], query=query)
+def wizard_url(answer, step):
+    return reverse("plan-wizard", args=[answer.context["row"].code, step])
 
 
 def test_next_step_of_unbuildable_plan_is_to_resolve_findings(hub):
@@ -216,7 +216,7 @@ def test_next_step_asks_one_certification_question_per_hardware_model(web, team,
 
 
 @pytest.mark.slow
-def test_suggested_nic_ports_link_to_wizard_with_preset(hub):
+def test_overview_links_to_recommended_changes_and_assumptions(hub):
     answers = Answers(
         client="Contoso",
         windows_server="2022",
@@ -231,12 +231,12 @@ def test_suggested_nic_ports_link_to_wizard_with_preset(hub):
     answer = hub(derive(answers))
 
     assumptions = f"{reverse('plan-questions', args=[answer.context['row'].code])}#assumptions"
-    for url in (wizard_url(answer, "networking", nics=4), assumptions):
+    for url in (reverse("plan-changes", args=[answer.context["row"].code]), assumptions):
         assert f'href="{url}"' in answer.text, url
 
 
 @pytest.mark.slow
-def test_next_step_names_uncertified_component_and_keeps_suggestion_apart(hub):
+def test_next_step_names_uncertified_component(hub):
     plan = derive(
         Answers(
             client="Contoso",
