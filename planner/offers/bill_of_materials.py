@@ -350,7 +350,8 @@ def _other_drives(plan: Plan) -> Iterator[Material]:
     """Yield the local drives of a plan without Storage Spaces Direct, which no proposal counts."""
     for node in () if has_pool(plan) else plan.nodes:
         for each in drives_of(node):
-            yield _unless_added(plan, replace(_drives(each), piece=None), each)
+            if not each.is_added:
+                yield _by_owner(plan, replace(_drives(each), piece=None), node, "drives")
 
 
 def _array(plan: Plan, piece: Piece, planned: StorageArray) -> Material:

@@ -87,13 +87,16 @@ def test_added_port_is_ordered_with_its_own_cable_only(name, parts, expected, ca
     assert ordered(plan) == expected
 
 
-def test_added_drives_are_priced_apart_from_identical_owned_ones():
-    old = owning(example("s2d-4node-2022"), *EVERYTHING)
+@pytest.mark.parametrize("storage", ["s2d-4node-2022", "iscsi-2node-2025"])
+def test_added_drives_are_priced_apart_from_identical_owned_ones(storage):
+    old = owning(example(storage), *EVERYTHING)
+    old = with_value(old, "nodes/*/drives", example("s2d-4node-2022").nodes[0].drives)
+    count = 2 * len(old.nodes)
     new = map_parts(old, "nodes/*/drives", lambda _, e: (*e, replace(e[0], name="New", count=2)))
 
     plan = with_purchases_marked(old, new)
 
-    assert (ordered(plan), list(priced(plan).values())) == ({"Drive": 8}, [8])
+    assert (ordered(plan), list(priced(plan).values())) == ({"Drive": count}, [count])
 
 
 def test_second_controller_is_ordered_with_its_cables():
@@ -132,7 +135,8 @@ def test_more_switches_are_new_unless_their_number_was_a_guess(first, owned):
 
 
 @pytest.mark.parametrize(
-    "answers", [{"node_names": ("SRV1",)}, {"stacked": True}, {"windows_server": "2022"}, {"nodes": 3}]
+    "answers",
+    [{"node_names": ("SRV1",)}, {"stacked": True}, {"windows_server": "2022"}, {"nodes": 3}],
 )
 def test_upgrades_survive_later_answers(upgraded, answers):
     def upgrades(plan):
