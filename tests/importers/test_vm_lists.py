@@ -231,9 +231,9 @@ def test_non_numeric_vcpu_count_in_vinfo_gets_remark():
 
 
 def test_totals_and_note_rows_below_vinfo_are_left_out():
-    found = read(f"{INFO}a,poweredOn,False,2,8192,1,20480,1\nTotal,,,2,8192,1,20480,\nMay")
+    found = read(f"{INFO}a,poweredOn,False,2,8192,1,20480,1\nTotal,,,2,8192,1,20480,\nMay\n,,,,,1")
 
-    assert [each.left_out for each in found.machines] == ["", IS_TOTAL, IS_ONLY_A_NAME]
+    assert [each.left_out for each in found.machines] == ["", IS_TOTAL, IS_ONLY_A_NAME, IS_NAMELESS]
 
 
 @pytest.mark.parametrize(

@@ -80,6 +80,10 @@ def test_different_vms_with_one_name_stay_apart_or_are_named_in_a_note(layout, h
         ("Disk name,Capacity (GB)", "a,2,8,OS,90|a,2,8,Data,400|b,2,8,OS,70", [[90, 400], [70]]),
         ("Disk name,Capacity (GB)", "a,2,8,OS,90|a,2,8,Data,90", [[90, 90]]),
         ("Hard disk,Size (GB)", "a,2,8,Hard disk 1,90|a,2,8,Hard disk 2,90", [[90, 90]]),
+        ("Drive,Size GB", "a,2,8,OS,90|a,2,8,Data,90", [[90, 90]]),
+        ("Disk #,Capacity GB", "a,2,8,1,90|a,2,8,2,90|b,2,8,1,70", [[90, 90], [70]]),
+        ("Size,Disk", "a,2,8,Large,90", [[90]]),
+        ("OS disk GB,Data disk GB,Max size GB", "a,2,8,90,400,999", [[90, 400]]),
         ("Device,Disk (GB)", "a,2,8,scsi0,90|a,2,8,scsi1,90", [[90, 90]]),
         ("Disk name,Total storage (GB)", "a,2,8,OS,490|a,2,8,Data,490", [[490]]),
         ("Storage (GB)", "a,2,8,90|b,2,8,70|A,2,8,400", [[90, 400], [70]]),
@@ -129,3 +133,18 @@ def test_rows_that_are_no_disks_are_skipped_with_their_reasons():
         *[IS_NAMELESS] * 3,
         IS_TOTAL,
     ]
+
+
+def test_list_of_disks_with_headers_from_rvtools_is_read_as_a_list():
+    rows = [f"a,poweredOn,2,4096,Hard disk {number},10240" for number in (1, 2)]
+
+    found = read("\n".join(["VM,Powerstate,CPUs,Memory,Disk,Capacity MiB", *rows]))
+
+    assert (found.machines[0].memory_gib, disks(found)) == (4, [[10, 10]])
+
+
+def test_disk_that_could_be_a_subtotal_is_kept_and_pointed_out():
+    found = read("Name,vCPUs,RAM GB,Disk GB\nerp,2,8,40\n,,,60\n,,,100\nweb,2,8,70")
+
+    assert disks(found) == [[40, 60, 100], [70]]
+    assert ["erp" in note for note in found.notes] == [True]

@@ -16,7 +16,7 @@ from planner.importers.column_headers import (
     split_unit,
     split_words,
 )
-from planner.importers.columns import SourceTable, amount_at, texts_of
+from planner.importers.columns import SourceTable, amount_at, text_at, texts_of
 from planner.importers.left_out import reasons_left_out
 from planner.importers.vms.column_meanings import (
     DISK_COUNT,
@@ -43,7 +43,9 @@ DISK_LABEL = re.compile(
     re.IGNORECASE,
 )
 MAXIMUM = re.compile(r"\bmax(?:imum)?\b", re.IGNORECASE)
-NAMES_A_DISK = frozenset({"disk", "harddisk", "diskname", "vhdname", "vhdpath", "vhdtype", "path"})
+ONE_DISK = re.compile(r"(?:hard|v)?disk|drive|vhdx?|(?:fest)?platte|laufwerk|disqu|lecteur")
+ABOUT_A_DISK = re.compile(rf"(?:{ONE_DISK.pattern})(?:name|label|path|type)?|path")
+BARE_SIZE = ("size", "grosse", "taille")
 PROCESSOR_KEYS = ("vcpus", "sockets", "cores_per_socket")
 SAYS_PERCENT = re.compile(r"%|percent(?!ile)|utili[sz]ation|auslastung", re.IGNORECASE)
 
@@ -52,12 +54,14 @@ def read_vm_headers(texts: Sequence[str], ignored: Container[int] = ()) -> list[
     """Return the headers of a VM list. Beside a disk's name, "Size" is the size of that disk."""
     usable = ["" if index in ignored else text for index, text in enumerate(texts)]
     headers = read_headers(usable, "Vm")
-    if NAMES_A_DISK.isdisjoint(map(plain_header, texts)):
+    has_sizes = any(each.key == SIZES for each in headers)
+    if has_sizes or not any(ABOUT_A_DISK.fullmatch(plain_header(text)) for text in texts):
         return headers
-    return [
-        replace(each, key=SIZES) if plain_header(split_unit(each.text)[0]) == "size" else each
-        for each in headers
-    ]
+    return [replace(each, key=SIZES) if _is_bare_size(each) else each for each in headers]
+
+
+def _is_bare_size(header: ColumnHeader) -> bool:
+    return plain_header(split_unit(header.text)[0]) in BARE_SIZE
 
 
 class ListLayout:
@@ -82,6 +86,7 @@ class ListLayout:
         self.left_out = reasons_left_out(table.rows, texts, names)
         self.rows = [row for row, why in zip(table.rows, self.left_out, strict=True) if not why]
         self.said: dict[str, str] = {}
+        self._labels = [n for n in range(len(texts)) if self._labels_disks(n, names)]
         self._ignore_misleading_columns(texts)
         self.places: dict[str, list[int]] = defaultdict(list)
         for index, header in enumerate(self.headers):
@@ -134,6 +139,21 @@ class ListLayout:
             self._move(index, "")
             self.said.pop(self.headers[index].text, None)
 
+    def _labels_disks(self, index: int, names: int | None) -> bool:
+        """Return whether a column such as "Disk" names or numbers the disks that another sizes."""
+        header = self.headers[index]
+        if not ONE_DISK.fullmatch(plain_header(header.text)):
+            return False
+        others = (each for each in self.headers if each is not header)
+        if not any(each.key in (SIZES, TOGETHER) or _is_bare_size(each) for each in others):
+            return False
+        cells = self.cells(index)
+        if all(re.fullmatch("[0-9]{1,2}", cell) for cell in cells):
+            pairs = {(text_at(row, names), text_at(row, index)) for row in self.rows}
+            owners = [name for name, number in pairs if number]
+            return "1" in cells and ("" in owners or len(set(owners)) < len(owners))
+        return not any(re.search(r"(?<![\w-])[0-9]", cell) for cell in cells)
+
     def _find_disk_names(self) -> None:
         """Use a column of labels such as "Hard disk 1", or of disk files, whatever its header."""
         if self.places[DISK_NAMES] or len(self.places[SIZES] or self.places[TOGETHER]) != 1:
@@ -141,7 +161,7 @@ class ListLayout:
         for index in self.places[""]:
             cells = self.cells(index)
             is_media = all(cell.casefold().endswith(".iso") for cell in cells)
-            if not is_media and all(map(DISK_LABEL.fullmatch, cells)):
+            if index in self._labels or (not is_media and all(map(DISK_LABEL.fullmatch, cells))):
                 self._move(index, DISK_NAMES)
                 return
 
@@ -149,9 +169,14 @@ class ListLayout:
         """Beside a disk's maximum size, take its other size for the space that it uses today."""
         texts = {index: split_words(self.headers[index].text) for index in self.places[SIZES]}
         others = [index for index, text in texts.items() if not MAXIMUM.search(text)]
-        if len(others) < len(texts):
-            for index in others:
-                self._move(index, "" if self.places["used_gib"] or others[1:] else "used_gib")
+        if 2 * len(others) != len(texts):
+            for index in texts.keys() - others if others else ():
+                self._move(index, "")  # a limit for the VM, since not every disk has one
+            return
+        for index in others:
+            self._move(index, "" if self.places["used_gib"] or others[1:] else "used_gib")
+            header = self.headers[index].text
+            self.said[header] = f"Disks were sized by their maximum size instead of “{header}”."
 
     def _ignore_misleading_columns(self, texts: Sequence[str]) -> None:
         """Ignore columns whose cells contradict their header, and use the next best instead."""
@@ -175,7 +200,7 @@ class ListLayout:
             is_limit = "memory" in header.key and "max" in header.text.casefold()  # Dynamic Memory
             return is_limit or bool(header.unit) or max(self._numbers(index), default=0) > 100
         is_label = header.key == SIZES and all(map(DISK_LABEL.fullmatch, cells))
-        return is_label or all(map(TYPE_NAME.fullmatch, cells))
+        return is_label or index in self._labels or all(map(TYPE_NAME.fullmatch, cells))
 
     def _numbers(self, index: int) -> list[float]:
         """Return the numbers without a unit in a column."""

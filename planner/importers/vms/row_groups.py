@@ -75,6 +75,13 @@ class RowGroup:
         self.rows.append(row)
         self.disks.add(row.disk)
 
+    @property
+    def may_end_in_subtotal(self) -> bool:
+        """Return whether the last disk has no name and is as large as the others together."""
+        *others, last = self.rows
+        sizes = [each.disk_gib for each in others if each.disk_gib]
+        return len(sizes) > 1 and not (last.name or last.disk) and last.disk_gib == sum(sizes)
+
     def agrees_with(self, row: ListRow) -> bool:
         pairs = zip(self.rows[0].of_the_vm, row.of_the_vm, strict=True)
         return all(other in ("", own) for own, other in pairs)
@@ -121,7 +128,8 @@ class _Grouping:
                 self.by_number[row.number] = vm
             return
         if vm and self._is_disk_of(row, vm):
-            vm.is_certain &= not row.name or bool(row.disk and row.number - 1 == vm.rows[-1].number)
+            is_next = self.by_number.get(row.number - 1) is vm
+            vm.is_certain &= not row.name or bool(row.disk and is_next)
         elif row.name:
             vm = self.by_name[row.name] = self.by_values[row.name, *row.of_the_vm] = RowGroup([])
             self.groups.append(vm)
