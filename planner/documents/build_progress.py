@@ -8,10 +8,10 @@ from typing import NamedTuple
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
-from planner.documents.build_steps import Phase, steps
+from planner.documents.build_steps import Stage, steps
 from planner.documents.build_steps.model import Moves
 from planner.documents.content.document_info import Attempt
-from planner.former_wording.released_titles import SUCCESSORS, key_of_released_title
+from planner.former_wording.released_titles import SPLIT_FROM, SUCCESSORS, key_of_released_title
 
 DONE, SKIPPED = "done", "skipped"
 ONCE = ""  # used in place of a node name for a task that is done once
@@ -73,7 +73,7 @@ class Task:
 
 
 class TaskGroup(NamedTuple):
-    """The tasks of one build phase, or of one group of acceptance tests."""
+    """The tasks of one build stage, or of one group of acceptance tests."""
 
     title: str
     tasks: tuple[Task, ...]
@@ -83,23 +83,23 @@ class TaskGroup(NamedTuple):
         return sum(task.is_done for task in self.tasks)
 
 
-def phase_title(phase: Phase) -> str:
-    return f"{phase.steps[0].number.partition('.')[0]} {phase.title}"
+def stage_title(stage: Stage) -> str:
+    return f"{stage.steps[0].number.partition('.')[0]} {stage.title}"
 
 
 def step_progress(
     plan: Plan, attempts: Iterable[Attempt], *, moves: Moves = None
 ) -> tuple[TaskGroup, ...]:
-    """Return one group of build steps per phase, with the latest recorded attempts at each step.
+    """Return one group of build steps per stage, with the latest recorded attempts at each step.
 
     ``moves`` are the waves in which VMs migrate from another platform, or None if no VMs do.
     """
     groups = [
         (
-            phase_title(phase),
-            [Task(e.number, e.key, e.title, e.script, e.nodes) for e in phase.steps],
+            stage_title(stage),
+            [Task(e.number, e.key, e.title, e.script, e.nodes) for e in stage.steps],
         )
-        for phase in steps(plan, moves=moves)
+        for stage in steps(plan, moves=moves)
     ]
     return _with_attempts(groups, attempts)
 
@@ -116,8 +116,11 @@ def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGr
 
 def all_tasks(plan: Plan) -> tuple[Task, ...]:
     """Return every build step and acceptance test for which a result can be recorded."""
-    groups = (*step_progress(plan, (), moves=()), *acceptance_progress(plan, ()))
-    return tuple(task for group in groups for task in group.tasks)
+    groups = (*step_progress(plan, ()), *acceptance_progress(plan, ()))
+    tasks = [task for group in groups for task in group.tasks]
+    keys = {task.key for task in tasks}
+    migration = (task for group in step_progress(plan, (), moves=()) for task in group.tasks)
+    return (*tasks, *(task for task in migration if task.key not in keys))
 
 
 def earlier_attempts(groups: Iterable[TaskGroup], attempts: Iterable[Attempt]) -> list[Attempt]:
@@ -145,8 +148,8 @@ class BuildState:
         return f"{found} Next step: {self.next.number} {self.next.title}." if self.next else found
 
 
-def build_state(phases: Iterable[TaskGroup]) -> BuildState:
-    tasks = [task for phase in phases for task in phase.tasks]
+def build_state(stages: Iterable[TaskGroup]) -> BuildState:
+    tasks = [task for stage in stages for task in stage.tasks]
     is_next = (task for task in tasks if task.is_next)
     return BuildState(sum(task.is_done for task in tasks), len(tasks), next(is_next, None))
 
@@ -162,6 +165,10 @@ def _with_attempts(
         if match := known.place_of(attempt):
             task, place = match
             last[task.number][place] = attempt
+    by_key = {task.key: last[task.number] for task in tasks}
+    for key, whole in SPLIT_FROM.items():
+        if by_key.get(key) == {}:
+            by_key[key].update(by_key.get(whole, {}))
     return tuple(
         TaskGroup(
             title, tuple(replace(task, last=_last(task, last[task.number])) for task in group)

@@ -22,7 +22,23 @@ SUCCESSORS = {
     "test-witness-failure": Successor("fail-witness", is_test=True),
     "quorum-witness": Successor("fail-witness", is_test=True),
     "hosts-files": Successor("dns", is_test=True),
+    "validation-warnings": Successor("validate-cluster", is_test=False),
+    "cluster-health": Successor("create-cluster", is_test=False),
+    "cno": Successor("protect-cno", is_test=False),
+    "time-sync": Successor("join-domain", is_test=False),
+    "cluster-networks": Successor("configure-cluster-networks", is_test=False),
+    "ping": Successor("test-connectivity", is_test=False),
+    "network-intents": Successor("set-up-network-atc", is_test=False),
+    "disk-paths": Successor("check-disks", is_test=False),
+    "csv-writes": Successor("move-csvs", is_test=False),
+    "csv-bitlocker": Successor("move-csvs", is_test=False),
+    "cluster-roles": Successor("create-vms", is_test=False),
+    "live-migration": Successor("test-vm-migration", is_test=False),
+    "create-vms": Successor("create-test-vm", is_test=False),  # in a migration
+    "anti-affinity": Successor("set-vm-placement", is_test=False),
 }
+# Steps that used to be part of another step, whose result counts until they have their own.
+SPLIT_FROM = {"create-test-vm": "run-acceptance-tests"}
 
 # Titles that contain values from the plan. The first pattern that matches wins.
 PATTERNS = {

@@ -13,6 +13,22 @@
     document.documentElement.style.setProperty(`--running-${name}`, `"${CSS.escape(text)}"`);
   }
 
+  // Browsers offer the clipboard only to pages with a secure address.
+  for (const code of document.querySelectorAll(".step-code")) {
+    const copy = Object.assign(document.createElement("button"), { type: "button", className: "step-copy", textContent: "Copy", ariaLive: "polite" });
+    copy.addEventListener("click", async () => {
+      try {
+        await navigator.clipboard.writeText(code.textContent);
+        copy.textContent = "Copied";
+      } catch {
+        getSelection().selectAllChildren(code);
+        copy.textContent = "Press Ctrl+C";
+      }
+    });
+    copy.addEventListener("blur", () => (copy.textContent = "Copy"));
+    code.after(copy);
+  }
+
   // On a narrow screen, tables and diagrams scroll sideways, and the keyboard must reach them.
   const observer = new ResizeObserver((entries) => {
     for (const { target } of entries) {
@@ -23,5 +39,5 @@
       }
     }
   });
-  document.querySelectorAll(".section > table, .picture").forEach((each) => observer.observe(each));
+  document.querySelectorAll(".section > table, .picture, .step-code").forEach((each) => observer.observe(each));
 })();

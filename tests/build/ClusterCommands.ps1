@@ -112,7 +112,7 @@ function Add-ClusterDisk([Parameter(ValueFromPipeline)] $InputObject) { process 
 function Get-ClusterResource([string] $Name = '*', [Parameter(ValueFromPipeline)] $InputObject) { Select-Named @((Get-OwnCluster).Resources | Where-Object { -not $InputObject -or $_.OwnerGroup -eq $InputObject.Name }) $Name 'resource' }
 function Remove-ClusterResource([string] $Name, [switch] $Force) { $World.Cluster.Resources = @((Get-OwnCluster).Resources | Where-Object { $_.Name -ne $Name }) }
 function Set-ClusterOwnerNode([Parameter(ValueFromPipeline)] $InputObject, [string[]] $Owners) { $InputObject.Owners = @((Select-Named (Get-OwnCluster).Nodes $Owners 'node').Name) }
-function Get-ClusterSharedVolume { (Get-OwnCluster).Resources | Where-Object { $_.SharedVolumeInfo } }
+function Get-ClusterSharedVolume([string] $Name = '*') { Select-Named @((Get-OwnCluster).Resources | Where-Object { $_.SharedVolumeInfo }) $Name 'volume' }
 function Get-ClusterSharedVolumeState {
     foreach ($volume in Get-ClusterSharedVolume) {
         # Storage Spaces Direct always redirects ReFS.

@@ -23,13 +23,15 @@ function Get-NetAdapterAdvancedProperty([string] $Name = '*', [string] $Registry
         foreach ($key in $values.Keys) { if (-not $RegistryKeyword -or $key -eq $RegistryKeyword) { [pscustomobject] @{ Name = $nic.Name; RegistryKeyword = $key; RegistryValue = @("$($values[$key])"); ValidRegistryValues = @(if ($key -eq '*NetworkDirectTechnology') { $nic.Technologies }) } } }
     }
 }
-function Set-NetAdapterAdvancedProperty([string] $Name, [string] $RegistryKeyword, $RegistryValue) {
-    $nic = Select-Named $Here.Nics $Name 'adapter'
-    $property, $valid = @{ '*JumboPacket' = 'Frame', (1514, 4088, 9014); '*NetworkDirectTechnology' = 'Technology', $nic.Technologies }[$RegistryKeyword]
-    if ($RegistryValue -notin $valid) { throw "The driver of $Name does not take $RegistryValue." }
-    $nic.$property = $RegistryValue
+function Set-NetAdapterAdvancedProperty([string[]] $Name, [string] $RegistryKeyword, $RegistryValue) {
+    foreach ($nic in Select-Named $Here.Nics $Name 'adapter') {
+        $property, $valid = @{ '*JumboPacket' = 'Frame', (1514, 4088, 9014); '*NetworkDirectTechnology' = 'Technology', $nic.Technologies }[$RegistryKeyword]
+        if ($RegistryValue -notin $valid) { throw "The driver of $Name does not take $RegistryValue." }
+        $nic.$property = $RegistryValue
+    }
 }
-function Disable-NetAdapterBinding([string] $Name, [string[]] $ComponentID) { $nic = Select-Named $Here.Nics $Name 'adapter'; $nic.Bindings = @($nic.Bindings | Where-Object { $ComponentID -notcontains $_ }) }
+function Disable-NetAdapterBinding([string[]] $Name, [string[]] $ComponentID) { foreach ($nic in Select-Named $Here.Nics $Name 'adapter') { $nic.Bindings = @($nic.Bindings | Where-Object { $ComponentID -notcontains $_ }) } }
+function Enable-NetFirewallRule([string[]] $Name) { if ($Name -like 'FPS-ICMP?-ERQ-In') { $Here.AllowsPing = $true } }
 function Select-RdmaAdapter([string[]] $Name) { Select-Named @($Here.Nics | Where-Object { $_.Technologies -or -not $_.Physical }) $Name 'RDMA adapter' }
 function Enable-NetAdapterRdma([string[]] $Name) { Select-RdmaAdapter $Name | ForEach-Object { $_.Rdma = $true } }
 function Disable-NetAdapterRdma([string[]] $Name) { Select-RdmaAdapter $Name | ForEach-Object { $_.Rdma = $false } }
@@ -48,16 +50,18 @@ function Get-NetIPAddress([string] $InterfaceAlias, [string] $PolicyStore) {
     }
     if ($found) { $found } else { throw "There is no address on $InterfaceAlias." }
 }
-function New-NetIPAddress([string] $InterfaceAlias, [string] $IPAddress, [int] $PrefixLength) {
+function New-NetIPAddress([string] $InterfaceAlias, [string] $IPAddress, [int] $PrefixLength, [string] $DefaultGateway) {
     $nic = Select-Named $Here.Nics $InterfaceAlias 'adapter'
     if ($nic.Holder) { throw "$InterfaceAlias belongs to $($nic.Holder)." }
     if ($Here.Addresses.IPAddress -contains $IPAddress) { throw "The object $IPAddress already exists." }
     if ($nic.Dhcp -eq 'Enabled' -and $nic.Status -ne 'Up') { throw 'Inconsistent parameters PolicyStore PersistentStore and Dhcp Enabled' }
     $nic.Dhcp = 'Disabled'
+    if ($DefaultGateway -and $Here.Routes.NextHop -contains $DefaultGateway) { throw 'Instance DefaultGateway already exists.' }
+    if ($DefaultGateway) { New-NetRoute $nic.Name '0.0.0.0/0' $DefaultGateway }
     $Here.Addresses += [pscustomobject] @{ InterfaceAlias = $nic.Name; IPAddress = $IPAddress; PrefixLength = $PrefixLength; PrefixOrigin = 'Manual' }
 }
-function Remove-NetIPAddress([string] $InterfaceAlias, [string] $IPAddress, [Parameter(ValueFromPipeline)] $InputObject) {
-    $gone = "$IPAddress$($InputObject.IPAddress)"
+function Remove-NetIPAddress([string] $InterfaceAlias, [string] $IPAddress, [Parameter(ValueFromPipeline)] $InputObject, [string] $AddressFamily) {
+    $gone = if ($AddressFamily) { (Get-NetIPAddress $InterfaceAlias).IPAddress } else { "$IPAddress$($InputObject.IPAddress)" }
     if ($Here.Addresses.IPAddress -notcontains $gone) { throw "The cluster has lost its address $gone." }
     $Here.Addresses = @($Here.Addresses | Where-Object { $_.IPAddress -ne $gone })
 }
@@ -69,15 +73,16 @@ function New-NetRoute([string] $InterfaceAlias, [string] $DestinationPrefix, [st
 function Remove-NetRoute([string] $InterfaceAlias, [string] $DestinationPrefix, [string] $NextHop, [Parameter(ValueFromPipeline)] $InputObject) {
     $Here.Routes = @($Here.Routes | Where-Object { $_.NextHop -ne "$NextHop$($InputObject.NextHop)" })
 }
-function Set-NetIPInterface([string] $InterfaceAlias, [string] $Dhcp, [int] $InterfaceMetric) {
-    $nic = Select-Named $Here.Nics $InterfaceAlias 'adapter'
-    # Without a link, DHCP stays on in the persistent store, and New-NetIPAddress then fails.
-    # See the fixes in the changelog of https://github.com/DoodzProg/PONI for a report of this error.
-    if ($Dhcp -eq 'Enabled' -or ($Dhcp -and $nic.Status -eq 'Up')) { $nic.Dhcp = $Dhcp }
-    if ($InterfaceMetric) { $nic.Metric = $InterfaceMetric }
+function Set-NetIPInterface([string[]] $InterfaceAlias, [string] $Dhcp, [int] $InterfaceMetric) {
+    foreach ($nic in Select-Named $Here.Nics $InterfaceAlias 'adapter') {
+        # Without a link, DHCP stays on in the persistent store, and New-NetIPAddress then fails.
+        # See the fixes in the changelog of https://github.com/DoodzProg/PONI for a report of this error.
+        if ($Dhcp -eq 'Enabled' -or ($Dhcp -and $nic.Status -eq 'Up')) { $nic.Dhcp = $Dhcp }
+        if ($InterfaceMetric) { $nic.Metric = $InterfaceMetric }
+    }
 }
 function Set-DnsClientServerAddress([string] $InterfaceAlias, [string[]] $ServerAddresses, [switch] $ResetServerAddresses) { (Select-Named $Here.Nics $InterfaceAlias 'adapter').Dns = @($ServerAddresses) }
-function Set-DnsClient([string] $InterfaceAlias, [bool] $RegisterThisConnectionsAddress) { (Select-Named $Here.Nics $InterfaceAlias 'adapter').InDns = $RegisterThisConnectionsAddress }
+function Set-DnsClient([string[]] $InterfaceAlias, [bool] $RegisterThisConnectionsAddress) { Select-Named $Here.Nics $InterfaceAlias 'adapter' | ForEach-Object { $_.InDns = $RegisterThisConnectionsAddress } }
 function Get-NetLbfoTeam([string] $Name = '*') { Select-Named $Here.Teams $Name 'team' }
 function New-NetLbfoTeam([string] $Name, [string[]] $TeamMembers, [string] $TeamingMode, [string] $LoadBalancingAlgorithm) {
     $members = Join-Adapter $TeamMembers $Name
@@ -116,6 +121,8 @@ function Remove-NetQosTrafficClass([Parameter(ValueFromPipeline)] $InputObject) 
 function Enable-NetQosFlowControl([int[]] $Priority) { $Here.Lossless = @($Here.Lossless + $Priority | Sort-Object -Unique) }
 function Disable-NetQosFlowControl([int[]] $Priority) { $Here.Lossless = @($Here.Lossless | Where-Object { $Priority -notcontains $_ }) }
 function Set-NetQosDcbxSetting([bool] $Willing) { $Here.Willing = $Willing }
+function New-SmbShare([string] $Name, [string] $Path, [string[]] $FullAccess) { if (-not $World.Files.Contains($Path)) { throw "There is no folder $Path." } }
+function Set-SmbPathAcl([string] $ShareName) { }
 function Get-SmbClientNetworkInterface { }
 function Get-SmbMultichannelConnection {
     # Group policies come from the domain controller, over the same protocol.

@@ -20,14 +20,19 @@ function Get-HotFix { [pscustomobject] @{ HotFixID = 'KB5000001'; Description = 
 function Set-Service([string] $Name, [string] $StartupType) { $Here.Services[$Name] = $StartupType }
 function Start-Service([string] $Name) { $Here.Services["$Name runs"] = $true }
 function Stop-Service([string] $Name) { $Here.Services["$Name runs"] = $false }
-function Restart-Computer { $Here.Restarting = $true }
-function Rename-Computer([string] $NewName, [switch] $Force) {
+function Restart-Computer {
+    if ($Here.HasOtherUser) { throw 'The system shutdown cannot be initiated because there are other users logged on to the computer.' }
+    $Here.Restarting = $true
+}
+function Rename-Computer([string] $NewName, [switch] $Force, [switch] $Restart) {
     if ($NewName -notmatch '^[\w-]{1,15}$') { throw "No computer can have the name $NewName." }
     $Here.NewName = $NewName
+    if ($Restart) { Restart-Computer }
 }
-function Add-Computer([string] $DomainName, [pscredential] $Credential, [string] $OUPath) {
+function Add-Computer([string] $DomainName, [pscredential] $Credential, [string] $OUPath, [switch] $Restart) {
     Test-Secret $Credential
     $Here.Domain = $DomainName
+    if ($Restart) { Restart-Computer }
 }
 function Remove-Computer([pscredential] $UnjoinDomainCredential, [pscredential] $Credential, [switch] $Force) { $Here.Domain = '' }
 function Test-ComputerSecureChannel { $Here.IsJoined }
@@ -120,6 +125,7 @@ function Get-WmiObject([string] $Class, [string] $Namespace, [string] $Filter) {
     }
 }
 function Invoke-Netsh([string[]] $Words) {
+    if ("$Words" -like 'advfirewall firewall add rule *icmp*') { $Here.AllowsPing = $true; return }
     $with = @{}
     foreach ($word in $Words) { if ($word -match '^(\w+)=(.*)$') { $with[$Matches[1]] = $Matches[2] } }
     $name = @($with.name, $with.interface, $Words[4]) -ne $null | Select-Object -First 1
@@ -181,20 +187,31 @@ function Invoke-Tzutil([string[]] $Words) { $zone = "$HKCurrent\Control\TimeZone
 function Invoke-Powercfg([string[]] $Words) { if ($Words[0] -eq '/setactive') { $Here.Registry.PowerPlan = $Words[1] } else { $Here.Registry.PowerPlan } }
 function Invoke-Mountvol([string[]] $Words) { $Here.Registry["$HKCurrent\Services\mountmgr\NoAutoMount"] = [int] ($Words[0] -eq '/N') }
 function Invoke-W32tm([string[]] $Words) { 'dc01' }
+function Invoke-Ping([string[]] $Words) { if (-not (Test-Echo $Words[-1])) { throw 'Request timed out.' } }
+function Invoke-Nslookup([string[]] $Words) { Find-Address $Words[0] }
+function Invoke-Netstat([string[]] $Words) { }
+function Invoke-Slmgr([string[]] $Words) { }
 #endregion
 
 #region Roles, features and Active Directory
 function Get-WindowsFeature { $Here.Features | ForEach-Object { [pscustomobject] @{ Name = $_; Installed = $true; FeatureType = 'Feature' } } }
-function Install-WindowsFeature([string[]] $Name, [switch] $IncludeManagementTools) {
+function Install-WindowsFeature([string[]] $Name, [switch] $IncludeManagementTools, [switch] $IncludeAllSubFeature, [switch] $Restart) {
     $Here.Features += $Name
     if ($IncludeManagementTools) { $Here.Features += @($Tools[$Name] | Where-Object { $_ -and $Here.Features -notcontains $_ }) }
     $Here.Pending = $Name -contains 'Hyper-V' -or $Name -contains 'Multipath-IO'
+    if ($Restart) { Restart-Computer }
     [pscustomobject] @{ RestartNeeded = @('No', 'Yes')[$Here.Pending] }
 }
 function Add-WindowsFeature([string[]] $Name) { Install-WindowsFeature $Name -IncludeManagementTools }
 function Uninstall-WindowsFeature([string[]] $Name, [switch] $Restart) { $Here.Features = @($Here.Features | Where-Object { $Name -notcontains $_ }); $Here.Restarting = [bool] $Restart }
 function Remove-WindowsFeature([string[]] $Name, [switch] $Restart) { Uninstall-WindowsFeature @PSBoundParameters }
-function Get-ADComputer($Filter) { $World.Directory.Values }
+function Get-ADComputer($Filter, $Identity) {
+    if (-not $Identity) { return $World.Directory.Values }
+    Select-Named (@($World.Directory.Values) + @($World.Nodes.Values | Where-Object { $_.IsJoined }) + $World.Cluster) $Identity 'computer' | Select-Object -First 1 -Property Name
+}
+function Set-ADComputer($Identity, $Add) { $World.Log.Add("$((Get-ADComputer -Identity $Identity).Name) delegates to: $($Add['msDS-AllowedToDelegateTo'] -join ', ')") }
+function Set-ADAccountControl([Parameter(ValueFromPipeline)] $InputObject, [bool] $TrustedToAuthForDelegation) { }
+function Set-ADObject([Parameter(ValueFromPipeline)] $InputObject, [bool] $ProtectedFromAccidentalDeletion) { }
 function New-ADComputer([string] $Name, [bool] $Enabled, [string] $Path) { $World.Directory[$Name] = [pscustomobject] @{ Name = $Name; Enabled = $Enabled; DistinguishedName = "CN=$Name,$Path" } }
 function Remove-ADComputer($Identity) { $World.Directory.Remove($Identity.Name) }
 #endregion

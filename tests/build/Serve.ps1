@@ -17,6 +17,7 @@ while ($null -ne ($line = [Console]::In.ReadLine())) {
         'state' { Get-State }
         'built' { Get-Built }
         'faults' { , @(Get-ScriptFault $request.script $request.common) }
+        'syntax' { try { [scriptblock]::Create($request.script) | Out-Null } catch { "$_" } }
         'calls' { , @(Get-CallFault $request.script) }
         'parts' { Get-ScriptPart $request.script }
         'log' { , @($world.Log) }

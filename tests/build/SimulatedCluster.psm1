@@ -10,7 +10,7 @@ using namespace System.Management.Automation
 # https://learn.microsoft.com/powershell/module/servermanager/install-windowsfeature
 $Tools = @{ 'Failover-Clustering' = 'RSAT-Clustering-PowerShell'; 'Hyper-V' = 'Hyper-V-PowerShell' }
 $Feature = [ordered] @{
-    '^Cau|Cluster' = $Tools['Failover-Clustering']; '^VM|^VHD$' = $Tools['Hyper-V']; '^ADComputer' = 'RSAT-AD-PowerShell'; '^MSDSM|^MPIO' = 'Multipath-IO'; 'QosTrafficClass|QosFlowControl|QosDcbx' = 'Data-Center-Bridging'
+    '^Cau|Cluster' = $Tools['Failover-Clustering']; '^VM|^VHD$' = $Tools['Hyper-V']; '^AD(Computer|Object|Account)' = 'RSAT-AD-PowerShell'; '^MSDSM|^MPIO' = 'Multipath-IO'; 'QosTrafficClass|QosFlowControl|QosDcbx' = 'Data-Center-Bridging'
     'SmbBandwidth' = 'FS-SMBBW'; '^NetIntent' = 'NetworkATC'
 }
 # PowerShell generates these from CDXML. Their errors do not obey the $ErrorActionPreference of a script (PowerShell issue 24389).
@@ -83,7 +83,7 @@ function Add-Server($Planned) {
     if ($drives.Count -gt 1) { $drives[0].Style = 'GPT'; $drives[0].Partitions = @(New-SimulatedPartition 'Basic'); $drives[1].Pool = 'Old pool' }
     $World.Nodes[$Planned.Present] = [pscustomobject] @{
         Name = $Planned.Present; NewName = ''; Planned = $Planned.Name; Serial = $Planned.Serial; Up = $true; Restarting = $false; Pending = $false
-        Features = @('FileAndStorage-Services'; if ($Planned.Name -eq 'DC') { 'RSAT-AD-PowerShell' }); Domain = ''; IsJoined = $false; HasDomainAccount = $Planned.Name -eq 'DC'; WasTold = $false; Nics = $nics; Addresses = @(); Routes = @(); Teams = @(); Switches = @(); Registry = $Planned.Registry; Hardware = $Planned.Hardware; Services = [ordered] @{}
+        Features = @('FileAndStorage-Services'; if ($Planned.Name -eq 'DC') { 'RSAT-AD-PowerShell' }); Domain = ''; IsJoined = $false; HasDomainAccount = $Planned.Name -eq 'DC'; WasTold = $false; HasOtherUser = $false; AllowsPing = $false; Nics = $nics; Addresses = @(); Routes = @(); Teams = @(); Switches = @(); Registry = $Planned.Registry; Hardware = $Planned.Hardware; Services = [ordered] @{}
         Iqn = "iqn.1991-05.com.microsoft:$($Planned.Present.ToLower())"; Portals = @(); Sessions = @(); ConnectedHbas = $false; Wwpns = @($Planned.Wwpns); Wwnns = @($Planned.Wwnns); Drives = $drives; Certificates = @()
         Claims = [ordered] @{ iSCSI = $false; SAS = $false }; Arrays = @(); Claimed = $false; Dsm = 'Microsoft DSM'; Policy = 0; Qos = @(); Classes = @(); Lossless = @(); Willing = $true; Sans = @(); VMs = @(); SmbLimit = $null
         Host = [pscustomobject] @{ VirtualMachinePath = ''; VirtualHardDiskPath = ''; MaximumVirtualMachineMigrations = 2; VirtualMachineMigrationAuthenticationType = 'CredSSP'; VirtualMachineMigrationPerformanceOption = 'Compression'; NumaSpanningEnabled = $true; IovSupport = $true; FibreChannelWwnn = 'C003FF0000FFFF00' }
@@ -221,6 +221,12 @@ function Find-Address([string] $Target) {
     if ($World.Records[$Target]) { $World.Records[$Target] }
 }
 
+function Test-Echo([string] $Target) {
+    # Windows Firewall drops echo requests until a rule allows them.
+    $blocking = $World.Nodes.Values | Where-Object { $_.Addresses.IPAddress -contains $Target -and $_.Hardware.Firewall -and -not $_.AllowsPing }
+    (Find-Address $Target) -and -not $blocking
+}
+
 function Read-Answer([string] $Prompt) {
     # What an engineer types who has the plan beside the keyboard.
     $World.Log.Add("$($Here.Name): asked: $Prompt")
@@ -253,6 +259,7 @@ function Read-Answer([string] $Prompt) {
 class SimulatedWindows {
     # Stands in for classes of .NET that work on Windows alone, or that would reach a network.
     static [scriptblock] $Find
+    static [scriptblock] $Ping
     static [bool] $IsRemote
     static [int] GetSystemMetrics([int] $index) { return [int] ($index -eq 0x1000 -and [SimulatedWindows]::IsRemote) }
     SimulatedWindows() { }
@@ -267,8 +274,9 @@ class SimulatedWindows {
     }
     static [object[]] GetAllNetworkInterfaces() { return @([SimulatedWindows]::new()) }
     [object] GetIPProperties() { return @{ UnicastAddresses = @(& ([SimulatedWindows]::Find) $env:COMPUTERNAME $true | ForEach-Object { @{ Address = $_ } }) } }
-    [object] Send($target, $timeout, $bytes, $options) { return @{ Status = @('TimedOut', 'Success')[[bool] (& ([SimulatedWindows]::Find) $target)] } }
+    [object] Send($target, $timeout, $bytes, $options) { return @{ Status = @('TimedOut', 'Success')[[bool] (& ([SimulatedWindows]::Ping) $target)] } }
 }
+[SimulatedWindows]::Ping = { param($target) Test-Echo $target }
 [SimulatedWindows]::Find = { param($target, $own) if ($own) { $World.Nodes[$target].Addresses.IPAddress } else { Find-Address $target } }
 foreach ($name in 'Security.Principal.WindowsIdentity', 'Security.Principal.WindowsPrincipal', 'Net.Dns', 'Net.NetworkInformation.NetworkInterface', 'Net.NetworkInformation.Ping') {
     $accelerators = [psobject].Assembly.GetType('System.Management.Automation.TypeAccelerators')
@@ -331,6 +339,17 @@ function Invoke-ByHand([hashtable] $Act) {
         'fail' { $script:Here = $World.Nodes[$Act.on]; . $ExecutionContext.InvokeCommand.NewScriptBlock($Act.what) }
         'adapter' { Add-TeamAdapter $Act.on $Act.name $Act.members }
         'vms' { Add-ExistingVM $Act.on $Act.names }
+        'sign in' { $World.Nodes[$Act.on].HasDomainAccount = $true }
+        'start vm' {
+            Add-ExistingVM $Act.on $Act.name
+            if ($World.Cluster.Groups.Name -notcontains $Act.name) { Add-ClusterVirtualMachineRole $Act.name }
+            Start-ClusterGroup $Act.name
+        }
+        'delete vm' {
+            $World.Cluster.Groups = @($World.Cluster.Groups | Where-Object { $_.Name -ne $Act.name })
+            $World.Cluster.Resources = @($World.Cluster.Resources | Where-Object { $_.OwnerGroup -ne $Act.name })
+            foreach ($server in $World.Nodes.Values) { $server.VMs = @($server.VMs | Where-Object { $_.Name -ne $Act.name }) }
+        }
     }
 }
 function Add-TeamAdapter([string] $On, [string] $Name, [string[]] $Members) {
@@ -438,7 +457,7 @@ function Get-Built {
 # The stand-ins by name: what they take, and what they do.
 . "$PSScriptRoot/Signatures.ps1"
 $StandIns = [ordered] @{}
-$Programs = 'netsh', 'diskpart', 'iscsicli', 'mpclaim', 'tzutil', 'powercfg', 'mountvol', 'w32tm'
+$Programs = 'netsh', 'diskpart', 'iscsicli', 'mpclaim', 'tzutil', 'powercfg', 'mountvol', 'w32tm', 'ping', 'nslookup', 'netstat', 'slmgr'
 foreach ($file in 'NodeCommands.ps1', 'NetworkCommands.ps1', 'StorageCommands.ps1', 'ClusterCommands.ps1', 'HyperVCommands.ps1', 'ReportCommands.ps1') {
     . "$PSScriptRoot/$file"
     foreach ($command in [Language.Parser]::ParseFile("$PSScriptRoot/$file", [ref] $null, [ref] $null).FindAll({ $args[0] -is [Language.FunctionDefinitionAst] }, $false)) {

@@ -115,8 +115,9 @@ function New-Volume([string] $StoragePoolFriendlyName, [string] $FriendlyName, [
     $resource.OwnerNode = $World.Cluster.Nodes[-1].Name
     Add-Volume $resource $(if ($World.Version -ne '2016') { $FriendlyName })
 }
-function Get-InitiatorPort {
+function Get-InitiatorPort([string] $ConnectionType) {
     [pscustomobject] @{ InstanceName = 'ROOT\ISCSIPRT\0000_0'; ConnectionType = 'iSCSI'; NodeAddress = $Here.Iqn; PortAddress = 'ISCSI ANY PORT' }
+    if ($ConnectionType -eq 'iSCSI') { return }
     for ($at = 0; $at -lt $Here.Wwpns.Count; $at++) { [pscustomobject] @{ InstanceName = "PCI\HBA\${at}_0"; ConnectionType = 'Fibre Channel'; NodeAddress = $Here.Wwnns[$at]; PortAddress = $Here.Wwpns[$at] } }
 }
 function Set-InitiatorPort([string] $NodeAddress, [string] $NewNodeAddress) { $Here.Iqn = $NewNodeAddress }

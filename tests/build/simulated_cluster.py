@@ -12,7 +12,7 @@ from planner.documents.build_steps.plan_terms import BLOCK, interface_alias, is_
 from planner.documents.build_steps.script_files import BUILD_NODE
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.build_steps.storage_data import min_path_count
-from planner.documents.build_steps.vm_data import vm_names
+from planner.documents.build_steps.vm_data import TEST_VM, vm_names
 from planner.documents.cluster_report_script import NAME as SCRIPT
 from planner.importers.cluster_report import read_cluster_report
 from tests.build.hardware import server
@@ -81,7 +81,7 @@ class Cluster:
         self.simulation, self.plan, self.folder = simulation, plan, folder
         for name, data in script_folder(plan).items():
             (folder / name).write_bytes(data)
-        self.steps = [step for phase in steps(plan) for step in phase.steps]
+        self.steps = [step for stage in steps(plan) for step in stage.steps]
         servers = [server(plan, node, number) for number, node in enumerate(plan.nodes, start=1)]
         controller = {"Present": DOMAIN_CONTROLLER, "Name": DOMAIN_CONTROLLER}
         servers.append(controller | {"Nics": [{}], "Registry": {}, "Hardware": {}})
@@ -223,8 +223,16 @@ class Cluster:
             if step.script.endswith(".ps1"):
                 yield from ((step.script, node) for node in self.where(step))
             else:
-                for act in self._by_hand(step):
-                    self.ask("by hand", act=act)
+                self.do_by_hand(step)
+
+    def do_by_hand(self, step, *, is_typed=False):
+        """Do a step's manual work. With ``is_typed``, its printed commands have been run."""
+        if is_typed and step.key == "join-domain":
+            acts = [{"do": "sign in", "on": name} for name in step.nodes]
+        else:
+            acts = self._by_hand(step)
+        for act in acts:
+            self.ask("by hand", act=act)
 
     def _by_hand(self, step):
         """Yield simulator requests that perform the manual actions of a build step.
@@ -232,6 +240,10 @@ class Cluster:
         Only the actions that later scripts depend on are simulated.
         """
         plan = self.plan
+        if step.key == "create-test-vm":
+            yield {"do": "start vm", "on": plan.nodes[0].name, "name": TEST_VM}
+        if step.key == "hand-over":
+            yield {"do": "delete vm", "on": plan.nodes[0].name, "name": TEST_VM}
         if "vendor's DSM" in step.title:
             yield from ({"do": "claim", "on": name} for name in step.nodes)
         if step.title == "Connect the iSCSI HBAs":

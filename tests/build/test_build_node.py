@@ -53,7 +53,7 @@ def test_build_stops_at_unconfirmed_manual_step(cluster):
         f"{FIRST} stopped at step 1.2 Verify hardware certifications."
     )
 
-    answer(cluster, {"Did step 1.2": "y, all of them", "Did step 2.1": ""})
+    answer(cluster, {"Did step 1.2": "y, all of them", "Did step 1.4": ""})
     last_words(cluster, FIRST)
     assert [(line.step, line.result, line.message) for line in record(cluster).lines[:2]] == [
         ("1.1", "done", ""),
@@ -63,9 +63,12 @@ def test_build_stops_at_unconfirmed_manual_step(cluster):
 
 @pytest.mark.slow
 def test_build_stops_for_confirmation_after_script_warning(cluster):
-    answer(cluster, {"Did step 4.2": ""})
+    step = next(each for each in cluster.steps if each.key == "rename-computers")
+    cluster.file(step.script).write_text("param($Node) Write-Warning 'Look at this.'", "utf-8")
+    answer(cluster, {f"Did step {step.number} ": ""})
 
-    assert last_words(cluster, FIRST).startswith(f"{FIRST} stopped at step 4.2 Assign IP addresses")
+    assert step.automatic
+    assert last_words(cluster, FIRST).startswith(f"{FIRST} stopped at step {step.number} ")
 
 
 @pytest.mark.slow
@@ -93,11 +96,11 @@ def test_build_reads_other_nodes_progress_from_file_share_or_asks_user_for_it(cl
     assert f"{FIRST} must finish step 1.1 " in last_words(cluster, SECOND)
 
     share = f"\\\\{FIRST}\\{cluster.folder}\\{own.name}"
-    cluster.ask("set", name="Files", value={share: lines})
-    assert f"{FIRST} must finish step 5.2 " in last_words(cluster, SECOND)
+    cluster.ask("set", name="Files", value={share: [each for each in lines if '"2.9"' not in each]})
+    assert f"{FIRST} must finish step 2.9 " in last_words(cluster, SECOND)
 
-    answer(cluster, {"Enter the number of the step": "7.2"})
-    assert f"{FIRST} must finish step 7.2 " in last_words(cluster, SECOND)
+    answer(cluster, {"Enter the number of the step": "2.13"})
+    assert f"{FIRST} must finish step 2.13 " in last_words(cluster, SECOND)
 
 
 @pytest.mark.slow
@@ -109,9 +112,9 @@ def test_failed_step_stops_build_and_is_recorded_without_secrets(delivered):
 
     (error,) = cluster.start(BUILD_NODE, "HV01")["errors"]
 
-    assert error.startswith("Step 10.2 Connect the iSCSI sessions failed: Authentication failure.")
+    assert error.startswith("Step 4.5 Connect the iSCSI sessions failed: Authentication failure.")
     last = record(cluster, "HV01").lines[-1]
-    assert (last.step, last.result, last.message) == ("10.2", "failed", "Authentication failure.")
+    assert (last.step, last.result, last.message) == ("4.5", "failed", "Authentication failure.")
     assert "hunter2" not in (cluster.folder / "record-HV01.csv").read_text("utf-8")
 
 

@@ -86,6 +86,10 @@ def test_build_node_script_builds_planned_cluster_idempotently(delivered, kit):
         for node in plan.nodes:
             again = cluster.start(BUILD_NODE, node.name, **parameters)
             assert (again["errors"], again["changes"]) == ([], 0)
+    # The test VM is gone, so these scripts now start and move a planned VM.
+    for step in cluster.steps:
+        if step.key in ("test-vm-migration", "test-drain"):
+            cluster.start(step.script, first)
     finished = cluster.ask("state")
     for node in plan.nodes:
         again = cluster.start(BUILD_NODE, node.name, Again="*", SkipCheck=node.name != first)

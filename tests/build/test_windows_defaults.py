@@ -74,3 +74,25 @@ def test_network_atc_does_not_enable_rdma_again(delivered):
     cluster.build(until="Create-virtual-switches.ps1")
 
     assert [node["rdma"] for node in cluster.built()["nodes"].values()] == [[]]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("script", ["Rename-computer.ps1", "Build-node.ps1"])
+def test_restart_that_another_user_blocks_is_explained(delivered, script):
+    cluster = delivered(KITS["iscsi"]())
+    cluster.ask("by hand", act={"do": "fail", "on": "WIN-1", "what": "$Here.HasOtherUser = $true"})
+
+    answer = cluster.start(script, "HV01")
+
+    assert "quser" in answer["errors"][0]
+    assert not answer["restarted"]
+
+
+@pytest.mark.slow
+def test_nodes_respond_to_pings_because_a_script_opens_the_firewall(delivered):
+    cluster = delivered(KITS["iscsi"]())
+    cluster.build(until="Check-connections.ps1")
+
+    assert cluster.start("Check-connections.ps1", "HV01")["errors"] == []
+    cluster.ask("by hand", act={"do": "fail", "on": "HV02", "what": "$Here.AllowsPing = $false"})
+    assert cluster.start("Check-connections.ps1", "HV01")["errors"] != []

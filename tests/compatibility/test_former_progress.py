@@ -8,6 +8,7 @@ from django.urls import reverse
 from planner import plan_json
 from planner.documents.build_progress import ONCE, Task, TaskIndex, all_tasks, step_progress
 from planner.documents.chapters.build_record import build_record
+from planner.documents.content.document_info import Attempt
 from planner.former_wording.released_titles import key_of_released_title
 from planner.importers.build_record import read_record
 from planner.services import build_records
@@ -145,3 +146,30 @@ def test_results_for_removed_steps_and_tests_are_still_shown(sign_in, team, alic
     assert ("documents an existing cluster" in current) is plan.is_existing
     assert "Earlier step 19.4\u2002Test node failover" in log
     assert "Earlier step A31\u2002Compare the MAC address ranges." in log
+
+
+def test_finished_build_is_not_asked_for_the_test_vm_that_its_tests_used():
+    day = "2026-12-01T10:00:00"
+    attempt = Attempt("21.4", "Run the acceptance tests", "", "", day, day, "done", "", "")
+
+    tasks = (task for stage in step_progress(PLAN, [attempt]) for task in stage.tasks)
+
+    assert [task.key for task in tasks if task.is_done] == [
+        "create-test-vm",
+        "run-acceptance-tests",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("step", "title", "former_key", "key"),
+    [
+        ("A8", "Storage paths", "disk-paths", "check-disks"),
+        ("6.1", "Create a test VM", "", "create-test-vm"),
+        ("19.1", "Create the VMs", "", "create-vms"),
+        ("2.2", "Verify the VLANs and switch ports", "", "check-vlans"),
+    ],
+)
+def test_result_counts_toward_the_step_that_does_its_work(step, title, former_key, key):
+    index = TaskIndex(all_tasks(PLAN))
+
+    assert index.task_of(step=step, title=title, script="", key=former_key).key == key

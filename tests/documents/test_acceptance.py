@@ -9,6 +9,7 @@ from planner.documents.acceptance.numbered import CITABLE_FACTS, numbered_tests
 from planner.documents.chapters.acceptance import acceptance_tests
 from planner.rules.facts import facts
 from planner.schema import Directory
+from tests.documents.build_steps.plans import by_key as steps_by_key, printed
 from tests.documents.conftest import INFO
 from tests.documents.corpus import FIRST, for_every_plan, plan_named, texts_of
 from tests.support.builders import a_network, a_node, a_plan, example, storage
@@ -19,7 +20,7 @@ def by_key(plan):
 
 
 def text_of(plan):
-    return " ".join(f"{test.title} {test.do} {test.expect}" for test in by_key(plan).values())
+    return " ".join(f"{test.title} {printed(test)} {test.expect}" for test in by_key(plan).values())
 
 
 def test_acceptance_tests_cite_documented_facts():
@@ -34,25 +35,32 @@ def test_acceptance_tests_are_few_numbered_and_distinct(name):
     assert bool(tests) is not plan.is_existing
     assert len(tests) <= 36
     assert [test.number for test in tests] == [f"A{n}" for n in range(1, len(tests) + 1)]
-    assert len({test.key for test in tests}) == len({test.do for test in tests}) == len(tests)
+    assert (
+        len({test.key for test in tests})
+        == len({(test.body, test.trials) for test in tests})
+        == len(tests)
+    )
     assert not re.search(r"\bAsk\b|\bNone\b|  | \.", text_of(plan))
 
 
 @pytest.mark.parametrize(
     ("name", "file_system", "state"),
     [
-        ("iscsi-2node-2025", "ntfs", "is Direct on every node."),
-        ("iscsi-2node-2025", "refs", "is FileSystemRedirected, which is normal for ReFS"),
-        ("iscsi-2node-2025", None, "is Direct with NTFS, or FileSystemRedirected with ReFS."),
-        ("s2d-4node-2022", "refs", "is FileSystemRedirected, which is normal for ReFS"),
-        ("s2d-4node-2022", "ntfs", "may be redirected"),
+        ("iscsi-2node-2025", "ntfs", "Direct on every node."),
+        ("iscsi-2node-2025", "refs", "FileSystemRedirected is normal for ReFS"),
+        ("iscsi-2node-2025", None, "Direct on every node."),
+        ("s2d-4node-2022", "refs", "FileSystemRedirected is normal for ReFS"),
+        ("s2d-4node-2022", "ntfs", "writable."),
     ],
 )
 def test_expected_csv_state_depends_on_file_system_and_storage_type(name, file_system, state):
     plan = example(name)
     volumes = tuple(replace(each, file_system=file_system) for each in plan.storage.volumes)
 
-    assert state in by_key(storage(plan, volumes=volumes))["csv-writes"].expect
+    expected = steps_by_key(storage(plan, volumes=volumes))["move-csvs"].expected
+
+    assert state in expected
+    assert ("Direct on" in expected) is ("Direct on" in state)
 
 
 def test_vm_network_test_names_only_vm_vlans_and_only_gateways_that_exist():
@@ -94,13 +102,13 @@ def test_workgroup_before_2025_is_quick_migrated_and_never_drained():
 
     tests = by_key(plan)
 
-    assert "Quick migrate" in tests["live-migration"].do
+    assert "-MigrationType Quick" in printed(steps_by_key(plan)["test-vm-migration"])
     assert tests.keys().isdisjoint({"updating-run", "cno"})
-    assert "drain" not in tests["node-maintenance"].do
+    assert "test-drain" not in steps_by_key(plan)
 
 
 def test_single_node_has_no_migration_test():
-    assert "live-migration" not in by_key(a_plan(a_node()))
+    assert "test-vm-migration" not in steps_by_key(a_plan(a_node()))
 
 
 @pytest.mark.parametrize("name", FIRST)
@@ -128,4 +136,4 @@ def test_chapter_says_which_failures_are_not_tested_and_why():
     texts = list(texts_of(acceptance_tests(plan, None, INFO)))
 
     (outages,) = [each for each in texts if "would cause an outage." in each]
-    assert outages.startswith("Do not test the failure of SW-LAN, SW-STO")
+    assert "Do not test the failure of SW-LAN, SW-STO" in outages

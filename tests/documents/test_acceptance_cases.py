@@ -16,6 +16,7 @@ from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.chapters.acceptance import untested_failures
 from planner.schema import Quorum, Witness
 from tests.analysis.failures.designs import with_arrays
+from tests.documents.build_steps.plans import printed
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_plan, example
 
@@ -27,8 +28,11 @@ BREAKS = re.compile(
 )
 # The same verbs are harmless if they apply to a VM, its stop action or the empty validation disk.
 HARMLESS = re.compile(r"\bVMs?\b|guest OS|the spare disk|“Shut down”", re.IGNORECASE)
-DRAINS = re.compile(r"\bdrain\b|Suspend-ClusterNode|Start an updating run", re.IGNORECASE)
-RESTORES = re.compile(r"(reconnect|restore|reinsert|power on|bring) [^.]+\. Wait until [^.]+\.$")
+DRAINS = re.compile(r"\bdrain\b|Suspend-ClusterNode|-UpdateNow", re.IGNORECASE)
+SHUTDOWN = "core-owner-shutdown"
+RESTORES = re.compile(
+    r"(reconnect|restore|reinsert|power on|power it|bring) [^.]+\. Wait until [^.]+\.$"
+)
 
 
 def all_tests(plan):
@@ -44,26 +48,16 @@ def instructions(plan):
         if step.key in ("create-cluster", "add-node", "remove-node"):
             is_member = step.key != "remove-node"
     assert built or plan.is_existing
-    return [*built, *(test.do for test in all_tests(plan) if test.fails is None)]
+    return [*built, *(printed(e) for e in all_tests(plan) if not e.fails and e.key != SHUTDOWN)]
 
 
 def components_in(plan, test):
-    """Return the components that the text of a failure test tells the tester to take down."""
-    repeat = test.do.partition("Repeat the test")[2]
-    first = test.fails
-
-    def is_named(name, own):
-        is_node = name.casefold() in plan.node_by_name
-        return (
-            name == own
-            or re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", repeat)
-            or (is_node and "each of the other nodes" in repeat)
-        )
-
-    same_kind = [part for part in components_of(plan) if part.kind == first.kind]
-    if first.kind in ("nic", "hba", "node") and repeat.count(" on ") < 2:
-        return [part for part in same_kind if all(map(is_named, part.names, first.names))]
-    return [first, *(part for part in same_kind if is_named(components_text([part]), ""))]
+    """Return the components that the boxes of a failure test tell the tester to take down."""
+    same_kind = [part for part in components_of(plan) if part.kind == test.fails.kind]
+    named = [e for e in same_kind if {" ".join(e.names), components_text([e])} & {*test.trials}]
+    if test.fails.kind in ("nic", "hba", "node"):
+        assert len(named) == len(test.trials) > 0
+    return [test.fails, *named]
 
 
 @for_every_plan
@@ -85,7 +79,7 @@ def test_every_failure_test_restores_the_component_and_waits(name):
     plan = plan_named(name)
 
     for test in filter(lambda each: each.fails, all_tests(plan)):
-        action = re.split(" Repeat the test| Finally, start", test.do)[0]
+        action = test.do
         assert BREAKS.search(action)
         assert RESTORES.search(action), action
         if plan.storage.type == "storage_spaces_direct" and test.fails.kind in ("node", "drive"):
@@ -114,7 +108,11 @@ def test_nodes_are_drained_only_if_all_vms_keep_running(name):
 
 
 def failover_test(plan, title):
-    (found,) = [each for each in choose_failover_tests(plan).tests if each.title == title]
+    (found,) = [
+        each
+        for each in choose_failover_tests(plan).tests
+        if each.title.startswith(title.rstrip(")"))
+    ]
     return found
 
 
@@ -129,12 +127,8 @@ def test_two_nodes_without_a_witness_are_never_powered_off_or_drained():
 def test_storage_cable_test_names_the_port_and_the_remaining_paths():
     found = failover_test(example("iscsi-6node-2022"), "Cable failure (iSCSI-A)")
 
-    assert found.do == (
-        "With the test VM running on CHV-N01, unplug the cable from iSCSI-A (SW-SAN-A, port "
-        "1/1/1). After you have checked "
-        "the result, reconnect the cable. Wait until the link is up and all storage paths are "
-        "back. Repeat the test with iSCSI-B. Then do the same on each of the other nodes."
-    )
+    assert found.trials == tuple(f"CHV-N0{n} iSCSI-{e}" for n in range(1, 7) for e in "AB")
+    assert "all storage paths are back" in found.do
     assert found.expect == "No VM stops. The node still has two paths to PST01."
 
 
@@ -168,13 +162,12 @@ def test_site_link_test_expects_majority_side_to_keep_running():
 
     assert "The side that has the majority of votes keeps running" in found.expect
     assert "choose different sites" in found.expect
-    assert found.do.startswith("Shut down the workload VMs")
 
 
 def test_failure_with_an_unknown_result_is_not_tested():
     plan = with_arrays(example("fc-8node-2025"), automatic_failover=None)
 
-    assert not any("link A-B" in each.do for each in choose_failover_tests(plan).tests)
+    assert not any("site link A-B" in each.trials for each in choose_failover_tests(plan).tests)
     assert any("site link A-B" in each and "depends" in each for each in untested_failures(plan))
 
 
@@ -185,3 +178,11 @@ def test_cluster_in_production_has_no_failure_tests(name):
 
 def test_empty_plan_has_no_failure_tests():
     assert choose_failover_tests(a_plan()).tests == ()
+
+
+@for_every_plan
+def test_node_is_restarted_or_shut_down_only_if_the_cluster_survives_it(name):
+    plan = plan_named(name)
+
+    if {SHUTDOWN, "node-maintenance"} & {test.key for test in all_tests(plan)}:
+        assert "node" in choose_failover_tests(plan).kinds

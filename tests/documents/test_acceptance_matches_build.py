@@ -5,12 +5,13 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.acceptance.numbered import numbered_tests
+from planner.documents.acceptance.vms import MAINTENANCE
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.plan_terms import hyper_v_switch_name
-from planner.documents.chapters.acceptance import acceptance_tests, untested_failures
+from planner.documents.chapters.acceptance import untested_failures
 from planner.documents.chapters.operation import duties
 from tests.analysis.failures.designs import with_arrays
-from tests.documents.conftest import INFO
+from tests.documents.build_steps.plans import by_key as steps_by_key, printed
 from tests.documents.corpus import plan_named
 from tests.support.builders import example
 
@@ -22,11 +23,11 @@ def by_key(plan):
 
 
 def procedures_of(plan):
-    return {event.text: work.text for event, work in duties(plan).rows}
+    return {each.title: printed(each) for each in duties(plan)}
 
 
 @pytest.mark.parametrize(("version", "enforced"), [("2019", None), ("2022", None), ("2022", True)])
-def test_anti_affinity_test_checks_the_mechanism_that_the_build_uses(version, enforced):
+def test_anti_affinity_is_set_with_class_names(version, enforced):
     plan = example("iscsi-6node-2022")
     properties = replace(plan.cluster.properties, enforced_anti_affinity=enforced)
     plan = replace(
@@ -37,18 +38,13 @@ def test_anti_affinity_test_checks_the_mechanism_that_the_build_uses(version, en
     )
 
     built = str([step.commands for phase in steps(plan) for step in phase.steps])
-    action = by_key(plan)["anti-affinity"].do
 
-    for text in (built, action):
-        assert "ClusterAffinityRule" not in text
-        assert "AntiAffinityClassNames" in text
+    assert "ClusterAffinityRule" not in built
+    assert "AntiAffinityClassNames" in built
 
 
 def test_luns_of_active_active_arrays_have_paths_to_both_arrays():
-    expected = by_key(ACTIVE_ACTIVE)["disk-paths"].expect
-
-    assert expected.count("Each LUN on") == 1
-    assert "has 8 paths." in expected
+    assert "has 8 paths" in steps_by_key(ACTIVE_ACTIVE)["check-disks"].expected
 
 
 def test_only_active_active_arrays_are_taken_offline():
@@ -78,7 +74,7 @@ def test_cable_between_two_nodes_is_pulled_once():
         "The node loses its link to the SMB 1 or SMB 2 network, depending on the cable. Storage "
         "traffic continues over the other storage network."
     )
-    assert " on " not in test.do.partition("Repeat the test")[2]
+    assert len({each.split()[0] for each in test.trials}) == 1
 
 
 @pytest.mark.parametrize(("dynamic", "ending"), [(None, "quorum."), (False, "2 of 3 votes.")])
@@ -96,15 +92,13 @@ def test_fabric_of_one_switch_is_not_listed_as_untested():
     assert "fabric" not in " ".join(untested_failures(plan))
 
 
-def test_workload_vms_are_protected_from_a_test_that_disconnects_them():
+def test_failure_that_drops_remote_sessions_is_caused_from_the_console():
     plan = example("article-3nic-iscsi")
 
     tests = [each for each in by_key(plan).values() if "lose their network" in each.expect]
 
     assert tests
     for test in tests:
-        assert "the workload VMs" in test.do.partition(".")[0]
-        assert "Finally, start" in test.do
         assert ("local console" in test.do) is ("unreachable" in test.expect)
     assert "survive" not in " ".join(untested_failures(plan))
 
@@ -112,20 +106,11 @@ def test_workload_vms_are_protected_from_a_test_that_disconnects_them():
 def test_maintenance_test_takes_the_precautions_of_the_procedure():
     old, new = (replace(example("s2d-4node-2022"), windows_server=e) for e in ("2019", "2025"))
 
-    before, action = (by_key(plan)["node-maintenance"].do for plan in (old, new))
+    before, action = (procedures_of(plan)[MAINTENANCE] for plan in (old, new))
 
-    assert action.index("core cluster group") < action.index("drain") < action.index("Restart")
-    assert before.index("out of maintenance mode") < before.index("resume")
-    assert "End maintenance mode" in str(duties(old))
-
-
-@pytest.mark.parametrize(
-    ("scenario", "text"), [(None, "Create a highly"), ("vmware_migration", "Use ClusterTestVM")]
-)
-def test_test_vm_is_created_only_if_the_build_has_not_created_it(scenario, text):
-    plan = replace(example("iscsi-2node-2025"), scenario=scenario)
-
-    assert text in acceptance_tests(plan, None, INFO)[0].text
+    assert MAINTENANCE in by_key(new)["node-maintenance"].do
+    assert action.index("Move-ClusterGroup") < action.index("-Drain") < action.index("restart")
+    assert before.index("Disable-StorageMaintenanceMode") < before.index("Resume-ClusterNode")
 
 
 @pytest.mark.parametrize(
@@ -149,11 +134,10 @@ def test_drive_and_site_procedures_appear_only_where_they_apply():
     assert events - stretched.keys() == {"Replacing a drive"}
 
 
-def test_workloads_leave_a_node_before_its_only_storage_cable_is_pulled():
+def test_disks_must_recover_after_the_only_storage_cable_is_pulled():
     action = by_key(plan_named("example:article-fc"))["fail-port:FHV02/FC1"].do
 
-    assert action.startswith("Move the workload VMs off FHV02")
-    assert "cluster disk has returned to its normal status. Repeat the test" in action
+    assert "cluster disk has returned to its normal status." in action
 
 
 def test_power_supplies_are_checked_before_a_feed_is_unplugged():
@@ -161,4 +145,4 @@ def test_power_supplies_are_checked_before_a_feed_is_unplugged():
 
     (test,) = [each for each in tests if each.fails and each.fails.kind == "feed"]
 
-    assert "working power supply on another feed. Then unplug" in test.do
+    assert "working power supply on another feed. Unplug" in test.do

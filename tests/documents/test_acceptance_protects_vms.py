@@ -2,33 +2,18 @@
 
 from dataclasses import replace
 
-from planner.analysis.failures.assessment import assess, impact_of_each_step
-from planner.analysis.failures.vm_outcomes import SharedResults
+import pytest
+
+from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.acceptance.test_cases import choose_failover_tests
-from planner.documents.acceptance.vms import has_planned_vms
+from planner.documents.build_steps.hosts import QUORUM_BUG
 from planner.documents.chapters.acceptance import acceptance_tests
 from planner.rules import check
 from planner.schema import VmNic
 from planner.sizing import quick_start
+from tests.documents.build_steps.plans import by_key, listed, of_version
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, texts_of
-
-
-def assert_workload_vms_are_protected(plan):
-    memory = SharedResults(plan)
-    for test in choose_failover_tests(plan).tests if has_planned_vms(plan) else ():
-        run = assess(
-            impact_of_each_step(plan, [test.fails], in_order=False, memory=memory)
-        ).after.run
-        is_hit = run.moved or run.restarted or run.cut_off or run.not_placed or run.gone
-        if is_hit or not test.expect.startswith("No VM stops."):
-            assert test.do.startswith(("Move the workload VMs", "Shut down the workload VMs"))
-            assert test.do.rpartition(". ")[2].startswith("Finally, start")
-
-
-@for_every_plan
-def test_workload_vms_are_out_of_the_way_of_any_failure_that_affects_vms(name):
-    assert_workload_vms_are_protected(plan_named(name))
 
 
 def test_loss_of_the_only_uplink_moves_vms_without_a_restart():
@@ -37,7 +22,6 @@ def test_loss_of_the_only_uplink_moves_vms_without_a_restart():
 
     test = next(e for e in choose_failover_tests(plan).tests if e.key == "fail-port:HV01/NIC1")
 
-    assert_workload_vms_are_protected(plan)
     assert test.expect.startswith("The affected VMs are unreachable until")
     assert "restart" not in test.expect
 
@@ -56,9 +40,22 @@ def test_vlan_test_restores_the_network_settings_of_the_test_vm():
 
 
 @for_every_plan
-def test_owner_of_the_core_cluster_group_keeps_its_power_on_windows_server_2025(name):
+def test_failures_are_tested_before_the_cluster_has_a_workload(name):
     plan = plan_named(name)
+    if not choose_failover_tests(plan).tests:
+        return
+    titles = [step.title for step in listed(plan)]
+    before = titles[: titles.index("Run the acceptance tests")]
 
-    for test in choose_failover_tests(plan).tests:
-        if test.fails.kind in ("node", "site"):
-            assert ("core cluster group" in test.do) is (plan.oldest_version == "2025")
+    assert "Create a test VM" in before
+    assert {"Create the VMs", "Convert the VMs"}.isdisjoint(before)
+    assert "Only the test VM" in acceptance_tests(plan, check(plan), INFO)[0].text
+
+
+@pytest.mark.parametrize(("version", "is_affected"), [("2022", False), ("2025", True)])
+def test_quorum_bug_is_prevented_by_updates_and_tested_once(version, is_affected):
+    plan = of_version(plan_named("example:iscsi-2node-2025"), version)
+    keys = [test.key for _, tests in numbered_tests(plan) for test in tests]
+
+    assert (by_key(plan)["install-updates"].body[0] == QUORUM_BUG) is is_affected
+    assert keys.count("core-owner-shutdown") == is_affected

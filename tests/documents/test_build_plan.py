@@ -17,7 +17,7 @@ from planner.documents.build_steps.command_line import wrap_command
 from planner.documents.chapters.acceptance import acceptance_tests
 from planner.documents.chapters.failures import failure_matrix_blocks
 from planner.documents.content.blocks import DASH, Figure, Heading, Table, TableCell
-from planner.documents.content.boxes import progress_cell, strip_common_prefix
+from planner.documents.content.boxes import progress_boxes, strip_common_prefix
 from planner.documents.content.lean import lean
 from planner.documents.html import document_html
 from planner.documents.optional_chapters import CHAPTERS
@@ -181,7 +181,7 @@ def test_prerequisites_exclude_items_created_by_build_steps():
 
     assert "Prestage the CNO" in built
     assert not any("prestaged" in need.what.lower() for need in ready["directory"])
-    assert {"Verify the VLANs and switch ports", "Present the LUNs to the nodes"} <= {*built}
+    assert {"Verify the switch ports", "Present the LUNs to the nodes"} <= {*built}
     assert not any("delivered" in need.what for need in ready["client"])
     assert any("delivered" in need.what for need in ready["order"])
 
@@ -297,13 +297,13 @@ def test_per_node_checkbox_column_headers_drop_common_prefix_of_node_names(names
     ("nodes", "labels"), [((), [""]), (("HV1", "HV2"), ["HV1", "HV2"]), (tuple("ABCDEFGHI"), [""])]
 )
 def test_step_has_a_checkbox_for_each_node_unless_it_is_done_once_or_on_many(nodes, labels):
-    cell = progress_cell(Task("1.1", "key", "Title", "", nodes))
+    boxes = progress_boxes(Task("1.1", "key", "Title", "", nodes))
 
-    assert [box.label for box in cell.boxes] == labels
+    assert [box.label for box in boxes] == labels
 
 
 def test_long_command_continues_on_the_next_line_but_not_inside_quotes_or_before_an_argument():
-    path = "'" + "a b " * 20 + "'"
+    path = "'" + "a b " * 17 + "'"
 
     wrapped = wrap_command(f"New-VHD -SizeBytes 100GB -Fixed -Path {path} -Confirm:$false")
 

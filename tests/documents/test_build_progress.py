@@ -16,7 +16,9 @@ from planner.documents.build_progress import (
     build_state,
     step_progress,
 )
+from planner.documents.chapters.build_steps import stages
 from planner.documents.content.document_info import Attempt, DocumentInfo
+from planner.documents.content.steps import StepBlock
 from planner.documents.word.writer import write_word
 from planner.rules import check
 from tests.documents.conftest import INFO, example
@@ -49,28 +51,24 @@ def section(title, *attempts):
     return next((each.body for each in sections if each.title == title), None)
 
 
-def ticked(title, text, *attempts):
-    """Return the date next to each checkbox in one row of a build plan table.
-
-    The row is the one whose title is ``text``, in the section named ``title``.
-    ``attempts`` are the recorded runs of build steps.
-    """
-    table = next(each for each in section(title, *attempts) if hasattr(each, "rows"))
-    row = next(row for row in table.rows if row[1].lead == text)
-    return [box.done_on for cell in row for box in cell.boxes]
+def ticked(title, *attempts):
+    """Return the date next to each checkbox of a step or test, given the recorded attempts."""
+    found = stages(PLAN, check(PLAN), replace(INFO, attempts=attempts))
+    blocks = (each for stage in found for each in stage.body if isinstance(each, StepBlock))
+    return [box.done_on for box in next(each for each in blocks if each.title == title).boxes]
 
 
 def test_completed_step_is_checked_with_date_and_failed_step_is_not():
     failed = attempt(ON_NODES, SECOND, "failed")
 
-    assert ticked("Build steps", ON_NODES.title, attempt(ON_NODES), failed) == ["21 Dec", ""]
+    assert ticked(ON_NODES.title, attempt(ON_NODES), failed) == ["21 Dec", ""]
 
 
 def test_completed_acceptance_tests_are_checked_with_date():
     task = acceptance_progress(PLAN, ())[0].tasks[0]
     nodes = task.nodes or (ONCE,)
 
-    boxes = ticked("Acceptance tests", task.title, *(attempt(task, each) for each in nodes))
+    boxes = ticked(task.title, *(attempt(task, each) for each in nodes))
 
     assert set(boxes) == {"21 Dec"}
 

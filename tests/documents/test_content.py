@@ -9,6 +9,7 @@ from django.utils.safestring import SafeString
 from planner.documents.content import blocks
 from planner.documents.content.blocks import Heading, Section, Strong, TableCell
 from planner.documents.content.document import Document, change_texts, tint
+from planner.documents.content.steps import Caution, Commands, StageOpening, StepBlock
 from planner.documents.html import document_html
 from planner.documents.word.writer import write_word
 from planner.schema.fields import printable_text
@@ -34,6 +35,8 @@ BLOCKS = (
     blocks.Panels((blocks.Panel("One panel", (blocks.Text("Inside"),)),)),
     blocks.Definitions((("Term", "What it means"),)),
     blocks.Signatures((("For us", ("Place", "Signature")),)),
+    StageOpening("The goal", "A need", (True, False)),
+    StepBlock("1.1", "A step", ("An action", Caution("A risk"), Commands(("Get-Disk",)))),
 )
 WORDS = (
     *(cell.text for cell in CELLS),

@@ -11,10 +11,15 @@ from planner.documents.chapters import (
 )
 from planner.documents.chapters.procedures import MAINTENANCE, procedures
 from planner.documents.content.blocks import Signatures
+from planner.documents.content.steps import prose
 from planner.rules.facts import facts
 from planner.schema import Directory, Quorum, Witness
 from tests.documents.conftest import INFO, example
 from tests.support.builders import a_plan, a_volume, storage
+
+
+def procedures_of(plan):
+    return {each.title: prose(each.body) for each in operation.duties(plan)}
 
 
 def texts(table):
@@ -60,7 +65,7 @@ def test_operational_duties_cite_documented_facts_that_apply_to_plans_windows_ve
     ],
 )
 def test_upgrade_advice_depends_on_rolling_upgrade_support(version, expected):
-    rows = {row[0]: row[1] for row in texts(operation.duties(a_plan(windows_server=version)))}
+    rows = procedures_of(a_plan(windows_server=version))
 
     assert rows["Upgrading Windows Server"] == expected
 
@@ -72,7 +77,7 @@ def test_revalidation_table_has_caveat_note_only_for_versions_before_windows_ser
 
     assert old.note.startswith("This table follows Microsoft's guidance for later")
     assert new.note == ""
-    assert texts(new)[0][0] == "A server is replaced or a node is added"
+    assert texts(new)[0][0] == "A node is added or replaced, or the cluster is restored"
 
 
 def test_sources_table_lists_every_cited_fact():
@@ -89,17 +94,17 @@ def test_sources_table_lists_every_cited_fact():
 @pytest.mark.parametrize(
     ("changes", "expected"),
     [
-        ({}, "so that the VMs keep running"),
+        ({}, "one node at a time. Check"),
         ({"nodes": example("iscsi-2node-2025").nodes[:1]}, "Schedule downtime for all VMs"),
         ({"quorum": Quorum(witness=Witness(type="none"))}, "add one first or schedule"),
         (
             {"windows_server": "2022", "directory": Directory(mode="workgroup")},
-            "3. Drain the node",
+            "briefly. Drain the node",
         ),
     ],
 )
 def test_maintenance_procedure_follows_the_analysis(changes, expected):
-    rows = dict(texts(operation.duties(replace(example("iscsi-2node-2025"), **changes))))
+    rows = procedures_of(replace(example("iscsi-2node-2025"), **changes))
 
     assert expected in rows[MAINTENANCE]
     assert ("Drain" in rows[MAINTENANCE]) is ("downtime" not in expected)
@@ -108,7 +113,7 @@ def test_maintenance_procedure_follows_the_analysis(changes, expected):
 def test_procedures_name_no_parts_that_the_plan_lacks():
     plan = example("s2d-4node-2022")
 
-    text = str([*texts(operation.duties(plan)), *texts(operation.validation_duties(plan))])
+    text = str([*operation.duties(plan), *texts(operation.validation_duties(plan))])
 
     assert [each for each in ("witness disk", "HBA", "LUN", "Replica") if each in text] == []
 

@@ -67,7 +67,7 @@ def test_nodes_are_compared_remotely_or_on_each_of_them():
     old = step_of(example("article-3nic-iscsi"), "compare-nodes")
 
     assert (old.where, old.commands[0]) == ("all nodes", "Import-Module -Name ServerManager")
-    assert all("$nodes" in line for line in step_of(ISCSI, "compare-nodes").commands)
+    assert all(node.name in step_of(ISCSI, "compare-nodes").commands[0] for node in ISCSI.nodes)
 
 
 def test_vms_get_the_bandwidth_weight_that_the_host_leaves():

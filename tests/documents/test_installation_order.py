@@ -13,15 +13,15 @@ from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_
 
 def test_restored_backup_is_taken_after_the_shutdown():
     plan = replace(plan_named("example:article-fc"), scenario="vmware_migration")
-    steps = {step.key: step.how for step in move(plan, None).steps}
+    steps = {step.key: step.how for step in move(plan, None)}
     assert "back up the VM after you shut it down" in steps["convert-vms"]
 
 
 def test_new_hardware_is_set_up_during_the_build():
     plan = plan_named("example:article-fc")
-    steps = {step.key: step.how for step in rack_and_cables(plan).steps}
-    assert "Mount any new switches" in steps["connect-switches"]
-    assert "create the LUNs" in steps["rack-storage"]
+    steps = {step.key: step.how for step in rack_and_cables(plan)}
+    assert "Mount and power any new switches" in steps["connect-switches"]
+    assert "storage team complete its sheet" in steps["rack-storage"]
 
 
 def due_during_build(plan):

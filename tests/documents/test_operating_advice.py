@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.chapters.operation import duties
 from planner.documents.chapters.procedures import MAINTENANCE, procedures
 from planner.documents.chapters.settings import settings
 from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.vms import vms
 from planner.schema import Assumption
+from tests.documents.build_steps.plans import by_key, printed
 from tests.documents.corpus import plan_named, texts_of
 
 
@@ -34,17 +34,12 @@ def test_drives_enter_maintenance_mode_before_the_node_restarts():
     assert is_in_order(
         procedure(plan, MAINTENANCE),
         "Healthy",
-        "in storage maintenance mode",
+        "Enable-StorageMaintenanceMode",
         "restart the node",
-        "End maintenance mode",
+        "Disable-StorageMaintenanceMode",
         "Resume the node",
         "Get-StorageJob",
     )
-    (enter, before), (leave, after) = duties(plan).rows[:2]
-    assert "\n1. Check that every node is Up" in before.text
-    assert enter.commands[-1] == "$drives | Enable-StorageMaintenanceMode"
-    assert after.text.startswith("4. Install any updates")
-    assert leave.commands == ("$drives | Disable-StorageMaintenanceMode",)
 
 
 @pytest.mark.parametrize(
@@ -58,16 +53,11 @@ def test_tiers_are_resized_only_if_a_volume_has_them(resiliency, has_tiers):
     assert ("Resize-StorageTier" in procedure(plan, "Extending a CSV")) is has_tiers
 
 
-def test_workload_vms_leave_a_node_before_it_loses_power():
-    found = acceptance(plan_named("design:desktops"))["Node failure"]
-
-    assert is_in_order(found.do, "Move the workload VMs off VDI-HV", "unplug")
-    assert found.expect.startswith("The test VM restarts on another node.")
-
-
 def test_jumbo_ping_allows_for_an_array_with_a_lower_mtu():
     assert "lower maximum MTU" in acceptance(plan_named("design:workgroup_2025"))["Jumbo frames"].do
-    assert "array" not in acceptance(plan_named("design:campus_2025"))["Jumbo frames"].do
+    assert "ping -f -l 8972" in printed(
+        by_key(plan_named("design:campus_2025"))["test-connectivity"]
+    )
 
 
 def test_paths_to_a_file_server_are_not_counted():
@@ -86,7 +76,7 @@ def test_cluster_without_live_migration_lists_no_live_migration_settings():
     assert "Quick migration" in text
     assert "Simultaneous" not in text
     assert "Performance option" not in text
-    assert "quick migrate" in acceptance(plan)["Node maintenance"].do
+    assert "Quick migrate" in procedure(plan, MAINTENANCE)
 
 
 def with_standby_array():
@@ -94,12 +84,6 @@ def with_standby_array():
     volumes = tuple(replace(each, array="DX-East") for each in plan.storage.volumes)
     arrays = tuple(replace(each, automatic_failover=False) for each in plan.storage.arrays)
     return replace(plan, storage=replace(plan.storage, volumes=volumes, arrays=arrays))
-
-
-def test_workload_vms_are_started_again_after_the_node_failure_tests():
-    found = acceptance(plan_named("design:desktops"))["Node failure"]
-
-    assert is_in_order(found.do, "shut them down", "Repeat the test", "start any VMs")
 
 
 def test_replica_is_promoted_only_if_its_source_is_down():

@@ -51,13 +51,12 @@ def test_maintenance_warns_if_a_second_node_failure_causes_an_outage(nodes, warn
 @pytest.mark.parametrize("scenario", ["new_cluster", "vmware_migration"])
 def test_node_failure_is_tested_although_a_vm_has_no_size(scenario):
     plan = without_a_vm_size(a_design())
-    if is_migration := scenario == "vmware_migration":
+    if scenario == "vmware_migration":
         plan = replace(plan, scenario=scenario)
     tests = acceptance(plan)
 
     assert tests["Node failure"].expect.startswith("The test VM restarts on another node.")
-    assert ("workload VMs" in tests["Node failure"].do) is not is_migration
-    assert ("Node maintenance" in tests) is is_migration
+    assert "Node maintenance" in tests
     assert "any node" not in " ".join(untested_failures(plan))
 
 
@@ -80,5 +79,4 @@ def test_csvs_on_2008_r2_are_not_in_use_while_the_nodes_have_no_domain_controlle
     cut_off = [each for each in tests if "unreachable on the management network" in each.expect]
 
     assert cut_off
-    assert all("workload VMs" in each.do for each in cut_off)
     assert all("domain controller" in each.do for each in cut_off)

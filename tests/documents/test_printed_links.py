@@ -33,7 +33,7 @@ def asked(plan, source=links_and_uplinks):
 
 
 def steps(plan):
-    return {step.key: step.how for step in rack_and_cables(plan).steps}
+    return {step.key: step.how for step in rack_and_cables(plan)}
 
 
 def test_network_team_is_asked_for_port_channel_and_loop_prevention():

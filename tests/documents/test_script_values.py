@@ -19,6 +19,7 @@ NOT_SETTINGS = {
     *("Management", "Pooled", "Temporary"),
     *("Resource", "TestVM", "PoolDrives", "Luns", "Paths"),
 }
+ONLY_IN_STEPS = {"PingRules"}  # needed by the build, and not part of the design
 # Keys that the scripts skip before a Windows Server version.
 SINCE = {
     "Simultaneous": "2012",
@@ -203,7 +204,7 @@ def unprinted(plan):
     # The scripts only read the networks to which a node connects, which are those with a role.
     data["Networks"] = [each for each in data["Networks"] if "Role" in each]
     # A converted VM brings its own disk files.
-    skipped = NOT_SETTINGS | ({"File"} if plan.is_vmware_migration else set())
+    skipped = NOT_SETTINGS | ONLY_IN_STEPS | ({"File"} if plan.is_vmware_migration else set())
     return [
         (key, value)
         for key, value in dict.fromkeys(leaves(data))

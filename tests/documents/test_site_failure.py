@@ -36,7 +36,7 @@ def test_only_the_site_whose_loss_is_survived_is_tested_and_then_restored():
 
     (test,) = site_tests(plan)
 
-    fail, restore = test.do.split("After you have checked the result")
+    fail, restore = test.do.split("Check the result")
     assert test.key == "fail-site:west"
     assert "cut the power to WEST-HV1" in fail
     assert restore.index("DX-West") < restore.index("WEST-HV1") < restore.index("back in sync")
@@ -98,6 +98,6 @@ def test_proposal_says_whether_the_remaining_site_has_enough_capacity(policy, ex
 
 
 def test_build_step_names_the_preferred_site():
-    (step,) = [e for e in create(with_data_in("West")).steps if e.key == "set-fault-domains"]
+    (step,) = [e for e in create(with_data_in("West")) if e.key == "set-fault-domains"]
 
-    assert "Make West the preferred site." in step.how
+    assert "(Get-Cluster).PreferredSite = 'West'" in step.commands

@@ -24,8 +24,6 @@ SMB, FC, POOL = "answers:2012r2-smb", "answers:2008r2-fc", "design:switchless_20
         (FC, "which WWPN is logged in on each switch port"),
         (FC, "Ask the storage team for the WWPNs of the ports on SAN01."),
         (FC, "such as HV01_HBA1 and SAN01_A0."),
-        (POOL, "On EDGE-N2, ping EDGE-N1 instead."),
-        (POOL, "against the other node on SMB 1 and SMB 2."),
         (POOL, "two directly connected"),
         (POOL, "Run Resize-StorageTier on the volume's tier."),
         (POOL, "Allow storage account key access"),

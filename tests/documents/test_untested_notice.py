@@ -3,8 +3,9 @@
 import pytest
 
 from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.chapters.build_steps import build_steps
+from planner.documents.chapters.build_steps import stages
 from planner.documents.content.blocks import Callout
+from planner.rules import check
 from tests.documents.conftest import INFO
 from tests.documents.corpus import document_named, plan_named, texts_of
 
@@ -13,7 +14,8 @@ NOTICE = "not been run on Windows"
 
 
 def test_build_plan_warns_once_before_the_first_step():
-    first, *_ = build_steps(plan_named(NAME), INFO)
+    plan = plan_named(NAME)
+    first, *_ = next(stages(plan, check(plan), INFO)).body
 
     assert isinstance(first, Callout)
     assert NOTICE in first.text

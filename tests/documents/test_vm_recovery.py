@@ -28,7 +28,7 @@ def protecting(name, method="hyper_v_replica"):
 
 
 def instructions(plan):
-    return {step.key: step.how for step in other_site(plan).steps}
+    return {step.key: step.how for step in other_site(plan)}
 
 
 @pytest.mark.parametrize("method", ["hyper_v_replica", "array", "backup"])

@@ -1,31 +1,28 @@
 """Says how to make a component fail in a test, and how to restore it afterward."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from planner.analysis.capacity.storage_pool import pool_drives
 from planner.analysis.connections.storage_paths import stack_members
 from planner.analysis.failures import Component
-from planner.analysis.failures.components import components_text, with_kind
+from planner.analysis.failures.components import with_kind
 from planner.analysis.failures.impact import Impact
 from planner.analysis.failures.phrases import names_text
 from planner.core.formatting import and_list
-from planner.core.host_ports import ports
 from planner.core.plan import Plan
 from planner.documents.acceptance.conditions import (
     has_cache_drives,
     has_pool,
-    runs_at_least,
     storage_is_repaired,
+    uncabled_file_servers,
 )
 from planner.documents.acceptance.expected_results import (
     CABLES,
-    affects_vms,
-    crashes_vms,
     cuts_csvs_off_from_domain,
     lost_paths,
 )
-from planner.documents.acceptance.vms import has_planned_vms
 from planner.documents.build_steps.plan_terms import cluster_manager, uses_storage_replica
+from planner.documents.content.steps import Caution
 from planner.schema import Node, StorageArray, Switch
 
 TITLES = {
@@ -44,109 +41,81 @@ TITLES = {
 WITNESSES = {"disk": "witness disk", "disk_only": "witness disk", "cloud": "cloud witness"}
 # What to do to restore each kind of component, and the sign that it is back.
 REPAIRS = {
-    "hba": ("reconnect the cable", "the link is up"),
-    "nic": ("reconnect the cable", "the link is up"),
+    "hba": ("reconnect it", "the link is up"),
+    "nic": ("reconnect it", "the link is up"),
     "switch": ("restore the power", "all links are up"),
-    "controller": ("bring the controller back online", "it is healthy"),
+    "controller": ("bring it back", "it is healthy"),
     "array": ("bring the array back online", "it is healthy"),
     "drive": ("reinsert the drive", "it is Healthy"),
-    "feed": ("reconnect the power cords", "no power supply reports a fault"),
+    "feed": ("reconnect them", "no power supply reports a fault"),
     "link": ("reconnect the link", "all cluster networks are Up"),
-    "witness": ("bring the witness back online", "its status is Online"),
-    "node": ("reconnect the power and start the node", "it has rejoined the cluster"),
+    "witness": ("bring it back", "it is Online"),
+    "node": ("power it on", "it is Up"),
 }
 
 
-def failure_title(part: Component) -> str:
-    """Return a test's title, which names the component if a plan often has several such tests."""
-    title, is_named = TITLES[part.kind], part.kind in ("nic", "hba", "switch", "link", "site")
-    return f"{title} ({part.last})" if is_named else title
+def failure_title(parts: Sequence[Component]) -> str:
+    """Return a test's title, which names the components if a plan often has several such tests."""
+    title, is_named = (
+        TITLES[parts[0].kind],
+        parts[0].kind in ("nic", "hba", "switch", "link", "site"),
+    )
+    return f"{title} ({names_text({each.last for each in parts})})" if is_named else title
+
+
+def precautions(after: Impact) -> Iterator[Caution]:
+    plan, (part,) = after.plan, after.parts
+    if part.kind == "drive":
+        yield Caution(
+            "Identify the drive by its serial number in the pool, so that you do not pull a boot "
+            "drive."
+        )
+    if part.kind == "feed":
+        is_partial = after.now.broken.nodes or after.now.broken.switches
+        yield Caution(
+            f"Confirm that every {'dual-powered ' if is_partial else ''}device has a working "
+            "power supply on another feed."
+        )
+    if part.kind == "switch" and (servers := uncabled_file_servers(plan)):
+        yield Caution(
+            f"Confirm that every storage network has its own connection to {names_text(servers)}. "
+            "Otherwise, the test can stop all VMs."
+        )
+    if after.unmanaged:
+        yield Caution("Use the local console, because remote sessions will drop.")
+    if cuts_csvs_off_from_domain(after):
+        yield Caution(
+            "Do not start or move a VM or CSV during the failure, because a node needs a domain "
+            "controller to connect to a CSV."
+        )
 
 
 def how_to_fail(after: Impact) -> str:
     """Return the instruction that causes the failure whose impact is ``after``."""
     plan, (part,) = after.plan, after.parts
-    name = components_text([part])
     if part.kind == "drive":
         return (
-            f"If the drives are hot-swappable, pull {drive_text(plan, part)} from {part.names[0]}. "
-            "Identify it first by its serial number in the pool, so that you do not pull a boot "
-            "drive."
+            f"If the drives are hot-swappable, pull {drive_text(plan, part)} from {part.names[0]}."
         )
-    if part.kind in ("nic", "hba"):
-        return (
-            f"With the test VM running on {part.names[0]}, unplug the cable from "
-            f"{'port ' * part.last.isdigit()}{part.last}{_far_end(plan, part)}."
-        )
+    if part.kind in CABLES:
+        return "Move the test VM to the node, and unplug the cable."
     if part.kind == "switch":
-        stack = stack_members(plan, part.last)
-        return f"Power off {f'the whole stack of {and_list(stack)}' if stack[1:] else name}."
+        return f"Power off the {'whole stack' if stack_members(plan, part.last)[1:] else 'switch'}."
     if part.kind == "site":
         return _fail_site(plan, part.last)
     if part.kind == "controller" and (after.paused or after.without_standby):
         role = "active" if after.paused else "on standby"  # a takeover swaps the roles
-        name = f"whichever controller of {part.names[0]} is currently {role}"
+        name = f"whichever controller is currently {role}"
         return f"Follow the vendor's procedure to shut down {name}."
     witness = WITNESSES.get(plan.quorum.witness.type or "", "file share witness")
-    broken = after.now.broken
-    powered = "every dual-powered device" if broken.nodes or broken.switches else "every device"
     return {
-        "controller": f"Follow the vendor's procedure to take {name} offline.",
-        "array": f"Follow the vendor's procedure to take {name} offline.",
-        "feed": f"Confirm that {powered} has a working power supply on another feed. "
-        f"Then unplug this cluster's devices from {name}.",
-        "link": f"Disconnect {name} completely, including any redundant connections.",
+        "controller": "Take the controller offline, as its vendor describes.",
+        "array": "Take the array offline, as its vendor describes.",
+        "feed": "Unplug this cluster's devices from the feed.",
+        "link": "Disconnect the link completely, including any redundant connections.",
         "witness": f"In {cluster_manager(plan)}, take the {witness} offline.",
-        "node": f"With the test VM running on {name}, unplug all of the node's power cords.",
+        "node": "Move the test VM to the node, and unplug all of its power cords.",
     }[part.kind]
-
-
-def how_to_protect_vms(after: Impact) -> str:
-    """Return what to do first if a test would affect the workload VMs."""
-    if not (has_planned_vms(after.plan) and affects_vms(after)):
-        return ""
-    if where := _where_vms_are_safe(after):
-        return f"Move the workload VMs {where}, or shut them down for this test."
-    return "Shut down the workload VMs for this test."
-
-
-def _where_vms_are_safe(after: Impact) -> str:
-    """Return where to move VMs so that a failure cannot affect them, or "" if there is no place."""
-    (part,) = after.parts
-    if part.kind == "site":
-        return "to another site"
-    is_local = part.kind in CABLES and not crashes_vms(after) and len(after.plan.nodes) > 1
-    return f"off {part.names[0]}" if part.kind == "node" or is_local else ""
-
-
-def how_to_protect_quorum(after: Impact) -> str:
-    """Return the precaution for a test that powers off Windows Server 2025 nodes."""
-    if not (after.now.broken.nodes and runs_at_least(after.plan, "2025")):
-        return ""
-    return (
-        "To avoid a known quorum issue in Windows Server 2025, make sure that the core cluster "
-        "group is on a node that will stay powered on."
-    )
-
-
-def how_to_keep_access(after: Impact) -> str:
-    """Return a warning if a test cuts nodes off from the management network."""
-    text = "Use the local console, because remote sessions will drop." if after.unmanaged else ""
-    if cuts_csvs_off_from_domain(after):
-        text += (
-            " Do not start or move a VM or CSV during the failure, because a node needs a domain "
-            "controller to connect to a CSV."
-        )
-    return text
-
-
-def how_to_return_vms(after: Impact) -> str:
-    """Return a sentence to append to a test for which the workload VMs were moved or shut down."""
-    if not how_to_protect_vms(after):
-        return ""
-    if _where_vms_are_safe(after):
-        return " Finally, start any VMs that you shut down, and move the others back."
-    return " Finally, start the workload VMs."
 
 
 def drive_text(plan: Plan, part: Component) -> str:
@@ -158,15 +127,6 @@ def drive_text(plan: Plan, part: Component) -> str:
     if drive.media == "pmem":
         return "a persistent memory module"
     return "a capacity drive" if has_cache_drives(plan) else "a drive"
-
-
-def _far_end(plan: Plan, part: Component) -> str:
-    """Return the switch and port at the other end of a cable, such as `` (SW1, port 7)``."""
-    node = plan.node_by_name[part.names[0].casefold()]
-    port = next(each for each in ports(node) if each.name == part.last)
-    if not port.switch:
-        return ""
-    return f" ({port.switch}, port {port.switch_port})" if port.switch_port else f" ({port.switch})"
 
 
 def _fail_site(plan: Plan, site: str) -> str:
@@ -206,14 +166,15 @@ def how_to_restore(after: Impact) -> str:
         signs.append("the cluster name is Online")
     signs += _storage_access_is_back(after)
     is_replicated = any(each.replicates_to for each in plan.storage.arrays)
-    if is_replicated and part.kind in ("site", "link", "array") and not is_witness_link:
+    resyncs = is_replicated and part.kind in ("site", "link", "array") and not is_witness_link
+    if resyncs:
         signs.append("replication is back in sync")
     if has_lost_nodes or after.rerouted or part.kind == "controller":
         signs += storage_is_repaired(plan)
     elif has_pool(plan) and part.kind not in ("witness", "feed"):
         signs += storage_is_repaired(plan)[:1]
-    text = f"After you have checked the result, {action}. Wait until {and_list(signs)}."
-    if uses_storage_replica(plan) and "replication is back in sync" in signs:
+    text = f"Check the result, then {action}. Wait until {and_list(signs)}."
+    if uses_storage_replica(plan) and resyncs:
         text += " Move any CSV that failed over back to a node at its original site."
     return text
 

@@ -12,11 +12,29 @@ from planner.documents.acceptance.model import AcceptanceTest, FunctionalTest
 from planner.documents.acceptance.storage import STORAGE
 from planner.documents.acceptance.test_cases import FAILURE_FACTS, choose_failover_tests
 from planner.documents.acceptance.vms import OPERATIONS, VMS
+from planner.documents.build_steps import steps
 from planner.rules.facts import facts
 
 LETTER = "A"  # recorded progress tells tests from build steps by this prefix
+# The facts that a build step verifies, so that no test has to repeat it.
+STEP_FACTS = {
+    "join-domain": ("AD-22", "OPS-18"),
+    "test-connectivity": ("NET-20", "HB-13"),
+    "check-disks": ("STO-08", "STO-11", "STO-12"),
+    "set-up-network-atc": ("ATC-05",),
+    "protect-cno": ("AD-11", "AD-14"),
+    "configure-cluster-networks": ("NET-20", "NET-25"),
+    "encrypt-csvs": ("CSV-24",),
+    "move-csvs": ("CSV-03", "CSV-19"),
+    "test-vm-migration": ("LM-22", "LM-12"),
+    "validate-cluster": ("CERT-02", "CERT-08", "CERT-10", "CERT-12"),
+    "create-vms": ("VM-09", "VM-10"),
+    "create-virtual-sans": ("STO-FC-15",),
+    "set-vm-placement": ("OPS-04",),
+}
 CITABLE_FACTS = frozenset(FAILURE_FACTS).union(
-    *(test.facts for test in (*CLUSTER, *NETWORKS, *STORAGE, *VMS, *OPERATIONS))
+    *STEP_FACTS.values(),
+    *(test.facts for test in (*CLUSTER, *NETWORKS, *STORAGE, *VMS, *OPERATIONS)),
 )
 
 
@@ -49,4 +67,5 @@ def tested_facts(plan: Plan) -> set[str]:
     """Return the IDs of the facts behind a plan's tests that hold for its Windows version."""
     version, known = version_in_operation(plan), facts()
     cited = {fact for _, tests in numbered_tests(plan) for test in tests for fact in test.facts}
+    cited.update(*(STEP_FACTS.get(step.key, ()) for stage in steps(plan) for step in stage.steps))
     return {fact for fact in cited if version in (known[fact].versions or (version,))}

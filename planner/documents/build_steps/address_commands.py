@@ -7,25 +7,38 @@ from planner.analysis.network_atc import uses_network_atc
 from planner.core.grouping import by_key
 from planner.core.name_resolution import dns_servers, lacks_dns_servers
 from planner.core.plan import Connection, Plan
-from planner.documents.build_steps.command_line import argument, command, netsh
+from planner.documents.build_steps.command_line import (
+    NO_PROMPT,
+    Code,
+    Value,
+    argument,
+    command,
+    netsh,
+    placeholder,
+)
 from planner.documents.build_steps.connections import adapter_mtu, temporary_interface
 from planner.documents.build_steps.node_data import address_data, temporary_data
-from planner.documents.build_steps.plan_terms import first_connections, interface_alias, is_2008r2
+from planner.documents.build_steps.plan_terms import interface_alias, is_2008r2
 from planner.documents.build_steps.psd1 import Data, omit_empty
-from planner.schema import Network
+from planner.documents.build_steps.repetition import Variable
+from planner.schema import Network, Node
 
 ETHERNET_HEADER = 14  # drivers include it in the frame size
 
 
-def address_commands(plan: Plan, connections: Sequence[Connection]) -> Iterator[str]:
-    """Yield the commands that configure the first node's adapters among ``connections``."""
-    own = first_connections(plan, connections)
+def address_commands(
+    plan: Plan, connections: Sequence[Connection], node: Node, var: Variable
+) -> Iterator[str]:
+    """Yield the commands that configure a node's adapters among ``connections``."""
+    own = [each for each in connections if each.node is node]
     if is_2008r2(plan):
-        yield from _netsh_commands(plan, own)
+        yield from _netsh_commands(plan, own, var)
         return
     for each in own:
-        if not is_moved_by_atc(plan, each):
-            yield from _address(plan, each, address_data(plan, each))
+        if is_moved_by_atc(plan, each):
+            yield from _set_dns(plan, each.network, interface_alias(plan, each))
+        else:
+            yield from _address(plan, each, address_data(plan, each), var)
     # Adapters with the same setting share one command.
     alike = by_key(
         (setting, interface_alias(plan, each)) for each in own for setting in _settings(plan, each)
@@ -43,11 +56,19 @@ def is_moved_by_atc(plan: Plan, connection: Connection) -> bool:
     )
 
 
-def temporary_commands(plan: Plan, connection: Connection) -> Iterator[str]:
+def temporary_commands(plan: Plan, node: Node, var: Variable) -> Iterator[str]:
     """Yield the commands that put a management IP address on a physical NIC for the time being."""
-    if is_2008r2(plan):
-        return _netsh_address(plan, connection, connection.nics[0].name, is_first=True)
-    return _address(plan, connection, temporary_data(plan, connection))
+    connection = temporary_interface(plan, node)
+    if connection and is_2008r2(plan):
+        yield from _netsh_address(plan, connection, connection.nics[0].name, var, is_first=True)
+    elif connection:
+        yield from _address(plan, connection, temporary_data(plan, connection), var)
+
+
+def own_address(plan: Plan, connection: Connection, var: Variable) -> Value:
+    """Return a connection's IP address as a variable that has the same name in every step."""
+    number = plan.connections_by_node[connection.node.name.casefold()].index(connection) + 1
+    return var(f"ip{number}", connection.interface.address or placeholder("IP address"))
 
 
 def remove_temporary_commands(plan: Plan, connection: Connection) -> Iterator[str]:
@@ -58,14 +79,14 @@ def remove_temporary_commands(plan: Plan, connection: Connection) -> Iterator[st
             yield netsh("interface ipv4 set address", name=nic, source="dhcp")
         return
     if not network.dhcp:
-        yield command(
-            "Remove-NetIPAddress",
-            InterfaceAlias=nic,
-            IPAddress=connection.interface.address,
-            **omit_empty(DefaultGateway=network.gateway),
-        )
+        family = "IPv6" if ":" in (network.subnet or "") else "IPv4"
+        if network.gateway:
+            yield command(
+                f"Remove-NetRoute {NO_PROMPT}", InterfaceAlias=nic, NextHop=network.gateway
+            )
+        yield command(f"Remove-NetIPAddress {NO_PROMPT}", InterfaceAlias=nic, AddressFamily=family)
     if temporary_data(plan, connection).get("VlanId"):
-        yield command("Set-NetAdapter", Name=nic, VlanID=0)
+        yield command(f"Set-NetAdapter {NO_PROMPT}", Name=nic, VlanID=0)
 
 
 def frame_size_command(adapters: Data, mtu: int) -> str:
@@ -73,23 +94,33 @@ def frame_size_command(adapters: Data, mtu: int) -> str:
     return f"{start} {argument(adapters, 'Name')} {rest}"
 
 
-def _address(plan: Plan, connection: Connection, entry: dict[str, Data]) -> Iterator[str]:
+def _address(
+    plan: Plan, connection: Connection, entry: dict[str, Data], var: Variable
+) -> Iterator[str]:
     nic, network = entry["Adapter"], connection.network
     if vlan := entry.get("VlanId"):
-        yield command("Set-NetAdapter", Name=nic, VlanID=vlan)
-        yield "# Wait until the link is up again."
+        yield command(f"Set-NetAdapter {NO_PROMPT}", Name=nic, VlanID=vlan)
+        yield "Start-Sleep -Seconds 30"  # the NIC restarts
     if network.dhcp:
         yield command("Set-NetIPInterface", InterfaceAlias=nic, Dhcp="Enabled")
     else:
         yield command(
             "New-NetIPAddress",
             InterfaceAlias=nic,
-            IPAddress=entry["IPAddress"],
+            IPAddress=own_address(plan, connection, var),
             PrefixLength=_prefix_length(network),
             **omit_empty(DefaultGateway=network.gateway),
         )
+    yield from _set_dns(plan, network, nic)
+
+
+def _set_dns(plan: Plan, network: Network, nic: Data) -> Iterator[str]:
     if servers := _dns_servers(plan, network):
-        yield command("Set-DnsClientServerAddress", InterfaceAlias=nic, ServerAddresses=servers)
+        yield command(
+            "Set-DnsClientServerAddress",
+            InterfaceAlias=nic,
+            ServerAddresses=Code(argument(servers, "DNS servers")),
+        )
 
 
 def _dns_servers(plan: Plan, network: Network) -> tuple[str | None, ...]:
@@ -121,11 +152,11 @@ def _prefix_length(network: Network) -> int | None:
     return ipaddress.ip_network(network.subnet).prefixlen if network.subnet else None
 
 
-def _netsh_commands(plan: Plan, connections: Sequence[Connection]) -> Iterator[str]:
+def _netsh_commands(plan: Plan, connections: Sequence[Connection], var: Variable) -> Iterator[str]:
     seen: set[str] = set()
     for each in connections:
         nic = interface_alias(plan, each)
-        yield from _netsh_address(plan, each, nic, is_first=nic not in seen)
+        yield from _netsh_address(plan, each, nic, var, is_first=nic not in seen)
         seen.add(nic)
         if metric := each.network.metric:
             yield netsh("interface ipv4 set interface", interface=nic, metric=metric)
@@ -136,7 +167,7 @@ def _netsh_commands(plan: Plan, connections: Sequence[Connection]) -> Iterator[s
 
 
 def _netsh_address(
-    plan: Plan, connection: Connection, nic: str, *, is_first: bool
+    plan: Plan, connection: Connection, nic: str, var: Variable, *, is_first: bool
 ) -> Iterator[str]:
     """Yield the netsh commands for an address. Only an adapter's first one replaces the others."""
     network, address = connection.network, connection.interface.address
@@ -155,7 +186,7 @@ def _netsh_address(
             f"interface ipv4 {'set' if is_first else 'add'} address",
             name=nic,
             **({"source": "static"} if is_first else {}),
-            address=address,
+            address=own_address(plan, connection, var),
             mask=str(ipaddress.ip_network(network.subnet).netmask) if network.subnet else None,
             **({"gateway": network.gateway} if network.gateway else {}),
         )

@@ -2,22 +2,24 @@
 
 from collections.abc import Iterator
 
-from planner.core.formatting import and_list, pluralize
+from planner.core.formatting import pluralize
 from planner.core.labels import version_name
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import ON, Code, command, literal, placeholder
 from planner.documents.build_steps.data_file import quorum_data
 from planner.documents.build_steps.data_values import Entry, texts
-from planner.documents.build_steps.model import DESK, Phase, Step, once
+from planner.documents.build_steps.model import DESK, Step, once
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.plan_terms import (
     BLOCK,
-    cluster_manager,
     is_2008r2,
+    uses_s2d,
     uses_storage_replica,
 )
+from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage import share_commands
 from planner.documents.build_steps.storage_data import disk_data
+from planner.documents.content.steps import Caution, Instruction
 from planner.schema.fields import Version
 
 SINCE: dict[str, Version] = {"cloud": "2016", "usb": "2019"}
@@ -28,40 +30,18 @@ PARAMETERS = {
     "disk_only": ("DiskOnly", "DiskOnly"),
     "file_share": ("NodeAndFileShareMajority", "FileShareWitness"),
 }
-INSTRUCTIONS = {
-    "none": "Configure quorum without a witness.",
-    "disk": "Configure a disk witness on the LUN that is reserved for it.",
-    "disk_only": "Select the quorum disk. If this disk fails, the entire cluster stops.",
-    "file_share": "Configure a file share witness, and enter the path of its share.",
-    "file_share_with_account": (
-        "Select the witness share, and enter an account from the device that hosts it."
-    ),
+INSTRUCTIONS: dict[str, Instruction] = {
+    "disk_only": Caution("If the quorum disk fails, the entire cluster stops."),
+    "file_share_with_account": "Enter an account from the device that hosts the witness share.",
     "cloud": (
         "Enter the name and an access key of the Azure storage account. Every node must have TLS "
         "1.2 enabled and be able to reach the account over HTTPS (port 443). Record the account "
         "name for the operations team."
     ),
 }
-STRONG_CRYPTO = (
-    " On Windows Server 2016, PowerShell may default to an older TLS version. If the command "
-    "cannot connect, set the DWORD value SchUseStrongCrypto to 1 under "
-    r"HKLM:\SOFTWARE\Microsoft\.NETFramework\v4.0.30319 on every node, and try again in a new "
-    "session."
-)
-ASYMMETRIC = " If a disk is missing, run Get-ClusterAvailableDisk -All | Add-ClusterDisk."
 
 
-def quorum(plan: Plan) -> Phase:
-    """Return the phase that adds the cluster disks and configures the witness and votes."""
-    return Phase(
-        title="Add the disks and configure quorum"
-        if plan.has_storage(*BLOCK)
-        else "Configure quorum",
-        steps=tuple(_steps(plan)),
-    )
-
-
-def _steps(plan: Plan) -> Iterator[Step]:
+def quorum(plan: Plan) -> Iterator[Step]:
     kind = plan.quorum.witness.type
     if plan.has_storage(*BLOCK):
         yield _add_disks(plan)
@@ -83,22 +63,30 @@ def _steps(plan: Plan) -> Iterator[Step]:
 
 def _add_disks(plan: Plan) -> Step:
     names = [str(disk["Name"]) for disk in disk_data(plan) if "PassThrough" not in disk]
-    resource = command("Get-ClusterResource", Name=placeholder("current name of the disk"))
+    # A storage pool has a cluster disk of its own, which must keep its name.
+    is_planned = (
+        f"{literal(names, 'label')} -contains $volume.VolumeLabel" if uses_s2d(plan) else "$volume"
+    )
     return once(
         "Add the disks to the cluster",
         key="add-cluster-disks",
         script="Add-cluster-disks.ps1",
         automatic=not uses_storage_replica(plan),
-        how=(
-            "Add the available disks. Then rename each cluster disk to match its volume label. "
-            f"To see the labels, open Storage in {cluster_manager(plan)}."
-        )
-        + (ASYMMETRIC if uses_storage_replica(plan) else ""),
         commands=(
-            "Get-ClusterAvailableDisk | Add-ClusterDisk",
-            f"({resource}).Name = {literal(names[0] if names else None, 'label')}",
+            f"Get-ClusterAvailableDisk{' -All' * uses_storage_replica(plan)} | Add-ClusterDisk",
+            r"$disks = Get-WmiObject -Namespace root\MSCluster -Class MSCluster_Resource "
+            "-Filter \"Type='Physical Disk'\"",
+            *for_each(
+                "disk",
+                Code("$disks"),
+                "$volume = $disk.GetRelated('MSCluster_Disk') | ForEach-Object "
+                "{ $_.GetRelated('MSCluster_DiskPartition') }",
+                f"if ({is_planned}) "
+                f"{{ (Get-ClusterResource -Name $disk.Name).Name = $volume.VolumeLabel }}",
+            ),
         ),
-        expected=f"Get-ClusterResource lists {all_names(names) or 'every shared disk'}.",
+        verify="Get-ClusterResource",
+        expected=f"lists {all_names(names) or 'every shared disk'}.",
     )
 
 
@@ -119,10 +107,10 @@ def _create_share(plan: Plan) -> Step:
         "the witness file server",
         key="create-witness-share",
         how=(
-            f"Create {path or 'a share'} for this cluster only. Grant {account} Full Control of "
-            "both the share and its folder."
-        )
-        + (" The commands are for a Windows file server." if commands else ""),
+            f"Create {path or 'a share'} for this cluster only.",
+            f"Grant {account} Full Control of both the share and its folder."
+            + (" The commands are for a Windows file server." if commands else ""),
+        ),
         commands=commands,
         expected=(
             "The share has at least 5 MB of free space, is not replicated and does not use a DFS "
@@ -133,12 +121,9 @@ def _create_share(plan: Plan) -> Step:
 
 def _configure(plan: Plan, data: Entry) -> Step:
     kind, without_vote = str(data["Witness"]), texts(data["NoVote"])
-    how = INSTRUCTIONS[kind]
-    if kind == "cloud" and plan.oldest_version == "2016":
-        how += STRONG_CRYPTO
-    if without_vote:
-        hotfix = ", which requires hotfix KB2494036" if is_2008r2(plan) else ""
-        how += f" Then remove the vote from {and_list(without_vote)}{hotfix}."
+    hotfix = "Install hotfix KB2494036, which adds node votes." * (
+        bool(without_vote) and is_2008r2(plan)
+    )
     votes = len(plan.nodes) - len(without_vote)
     state = {"none": "No witness is configured", "disk_only": "The quorum disk is online"}
     voters = f"{pluralize(votes, 'node')} {'has' if votes == 1 else 'have'} an assigned vote"
@@ -148,7 +133,7 @@ def _configure(plan: Plan, data: Entry) -> Step:
         key="configure-quorum",
         script="Set-quorum.ps1",
         automatic=kind != "cloud",
-        how=how,
+        how=(hotfix, INSTRUCTIONS.get(kind, "")),
         commands=(_witness_command(plan, data), *_vote_commands(data)),
         expected=state.get(kind, "The witness is online")
         + ("." if kind == "disk_only" or not without_vote else f", and {voters}."),

@@ -2,11 +2,12 @@
 
 import re
 import textwrap
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from enum import Enum
 
 from planner.documents.build_steps.psd1 import Data, write
+from planner.documents.content.steps import Commands, Instruction
 
 # A name or an IPv4 address, which PowerShell reads as text even without quotes.
 BARE = re.compile(r"[A-Za-z][A-Za-z0-9_.=-]*|\d+(?:\.\d+){3}")
@@ -14,9 +15,12 @@ WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|<[^<>]*>|\S)+""")
 PARAMETER = re.compile(r"-[A-Za-z]+")
 QUOTED = re.compile(r"'((?:[^']|'')*)'")
 CHARACTER = re.compile(r"(['\u2018-\u201b])\1|.")  # a doubled quote stands for one character
-LINE_LENGTH = 100  # characters that fit across the page
+LINE_LENGTH = 88  # characters that fit across the page
+LABELED_LENGTH = 70  # characters that fit beside a label
 MARGIN = 10  # characters reserved on a line for the indent, the backtick and any punctuation
 CONTINUED = " `"
+INDENT = "    "
+NO_PROMPT = "-Confirm:$false"  # a prompt would take the next pasted line as its answer
 
 
 class Switch(Enum):
@@ -40,12 +44,15 @@ class Code:
     text: str
 
 
+Value = Data | Code
+
+
 def placeholder(what: str) -> Code:
     """Return the marker for an argument that the engineer must supply."""
     return Code(f"<{what}>")
 
 
-def command(cmdlet: str, /, **parameters: Data | Switch | Code) -> str:
+def command(cmdlet: str, /, **parameters: Value | Switch) -> str:
     """Return a cmdlet call with named parameters. ``cmdlet`` may include literal arguments."""
     parts = (
         f"-{name}" if isinstance(value, Switch) else f"-{name} {argument(value, name)}"
@@ -55,14 +62,12 @@ def command(cmdlet: str, /, **parameters: Data | Switch | Code) -> str:
     return " ".join((cmdlet, *parts))
 
 
-def argument(value: Data | Code, name: str) -> str:
+def argument(value: Value, name: str) -> str:
     """Return a value as a command argument, quoted where necessary.
 
     A value that the plan lacks, or that is unsafe for cmdlets, becomes the placeholder ``<name>``.
     PowerShell refuses to run a command until the placeholder has been replaced.
     """
-    if isinstance(value, Code):
-        return value.text
     if isinstance(value, str) and BARE.fullmatch(value):
         return value
     if isinstance(value, Sequence) and not isinstance(value, str):
@@ -70,26 +75,37 @@ def argument(value: Data | Code, name: str) -> str:
     return literal(value, name)
 
 
-def literal(value: Data, name: str) -> str:
+def literal(value: Value, name: str) -> str:
     """Return a value for use in an expression, where text always needs quotes."""
+    if isinstance(value, Code):
+        return value.text
     if isinstance(value, Sequence) and not isinstance(value, str):
         return ", ".join(literal(each, name) for each in value or (None,))
     text = write(value)
     return f"<{name}>" if text == "$null" else text
 
 
-def netsh(words: str, /, **options: str | int | None) -> str:
+def netsh(words: str, /, **options: Value) -> str:
     """Return a netsh command, whose options have the form ``name=value``."""
     parts = (
-        f"{name}=<{name}>" if value is None else argument(f"{name}={value}", name)
+        f"{name}={literal(value, name)}"
+        if value is None or isinstance(value, Code)
+        else argument(f"{name}={value}", name)
         for name, value in options.items()
     )
     return " ".join(("netsh", words, *parts))
 
 
+def block(head: str, lines: Iterable[str]) -> Iterator[str]:
+    """Yield a statement, such as a loop, with its indented body."""
+    yield f"{head} {{"
+    yield from (INDENT + each for each in lines)
+    yield "}"
+
+
 def _belongs_to(piece: str, word: str) -> bool:
     """Return whether a word is a parameter's argument or part of a script block."""
-    if word == "{" or piece.count("{") > piece.count("}"):
+    if word in ("{", "|") or piece.count("{") > piece.count("}"):
         return True
     return bool(PARAMETER.fullmatch(piece)) and not word.startswith("-")
 
@@ -121,17 +137,30 @@ def wrap_command(text: str, width: int = LINE_LENGTH) -> str:
         return text
     if text.startswith("#"):
         return textwrap.fill(text, width, subsequent_indent="# ")
-    room = width - MARGIN
+    indent = text.removesuffix(text.lstrip())
+    room = width - MARGIN - len(indent)
     pieces: list[str] = []
     for word in WORD.findall(" ".join(_in_parts(each, room) for each in WORD.findall(text))):
         if pieces and _belongs_to(pieces[-1], word) and len(f"{pieces[-1]} {word}") <= room:
             pieces[-1] += f" {word}"
         else:
             pieces.append(word)
-    lines = [pieces[0]]
+    lines = [indent + pieces[0]]
     for piece in pieces[1:]:
         if len(f"{lines[-1]} {piece}{CONTINUED}") <= width:
             lines[-1] += f" {piece}"
         else:
-            lines.append(f"    {piece}")
-    return f"{CONTINUED}\n".join(lines)
+            lines[-1] += "" if lines[-1].endswith(("|", ",", ";")) else CONTINUED
+            lines.append(indent + INDENT + piece)
+    return "\n".join(lines)
+
+
+def wrapped(body: Iterable[Instruction]) -> tuple[Instruction, ...]:
+    """Return instructions with their commands broken into lines that fit the page."""
+
+    def wrap(commands: Commands) -> Commands:
+        width = LABELED_LENGTH if commands.label else LINE_LENGTH
+        lines = (line for each in commands.lines for line in wrap_command(each, width).split("\n"))
+        return replace(commands, lines=tuple(lines))
+
+    return tuple(wrap(each) if isinstance(each, Commands) else each for each in body)

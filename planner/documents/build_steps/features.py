@@ -3,11 +3,10 @@
 from collections.abc import Iterator
 
 from planner.core.host_ports import is_direct
-from planner.core.labels import version_name
-from planner.core.plan import Plan, at_least
-from planner.documents.build_steps.command_line import argument, command, literal
+from planner.core.plan import Plan
+from planner.documents.build_steps.command_line import argument, block, command
 from planner.documents.build_steps.data_file import features
-from planner.documents.build_steps.model import ONE_NODE, Phase, Step, each_node, once
+from planner.documents.build_steps.model import ONE_NODE, Step, each_node, once, run
 from planner.documents.build_steps.node_data import own_iqn
 from planner.documents.build_steps.plan_terms import (
     has_mixed_models,
@@ -16,53 +15,53 @@ from planner.documents.build_steps.plan_terms import (
     is_2008r2,
     uses_storage_replica,
 )
+from planner.documents.build_steps.repetition import Variable, per_node
+from planner.schema import Node
 
 COMPARE_NODES = "compare-nodes"
 HOTFIXES_2012R2 = (
-    " Then install KB3137728, KB3091057, KB3145384 and KB3063283, which are not included in the "
+    "Then install KB3137728, KB3091057, KB3145384 and KB3063283, which are not included in the "
     "monthly rollups, and restart as required. Skip any that Windows reports as not applicable."
 )
 HOTFIX_2008R2 = (
-    " Then install KB2531907, unless Windows reports it as not applicable. Without it, validation "
+    "Then install KB2531907, unless Windows reports it as not applicable. Without it, validation "
     "can fail on three or more nodes while cluster disks are online."
 )
 WORKGROUP_ACCESS = (
-    " Create the nodes' administrator account on this computer too, sign in with it, and add the "
+    "Create the nodes' administrator account on this computer too, sign in with it, and add the "
     "nodes to TrustedHosts. On each node, allow remote management from this computer in the "
     "firewall's Public profile. If Hyper-V Manager cannot connect, follow the steps for hosts with "
     "no domain in Microsoft's “Remotely manage Hyper-V hosts with Hyper-V Manager.”"
 )
 
 
-def roles_and_features(plan: Plan) -> Phase:
-    """Return the phase that installs Hyper-V, Failover Clustering and storage features."""
-    return Phase(title="Roles and features", steps=tuple(_feature_steps(plan)))
-
-
-def _feature_steps(plan: Plan) -> Iterator[Step]:
+def roles_and_features(plan: Plan) -> Iterator[Step]:
     names = argument(features(plan), "Name")
-    hotfixes = HOTFIXES_2012R2 if "2012r2" in plan.node_versions else ""
-    if is_2008r2(plan) and len(plan.nodes) > 2:
-        hotfixes += HOTFIX_2008R2
+    hotfixes = [HOTFIXES_2012R2] * ("2012r2" in plan.node_versions)
+    hotfixes += [HOTFIX_2008R2] * (is_2008r2(plan) and len(plan.nodes) > 2)
+    install = [f"Install-WindowsFeature -Name {names} -IncludeManagementTools -Restart"]
+    if is_2008r2(plan):
+        install = [
+            "Import-Module -Name ServerManager",
+            f"Add-WindowsFeature -Name {names} -Restart",
+        ]
     yield each_node(
         plan,
         "Install roles and features",
         key="install-features",
         script="Install-features.ps1",
-        how="Install the roles and features, and let the node restart. It may restart twice."
-        + hotfixes,
-        expected="Get-WindowsFeature shows the listed roles and features as installed.",
-        commands=(
-            ("Import-Module -Name ServerManager", f"Add-WindowsFeature -Name {names} -Restart")
-            if is_2008r2(plan)
-            else (f"Install-WindowsFeature -Name {names} -IncludeManagementTools -Restart",)
-        ),
+        how=(run(*install), *hotfixes),
+        verify="Get-WindowsFeature",
+        expected="shows them as installed after up to two restarts.",
         automatic=not hotfixes,
     )
     if len(plan.nodes) > 1:
         yield _compare_nodes(plan)
     if has_server_core(plan):
         yield _management_computer(plan)
+
+
+def initiators(plan: Plan) -> Iterator[Step]:
     if plan.has_storage("iscsi"):
         yield _iscsi_initiator(plan)
     if plan.has_storage("fibre_channel"):
@@ -71,21 +70,17 @@ def _feature_steps(plan: Plan) -> Iterator[Step]:
 
 def _management_computer(plan: Plan) -> Step:
     old = is_2008r2(plan)
-    gui = "Desktop Experience" if at_least(plan.windows_server, "2016") else "a GUI"
     return once(
         "Install the management tools",
         "the management computer",
         key="install-management-tools",
         how=(
-            "Install Failover Cluster Manager and Hyper-V Manager if they are missing. "
-            f"On {version_name(plan.windows_server)} with {gui}, run the "
-            f"{'commands' if old else 'command'} below. On a Windows 10 or 11 PC, add the "
-            "Failover Clustering Tools from the Remote Server Administration Tools, and turn on "
-            "the Hyper-V Management Tools feature."
-        )
-        + (" On each node, use SConfig to allow remote management." if old else "")
-        + (WORKGROUP_ACCESS if plan.directory.mode == "workgroup" else ""),
-        expected="Failover Cluster Manager opens, and Hyper-V Manager can connect to every node.",
+            "On each node, use SConfig to allow remote management." * old,
+            WORKGROUP_ACCESS * (plan.directory.mode == "workgroup"),
+            "On a PC, add the Failover Clustering and Hyper-V management tools. On Windows "
+            "Server, run:",
+        ),
+        expected="Hyper-V Manager connects to every node.",
         commands=(
             (
                 "Import-Module -Name ServerManager",
@@ -102,35 +97,33 @@ def _management_computer(plan: Plan) -> Step:
 
 
 def _iscsi_initiator(plan: Plan) -> Step:
-    iqn = own_iqn(plan.nodes[0]) if plan.nodes else None
-    commands = ["Set-Service -Name MSiSCSI -StartupType Automatic", "Start-Service -Name MSiSCSI"]
-    port = "Get-InitiatorPort -ConnectionType iSCSI"
-    if is_2008r2(plan):
-        commands.append(
-            f"iscsicli NodeName {argument(iqn, 'IQN')}"
-            if iqn
-            else r"Get-WmiObject -Namespace 'root\WMI' -Class MSiSCSIInitiator_MethodClass"
-        )
-    else:
-        commands.append(
-            command(f"Set-InitiatorPort -NodeAddress ({port}).NodeAddress", NewNodeAddress=iqn)
-            if iqn
-            else port
-        )
+    def start(node: Node, var: Variable) -> Iterator[str]:
+        yield "Set-Service -Name MSiSCSI -StartupType Automatic"
+        yield "Start-Service -Name MSiSCSI"
+        port = "Get-InitiatorPort -ConnectionType iSCSI"
+        if not (iqn := own_iqn(node)):
+            yield (
+                r"Get-WmiObject -Namespace 'root\WMI' -Class MSiSCSIInitiator_MethodClass"
+                if is_2008r2(plan)
+                else port
+            )
+        elif is_2008r2(plan):
+            yield f"iscsicli NodeName {argument(var('iqn', iqn), 'IQN')}"
+        else:
+            yield command(
+                f"Set-InitiatorPort -NodeAddress ({port}).NodeAddress",
+                NewNodeAddress=var("iqn", iqn),
+            )
+
+    is_planned = all(map(own_iqn, plan.nodes))
     return each_node(
         plan,
         "Start the iSCSI initiator",
         key="start-iscsi-initiator",
         script="Start-iSCSI-initiator.ps1",
-        how="Start the Microsoft iSCSI Initiator service, and set it to start automatically. "
-        + (
-            "Then set the node's planned IQN."
-            if iqn
-            else "Then record the IQN, which you will need to register the node on the array."
-        ),
-        expected="The service is running, and every node has its own IQN.",
-        commands=commands,
-        automatic=bool(iqn),
+        how=(*per_node(plan.nodes, start), "" if is_planned else "Record the IQN in “Values”."),
+        expected="Every node has its own IQN.",
+        automatic=is_planned,
     )
 
 
@@ -165,45 +158,32 @@ def _check_wwpns(plan: Plan) -> Step:
     )
 
 
-def _on_all_nodes(plan: Plan, *queries: tuple[str, str]) -> tuple[str, ...]:
-    """Return commands that run each (query, properties to show) on all nodes from one of them."""
-    return (
-        f"$nodes = {literal([node.name for node in plan.nodes], 'Name')}",
-        *(
-            f"Invoke-Command -ComputerName $nodes -ScriptBlock {{ {query} }} | "
-            f"Format-Table -Property PSComputerName, {properties}"
-            for query, properties in queries
-        ),
-    )
-
-
 def _compare_nodes(plan: Plan) -> Step:
     old = is_2008r2(plan)
     has_hbas = any(node.hbas for node in plan.nodes)
-    features_query = "Get-WindowsFeature | Where-Object { $_.Installed }"
+    installed = "Get-WindowsFeature | Where-Object { $_.Installed }"
+    commands = ["Import-Module -Name ServerManager", "Get-HotFix", "driverquery /v", installed]
+    if not old:
+        drivers = "(Get-NetAdapter -Physical).DriverVersion | Sort-Object -Unique"
+        start = command("$found = Invoke-Command", ComputerName=[node.name for node in plan.nodes])
+        commands = [
+            *block(
+                f"{start} -ScriptBlock", ("(Get-HotFix).HotFixID", drivers, f"({installed}).Name")
+            ),
+            f"$found | Group-Object | Where-Object {{ $_.Count -lt {len(plan.nodes)} }}",
+        ]
     return once(
         "Compare the nodes",
         "all nodes" if old else ONE_NODE,
         key=COMPARE_NODES,
         script="" if old else "Compare-nodes.ps1",
-        how="List the updates, drivers and features on every node, and compare the output."
-        + (" Compare the HBA driver versions manually." if has_hbas else ""),
-        expected="All nodes have the same updates and features, and identical devices use the "
-        "same driver version."
-        if has_mixed_models(plan)
-        else "The updates, drivers and features are the same on all nodes.",
-        commands=(
-            "Import-Module -Name ServerManager",
-            "Get-HotFix",
-            "driverquery /v",
-            features_query,
+        how="Compare the HBA driver versions manually." * has_hbas,
+        expected=(
+            "The updates, drivers and features match"
+            if old
+            else "No update, driver or feature is listed as different"
         )
-        if old
-        else _on_all_nodes(
-            plan,
-            ("Get-HotFix", "HotFixID"),
-            ("Get-NetAdapter -Physical", "Name, DriverVersion"),
-            (features_query, "Name"),
-        ),
+        + (", except for the drivers of different devices." if has_mixed_models(plan) else "."),
+        commands=commands,
         automatic=not (old or has_hbas),
     )

@@ -8,11 +8,11 @@ from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import ON, argument, command
 from planner.documents.build_steps.model import Step, each_node
 from planner.documents.build_steps.plan_terms import (
-    first_connections,
     interface_alias,
     networks_text,
 )
-from planner.schema import StorageArray
+from planner.documents.build_steps.repetition import Variable, per_node
+from planner.schema import Node, StorageArray
 
 
 def file_server_steps(plan: Plan) -> Iterator[Step]:
@@ -51,41 +51,33 @@ def _ping(plan: Plan, servers: list[StorageArray]) -> Step:
         plan,
         "Test connectivity to the file server",
         key="ping-file-server",
-        how=" ".join((*sentences, "The file server must allow ICMP echo requests.")),
+        how=(*sentences, "The file server must allow ICMP echo requests."),
         commands=(f"ping {argument(each, 'address')}" for each in addresses),
         expected="Every address responds.",
     )
 
 
 def _constrain(plan: Plan, servers: list[StorageArray]) -> Step:
-    own = first_connections(plan, plan.connections)
-    sentences, commands, is_alike = [], [], True
-    for server in servers:
-        networks = storage_networks(plan, server)
-        aliases = dict.fromkeys(interface_alias(plan, c) for c in own if c.network in networks)
-        is_alike &= all(
-            interface_alias(plan, each) in aliases
-            for each in plan.connections
-            if each.network in networks
-        )
-        sentences.append(f"Allow connections to {server.name} only on {networks_text(networks)}.")
-        commands += [
-            command(
-                "New-SmbMultichannelConstraint",
-                ServerName=name,
-                InterfaceAlias=list(aliases),
-                Force=ON,
-            )
-            for name in _server_names(plan, server)
-        ]
+    def constrain(node: Node, _: Variable) -> Iterator[str]:
+        own = plan.connections_by_node[node.name.casefold()]
+        for server in servers:
+            networks = storage_networks(plan, server)
+            aliases = [
+                *dict.fromkeys(interface_alias(plan, c) for c in own if c.network in networks)
+            ]
+            for name in _server_names(plan, server):
+                yield command(
+                    "New-SmbMultichannelConstraint",
+                    ServerName=name,
+                    InterfaceAlias=aliases,
+                    Force=ON,
+                )
+
     return each_node(
         plan,
         "Restrict SMB Multichannel",
         key="constrain-smb-multichannel",
-        how=f"{' '.join(sentences)} Otherwise, SMB Multichannel can also send storage traffic over "
-        "the node's other networks."
-        + ("" if is_alike else f" The adapter names are those of {own[0].node.name}."),
-        commands=commands,
+        how=per_node(plan.nodes, constrain),
         expected="Get-SmbMultichannelConstraint lists only the storage adapters for "
         f"{and_list(each.name for each in servers)}.",
     )

@@ -9,7 +9,7 @@ from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import OMIT, ON, Code, command, placeholder
 from planner.documents.build_steps.data_file import cluster_limits_smb, hyper_v_data
 from planner.documents.build_steps.data_values import Entry
-from planner.documents.build_steps.model import Phase, Step, each_node, once
+from planner.documents.build_steps.model import Step, each_node, once
 from planner.documents.build_steps.plan_terms import hyper_v_manager, is_2008r2
 from planner.documents.build_steps.storage_data import shared_volumes
 from planner.schema.fields import Version
@@ -26,38 +26,24 @@ PROCESSES: dict[str, Version] = {
 }
 
 
-def host_settings(plan: Plan, *, cluster_version: Version | None = None) -> Phase:
-    """Return the phase that sets the default VM folder and live migration on each host.
+def host_settings(plan: Plan, *, cluster_version: Version | None = None) -> Iterator[Step]:
+    """Yield the steps that set the default VM folder and live migration on each host.
 
     During a rolling upgrade, ``cluster_version`` is the older version that the cluster still has.
     """
-    return Phase(
-        title="Configure Hyper-V on the hosts",
-        steps=(
-            _settings(plan, cluster_version or plan.oldest_version),
-            *_smb_limit(plan),
-            *_numa_spanning(plan),
-            *_antivirus(plan),
-            *_gpus(plan),
-        ),
-    )
+    yield _settings(plan, cluster_version or plan.oldest_version)
+    yield from (*_smb_limit(plan), *_numa_spanning(plan), *_antivirus(plan), *_gpus(plan))
 
 
 def _settings(plan: Plan, cluster_version: Version) -> Step:
     path, is_old = plan.host.vm_path, is_2008r2(plan)
     is_quick = hyper_v_data(plan)["MigrationType"] == "Quick"
+    how = ""
     if is_old:
         how = (
             f"In {hyper_v_manager(plan)}, open the node's Hyper-V Settings, and set the Virtual "
             f"Hard Disks and Virtual Machines folders to {path or 'a folder on cluster storage'}. "
             "Check the MAC address range in Virtual Network Manager."
-        )
-    else:
-        options = "" if is_quick else " and live migration options"
-        how = (
-            f"Create the default VM folder, and set the Hyper-V paths{options}. Then check the "
-            "host's MAC address range. If it overlaps another host's range, change it with "
-            "Set-VMHost."
         )
     return each_node(
         plan,
@@ -66,7 +52,7 @@ def _settings(plan: Plan, cluster_version: Version) -> Step:
         script="" if is_old else "Set-Hyper-V-host.ps1",
         how=how,
         commands=() if is_old else _settings_commands(plan, hyper_v_data(plan), cluster_version),
-        expected="All nodes have the same settings, and their MAC address ranges do not overlap.",
+        expected="The nodes' MAC address ranges do not overlap.",
     )
 
 
@@ -145,9 +131,11 @@ def _antivirus(plan: Plan) -> Iterator[Step]:
         plan,
         "Set antivirus exclusions for Hyper-V",
         key="set-antivirus-exclusions",
-        how=f"Make sure that {software} antivirus software on the node excludes "
-        f"{and_list(places)}. It must also exclude the processes {and_list(processes)}.",
-        expected="The exclusions are in place on every node.",
+        how=(
+            f"In {software} antivirus software, exclude {and_list(places)}.",
+            f"Exclude the processes {and_list(processes)}.",
+        ),
+        expected="The software lists the exclusions.",
     )
 
 
@@ -164,7 +152,7 @@ def _gpus(plan: Plan) -> Iterator[Step]:
             plan,
             "Partition the GPUs",
             key="partition-gpus",
-            how="Install the GPU vendor's driver and license. Then partition each GPU.",
+            how=("Install the GPU vendor's driver and license.", "Partition each GPU."),
             commands=(
                 command(
                     "Set-VMHostPartitionableGpu",

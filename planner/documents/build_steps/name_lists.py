@@ -17,5 +17,5 @@ def all_names(names: Iterable[str]) -> str:
 def vm_list(names: Sequence[str]) -> str:
     """Name the VMs, or refer to their chapter if even a list of ranges would be too long."""
     if len(name_ranges(natural_sorted(names))) > MAX_NAMES:
-        return f"the {len(names):,} VMs identified in the “Virtual machines” chapter"
+        return f"the {len(names):,} VMs identified in “Virtual machines”"
     return all_names(names)

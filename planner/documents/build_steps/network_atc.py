@@ -11,10 +11,11 @@ from planner.documents.build_steps.address_commands import ETHERNET_HEADER, is_m
 from planner.documents.build_steps.address_steps import host_address_steps
 from planner.documents.build_steps.command_line import ON, command
 from planner.documents.build_steps.connections import is_tagged
-from planner.documents.build_steps.model import Step, once
+from planner.documents.build_steps.model import Step, once, run
 from planner.documents.build_steps.network_checks import check_connections, check_rdma
 from planner.documents.build_steps.node_data import BALANCING, rdma_settings, traffic_class_data
 from planner.documents.build_steps.plan_terms import (
+    behind_switch_or_team,
     jumbo_mtu,
     migration_performance,
     simultaneous_migrations,
@@ -22,6 +23,7 @@ from planner.documents.build_steps.plan_terms import (
 from planner.documents.build_steps.psd1 import Data, omit_empty
 from planner.documents.build_steps.rdma_steps import has_switched_roce
 from planner.documents.build_steps.switch_steps import create_switches
+from planner.documents.content.steps import Caution, Instruction
 from planner.schema import Host
 
 
@@ -75,36 +77,33 @@ def intent_steps(plan: Plan) -> Iterator[Step]:
         before_script="Open the console of every node, because the script interrupts the "
         "network. Verify that the NICs and the switch ports are ready, as described above.",
         script="Add-network-intents.ps1",
-        how=" ".join(_intent_actions(plan)),
+        how=_intent_actions(plan),
         expected="After several minutes, Get-NetIntentStatus shows Success and Completed for "
         "every intent on every node."
         + (f" Get-VMSwitch lists {and_list(switches)}." if switches else ""),
-        commands=(
-            *(line for each in intent_data(plan) for line in _intent_commands(each)),
-            *_cluster_commands(plan),
-        ),
     )
     yield from create_switches(plan)
     yield from host_address_steps(plan)
-    yield from check_connections(plan, is_virtual=True)
+    yield from check_connections(plan, filter(behind_switch_or_team, plan.connections))
     yield from check_rdma(plan)
 
 
-def _intent_actions(plan: Plan) -> Iterator[str]:
+def _intent_actions(plan: Plan) -> Iterator[Instruction]:
     if any(each.management for each in intents(plan)):
-        yield "Open the console of every node, because this step interrupts the network."
+        yield Caution("Open the console of every node, because this step interrupts the network.")
     yield "Verify that every NIC is connected and uses the vendor's driver."
     if has_switched_roce(plan):
-        yield "DCB must already be configured on the switch ports."
+        yield "Verify that DCB is configured on the switch ports."
     yield f"Add the {'intent' if len(intents(plan)) == 1 else 'intents'}."
+    yield run(*(line for each in intent_data(plan) for line in _intent_commands(each)))
+    yield run(
+        *_cluster_commands(plan),
+        lead="Keep Network ATC from overwriting the network names and live migration settings.",
+    )
     moved = (each for each in plan.connections if is_moved_by_atc(plan, each))
     if tagged := next((each for each in moved if is_tagged(plan, each)), None):
         reset = command("Set-NetAdapter", Name=tagged.nics[0].name, VlanID=0)
         yield f"If a node loses its connection, remove its temporary VLAN ID with “{reset}”."
-    yield (
-        "The last two commands prevent Network ATC from overwriting the planned network names and "
-        "live migration settings."
-    )
 
 
 def _intent_commands(intent: dict[str, Data]) -> Iterator[str]:

@@ -1,106 +1,59 @@
 """Build steps that verify the connections between the nodes without changing them."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator
 
-from planner.core.formatting import and_list
+from planner.core.grouping import by_key
 from planner.core.plan import Connection, Plan
-from planner.documents.build_steps.command_line import argument, netsh
+from planner.documents.build_steps.command_line import literal
 from planner.documents.build_steps.connections import is_direct_iscsi
 from planner.documents.build_steps.model import Step, each_node
 from planner.documents.build_steps.node_data import rdma_nics
 from planner.documents.build_steps.plan_terms import (
-    behind_switch_or_team,
-    first_connections,
     jumbo_mtu,
-    networks_text,
 )
+from planner.documents.build_steps.repetition import Variable, per_node
+from planner.schema import Node
 
 IPV4_HEADERS, IPV6_HEADERS = 28, 48  # with the ICMP header, in bytes
 RDMA_CONNECTIONS = "netstat -xan"
 
 
-def check_connections(plan: Plan, *, is_virtual: bool) -> Iterator[Step]:
-    """Yield the step that pings the other nodes, if there is an address to ping.
-
-    ``is_virtual`` selects the adapters on teams and virtual switches instead of the physical NICs.
-    """
-    pairs = _pairs(plan, is_virtual=is_virtual)
-    if not pairs:
-        return
-    is_first = not (is_virtual and _pairs(plan, is_virtual=False))
-    opens_firewall = is_first and plan.host.firewall != "off"
-    rules = tuple(_firewall_rules(plan, pairs)) if opens_firewall else ()
-    is_jumbo = any(jumbo_mtu(each.network) for each in pairs)
-    others = "node" if len(plan.nodes) == 2 else "nodes"
-    targets = and_list(dict.fromkeys(each.node.name for each in pairs))
-    adapt = "Change the addresses to suit each pair of nodes."
-    if len(plan.nodes) == 2:
-        source = next(node.name for node in plan.nodes if node is not pairs[0].node)
-        adapt = f"On {targets}, ping {source} instead."
-    yield each_node(
-        plan,
-        "Test connectivity between the nodes",
-        key="test-connectivity",
-        before_script="Allow ICMP echo requests through the firewall on all nodes."
-        if opens_firewall
-        else "",
-        script="Check-connections.ps1",
-        how=(
-            "First, allow ICMP echo requests through the firewall on all nodes. Then ping"
-            if opens_firewall
-            else "Ping"
-        )
-        + f" the other {others} on {networks_text([each.network for each in pairs])}. The "
-        f"example pings {targets}. {adapt}"
-        + (" The large packets verify that jumbo frames pass unfragmented." if is_jumbo else ""),
-        expected="Every address responds.",
-        commands=(*rules, *map(_ping, pairs)),
-        unscripted=rules,
-        together=True,
+def check_connections(plan: Plan, connections: Iterable[Connection]) -> Iterator[Step]:
+    """Yield the step that pings the nodes on those of the connections that have a peer."""
+    networks = by_key(
+        (e.network.name, e) for e in connections if e.interface.address and not is_direct_iscsi(e)
     )
+    shared = [each for each in networks.values() if len({c.node.name for c in each}) > 1]
 
+    def pings(node: Node, _: Variable) -> Iterator[str]:
+        own = (each for each in shared if any(c.node is node for c in each))
+        by_size = by_key((_ping(c), c.interface.address) for each in own for c in each)
+        for ping, addresses in by_size.items():
+            yield f"{literal(addresses, 'address')} | ForEach-Object {{ {ping} $_ }}"
 
-def _pairs(plan: Plan, *, is_virtual: bool) -> list[Connection]:
-    """Return another node's connection for each network of the first node that has one."""
-    found = [
-        each
-        for each in plan.connections
-        if behind_switch_or_team(each) is is_virtual
-        and each.interface.address
-        and not is_direct_iscsi(each)
-    ]
-    pairs = (
-        next((c for c in found if c.network is own.network and c.node is not own.node), None)
-        for own in first_connections(plan, found)
+    firewall = "Allow ICMP echo requests through the firewall on all nodes." * (
+        plan.host.firewall == "third_party"
     )
-    return list({each.network.name: each for each in pairs if each}.values())
-
-
-def _is_ipv6(connection: Connection) -> bool:
-    return ":" in (connection.interface.address or "")
-
-
-def _firewall_rules(plan: Plan, connections: Sequence[Connection]) -> Iterator[str]:
-    if plan.host.firewall == "third_party":
-        return
-    for is_ipv6 in dict.fromkeys(map(_is_ipv6, connections)):
-        protocol = "icmpv6:128,any" if is_ipv6 else "icmpv4:8,any"
-        yield netsh(
-            "advfirewall firewall add rule",
-            name="Ping",
-            dir="in",
-            action="allow",
-            protocol=protocol,
+    if shared:
+        yield each_node(
+            plan,
+            "Test connectivity between the nodes",
+            key="test-connectivity",
+            before_script=firewall,
+            script="Check-connections.ps1",
+            how=(firewall, *per_node(plan.nodes, pings)),
+            expected="Every address responds.",
+            together=True,
         )
 
 
 def _ping(target: Connection) -> str:
-    address, mtu = argument(target.interface.address, "address"), jumbo_mtu(target.network)
+    mtu = jumbo_mtu(target.network)
     if mtu is None:
-        return f"ping {address}"
-    if _is_ipv6(target):
-        return f"ping -l {mtu - IPV6_HEADERS} {address}"
-    return f"ping -f -l {mtu - IPV4_HEADERS} {address}"
+        return "ping"
+    if ":" in (target.interface.address or ""):
+        return f"ping -l {mtu - IPV6_HEADERS}"
+    return f"ping -f -l {mtu - IPV4_HEADERS}"
 
 
 def check_rdma(plan: Plan) -> Iterator[Step]:
@@ -114,10 +67,7 @@ def check_rdma(plan: Plan) -> Iterator[Step]:
             before_script=f"Start copying a large file from {other} node, and leave it running.",
             nodes=names,
             script="Check-RDMA.ps1",
-            how=(
-                f"Copy a large file from {other} node. While the copy is running, list the SMB "
-                f"connections, and run {RDMA_CONNECTIONS} to list the RDMA connections."
-            ),
+            how=f"While you copy a large file from {other} node, list the connections.",
             expected=(
                 "ClientRdmaCapable and ServerRdmaCapable are True for the RDMA networks, and "
                 "netstat lists connections as well as listeners."

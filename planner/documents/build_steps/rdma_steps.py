@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
+from planner.analysis.network_atc import uses_network_atc
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
 from planner.core.host_ports import is_direct
-from planner.core.labels import choices
 from planner.core.plan import Plan, at_least
 from planner.core.traffic_classes import (
     TrafficClass,
@@ -13,10 +13,12 @@ from planner.core.traffic_classes import (
     traffic_classes,
     traffic_classes_text,
 )
-from planner.documents.build_steps.command_line import Code, command
+from planner.documents.build_steps.command_line import NO_PROMPT, Code, command
 from planner.documents.build_steps.model import Step, each_node
+from planner.documents.build_steps.network_checks import check_rdma
 from planner.documents.build_steps.node_data import RDMA_TECHNOLOGIES, rdma_mappings, rdma_nics
-from planner.documents.build_steps.plan_terms import uses_iwarp
+from planner.documents.build_steps.plan_terms import is_2008r2, uses_iwarp
+from planner.documents.build_steps.repetition import per_node
 from planner.schema import Node
 
 PRIORITIES = range(8)
@@ -28,76 +30,69 @@ def has_switched_roce(plan: Plan) -> bool:
     return any(not is_direct(nic) for node in plan.nodes for nic in roce_nics(node))
 
 
-def enable_rdma(plan: Plan) -> Step:
+def rdma_steps(plan: Plan) -> Iterator[Step]:
     nodes = [node for node in plan.nodes if rdma_nics(node)]
-    first = nodes[0]
-    mappings = rdma_mappings(plan, first)
-    adapters = [nic.name for nic in rdma_nics(first)]
-    adapters += [f"vEthernet ({each['Name']})" for each in mappings]
-    by_protocol = by_key((nic.rdma or "", nic.name) for nic in rdma_nics(first))
-    protocols = and_list(choices("Nic", "rdma")[each] for each in by_protocol)
-    sentences = [
-        f"Select {protocols} as the RDMA protocol, unless the driver offers no choice.",
-        "Configure DCB so that SMB traffic is lossless, and then enable RDMA."
-        if roce_nics(first)
-        else "Enable RDMA on the adapters.",
-    ]
+    if not nodes or is_2008r2(plan) or uses_network_atc(plan):
+        return
+    has_rule = uses_iwarp(plan) and plan.host.firewall not in ("off", "third_party")
+    rules = (f"Enable-NetFirewallRule -Name {IWARP_RULE}",) * has_rule
     # Windows Server 2012 has no separate class for the cluster heartbeat.
-    if roce_nics(first) and at_least(plan.oldest_version, "2012r2"):
-        sentences.append(f"{traffic_classes_text(plan)}.")
-    if mappings:
-        sentences.append("Map each virtual NIC that carries SMB traffic to its own physical NIC.")
-        if any(switch.bandwidth_mode == "weight" for switch in plan.virtual_switches):
-            sentences.append("RDMA traffic bypasses the virtual switch and its bandwidth weights.")
-    if has_switched_roce(plan):
-        sentences.append("The switch ports must use the same priorities and bandwidth shares.")
-    rules = []
-    if uses_iwarp(plan) and plan.host.firewall not in ("off", "third_party"):
-        sentences.append(f"Enable the firewall rule {IWARP_RULE} to allow iWARP connections.")
-        rules.append(f"Enable-NetFirewallRule -Name {IWARP_RULE}")
-    return each_node(
+    classes = (
+        f" {traffic_classes_text(plan)}."
+        if has_switched_roce(plan) and at_least(plan.oldest_version, "2012r2")
+        else ""
+    )
+    yield each_node(
         plan,
         "Enable RDMA",
         key="enable-rdma",
         nodes=[node.name for node in nodes],
         script="Configure-RDMA.ps1",
-        how=" ".join(sentences),
-        expected=f"Get-NetAdapterRdma shows that RDMA is enabled on {and_list(adapters)}.",
-        commands=(
-            *(
-                command(
-                    "Set-NetAdapterAdvancedProperty",
-                    Name=names,
-                    RegistryKeyword=Code("'*NetworkDirectTechnology'"),
-                    RegistryValue=RDMA_TECHNOLOGIES[protocol],
-                )
-                for protocol, names in by_protocol.items()
-            ),
-            *(_qos_commands(plan, first) if roce_nics(first) else ()),
-            command("Enable-NetAdapterRdma", Name=adapters),
-            *(
-                command("Set-VMNetworkAdapter -ManagementOS", Name=e["Name"], IeeePriorityTag="On")
-                for e in (mappings if roce_nics(first) else ())
-            ),
-            *(
-                command(
-                    "Set-VMNetworkAdapterTeamMapping -ManagementOS",
-                    VMNetworkAdapterName=each["Name"],
-                    PhysicalNetAdapterName=each["Nic"],
-                )
-                for each in mappings
-            ),
-            *rules,
+        how=(
+            f"Confirm that the switch ports use the same priorities and bandwidth shares.{classes}"
+            * has_switched_roce(plan),
+            *per_node(nodes, lambda node, _: (*_commands(plan, node), *rules)),
         ),
+        verify="Get-NetAdapterRdma",
+        expected=f"shows that RDMA is enabled on {and_list(_adapters(plan, nodes[0]))}.",
         unscripted=rules,
         automatic=not (rules or has_switched_roce(plan)),
     )
+    yield from check_rdma(plan)
+
+
+def _adapters(plan: Plan, node: Node) -> list[str]:
+    virtual = (f"vEthernet ({each['Name']})" for each in rdma_mappings(plan, node))
+    return [*(nic.name for nic in rdma_nics(node)), *virtual]
+
+
+def _commands(plan: Plan, node: Node) -> Iterator[str]:
+    for protocol, names in by_key((nic.rdma or "", nic.name) for nic in rdma_nics(node)).items():
+        yield command(
+            "Set-NetAdapterAdvancedProperty",
+            Name=names,
+            RegistryKeyword=Code("'*NetworkDirectTechnology'"),
+            RegistryValue=RDMA_TECHNOLOGIES[protocol],
+        )
+    if roce_nics(node):
+        yield from _qos_commands(plan, node)
+    yield command("Enable-NetAdapterRdma", Name=_adapters(plan, node))
+    for each in rdma_mappings(plan, node):
+        if roce_nics(node):
+            yield command(
+                "Set-VMNetworkAdapter -ManagementOS", Name=each["Name"], IeeePriorityTag="On"
+            )
+        yield command(
+            "Set-VMNetworkAdapterTeamMapping -ManagementOS",
+            VMNetworkAdapterName=each["Name"],
+            PhysicalNetAdapterName=each["Nic"],
+        )
 
 
 def _qos_commands(plan: Plan, node: Node) -> Iterator[str]:
     classes = traffic_classes(plan, node)
     priority = classes.smb.priority
-    yield command("Set-NetQosDcbxSetting", Willing=False)
+    yield command(f"Set-NetQosDcbxSetting {NO_PROMPT}", Willing=False)
     yield from _traffic_class("SMB", "-NetDirectPortMatchCondition 445", classes.smb)
     if at_least(plan.oldest_version, "2012r2"):
         yield from _traffic_class("Cluster", "-Cluster", classes.heartbeat)

@@ -14,27 +14,24 @@ from planner.core.grouping import by_key
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import (
     OMIT,
-    ON,
     Code,
     Switch,
     command,
     placeholder,
 )
 from planner.documents.build_steps.data_values import entries, texts
-from planner.documents.build_steps.model import ARRAY, Phase, Step, once
+from planner.documents.build_steps.model import ARRAY, Step, once, run
 from planner.documents.build_steps.name_lists import vm_list
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.psd1 import Data, is_usable, omit_empty
+from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import encrypted_csvs
 from planner.documents.build_steps.vm_data import has_tpm, vm_names
+from planner.documents.content.steps import Caution, Instruction
 
 OTHER_SITE = "the recovery site"
 # The methods that start a copy of the same VM on a Hyper-V host outside the cluster.
 ON_OTHER_HOSTS = ("hyper_v_replica", "storage_replica", "array", "backup")
-
-
-def other_site(plan: Plan) -> Phase:
-    return Phase(title="Replicate VMs to the recovery site", steps=tuple(_steps(plan)))
 
 
 def replica_data(plan: Plan) -> dict[str, Data]:
@@ -79,7 +76,7 @@ def _manual_methods(plan: Plan) -> tuple[str, ...]:
     return ("application", "array", "azure", "backup", *(["storage_replica"] * has_storage_replica))
 
 
-def _steps(plan: Plan) -> Iterator[Step]:
+def other_site(plan: Plan) -> Iterator[Step]:
     if _by_replica(plan):
         yield from _replica_steps(plan)
     manual = [each for each in recovery_groups(plan) if each.key in _manual_methods(plan)]
@@ -104,8 +101,7 @@ def _steps(plan: Plan) -> Iterator[Step]:
             "Test disaster recovery",
             OTHER_SITE,
             key="test-recovery",
-            how=" ".join(_test_instructions(plan, with_tpm)),
-            commands=_test_failover_commands(plan),
+            how=_test_instructions(plan, with_tpm),
             expected=(
                 "The VMs are running within each group's recovery time objective: "
                 f"{join_names(demands, len(demands))}."
@@ -130,7 +126,11 @@ def _copy_certificates(names: Sequence[str]) -> Step:
     )
 
 
-def _test_instructions(plan: Plan, with_tpm: Sequence[str]) -> Iterator[str]:
+def _test_instructions(plan: Plan, with_tpm: Sequence[str]) -> Iterator[Instruction]:
+    yield Caution(
+        "Connect the recovered VMs to an isolated network before you start them, and leave the "
+        "production VMs running."
+    )
     yield (
         "Recover one VM from each group at the recovery site, together with any VMs that it "
         "depends on."
@@ -139,11 +139,15 @@ def _test_instructions(plan: Plan, with_tpm: Sequence[str]) -> Iterator[str]:
         yield f"Include {with_tpm[0]}, which has a virtual TPM."
     if needed := unprotected_dependencies(plan):
         yield f"Restore {join_names(vm.name for vm in needed)} from a backup."
-    yield (
-        "Connect the recovered VMs to an isolated network before you start them, and leave the "
-        "production VMs running. Record how long the recovery takes, and delete any temporary "
-        "copies."
-    )
+    if _by_replica(plan):
+        yield run(
+            "Start-VMFailover -VMName <replica VM> -AsTest", lead="Create a test copy of a replica."
+        )
+        yield run(
+            "Stop-VMFailover -VMName <replica VM>",
+            lead="Connect, start and check the copy. Then end the test, which deletes it.",
+        )
+    yield "Record how long the recovery takes, and delete any temporary copies."
 
 
 def _initial_copy_note(plan: Plan) -> str:
@@ -155,14 +159,6 @@ def _initial_copy_note(plan: Plan) -> str:
     if not longest:
         return ""
     return f" At {replica_link_speeds(plan)}, it takes about {duration(longest * 60)}."
-
-
-def _test_failover_commands(plan: Plan) -> Iterator[str]:
-    if _by_replica(plan):
-        name = placeholder("replica VM")
-        yield command("Start-VMFailover", VMName=name, AsTest=ON)
-        yield "# Connect, start and check the test VM. Then end the test, which deletes it:"
-        yield command("Stop-VMFailover", VMName=name)
 
 
 def _replica_steps(plan: Plan) -> Iterator[Step]:
@@ -188,10 +184,14 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
         "each node at both sites",
         key="prepare-replica",
         how=(
-            "In Failover Cluster Manager, add the Hyper-V Replica Broker role once to each "
-            "cluster, with an IP address and a name of up to 15 characters. Configure the broker "
-            "to accept replication from the other site and to store the replicas on cluster "
-            f"storage. Enable the {rule} firewall rule on every node. {trust}"
+            (
+                "In Failover Cluster Manager, add the Hyper-V Replica Broker role once to each "
+                "cluster, with an IP address and a name of up to 15 characters.",
+                "Configure the broker to accept replication from the other site and to store the "
+                "replicas on cluster storage.",
+                f"Enable the {rule} firewall rule on every node.",
+                f"{trust}",
+            )
         ),
         commands=(
             # Windows translates the display name of a rule, but not its name.
@@ -202,40 +202,32 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
     )
     takes = _initial_copy_note(plan)
     groups = entries(replica_data(plan)["Replicas"])
-    name = next(iter(texts(groups[0]["Names"])), None)
     ordered = [each for group in groups for each in texts(group.get("KeepWriteOrder"))]
     has_interval = at_least(plan.oldest_version, "2012r2")
-    intervals = by_key((each["Seconds"], vm) for each in groups for vm in texts(each["Names"]))
-    paces = [
-        f"{vm_list(names)} every {duration(seconds / 60)}"
-        for seconds, names in intervals.items()
-        if isinstance(seconds, int)
-    ]
-    notes = f" Replicate {', and '.join(paces)}." if has_interval and paces else ""
-    node = placeholder("owner node")
-    if ordered:
-        notes += f" Preserve the write order across disks for {vm_list(ordered)}."
+    commands: list[str] = []
+    alike = by_key(((e["Seconds"], vm in ordered), vm) for e in groups for vm in texts(e["Names"]))
+    for (seconds, is_ordered), names in alike.items():
+        enable = command(
+            "Enable-VMReplication -VMName $name -ComputerName $node",
+            **connection,
+            ReplicationFrequencySec=seconds if has_interval else OMIT,
+            EnableWriteOrderPreservationAcrossDisks=is_ordered or OMIT,
+        )
+        commands += for_each(
+            "name",
+            names,
+            "$node = (Get-ClusterGroup -Name $name).OwnerNode.Name",
+            enable,
+            "Start-VMInitialReplication -VMName $name -ComputerName $node",
+        )
     yield once(
         "Replicate the VMs with Hyper-V Replica",
         key="replicate-vms",
         before_script="Wait until after business hours, because the script starts the initial "
         "replication.",
         script="Copy-VMs-to-other-site.ps1",
-        how=(
-            f"Enable replication for each VM.{notes} Start the initial "
-            f"replication outside business hours.{takes}"
-        ),
-        commands=(
-            command(
-                "Enable-VMReplication",
-                VMName=name,
-                ComputerName=node,
-                **connection,
-                ReplicationFrequencySec=groups[0]["Seconds"] if has_interval else OMIT,
-                EnableWriteOrderPreservationAcrossDisks=name in ordered or OMIT,
-            ),
-            command("Start-VMInitialReplication", VMName=name, ComputerName=node),
-        ),
+        how=f"Start the initial replication outside business hours.{takes}",
+        commands=commands,
         expected="Measure-VMReplication shows the health Normal for every replicated VM.",
     )
 

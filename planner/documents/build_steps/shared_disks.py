@@ -3,29 +3,40 @@
 from collections.abc import Iterator
 
 from planner.analysis.capacity.storage_pool import pool_drives
-from planner.core.formatting import and_list
 from planner.core.plan import Plan
-from planner.documents.build_steps.command_line import OMIT, ON, Code, command, placeholder
+from planner.documents.acceptance.conditions import other_nodes
+from planner.documents.build_steps.command_line import (
+    Code,
+    argument,
+    block,
+    command,
+    placeholder,
+)
 from planner.documents.build_steps.data_values import Entry
-from planner.documents.build_steps.model import Phase, Step, each_node
-from planner.documents.build_steps.plan_terms import BLOCK, is_2008r2, uses_s2d
-from planner.documents.build_steps.psd1 import is_usable
+from planner.documents.build_steps.model import Step, each_node, run
+from planner.documents.build_steps.plan_terms import (
+    BLOCK,
+    count_text,
+    disk_name,
+    is_2008r2,
+    uses_s2d,
+)
+from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import disk_data, formatting_node
+from planner.documents.content.steps import Caution, Commands
 
-DISK_NUMBER = placeholder("disk number")
 NUMBER = Code("$number")
+DEFAULT_UNIT, MAX_DEFAULT_UNIT_GIB = 4096, 16384
+ONLINE = (
+    "Set-Disk -Number $number -IsOffline $false",
+    "Set-Disk -Number $number -IsReadOnly $false",
+)
+LIST_LUNS = (
+    "Get-WmiObject Win32_DiskDrive | Format-Table Index, SCSILogicalUnit, SerialNumber, Size"
+)
 
 
-def disks(plan: Plan) -> Phase:
-    """Return the phase that prepares the disks for the cluster.
-
-    Each shared disk is partitioned and formatted on one node only. For Storage Spaces Direct, the
-    local drives are cleared instead, because the pool needs empty drives.
-    """
-    return Phase(title="Prepare the disks", steps=tuple(_disk_steps(plan)))
-
-
-def _disk_steps(plan: Plan) -> Iterator[Step]:
+def disks(plan: Plan) -> Iterator[Step]:
     volumes = plan.volumes_on(*BLOCK)
     if nodes := dict.fromkeys(filter(None, (formatting_node(plan, each) for each in volumes))):
         yield _format_disks(plan, tuple(nodes))
@@ -34,8 +45,7 @@ def _disk_steps(plan: Plan) -> Iterator[Step]:
 
 
 def _format_disks(plan: Plan, nodes: tuple[str, ...]) -> Step:
-    planned = disk_data(plan)
-    formatted = [disk for disk in planned if "PassThrough" not in disk]
+    is_formatted = any("PassThrough" not in disk for disk in disk_data(plan))
     return each_node(
         plan,
         "Initialize and format the disks",
@@ -43,71 +53,107 @@ def _format_disks(plan: Plan, nodes: tuple[str, ...]) -> Step:
         nodes=nodes,
         script="Format-disks.ps1",
         automatic=True,
-        how=" ".join(_format_notes(plan, planned, formatted, nodes)),
-        commands=_format_commands(plan, formatted[0]) if formatted else (),
-        expected="Every formatted disk is online on this node and has its planned label."
-        if formatted
-        else "Every disk is initialized and offline.",
+        how=(
+            run(LIST_LUNS, lead="Find each LUN's index."),
+            Caution(
+                "Formatting destroys all data. Confirm each disk's LUN, size and serial number "
+                "first."
+                + f" Leave the disks offline on {other_nodes(plan)}."
+                * (len(plan.nodes) > 1)
+            ),
+            *_format_commands(plan, names_node=len(nodes) > 1),
+        ),
+        verify="Get-Volume" * (is_formatted and not is_2008r2(plan)),
+        expected="Every disk is initialized and offline."
+        if not is_formatted
+        else "Every volume has its label."
+        if is_2008r2(plan)
+        else "lists every label.",
     )
 
 
-def _format_notes(
-    plan: Plan, planned: list[Entry], formatted: list[Entry], nodes: tuple[str, ...]
-) -> Iterator[str]:
-    yield (
-        "Formatting destroys all data, so first confirm each disk's LUN ID, size and serial number."
-    )
-    if len(formatted) > 1:
-        yield (
-            f"The commands are for {formatted[0]['Name']}. Repeat them for the other disks with "
-            "the values in the “Storage” chapter."
+def _format_commands(plan: Plan, *, names_node: bool) -> Iterator[Commands]:
+    volumes = {disk_name(plan, each): each for each in plan.volumes_on(*BLOCK)}
+    defined: tuple[str, ...] = ()
+    lead = "Run each disk's line."
+    for planned in disk_data(plan):
+        volume = volumes[str(planned["Name"])]
+        # Stating the default allocation unit lets all disks share one function.
+        has_default = (
+            planned.get("FileSystem") == "NTFS"
+            and 0 < (volume.size_gib or 0) < MAX_DEFAULT_UNIT_GIB
         )
-    if len(nodes) > 1:
-        for node in nodes:
-            names = and_list(str(disk["Name"]) for disk in planned if disk["Node"] == node)
-            yield f"Prepare {names} on {node}."
-    mounted = [f"{d['Name']} at {d['MountPoint']}" for d in formatted if "MountPoint" in d]
-    if mounted:
-        yield f"Mount {and_list(mounted)}."
-    if raw := [str(disk["Name"]) for disk in planned if "PassThrough" in disk]:
-        names, them = and_list(raw), "them" if len(raw) > 1 else "it"
-        yield f"For pass-through use, initialize {names} and leave {them} offline and unformatted."
-    if len(plan.nodes) > 1:
-        others = "the other node" if len(plan.nodes) == 2 else "the other nodes"
-        yield f"Leave each disk offline on {others}."
+        disk: Entry = {"UnitBytes": DEFAULT_UNIT, **planned} if has_default else planned
+        function = tuple(_diskpart(disk) if is_2008r2(plan) else _cmdlets(disk))
+        unit = disk.get("UnitBytes")
+        values = {"number": "<index>", "label": argument(disk["Name"], "label")}
+        if isinstance(unit, int):
+            values["unit"] = str(unit) if is_2008r2(plan) else f"{unit // 1024}KB"
+        if "MountPoint" in disk:
+            values["path"] = argument(disk["MountPoint"], "path")
+        if function != defined:
+            head = f"function PrepareDisk(${', $'.join(values)})"
+            yield run(
+                *block(head, function),
+                lead="Redefine the function for the next disks."
+                if defined
+                else "Define this function.",
+            )
+        label = (
+            f"On {disk['Node']}" * names_node,
+            (volume.array or "") * (len(plan.storage.arrays) > 1),
+            "" if volume.lun_id is None else f"LUN {volume.lun_id}",
+            f"{count_text(volume.size_gib)} GiB" if volume.size_gib else "",
+        )
+        yield Commands(
+            (" ".join(("PrepareDisk", *values.values())),),
+            ", ".join(filter(None, label)),
+            lead * (function != defined),
+        )
+        defined = function
 
 
-def _format_commands(plan: Plan, disk: Entry) -> Iterator[str]:
-    yield "Get-WmiObject Win32_DiskDrive | Format-Table Index, SCSILogicalUnit, SerialNumber, Size"
-    if is_2008r2(plan):
-        name = str(disk["Name"])
-        label = name if is_usable(name) else placeholder("label").text
-        unit = f" unit={disk['UnitBytes']}" if "UnitBytes" in disk else ""
-        yield "diskpart"
-        yield f"select disk {DISK_NUMBER.text}"
-        yield "online disk noerr"
-        yield "attributes disk clear readonly"
-        yield f"convert {str(disk['PartitionStyle']).lower()}"
-        yield "create partition primary"
-        yield f'format fs=ntfs label="{label}"{unit} quick'
-        yield "exit"
-        return
-    yield from _online_commands()
-    yield command("Initialize-Disk", Number=NUMBER, PartitionStyle=disk["PartitionStyle"])
-    partition = command("New-Partition", DiskNumber=NUMBER, UseMaximumSize=ON)
-    volume = command(
-        "Format-Volume",
-        FileSystem=disk["FileSystem"],
-        NewFileSystemLabel=disk["Name"],
-        AllocationUnitSize=disk.get("UnitBytes", OMIT),
+def _cmdlets(disk: Entry) -> Iterator[str]:
+    yield from ONLINE
+    # A disk that holds data is initialized already, so the function stops here.
+    yield command(
+        "Initialize-Disk", Number=NUMBER, PartitionStyle=disk["PartitionStyle"], ErrorAction="Stop"
     )
-    yield f"{partition} | {volume}"
+    if "PassThrough" in disk:
+        yield "Set-Disk -Number $number -IsOffline $true"
+        return
+    yield "$partition = New-Partition -DiskNumber $number -UseMaximumSize"
+    unit = " -AllocationUnitSize $unit" * ("UnitBytes" in disk)
+    yield (
+        f"$partition | Format-Volume -FileSystem {disk['FileSystem']} -NewFileSystemLabel "
+        f"$label{unit}"
+    )
+    if "MountPoint" in disk:
+        if not str(disk["MountPoint"]).endswith(":"):
+            yield "New-Item -ItemType Directory -Force -Path $path"
+        yield "$partition | Add-PartitionAccessPath -AccessPath $path"
 
 
-def _online_commands() -> Iterator[str]:
-    yield f"{NUMBER.text} = {DISK_NUMBER.text}"
-    online = command("Set-Disk", Number=NUMBER, IsOffline=False)
-    yield f"{online}; {command('Set-Disk', Number=NUMBER, IsReadOnly=False)}"
+def _diskpart(disk: Entry) -> Iterator[str]:
+    """Yield commands that run diskpart with a script, which stops at its first error."""
+    lines = [
+        "select disk $number",
+        "online disk noerr",
+        "attributes disk clear readonly",
+        f"convert {str(disk['PartitionStyle']).lower()}",
+    ]
+    if "PassThrough" in disk:
+        lines.append("offline disk")
+    else:
+        unit = " unit=$unit" * ("UnitBytes" in disk)
+        lines += ["create partition primary", f'format fs=ntfs label=""$label""{unit} quick']
+    if str(disk.get("MountPoint")).endswith(":"):
+        lines.append("assign letter=$($path[0])")
+    elif "MountPoint" in disk:
+        yield "New-Item -ItemType Directory -Force -Path $path"
+        lines.append('assign mount=""$path""')
+    yield "Set-Content -Path disk.txt -Value " + ", ".join(f'"{each}"' for each in lines)
+    yield "diskpart /s disk.txt"
 
 
 def _clear_drives(plan: Plan) -> Step:
@@ -121,17 +167,24 @@ def _clear_drives(plan: Plan) -> Step:
         script="Clear-drives.ps1",
         automatic=True,
         how=(
-            "Erase each pool drive whose partition style is not RAW. This destroys all data on the "
-            "drive, so check its size and serial number first, and never select the boot disk. If "
-            "a drive is not listed because it belongs to an old pool, make that pool writable with "
-            "Set-StoragePool -IsReadOnly $false. Delete it with Remove-VirtualDisk and "
-            "Remove-StoragePool, and then run Reset-PhysicalDisk on its drives."
+            run(
+                "Get-Disk | Format-Table Number, Model, SerialNumber, Size, PartitionStyle, IsBoot",
+                lead="Find the pool drives whose partition style is not RAW.",
+            ),
+            Caution(
+                "Erasing destroys all data on a drive. Confirm its size and serial number first, "
+                "and never select the boot disk."
+            ),
+            run(
+                *for_each(
+                    "number",
+                    placeholder("disk numbers"),
+                    *ONLINE,
+                    "Clear-Disk -Number $number -RemoveData -RemoveOEM",
+                ),
+                lead="Erase those drives, if there are any.",
+            ),
         ),
-        commands=(
-            "Get-Disk | Format-Table Number, Model, SerialNumber, Size, PartitionStyle, IsBoot",
-            *_online_commands(),
-            command("Clear-Disk", Number=NUMBER, RemoveData=ON, RemoveOEM=ON),
-            "Get-PhysicalDisk | Format-Table SerialNumber, CanPool, CannotPoolReason",
-        ),
-        expected=f"CanPool is True for {drives}.",
+        verify="Get-PhysicalDisk",
+        expected=f"shows CanPool as True for {drives}.",
     )

@@ -34,7 +34,7 @@ def step_list(plan: Plan, *, moves: bool) -> str:
 
 
 def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
-    listed = (step for phase in steps(plan, moves=() if moves else None) for step in phase.steps)
+    listed = (step for stage in steps(plan, moves=() if moves else None) for step in stage.steps)
     # The migration takes weeks, so Build-node.ps1 ends before it.
     found = list(takewhile(lambda step: step.key != FIRST_STEP, listed))
     # In a rolling upgrade, each node rejoins the cluster before the next one is removed.
@@ -71,7 +71,17 @@ def _step(step: Step, *, alone: bool) -> dict[str, Data]:
             InstallsDrivers=True if step.key == "install-drivers" else None,
             Together=True if together else None,
             Before=Shown(step.before_script) if step.before_script else None,
-            How=Shown(step.how) if step.how and not step.automatic else None,
+            How=None if step.automatic else Shown(" ".join(_manual_work(step))),
         ),
         "Expected": Shown(step.expected),
     }
+
+
+def _manual_work(step: Step) -> Iterator[str]:
+    if step.optional:
+        yield f"This step is optional. To leave it out, use -Skip {step.number}."
+    if step.commands and not step.script:
+        yield "The build plan has the commands for this step."
+    yield step.how or "Confirm the expected result."
+    if step.unscripted:
+        yield f"Run this yourself: {'; '.join(step.unscripted)}"

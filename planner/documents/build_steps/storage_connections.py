@@ -5,13 +5,25 @@ from collections.abc import Iterator
 from planner.analysis.connections.storage_paths import paths_to, storage_ports
 from planner.core.array_types import uses_single_subnet
 from planner.core.formatting import and_list, pluralize
-from planner.core.plan import Plan
+from planner.core.grouping import by_key
+from planner.core.plan import Connection, Plan
 from planner.core.standby import standby_ports
-from planner.documents.build_steps.command_line import OMIT, command, placeholder
+from planner.documents.build_steps.address_commands import own_address
+from planner.documents.build_steps.command_line import (
+    NO_PROMPT,
+    OMIT,
+    Code,
+    Value,
+    command,
+    literal,
+    placeholder,
+)
 from planner.documents.build_steps.data_values import Entry, entries, texts
-from planner.documents.build_steps.model import Phase, Step, each_node
+from planner.documents.build_steps.model import Step, each_node, run
 from planner.documents.build_steps.node_data import node_data
 from planner.documents.build_steps.plan_terms import BLOCK, is_2008r2, uses_mpio
+from planner.documents.build_steps.psd1 import Data
+from planner.documents.build_steps.repetition import Variable, per_item, per_node
 from planner.documents.build_steps.storage_data import (
     POLICIES,
     claims_disks,
@@ -20,43 +32,35 @@ from planner.documents.build_steps.storage_data import (
     paths_per_lun,
     presenting_arrays,
 )
+from planner.documents.content.steps import Instruction
 from planner.schema import Node
 
-BY_HBA = {"fibre_channel": "Fibre Channel", "sas": "SAS"}
-VENDOR_GUIDANCE = (
-    "Check the array vendor's MPIO guidance, which takes precedence over this step, and set any "
-    "timers that it specifies."
-)
+VENDOR_GUIDANCE = "If the array's vendor requires its own DSM or timers, follow its guide instead."
 ALUA_DEFAULT = "round robin with subset"  # what the Microsoft DSM selects for an ALUA array
-VENDOR_DSM = "If the vendor requires its own DSM, install it and skip the rest of this step."
 
 
-def iscsi(plan: Plan) -> Phase:
-    """Return the phase that configures MPIO and then the iSCSI portals and sessions."""
-    return Phase(
-        title="Connect the nodes to iSCSI storage",
-        steps=tuple(_iscsi_steps(plan)) if plan.has_storage("iscsi") else (),
-    )
-
-
-def fibre_channel_and_sas(plan: Plan) -> Phase:
-    """Return the phase that claims Fibre Channel and SAS disks for MPIO."""
-    kinds = [kind for kind in plan.storage_types if kind in BY_HBA]
-    steps: list[Step] = []
-    if kinds and not plan.has_storage("iscsi"):  # the iSCSI phase claims all disks
-        steps += [*_claim(plan), *_set_timers(plan), _check_disks(plan)]
-    return Phase(
-        title=f"Connect the nodes over {and_list(BY_HBA[kind] for kind in kinds)}",
-        steps=tuple(steps),
-    )
+def connect_storage(plan: Plan) -> Iterator[Step]:
+    """Yield the steps that configure MPIO and connect the nodes to their LUNs."""
+    if plan.has_storage(*BLOCK):
+        yield from _claim(plan)
+        yield from _iscsi_steps(plan) if plan.has_storage("iscsi") else ()
+        yield from _set_timers(plan)
+        yield _check_disks(plan)
 
 
 def _iscsi_steps(plan: Plan) -> Iterator[Step]:
-    yield from _claim(plan)
     ports = {n.name: {p.kind for p in storage_ports(plan, n, "iscsi")} for n in plan.nodes}
     by_hba = [name for name, kinds in ports.items() if kinds == {"hbas"}]
     if by_windows := [node for node in plan.nodes if node.name not in by_hba]:
-        sessions = entries(node_data(plan, by_windows[0]).get("Sessions"))
+        sessions = {
+            node.name: entries(node_data(plan, node).get("Sessions")) for node in by_windows
+        }
+        counts = {len(each) for each in sessions.values()}
+        count = (
+            pluralize(max(counts), "session")
+            if len(counts) == 1 and max(counts)
+            else "every session"
+        )
         yield each_node(
             plan,
             "Connect the iSCSI sessions",
@@ -65,11 +69,18 @@ def _iscsi_steps(plan: Plan) -> Iterator[Step]:
             before_script=" ".join(_single_subnet_notes(plan)),
             script="Connect-iSCSI.ps1",
             automatic=not is_2008r2(plan),
-            how=" ".join(_session_notes(plan, by_windows[0], sessions)),
-            commands=_session_commands(plan, sessions),
+            how=(
+                *_single_subnet_notes(plan),
+                *(
+                    _sessions_by_hand(plan, sessions)
+                    if is_2008r2(plan)
+                    else _connect(plan, sessions)
+                ),
+            ),
+            verify="" if is_2008r2(plan) else "Get-IscsiSession",
             expected="Every session is connected and appears on the Favorite Targets tab."
             if is_2008r2(plan)
-            else "Get-IscsiSession lists every planned session as connected and persistent.",
+            else f"lists {count} as connected and persistent.",
         )
     if by_hba:
         yield each_node(
@@ -83,8 +94,6 @@ def _iscsi_steps(plan: Plan) -> Iterator[Step]:
             ),
             expected="The HBAs list every session, and the sessions persist after a restart.",
         )
-    yield from _set_timers(plan)
-    yield _check_disks(plan)
 
 
 def _single_subnet_notes(plan: Plan) -> Iterator[str]:
@@ -95,78 +104,85 @@ def _single_subnet_notes(plan: Plan) -> Iterator[str]:
         )
 
 
-def _session_notes(plan: Plan, node: Node, sessions: list[Entry]) -> Iterator[str]:
-    """Yield the instructions for connecting the sessions, with the addresses of one node."""
-    yield from _single_subnet_notes(plan)
-    portals: dict[str, list[str]] = {}
-    for each in sessions:
-        if each["Initiator"] and each["Portal"]:
-            portals.setdefault(str(each["Initiator"]), []).append(str(each["Portal"]))
-    if portals:
-        pairs = ", and ".join(f"from {own} to {and_list(ports)}" for own, ports in portals.items())
-        yield f"Create one persistent session for each path. On {node.name}, connect {pairs}."
-        yield "Use the target names that discovery returns, because they can differ between ports."
-    else:
-        yield "Connect each iSCSI NIC to the array ports on its network with persistent sessions."
-    if is_2008r2(plan):
-        multipath = " and enable multi-path" if uses_mpio(plan) else ""
-        yield (
-            "Add the portals, and run iscsicpl to open iSCSI Initiator. For each session, select "
-            "the target and click Connect. Add the connection to the favorite "
-            f"targets{multipath}. Under Advanced, select the initiator and target IP addresses."
-        )
-        if any("Chap" in each for each in sessions):
-            yield (
-                "Enter the CHAP name and secret in the same dialog. If the array also requires "
-                "CHAP for discovery, add the portals on the Discovery tab with these credentials."
-            )
-        if any(each.get("Chap") == "MUTUALCHAP" for each in sessions):
-            yield "For mutual CHAP, first set the initiator's secret on the Configuration tab."
-        return
-    if len(sessions) > 1:
-        yield "Repeat the commands for each session."
-    yield from _chap_notes(sessions)
-
-
-def _chap_notes(sessions: list[Entry]) -> Iterator[str]:
-    if sessions and sessions[0].get("Chap") == "MUTUALCHAP":
-        yield (
-            "Mutual CHAP requires two different secrets. Pass the secret that authenticates the "
-            "array to Set-IscsiChapSecret, and the secret that authenticates the node to "
-            "Connect-IscsiTarget."
-        )
+def _sessions_by_hand(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instruction]:
+    sessions = [each for own in by_node.values() for each in own]
+    portals = dict.fromkeys(each["Portal"] for each in sessions if each["Portal"])
     if any("Chap" in each for each in sessions):
         yield (
-            "If the array also requires CHAP for discovery, add the same three CHAP parameters to "
-            "New-IscsiTargetPortal."
+            "If the array requires CHAP for discovery, add the portals on the Discovery tab of "
+            "iSCSI Initiator."
+        )
+    yield run(
+        *(f"iscsicli QAddTargetPortal {each}" for each in portals),
+        "iscsicpl",
+        lead="Add the portals, and open iSCSI Initiator.",
+    )
+    if any(each.get("Chap") == "MUTUALCHAP" for each in sessions):
+        yield "For mutual CHAP, set the initiator's secret on the Configuration tab."
+    yield (
+        "For each session, select the target and click Connect. Add the connection to the "
+        f"favorite targets{' and enable multi-path' * uses_mpio(plan)}."
+    )
+    chap = ", and enter the CHAP name and secret" * any("Chap" in each for each in sessions)
+    yield f"Under Advanced, select the initiator and target IP addresses{chap}."
+    for name, own in by_node.items():
+        ends = by_key(
+            (e["Initiator"], str(e["Portal"])) for e in own if e["Initiator"] and e["Portal"]
+        )
+        if pairs := [f"from {start} to {and_list(ports)}" for start, ports in ends.items()]:
+            yield f"On {name}, connect {', and '.join(pairs)}."
+
+
+def _connect(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instruction]:
+    chap = {e["Array"]: e["Chap"] for own in by_node.values() for e in own if "Chap" in e}
+    logins = {array: f"$chap{number if number > 1 else ''}" for number, array in enumerate(chap, 1)}
+    if "MUTUALCHAP" in chap.values():
+        yield run(
+            "Set-IscsiChapSecret -ChapSecret <array secret>",
+            lead="Set the secret that authenticates the array. It must differ from the node's.",
+        )
+    for array, login in logins.items():
+        which = f" for {literal(array, 'array')}" * (len(logins) > 1)
+        yield run(
+            f"{login} = (Get-Credential).GetNetworkCredential()",
+            lead=f"Enter the node's CHAP name and secret{which}.",
         )
 
+    def session(path: tuple[Value, Entry], var: Variable) -> Iterator[str]:
+        start, data = path
+        ends = {
+            "InitiatorPortalAddress": var("from", start),
+            "TargetPortalAddress": var("to", data.get("Portal")),
+        }
+        login = logins.get(data.get("Array"))
+        yield command("$portal = New-IscsiTargetPortal", **ends)
+        yield command(
+            "Connect-IscsiTarget",
+            NodeAddress=data.get("Target")
+            or Code("(Get-IscsiTarget -IscsiTargetPortal $portal).NodeAddress"),
+            **ends,
+            IsPersistent=True,
+            IsMultipathEnabled=uses_mpio(plan),
+            AuthenticationType=data.get("Chap", OMIT),
+            ChapUsername=Code(f"{login}.UserName") if login else OMIT,
+            ChapSecret=Code(f"{login}.Password") if login else OMIT,
+        )
 
-def _session_commands(plan: Plan, sessions: list[Entry]) -> Iterator[str]:
-    if is_2008r2(plan):
-        portals = dict.fromkeys(each["Portal"] for each in sessions if each["Portal"])
-        yield from (f"iscsicli QAddTargetPortal {portal}" for portal in portals)
-        yield "iscsicpl"
-        return
-    first = sessions[0] if sessions else {"Multipath": uses_mpio(plan)}
-    ends = {
-        "TargetPortalAddress": first.get("Portal"),
-        "InitiatorPortalAddress": first.get("Initiator"),
-    }
-    chap = first.get("Chap")
-    if chap == "MUTUALCHAP":
-        yield command("Set-IscsiChapSecret", ChapSecret=placeholder("array secret"))
-    yield command("New-IscsiTargetPortal", **ends)
-    yield command(
-        "Connect-IscsiTarget",
-        NodeAddress=first.get("Target") or placeholder("name from Get-IscsiTarget"),
-        **ends,
-        IsPersistent=True,
-        IsMultipathEnabled=first["Multipath"],
-        AuthenticationType=chap or OMIT,
-        ChapUsername=placeholder("name") if chap else OMIT,
-        ChapSecret=placeholder("node secret") if chap else OMIT,
-    )
+    def sessions(node: Node, var: Variable) -> Iterator[str]:
+        own: dict[Data, Connection] = {
+            c.interface.address: c
+            for c in plan.connections_by_node[node.name.casefold()]
+            if c.interface.address
+        }
+        paths = [
+            (own_address(plan, c, var) if (c := own.get(each.get("Initiator"))) else None, each)
+            for each in by_node[node.name] or [{}]
+        ]
+        return per_item("Connect", paths, session)
+
+    if not all(by_node.values()):
+        yield "Connect each iSCSI NIC to every array port on its network."
+    yield from per_node([node for node in plan.nodes if node.name in by_node], sessions)
 
 
 def _claim(plan: Plan) -> Iterator[Step]:
@@ -174,16 +190,33 @@ def _claim(plan: Plan) -> Iterator[Step]:
     if not uses_mpio(plan):
         return
     if data := mpio_data(plan):
+        is_known = not mpio.policy or mpio.policy.casefold() in (*POLICIES, ALUA_DEFAULT)
+        needs_ids = bool(data["FibreChannel"]) and not is_2008r2(plan)
         yield each_node(
             plan,
             "Claim the disks for MPIO",
             key="claim-disks",
-            before_script=f"{VENDOR_GUIDANCE} {VENDOR_DSM}",
+            before_script=VENDOR_GUIDANCE,
             script="Claim-disks.ps1",
-            automatic=not mpio.policy or mpio.policy.casefold() in (*POLICIES, ALUA_DEFAULT),
-            how=" ".join(_claim_notes(plan)),
-            commands=(*_claim_commands(plan, data), "Restart-Computer"),
-            expected="After the restart, mpclaim -h lists the claimed hardware IDs.",
+            automatic=is_known,
+            how=(
+                VENDOR_GUIDANCE,
+                run(
+                    "Get-MPIOAvailableHW -BusType FibreChannel" * needs_ids,
+                    lead="Find the array's vendor and product IDs.",
+                ),
+                run(
+                    *_claim_commands(plan, data),
+                    "Restart-Computer",
+                    lead="Claim the disks. The node restarts.",
+                ),
+                ""
+                if is_known
+                else "Follow the vendor's guide to set the load balancing policy to "
+                f"{mpio.policy}.",
+            ),
+            verify="mpclaim -h",
+            expected="lists the claimed hardware IDs.",
         )
         return
     yield each_node(
@@ -197,18 +230,6 @@ def _claim(plan: Plan) -> Iterator[Step]:
         + (f" Set the load balancing policy to {mpio.policy}." if mpio.policy else ""),
         expected="After a restart, all nodes list the same DSM version.",
     )
-
-
-def _claim_notes(plan: Plan) -> Iterator[str]:
-    policy = plan.storage.mpio.policy
-    yield from (VENDOR_GUIDANCE, VENDOR_DSM)
-    if policy and policy.casefold() in POLICIES:
-        yield f"Set the load balancing policy to {policy} before you claim the disks."
-    yield "Claim the shared disks with the Microsoft DSM, and restart the node."
-    if policy and policy.casefold() == ALUA_DEFAULT:
-        yield f"On an ALUA array, the load balancing policy defaults to {policy}."
-    elif policy and policy.casefold() not in POLICIES:
-        yield f"Then follow the array vendor's guide to set the load balancing policy to {policy}."
 
 
 def _claim_commands(plan: Plan, mpio: Entry) -> Iterator[str]:
@@ -226,13 +247,12 @@ def _claim_commands(plan: Plan, mpio: Entry) -> Iterator[str]:
     yield "Set-MPIOSetting -NewPathVerificationState Enabled"
     yield from (command("Enable-MSDSMAutomaticClaim", BusType=bus) for bus in buses)
     if mpio["FibreChannel"]:
-        yield "Get-MPIOAvailableHW -BusType FibreChannel"
         yield command(
             "New-MSDSMSupportedHW",
-            VendorId=placeholder("listed vendor ID"),
-            ProductId=placeholder("listed product ID"),
+            VendorId=placeholder("vendor ID"),
+            ProductId=placeholder("product ID"),
         )
-        yield "Update-MPIOClaimedHW"
+        yield f"Update-MPIOClaimedHW {NO_PROMPT}"
 
 
 def _set_timers(plan: Plan) -> Iterator[Step]:
@@ -259,25 +279,32 @@ def _set_timers(plan: Plan) -> Iterator[Step]:
     )
 
 
+def list_paths(plan: Plan) -> str:
+    last = max(len(plan.volumes_on(*BLOCK)) - 1, 0)
+    return f"0..{last} | ForEach-Object {{ mpclaim -s -d $_ }}"
+
+
 def _check_disks(plan: Plan) -> Step:
     """Return the step that verifies that each LUN appears once, with all paths, after a restart."""
     listing = (
         "Get-WmiObject -Class Win32_DiskDrive | Format-Table Index, Model, SCSILogicalUnit, Size"
         if is_2008r2(plan)
-        else "Get-Disk | Format-Table Number, FriendlyName, SerialNumber, Size"
+        else "Get-Disk"
     )
-    paths = (f"mpclaim -s -d {placeholder('MPIO disk number').text}",)
-    where = " in the vendor's DSM tool" if uses_mpio(plan) and not claims_disks(plan) else ""
+    paths = (list_paths(plan),) * claims_disks(plan)
+    has_tool = uses_mpio(plan) and not claims_disks(plan)
     return each_node(
         plan,
         "Verify the disks and storage paths",
         key="check-disks",
         before_script="Restart the node, unless you have just done so.",
         script="Check-disks.ps1",
-        how="Restart the node to confirm that it reconnects on its own, and then list its disks."
-        + (f" Check the number of paths to each LUN{where}." if uses_mpio(plan) else ""),
-        commands=(listing, *(("mpclaim -s -d", *paths) if claims_disks(plan) else ())),
-        unscripted=paths if claims_disks(plan) else (),
+        how=(
+            "Restart the node to prove that it reconnects, and list its disks.",
+            run(listing, *paths),
+            "Count the paths to each LUN in the vendor's DSM tool." * has_tool,
+        ),
+        unscripted=paths,
         expected=f"Each LUN is listed only once{_paths_text(plan)}.{_policy_text(plan)}",
     )
 
@@ -291,10 +318,7 @@ def _policy_text(plan: Plan) -> str:
         "round robin": " (Round Robin with Subset on an ALUA array)",
         ALUA_DEFAULT: " on an ALUA array",
     }.get(policy.casefold(), "")
-    return (
-        f" If you kept the Microsoft DSM, the load balancing policy is {policy}{alua}, unless the "
-        "vendor specifies another."
-    )
+    return f" The Microsoft DSM uses {policy}{alua}."
 
 
 def _paths_text(plan: Plan) -> str:

@@ -10,7 +10,7 @@ from planner.documents.build_steps.address_commands import (
     frame_size_command,
     remove_temporary_commands,
 )
-from planner.documents.build_steps.command_line import ON, command
+from planner.documents.build_steps.command_line import NO_PROMPT, ON, command
 from planner.documents.build_steps.connections import temporary_interface
 from planner.documents.build_steps.node_data import (
     host_adapter_data,
@@ -61,7 +61,7 @@ def _team(plan: Plan, node: Node, team: NicTeam) -> Iterator[str]:
     if isinstance(mtu := data.get("Mtu"), int):
         yield frame_size_command(data["Members"], mtu)
     yield command(
-        "New-NetLbfoTeam",
+        f"New-NetLbfoTeam {NO_PROMPT}",
         Name=team.name,
         TeamMembers=data["Members"],
         TeamingMode=data["Mode"],
@@ -69,7 +69,9 @@ def _team(plan: Plan, node: Node, team: NicTeam) -> Iterator[str]:
     )
     for each in vlan_adapters(plan, team, node):
         name = interface_alias(plan, each)
-        yield command("Add-NetLbfoTeamNic", Team=team.name, Name=name, VlanID=each.network.vlan)
+        yield command(
+            f"Add-NetLbfoTeamNic {NO_PROMPT}", Team=team.name, Name=name, VlanID=each.network.vlan
+        )
 
 
 def _switch(data: dict[str, Data]) -> Iterator[str]:

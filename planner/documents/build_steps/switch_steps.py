@@ -10,10 +10,11 @@ from planner.documents.build_steps.address_steps import host_address_steps
 from planner.documents.build_steps.command_line import command
 from planner.documents.build_steps.connections import is_tagged, temporary_interface
 from planner.documents.build_steps.manual_settings import frame_size, in_driver
-from planner.documents.build_steps.model import DESK, Step, each_node, once
+from planner.documents.build_steps.model import DESK, Step, each_node, once, run
 from planner.documents.build_steps.network_checks import check_connections
 from planner.documents.build_steps.node_data import own_switches, virtual_san_data
 from planner.documents.build_steps.plan_terms import (
+    behind_switch_or_team,
     first_connections,
     has_server_core,
     hyper_v_manager,
@@ -23,15 +24,17 @@ from planner.documents.build_steps.plan_terms import (
     vlan_adapters,
     vlan_text,
 )
+from planner.documents.build_steps.repetition import Variable, per_node
 from planner.documents.build_steps.switch_commands import (
     replaces_temporary,
     switch_commands,
     virtual_nics,
 )
+from planner.documents.content.steps import Caution, Instruction
 from planner.schema import NicTeam, Node, VirtualSwitch
 
-AT_CONSOLE = "Work at the console or through the BMC, because this step interrupts the network."
-KEEP_CONSOLE = "Keep the node's console open, because this step interrupts the network."
+AT_CONSOLE = Caution("This step interrupts the network. Work at the console or through the BMC.")
+KEEP_CONSOLE = Caution("This step interrupts the network. Keep the node's console open.")
 
 
 def switch_steps(plan: Plan) -> Iterator[Step]:
@@ -54,8 +57,8 @@ def switch_steps(plan: Plan) -> Iterator[Step]:
         yield from host_address_steps(plan)
     if plan.virtual_sans and plan.nodes and not is_2008r2(plan):
         yield _virtual_sans(plan)
-    if not by_atc:
-        yield from check_connections(plan, is_virtual=True)
+    ready = (each for each in plan.connections if not (by_atc and behind_switch_or_team(each)))
+    yield from check_connections(plan, ready)
 
 
 def create_switches(plan: Plan) -> Iterator[Step]:
@@ -74,56 +77,24 @@ def create_switches(plan: Plan) -> Iterator[Step]:
         title = f"Create the virtual switch{'es' if len(names) > 1 else ''} {and_list(names)}"
     else:
         title = "Create the remaining virtual NICs"
-    manual = list(_after_teaming(plan, teams))
+    verify, result = "Get-NetAdapter", "lists the new vEthernet adapters."
+    if teams:
+        verify, result = "Get-NetLbfoTeam", f"shows {and_list(team.name for team in teams)} as Up."
+    elif not virtual_nics(plan, node):
+        verify, result = "Get-VMSwitch", f"lists {and_list(names)}."
     yield each_node(
         plan,
         title,
         key="create-virtual-switches",
         script="Create-virtual-switches.ps1",
-        how=" ".join((*_switch_actions(plan, node, teams, names), *manual)),
-        expected=" ".join(_switch_results(plan, node, teams, names)),
-        commands=switch_commands(plan, node),
+        how=(
+            AT_CONSOLE if any(replaces_temporary(plan, each) for each in plan.nodes) else "",
+            *per_node(plan.nodes, lambda each, _: switch_commands(plan, each)),
+            *_after_teaming(plan, teams),
+        ),
+        verify=verify,
+        expected=result,
     )
-
-
-def _switch_actions(
-    plan: Plan, node: Node, teams: list[NicTeam], switches: list[str]
-) -> Iterator[str]:
-    adapters = virtual_nics(plan, node)
-    parts = and_list(
-        f"the {one if count == 1 else many}"
-        for count, one, many in (
-            (len(teams), "team", "teams"),
-            (len(switches), "virtual switch", "virtual switches"),
-            (len(adapters), "host's virtual NIC", "host's virtual NICs"),
-        )
-        if count
-    )
-    temporary = temporary_interface(plan, node)
-    if not temporary or not replaces_temporary(plan, node):
-        yield f"Create {parts}."
-        return
-    yield AT_CONSOLE
-    if not temporary.network.dhcp:
-        yield f"Remove the temporary IP address, and then create {parts}."
-    elif is_tagged(plan, temporary):
-        yield f"Clear the VLAN ID on {temporary.nics[0].name}, and then create {parts}."
-    else:
-        yield f"Create {parts}."
-    if is_tagged(plan, temporary):
-        yield f"If VLAN {temporary.network.vlan} was left untagged earlier, have it tagged now."
-
-
-def _switch_results(
-    plan: Plan, node: Node, teams: list[NicTeam], switches: list[str]
-) -> Iterator[str]:
-    if teams:
-        yield f"Get-NetLbfoTeam shows {and_list(team.name for team in teams)} as Up."
-    if switches:
-        names = and_list(f"“{name}”" for name in switches)
-        yield f"Get-VMSwitch lists {names} on the node."
-    if adapters := virtual_nics(plan, node):
-        yield f"Get-NetAdapter lists the new vEthernet adapter{'s' * (len(adapters) > 1)}."
 
 
 def _after_teaming(plan: Plan, teams: list[NicTeam]) -> Iterator[str]:
@@ -150,27 +121,24 @@ def _is_gigabit(plan: Plan, team: NicTeam) -> bool:
 
 
 def _virtual_sans(plan: Plan) -> Step:
-    sans = [virtual_san_data(plan.nodes[0], each) for each in plan.virtual_sans]
+    def create(node: Node, _: Variable) -> Iterator[str]:
+        for san in (virtual_san_data(node, each) for each in plan.virtual_sans):
+            yield command(
+                "New-VMSan",
+                Name=san["Name"],
+                WorldWideNodeName=san["Nodes"],
+                WorldWidePortName=san["Ports"],
+            )
+
+    npiv = "Make sure that NPIV is enabled on the HBA ports and the switch ports."
     return each_node(
         plan,
         "Create the virtual SANs",
         key="create-virtual-sans",
-        before_script="Make sure that NPIV is enabled on the HBA ports and the switch ports.",
+        before_script=npiv,
         script="Create-virtual-SANs.ps1",
-        how=(
-            "Make sure that NPIV is enabled on both the HBA ports and the switch ports. Then "
-            "create each virtual SAN on its HBA ports."
-        ),
+        how=(npiv, *per_node(plan.nodes, create)),
         expected=f"Get-VMSan lists {and_list(each.name for each in plan.virtual_sans)}.",
-        commands=(
-            command(
-                "New-VMSan",
-                Name=each["Name"],
-                WorldWideNodeName=each["Nodes"],
-                WorldWidePortName=each["Ports"],
-            )
-            for each in sans
-        ),
     )
 
 
@@ -186,9 +154,13 @@ def _switches_of_vmm(plan: Plan) -> Step:
         f"Create {names} in VMM",
         key="create-vmm-switches",
         how="Add the host to VMM and apply the logical switch."
-        + (" Create a virtual NIC for each host network on that switch." if has_adapters else ""),
+        + (
+            " Create a virtual NIC for each host network on that switch, with the address in "
+            "“Values”."
+            if has_adapters
+            else ""
+        ),
         expected=f"Get-VMSwitch lists {names}, and ipconfig /all shows the planned addresses.",
-        shows="host_addresses",
     )
 
 
@@ -227,7 +199,7 @@ def _vendor_team(plan: Plan, team: NicTeam) -> Step:
     split = vlan_adapters(plan, team)
     nics = [nic.name for node in plan.nodes[:1] for nic in plan.nics_below(node, team.name)[0]]
     first = next(filter(None, (temporary_interface(plan, node) for node in plan.nodes)), None)
-    sentences: list[str] = []
+    sentences: list[Instruction] = []
     commands: list[str] = []
     # The vendor's teaming software would hide an address that is left on one of the team's NICs.
     if first is not None and first.team is team:
@@ -237,6 +209,7 @@ def _vendor_team(plan: Plan, team: NicTeam) -> Step:
             "Set-temporary-address.ps1 -Undo.",
         ]
         commands += remove_temporary_commands(plan, first)
+        sentences.append(run(*commands))
         if is_2008r2(plan) and is_tagged(plan, first):
             sentences.append(f"Also remove its VLAN ID {in_driver(plan)}.")
     members = f" from {and_list(nics)}" if nics else ""
@@ -257,11 +230,10 @@ def _vendor_team(plan: Plan, team: NicTeam) -> Step:
         plan,
         f"Create NIC team {team.name}",
         key=f"create-team:{team.name}",
-        how=" ".join(sentences),
+        how=sentences,
         expected=f"Windows lists the adapters {names}, and all team members are up."
         if split
         else f"Windows shows a single adapter named {team.name}, and all team members are up.",
-        commands=commands,
     )
 
 
@@ -277,13 +249,11 @@ def _old_switch(plan: Plan, switch: VirtualSwitch) -> Step:
         plan,
         f"Create the virtual network {switch.name}",
         key=f"create-virtual-network:{switch.name}",
-        how=" ".join(
-            (
-                *((KEEP_CONSOLE if has_server_core(plan) else AT_CONSOLE,) if is_shared else ()),
-                f"In {hyper_v_manager(plan)}, open Virtual Network Manager and create "
-                f"{'a' if kind == 'private' else 'an'} {kind} network{uplink}.",
-                *(_old_sharing(plan, switch) if kind == "external" else ()),
-            )
+        how=(
+            *((KEEP_CONSOLE if has_server_core(plan) else AT_CONSOLE,) if is_shared else ()),
+            f"In {hyper_v_manager(plan)}, open Virtual Network Manager and create "
+            f"{'a' if kind == 'private' else 'an'} {kind} network{uplink}.",
+            *(_old_sharing(plan, switch) if kind == "external" else ()),
         ),
         expected=(
             "Hyper-V Manager shows the virtual network with exactly the same name on every node."

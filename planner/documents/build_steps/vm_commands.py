@@ -1,16 +1,30 @@
 """Commands and instructions that create and configure VMs, based on the scripts' VM data."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
 
 from planner.core.formatting import join_names
+from planner.core.grouping import by_key
+from planner.core.host_ports import vm_switches
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan, at_least
-from planner.documents.build_steps.command_line import OMIT, ON, Code, command, placeholder
+from planner.documents.build_steps.command_line import (
+    OMIT,
+    ON,
+    Code,
+    Value,
+    command,
+    literal,
+    placeholder,
+)
 from planner.documents.build_steps.data_values import Entry, entries, gigabytes, texts
+from planner.documents.build_steps.model import run
 from planner.documents.build_steps.name_lists import MAX_NAMES, vm_list
-from planner.documents.build_steps.plan_terms import is_2008r2
+from planner.documents.build_steps.plan_terms import hyper_v_switch_name, is_2008r2
 from planner.documents.build_steps.psd1 import Data
-from planner.documents.build_steps.vm_data import memory_mib, vm_groups
+from planner.documents.build_steps.repetition import Variable, for_each, per_item
+from planner.documents.build_steps.vm_data import PRIORITIES, memory_mib, vm_groups
+from planner.documents.content.steps import Commands
 from planner.schema.fields import Version
 
 STOP_ACTIONS = "the automatic stop action and the cluster's offline action"
@@ -43,20 +57,12 @@ SETTINGS: tuple[tuple[str, object, Version, str], ...] = (
         "failover changes the address.",
     ),
 )
-
-
-def example_vm(plan: Plan) -> Entry | None:
-    """Return the data of the VM that the commands are shown for, preferring a clustered one."""
-    groups = vm_groups(plan)
-    return next((each for each in groups if each["HighlyAvailable"]), groups[0] if groups else None)
-
-
-def vm_name(vm: Entry) -> str:
-    return texts(vm["Names"])[0]
+NAME = Code("$name")
+TIME_SERVICE = "2497F4DE-E9FA-4204-80E4-4B75C46419C0"  # Windows translates its name, but not its ID
 
 
 def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
-    """Yield an instruction for each setting that the commands for one example VM do not cover.
+    """Yield an instruction for each setting that only some VMs need, to be made by hand.
 
     ``without`` is the key of a setting that the caller describes itself.
     """
@@ -67,7 +73,15 @@ def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
         if names and key != without and at_least(plan.oldest_version, since):
             listed = vm_list(natural_sorted(names))
             yield instruction.format("all VMs" if len(names) == total > 2 else listed)
-    yield from _vlan_note(plan)
+    if limited := [vm.name for vm in plan.vms if vm.owners and vm.highly_available]:
+        yield f"Set the possible owners of {join_names(limited, MAX_NAMES)}."
+    if local := [vm.name for vm in plan.vms if not vm.highly_available]:
+        yield f"Do not create a clustered role for {join_names(local, MAX_NAMES)}."
+    yield from device_settings(plan)
+
+
+def device_settings(plan: Plan) -> Iterator[str]:
+    """Yield an instruction for each kind of host device that VMs use."""
     has_san = plan.has_storage("fibre_channel")
     plain = {
         "Attach the pass-through disks to {}.": [
@@ -81,23 +95,10 @@ def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
         "Enable SR-IOV for the planned NICs of {}.": [
             vm for vm in plan.vms if any(nic.sr_iov for nic in vm.nics) and not is_2008r2(plan)
         ],
-        "Do not create a clustered role for {}.": [
-            vm for vm in plan.vms if not vm.highly_available
-        ],
     }
     for instruction, vms in plain.items():
         if vms:
             yield instruction.format(join_names((vm.name for vm in vms), MAX_NAMES))
-
-
-def _vlan_note(plan: Plan) -> Iterator[str]:
-    """Name the VMs that need a VLAN ID, if the example commands do not set one."""
-    example = example_vm(plan)
-    if not example or is_2008r2(plan) or any("VlanId" in e for e in entries(example["Nics"])[:1]):
-        return
-    tagged = (vm for vm in vm_groups(plan) if any(e.get("VlanId") for e in entries(vm["Nics"])))
-    if names := natural_sorted([name for vm in tagged for name in texts(vm["Names"])]):
-        yield f"Use Set-VMNetworkAdapterVlan to set the planned VLAN IDs for {vm_list(names)}."
 
 
 def _memory(size_gib: Data) -> Code:
@@ -106,123 +107,210 @@ def _memory(size_gib: Data) -> Code:
     return gigabytes(size_gib)
 
 
-def create_commands(vm: Entry) -> Iterator[str]:
-    """Yield the commands that create a VM with its first virtual disk."""
-    name, disks = vm_name(vm), entries(vm["Disks"])
-    file = Code("$disk.Path")
-    for disk in disks[:1]:
-        path = f"{disk['Folder']}\\{name}\\{disk['File']}" if disk["Folder"] else None
-        is_child = disk["Kind"] == "Differencing"
-        size = {"ParentPath": placeholder("parent disk")}
-        if not is_child:
-            size = {"SizeBytes": gigabytes(disk["SizeGB"])}
-        yield f"$disk = {command('New-VHD', Path=path, **size)} -{disk['Kind']}"
+def create_commands(plan: Plan, groups: Sequence[Entry]) -> Iterator[str]:
+    """Yield the commands that create the VMs, and then those that only some of them need."""
+    guests = list(dict.fromkeys(vm["GuestOS"] for vm in groups))
+    images = {each: Code(f"$iso{number}") for number, each in enumerate(guests, start=1)}
+    if len(guests) > 1:
+        yield from (
+            f"{e.text} = <ISO path> # {literal(guest, 'OS')[:50]}" for guest, e in images.items()
+        )
+
+    def create(vm: Entry, var: Variable) -> Iterator[str]:
+        image = var("iso", images[vm["GuestOS"]]) if len(guests) > 1 else placeholder("ISO path")
+        lines = tuple(_new_vm(plan, vm, var, image))
+        return _for_vms(var("names", vm["Names"]), lines)
+
+    def add_disk(pair: tuple[Entry, Entry], var: Variable) -> Iterator[str]:
+        attach = "Add-VMHardDiskDrive -VMName $name -Path $disk -ControllerType SCSI"
+        return _for_vms(var("names", pair[0]["Names"]), (*_new_disk(pair[1], var), attach))
+
+    yield from per_item("CreateVMs", groups, create)
+    yield from per_item(
+        "AddDisk", [(vm, e) for vm in groups for e in entries(vm["Disks"])[1:]], add_disk
+    )
+    yield from _where_needed(groups, partial(_guest_commands, plan))
+
+
+def _for_vms(names: Value, lines: Iterable[str]) -> Iterator[str]:
+    if isinstance(names, list) and len(names) == 1:
+        return iter((f"$name = {literal(names, 'name')}", *lines))
+    return for_each("name", names, *lines)
+
+
+def _where_needed(
+    groups: Sequence[Entry], write: Callable[[Entry], Iterable[tuple[str, ...]]]
+) -> Iterator[str]:
+    """Yield each set of commands once, for all VMs that need it."""
+    needed = by_key(
+        (lines, name) for vm in groups for lines in write(vm) for name in texts(vm["Names"])
+    )
+    for lines, names in needed.items():
+        yield from for_each("name", names, *lines)
+
+
+def _new_disk(disk: Entry, var: Variable) -> Iterator[str]:
+    folder, file = var("folder", disk["Folder"]), var("file", disk["File"])
+    yield f"$disk = {literal(folder, 'folder')}, $name, {literal(file, 'file')} -join '\\'"
+    if disk["Kind"] == "Differencing":
+        yield 'New-VHD -Path $disk -Differencing -ParentPath (Read-Host -Prompt "Parent of $disk")'
+    else:
+        yield command(
+            f"New-VHD -Path $disk -{disk['Kind']}",
+            SizeBytes=var("size", gigabytes(disk["SizeGB"])),
+            ErrorAction="Stop",
+        )
+
+
+def _new_vm(plan: Plan, vm: Entry, var: Variable, image: Value) -> Iterator[str]:
+    disks = entries(vm["Disks"])
+    if disks:
+        yield from _new_disk(disks[0], var)
     yield command(
         "New-VM",
-        Name=name,
-        Path=vm["Folder"],
+        Name=NAME,
+        Path=var("folder", vm["Folder"]),
         Generation=vm.get("Generation", OMIT),
-        MemoryStartupBytes=_memory(vm["MemoryGB"]),
-        VHDPath=file if disks else OMIT,
+        MemoryStartupBytes=var("memory", _memory(vm["MemoryGB"])),
+        VHDPath=Code("$disk") if disks else OMIT,
     )
+    yield _processor_command(plan, var("cpus", vm["Processors"]))
+    yield "Set-VMMemory -VMName $name -DynamicMemoryEnabled $false"
+    for nic in entries(vm["Nics"])[:1]:
+        # A new VM comes with a default adapter, which makes way for the planned ones.
+        yield "Remove-VMNetworkAdapter -VMName $name"
+        yield from _new_nic(nic, var)
+    if vm.get("Generation", 1) == 1:  # only this generation comes with a DVD drive
+        yield command("Set-VMDvdDrive", VMName=NAME, Path=image)
+    else:
+        yield command("Add-VMDvdDrive", VMName=NAME, Path=image)
+        yield "Set-VMFirmware -VMName $name -FirstBootDevice (Get-VMDvdDrive -VMName $name)"
 
 
-def media_commands(vm: Entry) -> Iterator[str]:
-    """Yield the commands that let a new VM boot from its installation media.
-
-    Only a generation 1 VM comes with a DVD drive.
-    """
-    name, image = vm_name(vm), placeholder("ISO file on cluster storage")
-    if vm.get("Generation", 1) == 1:
-        yield command("Set-VMDvdDrive", VMName=name, Path=image)
-        return
-    yield command("Add-VMDvdDrive", VMName=name, Path=image)
-    drive = Code(f"({command('Get-VMDvdDrive', VMName=name)})")
-    yield command("Set-VMFirmware", VMName=name, FirstBootDevice=drive)
-
-
-def configure_commands(plan: Plan, vm: Entry, *, exists: bool) -> Iterator[str]:
-    """Yield the commands that set a VM's processors, memory and first NIC.
-
-    ``exists`` is true for a migrated VM, whose memory and NICs were set by the migration tool.
-    """
-    name, is_compatible = vm_name(vm), plan.live_migration.processor_compatibility is True
-    is_dynamic = is_compatible and at_least(plan.oldest_version, "2025")
+def _new_nic(nic: Entry, var: Variable) -> Iterator[str]:
+    name = var("nic", nic["Name"])
     yield command(
-        "Set-VMProcessor",
-        VMName=name,
-        Count=vm["Processors"],
+        "Add-VMNetworkAdapter", VMName=NAME, Name=name, SwitchName=var("vswitch", nic["Switch"])
+    )
+    if "VlanId" in nic:
+        yield command(
+            "Set-VMNetworkAdapterVlan -VMName $name",
+            VMNetworkAdapterName=name,
+            Access=ON,
+            VlanId=var("vlan", nic["VlanId"]),
+        )
+
+
+def _processor_command(plan: Plan, count: Value) -> str:
+    is_compatible = plan.live_migration.processor_compatibility is True
+    is_dynamic = is_compatible and at_least(plan.oldest_version, "2025")
+    return command(
+        "Set-VMProcessor -VMName $name",
+        Count=count,
         CompatibilityForMigrationEnabled=is_compatible or OMIT,
         CompatibilityForMigrationMode="CommonClusterFeatureSet" if is_dynamic else OMIT,
     )
-    has_range = bool(vm.get("MaximumGB"))
-    yield command(
-        "Set-VMMemory",
-        VMName=name,
-        StartupBytes=_memory(vm["MemoryGB"]) if exists else OMIT,
-        DynamicMemoryEnabled=has_range,
-        MinimumBytes=_memory(vm["MinimumGB"]) if has_range else OMIT,
-        MaximumBytes=_memory(vm["MaximumGB"]) if has_range else OMIT,
-    )
-    yield from _guest_commands(plan, vm)
-    if nics := entries(vm["Nics"]):
-        yield from _nic_commands(plan, vm, nics[0], exists=exists)
 
 
-def _nic_commands(plan: Plan, vm: Entry, nic: Entry, *, exists: bool) -> Iterator[str]:
-    name = vm_name(vm)
-    target: dict[str, Data | Code] = {"VMName": name}
-    if not exists:
-        # A new VM comes with a default adapter, which makes way for the planned ones.
-        yield command("Remove-VMNetworkAdapter", VMName=name)
-        yield command(
-            "Add-VMNetworkAdapter", VMName=name, Name=nic["Name"], SwitchName=nic["Switch"]
-        )
-    # With -VMName, the cmdlets change all NICs, and the engineer repeats them for every VM.
-    if any(len(each.nics) > 1 for each in plan.vms):
-        found = command("Get-VMNetworkAdapter", VMName=name, Name=OMIT if exists else nic["Name"])
-        yield f"$nic = ({found})[0]" if exists else f"$nic = {found}"
-        target = {"VMNetworkAdapter": Code("$nic")}
-    if exists:
-        yield command("Connect-VMNetworkAdapter", **target, SwitchName=nic["Switch"])
-    if "VlanId" in nic:
-        yield command("Set-VMNetworkAdapterVlan", **target, Access=ON, VlanId=nic["VlanId"])
+def _guest_commands(plan: Plan, vm: Entry) -> Iterator[tuple[str, ...]]:
+    for nic in entries(vm["Nics"])[1:]:
+        yield tuple(_new_nic(nic, lambda _, value: value))
     if vm.get("StaticMac"):
-        yield command("Set-VMNetworkAdapter", **target, StaticMacAddress=placeholder("MAC address"))
-
-
-def _guest_commands(plan: Plan, vm: Entry) -> Iterator[str]:
-    name, template = vm_name(vm), vm.get("SecureBoot")
-    if template and vm.get("Generation") == 2:
+        yield tuple(
+            for_each(
+                "nic",
+                Code("Get-VMNetworkAdapter -VMName $name"),
+                "$mac = '02' + [Guid]::NewGuid().ToString('N').Substring(22)",
+                "Set-VMNetworkAdapter -VMName $name -Name $nic.Name -StaticMacAddress $mac",
+            )
+        )
+    if vm.get("MaximumGB"):
+        limits = {f"{each}Bytes": _memory(vm[f"{each}GB"]) for each in ("Minimum", "Maximum")}
+        yield (command("Set-VMMemory -VMName $name -DynamicMemoryEnabled $true", **limits),)
+    if (template := vm.get("SecureBoot")) and vm.get("Generation") == 2:
         setting = "EnableSecureBoot" if template == "Off" else "SecureBootTemplate"
-        yield command("Set-VMFirmware", VMName=name, **{setting: template})
+        firmware = [f"Set-VMFirmware -VMName $name -{setting} {template}"]
+    else:
+        firmware = []
+    if vm.get("Tpm"):  # the template cannot be changed afterward
+        firmware += [
+            "Set-VMKeyProtector -VMName $name -NewLocalKeyProtector",
+            "Enable-VMTPM -VMName $name",
+        ]
+    if firmware:
+        yield tuple(firmware)
     if vm.get("NoCheckpoints") and at_least(plan.oldest_version, "2016"):
-        yield command("Set-VM", Name=name, CheckpointType="Disabled")
+        yield ("Set-VM -Name $name -CheckpointType Disabled",)
+    if action := vm.get("StopAction"):
+        yield (f"Set-VM -Name $name -AutomaticStopAction {action}",)
     if vm.get("OwnTime"):
         yield (
-            f"{command('Get-VMIntegrationService', VMName=name)} | "
-            "Where-Object { $_.Name -eq 'Time Synchronization' } | Disable-VMIntegrationService"
+            f"Get-VMIntegrationService -VMName $name | Where-Object {{ $_.Id -like "
+            f"'*{TIME_SERVICE}' }} | Disable-VMIntegrationService",
         )
 
 
-def role_commands(plan: Plan, vm: Entry) -> Iterator[str]:
-    """Yield the commands that make a VM a clustered role, with its priority and possible owners."""
-    if not vm["HighlyAvailable"]:
-        return
-    role = command("Get-ClusterGroup", Name=vm_name(vm))
-    name = {"Name": vm_name(vm)} if is_2008r2(plan) else {}
-    yield command("Add-ClusterVirtualMachineRole", VirtualMachine=vm_name(vm), **name)
-    if "Priority" in vm and not is_2008r2(plan):
-        yield f"({role}).Priority = {vm['Priority']}"
-    if "Owners" in vm:
-        owners = command("Set-ClusterOwnerNode", Owners=vm["Owners"])
-        yield f"{role} | Get-ClusterResource | {owners}"
+def configure_commands(plan: Plan) -> Iterator[Commands]:
+    """Yield the commands for a migrated VM. They have blanks, because VMs arrive one by one."""
+    yield run("$name = <VM name>")
+    if not is_2008r2(plan):
+        switches = [hyper_v_switch_name(plan, each.name) for each in vm_switches(plan)]
+        yield run(
+            _processor_command(plan, placeholder("vCPUs")),
+            "Set-VMMemory -VMName $name -StartupBytes <GiB>GB -DynamicMemoryEnabled $false",
+        )
+        if any(vm.dynamic_memory for vm in plan.vms):
+            yield run(
+                "Set-VMMemory -VMName $name -DynamicMemoryEnabled $true -MinimumBytes <GiB>GB "
+                "-MaximumBytes <GiB>GB",
+                lead="If the VM uses Dynamic Memory, set its range.",
+            )
+        yield run(
+            "$nic = @(Get-VMNetworkAdapter -VMName $name)[<NIC number> - 1]",
+            command(
+                "Connect-VMNetworkAdapter -VMNetworkAdapter $nic",
+                SwitchName=switches[0] if len(switches) == 1 else None,
+            ),
+            lead="Connect each NIC.",
+        )
+        yield run(
+            "Set-VMNetworkAdapterVlan -VMNetworkAdapter $nic -Access -VlanId <VLAN>",
+            lead="If the NIC is on a tagged VLAN, set it.",
+        )
+    yield run(_add_role(plan), lead="Make the VM a clustered role, unless it already is one.")
+    if any(vm.priority not in (None, "medium") for vm in plan.vms) and not is_2008r2(plan):
+        yield run(
+            "(Get-ClusterGroup -Name $name).Priority = <priority>",
+            lead="Set its priority: 3000 (high), 2000 (medium), 1000 (low) or 0 (no auto start).",
+        )
 
 
-def role_notes(plan: Plan) -> Iterator[str]:
-    """Yield what an engineer needs to know to repeat ``role_commands`` for the other VMs."""
-    priorities = {vm.get("Priority") for vm in vm_groups(plan) if vm["HighlyAvailable"]}
-    if len(priorities) > 1 and not is_2008r2(plan):
-        yield "The priorities are 3000 (high), 2000 (medium), 1000 (low) and 0 (no auto start)."
-    if limited := [vm.name for vm in plan.vms if vm.owners and vm.highly_available]:
-        yield f"Set the possible owners of {join_names(limited, MAX_NAMES)}."
+def _add_role(plan: Plan) -> str:
+    return "Add-ClusterVirtualMachineRole -VirtualMachine $name" + " -Name $name" * is_2008r2(plan)
+
+
+def role_commands(plan: Plan, groups: Sequence[Entry]) -> Iterator[str]:
+    """Yield the commands that make VMs clustered roles, with their priorities and owners."""
+
+    def settings(vm: Entry) -> Iterator[tuple[str, ...]]:
+        resources = "Get-ClusterGroup -Name $name | Get-ClusterResource"
+        if vm.get("Priority") not in (None, PRIORITIES["medium"]) and not is_2008r2(plan):
+            yield (f"(Get-ClusterGroup -Name $name).Priority = {vm['Priority']}",)
+        if "Owners" in vm:
+            yield (command(f"{resources} | Set-ClusterOwnerNode", Owners=vm["Owners"]),)
+        if "StopAction" in vm and not is_2008r2(plan):
+            action = 3 if vm["StopAction"] == "TurnOff" else 2
+            yield (
+                f"{resources} | Where-Object {{ $_.ResourceType -like 'Virtual Machine' }} | "
+                f"Set-ClusterParameter -Name OfflineAction -Value {action}",
+            )
+
+    clustered = [vm for vm in groups if vm["HighlyAvailable"]]
+    names = [name for vm in clustered for name in texts(vm["Names"])]
+    if len(names) > MAX_NAMES and len(clustered) == len(groups) and not is_2008r2(plan):
+        yield from _for_vms(
+            Code("(Get-VM | Where-Object { !$_.IsClustered }).Name"), [_add_role(plan)]
+        )
+    elif names:
+        yield from _for_vms(names, [_add_role(plan)])
+    yield from _where_needed(clustered, settings)

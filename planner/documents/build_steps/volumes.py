@@ -1,14 +1,22 @@
 """Build steps for the Cluster Shared Volumes, their read cache and Storage Replica."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from planner.analysis.connections.storage_paths import paths_to
 from planner.analysis.failures.replicas import storage_replica_of
 from planner.core.formatting import and_list, join_names
 from planner.core.plan import Plan, at_least
-from planner.documents.build_steps.command_line import Code, command, literal
+from planner.documents.build_steps.command_line import (
+    Code,
+    Value,
+    argument,
+    block,
+    command,
+    literal,
+)
 from planner.documents.build_steps.data_values import Entry, entries, gigabytes
-from planner.documents.build_steps.model import Phase, Step, once
+from planner.documents.build_steps.model import Step, once, run
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.plan_terms import (
     disk_name,
@@ -16,6 +24,7 @@ from planner.documents.build_steps.plan_terms import (
     storage_replica_sources,
     uses_storage_replica,
 )
+from planner.documents.build_steps.repetition import Variable, per_item
 from planner.documents.build_steps.storage_data import (
     POOL,
     encrypted_csvs,
@@ -23,6 +32,7 @@ from planner.documents.build_steps.storage_data import (
     shared_volumes,
     storage_data,
 )
+from planner.documents.content.steps import Caution, Commands
 from planner.schema import Volume
 
 POOL_NAME = Code("S2D*")
@@ -37,62 +47,55 @@ PARITY_TIER: Entry = {
 MIRROR_TIER: Entry = {"ResiliencySettingName": "Mirror", "NumberOfDataCopies": 4}
 
 
-def cluster_volumes(plan: Plan) -> Phase:
-    """Return the phase that creates the Cluster Shared Volumes and sets up their cache."""
-    return Phase(
-        title="Create the Cluster Shared Volumes",
-        steps=(_create(plan), *_encrypt(plan), *_test(plan), *_storage_replica(plan))
-        if shared_volumes(plan)
-        else (),
-    )
+def cluster_volumes(plan: Plan) -> Iterator[Step]:
+    """Yield the steps that create the Cluster Shared Volumes and set up their cache."""
+    if shared_volumes(plan):
+        yield from (_create(plan), *_encrypt(plan), *_test(plan), *_storage_replica(plan))
+
+
+def _volume_commands(plan: Plan, volume: Entry, var: Variable) -> Iterator[str]:
+    name = var("name", volume["Name"])
+    yield _volume_command(volume, var)
+    if not _needs_rename(plan, volume):
+        return
+    folder = name if volume["Folder"] == volume["Name"] else volume["Folder"]
+    yield _find_command(volume, name)
+    yield "$path = $csv.SharedVolumeInfo[0].FriendlyVolumeName"
+    # Only the volume's owner is sure to be allowed to rename its folder.
+    rename = [
+        "Invoke-Command -ComputerName $csv.OwnerNode -ArgumentList $path, "
+        f"{argument(folder, 'folder')} -ScriptBlock "
+        f"{{ Rename-Item -Path $args[0] -NewName $args[1] }}"
+    ]
+    if is_2008r2(plan):
+        rename = [
+            "Move-ClusterSharedVolume -Name $csv.Name -Node $env:COMPUTERNAME",
+            command("Rename-Item -Path $path", NewName=folder),
+        ]
+    # Windows may already have chosen this name, and cannot rename a folder to its current name.
+    yield from block(f"if ((Split-Path -Path $path -Leaf) -ne {literal(folder, 'folder')})", rename)
 
 
 def _create(plan: Plan) -> Step:
     data = storage_data(plan)
     volumes = entries(data["Volumes"])
-    # One example for each way to create a volume, such as from a LUN or with a resiliency type.
-    examples: dict[str, Entry] = {}
-    for volume in volumes:
-        settings = [volume.get(key) for key in ("FileSystem", "Resiliency", "Redundancy", "Tiers")]
-        examples.setdefault(repr(settings), volume)
     return once(
         "Create the Cluster Shared Volumes",
         key="create-csvs",
         script="Create-volumes.ps1",
         automatic=True,
-        how=" ".join(_notes(plan, volumes, list(examples.values()))),
+        how=Caution("Renaming a CSV's folder breaks the paths of any VMs on it.")
+        if any(_needs_rename(plan, each) for each in volumes)
+        else "",
         commands=(
             *(["(Get-Cluster).EnableSharedVolumes = 'Enabled/NoticeRead'"] * is_2008r2(plan)),
             *map(_tier_command, entries(data.get("StorageTiers"))),
-            *map(_volume_command, examples.values()),
-            *_rename_commands(plan, volumes),
+            *per_item("CreateVolume", volumes, partial(_volume_commands, plan)),
             *_cache_commands(plan),
         ),
-        expected="Get-ClusterSharedVolume lists "
-        f"{all_names(str(each['Name']) for each in volumes)} as online.",
+        verify="Get-ClusterSharedVolume",
+        expected=f"lists {all_names(str(each['Name']) for each in volumes)} as online.",
     )
-
-
-def _notes(plan: Plan, volumes: list[Entry], examples: list[Entry]) -> Iterator[str]:
-    if is_2008r2(plan):
-        yield "Enable Cluster Shared Volumes for the cluster."
-    if pooled := [str(each["Name"]) for each in volumes if "Pooled" in each]:
-        yield f"Create {all_names(pooled)} with the settings in the “Storage” chapter."
-    if on_luns := [str(each["Name"]) for each in volumes if "Pooled" not in each]:
-        yield f"Add {all_names(on_luns)} to Cluster Shared Volumes."
-    if renamed := _renamed(plan, volumes):
-        others = [each for each in renamed if each["Folder"] != each["Name"]]
-        yield from (
-            f"Make sure that the folder of {v['Name']} is named {v['Folder']}." for v in others
-        )
-        if len(renamed) > len(others):
-            yield f"Name each {'other ' if others else ''}CSV folder after its volume."
-        yield (
-            "Run the rename command on the volume's owner node. Do this before you create any "
-            "VMs, because a later rename breaks their paths."
-        )
-    if len(volumes) > len(examples):
-        yield f"The example commands are for {and_list(str(each['Name']) for each in examples)}."
 
 
 def _encrypt(plan: Plan) -> Iterator[Step]:
@@ -100,7 +103,7 @@ def _encrypt(plan: Plan) -> Iterator[Step]:
     if not names:
         return
     volumes = entries(storage_data(plan)["Volumes"])
-    first = next(each for each in volumes if each["Name"] == names[0])
+    encrypted = [each for each in volumes if each["Name"] in names]
     protector: tuple[str, ...]
     if at_least(plan.oldest_version, "2022"):
         unlocking = (
@@ -125,34 +128,40 @@ def _encrypt(plan: Plan) -> Iterator[Step]:
         "Encrypt the volumes with BitLocker",
         "the volume's owner node",
         key="encrypt-csvs",
-        how=f"Encrypt {all_names(names)} in maintenance mode. Store the recovery password that "
-        "Enable-BitLocker displays in a safe place outside the cluster. Wait until encryption is "
-        f"complete before you end maintenance mode. {unlocking}"
-        + (f" The example commands are for {names[0]}." if names[1:] else ""),
-        commands=(
-            _find_command(first),
-            "$path = $csv.SharedVolumeInfo[0].FriendlyVolumeName",
-            "$csv | Suspend-ClusterResource",
-            "Enable-BitLocker -MountPoint $path -RecoveryPasswordProtector -UsedSpaceOnly",
-            *protector,
-            "# Repeat the next command until VolumeStatus is FullyEncrypted.",
-            "Get-BitLockerVolume -MountPoint $path",
-            "$csv | Resume-ClusterResource",
+        how=(
+            Caution(
+                f"Store each recovery password in a safe place outside the cluster. {unlocking}"
+            ),
+            "Do all of the following for one volume at a time. First, select it.",
+            *(Commands((_find_command(e, e["Name"]),), str(e["Name"])) for e in encrypted),
+            "Encrypt it in maintenance mode.",
+            run(
+                "$path = $csv.SharedVolumeInfo[0].FriendlyVolumeName",
+                "$csv | Suspend-ClusterResource -Force",
+                "Enable-BitLocker -MountPoint $path -RecoveryPasswordProtector -UsedSpaceOnly",
+                *protector,
+            ),
+            "Wait until VolumeStatus is FullyEncrypted.",
+            run("Get-BitLockerVolume -MountPoint $path"),
+            "End maintenance mode.",
+            run("$csv | Resume-ClusterResource"),
         ),
         expected=f"{'Each volume' if names[1:] else names[0]} is fully encrypted, online and out "
         "of maintenance mode, and its recovery password is stored outside the cluster.",
     )
 
 
-def _find_command(volume: Entry) -> str:
+def _find_command(volume: Entry, name: Value) -> str:
     """Return the command that puts a Cluster Shared Volume into ``$csv``.
 
     New-Volume names the resource "Cluster Virtual Disk (NAME)" in the language of Windows, so only
     the part in parentheses is certain.
     """
     if "Pooled" not in volume:
-        return f"$csv = {command('Get-ClusterSharedVolume', Name=volume['Resource'])}"
-    ending = literal(f"({volume['Name']})", "Name")
+        return f"$csv = {command('Get-ClusterSharedVolume', Name=name)}"
+    ending = (
+        f'"({name.text})"' if isinstance(name, Code) else literal(f"({volume['Name']})", "Name")
+    )
     return f"$csv = Get-ClusterSharedVolume | Where-Object {{ $_.Name.EndsWith({ending}) }}"
 
 
@@ -167,13 +176,14 @@ def _tier_command(tier: Entry) -> str:
     )
 
 
-def _volume_command(volume: Entry) -> str:
+def _volume_command(volume: Entry, var: Variable) -> str:
+    name = var("name", volume["Name"])
     if "Pooled" not in volume:
-        return command("Add-ClusterSharedVolume", Name=volume["Resource"])
+        return command("Add-ClusterSharedVolume", Name=name)
     start = command(
         "New-Volume",
         StoragePoolFriendlyName=POOL_NAME,
-        FriendlyName=volume["Name"],
+        FriendlyName=name,
         FileSystem=volume["FileSystem"],
     )
     if "Tiers" in volume:
@@ -181,34 +191,16 @@ def _volume_command(volume: Entry) -> str:
         return command(start, StorageTierFriendlyNames=volume["Tiers"], StorageTierSizes=sizes)
     return command(
         start,
-        Size=gigabytes(volume["SizeGB"]),
+        Size=var("size", gigabytes(volume["SizeGB"])),
         ResiliencySettingName=volume["Resiliency"],
         PhysicalDiskRedundancy=volume["Redundancy"],
     )
 
 
-def _renamed(plan: Plan, volumes: list[Entry]) -> list[Entry]:
-    """Return the volumes whose folder does not get its planned name from Windows.
-
-    In Windows Server 2019 or later, New-Volume names the folder after the volume.
-    """
-    names_folder = at_least(plan.oldest_version, "2019")
-    return [
-        each
-        for each in volumes
-        if "Folder" in each
-        and not (names_folder and "Pooled" in each and each["Folder"] == each["Name"])
-    ]
-
-
-def _rename_commands(plan: Plan, volumes: list[Entry]) -> Iterator[str]:
-    for volume in _renamed(plan, volumes)[:1]:
-        yield _find_command(volume)
-        yield "$path = $csv.SharedVolumeInfo[0].FriendlyVolumeName"
-        rename = command("Rename-Item", Path=Code("$path"), NewName=volume["Folder"])
-        # Windows may already have chosen this name, and cannot rename a folder to its current name.
-        name = literal(volume["Folder"], "NewName")
-        yield f"if ($path.Split('\\')[-1] -ne {name}) {{ {rename} }}"
+def _needs_rename(plan: Plan, volume: Entry) -> bool:
+    """Return whether a volume's folder does not get its planned name from Windows."""
+    is_named = at_least(plan.oldest_version, "2019") and "Pooled" in volume
+    return "Folder" in volume and not (is_named and volume["Folder"] == volume["Name"])
 
 
 def _cache_commands(plan: Plan) -> Iterator[str]:
@@ -225,12 +217,20 @@ def _cache_commands(plan: Plan) -> Iterator[str]:
 def _test(plan: Plan) -> Iterator[Step]:
     if len(plan.nodes) < 2:
         return
-    first = entries(storage_data(plan)["Volumes"])[0]
     has_state = at_least(plan.oldest_version, "2012r2")
-    is_everywhere = all(_reaches_all_nodes(plan, each) for each in shared_volumes(plan))
-    owners = "every node" if is_everywhere else "every connected node"
-    volume = shared_volumes(plan)[0]
-    targets = [node.name for node in plan.nodes if is_presented(plan, volume, node)]
+    owners = {
+        disk_name(plan, each): [node.name for node in plan.nodes if is_presented(plan, each, node)]
+        for each in shared_volumes(plan)
+    }
+
+    def move(volume: Entry, var: Variable) -> Iterator[str]:
+        name = var("name", volume["Name"])
+        if "Pooled" in volume:
+            yield _find_command(volume, name)
+            name = Code("$csv.Name")
+        call = command("Move-ClusterSharedVolume", Name=name, Node=Code("$_"))
+        yield f"{literal(owners[str(volume['Name'])], 'node')} | ForEach-Object {{ {call} }}"
+
     has_script = not uses_storage_replica(plan)  # the script moves each volume to every node
     yield once(
         "Test CSV ownership moves",
@@ -238,41 +238,38 @@ def _test(plan: Plan) -> Iterator[Step]:
         script="Test-volumes.ps1" if has_script else "",
         automatic=has_script,
         how=(
-            f"Move each volume to {owners} in turn. After each move, create and delete a file on "
-            "the volume."
-        ),
-        commands=(
-            *([_find_command(first)] * ("Pooled" in first)),
-            command(
-                "Move-ClusterSharedVolume",
-                Name=Code("$csv.Name") if "Pooled" in first else first["Resource"],
-                Node=targets[-1] if targets else None,
+            run(
+                *per_item("MoveVolume", entries(storage_data(plan)["Volumes"]), move),
+                "Get-ClusterSharedVolumeState" * has_state,
             ),
-            *(["Get-ClusterSharedVolumeState | Format-Table Name, Node, StateInfo"] * has_state),
+            "From each node, create and delete a file on every volume.",
         ),
-        expected="Every volume stays online and writable." + (_states(plan) if has_state else ""),
+        expected="Every volume is writable." + (_states(plan) if has_state else ""),
     )
 
 
-def _reaches_all_nodes(plan: Plan, volume: Volume) -> bool:
-    """Return whether every node is known to have its own path to a volume."""
-    if plan.storage_of(volume) == POOL:
-        return True
+def _reaches_all_nodes(plan: Plan, volume: Volume, connected: set[str]) -> bool:
+    """Return whether every node is known to have its own path to a LUN."""
     array = plan.array_by_name.get((volume.array or "").casefold())
     if array is None or uses_storage_replica(plan):
         return False
-    return all(
-        is_presented(plan, volume, node) and paths_to(plan, node, array) for node in plan.nodes
-    )
+    return array.name in connected and all(is_presented(plan, volume, node) for node in plan.nodes)
 
 
 def _states(plan: Plan) -> str:
     """Return the sentences about the I/O mode that healthy volumes report, where it is certain."""
     volumes = shared_volumes(plan)
-    pooled = [each for each in volumes if plan.storage_of(each) == POOL]
-    # ReFS is the default in a storage pool, and NTFS on a LUN.
-    refs = [v for v in volumes if (v.file_system or ("refs" if v in pooled else "ntfs")) == "refs"]
-    direct = [v for v in volumes if v not in (*refs, *pooled) and _reaches_all_nodes(plan, v)]
+    connected = {
+        e.name for e in plan.storage.arrays if all(paths_to(plan, node, e) for node in plan.nodes)
+    }
+    refs, direct = [], []
+    for each in volumes:
+        is_pooled = plan.storage_of(each) == POOL
+        # ReFS is the default in a storage pool, and NTFS on a LUN.
+        if (each.file_system or ("refs" if is_pooled else "ntfs")) == "refs":
+            refs.append(each)
+        elif not is_pooled and _reaches_all_nodes(plan, each, connected):
+            direct.append(each)
     text = ""
     if direct:
         names = "" if direct == volumes else f" for {join_names(v.name for v in direct)}"
@@ -294,11 +291,14 @@ def _storage_replica(plan: Plan) -> Iterator[Step]:
         "the management computer",
         key="set-up-storage-replica",
         how=(
-            "The build kit does not cover this step, so follow Microsoft's guide “Stretch cluster "
-            "replication using shared storage”. Initialize the destination and log LUNs as GPT "
-            "disks, format them and add them to the cluster. Check the link and the log size with "
-            f"Test-SRTopology. Then replicate each volume that will hold VMs {pairs} in {mode}, "
-            "and wait for the initial synchronization to finish."
+            (
+                "The build kit does not cover this step, so follow Microsoft's guide “Stretch "
+                "cluster replication using shared storage”. Initialize the destination and log "
+                "LUNs as GPT disks, format them and add them to the cluster.",
+                "Check the link and the log size with Test-SRTopology.",
+                f"Replicate each volume that will hold VMs {pairs} in {mode}, and wait for the "
+                "initial synchronization to finish.",
+            )
         ),
         expected="Get-SRGroup reports the status ContinuouslyReplicating for every group.",
     )

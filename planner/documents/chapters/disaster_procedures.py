@@ -15,6 +15,7 @@ from planner.documents.acceptance.conditions import (
     runs_at_least,
     storage_is_repaired,
 )
+from planner.documents.build_steps.model import run
 from planner.documents.build_steps.plan_terms import (
     copying_arrays,
     storage_replica_sources,
@@ -22,30 +23,41 @@ from planner.documents.build_steps.plan_terms import (
 )
 from planner.documents.chapters.duty import Duty
 from planner.documents.chapters.resilience import manual_start_sentence
+from planner.documents.content.steps import Caution
 
 
 def quorum_loss(plan: Plan) -> Duty:
     witness = "" if plan.quorum.witness.type in (None, "none") else " or the witness"
-    work = (
-        "Event 1177 indicates that quorum was lost. Force quorum only if you cannot restore enough "
-        f"nodes{witness}. First, make sure that the unreachable nodes are really down, because two "
-        "active partitions can corrupt data."
+    warning = (
+        "Two active partitions can corrupt data. Make sure that the unreachable nodes are really "
+        "down."
     )
     if any(array.replicates_to for array in plan.storage.arrays):
-        work += " Also verify that the surviving copy of the storage is current and accepts writes."
-    work += " Then stop the Cluster service on one node if it is running, and start it with"
-    if not runs_at_least(plan, "2012"):
-        return Duty("Loss of quorum", f"{work} net start clussvc /fq.")
-    work += (
-        f" Start-ClusterNode -ForceQuorum. Start {other_nodes(plan)} with Start-ClusterNode "
-        "-PreventQuorum."
-    )
-    if has_pool(plan) and len(plan.nodes) > 2:
-        work += (
-            " Forcing cluster quorum does not restore pool quorum, so the volumes stay offline "
-            "while more than half of the pool's drives are unavailable."
+        warning += (
+            " Also verify that the surviving copy of the storage is current and accepts writes."
         )
-    return Duty("Loss of quorum", work, ("QRM-33",))
+    start = (
+        f"Restore enough nodes{witness}.",
+        Caution(warning),
+        "Only if that is impossible, force quorum on one node.",
+    )
+    if not runs_at_least(plan, "2012"):
+        return Duty("Loss of quorum", (*start, run("net stop clussvc", "net start clussvc /fq")))
+    force = "ForceQuorum" if runs_at_least(plan, "2012r2") else "FixQuorum"
+    pool = (
+        "Restore pool quorum too, because the volumes stay offline while more than half of the "
+        "pool's drives are unavailable."
+    )
+    return Duty(
+        "Loss of quorum",
+        (
+            *start,
+            run("Stop-Service -Name ClusSvc", f"Start-ClusterNode -{force}"),
+            f"Later, start {other_nodes(plan)} with Start-ClusterNode -PreventQuorum.",
+            pool * (has_pool(plan) and len(plan.nodes) > 2),
+        ),
+        ("QRM-33",),
+    )
 
 
 def disasters(plan: Plan) -> Iterator[Duty]:
@@ -54,25 +66,35 @@ def disasters(plan: Plan) -> Iterator[Duty]:
         is_open = any(array.automatic_failover is not False for array in arrays)
         yield Duty(
             "Loss of an array",
-            "Promote a replica only if the array that serves its volumes has failed"
-            f"{' and the other array has not taken over' if is_open else ''}. First, confirm that "
-            "the failed array is really down and not just unreachable, and keep it offline, "
-            "because two writable copies would diverge. Check that the replica is current, and "
-            "follow the vendor's guide to make it writable and present it to the nodes. Then "
-            "rescan the disks, bring the volumes online and start the VMs.",
+            (
+                Caution(
+                    "Promote a replica only if the array that serves its volumes has failed"
+                    f"{' and the other array has not taken over' if is_open else ''}. First, "
+                    "confirm that "
+                    "the failed array is really down and not just unreachable, and keep it "
+                    "offline, "
+                    "because two writable copies would diverge."
+                ),
+                "Check that the replica is current, and "
+                "follow the vendor's guide to make it writable and present it to the nodes.",
+                "Rescan the disks, bring the volumes online and start the VMs.",
+            ),
         )
     elif arrays:
         yield Duty(
             "Loss of an array",
-            "The other array takes over automatically. Verify that all volumes are online. After "
-            "the repair, wait until the arrays are synchronized before you do any maintenance.",
+            (
+                "The other array takes over automatically. Verify that all volumes are online.",
+                "After the repair, wait until the arrays are synchronized before you do any "
+                "maintenance.",
+            ),
         )
     yield from _site_losses(plan)
     methods = {each.key for each in recovery_groups(plan)} - {None, "stretched_cluster"}
     if not methods:
         return
     disaster, test = "Disaster recovery", "Testing disaster recovery"
-    yield Duty(disaster, "First, make sure that the failed site will remain offline.")
+    yield Duty(disaster, Caution("Make sure that the failed site will remain offline."))
     if has_replica := "hyper_v_replica" in methods and runs_at_least(plan, "2012"):
         yield Duty(
             disaster,
@@ -82,9 +104,13 @@ def disasters(plan: Plan) -> Iterator[Duty]:
         )
     yield Duty(
         disaster,
-        "At the recovery site, make sure that DNS and any domain controllers that the VMs need "
-        "are running. Then start the databases, followed by the applications. Keep the failed site "
-        "disconnected from the network until you have planned the failback.",
+        (
+            "At the recovery site, make sure that DNS and any domain controllers that the VMs "
+            "need are running.",
+            "Start the databases, followed by the applications.",
+            "Keep the failed site disconnected from the network until you have planned the "
+            "failback.",
+        ),
     )
     yield Duty(test, "Twice a year, recover the VMs on an isolated network at the recovery site.")
     if has_replica:
@@ -163,7 +189,7 @@ def _site_return(plan: Plan) -> Duty:
     if not all(array.automatic_failover for array in copying_arrays(plan)):
         isolation = (
             "If the surviving array took over any volumes, first block all nodes from accessing "
-            "the failed array, which could come back with outdated, writable copies. "
+            "the failed array, which could come back with outdated, writable copies."
         )
         direction = (
             " Restore access to the array only after those volumes have become replicas on it. "
@@ -185,6 +211,9 @@ def _site_return(plan: Plan) -> Duty:
         )
     return Duty(
         "Recovering a failed site",
-        f"{isolation}Power on the site's {devices} and then its nodes.{direction} Wait until "
-        f"{and_list(signs)} before you move VMs back.{failback}",
+        (
+            Caution(warning) if (warning := (isolation + direction).strip()) else "",
+            f"Power on the site's {devices} and then its nodes.",
+            f"Wait until {and_list(signs)} before you move VMs back.{failback}",
+        ),
     )

@@ -2,15 +2,16 @@
 
 from typing import NamedTuple
 
+from planner.documents.content.steps import Instruction, instructions, plain_lines
+
 
 class Duty(NamedTuple):
-    """What to do on an occasion, with the IDs of the facts that it is based on.
-
-    ``commands`` are printed after the text. A duty with ``is_step`` is numbered.
-    """
+    """What to do on an occasion, with the IDs of the facts that it is based on."""
 
     occasion: str
-    work: str
+    how: Instruction | tuple[Instruction, ...]
     facts: tuple[str, ...] = ()
-    commands: tuple[str, ...] = ()
-    is_step: bool = False
+
+    @property
+    def work(self) -> str:
+        return " ".join(plain_lines(instructions(self.how)))

@@ -28,15 +28,18 @@ from planner.documents.acceptance.conditions import (
     storage_is_repaired,
     version_in_operation,
 )
-from planner.documents.build_steps.plan_terms import copying_arrays, uses_storage_replica
-from planner.documents.build_steps.storage_data import RESILIENCY
+from planner.documents.acceptance.vms import MAINTENANCE
+from planner.documents.build_steps.model import run
+from planner.documents.build_steps.plan_terms import copying_arrays, uses_mpio, uses_storage_replica
+from planner.documents.build_steps.storage_connections import list_paths
+from planner.documents.build_steps.storage_data import RESILIENCY, claims_disks
 from planner.documents.build_steps.vm_data import shares_tpm_certificates
 from planner.documents.chapters.disaster_procedures import disasters, quorum_loss
 from planner.documents.chapters.duty import Duty
+from planner.documents.content.steps import Caution, Instruction
 from planner.rules.queries.backup import backs_up_inside_guests
 from planner.schema import Witness
 
-MAINTENANCE = "Updating or restarting a node"
 NO_WITNESS = (
     "Without a witness, the cluster can stop when a node goes down, so add one first or schedule "
     "downtime for all VMs."
@@ -44,7 +47,7 @@ NO_WITNESS = (
 ALL_NODES_UP = "Wait until every node is up, and then work on one node at a time."
 FIND_DRIVES = (
     "$units = Get-StorageFaultDomain -Type StorageScaleUnit",
-    "$drives = $units | Where-Object FriendlyName -eq <node>",
+    "$drives = $units | Where-Object { $_.FriendlyName -eq <node> }",
 )
 DRIVE_REPLACEMENT = (
     "Find the failed drive's serial number with Get-PhysicalDisk.",
@@ -56,7 +59,7 @@ DRIVE_REPLACEMENT = (
 )
 # What limits maintenance, or the whole procedure if the cluster has to stop.
 LIMITS: dict[MaintenanceLimit | None, str] = {
-    None: "Work on one node at a time so that the VMs keep running.",
+    None: "Work on one node at a time.",
     "outage": (
         "Schedule downtime for all VMs, because the cluster can stop when a node is down. Shut "
         "down the VMs before the maintenance, and start them again afterward."
@@ -74,12 +77,17 @@ LIMITS: dict[MaintenanceLimit | None, str] = {
         "maintenance window."
     ),
 }
+IMPORT = "Import-Module -Name FailoverClusters"
+MOVE_CORE_GROUP = (
+    "Get-ClusterNode -Name $env:COMPUTERNAME | Get-ClusterGroup | Where-Object "
+    "{ $_.GroupType -eq 'Cluster' } | Move-ClusterGroup"
+)
 
 
 def procedures(plan: Plan) -> Iterator[Duty]:
     """Yield the procedures, from the routine to the rare. Several can share an occasion."""
-    routine = (_maintenance, _shutdown, _backup, _everyday_changes)
-    for part in (*routine, _faults, disasters, _rare_changes, _upgrade):
+    production = () if plan.environment == "lab" else (_backup, _everyday_changes)
+    for part in (_maintenance, _shutdown, *production, _faults, disasters, _rare_changes, _upgrade):
         yield from part(plan)
 
 
@@ -103,16 +111,20 @@ def _pool_needs_all_other_nodes(plan: Plan) -> bool:
 def _maintenance(plan: Plan) -> Iterator[Duty]:
     limit = maintenance_limit(plan)
     if limit == "outage" and (limit := _limit_with_witness(plan)) != "outage":
-        yield Duty(MAINTENANCE, NO_WITNESS)
+        yield Duty(MAINTENANCE, Caution(NO_WITNESS))
     lacks_node = limit == "unknown" and unread_nodes(plan)
     text = ALL_NODES_UP if lacks_node else LIMITS[limit].format(others=other_nodes(plan))
-    yield Duty(MAINTENANCE, text, ("OPS-11",))
+    yield Duty(MAINTENANCE, Caution(text), ("OPS-11",))
     if limit is None and _pool_needs_all_other_nodes(plan):
-        yield Duty(MAINTENANCE, "If another node fails while one is down, all VMs can stop.")
+        yield Duty(
+            MAINTENANCE, Caution("If another node fails while one is down, all VMs can stop.")
+        )
     if hosted_arrays(plan) and plan.operations.updating == "cluster_aware" and limit != "outage":
-        yield Duty(MAINTENANCE, "Cluster-Aware Updating does not wait for the storage software.")
+        yield Duty(
+            MAINTENANCE, Caution("Cluster-Aware Updating does not wait for the storage software.")
+        )
     if limit != "outage":
-        yield from (each._replace(is_step=True) for each in _maintenance_steps(plan, limit))
+        yield from _maintenance_steps(plan, limit)
     elif has_pool(plan):
         yield Duty(MAINTENANCE, "Before you begin, check that every volume is Healthy.")
 
@@ -126,32 +138,52 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
         yield step("Shut down any VMs that cannot move to another node.")
     if limit == "quick_migration":
         yield step("Quick migrate the node's VMs, which interrupts them briefly.")
+    node = "-Name $env:COMPUTERNAME"
     if runs_at_least(plan, "2025"):
         yield step(
-            "If the node owns the core cluster group, move the group with Move-ClusterGroup "
-            "'Cluster Group'. Microsoft's “Configuring Witness resource troubleshooting guide” "
-            "gives this workaround for a Windows Server 2025 bug that can cause a loss of quorum. "
-            "On a non-English installation, use the localized group name."
+            (
+                "On the node, move the core cluster group away, which avoids a known quorum bug.",
+                run(MOVE_CORE_GROUP),
+            )
         )
     if runs_at_least(plan, "2012"):
-        yield step("Drain the node.", ("OPS-10",))
-    elif limit == "quick_migration":
-        yield step("Pause the node.")
+        yield step(
+            (
+                "Drain the node from its own console.",
+                run(f"Suspend-ClusterNode {node} -Drain -Wait"),
+            ),
+            ("OPS-10",),
+        )
     else:
-        yield step("Live migrate the running VMs off the node, and then pause it.")
+        empty = "Live migrate the running VMs off the node." * (limit != "quick_migration")
+        yield step(
+            (
+                empty,
+                "Pause the node from its own console.",
+                run(IMPORT, f"Suspend-ClusterNode {node}"),
+            )
+        )
     if needs_storage_maintenance_mode(plan):
         yield step(
-            "From another node, put the drained node's drives in storage maintenance mode.",
+            (
+                "From another node, put the drained node's drives in storage maintenance mode.",
+                run(*FIND_DRIVES, "$drives | Enable-StorageMaintenanceMode"),
+            ),
             ("OPS-17",),
-            (*FIND_DRIVES, "$drives | Enable-StorageMaintenanceMode"),
         )
     yield step("Install any updates and restart the node.")
     if needs_storage_maintenance_mode(plan):
         yield step(
-            "End maintenance mode in the same PowerShell session.",
-            commands=("$drives | Disable-StorageMaintenanceMode",),
+            (
+                "End maintenance mode in the same PowerShell session.",
+                run("$drives | Disable-StorageMaintenanceMode"),
+            ),
         )
     yield step(f"Resume the node{', and start any VMs that you shut down' if stops_vms else ''}.")
+    resume = f"Resume-ClusterNode {node}"
+    yield step(
+        run(f"{resume} -Failback Immediate") if runs_at_least(plan, "2012") else run(IMPORT, resume)
+    )
     if repaired := storage_is_repaired(plan):
         signs = and_list([*repaired, *(["the volumes are Healthy again"] * has_pool(plan))])
         yield step(f"Before you start on the next node, wait until {signs}.")
@@ -160,21 +192,25 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
 def _shutdown(plan: Plan) -> Iterator[Duty]:
     """Yield how to shut down the whole cluster, and how to start it again."""
     stop, start = "Shutting down the cluster", "Starting the cluster"
-    pool = " Take the pool's virtual disks offline, and then the pool itself." * has_pool(plan)
+    pool = "Take the pool's virtual disks offline, and then the pool itself." * has_pool(plan)
     shared = "the storage and the switches" if physical_arrays(plan) else "the switches"
     if hosted_arrays(plan):
         yield Duty(stop, "First, check the vendor's procedure for stopping the storage software.")
     yield Duty(
         stop,
-        f"Shut down the VMs.{pool} Run Stop-Cluster, and then shut down the nodes. Power off "
-        f"{shared} last.",
+        (
+            "Shut down the VMs.",
+            pool,
+            "Run Stop-Cluster, and shut down the nodes.",
+            f"Power off {shared} last.",
+        ),
     )
     first = ["the switches", *(["the storage"] if physical_arrays(plan) else [])]
     if has_cno(plan):
         first.append("any external domain controllers")
     if plan.quorum.witness.type in ("file_share", "usb"):
         first.append("the device that hosts the witness share")
-    yield Duty(start, f"Power on {and_list(first)} first, and then start the nodes.")
+    yield Duty(start, f"Power on {and_list(first)} before the nodes.")
     if len(plan.nodes) != 1 and plan.quorum.witness.type in ("file_share", "cloud", "usb"):
         yield Duty(
             start,
@@ -187,8 +223,7 @@ def _shutdown(plan: Plan) -> Iterator[Duty]:
         online = "Bring the pool and all of its virtual disks online"
     yield Duty(
         start,
-        f"If the cluster does not start automatically, run Start-Cluster. {online}, and then start "
-        "the VMs.",
+        ("If necessary, run Start-Cluster.", f"{online}, and then start the VMs."),
     )
 
 
@@ -197,8 +232,7 @@ def _backup(plan: Plan) -> Iterator[Duty]:
         return
     yield Duty(
         "Backup",
-        "In addition to the VMs, back up the system state of at least one node to protect the "
-        "cluster configuration.",
+        "Back up the VMs, and one node's system state for the cluster configuration.",
         ("OPS-14",),
     )
     if backs_up_inside_guests(plan):
@@ -215,7 +249,7 @@ def _backup(plan: Plan) -> Iterator[Duty]:
 
 def _host_level_backup(plan: Plan) -> Iterator[Duty]:
     if has_csvs(plan) and runs_at_least(plan, "2012"):
-        yield Duty("Backup", "The backup software must support CSVs.", ("CSV-20",))
+        yield Duty("Backup", "Use software that supports CSVs.", ("CSV-20",))
     elif has_csvs(plan):
         yield Duty(
             "Backup",
@@ -232,8 +266,7 @@ def _host_level_backup(plan: Plan) -> Iterator[Duty]:
     if runs_at_least(plan, "2012"):
         yield Duty(
             "Backup",
-            "Schedule backup jobs so that they do not overlap, check weekly for orphaned .avhdx "
-            "files, and set an alert for low disk space.",
+            "Avoid overlapping jobs, and watch for orphaned .avhdx files and low disk space.",
         )
     if "pass_through" in disks_by_format(plan):
         yield Duty(
@@ -248,16 +281,16 @@ def _everyday_changes(plan: Plan) -> Iterator[Duty]:
     merge = " The space is not freed until the VM is shut down or saved."
     yield Duty(
         f"Using {name}s",
-        f"A {name} is not a backup. Delete {name}s that you no longer need. Make sure that the "
-        "volume has free space first, because the virtual disk can grow during the merge."
+        f"Delete old {name}s, which are not backups, while the volume has room for the merge."
         + ("" if runs_at_least(plan, "2012") else merge),
         ("VM-12",),
     )
     yield Duty(
         "Adding a VM",
-        "Give the VM a name that is unique in the cluster, store its files on cluster storage and "
-        "make it highly available. Before you add it, check that the cluster has enough spare "
-        "capacity.",
+        (
+            "Check that the cluster has spare capacity.",
+            "Create the VM as a clustered role on cluster storage, with a unique name.",
+        ),
         ("NAME-07", "VM-09", "MEM-01"),
     )
     if shares_tpm_certificates(plan):
@@ -286,7 +319,7 @@ def _everyday_changes(plan: Plan) -> Iterator[Duty]:
         tool = "Resize-Partition" if runs_at_least(plan, "2012") else "diskpart"
         yield Duty(
             "Extending a CSV",
-            f"{grow} Then extend the partition with {tool} on the CSV's owner node.{after}",
+            (grow, f"Extend the partition with {tool} on the CSV's owner node.{after}"),
         )
 
 
@@ -306,47 +339,88 @@ def _grow_pooled_volume(plan: Plan) -> str:
     return "Extend the virtual disk with Resize-VirtualDisk."
 
 
+def _dead_node(plan: Plan) -> Iterator[Instruction]:
+    yield "On another node, find VMs that did not restart, and start them."
+    yield run("" if runs_at_least(plan, "2012") else IMPORT, "Get-ClusterGroup")
+    yield (
+        "Repair and start the node, and wait until "
+        f"{and_list(['it is Up', *storage_is_repaired(plan)])}."
+    )
+    if has_pool(plan) or hosted_arrays(plan):
+        yield Caution(
+            "The node's drives hold a copy of the data. Do not erase them, or evict the node, "
+            "without the storage vendor's guidance."
+        )
+        yield "If the node is beyond repair, follow the vendor's procedure for replacing it."
+        return
+    yield "If it is beyond repair, evict it."
+    yield run("Remove-ClusterNode -Name <node>")
+    yield Caution("Never format the shared storage.")
+    yield "Set up its replacement like the other nodes, validate, and add it."
+    yield run("Add-ClusterNode -Name <node>" + " -NoStorage" * runs_at_least(plan, "2012"))
+
+
+def _failed_path(plan: Plan) -> Iterator[Instruction]:
+    yield Caution("Do not disturb the working paths.")
+    if claims_disks(plan):
+        yield from ("Find the missing path on each node.", run(list_paths(plan)))
+    else:
+        yield "Find the missing path on each node with the vendor's DSM tool."
+    yield "Repair its cable, port or controller, and list the paths again."
+
+
 def _faults(plan: Plan) -> Iterator[Duty]:
     has_peers = len(plan.nodes) != 1
-    if has_pool(plan):
-        yield from (Duty("Replacing a drive", each, is_step=True) for each in DRIVE_REPLACEMENT)
+    if has_peers:
+        yield Duty("Node failure", tuple(_dead_node(plan)))
+    if uses_mpio(plan):
+        yield Duty("Storage path failure", tuple(_failed_path(plan)))
     if has_cache_drives(plan):
         yield Duty(
             "Replacing a drive",
-            "When a cache drive fails, the capacity drives that it serves can also appear "
-            "unhealthy until the repair has finished. Replace only the cache drive.",
+            Caution(
+                "When a cache drive fails, the capacity drives that it serves can also appear "
+                "unhealthy until the repair has finished. Replace only the cache drive."
+            ),
         )
+    if has_pool(plan):
+        yield Duty("Replacing a drive", DRIVE_REPLACEMENT)
     if has_peers and runs_at_least(plan, "2016"):
         yield Duty(
             "Node in quarantine",
-            "If a node drops out of the cluster three times within an hour, it is quarantined "
-            "for two hours. Check for discarded packets, and verify the network profile and "
-            "firewall settings. After you have fixed the cause, run Start-ClusterNode "
-            "-ClearQuarantine on the node. Raising the heartbeat thresholds only hides the cause.",
+            (
+                "Fix what made it drop out repeatedly, such as packet loss or firewall settings.",
+                "On the node, run Start-ClusterNode -ClearQuarantine.",
+            ),
             ("OPS-08",),
         )
     if has_csvs(plan) and runs_at_least(plan, "2025"):
         yield Duty(
             "CSV offline",
-            "A CSV goes offline if its storage is unavailable for an extended period. Restore the "
-            "storage, and check that the CSV is online again. If the outage lasted more than 30 "
-            "minutes, start the VMs on that CSV manually.",
+            (
+                "Restore the storage, and check that the CSV is online.",
+                "After more than 30 minutes offline, start its VMs manually.",
+            ),
         )
     if version_in_operation(plan) == "2022" and plan.is_existing:
         yield Duty(
             "VM does not start after an update",
-            "After you install KB5070884 (October 2025) or a later cumulative update, VMs that "
-            "were backed up before that update might not start. To fix such a VM, delete the .rct "
-            "and .mrt files next to its virtual disks, and then run a full backup.",
+            (
+                "After you install KB5070884 (October 2025) or a later cumulative update, VMs "
+                "that were backed up before that update might not start.",
+                "To fix such a VM, delete the .rct and .mrt files next to its virtual disks, and "
+                "then run a full backup.",
+            ),
         )
     if has_peers:
         yield quorum_loss(plan)
     if has_cno(plan):
         yield Duty(
             "Cluster name object deleted",
-            "Restore the object from the Active Directory Recycle Bin or from a backup, and enable "
-            "it. After the change has replicated, repair the cluster name in Failover Cluster "
-            "Manager.",
+            (
+                "Restore and enable it in Active Directory.",
+                "After replication, repair the cluster name in Failover Cluster Manager.",
+            ),
             ("AD-14",),
         )
 
@@ -375,9 +449,12 @@ def _rare_changes(plan: Plan) -> Iterator[Duty]:
     if plan.quorum.witness.type == "cloud" and runs_at_least(plan, "2016"):
         yield Duty(
             "Rotating the cloud witness key",
-            "The witness fails if you regenerate the access key that it uses. First, switch every "
-            "cluster that uses the storage account to the other key with Set-ClusterQuorum "
-            "-CloudWitness. Check that the witness is online, and then regenerate the old key.",
+            (
+                Caution("The witness fails if you regenerate the access key that it uses."),
+                "Switch every cluster that uses the storage account to the other key with "
+                "Set-ClusterQuorum -CloudWitness.",
+                "Check that the witness is online, and then regenerate the old key.",
+            ),
         )
     if plan.quorum.witness.type == "usb" and runs_at_least(plan, "2019"):
         yield Duty(
@@ -404,9 +481,12 @@ def _upgrade(plan: Plan) -> Iterator[Duty]:
     elif version_in_operation(plan) != VERSIONS[-1] and len(plan.nodes) != 1:
         yield Duty(
             upgrade,
-            "A rolling upgrade cannot skip a Windows Server version. Make sure that the VMs "
-            "can run with one node down, and complete the upgrade within four weeks. When all "
-            "nodes have been upgraded, run Update-ClusterFunctionalLevel, which cannot be undone.",
+            (
+                "A rolling upgrade cannot skip a Windows Server version. Make sure that the VMs "
+                "can run with one node down, and complete the upgrade within four weeks.",
+                "When all nodes have been upgraded, run Update-ClusterFunctionalLevel, which "
+                "cannot be undone.",
+            ),
             ("UPG-02", "UPG-03", "UPG-06"),
         )
         if any(volume.file_system == "refs" for volume in plan.storage.volumes):

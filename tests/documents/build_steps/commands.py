@@ -3,9 +3,8 @@
 import json
 from pathlib import Path
 
-USED = json.loads(
-    (Path(__file__).parent.parent.parent / "data" / "cmdlets-used.json").read_text(encoding="utf-8")
-)["versions"]
+DATA = Path(__file__).parent.parent.parent / "data"
+USED = json.loads((DATA / "cmdlets-used.json").read_bytes())["versions"]
 # Built-in PowerShell cmdlets and the parameters that the scripts use. Microsoft's module reference
 # does not cover them. All have existed since PowerShell 2.0 unless they are listed in SINCE_3.
 OWN = {
@@ -135,6 +134,32 @@ IN_2008R2 = {
 }
 
 
+REFERENCE = json.loads((DATA / "cmdlets-printed.json").read_bytes())["versions"]
+# The tables below add what no script uses. They are from general knowledge, because Microsoft's
+# module reference lacks these modules and does not cover Windows Server 2008 R2.
+IN_EVERY_VERSION = {
+    "Get-ADComputer": "Identity",
+    "Get-ClusterSharedVolume": "Name",
+    "Restart-Service": "Name",
+    "Set-ADAccountControl": "Identity TrustedToAuthForDelegation",
+    "Set-ADComputer": "Add Identity",
+    "Set-ADObject": "ProtectedFromAccidentalDeletion",
+}
+ONLY_2008R2 = {
+    "Add-WindowsFeature": "Restart",
+    "Add-ClusterNode": "Name",
+    "Remove-ClusterNode": "Name",
+}
+SINCE_2012 = {
+    "Add-Computer": "Restart",
+    "Rename-Computer": "Restart",
+    "Add-BitLockerKeyProtector": "ADAccountOrGroup ADAccountOrGroupProtector MountPoint",
+    "Enable-BitLocker": "MountPoint RecoveryPasswordProtector UsedSpaceOnly",
+    "Get-BitLockerVolume": "MountPoint",
+    "Install-WindowsFeature": "IncludeAllSubFeature Restart",
+}
+
+
 def of(table, cmdlet, parameter):
     known = table.get(cmdlet)
     return known is not None and parameter in {"", *known.split(), *COMMON_PARAMETERS}
@@ -145,6 +170,9 @@ def commands_of(version):
     later = (OWN, FOR_REPORTS, ELSEWHERE, USED.get(version, {}))
     tables = (OWN, IN_2008R2) if version == "2008r2" else later
     found = {name: parameters for table in tables for name, parameters in table.items()}
+    for table in () if version == "2008r2" else (IN_EVERY_VERSION, SINCE_2012, REFERENCE[version]):
+        for name, parameters in table.items():
+            found[name] = " ".join(sorted({*found.get(name, "").split(), *parameters.split()}))
     for name, parameter in UNLISTED:
         if name in found:
             found[name] += f" {parameter}"

@@ -1,9 +1,12 @@
 """Sample plans that together cover the build step variants for every Windows Server version."""
 
+import re
 from dataclasses import replace
 
 from planner.analysis.network_atc import with_network_atc
 from planner.documents.build_steps import steps
+from planner.documents.build_steps.troubleshooting import remedies
+from planner.documents.content.steps import Commands, instructions, plain_lines
 from planner.schema import Interface, NicTeam, RecoveryGroup, VirtualSan, VmHba
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES, example
@@ -74,3 +77,22 @@ def fibre_channel(plan):
     hba = VmHba(name="F1", virtual_san="SAN")
     vms = (replace(plan.vms[0], hbas=(hba,), virtual_tpm=True, generation=2), *plan.vms[1:])
     return replace(plan, nodes=nodes, virtual_sans=(VirtualSan(name="SAN"),), vms=vms)
+
+
+def typed_on(step, node):
+    """Return a step's commands for a node, with the values of its own line filled in."""
+    boxes = (each for each in step.body if isinstance(each, Commands))
+    lines = [line for e in boxes if not e.label or node in e.label.split(", ") for line in e.lines]
+    values = dict(re.findall(r"(\$\w+) = '([^']*)'", "\n".join(lines)))
+    return [re.sub(r"\$\w+", lambda found: values.get(found[0], found[0]), e) for e in lines]
+
+
+def printed(step):
+    """Return the text of a step, test or procedure, with its commands."""
+    return "\n".join(plain_lines(step.body))
+
+
+def remedy(plan, key):
+    """Return what the page for failed steps says about a step."""
+    found = (each for each in remedies(plan) if each.key == key)
+    return "\n".join(line for each in found for line in plain_lines(instructions(each.how)))

@@ -1,44 +1,26 @@
 """Finds the cmdlets in the commands that build steps print, and the versions that have them."""
 
-import json
 import re
 from functools import cache
-from pathlib import Path
 
 from tests.documents.build_steps.commands import (
     ELSEWHERE,
     IN_2008R2,
+    IN_EVERY_VERSION,
+    ONLY_2008R2,
     OWN,
+    REFERENCE,
     SINCE_3,
+    SINCE_2012,
     UNLISTED,
     USED,
     of,
 )
 from tests.documents.build_steps.powershell_tokens import powershell
 
-REFERENCE = json.loads(
-    (Path(__file__).parent.parent.parent / "data" / "cmdlets-printed.json").read_bytes()
-)["versions"]
 PLACEHOLDER = re.compile(r"<[^<>]+>")
 CMDLET = re.compile(r"[A-Z][A-Za-z]+-[A-Z][A-Za-z0-9]+")
 OPENING, CLOSING = {"(", "{", "$(", "@(", "@{", "["}, {")", "}", "]"}
-# The tables below add what no script uses. They are from general knowledge, because Microsoft's
-# module reference lacks these modules and does not cover Windows Server 2008 R2.
-IN_EVERY_VERSION = {
-    "Get-ADComputer": "Identity",
-    "Get-ClusterSharedVolume": "Name",
-    "Restart-Service": "Name",
-    "Set-ADAccountControl": "Identity TrustedToAuthForDelegation",
-    "Set-ADComputer": "Add Identity",
-    "Set-ADObject": "ProtectedFromAccidentalDeletion",
-}
-ONLY_2008R2 = {"Add-WindowsFeature": "Restart"}
-SINCE_2012 = {
-    "Add-BitLockerKeyProtector": "ADAccountOrGroup ADAccountOrGroupProtector MountPoint",
-    "Enable-BitLocker": "MountPoint RecoveryPasswordProtector UsedSpaceOnly",
-    "Get-BitLockerVolume": "MountPoint",
-    "Install-WindowsFeature": "IncludeAllSubFeature Restart",
-}
 
 
 @cache
@@ -54,7 +36,7 @@ def printed_cmdlets(line):
             stack.append(current)
             current, is_start = None, True
         elif token.text in CLOSING:
-            current = stack.pop()
+            current = stack.pop() if stack else None
         elif token.text in {"|", ";"} or (token.text == "=" and not token.glued):
             current, is_start = None, True
         elif was_start and token.kind == "word" and CMDLET.fullmatch(token.text):

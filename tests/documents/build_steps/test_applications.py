@@ -20,7 +20,7 @@ def test_backup_step_adds_instructions_for_sharepoint_vms():
 
     assert farm.how == (
         f"{plain.how} For VM1, shut down all servers in the farm before backing up their VMs, or "
-        "take an in-guest farm backup."
+        "take an in-guest farm backup once the VMs exist."
     )
 
 

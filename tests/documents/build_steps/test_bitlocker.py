@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.build_steps.data_file import features
-from tests.documents.build_steps.plans import by_key, of_version, read, with_bitlocker
+from tests.documents.build_steps.plans import by_key, of_version, printed, read, with_bitlocker
 
 
 def encrypted(version, mode="domain"):
@@ -24,7 +24,7 @@ def encrypted(version, mode="domain"):
 )
 def test_volume_gets_both_protectors_during_maintenance_mode(version, mode, protector):
     steps = by_key(encrypted(version, mode))
-    commands = "\n".join(steps["encrypt-csvs"].commands)
+    commands = printed(steps["encrypt-csvs"])
     order = ("Suspend-", "-RecoveryPasswordProtector", protector, "FullyEncrypted", "Resume-")
     positions = [commands.index(each) for each in order]
 

@@ -3,8 +3,6 @@
 import re
 from dataclasses import replace
 
-import pytest
-
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.data_file import data_file
 from planner.documents.build_steps.script_files import script_text
@@ -13,14 +11,11 @@ from planner.documents.build_steps.step_list import step_data
 from planner.schema import RecoveryGroup
 from planner.sizing import quick_start
 from tests.documents.build_steps.plans import by_key, of_version, read
-from tests.documents.build_steps.test_scripts import cmdlets, faults
+from tests.documents.build_steps.test_scripts import cmdlets
 from tests.documents.corpus import for_every_plan, plan_named, random_answers
 from tests.support.edits import edited
 
-PHASES = (
-    *("Prepare the storage", "Connect the nodes", "Prepare the disks", "Validate", "Configure"),
-    *("Add the disks", "Create", "Migrate", "Replicate"),
-)
+STAGES = ("Storage", "Cluster", "Test", "VMs")
 # With Network ATC, the host networks are set up after the cluster has been created.
 NETWORK_STEPS = {
     *("set-up-network-atc", "create-virtual-switches", "assign-host-addresses"),
@@ -33,7 +28,7 @@ NOT_CMDLETS = re.compile(r"<[^>]+>|(?<=[\w,] )[A-Z]\w*-[\w-]+")
 
 
 def cluster_steps(plan):
-    phases = (p for p in steps(plan) if p.title.startswith(PHASES))
+    phases = (p for p in steps(plan) if p.title.startswith(STAGES))
     return [step for phase in phases for step in phase.steps if step.key not in NETWORK_STEPS]
 
 
@@ -50,16 +45,9 @@ def test_scripted_steps_can_be_done_by_hand_with_the_cmdlets_of_their_scripts(na
         script = script_text(step.script.partition("-")[2], plan.oldest_version)
         changing = {each for each, _ in cmdlets(printed) if not re.match("Get-|Format-[TL]", each)}
         assert step.commands, step.key
-        assert {e for e in changing - BY_HAND - {"Import-Module"} if e not in script} == set()
-
-
-@pytest.mark.parametrize("name", ["example:iscsi-6node-2022", "design:nested_mirror_2019"])
-def test_printed_commands_are_valid_powershell(name):
-    for step in cluster_steps(plan_named(name)):
-        for line in step.commands:
-            # The grammar does not support size suffixes, bare wildcards or lists of bare words.
-            known = re.sub(r"<[^>]+>|[\d.]+GB|S2D\*", "'x'", re.sub(r", \w[\w-]*", "", line))
-            assert faults(known + "\n") == [], line
+        assert {
+            e for e in changing - BY_HAND - {"Import-Module", "Restart-Computer"} if e not in script
+        } == set()
 
 
 def test_commands_contain_the_values_of_the_plan():

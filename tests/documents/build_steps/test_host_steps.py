@@ -21,8 +21,10 @@ def text_of(step):
 @for_every_plan
 def test_drivers_precede_addresses_and_updates_follow_them(name):
     keys = [step.key for phase in steps(plan_named(name)) for step in phase.steps]
+    is_teamed = "assign-temporary-address" in keys
+    first_address = "assign-temporary-address" if is_teamed else "assign-nic-addresses"
     order = (
-        *("install-drivers", "rename-nics", "assign-nic-addresses", "assign-temporary-address"),
+        *("install-drivers", "rename-nics", first_address),
         *("join-domain", "install-updates", "activate-windows", "install-features"),
         *("create-cluster", "protect-cno", "configure-delegation"),
     )
@@ -77,7 +79,7 @@ def test_switch_ports_need_dcb_only_if_roce_passes_through_them(design, is_switc
 def test_certification_step_names_only_the_hardware_in_the_plan():
     how = by_key(DESIGNS["switchless_2022"]())["check-certifications"].how
 
-    assert "the servers, NICs and drives in" in how
+    assert "the servers, NICs and drives." in how
 
 
 def test_port_channel_is_enabled_after_an_lacp_team_but_never_for_set():

@@ -8,7 +8,7 @@ from planner.documents.build_steps.move import IN_GUEST, TRANSFERS
 from planner.documents.build_steps.script_folder import script_folder
 from planner.schema import RecoveryGroup
 from planner.vmware.move_methods import METHODS
-from tests.documents.build_steps.plans import by_key, read
+from tests.documents.build_steps.plans import by_key, printed, read
 
 NEW = read("iscsi-6node-2022")
 FROM_VMWARE = replace(NEW, scenario="vmware_migration")
@@ -28,10 +28,11 @@ def is_in_order(found, *keys):
 def test_vmware_migration_converts_vms_after_cluster_is_accepted_with_test_vm():
     found = by_key(FROM_VMWARE)
 
-    assert found["create-vms"].title == "Create a test VM"
+    assert "create-vms" not in found
     assert is_in_order(
         found,
-        "create-vms",
+        "create-test-vm",
+        "run-acceptance-tests",
         "hand-over",
         "prepare-migration",
         "remove-vmware-tools",
@@ -54,8 +55,8 @@ def test_migration_kit_has_scripts_of_its_steps_and_none_that_creates_vms(plan, 
 
     assert scripts == {step.script for step in found if step.script}
     assert not [name for name in scripts if name.endswith("Create-VMs.ps1")]
-    disks = [line for step in found for line in step.commands if "New-VHD" in line]
-    assert ["ClusterTestVM" in line for line in disks] == [True]
+    disks = [step.key for step in found if "New-VHD" in printed(step)]
+    assert disks == ["create-test-vm"]
 
 
 def test_every_migration_method_has_instructions():
@@ -128,13 +129,11 @@ def test_application_backups_wait_until_the_vms_have_been_migrated():
 
     new, migrated = (by_key(plan)["test-backup"].how for plan in plans)
 
-    assert "system state backup." in new
+    assert "system state backup once the VMs exist." in new
     assert "system state backup after the migration." in migrated
 
 
-def test_example_commands_turn_off_host_time_for_a_domain_controller():
+def test_migration_turns_off_host_time_for_a_domain_controller():
     plan = replace(FROM_VMWARE, vms=(replace(NEW.vms[0], name="DC01"),))
 
-    commands = [line for step in by_key(plan).values() for line in step.commands]
-
-    assert any(line.endswith("| Disable-VMIntegrationService") for line in commands)
+    assert "time synchronization for DC01" in by_key(plan)["configure-migrated-vms"].how

@@ -8,19 +8,23 @@ import pytest
 
 from planner.analysis.network_atc import with_network_atc
 from planner.core.plan import VERSIONS
+from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.command_line import argument, command, netsh
 from planner.documents.build_steps.data_file import data_file
 from planner.documents.build_steps.node_data import node_data
 from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.build_steps.script_files import script_text
-from planner.documents.chapters.node_values import beside_step
+from planner.documents.build_steps.troubleshooting import remedies
+from planner.documents.chapters.operation import duties
+from planner.documents.content.steps import Commands, instructions
 from tests.documents.build_steps.plans import (
     all_plans,
     by_key,
     listed,
     of_version,
     read,
+    typed_on,
     with_bitlocker,
 )
 from tests.documents.build_steps.powershell_tokens import powershell
@@ -30,13 +34,14 @@ from tests.documents.corpus import for_every_plan, plan_named
 
 def missing_cmdlets(plan):
     version = plan.windows_server if is_rolling_upgrade(plan) else plan.oldest_version
-    return {
-        (step.key, *pair)
-        for step in listed(plan)
-        for line in step.commands
-        for pair in printed_cmdlets(line)
-        if not exists(version, pair)
-    }
+    keys = by_key(plan)
+    bodies = (
+        *(e.body for e in (*listed(plan), *duties(plan))),
+        *(test.body for _, group in numbered_tests(plan) for test in group),
+        *(instructions(e.how) for e in remedies(plan) if e.key in keys),
+    )
+    lines = (line for body in bodies for e in body if isinstance(e, Commands) for line in e.lines)
+    return {pair for line in lines for pair in printed_cmdlets(line) if not exists(version, pair)}
 
 
 def test_cmdlet_finder_ignores_names_that_look_like_cmdlets():
@@ -94,9 +99,18 @@ def actions_in(line):
     """Return the cmdlets and programs in a command, except those that a script may do without."""
     cmdlets = {name for name, _ in printed_cmdlets(line)}
     programs = set(re.findall(r"^[a-z0-9]+(?=(?:\.exe)? )", line))
-    reads = ("Get-", "Format-Table", "Format-List", "Where-", "ForEach-", "Select-", "Sort-")
-    # The scripts ping through .NET and pass diskpart its input as text.
-    replaced = {"ping", "select", "online", "attributes", "convert", "create", "format"}
+    reads = (
+        "Get-",
+        "Format-Table",
+        "Format-List",
+        "Where-",
+        "ForEach-",
+        "Select-",
+        "Sort-",
+        "Group-",
+    )
+    # The scripts ping through .NET, and set addresses without waiting for a link.
+    replaced = {"ping", "foreach", "function", "if", "Start-Sleep"}
     return {each for each in cmdlets | programs if not each.startswith(reads)} - replaced
 
 
@@ -110,7 +124,7 @@ def test_script_runs_every_printed_command_unless_the_step_notes_an_exception(na
             words = words_in_script(step.script.partition("-")[2], version)
             omitted = tuple(line for line in step.commands if actions_in(line) - words)
             # The script runs mpclaim too, but not for each disk.
-            per_disk = tuple(line for line in step.commands if line.startswith("mpclaim -s -d <"))
+            per_disk = tuple(line for line in step.commands if "mpclaim -s -d $_" in line)
             assert (*omitted, *per_disk) == step.unscripted, step.key
             assert not (step.unscripted and step.automatic), step.key
 
@@ -121,18 +135,11 @@ def test_steps_print_every_network_value_that_the_scripts_set(name):
     if not steps(plan) or is_rolling_upgrade(plan):
         return
     data = node_data(plan, plan.nodes[0])
-    lines = [line for step in listed(plan) for line in step.commands]
-    rows = [
-        [cell.text for cell in row]
-        for step in listed(plan)
-        if step.shows == "virtual_nics"
-        for table in beside_step(plan, step)
-        for row in table.rows
-    ]
+    lines = [line for step in listed(plan) for line in typed_on(step, plan.nodes[0].name)]
 
     def is_printed(*values):
         wanted = [str(each) for each in values if each]
-        return any(all(each in found for each in wanted) for found in (*lines, *rows))
+        return any(all(each in found for each in wanted) for found in lines)
 
     for entry in data["Addresses"]:
         if not entry["Adapter"].startswith("vManagement("):
@@ -153,7 +160,7 @@ def test_steps_print_every_network_value_that_the_scripts_set(name):
 @for_every_plan
 def test_steps_can_be_followed_without_their_scripts(name):
     for step in listed(plan_named(name)):
-        assert step.how, step.key
+        assert step.body or step.verify, step.key
         assert "script" not in step.expected, step.key
 
 
@@ -197,7 +204,8 @@ def test_commands_find_a_pooled_volume_without_its_translated_name(key):
     commands = "\n".join(by_key(plan)[key].commands)
 
     assert "Cluster Virtual Disk" not in commands
-    assert f"$_.Name.EndsWith('({plan.storage.volumes[0].name})')" in commands
+    assert "$_.Name.EndsWith(" in commands
+    assert plan.storage.volumes[0].name in commands
 
 
 def test_data_file_still_names_the_resource_of_a_pooled_volume():

@@ -2,13 +2,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.recovery import replica_data
+from planner.documents.build_steps.recovery import other_site, replica_data
 from planner.documents.chapters.operation import duties
 from planner.schema import RecoveryGroup
-from tests.documents.build_steps.plans import read
-
-PHASE = "Replicate VMs to the recovery site"
+from tests.documents.build_steps.plans import listed, read
 
 
 def with_groups(*groups):
@@ -16,7 +13,9 @@ def with_groups(*groups):
 
 
 def copy_steps(plan):
-    return next((phase.steps for phase in steps(plan) if phase.title == PHASE), ())
+    return tuple(
+        step for step in listed(plan) if step.key in {each.key for each in other_site(plan)}
+    )
 
 
 def test_plan_without_recovery_groups_has_no_replication_phase():

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.build_steps import steps
+from planner.documents.build_steps.command_line import argument
 from planner.documents.build_steps.storage_data import min_path_count
 from planner.documents.chapters.iscsi_sessions import expected_paths, initiator_tables
 from planner.schema import Vm, Volume
@@ -71,7 +72,7 @@ def test_live_migration_networks_are_renamed_before_they_are_selected_by_name(na
 
     for network in plan.live_migration.networks if selects else ():
         if plan.connections_by_network.get(network.casefold()):
-            assert f"$network.Name = '{network}'" in before
+            assert f" {argument(network, '')} " in before or f"Name = '{network}'" in before
 
 
 def test_drives_are_listed_by_disk_number_before_one_is_erased():
@@ -97,7 +98,7 @@ def test_final_validation_takes_only_a_small_spare_disk_offline(size, is_used):
 def test_migration_creates_its_test_vm_once_and_can_boot_it():
     found = by_key(iscsi_plan(scenario="vmware_migration"))
 
-    assert any("-FirstBootDevice" in line for line in found["create-vms"].commands)
+    assert any("-FirstBootDevice" in line for line in found["create-test-vm"].commands)
     assert "Create" not in found["run-acceptance-tests"].how
     assert "test VM" not in found["decommission-platform"].how
 

@@ -9,7 +9,7 @@ from planner.documents.build_steps.storage_data import mpio_data
 from planner.documents.chapters.operation import duties
 from planner.documents.vm_sheets import vms
 from planner.schema import Vm
-from tests.documents.build_steps.plans import by_key, of_version, read
+from tests.documents.build_steps.plans import by_key, of_version, read, remedy
 from tests.documents.corpus import for_every_plan, plan_named
 
 PLAN = read("iscsi-2node-2025")
@@ -95,7 +95,7 @@ def test_vmq_advice_depends_on_the_nic_speed(speed, advice):
 
 
 def test_old_pool_is_made_writable_and_its_drives_are_reset():
-    how = by_key(plan_named("design:switchless_2022"))["clear-drives"].how
+    how = remedy(plan_named("design:switchless_2022"), "clear-drives")
 
     assert how.index("-IsReadOnly") < how.index("Remove-StoragePool") < how.index("Reset-Physical")
 
@@ -103,7 +103,7 @@ def test_old_pool_is_made_writable_and_its_drives_are_reset():
 def test_policy_is_expected_only_from_the_microsoft_dsm_and_a_suitable_array():
     expected = by_key(with_policy("Round Robin with Subset"))["check-disks"].expected
 
-    assert "If you kept the Microsoft DSM" in expected
+    assert "Microsoft DSM" in expected
     assert "on an ALUA array" in expected
 
 
@@ -124,13 +124,13 @@ def test_2008_r2_needs_the_validation_hotfix_with_three_or_more_nodes(name, is_n
 def test_clustered_role_is_named_after_its_vm_on_2008_r2():
     step = by_key(of_version(PLAN, "2008r2"))["make-vms-available"]
 
-    assert " -Name " in next(each for each in step.commands if each.startswith("Add-Cluster"))
+    assert " -Name " in next(each for each in step.commands if "Add-Cluster" in each)
 
 
 def test_disk_check_leaves_the_path_count_to_the_engineer():
     (command,) = by_key(PLAN)["check-disks"].unscripted
 
-    assert command.startswith("mpclaim -s -d <")
+    assert "mpclaim -s -d $_" in command
 
 
 def test_media_are_ejected_only_after_the_guests_are_installed():

@@ -1,5 +1,6 @@
 """Steps whose text or commands depend on a detail of the design."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -7,11 +8,12 @@ import pytest
 from planner.analysis.network_atc import with_network_atc
 from planner.documents.build_steps.command_line import wrap_command
 from planner.documents.build_steps.data_file import hyper_v_data, smb_gbps
-from planner.documents.chapters.build_steps import build_steps
+from planner.documents.chapters.build_steps import stages
 from planner.documents.content.document_info import DocumentInfo
+from planner.documents.content.steps import StepBlock
 from planner.schema import Vm, VmNic
 from tests.designs import DESIGNS
-from tests.documents.build_steps.plans import by_key, of_version, read
+from tests.documents.build_steps.plans import by_key, of_version, printed, read, remedy
 from tests.documents.build_steps.test_safe_steps import iscsi_plan, with_partner
 from tests.documents.corpus import plan_named
 from tests.support.edits import edited
@@ -42,11 +44,9 @@ def test_firmware_is_compared_only_among_servers_of_the_same_model():
 
 
 def test_csv_folder_is_not_renamed_to_its_current_name():
-    lines = (c for step in by_key(plan_named("example:article-fc")).values() for c in step.commands)
+    text = printed(by_key(plan_named("example:article-fc"))["create-csvs"])
 
-    (rename,) = (line for line in lines if "Rename-Item" in line)
-
-    assert rename.startswith("if (")
+    assert re.search(r"if \(.* -ne .*\) \{[^}]*Rename-Item", text)
 
 
 def test_live_migration_limit_counts_only_the_smb_share_of_roce_nics():
@@ -63,8 +63,8 @@ def test_live_migration_limit_counts_only_the_smb_share_of_roce_nics():
 
 
 def places(plan):
-    *_, table = build_steps(plan, DocumentInfo(made_on="2026-01-01"))
-    return {row[1].lead: row[1].aside for row in table.rows if len(row) > 1 and row[1].lead}
+    found = stages(plan, None, DocumentInfo(made_on="2026-01-01"))
+    return {e.title: "".join(e.tags) for s in found for e in s.body if isinstance(e, StepBlock)}
 
 
 def test_location_is_printed_only_for_commands_and_steps_on_several_nodes():
@@ -74,8 +74,8 @@ def test_location_is_printed_only_for_commands_and_steps_on_several_nodes():
 
     assert found["Resolve outstanding findings"] == found["Connect the switches"] == ""
     assert found["Update the firmware"] == "each node"
-    assert found["Create the cluster"] == "one node"
-    assert {"each node", "one node"}.isdisjoint(single.values())
+    assert found["Create the cluster"] == plan.nodes[0].name
+    assert single["Update the firmware"] == plan.nodes[0].name
     assert single["Protect the CNO from accidental deletion"] == "a domain controller"
 
 
@@ -84,8 +84,8 @@ def test_commands_give_a_new_vm_its_planned_adapter_name():
 
     lines = "\n".join(by_key(iscsi_plan(vms=(Vm(name="APP", nics=nics),)))["create-vms"].commands)
 
-    assert "Add-VMNetworkAdapter -VMName APP -Name Front" in lines
-    assert "$nic = Get-VMNetworkAdapter -VMName APP -Name Front" in lines
+    assert "Add-VMNetworkAdapter -VMName $name -Name Front" in lines
+    assert "-VMNetworkAdapterName Back -Access -VlanId 20" in lines
 
 
 def test_array_without_planned_ports_is_still_set_up_before_its_luns_are_presented():
@@ -101,7 +101,7 @@ def test_array_without_planned_ports_is_still_set_up_before_its_luns_are_present
 def test_cno_is_allowed_to_create_computer_objects_in_exactly_one_step(prestaged):
     plan = edited(iscsi_plan(), "cluster", prestaged=prestaged, creates_objects=None)
 
-    keys = [key for key, step in by_key(plan).items() if "grant the CNO permission" in step.how]
+    keys = [key for key, step in by_key(plan).items() if "Allow the CNO to create" in step.how]
 
     assert keys == ["prestage-cno" if prestaged else "protect-cno"]
 
@@ -111,7 +111,7 @@ def test_2008r2_live_migration_networks_are_selected_once_a_vm_exists():
     keys = list(found)
 
     assert "live migration" not in found["configure-cluster-networks"].how
-    assert keys.index("create-vms") < keys.index("select-live-migration-networks")
+    assert keys.index("create-test-vm") < keys.index("select-live-migration-networks")
 
 
 def test_storage_replica_feature_is_installed_with_the_other_features():
@@ -170,7 +170,7 @@ def test_short_script_block_is_not_split_across_lines():
 
     wrapped = wrap_command(f"{addresses} | ForEach-Object {{ ping $_ }}")
 
-    assert wrapped.endswith("| `\n    ForEach-Object { ping $_ }")
+    assert wrapped.endswith("|\n    ForEach-Object { ping $_ }")
 
 
 @pytest.mark.parametrize("first", [0, 1])
@@ -179,7 +179,7 @@ def test_lun_step_offers_another_id_only_if_the_plan_uses_lun_0(first):
     volumes = tuple(replace(v, lun_id=n) for n, v in enumerate(plan.storage.volumes, first))
     plan = replace(plan, storage=replace(plan.storage, volumes=volumes))
 
-    assert ("does not allow LUN ID 0" in by_key(plan)["check-luns"].how) is (first == 0)
+    assert bool(remedy(plan, "check-luns")) is (first == 0)
 
 
 @pytest.mark.parametrize("allowed", [True, False, None])

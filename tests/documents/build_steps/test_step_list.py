@@ -38,8 +38,7 @@ def test_steps_whose_scripts_run_on_another_computer_are_marked_as_manual():
 
 
 def test_cross_node_checks_wait_for_all_nodes():
-    assert titles(KITS["smb"](), "Together")[:4] == [
-        "Test connectivity between the nodes",
+    assert titles(KITS["smb"](), "Together")[:3] == [
         "Compare the nodes",
         "Test connectivity between the nodes",
         "Verify that SMB uses RDMA",

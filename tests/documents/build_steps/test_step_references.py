@@ -5,12 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.chapters.node_values import beside_step
-from planner.schema import Nic, Vm, VmDisk
+from planner.schema import Vm, VmDisk
 from tests.documents.build_steps.plans import by_key, listed, of_version, read
 
 PLAN = read("iscsi-6node-2022")
-CHAPTER = "“Virtual machines” chapter"
+CHAPTER = "“Virtual machines”"
 
 
 def migration(*vms):
@@ -53,17 +52,6 @@ def test_server_core_steps_open_graphical_tools_on_the_management_computer(versi
 
     assert places
     assert all(places)
-
-
-def test_six_cables_share_one_table_with_labeled_ports():
-    nics = tuple(Nic(name=f"NIC{n}", switch="LAN-A", switch_port=str(n)) for n in range(1, 7))
-    bmc = dict.fromkeys(("management_address", "management_switch", "management_switch_port"))
-    plan = replace(PLAN, nodes=(replace(PLAN.nodes[0], nics=nics, hbas=(), **bmc),))
-    step = next(each for each in listed(plan) if each.shows == "cables")
-
-    (table,) = beside_step(plan, step)
-
-    assert [cell.text for cell in table.rows[0][1:]] == [f"port {n}" for n in range(1, 7)]
 
 
 def test_write_cache_step_states_when_the_volumes_are_unprotected():

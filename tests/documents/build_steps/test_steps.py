@@ -11,7 +11,15 @@ from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.prerequisites import prerequisites
 from planner.schema import Drive, Processor
 from tests.designs import DESIGNS
-from tests.documents.build_steps.plans import NAMES, all_plans, listed, of_version, read
+from tests.documents.build_steps.plans import (
+    NAMES,
+    all_plans,
+    by_key,
+    listed,
+    of_version,
+    printed,
+    read,
+)
 from tests.documents.conftest import example
 from tests.support.builders import a_node, a_plan
 from tests.support.edits import edited
@@ -31,7 +39,7 @@ def test_build_steps_have_title_instructions_and_expected_result_and_are_not_dup
         names = {node.name for node in plan.nodes}
 
         assert len(found) <= MAX_STEPS, plan.title
-        assert all(step.title and step.how and step.expected for step in found)
+        assert all(step.title and (step.body or step.verify) and step.expected for step in found)
         assert {name for step in found for name in step.nodes} <= names
         for phase in steps(plan):
             assert len({(s.title, s.nodes) for s in phase.steps}) == len(phase.steps)
@@ -146,7 +154,7 @@ def test_2008r2_steps_without_cmdlets_are_manual():
 
     assert "Create the VMs" in by_hand
     assert titles(core).index("Enable PowerShell") < titles(core).index("Rename the computers")
-    assert "03.3-Enable-PowerShell.cmd" in script_folder(core)
+    assert "02.03-Enable-PowerShell.cmd" in script_folder(core)
 
 
 def test_disk_formatting_step_runs_on_nodes_that_the_luns_are_presented_to():
@@ -229,8 +237,13 @@ def test_vendor_nic_team_step_says_to_remove_temporary_ip_address():
 
 
 def test_virtual_switch_step_moves_management_address_only_if_needed():
-    assert "temporary" in how(read("iscsi-6node-2022"), "Create the virtual switch")
-    assert "temporary" not in how(read("half-done-2019"), "Create the virtual switch")
+    moved, kept = (
+        printed(by_key(read(name))["create-virtual-switches"])
+        for name in ("iscsi-6node-2022", "half-done-2019")
+    )
+
+    assert "Remove-NetIPAddress" in moved
+    assert "Remove-NetIPAddress" not in kept
 
 
 @pytest.mark.parametrize(("version", "cores", "named"), [("2019", 96, True), ("2019", 64, False)])

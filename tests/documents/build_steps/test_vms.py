@@ -1,15 +1,17 @@
+import re
 from dataclasses import replace
 
 import pytest
 
 from planner.documents.build_steps.vm_data import vm_data
 from planner.documents.build_steps.vms import virtual_machines
+from tests.documents.build_steps.plans import printed
 from tests.documents.corpus import plan_named
 from tests.support.builders import a_node, a_plan, a_vm
 
 
 def steps_by_key(plan):
-    return {step.key: step for step in virtual_machines(plan, moves=False).steps}
+    return {step.key: step for step in virtual_machines(plan)}
 
 
 @pytest.mark.parametrize(
@@ -19,7 +21,10 @@ def steps_by_key(plan):
 def test_vm_step_asks_for_static_mac_addresses_only_for_linux(version, guest_os, is_static):
     plan = a_plan(a_node(), windows_server=version, vms=(a_vm(guest_os=guest_os),))
 
-    assert ("Use static MAC addressing" in steps_by_key(plan)["create-vms"].how) is is_static
+    assert (
+        bool(re.search("static ?MAC", printed(steps_by_key(plan)["create-vms"]), re.IGNORECASE))
+        is is_static
+    )
 
 
 def test_vm_script_and_commands_use_switch_name_that_network_atc_creates():
@@ -33,27 +38,15 @@ def test_vm_script_and_commands_use_switch_name_that_network_atc_creates():
     )
 
 
-def test_plan_without_clustered_vms_gets_test_vm():
-    plan = plan_named("example:iscsi-2node-2025")
-    local = replace(plan, vms=tuple(replace(vm, highly_available=False) for vm in plan.vms))
-
-    def titles(each):
-        return [step.title for step in steps_by_key(each).values()]
-
-    assert "Create a test VM" not in titles(plan)
-    assert titles(local)[-2:] == ["Create the VMs", "Create a test VM"]
-    assert titles(replace(plan, vms=())) == ["Create a test VM"]
-
-
 def test_commands_for_vm_with_missing_values_contain_placeholders():
     plan = a_plan(a_node(), vms=(a_vm(name="O'Neil 1", vcpus=None),))
 
     commands = steps_by_key(plan)["create-vms"].commands
 
-    assert "Set-VMProcessor -VMName 'O''Neil 1' -Count <Count>" in commands
+    assert {"$name = 'O''Neil 1'", "Set-VMProcessor -VMName $name -Count <Count>"} <= {*commands}
 
 
-def test_tagged_vms_get_their_vlan_although_the_example_vm_is_untagged():
+def test_tagged_vms_get_their_vlan_although_the_first_vm_is_untagged():
     plan = plan_named("example:iscsi-2node-2025")
     vms = tuple(
         replace(vm, highly_available=True, nics=(replace(vm.nics[0], vlan=vlan),))
@@ -62,4 +55,4 @@ def test_tagged_vms_get_their_vlan_although_the_example_vm_is_untagged():
 
     step = steps_by_key(replace(plan, vms=vms))["create-vms"]
 
-    assert f"Set-VMNetworkAdapterVlan to set the planned VLAN IDs for {vms[1].name}" in step.how
+    assert re.findall(r"-VlanId (\d+)", printed(step)) == ["120"]

@@ -30,7 +30,7 @@ def test_scripts_that_depend_on_manual_work_wait_for_it():
     }
 
     assert waiting >= {
-        *("Validate-cluster", "Check-connections", "Check-disks", "Check-RDMA", "Claim-disks"),
+        *("Validate-cluster", "Check-disks", "Check-RDMA", "Claim-disks"),
         *("Prepare-workgroup", "Set-IP-addresses", "Create-virtual-SANs", "Add-network-intents"),
         *("Add-node", "Test-drain", "Copy-VMs-to-other-site"),
     }
@@ -64,14 +64,6 @@ def test_hotfixes_for_windows_server_2012_r2_follow_the_roles_that_they_update()
     assert not steps["install-features"].automatic
 
 
-def test_csv_folder_with_a_custom_name_is_renamed_only_if_necessary():
-    commands = by_key(KITS["iscsi"]())["create-csvs"].commands
-
-    (rename,) = (line for line in commands if "Rename-Item" in line)
-
-    assert "-ne 'CSV01') { Rename-Item" in rename
-
-
 def test_vlan_command_selects_one_nic_if_any_migrated_vm_has_several():
     plan = read("iscsi-2node-2025")
     vm = plan.vms[0]
@@ -81,7 +73,7 @@ def test_vlan_command_selects_one_nic_if_any_migrated_vm_has_several():
 
     commands = by_key(plan, moves=())["configure-migrated-vms"].commands
 
-    assert "Set-VMNetworkAdapterVlan -VMNetworkAdapter $nic -Access -VlanId 102" in commands
+    assert "Set-VMNetworkAdapterVlan -VMNetworkAdapter $nic -Access -VlanId <VLAN>" in commands
 
 
 def test_quorum_is_forced_with_the_documented_parameter():

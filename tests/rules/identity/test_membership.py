@@ -75,6 +75,6 @@ def test_build_steps_and_checklist_use_hosts_files_only_without_a_dns_server(dns
     directory = Directory(mode="workgroup", dns_servers=dns_servers)
     plan = a_plan(a_node(), windows_server="2025", directory=directory)
 
-    (step,) = join_domain(plan).steps
+    (step,) = join_domain(plan)
     assert ("hosts file" in step.how) is (not dns_servers)
     assert ("hosts file" in name_resolution.write(plan).expect) is (not dns_servers)

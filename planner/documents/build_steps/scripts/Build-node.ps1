@@ -198,7 +198,7 @@ foreach ($step in $build.Steps) {
             Write-Record $step $started 'restart' $run.Said
             "$own will restart in 10 seconds. After the restart, sign in and run Build-node.ps1 again to continue with step $words."
             Start-Sleep -Seconds 10
-            Restart-Computer
+            Restart-Node
             return
         }
     }

@@ -2,7 +2,7 @@
 .SYNOPSIS
 Checks that this node can reach the other nodes on every network with full-size frames.
 .DESCRIPTION
-Run this script on every node. It makes no changes. For this test, allow ICMP echo requests through the firewall.
+Run this script on every node. It makes no changes. Set-host-settings.ps1 opens Windows Firewall for its pings.
 #>
 [CmdletBinding()]
 param()

@@ -19,7 +19,7 @@ if ($Undo) {
             Remove-MSDSMSupportedHW -VendorId $array.VendorId -ProductId $array.ProductId
         }
     }
-    Restart-Computer
+    Restart-Node
     return
 }
 $claimed = Get-MSDSMAutomaticClaimSettings
@@ -45,7 +45,7 @@ if ($Undo) {
     if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'remove the MPIO claim and restart')) { return }
     if ($mpio.BusTypes -contains 'iSCSI') { Invoke-Program { mpclaim -n -u -d 'MSFT2005iSCSIBusType_0x9' } }
     if ($mpio.FibreChannel -or $mpio.BusTypes -contains 'SAS') { Invoke-Program { mpclaim -n -u -a '""' } }
-    Restart-Computer
+    Restart-Node
     return
 }
 $iscsi = 'MSFT2005iSCSIBusType_0x9'
@@ -60,4 +60,4 @@ Set-RestartNote
 if ($ownBus) { Invoke-Program { mpclaim -n -i -d $iscsi } }
 if ($others) { Invoke-Program { mpclaim -n -i -a '""' } }
 #end
-Restart-Computer
+Restart-Node

@@ -73,6 +73,12 @@ function Invoke-Program([scriptblock] $Command) {
     $answer
 }
 
+function Restart-Node {
+    # Without -Force, which would discard the unsaved work of other users.
+    try { Restart-Computer }
+    catch { throw "$env:COMPUTERNAME could not restart. Windows refuses to restart while another user is signed in. Run quser to list the users, have them sign out, and restart the node yourself before you continue. Windows reported: $_" }
+}
+
 function Read-Secret([string] $Prompt) {
     # Asks for a secret without showing it, for commands that take plain text alone.
     $secret = Read-Host -AsSecureString -Prompt $Prompt

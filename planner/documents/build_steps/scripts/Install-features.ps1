@@ -30,7 +30,7 @@ $missing += @($modules.Keys | Where-Object { $there -contains $_ -and $there -no
 #end
 if (-not $missing) {
     if (-not (Test-Restart)) { "All planned roles and features are installed: $($plan.Features -join ', ')" }
-    elseif ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'restart to finish the installation')) { Restart-Computer }
+    elseif ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, 'restart to finish the installation')) { Restart-Node }
     return
 }
 if (-not $PSCmdlet.ShouldProcess($env:COMPUTERNAME, "install $($missing -join ', ')")) { return }
@@ -41,4 +41,4 @@ $answer = Install-WindowsFeature -Name $missing -IncludeManagementTools
 $answer = Add-WindowsFeature -Name $missing
 #end
 $answer
-if ("$($answer.RestartNeeded)" -ne 'No') { Restart-Computer }
+if ("$($answer.RestartNeeded)" -ne 'No') { Restart-Node }

@@ -19,14 +19,14 @@ if ($Undo) {
 #before 2012
         Remove-Computer -Credential (Get-Credential) -Force
 #end
-        Restart-Computer
+        Restart-Node
     }
     return
 }
 Assert-Value $domain 'the domain'
 if ($system.PartOfDomain -and $system.Domain -eq $domain) {
     if (Test-Restart) {
-        if ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, "restart to finish joining $domain")) { Restart-Computer }
+        if ($PSCmdlet.ShouldProcess($env:COMPUTERNAME, "restart to finish joining $domain")) { Restart-Node }
         return
     }
     if (-not (Test-ComputerSecureChannel)) { throw "The secure channel to $domain is not working." }
@@ -45,4 +45,4 @@ Add-Computer @join
 Add-Computer -DomainName $domain -Credential (Get-Credential)
 #end
 'After the restart, sign in with a domain account that is an administrator on every node.'
-Restart-Computer
+Restart-Node

@@ -35,4 +35,4 @@ if ($missing) { Set-Item -Path $trusted -Value (($present + $missing) -join ',')
 if ($plan.Cluster.TimeServer) { Invoke-Program { w32tm /config "/manualpeerlist:$($plan.Cluster.TimeServer)" /syncfromflags:manual } | Out-Null }
 # Windows uses this suffix from the next start on.
 Set-ItemProperty -Path $tcpip -Name 'NV Domain' -Value $suffix
-Restart-Computer
+Restart-Node

@@ -21,4 +21,4 @@ Rename-Computer -NewName $Node -Force
 $answer = (Get-WmiObject -Class Win32_ComputerSystem).Rename($Node)
 if ($answer.ReturnValue -ne 0) { throw "The computer could not be renamed to $Node (error $($answer.ReturnValue))." }
 #end
-Restart-Computer
+Restart-Node

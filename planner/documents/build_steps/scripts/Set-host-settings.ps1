@@ -1,8 +1,8 @@
 <#
 .SYNOPSIS
-Configures the time zone, power plan, memory dump and other host settings.
+Configures the time zone, power plan, memory dump and other host settings, and allows pings through the firewall.
 .DESCRIPTION
-Run this script on every node. -Undo restores the Windows defaults but does not change the time zone.
+Run this script on every node. -Undo restores the Windows defaults but does not change the time zone or the firewall.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -30,6 +30,14 @@ if ($wanted.RemoteRegistry -and $PSCmdlet.ShouldProcess('Remote Registry', $want
 }
 if ($wanted.Contains('AutoMount') -and $PSCmdlet.ShouldProcess('new volumes', "set automount to $($wanted.AutoMount)")) {
     if ($wanted.AutoMount) { Invoke-Program { mountvol /E } } else { Invoke-Program { mountvol /N } }
+}
+if ($wanted.PingRules -and $PSCmdlet.ShouldProcess('firewall', 'allow ICMP echo requests')) {
+#since 2012
+    Enable-NetFirewallRule -Name $wanted.PingRules
+#end
+#before 2012
+    foreach ($protocol in $wanted.PingRules) { Invoke-Program { netsh advfirewall firewall add rule name=Ping dir=in action=allow "protocol=$protocol" } }
+#end
 }
 Invoke-Program { tzutil /g }
 Invoke-Program { powercfg /getactivescheme }

@@ -23,7 +23,7 @@ Resume-ClusterNode -Name $Node -Failback Immediate | Out-Null
 #end
 #before 2012
 function Move-Role($Group, [string] $Target) {
-    if (@($plan.VirtualMachines | ForEach-Object { $_.Names }) -contains $Group.Name -and "$($Group.State)" -eq 'Online') { Move-ClusterVirtualMachineRole -Name $Group.Name -Node $Target | Out-Null }
+    if (@($plan.VirtualMachines | ForEach-Object { $_.Names }) + $plan.TestVM -contains $Group.Name -and "$($Group.State)" -eq 'Online') { Move-ClusterVirtualMachineRole -Name $Group.Name -Node $Target | Out-Null }
     else { Move-ClusterGroup -Name $Group.Name -Node $Target | Out-Null }
 }
 $groups = @(Get-ClusterGroup | Where-Object { "$($_.OwnerNode)" -eq $Node })

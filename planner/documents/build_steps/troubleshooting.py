@@ -1,0 +1,120 @@
+"""What to do when a step fails in one of the ways that many builds meet."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from planner.core.plan import Plan
+from planner.documents.build_steps.connections import is_tagged, temporary_interface
+from planner.documents.build_steps.data_file import validation_data
+from planner.documents.build_steps.handover import ACCEPTANCE
+from planner.documents.build_steps.model import run
+from planner.documents.build_steps.plan_terms import BLOCK, is_2008r2, is_rolling_upgrade
+from planner.documents.content.steps import Caution, Instructions
+
+
+class Remedy(NamedTuple):
+    key: str  # of the step
+    symptom: str
+    how: Instructions
+
+
+def remedies(plan: Plan) -> Iterator[Remedy]:
+    """Yield the remedies that apply to a plan, provided that it has their steps."""
+    yield Remedy(
+        "rename-computers",
+        "A node refuses to restart",
+        "Have other users sign out, and run Restart-Computer.",
+    )
+    yield Remedy(
+        "rename-nics", "A NIC name is taken", "Give the port that has it another name first."
+    )
+    if any(
+        (each := temporary_interface(plan, node)) and is_tagged(plan, each) for node in plan.nodes
+    ):
+        yield Remedy(
+            "assign-temporary-address",
+            "The driver has no VLAN setting",
+            "Have the VLAN untagged on the switch port until the team or virtual switch exists, "
+            "and then tagged again.",
+        )
+    yield Remedy(
+        "join-domain",
+        "Access is denied",
+        run(
+            "net localgroup Administrators <domain account> /add",
+            lead="As the local administrator, add your account to this group, whose name may be "
+            "localized.",
+        ),
+    )
+    if not is_2008r2(plan):
+        yield Remedy(
+            "assign-nic-addresses",
+            "New-NetIPAddress fails",
+            "The NIC needs a link. Check its cable and switch port.",
+        )
+    yield Remedy(
+        "enable-rdma",
+        "NetworkDirectTechnology is not found",
+        "Continue, because the driver offers only one protocol.",
+    )
+    yield from _storage(plan)
+    if validation_data(plan):
+        yield Remedy(
+            "validate-configuration",
+            "A test name is not found",
+            "On a non-English installation, use the names from Test-Cluster -List.",
+        )
+    if plan.quorum.witness.type == "cloud" and plan.oldest_version == "2016":
+        yield Remedy(
+            "configure-quorum",
+            "The command cannot reach Azure",
+            "PowerShell may default to an older TLS version. Set the DWORD value "
+            "SchUseStrongCrypto to 1 under "
+            r"HKLM:\SOFTWARE\Microsoft\.NETFramework\v4.0.30319 on every node, "
+            "and try again in a new session.",
+        )
+    yield Remedy(
+        "configure-vm-settings",
+        "MAC address ranges overlap",
+        "Change one node's range in Hyper-V Manager.",
+    )
+    if not is_rolling_upgrade(plan):
+        yield Remedy(
+            ACCEPTANCE,
+            "A role or disk stays Failed",
+            "Repeated tests can exceed its failover limit. Bring it online manually.",
+        )
+
+
+def _storage(plan: Plan) -> Iterator[Remedy]:
+    if any(volume.lun_id == 0 for volume in plan.volumes_on(*BLOCK)):
+        yield Remedy("check-luns", "The array reserves LUN 0", "Use the next free ID.")
+    if not is_2008r2(plan):
+        has_chap = any(each.chap in ("one_way", "mutual") for each in plan.arrays_of("iscsi"))
+        yield Remedy(
+            "connect-iscsi",
+            "A session does not connect",
+            f"Run the step's script, which handles {'CHAP for discovery and ' * has_chap}multiple "
+            "targets.",
+        )
+        yield Remedy(
+            "format-disks",
+            "The disk is already initialized",
+            "Stop, because it may hold data. Check the index with the storage team.",
+        )
+    yield Remedy(
+        "clear-drives",
+        "A drive is not listed",
+        (
+            run("Get-StoragePool -IsPrimordial $false", lead="Look for an old pool."),
+            Caution("Deleting a pool destroys all of its volumes."),
+            run(
+                "$pool = Get-StoragePool | Where-Object { $_.FriendlyName -eq <old pool> }",
+                "$drives = $pool | Get-PhysicalDisk",
+                "$pool | Set-StoragePool -IsReadOnly $false",
+                "$pool | Get-VirtualDisk | Remove-VirtualDisk; $pool | Remove-StoragePool",
+                lead="Delete it.",
+            ),
+            run("$drives | Reset-PhysicalDisk", lead="Reset its drives."),
+        ),
+    )

@@ -1,0 +1,82 @@
+"""Writes build steps, acceptance tests and procedures, with boxes for commands and warnings."""
+
+from docx.enum.text import WD_COLOR_INDEX
+from docx.shared import Mm, Pt
+from docx.text.paragraph import Paragraph
+
+from planner.documents.content.blocks import Strong
+from planner.documents.content.document import tint
+from planner.documents.content.steps import Actions, Caution, Commands, StageOpening, StepBlock
+from planner.documents.word.lines import Lines, Place
+from planner.documents.word.markup import BOX, TICKED, make_clickable, shade
+from planner.documents.word.styles import BOX_FONT, CODE_FONT, HAIR, TINT, WARNING
+
+CODE_FILL, CODE_POINTS = "f2f2ee", 9
+NUMBER_MM, LABEL_MM = 6, 32
+
+
+def write_stage(lines: Lines, place: Place, block: StageOpening, _width: float) -> None:
+    lines.add(place, "Lead", block.goal).paragraph_format.keep_with_next = True
+    if block.needs:
+        needs = lines.add(place, "Normal", (Strong("You need: "), block.needs))
+        needs.paragraph_format.keep_with_next = True
+
+
+def write_step(lines: Lines, place: Place, block: StepBlock, _width: float) -> None:
+    title = lines.add(place, "Step Title", f"{block.number} {block.title}")
+    for note in filter(None, (*block.tags, block.script)):
+        title.add_run(f" · {note}").bold = False
+    written = [title]
+    for part in block.parts:
+        if isinstance(part, Actions):
+            for number, text in enumerate(part.texts, part.start):
+                written.append(
+                    line := lines.add(place, "Step", f"{number}.\t{text}" if number else text)
+                )
+                _hang(line, NUMBER_MM if number else 0)
+        elif isinstance(part, Caution):
+            written.append(line := lines.add(place, "Step", (Strong("Warning: "), part.text)))
+            shade(line, tint(f"#{WARNING}", TINT), WARNING)
+        else:
+            written.append(_commands(lines, place, part))
+    if block.result:
+        written += _check(lines, place, block)
+    for line in written[:-1]:
+        line.paragraph_format.keep_with_next = True
+
+
+def _hang(line: Paragraph, millimeters: int) -> None:
+    line.paragraph_format.left_indent = Mm(millimeters)
+    line.paragraph_format.first_line_indent = Mm(-millimeters)
+
+
+def _code(line: Paragraph, text: str, *, is_blank: bool = False) -> None:
+    font = line.add_run(text).font
+    font.name, font.size, font.no_proof = CODE_FONT, Pt(CODE_POINTS), True
+    if is_blank:
+        font.highlight_color = WD_COLOR_INDEX.YELLOW
+
+
+def _commands(lines: Lines, place: Place, commands: Commands) -> Paragraph:
+    line = lines.add(place, "Command", commands.label and f"{commands.label}\t", strong=True)
+    for text, is_blank in commands.runs:
+        _code(line, text, is_blank=is_blank)
+    shade(line, CODE_FILL, HAIR)
+    _hang(line, LABEL_MM if commands.label else 0)
+    line.paragraph_format.keep_together = True
+    return line
+
+
+def _check(lines: Lines, place: Place, block: StepBlock) -> list[Paragraph]:
+    check = lines.add(place, "Step", "Check: ", strong=True)
+    if block.verify:
+        _code(check, f"{block.verify} ")
+    check.add_run(block.result)
+    boxes = check if block.has_few_boxes else lines.line(place, "Step")
+    for box in block.boxes:
+        boxes.add_run("\u2003" * bool(boxes.runs))
+        mark = boxes.add_run(TICKED if box.done_on else BOX)
+        mark.font.name = BOX_FONT
+        make_clickable(mark, BOX_FONT)
+        boxes.add_run(f" {box.text}".replace(" ", "\u00a0"))
+    return [check] if boxes is check else [check, boxes]

@@ -1,0 +1,176 @@
+"""Tests for the form of the printed stages, tests and procedures."""
+
+import io
+import re
+from dataclasses import replace
+from functools import cache
+
+import docx
+import pytest
+from lxml import html
+
+from planner.documents.acceptance.numbered import numbered_tests
+from planner.documents.acceptance.test_cases import choose_failover_tests
+from planner.documents.acceptance.vms import MAINTENANCE
+from planner.documents.build_plan import build_plan
+from planner.documents.build_steps import steps
+from planner.documents.build_steps.command_line import command
+from planner.documents.build_steps.repetition import per_node
+from planner.documents.chapters.build_steps import stages
+from planner.documents.chapters.operation import duties, handover
+from planner.documents.content.blocks import Section
+from planner.documents.content.steps import Actions, Caution, Commands, StepBlock
+from planner.documents.html import document_html
+from planner.documents.word.writer import write_word
+from planner.former_wording.released_titles import SUCCESSORS
+from planner.rules import check
+from planner.sizing import quick_start
+from tests.documents.build_steps.plans import by_key, printed
+from tests.documents.conftest import INFO
+from tests.documents.corpus import for_every_plan, plan_named
+from tests.support.builders import a_node
+
+MAX_WORDS = 4300
+DANGEROUS = re.compile(
+    r"Format-Volume|Clear-Disk|diskpart|Remove-(StoragePool|NetIPAddress)|-(Force|Fix)Quorum|/fq"
+)
+
+
+@cache
+def default_plan():
+    return quick_start({})
+
+
+def document_of(plan):
+    sections = (*stages(plan, check(plan), INFO), Section("", "Handover", handover(plan, INFO)))
+    return replace(build_plan(plan, check(plan), INFO, "handover"), cover=None, sections=sections)
+
+
+def blocks_of(plan):
+    body = (*(e for stage in stages(plan, check(plan), INFO) for e in stage.body), *duties(plan))
+    return {each.title: each for each in body if isinstance(each, StepBlock)}
+
+
+def test_default_plan_has_seven_short_stages():
+    page = html.fromstring(document_html(document_of(default_plan())))
+    text = " ".join(text for section in page.find_class("section") for text in section.itertext())
+
+    assert [each.title for each in steps(default_plan())] == [
+        *("Cable", "Install", "Networks", "Storage", "Cluster", "Test", "VMs")
+    ]
+    assert MAX_WORDS / 2 < len(re.findall(r"\S*\w\S*", text)) <= MAX_WORDS
+
+
+@for_every_plan
+def test_dangerous_commands_follow_a_warning_and_are_apart_from_listings(name):
+    for block in blocks_of(plan_named(name)).values():
+        for index, part in enumerate(block.body):
+            if isinstance(part, Commands) and DANGEROUS.search(code := "\n".join(part.lines)):
+                assert any(isinstance(each, Caution) for each in block.body[:index]), block.title
+                assert "Format-Table" not in code
+
+
+def test_actions_are_numbered_across_warnings_and_commands():
+    body = ("A", "B", Caution("C"), Commands(("D",), lead="E"), "F")
+
+    parts = StepBlock("1.1", "Title", body).parts
+
+    assert parts == [
+        Actions(("A", "B"), 1),
+        body[2],
+        Actions(("E",), 3),
+        body[3],
+        Actions(("F",), 4),
+    ]
+
+
+def test_only_blanks_outside_quotes_are_marked():
+    assert Commands(("Set '<a>' <b c>",)).runs == [("Set '<a>' ", False), ("<b c>", True)]
+
+
+def test_nodes_share_commands_only_if_they_differ_in_values_alone():
+    def write(node, var):
+        yield command("Other" if node.name == "C" else "Set", A=var("a", node.name), B=var("b", 1))
+
+    boxes = per_node([a_node(name) for name in "ABC"], write)
+
+    assert [(each.label, *each.lines) for each in boxes] == [
+        ("A", "$a = 'A'"),
+        ("B", "$a = 'B'"),
+        ("A, B", "Set -A $a -B 1"),
+        ("C", "Other -A C -B 1"),
+    ]
+
+
+def test_step_with_pages_of_commands_runs_its_script_instead():
+    plan = default_plan()
+
+    step = by_key(replace(plan, vms=(replace(plan.vms[0], count=900),)))["create-vms"]
+
+    assert step.commands == (f".\\{step.script}",)
+    assert isinstance(step.body[0], Commands)
+
+
+def test_every_failure_trial_has_a_box():
+    blocks = blocks_of(default_plan())
+    tests = choose_failover_tests(default_plan()).tests
+
+    assert [len(blocks[each.title].boxes) for each in tests[:-1]] == [6, 6, 2, 2, 2, 1]
+    assert tests[-1].trials == ("HV01", "HV02", "HV03")
+
+
+@for_every_plan
+def test_no_acceptance_test_repeats_a_step(name):
+    plan = plan_named(name)
+    keys = {test.key for _, tests in numbered_tests(plan) for test in tests}
+
+    assert {SUCCESSORS[key].key for key in keys & SUCCESSORS.keys()}.isdisjoint(by_key(plan))
+
+
+def test_only_constrained_delegation_is_optional():
+    blocks = blocks_of(default_plan())
+
+    assert [title for title, each in blocks.items() if "optional" in each.tags] == [
+        by_key(default_plan())["configure-delegation"].title
+    ]
+
+
+@pytest.mark.parametrize(
+    ("title", "commands"),
+    [
+        (MAINTENANCE, ["Suspend-ClusterNode", "Resume-ClusterNode"]),
+        ("Node failure", ["Remove-ClusterNode", "Add-ClusterNode"]),
+        ("Storage path failure", ["mpclaim"]),
+    ],
+)
+def test_procedure_has_its_commands_in_order(title, commands):
+    (procedure,) = (each for each in duties(default_plan()) if each.title == title)
+
+    assert re.findall("|".join(commands), printed(procedure)) == commands
+
+
+def test_lab_has_no_power_tests_or_signatures():
+    plan = default_plan()
+    lab = replace(plan, environment="lab")
+
+    assert choose_failover_tests(plan).kinds - choose_failover_tests(lab).kinds == {
+        "feed",
+        "switch",
+    }
+    assert {type(each) for each in handover(lab, INFO)} == {StepBlock}
+
+
+@pytest.mark.slow
+def test_word_has_every_command_and_warning_in_a_box():
+    document = document_of(default_plan())
+    page = html.fromstring(document_html(document))
+
+    word = docx.Document(io.BytesIO(write_word(document, lambda *_: [])))
+
+    boxed = [
+        e.text.rpartition("\t")[2]
+        for e in word.paragraphs
+        if e.paragraph_format.element.xpath("w:pPr[w:pBdr][w:shd]")
+    ]
+    shown = page.xpath("//p[@class='step-code' or @class='step-warning']")
+    assert boxed == [each.text_content() for each in shown] != []
