@@ -73,6 +73,13 @@ def test_link_visit_and_new_verdict_keep_cached_status(accepted):
     assert Project.objects.get().waiting_on == Project.WaitingOn.TEAM
 
 
+def test_proposal_plan_shares_loaded_project(rows, django_assert_num_queries):
+    option = PlanRow.objects.select_related("project__first_plan").get(letter="B")
+
+    with django_assert_num_queries(0):
+        assert option.proposal_plan.is_first
+
+
 def test_status_drops_redacted_name(accepted, team):
     list(redact_team(team, client_pattern(["Jane Doe"])))
 
