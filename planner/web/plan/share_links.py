@@ -31,6 +31,15 @@ def links_of(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
     return links.filter(made_by=user) if opened.is_guest else links
 
 
+def links_with_proposal(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
+    """Return ``links_of``, and the links to the project's proposal if the user may share that."""
+    links = links_of(opened, user)
+    if Action.SHARE in opened.team_may:
+        to_proposal = ShareLink.objects.with_maker().filter(shows=ShareLink.Shows.PROPOSAL)
+        links |= to_proposal.filter(plan=opened.row.proposal_plan)
+    return links
+
+
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def link_page(request: PageRequest, code: UUID, link: int) -> HttpResponse:
@@ -116,5 +125,5 @@ def _get_link_to_manage(request: PageRequest, code: UUID, pk: int) -> ShareLink:
 
 
 def _link_or_404(opened: OpenedPlan, user: User, pk: int) -> ShareLink:
-    links = links_of(opened, user).select_related("plan__team", "release")
+    links = links_with_proposal(opened, user).select_related("plan__team", "release")
     return get_object_or_404(links, pk=pk)

@@ -298,3 +298,23 @@ def test_recycle_bin_lists_project_once_and_restores_all_options(sign_in, alice,
     web.post(reverse("team-recycle-bin-restore", args=[team.pk, row.code]))
     assert web.get(reverse("team", args=[team.pk])).context["plan_count"] == 1
     assert PlanRow.objects.filter(deleted_at=None).count() == 2
+
+
+def test_client_link_is_managed_from_any_option_but_not_by_its_guests(
+    sign_in, team, alice, bob, mallory, project
+):
+    accept(release(project["A"], alice), alice, "B")
+    link, code = project["A"].links.get(), project["B"].code
+    team.memberships.filter(user=bob).update(role="viewer")
+    page = reverse("plan-access", args=[code])
+    revoke = reverse("plan-access-link-revoke", args=[code, link.pk])
+
+    for guest in (bob, mallory):
+        Guest.objects.create(plan=project["B"], user=guest, role="editor")
+        web = sign_in(guest)
+        assert (web.get(page).context["links"], web.post(revoke).status_code) == ([], 404)
+
+    web = sign_in(alice)
+    assert web.get(page).context["links"] == [link]
+    assert web.post(revoke).url == page
+    assert project["A"].links.get().ended_at
