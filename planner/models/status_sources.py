@@ -85,5 +85,5 @@ def _expire_status(plans: Collection[int]) -> None:
     """Lock the plans before their projects, in the same order as a save, to avoid deadlocks."""
     if plans:
         rows = apps.get_model("planner", "Plan").objects.filter(pk__in=plans).order_by("pk")
-        projects = set(rows.select_for_update(no_key=True).values_list("project", flat=True))
+        projects = set(rows.select_for_update().values_list("project", flat=True))
         apps.get_model("planner", "Project").objects.filter(pk__in=projects).expire_status()
