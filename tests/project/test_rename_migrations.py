@@ -26,7 +26,12 @@ OLD_FIELDS = {
     "Team": {"policy": "house"},
     "User": {"comment_emails": "comment_letters"},
 }
-ADDED_LATER = {("Release", "sent_at")}
+ADDED_LATER = {
+    ("Release", "sent_at"),
+    ("TeamBranding", "paper"),
+    *(("VmImport", each) for each in ("files", "sizes", "origin")),
+    *(("VmImportJob", each) for each in ("columns", "origin")),
+}
 
 
 def read_rows(registry, *, old=False):
