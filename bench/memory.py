@@ -19,6 +19,7 @@ def in_memory() -> tuple[Any, Any]:
     settings.DATABASES["default"]["NAME"] = ":memory:"
     connections["default"].settings_dict["NAME"] = ":memory:"
     call_command("migrate", verbosity=0)
+    call_command("createcachetable")
     from planner import models
 
     team = models.Team.objects.create(name="Bench")

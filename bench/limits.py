@@ -1,0 +1,103 @@
+"""Benchmark of the largest plans under a 1 GiB memory cap: ``.venv/bin/python -m bench.limits``.
+
+Requests the wizard's live update and View and print, for a workload near each limit and for a tenth
+of it. Each request runs in a new fork, so that nothing is cached. Exits with status 1 if the CPU
+time grows faster than the workload, or if input beyond a limit is not refused within a second.
+"""
+
+from __future__ import annotations
+
+import os
+import resource
+import sys
+from collections.abc import Callable
+from multiprocessing import get_context
+from typing import Any
+
+from bench.memory import in_memory
+from planner.core.limits import MAX_VMS, MAX_VOLUMES
+from planner.sizing import quick_start
+
+MEMORY_BYTES = 2**30
+MAX_FACTOR = 12  # for ten times the workload, with an allowance for noise
+MAX_REFUSAL_S = 1
+ROWS = 10
+UNCOLLECTED = "django.contrib.staticfiles.storage.StaticFilesStorage"  # needs no manifest
+WORKLOADS = {  # the limit, and the GiB of each VM's disk. The largest disks get a volume each.
+    "volumes": (MAX_VOLUMES, 65_536),
+    "VMs": (MAX_VMS, 10),
+    "VMs, spread": (MAX_VMS, 110),  # Every row is on nearly the maximum number of volumes.
+}
+
+
+class Pages:
+    """A signed-in user's requests for plans with ``ROWS`` VM sizes."""
+
+    def __init__(self) -> None:
+        self.team, self.user = in_memory()
+        from django.conf import settings
+        from django.test import Client, override_settings
+
+        storages = settings.STORAGES | {"staticfiles": {"BACKEND": UNCOLLECTED}}
+        override_settings(STORAGES=storages).enable()
+        self.team.memberships.create(user=self.user, role="owner")
+        self.client = Client(headers={"Host": "localhost"})
+        self.client.force_login(self.user)
+
+    def _store(self, vms: int, disk_gib: int) -> Any:
+        from planner.services.plans.saving import create_plan
+
+        rows = "; ".join([f"{vms // ROWS} x 2/4/{disk_gib}"] * ROWS)
+        return create_plan(team=self.team, plan=quick_start({"vms": rows}), by=self.user)
+
+    def update(self, vms: int, disk_gib: int, *, is_refused: bool = False) -> Callable[[], bool]:
+        """Prepare the live update that raises a small workload to this number of VMs."""
+        from tests.web.wizard.pages import open_step
+
+        page = open_step(self.client, self._store(ROWS, disk_gib), "workload")
+        typed = {name: vms // ROWS for name in page.values if name.endswith("_count")}
+        return lambda: ("Invalid" in dict(page.type(**typed).checks)) == is_refused
+
+    def print_view(self, vms: int, disk_gib: int) -> Callable[[], bool]:
+        from django.urls import reverse
+
+        url = reverse("plan-documents-print", args=[self._store(vms, disk_gib).code])
+        return lambda: self.client.get(url).status_code == 200
+
+
+def cpu_seconds(request: Callable[[], bool]) -> float:
+    """Time a request in a fork. It returns whether it got the expected response."""
+    before = os.times()
+    child = get_context("fork").Process(target=lambda: sys.exit(not request()))
+    child.start()
+    child.join()
+    if child.exitcode:
+        raise RuntimeError("The request failed, or it ran out of memory.")
+    after = os.times()
+    return (
+        after.children_user + after.children_system - before.children_user - before.children_system
+    )
+
+
+def main() -> int:
+    """Print the CPU seconds of each request, and return the exit status."""
+    resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES, MEMORY_BYTES))
+    pages, is_met = Pages(), True
+    requests = {"live update": pages.update, "View and print": pages.print_view}
+    for prepare in requests.values():
+        prepare(2 * ROWS, 100)()  # loads the modules and templates
+    for name, (limit, disk_gib) in WORKLOADS.items():
+        print(f"{limit:,} {name}", flush=True)
+        for label, prepare in requests.items():
+            tenth, full = (cpu_seconds(prepare(e, disk_gib)) for e in (limit // 10, limit))
+            print(f"  {label:15} {full:5.2f} s, {full / tenth:4.1f} times a tenth", flush=True)
+            is_met &= full <= MAX_FACTOR * tenth
+        refusal = cpu_seconds(pages.update(10 * limit, disk_gib, is_refused=True))
+        print(f"  {'refusal':15} {refusal:5.2f} s for ten times the limit", flush=True)
+        is_met &= refusal <= MAX_REFUSAL_S
+    print(f"Peak memory: {resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss // 1024} MiB")
+    return 0 if is_met else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
