@@ -9,6 +9,7 @@ from django.urls import reverse
 from planner.models import ClientReply
 from planner.offers import offer_json
 from planner.offers.prices import total, vat
+from planner.offers.schema import Migration, MoveWave
 from planner.schema import Client
 from planner.services import sharing
 from planner.services.client_replies import settle_reply
@@ -90,6 +91,21 @@ def test_shared_proposal_draws_the_cluster_without_names_or_addresses(
     assert ">Server 2<" in drawings
     assert ">Failed<" in page.partition("<h2>If a server fails</h2>")[2]
     assert [each for each in hidden if each in drawings] == []
+
+
+@pytest.mark.slow
+def test_client_page_omits_the_chapters_that_the_pdf_omits(client, address, release, rows, alice):
+    wave = MoveWave(name="Finance", day="2027-04-01", systems=11)
+    released = release(migration=Migration(waves=(wave,)))
+    whole = client.get(address).text
+
+    store_release(
+        rows, offer_json.loads(released.document), alice, left_out=("migration", "resilience")
+    )
+    short = client.get(address).text
+
+    for text in (wave.name, "A switch fails"):
+        assert (text in whole, text in short) == (True, False)
 
 
 def test_client_duties_have_a_heading_without_a_client_name(team, alice):
