@@ -4,6 +4,7 @@ import io
 
 import pypdf
 import pytest
+from django.urls import reverse
 from playwright.sync_api import expect
 
 from planner.models import Export
@@ -92,3 +93,17 @@ def test_build_plan_page_is_accessible_and_prints_with_footer(scripted, team, al
     for number, text in enumerate(pages, start=2):
         assert f"{number}/{len(pages) + 1}" in text
         assert "Confidential." in text
+
+
+def test_commands_are_copied_with_one_key(scripted):
+    scripted.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    scripted.goto(reverse("sample-build-plan"))
+    box = scripted.locator(".step-commands", has_text="New-VMSwitch").first
+
+    box.get_by_role("button", name="Copy").press("Enter")
+
+    expect(box.get_by_role("button")).to_have_text("Copied")
+    assert (
+        scripted.evaluate("navigator.clipboard.readText()")
+        == box.locator(".step-code").text_content()
+    )

@@ -14,7 +14,7 @@ from planner.core.traffic_classes import (
     traffic_classes_text,
 )
 from planner.documents.build_steps.command_line import NO_PROMPT, Code, command
-from planner.documents.build_steps.model import Step, each_node
+from planner.documents.build_steps.model import Step, each_node, run
 from planner.documents.build_steps.network_checks import check_rdma
 from planner.documents.build_steps.node_data import RDMA_TECHNOLOGIES, rdma_mappings, rdma_nics
 from planner.documents.build_steps.plan_terms import is_2008r2, uses_iwarp
@@ -51,7 +51,8 @@ def rdma_steps(plan: Plan) -> Iterator[Step]:
         how=(
             f"Confirm that the switch ports use the same priorities and bandwidth shares.{classes}"
             * has_switched_roce(plan),
-            *per_node(nodes, lambda node, _: (*_commands(plan, node), *rules)),
+            *per_node(nodes, lambda node, _: _commands(plan, node)),
+            run(*rules),
         ),
         verify="Get-NetAdapterRdma",
         expected=f"shows that RDMA is enabled on {and_list(_adapters(plan, nodes[0]))}.",

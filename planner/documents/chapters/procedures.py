@@ -281,7 +281,7 @@ def _everyday_changes(plan: Plan) -> Iterator[Duty]:
     merge = " The space is not freed until the VM is shut down or saved."
     yield Duty(
         f"Using {name}s",
-        f"Delete old {name}s, which are not backups, while the volume has room for the merge."
+        f"A {name} is not a backup. Delete old ones while the volume has free space for the merge."
         + ("" if runs_at_least(plan, "2012") else merge),
         ("VM-12",),
     )
