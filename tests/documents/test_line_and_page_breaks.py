@@ -5,9 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.diagrams.text import SMALL, width_of, wrap_text
-from planner.documents.content.blocks import Checkbox, Heading, Section, Table, TableCell, Text
+from planner.documents.content.blocks import Heading, Section, TableCell, Text
 from planner.documents.content.groups import join_groups
-from planner.documents.html import document_html
 from planner.documents.pdf.long_words import NO_BREAK, with_breaks
 from tests.documents.corpus import document_named
 
@@ -41,15 +40,6 @@ def test_command_or_port_in_running_text_stays_on_one_line(phrase):
     assert text.count(f" {NO_BREAK}") == phrase.count(" ")
 
 
-def test_node_name_beside_a_checkbox_stays_on_one_line():
-    boxes = TableCell("", "boxes", boxes=(Checkbox("WEST-HV1"),))
-
-    table = printed(Table("", HEADINGS, ((TableCell("Restart"), boxes),)))
-
-    assert table.rows[0][1].boxes[0].label == f"WEST-{NO_BREAK}HV1"
-    assert table.headings[1].width > HEADINGS[1].width
-
-
 def test_short_group_of_rows_stays_on_one_page():
     row = (TableCell("Setting"), TableCell("Value"))
 
@@ -64,14 +54,6 @@ def test_every_part_and_team_sheet_starts_a_new_page():
     first = {each.part: each for each in reversed(sections)}.values()
     sheets = [each for each in sections if each.part == "Part 2: Preparation"]
     assert [each.starts_page for each in (*first, *sheets)] == [True] * 8
-
-
-def test_numbered_lines_are_paragraphs_with_a_hanging_number():
-    cell = TableCell("Take care.\n1. Drain the node.", "lines")
-
-    html = document_html(document_with(Table("", HEADINGS[:1], ((cell,),))))
-
-    assert '<p class="item"><span>1.</span> Drain the node.</p>' in html
 
 
 def test_separator_is_dropped_at_the_end_of_a_line_in_a_diagram():

@@ -5,8 +5,8 @@ import io
 import docx
 import pytest
 
-from planner.documents.content.blocks import Table
 from planner.documents.content.document_info import DocumentInfo
+from planner.documents.content.steps import StepBlock
 from planner.documents.printing import build_plan_document
 from planner.documents.word.writer import write_word
 from tests.designs.windows_2019 import set_with_iscsi
@@ -14,7 +14,7 @@ from tests.project.test_text_stays_text import no_pictures
 
 
 @pytest.mark.slow
-def test_word_build_plan_has_all_section_and_step_group_headings():
+def test_word_build_plan_has_all_section_and_step_headings():
     plan = set_with_iscsi()
     made = build_plan_document(plan, DocumentInfo(made_on="2026-06-01"))
 
@@ -22,13 +22,6 @@ def test_word_build_plan_has_all_section_and_step_group_headings():
 
     headings = [each.text for each in word.paragraphs if each.style.name == "Heading 1"]
     assert headings == [section.title for section in made.sections]
-    steps = next(section for section in made.sections if section.title == "Build steps")
-    table = next(each for each in steps.body if isinstance(each, Table) and each.groups)
-    groups = [table.rows[index][0].text for index in sorted(table.groups)]
-    merged = {
-        row.cells[0].text
-        for each in word.tables
-        for row in each.rows
-        if len(row.cells) > 1 and row.cells[0]._tc is row.cells[-1]._tc
-    }
-    assert set(groups) <= merged
+    titles = [each.text for each in word.paragraphs if each.style.name == "Step Title"]
+    blocks = (e for section in made.sections for e in section.body if isinstance(e, StepBlock))
+    assert [each.split()[0] for each in titles] == [each.number for each in blocks] != []

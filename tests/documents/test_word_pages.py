@@ -12,23 +12,26 @@ from docx.oxml.ns import qn
 from docx.shared import Mm
 
 from planner.documents.content import blocks
-from planner.documents.content.blocks import Checkbox, Column, Heading, Section, Table, TableCell
+from planner.documents.content.blocks import Column, Heading, Section, Table, TableCell
 from planner.documents.content.document import Cover
+from planner.documents.content.steps import Checkbox, Commands, StepBlock
 from planner.documents.word.markup import BOX, TICKED
 from planner.documents.word.styles import STYLES
 from planner.documents.word.writer import write_word
 from tests.documents.proposal.reading import no_pictures
 from tests.documents.test_content import a_document
 
-INNER = Table("", (Heading("Node", 50, "text"),), ((TableCell("N01"),),))
-BOXES = TableCell("", "boxes", boxes=(Checkbox("N01", "21 Dec"), Checkbox("N02")))
+STEP = StepBlock(
+    "1.1",
+    "First",
+    (Commands(("Get-Cluster",)),),
+    result="It runs.",
+    boxes=(Checkbox("N01", "21 Dec"), Checkbox("N02")),
+)
 STEPS = Table(
     "",
     (Heading("Step", 88, "text"), Heading("Done", 12, "text")),
-    (
-        (TableCell("First", commands=("Get-Cluster",)), BOXES),
-        (TableCell("Second", below=(INNER,)), TableCell("", "check")),
-    ),
+    ((TableCell("Second"), TableCell("", "check")),),
 )
 COVER = Cover("supported", "Supported", "As planned", None, ())
 
@@ -73,14 +76,16 @@ def test_table_of_contents_is_toc_field_linking_to_headings():
 
 
 def test_step_checkboxes_are_clickable_content_controls():
-    word = written(STEPS)
+    word = written(STEP, STEPS)
 
     boxes = [
         (box.find(f".//{qn('w14:checked')}").get(qn("w14:val")), text_of(box))
         for box in all_of(word, "sdt")
     ]
     assert boxes == [("1", TICKED), ("0", BOX), ("0", BOX)]
-    assert {" N01, 21 Dec", "Get-Cluster"} <= {each.text for each in all_of(word, "t")}
+    assert {"\u00a0N01,\u00a021\u00a0Dec", "Get-Cluster"} <= {
+        each.text for each in all_of(word, "t")
+    }
 
 
 def test_step_table_header_has_horizontal_text_and_repeats_on_every_page():

@@ -31,9 +31,9 @@ def _texts(block: Table, column: int) -> Iterator[tuple[str, bool]]:
         if index not in block.groups:
             cell = row[column]
             yield cell.text, cell.kind == "code"
-            yield f"{cell.lead} {cell.aside} {cell.note}", False
-            if cell.kind in ("check", "boxes"):
-                yield from ((text, False) for text in (CHECKBOX, *(e.text for e in cell.boxes)))
+            yield f"{cell.lead} {cell.note}", False
+            if cell.kind == "check":
+                yield CHECKBOX, False
 
 
 def _longest_word(block: Table, column: int, points: float) -> float:

@@ -1,28 +1,24 @@
 """Renders content model tables as Word tables with repeating header rows."""
 
-from docx.enum.table import WD_TABLE_ALIGNMENT
 from docx.enum.text import WD_ALIGN_PARAGRAPH
 from docx.shared import Mm, RGBColor
 from docx.table import _Cell, _Row
 from docx.text.paragraph import Paragraph
 
-from planner.documents.content.blocks import BLANK, Checkbox, Line, Strong, Table, TableCell
+from planner.documents.content.blocks import BLANK, Line, Strong, Table, TableCell
 from planner.documents.word.column_widths import column_widths
 from planner.documents.word.lines import Lines, Place
-from planner.documents.word.markup import BOX, TICKED, keep_whole, make_clickable, paint, set_widths
+from planner.documents.word.markup import BOX, keep_whole, make_clickable, paint, set_widths
 from planner.documents.word.styles import BOX_FONT, HAIR, INK, TONES
 
 CELL_GAP_MM, NUMBER_GAP_MM = 3, 5  # between columns; between number and text columns
-INDENT_MM = 5  # for a table nested below a row
 OPTION_MM = 2  # left padding in option comparison cells
 
 
-def write_table(
-    lines: Lines, place: Place, block: Table, width: float, *, is_inner: bool = False
-) -> None:
+def write_table(lines: Lines, place: Place, block: Table, width: float) -> None:
     """Add the table ``block``, with its caption and note, to the document or cell ``place``.
 
-    ``width`` is in millimeters. ``is_inner`` is true if the table is nested in another table.
+    ``width`` is in millimeters.
     """
     if not block.rows:
         if block.empty:
@@ -30,49 +26,44 @@ def write_table(
         return
     if block.caption:
         lines.add(place, "Table Title", block.caption)
-    _Rows(lines, block, width, is_inner=is_inner).write(place)
-    after = lines.add(place, "Table Note", block.note) if block.note else lines.gap(place)
-    if is_inner:
-        after.paragraph_format.space_after = Mm(0)
+    _Rows(lines, block, width).write(place)
+    if block.note:
+        lines.add(place, "Table Note", block.note)
+    else:
+        lines.gap(place)
 
 
 class _Rows:
-    def __init__(self, lines: Lines, block: Table, width: float, *, is_inner: bool) -> None:
-        self.lines, self.block, self.width, self.is_inner = lines, block, width, is_inner
-        self.style = "Inner Cell" if is_inner else "Dense Cell" if block.dense else "Cell"
+    def __init__(self, lines: Lines, block: Table, width: float) -> None:
+        self.lines, self.block, self.width = lines, block, width
+        self.style = "Dense Cell" if block.dense else "Cell"
 
     def write(self, place: Place) -> None:
         block = self.block
         has_header = any(heading.label for heading in block.headings)
-        below = sum(row[0].has_more_below for row in block.rows)
-        table = self.lines.grid(place, has_header + len(block.rows) + below, len(block.headings))
-        if self.is_inner:
-            table.alignment = WD_TABLE_ALIGNMENT.RIGHT
+        table = self.lines.grid(place, has_header + len(block.rows), len(block.headings))
         padding = [self.padding(column) for column in range(len(block.headings))]
         widths = column_widths(block, self.width, self.lines.cell_points, padding)
         set_widths(table, widths, CELL_GAP_MM)
         rows = iter(table.rows)
         if has_header:
             self.write_header(next(rows))
-        for index, cells in enumerate(block.rows):
-            self.row(next(rows), index)
-            if cells[0].has_more_below:
-                self.below(next(rows), cells[0])
+        for index, row in enumerate(rows):
+            self.row(row, index)
 
     def write_header(self, row: _Row) -> None:
         """Write the column headers, which are repeated on every page."""
         keep_whole(row, is_header=True)
-        style = "Inner Head" if self.is_inner else "Table Head"
         for column, (cell, heading) in enumerate(zip(row.cells, self.block.headings, strict=True)):
             is_chosen = heading.kind == "chosen"
-            edge = self.lines.accent if is_chosen else HAIR if self.is_inner else INK
+            edge = self.lines.accent if is_chosen else INK
             paint(
                 cell,
                 fill=self.lines.tint if is_chosen else "",
                 right_mm=self.gap_after(column),
-                bottom=(edge, 4 if self.is_inner else 8),
+                bottom=(edge, 8),
             )
-            line = self.lines.add(cell, style, heading.label)
+            line = self.lines.add(cell, "Table Head", heading.label)
             self.align(line, heading.kind)
             if is_chosen:
                 self.lines.mark(line, "Accent")
@@ -90,8 +81,6 @@ class _Rows:
         is_total = index in block.totals
         is_result = is_total and index == last and not block.is_shortfall
         edge = (self.lines.accent, 10) if is_result else (INK, 6) if is_total else (HAIR, 4)
-        if self.is_inner or cells[0].has_more_below:
-            edge = (HAIR, 0)
         for column, (cell, source) in enumerate(zip(row.cells, cells, strict=True)):
             heading = block.headings[column]
             is_chosen = heading.kind == "chosen"
@@ -113,50 +102,32 @@ class _Rows:
         This prevents a single table row from being stranded at the top or bottom of a page.
         """
         block, last = self.block, len(self.block.rows) - 1
-        if block.rows[index][0].has_more_below or (index == last and block.note):
+        if index == last and block.note:
             return True
         return index < last and (block.is_short or index == last - 1 or self.starts(index))
 
     def starts(self, index: int) -> bool:
-        """Return whether the row at ``index`` starts a table or group and precedes a plain row.
+        """Return whether a row is the first of several in its table or group."""
+        groups = self.block.groups
+        return (index == 0 or index - 1 in groups) and index + 1 not in groups
 
-        A group is the rows under a subheading in the table. A plain row is neither such a
-        subheading nor a row with a nested table below it.
-        """
-        block = self.block
-        is_alone = index + 1 in block.groups or block.rows[index + 1][0].has_more_below
-        return (index == 0 or index - 1 in block.groups) and not is_alone
-
-    def below(self, row: _Row, first: TableCell) -> None:
-        """Merge a row's cells, and write the commands and tables of ``first`` into the result."""
-        keep_whole(row)
-        cell = row.cells[0].merge(row.cells[-1])
-        paint(cell, right_mm=0, bottom=(HAIR, 4))
-        for command in first.commands:
-            self.lines.mark(self.lines.add(cell, "Command", command), "Code")
-        for inner in first.below:
-            write_table(self.lines, cell, inner, self.width - INDENT_MM, is_inner=True)
-
-    def checkbox(self, cell: _Cell, box: Checkbox) -> Paragraph:
-        line = self.lines.line(cell, "Box" if box.text else self.style)
-        line.add_run(TICKED if box.done_on else BOX)
+    def checkbox(self, cell: _Cell, label: str) -> Paragraph:
+        line = self.lines.line(cell, "Box" if label else self.style)
+        line.add_run(BOX)
         self.lines.mark(line, "Tick Box")
         make_clickable(line.runs[0], BOX_FONT)
-        if box.text:
-            line.add_run(f" {box.text}")
+        if label:
+            line.add_run(f" {label}")
         return line
 
     def cell(self, cell: _Cell, source: TableCell, *, is_strong: bool) -> Paragraph:
         """Write a cell's content, and return its main paragraph."""
         strong = is_strong or source.kind in ("strong", "is")
-        if source.kind in ("check", "boxes"):
-            boxes = source.boxes or (Checkbox(source.text),)
-            first, *_ = (self.checkbox(cell, box) for box in boxes)
-            return first
+        if source.kind == "check":
+            return self.checkbox(cell, source.text)
         text: Line = source.text + BLANK * (source.kind == "blank")
         if source.lead:
-            aside = f" · {source.aside}" if source.aside else ""
-            text = (Strong(source.lead), f"{aside}\n{source.text}".rstrip())
+            text = (Strong(source.lead), f"\n{source.text}".rstrip())
         line = self.lines.add(cell, self.style, text, strong=strong)
         self.align(line, source.kind)
         if source.kind == "code":
