@@ -12,6 +12,7 @@ from planner.comparison.change_lines import item_kind, item_name, section_of_cha
 from planner.comparison.changes import ORDER, Change
 from planner.core.field_paths import empty_meaning, leaves
 from planner.core.formatting import join_names, labelled_values, pluralize, value_text
+from planner.core.host_devices import local_drives
 from planner.core.plan import Plan, path
 from planner.core.references import member_name, part_of
 from planner.core.vms import volumes_of
@@ -296,7 +297,7 @@ def _local_disks(group: Sequence[Change]) -> Draft | None:
     volumes = dict.fromkeys(
         each.before for each in group if name_of(each) == "VmDisk.volume" and each.before
     )
-    place = str(own.after).removeprefix("disk on ")
+    place = local_drives(own.after, "of") or own.after
     text = f"{vm.name} stores virtual disks on local drive {place}."
     consequence = "The VM cannot be migrated to another node and will stop if this node fails."
     draft = Draft("", Level.RISK, text, join_names(volumes), consequence, path("vms", vm.name))

@@ -5,11 +5,16 @@ has one.
 """
 
 import re
+from collections.abc import Iterable
 
 from planner.core.caching import once_per_plan
+from planner.core.formatting import join_names
 from planner.core.plan import Plan, at_least
 from planner.schema import Node, Vm
 
+# Stored plans hold local disks in ``Vm.local_device`` in this format, so it must not be reworded.
+_LOCAL_DISK = "disk on {drives} of {node}"
+_LOCAL_DISK_PARTS = re.compile(r"disk on (?P<drives>.*?)(?:(?<=:) of (?P<node>.*))?", re.DOTALL)
 _GPU = re.compile(r"\b(?:v?gpus?|gpu-p|graphics|nvidia|tesla|quadro|rtx|radeon)\b", re.IGNORECASE)
 _PARTITION = re.compile(r"\bgpu-?p\b|\bvgpu|partition", re.IGNORECASE)
 _OTHER = re.compile(r"\b(?:dda|discrete device|accelerator)\b", re.IGNORECASE)
@@ -23,15 +28,20 @@ def uses_gpu_partition(vm: Vm) -> bool:
     return uses_gpu(vm) and _PARTITION.search(vm.local_device or "") is not None
 
 
+def local_disk_device(drives: Iterable[str], node: str) -> str:
+    """Return the ``local_device`` of a VM that has disks on a node's own drives, such as "D:"."""
+    return _LOCAL_DISK.format(drives=join_names(sorted(drives)), node=node)
+
+
 def has_local_disk(vm: Vm) -> bool:
     """Return whether a cluster report found the VM's disks on a local drive of its host."""
-    return (vm.local_device or "").startswith("disk on ")
+    return bool(local_drives(vm.local_device))
 
 
-def local_drives(vm: Vm) -> str:
-    """Return the local drives that hold the VM's disks, such as "D: on HV01", or ""."""
-    where = (vm.local_device or "").removeprefix("disk on ").replace(": of ", ": on ")
-    return where if has_local_disk(vm) else ""
+def local_drives(device: str | None, preposition: str = "on") -> str:
+    """Return the drives that a VM's ``local_device`` names, such as "D: on HV01", or ""."""
+    parts = _LOCAL_DISK_PARTS.fullmatch(device or "")
+    return f" {preposition} ".join(filter(None, parts.groups())) if parts else ""
 
 
 def has_assigned_device(vm: Vm) -> bool:

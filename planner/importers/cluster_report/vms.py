@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from planner.core.formatting import join_names
+from planner.core.host_devices import local_disk_device
 from planner.importers.cluster_report.adapters import vlan_of
 from planner.importers.cluster_report.disk_paths import is_local, raw_disk, volume_of_path
 from planner.importers.cluster_report.guest_os import read_guest_os
@@ -275,7 +276,7 @@ def _read_disks(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) 
         and reading.is_new is False
         and _names_drive(vm["local_device"], local)
     ):
-        vm["local_device"] = f"disk on {join_names(sorted(local))} of {seen.answers.name}"
+        vm["local_device"] = local_disk_device(local, seen.answers.name)
     if local and reading.is_new and vm.get("highly_available"):
         paths = (drive.text("Path") or "" for drive in drives)
         folders = {each.rpartition("\\")[0] for each in paths if each[:2].upper() in local}
