@@ -13,7 +13,7 @@ from planner.core.accepted_findings import move_accepted, subject_state
 from planner.core.plan import VERSIONS
 from planner.core.subject_labels import field_at, subject_label
 from planner.rules import RULES, Level, check, pack_version
-from planner.rules.base import Rule
+from planner.rules.base import Problem, Rule
 from planner.rules.facts import facts
 from planner.rules.pack import PACK_FOLDERS, PLANNER, _digest
 from planner.schema import AcceptedFinding
@@ -357,6 +357,20 @@ def test_single_node_is_reported_as_too_few_nodes_without_extra_failover_capacit
 
     assert "nodes.too-few-nodes" in risks
     assert not [each for each in risks if each.endswith("-after-failures")]
+
+
+@pytest.mark.parametrize("names_version", [False, True])
+def test_rule_decides_whether_finding_names_older_nodes(monkeypatch, names_version):
+    plan = example("iscsi-2node-2025")
+    old = replace(plan.nodes[1], windows_server="2012")
+    problem = Problem("", "Use Windows Server 2012 R2.", "2012", names_version=names_version)
+    rule = replace(RULES["teams.set-before-2016"], check=lambda _: iter([problem]))
+    monkeypatch.setitem(RULES, rule.id, rule)
+
+    findings = check(replace(plan, nodes=(plan.nodes[0], old))).findings
+
+    (message,) = (each.message for each in findings if each.rule.id == rule.id)
+    assert (old.name in message) != names_version
 
 
 def test_version_dependent_finding_names_node_with_older_windows():

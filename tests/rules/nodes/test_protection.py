@@ -25,13 +25,13 @@ NONE = "NTLM is blocked, but the cluster requires it because the plan uses Windo
     [
         (
             a_host("2019", a_node(), a_node("HV02", windows_server="2016"), ntlm_blocked=True),
-            [Problem("host", ONE, "2016")],
+            [Problem("host", ONE, "2016", names_version=True)],
         ),
         (
             a_host("2016", a_node(windows_server="2012r2"), a_node("HV02"), ntlm_blocked=True),
-            [Problem("host", TWO, "2012r2")],
+            [Problem("host", TWO, "2012r2", names_version=True)],
         ),
-        (a_host("2016", ntlm_blocked=True), [Problem("host", NONE, "2016")]),
+        (a_host("2016", ntlm_blocked=True), [Problem("host", NONE, "2016", names_version=True)]),
         (a_host("2016", ntlm_blocked=False), []),
         (a_host("2016"), [Unknown("host", "ntlm_blocked")]),
     ],

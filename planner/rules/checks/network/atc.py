@@ -44,7 +44,7 @@ def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
         message = (
             f"Network ATC requires Windows Server 2025 on every node, but the plan includes {runs}."
         )
-        yield Problem(SETUP, message, plan.oldest_version)
+        yield Problem(SETUP, message, plan.oldest_version, names_version=True)
 
 
 @rule(
