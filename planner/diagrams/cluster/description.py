@@ -11,9 +11,8 @@ from planner.diagrams.cluster.key import MARK_TEXTS
 from planner.diagrams.cluster.model import Cluster, Part
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import drawn_switches
-from planner.diagrams.cluster.servers import DOT
 from planner.diagrams.cluster.stores import WITNESS_ID, WITNESSES
-from planner.diagrams.text import clean_text
+from planner.diagrams.text import SEPARATOR, clean_text
 
 
 def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:
@@ -30,7 +29,7 @@ def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:
 
 
 def _with_note(title: str, note: str) -> str:
-    return f"{title} ({note.replace(DOT, ', ')})" if note else title
+    return f"{title} ({note.replace(SEPARATOR, ', ')})" if note else title
 
 
 def _failure(cluster: Cluster, options: DrawingOptions) -> Iterator[str]:

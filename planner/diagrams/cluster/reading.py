@@ -22,9 +22,10 @@ from planner.diagrams.cluster.model import (
 )
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import drawn_switches, read_cables, switch_id
-from planner.diagrams.cluster.servers import DOT, read_servers, site_count, vm_notice
+from planner.diagrams.cluster.servers import read_servers, site_count, vm_notice
 from planner.diagrams.cluster.stores import StorageReader
 from planner.diagrams.failure_overlay import FailureOverlay
+from planner.diagrams.text import SEPARATOR
 from planner.schema import Node, StorageArray, Switch
 
 
@@ -135,5 +136,5 @@ def _site_links(plan: Plan, damage: FailureOverlay) -> Iterator[Part]:
         speed = gbps(link.bandwidth_mbps / 1000) if link.bandwidth_mbps else ""
         delay = "" if link.round_trip_ms is None else ms(link.round_trip_ms)
         yield Part(
-            link_id, title, DOT.join(filter(None, ("Site link", speed, delay))), "", component
+            link_id, title, SEPARATOR.join(filter(None, ("Site link", speed, delay))), "", component
         )

@@ -11,7 +11,7 @@ from planner.analysis.placement import place_all
 from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.core.formatting import choice, gib, pluralize
 from planner.core.host_ports import ports
-from planner.core.name_ranges import name_span
+from planner.core.name_ranges import are_consecutive, name_span
 from planner.core.plan import Plan, path
 from planner.core.unread_nodes import unread_nodes
 from planner.diagrams.cluster.certification import worst_mark
@@ -20,10 +20,10 @@ from planner.diagrams.cluster.model import Server, State, Vm, VmState
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import node_ports
 from planner.diagrams.failure_overlay import FailureOverlay
+from planner.diagrams.text import SEPARATOR
 from planner.schema import Node
 
 STATES: dict[str, State] = {"lost": "failed", "hit": "stopped", "": ""}
-DOT = " \u00b7 "
 
 
 def site_count(plan: Plan) -> int:
@@ -87,7 +87,8 @@ def _server(
         names = tuple(str(positions[name] + 1) for name in names)
     title = " and ".join(names) if len(names) == 2 else name_span(names)
     if options.anonymous:
-        title = f"{'Server' if len(names) == 1 or title.endswith('more') else 'Servers'} {title}"
+        is_plural = len(names) == 2 or (len(names) > 2 and are_consecutive(names))
+        title = f"{'Servers' if is_plural else 'Server'} {title}"
     component = Component("node", (front.name,))
     drained = options.drain and options.failure and component in options.failure.parts
     drives = options.failure.broken.drives if options.failure else ()
@@ -134,7 +135,7 @@ def _size(plan: Plan, node: Node) -> str:
     noun = f"{choice(vendor, 'Processor.vendor')} core" if is_mixed else "core"
     cores = pluralize(node.processor.cores, noun) if node.processor.cores else ""
     memory = gib(node.memory_gib) if node.memory_gib else ""
-    return DOT.join(filter(None, (cores, memory))) or "Not sized"
+    return SEPARATOR.join(filter(None, (cores, memory))) or "Not sized"
 
 
 def _vms_by_node(plan: Plan, failure: FailureResult | None) -> Mapping[str, list[Vm]]:

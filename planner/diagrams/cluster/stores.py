@@ -14,8 +14,9 @@ from planner.diagrams.cluster.certification import worst_mark
 from planner.diagrams.cluster.model import Controller, Part, State, Store
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import array_port
-from planner.diagrams.cluster.servers import DOT, STATES, cache_drives, site_count
+from planner.diagrams.cluster.servers import STATES, cache_drives, site_count
 from planner.diagrams.failure_overlay import FailureOverlay
+from planner.diagrams.text import SEPARATOR
 from planner.schema import StorageArray, Volume
 
 WITNESS_ID = "quorum/witness"
@@ -50,7 +51,7 @@ class StorageReader:
         hosted = is_hosted(plan, array)
         if hosted:
             protocol = "Runs on the servers" if self.options.anonymous else "Runs on the nodes"
-        note = DOT.join(filter(None, (protocol, size)))
+        note = SEPARATOR.join(filter(None, (protocol, size)))
         note = {"failed": "Failed", "stopped": "Unreachable"}.get(state, note)
         array_id = path("storage", "arrays", name)
         own = [each for each in plan.storage.volumes if self._is_on(each, array)]
