@@ -26,17 +26,14 @@ SOLD = {"vcf": "VMware Cloud Foundation", "vvf": "VMware vSphere Foundation"}
 
 @dataclass(frozen=True, slots=True)
 class CostItem:
-    """An item in the cost comparison, with the unit that its price refers to."""
+    """An item in the cost comparison.
+
+    ``unit`` is the unit as price lists store it, and ``per`` is how it is written after an amount.
+    """
 
     title: str
     unit: str
-
-    @property
-    def per(self) -> str:
-        """Return the unit as it is written after an amount, such as "per kWh"."""
-        if self.unit.startswith("in "):
-            return self.unit
-        return f"per {self.unit.replace(' and ', ' per ')}"
+    per: str
 
 
 def vmware_item(renewal: str, years: int) -> str:
@@ -51,19 +48,21 @@ def vmware_item(renewal: str, years: int) -> str:
 ITEMS = {
     **{
         vmware_item(renewal, years): CostItem(
-            f"{title}, {pluralize(years, 'year')}", "core and year"
+            f"{title}, {pluralize(years, 'year')}", "core and year", "per core per year"
         )
         for renewal, title in SOLD.items()
         for years in TERMS
     },
-    "backup": CostItem("Backup for Hyper-V", "year, in total"),
-    "old_backup": CostItem("Backup for VMware", "year, in total"),
-    "support": CostItem("Support for the new servers", "server and year"),
-    "old_support": CostItem("Support for the existing servers", "year, in total"),
-    "power": CostItem("Electricity", "kWh"),
-    "system_center": CostItem("System Center", "in total"),
-    "training": CostItem("Training", "in total"),
-    "cals": CostItem("Client access licenses", "in total"),
+    "backup": CostItem("Backup for Hyper-V", "year, in total", "per year, in total"),
+    "old_backup": CostItem("Backup for VMware", "year, in total", "per year, in total"),
+    "support": CostItem("Support for the new servers", "server and year", "per server per year"),
+    "old_support": CostItem(
+        "Support for the existing servers", "year, in total", "per year, in total"
+    ),
+    "power": CostItem("Electricity", "kWh", "per kWh"),
+    "system_center": CostItem("System Center", "in total", "in total"),
+    "training": CostItem("Training", "in total", "in total"),
+    "cals": CostItem("Client access licenses", "in total", "in total"),
 }
 SHIPPED = {vmware_item(renewal, years): price for (renewal, years), price in VMWARE.items()}
 LINES = {"backup": "Backup", "support": "Server support", "power": "Electricity"}

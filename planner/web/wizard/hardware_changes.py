@@ -195,20 +195,21 @@ def _ports(
         models = dict.fromkeys(b.model or "" for a, b in zip(old, new, strict=True) if not a.model)
         yield f"Use {and_list(filter(None, models))} {card}s in {where}."
     else:
-        yield from _parts(f"{card} port", was, now, servers, where)
+        yield from _parts(card, was, now, servers, where, unit=f"{card} port")
 
 
 def _is_identified(port: Nic | Hba) -> bool:
     return bool(port.model or (port.certification and port.certification.status == "not_certified"))
 
 
-def _parts(noun: str, was: Parts, now: Parts, servers: int, where: str) -> Iterator[str]:
+def _parts(
+    noun: str, was: Parts, now: Parts, servers: int, where: str, *, unit: str = ""
+) -> Iterator[str]:
     added, removed = now - was, was - now
     if added and removed:
-        things = f"{noun.removesuffix(' port')}s"
-        yield f"Replace the {things} in {where}: {_list(added)} instead of {_list(removed)}."
+        yield f"Replace the {noun}s in {where}: {_list(added)} instead of {_list(removed)}."
     elif parts := added or removed:
-        total = pluralize(parts.total() * servers, noun)
+        total = pluralize(parts.total() * servers, unit or noun)
         verb, preposition = ("Add", "in") if added else ("Remove", "from")
         yield f"{verb} {total}: {_list(parts)} {preposition} {where}."
 
@@ -264,12 +265,13 @@ def _switches(before: Plan, after: Plan) -> Iterator[str]:
     )
     for kind in dict.fromkeys(each.type for each in (*now, *was)):
         added, removed = (
-            [_join(e.model, *e.inside) for e in counts.elements() if e.type == kind]
+            [(e.model, *e.inside) for e in counts.elements() if e.type == kind]
             for counts in (now - was, was - now)
         )
         noun = SWITCHES.get(kind, "switch")
-        for (old, new), count in Counter(zip(removed, added, strict=False)).items():
+        for pair, count in Counter(zip(removed, added, strict=False)).items():
             subject = f"the specification of {pluralize(count, noun)}"
-            yield from _change(subject, old.replace(", ", " at "), new.replace(", ", " at "))
-        yield from _add_or_remove("Add", noun, added[len(removed) :])
-        yield from _add_or_remove("Remove", noun, removed[len(added) :])
+            old, new = (_join(*each, separator=" at ") for each in pair)
+            yield from _change(subject, old, new)
+        yield from _add_or_remove("Add", noun, (_join(*e) for e in added[len(removed) :]))
+        yield from _add_or_remove("Remove", noun, (_join(*e) for e in removed[len(added) :]))
