@@ -27,11 +27,7 @@ class AcceptedOrder:
 def is_accepted(row: PlanRow) -> bool:
     """Return whether the client accepted an option of the newest published proposal."""
     status = status_of(row.project)
-    return (
-        "accepted" in status.dates
-        and status.offer.startswith("release")
-        and not status.lacks_option
-    )
+    return "accepted" in status.dates and bool(status.proposal_id) and not status.lacks_option
 
 
 def accepted_order(row: PlanRow) -> AcceptedOrder | None:
@@ -40,13 +36,11 @@ def accepted_order(row: PlanRow) -> AcceptedOrder | None:
     if offer is None:
         return None
     status = status_of(row.project)
-    key = status.option.partition(":")[0]
+    key = status.option
     key = key if key in offer.keys else row.proposal_plan.chosen_option.letter or offer.best
     if key not in offer.keys:
         return None
-    replies = ClientReply.objects.filter(
-        release=int(status.offer.split()[1]), kind=ClientReply.Kind.ACCEPTED
-    )
+    replies = ClientReply.objects.filter(release=status.proposal_id, kind=ClientReply.Kind.ACCEPTED)
     return AcceptedOrder(status, offer, key, replies.defer("page").first())
 
 

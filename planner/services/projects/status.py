@@ -69,10 +69,11 @@ class ProjectStatus:
     questions that are waiting for review. ``unconfirmed`` counts the assumptions that the client
     did not confirm when accepting, until the team has reviewed them.
 
-    ``option`` is the accepted option. ``lacks_option`` is true if a user marked the project as
+    ``option`` is the accepted option's key. ``lacks_option`` is true if the project was marked as
     accepted without selecting one. ``purpose`` is the purpose of the plan's newest build release.
     ``failed`` counts the failed tests in the newest validation report, or is None without a report.
-    ``offer`` identifies the release or draft that the price comes from. ``can_undo`` is true if a
+    ``proposal_id`` is the published proposal in effect, and ``draft_id`` the stored offer.
+    ``offer`` is the cache key of their price, or "" without either. ``can_undo`` is true if a
     user entered the current stage by hand. ``approval`` is the approval that is under way.
     """
 
@@ -92,6 +93,8 @@ class ProjectStatus:
     unconfirmed: int = 0
     purpose: str = ""
     failed: int | None = None
+    proposal_id: int = 0
+    draft_id: int = 0
     offer: str = ""
     can_undo: bool = False
     has_link: bool = False
@@ -247,7 +250,7 @@ class _History:
         waiting_on, since = self._waiting_on(stage, dates, approval)
         reply = self.unanswered[-1] if self.unanswered else self.decision
         entered = "accepted" in dates and dates["accepted"] == self.project.accepted_at
-        option = self.decision.option if self.decision else ""
+        option = self.decision.option_key if self.decision else ""
         chosen = next((each for each in self.plans if each.pk == self.project.accepted_id), None)
         return ProjectStatus(
             stage=stage,
@@ -266,6 +269,8 @@ class _History:
             unconfirmed=len(to_review(self.decision)) if stage in ("accepted", "ordered") else 0,
             purpose=self.for_build[0].status if self.for_build else "",
             failed=self.reports[0].counts.get(ReportedOutcome.FAILED, 0) if self.reports else None,
+            proposal_id=self.sent.pk if self.sent and self.proposals else 0,
+            draft_id=self.offers[0].pk if self.offers else 0,
             offer=self._offer(),
             can_undo=self._is_entered(stage, dates[stage]),
             has_link=bool(self.linked),
@@ -364,11 +369,7 @@ class _History:
         return others.get(stage, WaitingOn.TEAM), since
 
     def _offer(self) -> str:
-        """Return a string that identifies the release or draft that the project's price is from.
-
-        This is ``release <ID>`` if the newest released proposal was not withdrawn, or else ``draft
-        <offer ID> <revision>`` followed by the revision of each plan. It is "" without an offer.
-        """
+        """Return a key that changes whenever the project's price may, or "" without an offer."""
         if self.proposals and not self.proposals[0].withdrawn_at:
             return f"release {self.proposals[0].pk}"
         if not self.offers:

@@ -117,7 +117,7 @@ def _contents(proposal: Proposal, status: ProjectStatus, *, is_sold: bool) -> di
     accepted = released_offer(proposal.first) if is_sold else None
     offer = accepted or found.prepared.proposal.offer
     totals = found.prepared.proposal.totals
-    marked = status.option.partition(":")[0] if is_sold else offer.best
+    marked = status.option if is_sold else offer.best
     state = "Accepted" if is_sold else "Recommended"
     options = []
     for each in offer.options:

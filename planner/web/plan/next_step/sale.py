@@ -90,7 +90,7 @@ def step_when_designed(row: PlanRow, status: ProjectStatus, value: OfferValue | 
 
 def _version_name(status: ProjectStatus) -> str:
     """Return the name of the version for the client, such as "proposal version 2"."""
-    kind = "proposal" if status.offer.startswith("release") else "build plan"
+    kind = "proposal" if status.proposal_id else "build plan"
     return f"{kind} version {status.release}"
 
 
@@ -100,7 +100,7 @@ def step_when_published(row: PlanRow, status: ProjectStatus) -> NextStep:
     if status.is_over:
         text = f"{name.capitalize()} expired on {date(status.until)} before it was sent."
         return NextStep("Publish a new version", text, "Review and send", url)
-    if not status.offer.startswith("release"):
+    if not status.proposal_id:
         url = reverse("plan-access", args=[row.code], fragment="new-link")
     text = "This version has been published, but the client has no link to it yet."
     title = f"Send {name} to {row.client_name or 'the client'}"
@@ -126,7 +126,7 @@ def step_when_sent(row: PlanRow, status: ProjectStatus) -> NextStep:
     )
     if not status.has_link:
         return NextStep(title, f"{name} has been sent. Record the decision when you receive it.")
-    if not status.offer.startswith("release"):
+    if not status.proposal_id:
         send = reverse("plan-access", args=[row.code], fragment="links")
     text = f"{name} has been sent. The client's response will appear here."
     return NextStep(title, text, "Show client link", send)
