@@ -1,10 +1,31 @@
 """Reads the answers that a client gave when accepting a proposal, which are stored one per line."""
 
-from planner.documents.proposal.english.order import PURCHASE_ORDER
-from planner.models import ClientReply
+from dataclasses import dataclass
 
+from planner.models import ClientReply
+from planner.offers.clauses import Clause
+from planner.offers.stored_texts import clause_of
+
+# Stored acceptances contain these words, so they must not be reworded.
 NO, UNSURE = "No", "I do not know"
 ORDERED = "Optional item ordered"
+PURCHASE_ORDER = "Purchase order number"
+
+
+@dataclass(frozen=True, slots=True)
+class AssumptionAnswer:
+    """A client's answer to an assumption, whose ``text`` has no final period."""
+
+    text: str
+    answer: str
+
+    def __str__(self) -> str:
+        """Return the line that is stored."""
+        return f"{self.text}: {self.answer}"
+
+    @property
+    def has_one_circuit(self) -> bool:
+        return self.answer == NO and clause_of(f"{self.text}.") is Clause.TWO_CIRCUITS
 
 
 def order_details(reply: ClientReply) -> list[str]:
@@ -12,13 +33,16 @@ def order_details(reply: ClientReply) -> list[str]:
     return [line for line in reply.text.splitlines() if line.startswith((PURCHASE_ORDER, ORDERED))]
 
 
-def not_confirmed(reply: ClientReply) -> list[str]:
+def not_confirmed(reply: ClientReply) -> list[AssumptionAnswer]:
     """Return the assumptions to which the accepting client answered "No" or "I do not know"."""
-    answers = (line for line in reply.text.splitlines() if line not in order_details(reply))
-    return [line for line in answers if line.endswith((f": {NO}", f": {UNSURE}"))]
+    details = order_details(reply)
+    lines = (line.rpartition(": ") for line in reply.text.splitlines() if line not in details)
+    return [
+        AssumptionAnswer(text, said) for text, _, said in lines if text and said in (NO, UNSURE)
+    ]
 
 
-def to_review(reply: ClientReply | None) -> list[str]:
+def to_review(reply: ClientReply | None) -> list[AssumptionAnswer]:
     """Return the unconfirmed assumptions of an acceptance that the team has not reviewed yet."""
     if reply is None or reply.kind != ClientReply.Kind.ACCEPTED or reply.read_at:
         return []

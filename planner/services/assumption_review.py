@@ -1,6 +1,5 @@
 """Applies the assumptions that a client did not confirm to the accepted design."""
 
-from collections.abc import Iterable
 from dataclasses import replace
 from typing import TypeVar
 
@@ -9,10 +8,8 @@ from django.db import transaction
 from planner.analysis.failures.components import powered_components
 from planner.core.plan import Plan
 from planner.models import ClientReply, Plan as PlanRow, User
-from planner.offers.clauses import Clause
-from planner.offers.stored_texts import clause_of
 from planner.schema import Node, StorageArray, Switch
-from planner.services.acceptance_answers import NO, not_confirmed, to_review
+from planner.services.acceptance_answers import not_confirmed, to_review
 from planner.services.client_replies import settle_reply
 from planner.services.dates import date_text
 from planner.services.offers.options import clusters_of_project
@@ -22,15 +19,10 @@ from planner.services.plans.stored_plan import load_stored_plan
 Device = TypeVar("Device", Node, Switch, StorageArray)
 
 
-def has_one_circuit(answers: Iterable[str]) -> bool:
-    """Return whether the client denied having two power circuits, in any version's wording."""
-    return Clause.TWO_CIRCUITS in (clause_of(each.replace(f": {NO}", ".")) for each in answers)
-
-
 def with_answers(plan: Plan, reply: ClientReply) -> Plan:
     """Return the plan with the client's answers in its notes, and in its values where possible."""
     answers = not_confirmed(reply)
-    if has_one_circuit(answers):
+    if any(each.has_one_circuit for each in answers):
         plan = _on_one_circuit(plan)
     notes = (f"{each} ({reply.name}, {date_text(reply.at)})" for each in answers)
     return replace(plan, notes="\n\n".join(filter(None, (plan.notes, *notes))))

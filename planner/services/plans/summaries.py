@@ -8,6 +8,7 @@ from planner.former_wording.revision_summaries import BOOKKEEPING
 from planner.services.plans.revisions import WIZARD
 from planner.services.plans.shared_changes import PlanChange
 
+# Stored summaries start with these markers and are hashed, so the markers must not be reworded.
 UNDONE = "Undone: "
 REDONE = "Redone: "
 

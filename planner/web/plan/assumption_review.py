@@ -11,7 +11,7 @@ from planner.core.plan import Plan
 from planner.models import Action
 from planner.rules import Finding, check
 from planner.services.acceptance_answers import to_review
-from planner.services.assumption_review import has_one_circuit, review_assumptions, with_answers
+from planner.services.assumption_review import review_assumptions, with_answers
 from planner.services.client_replies import all_replies
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan, plan_page
@@ -38,7 +38,7 @@ def page(request: PageRequest, code: UUID, clientreply: int) -> HttpResponse:
     context = {
         "row": row,
         "reply": reply,
-        "answers": [(*each.rsplit(": ", 1), has_one_circuit([each])) for each in answers],
+        "answers": answers,
         "findings": _new_findings(opened.plan, with_answers(opened.plan, reply)),
     }
     return render(request, "plan/assumption_review.html", context)
