@@ -50,7 +50,7 @@ PLACES = (
             PlacePage("plan", "Overview"),
             PlacePage("history", "History"),
             PlacePage("comments", "Comments"),
-            PlacePage("access", "Access"),
+            PlacePage("access", "Share"),
         ),
     ),
     Place("Requirements", (PlacePage("requirements", "Requirements"),)),

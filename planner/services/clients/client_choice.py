@@ -50,7 +50,7 @@ class CannotReturnError(Exception):
             "The plan cannot be returned to the former client because it now contains work for "
             "the new client that the former client must not see, such as an edit, a proposal, a "
             "comment or a link. Undo any later edits first. Alternatively, an owner can use the "
-            "Access page to split the former client's history into a separate plan or to confirm "
+            "Share page to split the former client's history into a separate plan or to confirm "
             "that both are the same client."
         )
 

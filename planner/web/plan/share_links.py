@@ -9,7 +9,7 @@ from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.models import Action, ShareLink, User
+from planner.models import Action, Plan as PlanRow, ShareLink, User
 from planner.services import client_replies, sharing
 from planner.services.client_replies import unread_replies
 from planner.services.link_mail import mail_link
@@ -31,13 +31,12 @@ def links_of(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
     return links.filter(made_by=user) if opened.is_guest else links
 
 
-def links_with_proposal(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
-    """Return ``links_of``, and the links to the project's proposal if the user may share that."""
-    links = links_of(opened, user)
-    if Action.SHARE in opened.team_may:
-        to_proposal = ShareLink.objects.with_maker().filter(shows=ShareLink.Shows.PROPOSAL)
-        links |= to_proposal.filter(plan=opened.row.proposal_plan)
-    return links
+def project_links(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
+    """Return the links to all of the project's plans. A guest's role covers only one plan."""
+    if opened.is_guest or Action.SHARE in opened.may - opened.team_may:
+        return links_of(opened, user)
+    plans = PlanRow.objects.visible_to(user).of_project(opened.row)
+    return ShareLink.objects.filter(plan__in=plans).with_maker()
 
 
 @plan_page
@@ -125,5 +124,5 @@ def _get_link_to_manage(request: PageRequest, code: UUID, pk: int) -> ShareLink:
 
 
 def _link_or_404(opened: OpenedPlan, user: User, pk: int) -> ShareLink:
-    links = links_with_proposal(opened, user).select_related("plan__team", "release")
+    links = project_links(opened, user).select_related("plan__team", "release")
     return get_object_or_404(links, pk=pk)

@@ -1,4 +1,4 @@
-"""Shows the owner of a project on the plan's pages, and changes it on the Access page."""
+"""Shows the owner of a project on the plan's pages, and changes it on the Share page."""
 
 from uuid import UUID
 

@@ -15,10 +15,12 @@ from planner.models import Guest, Plan as PlanRow, Project
 from planner.offers.schema import Price
 from planner.rules import pack_version
 from planner.schema import Client
+from planner.services import sharing
 from planner.services.api_tokens import create_token
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.services.teams import teams
 from planner.services.validation import store_validation_report
 from planner.validation.report import ReportedTest, ValidationReport
 from tests.support.builders import a_node
@@ -318,3 +320,36 @@ def test_client_link_is_managed_from_any_option_but_not_by_its_guests(
     assert web.get(page).context["links"] == [link]
     assert web.post(revoke).url == page
     assert project["A"].links.get().ended_at
+
+
+def test_share_page_covers_all_options_for_members_but_not_for_guests(
+    sign_in, team, alice, bob, mallory, project
+):
+    other, code = project["A"], project["B"].code
+    link, _ = sharing.create_link(row=other, by=alice, label="Auditor", days=7)
+    guest = Guest.objects.create(plan=other, user=bob)
+    teams.invite(team=team, plan=other, email="jo@example.org", role="viewer", by=alice)
+    Guest.objects.create(plan=project["B"], user=mallory, role="editor")
+    page = reverse("plan-access", args=[code])
+    details = ("Auditor", bob.email, "jo@example.org", "option A")
+    actions = (
+        reverse("plan-access-link-revoke", args=[code, link.pk]),
+        reverse("plan-access-guest-remove", args=[code, guest.pk]),
+        reverse("plan-access-guest-withdraw", args=[code, other.invitations.get().pk]),
+    )
+
+    for user, is_shown, status in ((mallory, False, 404), (alice, True, 302)):
+        web = sign_in(user)
+        text = web.get(page).text
+        assert {each in text for each in details} == {is_shown}
+        assert {web.post(each).status_code for each in actions} == {status}
+    assert not other.guests.exists()
+
+
+def test_link_to_the_proposal_can_be_created_from_any_option(sign_in, alice, project):
+    release(project["A"], alice)
+    data = {"label": "Client", "days": 7, "shows": "all", "shown": "proposal"}
+
+    sign_in(alice).post(reverse("plan-access-links", args=[project["B"].code]), data)
+
+    assert project["A"].links.get().shows == "proposal"
