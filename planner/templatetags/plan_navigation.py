@@ -10,6 +10,7 @@ from django.template import Context
 from django.urls import ResolverMatch
 
 from planner.models import Plan as PlanRow
+from planner.services.projects.design_changes import changed_designs
 from planner.web.grid.sections import BY_SLUG
 from planner.web.places import PAGES, PLACES, PlacePage, has_migration, page_at, places
 from planner.web.project_options import ProjectOption, project_options
@@ -117,12 +118,16 @@ def option_switcher(context: Context) -> dict[str, object]:
     }
 
 
-@register.inclusion_tag("_not_chosen.html", takes_context=True)
-def not_chosen_notice(context: Context) -> dict[str, object]:
-    """Warn that the client accepted another option, and link to the same page of that one."""
-    here = _locate(context)
-    if not here or not here.row.is_closed:
+@register.inclusion_tag("_client_decision.html", takes_context=True)
+def client_decision(context: Context) -> dict[str, object]:
+    """Warn that the client accepted another option, or an earlier state of this design."""
+    if not (here := _locate(context)):
         return {}
+    if not here.row.is_closed:
+        # Most pages do not load the project's status, so they first look for an accepted option.
+        project = here.shown.project
+        applies = not here.is_guest and (project.accepted_id or here.route in WITH_OWN_DOWNLOAD)
+        return {"changed": list(changed_designs([project]))} if applies else {}
     accepted = next((each for each in here.rows if each.pk == here.row.project.accepted_id), None)
     return {"row": here.row, "accepted": accepted, "url": accepted and here.url_in(accepted)}
 

@@ -131,6 +131,7 @@ def test_switcher_lists_the_clusters_of_a_project_without_a_decision(web, decide
     assert [each.split()[0] for each in switcher(page).values()] == ["Production", "Test"]
     assert "Not chosen" not in page
     assert "not-chosen" not in page
+    assert "client-decision" not in page
 
 
 def test_plan_without_options_has_no_switcher(web, team, alice):
@@ -155,7 +156,7 @@ def test_every_page_of_rejected_option_links_to_the_accepted_one(web, decided):
 
     assert len(pages) > 15
     for address, page in pages.items():
-        notice = part(page, '<div class="not-chosen">.*?</div>')
+        notice = part(page, '<div class="client-decision">.*?</div>')
         assert f'href="{url("plan", decided["B"])}' in notice, address
 
 
@@ -166,7 +167,7 @@ def test_every_page_of_accepted_option_switches_to_a_page_that_opens(web, decide
     assert len(pages) > 15
     for address, page in pages.items():
         other, _ = switcher(page)
-        assert '<div class="not-chosen">' not in page, address
+        assert '<div class="client-decision">' not in page, address
         assert web.get(other, follow=True).status_code == 200, address
 
 

@@ -29,10 +29,12 @@ from planner.web.plan_access import (
     open_plan,
     plan_page,
     read_requested_revision,
+    visible_revisions,
 )
 from planner.web.rate_limits import limits_documents
 
 LINES_PER_PAGE = 200
+MAX_SAVES = 50
 
 
 @plan_page
@@ -45,9 +47,14 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if before < after:
         query = {"from": before, "to": after}
         context["annex_url"] = reverse("plan-history-make-annex", args=[code], query=query)
-    one_save = before == max(first_revision(opened.row), after - 1)
-    heading = f"Revision {after}" if one_save else f"Changes from revision {before} to {after}"
     first = first_revision(opened.row)
+    one_save = before == max(first, after - 1)
+    heading = f"Revision {after}" if one_save else f"Changes from revision {before} to {after}"
+    saves = visible_revisions(opened.row).filter(number__gt=before, number__lte=after)
+    context["saves"] = [
+        (each, without_bookkeeping(change_text(each, first)))
+        for each in saves.select_related("author")[: 0 if one_save else MAX_SAVES]
+    ]
     context |= {"one_save": one_save, "heading": heading, "first": first}
     context["may_duplicate"] = Action.EDIT in opened.team_may
     context["summary"] = without_bookkeeping(change_text(context["found"].after, first))

@@ -1,0 +1,79 @@
+"""Finds the designs that have changed since the version that the client accepted."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from functools import lru_cache
+
+from django.db.models import Q
+
+from planner.comparison import Change, changes
+from planner.core.plan_templates import remove_client
+from planner.models import Plan as PlanRow, Project, Release, Revision
+from planner.models.sections import ContentKey, content_key, plan_of
+from planner.schema import Assumption, Certification
+from planner.services.projects.status_cache import status_of
+
+RECORDED_FIELDS = frozenset({"title", "name", "certification", "driver", "firmware", "switch_port"})
+
+
+@dataclass(frozen=True, slots=True)
+class ChangedDesign:
+    """A plan whose design differs from its ``accepted`` revision."""
+
+    row: PlanRow
+    accepted: int
+
+    @property
+    def editors(self) -> list[str]:
+        """Return the names of everyone who has saved the plan since, the most recent first."""
+        later = self.row.revisions.filter(number__gt=self.accepted).select_related("author")
+        return list(dict.fromkeys(str(each.author or "a former member") for each in later))
+
+
+def changed_designs(projects: Sequence[Project]) -> Iterator[ChangedDesign]:
+    """Yield each accepted option or cluster whose design has changed. Guests must not see this.
+
+    The comparison is with the published version, so it includes changes that were made while the
+    client was deciding.
+    """
+    releases = list(_accepted_releases(projects))
+    published = Q(pk__in=[each.revision_id for each in releases if not each.has_prices])
+    for release in releases:
+        for each in (release.plans or {}).values():
+            published |= Q(plan__code=each["code"], number=each["revision"])
+    plans = PlanRow.objects.filter(project__in=[each.plan.project_id for each in releases])
+    rows = plans.filter(deleted_at=None).select_related("project").in_bulk()
+    for revision in Revision.objects.filter(published, plan__in=list(rows)).order_by("plan_id"):
+        row = rows[revision.plan_id]
+        if not row.is_closed and _differ(content_key(revision.digests), content_key(row.digests)):
+            yield ChangedDesign(row, revision.number)
+
+
+def _accepted_releases(projects: Sequence[Project]) -> Iterable[Release]:
+    """Return the accepted proposals or build plans of the projects that are not in operation."""
+    accepted = Q(pk__in=())
+    for project in projects:
+        status = status_of(project)
+        if "accepted" not in status.dates or status.lacks_option or status.stage == "operation":
+            continue
+        if status.proposal_id:
+            accepted |= Q(pk=status.proposal_id)
+        elif status.release:
+            accepted |= Q(plan=project.first_plan_id, offer=None, number=status.release)
+    first_plans = [each.first_plan_id for each in projects]
+    return Release.objects.filter(accepted, plan__in=first_plans).select_related("plan")
+
+
+@lru_cache(maxsize=1024)  # so that a page need not load both plans again
+def _differ(accepted: ContentKey, current: ContentKey) -> bool:
+    if accepted == current:
+        return False
+    before, after = remove_client(plan_of(accepted)), remove_client(plan_of(current))
+    return any(map(_alters_design, changes(before, after)))
+
+
+def _alters_design(change: Change) -> bool:
+    """Return whether a change goes beyond the details that are recorded during every build."""
+    if change.part in (Assumption, Certification) or change.field in RECORDED_FIELDS:
+        return False
+    return change.came or change.before not in (None, ())
