@@ -518,3 +518,15 @@ def test_next_step_counts_as_other_pages_do_and_names_what_is_left(
         f"Of the {listed} open questions, 4 are due by the order stage. Still missing: server "
         "certification, NIC model, NIC certification and array certification."
     )
+
+
+def test_design_with_risks_leads_to_the_recommended_changes(hub):
+    plan = quick_start({"client": "Contoso"})
+    nodes = tuple(replace(node, memory_gib=node.memory_gib * 0.75) for node in plan.nodes)
+
+    context = hub(replace(plan, nodes=nodes)).context
+
+    step, code = context["next"], context["row"].code
+    assert context["report"].acceptable
+    assert step.url == reverse("plan-changes", args=[code])
+    assert step.alternative.url == reverse("plan-proposal", args=[code])

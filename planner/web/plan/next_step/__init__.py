@@ -13,7 +13,12 @@ from planner.models import Plan as PlanRow, User
 from planner.services.offers.value import OfferValue
 from planner.services.projects.status import ProjectStatus, Stage, WaitingOn
 from planner.web.plan.next_step import delivery, sale
-from planner.web.plan.next_step.design import answers_step, completion_step, design_step
+from planner.web.plan.next_step.design import (
+    after_risks,
+    answers_step,
+    completion_step,
+    design_step,
+)
 from planner.web.plan.next_step.step import NextStep
 
 _STEPS: dict[Stage, Callable[[PlanRow, ProjectStatus], NextStep]] = {
@@ -56,7 +61,8 @@ def next_step(
     if status.stage == "draft" and status.release:
         return sale.step_when_published(row, status)
     if status.stage == "draft":
-        return design_step(row, status) or sale.step_when_designed(row, status, value)
+        step = sale.step_when_designed(row, status, value)
+        return design_step(row, status) or (step if value else after_risks(step, row))
     if status.stage == "accepted" and (step := completion_step(row)):
         return step
     return _STEPS[status.stage](row, status)

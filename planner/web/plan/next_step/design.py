@@ -16,6 +16,15 @@ def design_step(row: PlanRow, status: ProjectStatus) -> NextStep | None:
     return completion_step(row) or questions_step(row, "proposal", "Answer the open questions")
 
 
+def after_risks(step: NextStep, row: PlanRow) -> NextStep:
+    """Suggest the recommended changes first if the design has risks, with ``step`` beside them."""
+    if not (number := row.counts["risk"]):
+        return step
+    title, url = f"Review {pluralize(number, 'risk')}", reverse("plan-changes", args=[row.code])
+    text = "Change the design, or accept each risk on the Findings page."
+    return NextStep(title, text, "Show recommended changes", url, Link(step.title, step.url))
+
+
 def answers_step(row: PlanRow, status: ProjectStatus) -> NextStep:
     title = f"Review {pluralize(status.answers, 'answer')} to your questions"
     text = "Answers are applied to the plan only after you accept them."
@@ -41,7 +50,8 @@ def completion_step(row: PlanRow) -> NextStep | None:
         return NextStep("Size the nodes", text, "Continue in the wizard", url, servers)
     if number := row.counts["to_resolve"]:
         url = f"{reverse('plan-findings', args=[row.code])}#findings"
-        return NextStep(f"Resolve {pluralize(number, 'finding')}", "", "Show findings", url)
+        title = f"Resolve {pluralize(number, 'finding')}"
+        return NextStep(title, "", "Show findings", url, resolves_findings=True)
     return None
 
 

@@ -24,7 +24,7 @@ def with_details(step: NextStep, report: Report, links: PlanLinks) -> NextStep:
 
     Questions are counted as on the Findings page, with one for each missing value.
     """
-    if step.button == "Show findings" and report.to_resolve:
+    if step.resolves_findings and report.to_resolve:
         return replace(step, text=_describe_findings(report))
     if not step.asks:
         return step

@@ -31,6 +31,7 @@ class NextStep:
     alternative: Link | None = None
     asks: tuple[Stage, ...] = ()
     publishes: str = ""
+    resolves_findings: bool = False
 
 
 def build_plan(code: UUID) -> NextStep:
