@@ -160,7 +160,7 @@ def with_best_resiliency(plan: Plan) -> Changed:
         f"Use a {choice(best, 'resiliency').lower()} for {join_names(names)}",
         (
             "Existing volumes cannot be converted. Replace one at a time, moving its VMs to a "
-            "new one, and check first that the pool has room for both.",
+            "new one, and check first that the pool can hold both.",
         ),
     )
     if bought := _with_drives(new):
