@@ -114,12 +114,6 @@ class ProjectStatus:
         return list(STAGES).index(self.stage)
 
     @property
-    def proposal_id(self) -> int | None:
-        """Return the ID of the released proposal that the price comes from, if there is one."""
-        kind, _, pk = self.offer.partition(" ")
-        return int(pk) if kind == "release" else None
-
-    @property
     def awaits_approval(self) -> bool:
         is_pending = self.approval is not None and self.approval.state == "pending"
         return is_pending and self.stage in WITH_APPROVAL
