@@ -35,6 +35,7 @@ SUCCESSORS = {
     "cluster-roles": Successor("create-vms", is_test=False),
     "live-migration": Successor("test-vm-migration", is_test=False),
     "create-vms": Successor("create-test-vm", is_test=False),  # in a migration
+    "node-maintenance": Successor("test-drain", is_test=False),
     "anti-affinity": Successor("set-vm-placement", is_test=False),
 }
 # Steps that used to be part of another step, whose result counts until they have their own.

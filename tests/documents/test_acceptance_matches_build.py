@@ -108,7 +108,7 @@ def test_maintenance_test_takes_the_precautions_of_the_procedure():
 
     before, action = (procedures_of(plan)[MAINTENANCE] for plan in (old, new))
 
-    assert MAINTENANCE in by_key(new)["node-maintenance"].do
+    assert MAINTENANCE in by_key(old)["node-maintenance"].do
     assert action.index("Move-ClusterGroup") < action.index("-Drain") < action.index("restart")
     assert before.index("Disable-StorageMaintenanceMode") < before.index("Resume-ClusterNode")
 

@@ -7,6 +7,7 @@ from planner.documents.acceptance.conditions import (
     MaintenanceLimit,
     is_declined,
     maintenance_limit,
+    needs_storage_maintenance_mode,
     runs_at_least,
     storage_is_repaired,
     with_nominal_vm_sizes,
@@ -53,6 +54,8 @@ def node_maintenance(plan: Plan) -> Wording | None:
     limit = _limit_during_tests(plan)
     if limit not in (None, "quick_migration") or is_rolling_upgrade(plan):
         return None
+    if maintenance_limit(plan) is None and not needs_storage_maintenance_mode(plan):
+        return None  # a build step drains a node
     node = plan.nodes[-1].name
     vms = "The VM resumes after a short interruption." if limit else "No VM stops."
     storage = " and reconnects to its LUNs" if plan.has_storage(*BLOCK) else ""
@@ -83,7 +86,7 @@ def core_owner_shutdown(plan: Plan) -> Wording | None:
 @functional_test("updating-run", "Cluster-Aware Updating", "OPS-12", "PORT-09")
 def updating_run(plan: Plan) -> Wording | None:
     is_used = plan.operations.updating == "cluster_aware" and runs_at_least(plan, "2012")
-    if not is_used or _limit_during_tests(plan):
+    if not is_used or plan.environment == "lab" or _limit_during_tests(plan):
         return None
     return Wording(
         run("Set-CauClusterRole -UpdateNow -Force"),
@@ -93,7 +96,8 @@ def updating_run(plan: Plan) -> Wording | None:
 
 @functional_test("vm-restore", "Backup and restore", "OPS-14")
 def backup(plan: Plan) -> Wording | None:
-    if is_declined(product := plan.operations.backup_product):
+    product = plan.operations.backup_product
+    if is_declined(product) or (plan.environment == "lab" and not product):
         return None
     if backs_up_inside_guests(plan):
         return Wording(

@@ -86,8 +86,16 @@ MOVE_CORE_GROUP = (
 
 def procedures(plan: Plan) -> Iterator[Duty]:
     """Yield the procedures, from the routine to the rare. Several can share an occasion."""
-    production = () if plan.environment == "lab" else (_backup, _everyday_changes)
-    for part in (_maintenance, _shutdown, *production, _faults, disasters, _rare_changes, _upgrade):
+    production = () if plan.environment == "lab" else (_faults, _backup, _everyday_changes)
+    for part in (
+        _maintenance,
+        _shutdown,
+        _lost_hardware,
+        *production,
+        disasters,
+        _rare_changes,
+        _upgrade,
+    ):
         yield from part(plan)
 
 
@@ -369,12 +377,10 @@ def _failed_path(plan: Plan) -> Iterator[Instruction]:
     yield "Repair its cable, port or controller, and list the paths again."
 
 
-def _faults(plan: Plan) -> Iterator[Duty]:
-    has_peers = len(plan.nodes) != 1
-    if has_peers:
+def _lost_hardware(plan: Plan) -> Iterator[Duty]:
+    if len(plan.nodes) != 1:
         yield Duty("Node failure", tuple(_dead_node(plan)))
-    if uses_mpio(plan):
-        yield Duty("Storage path failure", tuple(_failed_path(plan)))
+        yield quorum_loss(plan)
     if has_cache_drives(plan):
         yield Duty(
             "Replacing a drive",
@@ -385,7 +391,12 @@ def _faults(plan: Plan) -> Iterator[Duty]:
         )
     if has_pool(plan):
         yield Duty("Replacing a drive", DRIVE_REPLACEMENT)
-    if has_peers and runs_at_least(plan, "2016"):
+
+
+def _faults(plan: Plan) -> Iterator[Duty]:
+    if uses_mpio(plan):
+        yield Duty("Storage path failure", tuple(_failed_path(plan)))
+    if len(plan.nodes) != 1 and runs_at_least(plan, "2016"):
         yield Duty(
             "Node in quarantine",
             (
@@ -412,8 +423,6 @@ def _faults(plan: Plan) -> Iterator[Duty]:
                 "then run a full backup.",
             ),
         )
-    if has_peers:
-        yield quorum_loss(plan)
     if has_cno(plan):
         yield Duty(
             "Cluster name object deleted",

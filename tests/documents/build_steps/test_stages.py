@@ -9,6 +9,7 @@ import docx
 import pytest
 from lxml import html
 
+from planner.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.acceptance.vms import MAINTENANCE
@@ -123,6 +124,8 @@ def test_every_failure_trial_has_a_box():
 def test_no_acceptance_test_repeats_a_step(name):
     plan = plan_named(name)
     keys = {test.key for _, tests in numbered_tests(plan) for test in tests}
+    if needs_storage_maintenance_mode(plan):  # which the drain step does not use
+        keys.discard("node-maintenance")
 
     assert {SUCCESSORS[key].key for key in keys & SUCCESSORS.keys()}.isdisjoint(by_key(plan))
 
