@@ -25,7 +25,7 @@ SIDE_MARGIN, BOTTOM_MARGIN, PAGE_GAP = 24, 12, 16
 # Hinted and subpixel text looks uneven once a picture is scaled, and needs more colors.
 SMOOTH_TEXT = ["--font-render-hinting=none", "--disable-lcd-text"]
 UPDATE_DELAY_MS = 800  # longer than any page waits for more typing before it updates
-PDF_CHAPTERS = ("Summary", "Build steps")  # their first pages are shown beside the cover
+PDF_CHAPTERS = ("Summary", "Stage 4: Storage")  # their first pages are shown beside the cover
 
 WORKLOAD = {"Small: quantity": "24", "Medium: quantity": "10"}
 NETWORK = {"LAN subnet": "10.20.10.0/24", "Active Directory domain": "corp.contoso.example"}

@@ -94,7 +94,7 @@ class Engineer:
             return f"'Ethernet {len(node.nics) + 2 - self.renamed[computer]}'"
         if blank == "<index>":  # the LUNs follow the boot disk and the local drives
             luns = [f"LUN {each.lun_id}" for each in self.plan.volumes_on(*BLOCK)]
-            return str(1 + luns.index(label.split(", ")[0]))
+            return str(1 + luns.index(label.split(" · ")[0]))
         return ANSWERS[blank]
 
 

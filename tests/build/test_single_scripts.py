@@ -8,6 +8,7 @@ import pytest
 from planner.core.plan import VERSIONS
 from planner.documents.build_steps.data_file import data_file
 from planner.documents.build_steps.script_files import COMMON
+from planner.documents.build_steps.vm_data import TEST_VM
 from planner.schema import RecoveryGroup
 from tests.build.kits import KITS, small
 from tests.build.planned import planned
@@ -343,6 +344,7 @@ def test_created_vms_get_settings_for_their_application_roles(delivered):
     assert cluster.start("Create-VMs.ps1", "HV01")["errors"] == []
 
     built = cluster.built()["vms"]
+    del built[TEST_VM]
     assert built == planned(plan)["vms"]
     assert built[vms[0].name]["stops_by"] == "ShutDown 2"
     assert [each["host_time"] for each in built.values()].count(False) == vms[1].count
@@ -497,8 +499,7 @@ def test_nic_team_with_several_vlans_gets_interface_per_vlan(delivered):
     )
     plan = replace(plan, nodes=moved)
     cluster = delivered(plan)
-
-    cluster.build(until="Compare-nodes.ps1")
+    cluster.build(until="Create-virtual-switches.ps1")
     for node in plan.nodes:
         assert cluster.start("Create-virtual-switches.ps1", node.name)["errors"] == []
 

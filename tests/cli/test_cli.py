@@ -169,7 +169,7 @@ def test_zip_contains_all_documents_with_fixed_timestamps(capsys, tmp_path):
     with zipfile.ZipFile(out) as archive:
         names = archive.namelist()
         assert names[:3] == ["build-plan.pdf", "annex.pdf", "registers.xlsx"]
-        assert {"scripts/cluster.psd1", "scripts/04.2-Set-IP-addresses.ps1"} < set(names)
+        assert {"scripts/cluster.psd1", "scripts/03.1-Set-IP-addresses.ps1"} < set(names)
         assert names[-1] == "plan.json"
         assert {each.date_time for each in archive.infolist()} == {(1980, 1, 1, 0, 0, 0)}
         with zipfile.ZipFile(io.BytesIO(archive.read("registers.xlsx"))) as workbook:

@@ -17,7 +17,7 @@ def test_visitor_gets_the_example_build_plan_without_queries_or_cookies(
 
     assert sample.sample_plan().title in answer.text
     assert "a fictitious client" in answer.text
-    assert "Acceptance tests" in answer.text
+    assert "Stage 6: Test" in answer.text
     assert not answer.cookies
 
 

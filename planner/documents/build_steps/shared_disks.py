@@ -107,7 +107,7 @@ def _format_commands(plan: Plan, *, names_node: bool) -> Iterator[Commands]:
         )
         yield Commands(
             (" ".join(("PrepareDisk", *values.values())),),
-            ", ".join(filter(None, label)),
+            " · ".join(filter(None, label)),
             lead * (function != defined),
         )
         defined = function
