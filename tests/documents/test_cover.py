@@ -107,7 +107,7 @@ def test_existing_cluster_gets_documentation_without_anything_to_order_or_build(
     assert not titles & {
         "Bill of materials",
         "For the site team",
-        "Build steps",
+        "Stage 1: Cable",
         "Acceptance tests",
     }
     assert "can be built" not in document.cover.text
