@@ -97,7 +97,7 @@ def test_vcpus_per_logical_processor_above_2008r2_limit_are_reported(vcpus, gues
 
     found = list(too_many_vcpus_per_logical_processor(plan))
 
-    assert found == ([Problem("capacity", message, "2008r2")] if limit else [])
+    assert found == ([Problem("capacity", message, "2008r2", names_version=True)] if limit else [])
 
 
 def test_vcpu_ratio_rule_skips_single_node_plans_and_plans_with_unknown_core_count():

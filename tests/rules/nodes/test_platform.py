@@ -37,7 +37,7 @@ def test_node_edition_unsuitable_for_s2d_is_reported_even_if_plan_edition_is_uns
         "edition."
     )
     assert list(storage_spaces_direct_without_datacenter(plan)) == [
-        Problem("nodes/HV02", message, "2019"),
+        Problem("nodes/HV02", message, "2019", names_version=True),
         Unknown("", "edition"),
     ]
 

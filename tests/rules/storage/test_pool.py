@@ -186,6 +186,7 @@ def test_three_way_mirror_across_three_racks_gets_no_pool_or_quorum_finding():
                     "The plan includes 33 volumes, but the recommended maximum for Windows "
                     "Server 2016 is 32.",
                     "2016",
+                    names_version=True,
                 )
             ],
         ),
@@ -197,6 +198,7 @@ def test_three_way_mirror_across_three_racks_gets_no_pool_or_quorum_finding():
                     "The plan includes 65 volumes, but the recommended maximum for Windows "
                     "Server 2016 is 32.",
                     "2016",
+                    names_version=True,
                 )
             ],
         ),
