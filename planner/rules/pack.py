@@ -11,7 +11,7 @@ from planner.core.lifecycle import last_lifecycle_change
 from planner.rules.base import PACK_DATE
 
 PLANNER = Path(__file__).resolve().parent.parent
-PACK_FOLDERS = ("analysis", "core", "data", "rules", "schema")
+PACK_FOLDERS = ("analysis", "core", "data", "former_wording", "rules", "schema")
 
 
 def pack_version(today: str = "") -> str:
