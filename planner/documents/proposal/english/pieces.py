@@ -143,28 +143,32 @@ def open_price(offer: Offer, price: OpenPrice) -> str:
 
     For example: "Option A: Server X: 6 in the proposal but 5 in the plan".
     """
-    return f"Option {price.key}: {_reason(price)}" if len(offer.keys) > 1 else _reason(price)
+    name = price.name or (WORK if price.reason == "work" else "Day rate")
+    if (piece := price.piece) and (piece.lacks or price.was or not price.name):
+        name = price_name(piece)
+    option = f"Option {price.key}: " if len(offer.keys) > 1 else ""
+    return f"{option}{name}: {why_open(price) or NOT_PRICED}"
 
 
-def _reason(price: OpenPrice) -> str:
+def why_open(price: OpenPrice) -> str:
+    """Say why an item has no valid price, or return "" if none has been entered yet."""
+    piece = price.piece
     if price.reason == "work":
-        return f"{WORK}: the proposal includes work, but no days or service fees have been entered"
-    piece, was = price.piece, price.was
-    name = price_name(piece) if piece else price.name or "Day rate"
+        return "the proposal includes work, but no days or service fees have been entered"
     if piece and piece.lacks:
-        return f"{name}: the plan does not specify {LACKS.get(piece.lacks, piece.lacks)}"
-    if piece and was:
-        return f"{name}: {_change(was, piece)}"
-    if price.reason == "configuration":
-        start = f"{price.name}: the price may be for a different configuration"
-        return f"{start}. The plan specifies {name}"
+        return f"the plan does not specify {LACKS.get(piece.lacks, piece.lacks)}"
+    if piece and price.was:
+        return _change(price.was, piece)
+    if piece and price.reason == "configuration":
+        planned = price_name(piece)
+        return f"the price may be for a different configuration. The plan specifies {planned}"
     if price.reason == "quantity":
         in_offer, in_plan = (number(n) if n else "none" for n in (price.in_offer, price.in_plan))
         is_short = 0 < (price.in_offer or 0) < (price.in_plan or 0)
         by_vms = is_short and piece is not None and is_pack(piece) and "Standard" in piece.model
         why = ", which allows for any planned failover and growth" if by_vms else ""
-        return f"{price.name or name}: {in_offer} in the proposal but {in_plan} in the plan{why}"
-    return f"{price.name or name}: {NOT_PRICED}"
+        return f"{in_offer} in the proposal but {in_plan} in the plan{why}"
+    return ""
 
 
 def _change(old: Piece, new: Piece) -> str:
@@ -180,4 +184,4 @@ def _change(old: Piece, new: Piece) -> str:
         return f"the price is for {gone}{unnamed and f', not {unnamed}'}"
     if gone:
         return f"the price includes {gone}"
-    return f"the price does not include {join_names(added)}" if added else NOT_PRICED
+    return f"the price does not include {join_names(added)}" if added else ""
