@@ -23,9 +23,9 @@ STOPGAP = (
     "Compare them with the cost of a new cluster."
 )
 PRECAUTIONS = (
-    "On a running cluster, verify the backups and work in a maintenance window with console "
-    "access. Drain one node at a time, change one storage path at a time, and wait for storage "
-    "repairs to finish. Then validate the cluster again."
+    "On a running cluster, verify the backups and the witness first. Work in a maintenance window "
+    "with console access, on one drained node and one storage path at a time. Test each new path "
+    "before you give up the old one, wait for storage repairs, and validate the cluster afterward."
 )
 ONE_CARD = (
     "A single card or cable can still cause a failover or slow down the storage. If that is not "
@@ -64,7 +64,7 @@ class Recommendation:
         has_risk = any(each.cause is CARDS for each in self.remaining)
         applies = {
             STOPGAP: "lifecycle.out-of-support" in rules and any(e.purchases for e in self.changes),
-            PRECAUTIONS: self.changes and (plan.is_existing or any(e.owned for e in plan.nodes)),
+            PRECAUTIONS: any(each.parts for each in self.changes),
             ONE_CARD: self.changes
             and rules.intersection(MINOR_POINTS)
             and not has_risk

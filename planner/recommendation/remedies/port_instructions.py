@@ -24,17 +24,26 @@ def instructions(before: Plan, after: Plan) -> tuple[str, ...]:
         (text, new.name) for old, new in pairs for text in _port_uses(before, old, after, new)
     )
     return (
+        *_matching_cards(before, after),
+        *_switch_ports(before, after),
         *_networks(before, after),
+        *_array_ports(before, after),
+        *_direct_cables(before, after),
         *(
             f"{text}." if len(e) == len(after.nodes) else f"{text} on {nodes_text(after, e)}."
             for text, e in uses.items()
         ),
         *_teams(before, after),
         *_cables(before, after),
-        *_direct_cables(before, after),
-        *_array_ports(before, after),
-        *_switch_ports(before, after),
     )
+
+
+def _matching_cards(before: Plan, after: Plan) -> Iterator[str]:
+    """Name the existing ports that are teamed with new ones."""
+    former, nics = PartIndex(before), parts_at(after, "nodes/*/nics/*")
+    teams = {nic.team for at, nic in nics if nic.team and not former[at]}
+    if names := dict.fromkeys(nic.name for at, nic in nics if nic.team in teams and former[at]):
+        yield f"Buy the same model as {and_list(names)}, because team members must match."
 
 
 def _networks(before: Plan, after: Plan) -> Iterator[str]:
@@ -50,12 +59,16 @@ def _networks(before: Plan, after: Plan) -> Iterator[str]:
 
 def _port_uses(before: Plan, old: Node, after: Plan, new: Node) -> Iterator[str]:
     was = {tuple(nic.name for nic in each.nics): each.networks for each in port_groups(before, old)}
-    for each in port_groups(after, new):
+    # Storage moves first, because a team may take over its former ports.
+    for each in sorted(port_groups(after, new), key=lambda e: (not e.is_for_storage, len(e.nics))):
         names = tuple(nic.name for nic in each.nics)
         if was.get(names) != each.networks:
             traffic = [*sorted(each.networks), *(["the VMs"] if "vm" in each.purposes else [])]
             start = "Team the ports" if names[1:] else "Use the port"
             yield f"{start} {and_list(names)} for {and_list(traffic)}"
+    used = {nic.name for each in port_groups(after, new) for nic in each.nics}
+    if idle := [name for names in was for name in names if name not in used]:
+        yield f"Then take {and_list(idle)} out of use"
 
 
 def _teams(before: Plan, after: Plan) -> Iterator[str]:
@@ -96,12 +109,13 @@ def _array_ports(before: Plan, after: Plan) -> Iterator[str]:
     former = PartIndex(before)
     ports = parts_at(after, "storage/arrays/*/ports/*")
     moved = by_key(
-        ((at[2], e.network), at) for at, e in ports if former[*at, "network"] != e.network
+        ((at[2], e.network, e.switch), at) for at, e in ports if former[*at, "network"] != e.network
     )
-    for (array, network), places in moved.items():
+    for (array, network, switch), places in moved.items():
         names = and_list(at[-1] for at in places)
         note = "" if all(former[at] for at in places) else " Check that it has these ports free."
-        yield f"Connect {names} on {array} to {network}, and use MPIO.{note}"
+        through = f" through {switch}" if switch else ""
+        yield f"Connect {names} on {array} to {network}{through}, and use MPIO.{note}"
 
 
 def _switch_ports(before: Plan, after: Plan) -> Iterator[str]:

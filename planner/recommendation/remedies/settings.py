@@ -66,7 +66,7 @@ def _usual_witness(plan: Plan) -> Changed:
     if (new := WITNESS.apply(plan, "quorum")) is None:
         return None
     if volume := new.quorum.witness.volume:
-        action = f"Present the volume {volume} to all nodes, and make it the witness."
+        action = f"Present a small LUN of its own ({volume}) to all nodes, and make it the witness."
         return new, Change("witness", "Use a disk witness", (action,))
     action = (
         "It needs an Azure storage account, and HTTPS access from every node. Without those, use a "

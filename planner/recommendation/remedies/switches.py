@@ -274,6 +274,10 @@ def unstacked(plan: Plan) -> Changed:
     return new, Change(
         "unstack",
         f"Run {and_list(members)} as independent switches",
-        (*actions, "Replace the stack with ordinary links. With MLAG, any port channels can stay."),
+        (
+            *actions,
+            "Save the configuration and plan a full outage, since all members may restart.",
+            "Replace the stack with ordinary links or MLAG, and give each switch an uplink.",
+        ),
         parts=tuple(("switches", name) for name in members),
     )
