@@ -28,12 +28,10 @@ SIZES = ((2, 12), (16, 200))
 STEPS = (
     "requirements",
     "servers",
-    "servers/nodes",
     "networks",
     "networks/nics",
     "storage",
     "cluster",
-    "cluster/platform",
 )
 PAGES = ("", *(f"{step}/" for step in (*STEPS, "findings", "documents")))
 FIRST_KB, LATER_KB = 110, 30

@@ -4,8 +4,7 @@ from django import template
 from django.template import Context
 from django.template.loader import render_to_string
 
-from planner.web.design.editor_results import excerpt_of, summarize_excerpt
-from planner.web.findings.fix_links import PlanLinks
+from planner.web.design.editor_results import excerpt_of
 
 register = template.Library()
 
@@ -18,7 +17,7 @@ def editor_result(context: Context) -> dict[str, str]:
     excerpt = excerpt_of(plan, page, tab)
     if excerpt is None:
         return {"board": "", "details": ""}
-    summary = summarize_excerpt(plan, PlanLinks(plan, row.code), tab, excerpt)
+    summary = excerpt.summarize(plan)
     values = {
         **summary.context,
         "summary": summary,
@@ -26,9 +25,8 @@ def editor_result(context: Context) -> dict[str, str]:
         "plan": plan,
         "page": page,
         "row": row,
-        "editable": context["editable"],
         "unreadable": context.get("unreadable", False),
-        "tab_route": f"plan-{excerpt.page}-tab",
+        "panels": [each for each in summary.panels if each and each.tab == tab],
     }
     return {
         "board": render_to_string("grid/_result.html", values),

@@ -120,8 +120,10 @@ def forms_of(response):
 
 
 def tab_url(code, place):
-    """Return the URL of a section's first tab (``adapters``) or named tab (``adapters/hbas``)."""
+    """Return the URL of a section (``adapters``) or a tab or list (``adapters/hbas``)."""
     slug, _, name = place.partition("/")
     section = BY_SLUG[slug]
-    tab = next(each for each in section.tabs if name in ("", each.slug))
-    return section.url(code, tab)
+    if tab := next((each for each in section.tabs if name in ("", each.slug)), None):
+        return section.url(code, tab)
+    spec = next(each for each in section.grids if each.name == name.replace("-", "_"))
+    return f"{section.list_url(code, spec)}?list={spec.name}"

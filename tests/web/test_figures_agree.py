@@ -46,12 +46,11 @@ def test_array_price_is_named_in_tb_and_its_former_name_in_tib_still_matches():
 def test_usable_capacity_of_each_option_reads_the_same_on_every_page(web, team, alice):
     for row in a_project(team, alice).values():
         storage = text_of(web, "plan-storage", row)
-        usable = re.search(r"with ([\d.]+ TB) of usable capacity", storage)[1]
+        usable = re.search(r"usable([\d.]+ TB)", storage)[1]
 
         for text in (text_of(web, "plan", row), text_of(web, "plan-proposal-send", row)):
             assert f"{usable} usable" in text
             assert not re.search(r"TiB|GiB usable", text)
-        assert f"usable{usable}" in storage
 
 
 def test_capacity_meters_match_growth_forecast():

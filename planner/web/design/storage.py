@@ -9,8 +9,6 @@ from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
 from planner.designer.stages.storage import has_simple_storage
-from planner.web.design.summaries.page import summary_view
-from planner.web.design.summaries.storage import summarize
 from planner.web.grid.section import tab_page
 from planner.web.http import PageRequest
 from planner.web.plan_access import recoverable_form_page
@@ -35,9 +33,6 @@ def page(request: PageRequest, code: UUID, tab: str | None = None) -> HttpRespon
     if new_type and isinstance(response, HttpResponseRedirect):
         return redirect(reverse("plan-wizard", args=[code, "storage"], query={"storage": new_type}))
     return response
-
-
-summary = summary_view("storage", summarize, page)
 
 
 def _facts(plan: Plan) -> dict[str, object]:

@@ -14,7 +14,7 @@ from planner.web.design import (
 )
 
 urlpatterns = [
-    path("servers/", servers.summary, name="plan-servers"),
+    path("servers/", servers.page, name="plan-servers"),
     path("servers/choice/", server_choice.page, name="plan-servers-choice"),
     path("servers/create/", server_choice.create_nodes, name="plan-servers-create"),
     path("servers/clusters/", clusters.page, name="plan-servers-clusters"),
@@ -23,11 +23,11 @@ urlpatterns = [
     path("servers/library/keep/", library.save_template, name="plan-servers-library-save"),
     path("servers/library/add/", library.add_template, name="plan-servers-library-add"),
     path("servers/<slug:tab>/", servers.page, name="plan-servers-tab"),
-    path("networks/", networks.summary, name="plan-networks"),
+    path("networks/", networks.page, name="plan-networks"),
     path("networks/layout/", network_layout.complete, name="plan-networks-layout"),
     path("networks/<slug:tab>/", networks.page, name="plan-networks-tab"),
-    path("storage/", storage.summary, name="plan-storage"),
+    path("storage/", storage.page, name="plan-storage"),
     path("storage/<slug:tab>/", storage.page, name="plan-storage-tab"),
-    path("cluster/", cluster.summary, name="plan-cluster"),
+    path("cluster/", cluster.page, name="plan-cluster"),
     path("cluster/<slug:tab>/", cluster.page, name="plan-cluster-tab"),
 ]

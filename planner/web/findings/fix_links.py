@@ -112,7 +112,7 @@ class PlanLinks:
             fitted = spec.fit_to_plan(self.plan) if [*spec.place, *inner] == lists else None
             key = _key(spec.kind, field.split("/"))
             if fitted is not None and any(column.key == key for column in fitted.columns):
-                tab = next(tab for tab in section.tabs if tab.grid is spec)
+                tab = section.list_tab(spec)
                 if spec.matrix:  # has a row for each node, not for each item
                     return section.url(self.code, tab)
                 subjects = [spec.subject(of, item.name) for of, item in spec.entries(self.plan)]
@@ -178,11 +178,10 @@ def _place_on_page(code: UUID, section: PlanSection, names: list[str], field: li
     no tab matches, return the section's URL.
     """
     wanted = [name for name in (*names, *field) if name]
-    for tab in section.tabs:
-        if tab.grid is not None:
-            place = [*tab.grid.place, *filter(None, [tab.grid.inner])]
-            if place == wanted[: len(place)]:
-                return section.url(code, tab)
+    for spec in section.grids:
+        place = [*spec.place, *filter(None, [spec.inner])]
+        if place == wanted[: len(place)]:
+            return section.list_url(code, spec)
     for tab in section.tabs:
         anchor = next(filter(None, (_anchor(block, wanted) for block in tab.blocks)), "")
         if anchor:

@@ -4,7 +4,7 @@ An assumed value is one that was filled in for the user, for example by the wiza
 yet confirmed.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import zip_longest
 
@@ -51,14 +51,13 @@ def _lies_below(place: str, wanted: str) -> bool:
 
 
 def mark_assumed(
-    plan: Plan, section: PlanSection, form: PageForm, spec: ListSpec | None, shown: ShownGrid | None
+    plan: Plan, section: PlanSection, form: PageForm, grids: Sequence[ShownGrid] = ()
 ) -> bool:
     """Mark each form field and grid cell on a page that holds an assumed (unconfirmed) value.
 
-    Return whether anything was marked. ``spec`` describes the page's list and ``shown`` is its
-    grid, if it has them. Values that have been edited but not yet saved are not marked.
+    Return whether anything was marked. Values that have been edited but not yet saved are not.
     """
-    below = form.subject(plan) or (spec.pattern if spec else "")
+    below = form.subject(plan)
     places = places_on_page(plan, section, below)
     if not places:
         return False
@@ -66,17 +65,16 @@ def mark_assumed(
     current = {key: replace(e, reason=current_reason(plan, e)) for key, e in stored.items()}
     places = {place: current[each.field] for place, each in places.items()}
     _mark_fields(form, below, places)
-    if isinstance(form.table, NetworkMatrix):
-        _mark_matrix(form.table, places)
-        return any(cell.assumed for _, cells in form.table for cell in cells)
-    lines = shown.rows if shown else []
-    if form.table is not None and shown is not None:
-        for common in form.table.common.forms():
+    if form.matrix:
+        _mark_matrix(form.matrix, places)
+        return any(cell.assumed for _, cells in form.matrix for cell in cells)
+    for shown in grids:
+        for common in shown.page.common.forms():
             _mark_common(common, shown.spec, places)
-        for line in lines:
+        for line in shown.rows:
             if line.row.original is not None:
                 _mark_cells(shown, line, places)
-    in_cells = any(cell.assumed for line in lines for cell in line.cells)
+    in_cells = any(cell.assumed for shown in grids for line in shown.rows for cell in line.cells)
     return in_cells or any(each.assumed for each in form.forms())
 
 

@@ -1,6 +1,6 @@
 """Suggests free IP addresses for a page's empty address fields, and fills them in on request."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from planner.analysis.network_layout.proposed_addresses import (
     free_address_by_part,
@@ -21,19 +21,19 @@ FIELDS = frozenset({"address", "management_address"})
 SHOWN = 4  # maximum number of addresses listed in the message
 
 
-def show_free_addresses(form: PageForm, shown: ShownGrid | None) -> int:
+def show_free_addresses(form: PageForm, shown: Sequence[ShownGrid]) -> int:
     """Show a free IP address as the placeholder of each empty address field on the page.
 
-    ``shown`` is the page's grid, if it has one. Return how many addresses can be filled in,
+    ``shown`` are the page's grids. Return how many addresses can be filled in,
     including rows on other pages of the list.
     """
     if not _has_addresses(form, shown):
         return 0
     addresses = free_address_by_part(form.plan)
-    if isinstance(form.table, NetworkMatrix):
-        _show_in_matrix(form.table, addresses)
-    elif shown is not None:
-        _show_in_grid(shown, addresses)
+    if form.matrix:
+        _show_in_matrix(form.matrix, addresses)
+    for grid in shown:
+        _show_in_grid(grid, addresses)
     for each in (each for block in form.blocks for each in block.forms()):
         for key in FIELDS & each.fields.keys():
             if id(each.original) in addresses:
@@ -77,25 +77,25 @@ def fill_empty_addresses(form: PageForm) -> FillAction:
     return action
 
 
-def _has_addresses(form: PageForm, shown: ShownGrid | None) -> bool:
-    """Return whether the page's forms or its grid (``shown``) have an IP address field.
+def _has_addresses(form: PageForm, shown: Sequence[ShownGrid]) -> bool:
+    """Return whether the page's forms or its grids (``shown``) have an IP address field.
 
     Pages without such a field skip the search for free addresses, which would slow them down.
     """
-    if isinstance(form.table, NetworkMatrix):
+    if form.matrix:
         return True
-    columns = {column.key for column in shown.columns} if shown else set()
+    columns = {column.key for grid in shown for column in grid.columns}
     forms = (each for block in form.blocks for each in block.forms())
     return not FIELDS.isdisjoint(columns) or any(FIELDS & each.fields.keys() for each in forms)
 
 
 def _suggest_page_addresses(form: PageForm, plan: Plan) -> dict[Place, str]:
-    """Return the suggested IP addresses for the page's fields and for every row of its list."""
-    table = INTERFACES if isinstance(form.table, NetworkMatrix) else form.table and form.table.spec
+    """Return the suggested IP addresses for the page's fields and for all rows of its lists."""
+    specs = [INTERFACES] if form.matrix else [grid.spec for grid in form.grids]
     return {
         place: address
         for place, address in proposed_addresses(plan).items()
-        if (table and _list_path(place) == table.list_path)
+        if any(_list_path(place) == spec.list_path and place[-1] in spec.keys for spec in specs)
         or any(_is_in_block(block, place) for block in form.blocks)
     }
 

@@ -30,13 +30,8 @@ class FillAction:
         return self.act(plan)
 
 
-def find_fill_action(data: QueryDict, spec: ListSpec | None) -> FillAction | None:
-    """Return the action of the clicked button, or None if it is not one of ``BUTTONS``.
-
-    ``spec`` describes the list on the page. A page without a list has no actions.
-    """
-    if spec is None:
-        return None
+def find_fill_action(data: QueryDict, spec: ListSpec) -> FillAction | None:
+    """Return the action of the clicked button, or None if it has none for this list."""
     if data.get("like") == spec.name and spec.like:
         of = data.get(f"like-{spec.name}-of", "").replace("\r\n", "\n")
         return _add_copies_action(spec, of, data.get(f"like-{spec.name}-count", "").strip())

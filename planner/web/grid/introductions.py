@@ -1,6 +1,4 @@
-"""The heading and lead sentence of each editor tab, by the tab's slug."""
-
-from planner.core.plan import Plan
+"""The heading and lead sentence of each editor tab, and the notes on its lists."""
 
 INTRODUCTIONS: dict[str, tuple[str, str]] = {
     "vms": (
@@ -16,10 +14,6 @@ INTRODUCTIONS: dict[str, tuple[str, str]] = {
         "Who is this project for?",
         "These details appear in the build plan and determine which rules apply.",
     ),
-    "requirements": (
-        "What does the client require?",
-        "The proposal and handover documents show whether the design meets each requirement.",
-    ),
     "nodes": (
         "Which servers make up the cluster?",
         "Their processors and memory determine how many VMs keep running when a node fails.",
@@ -32,64 +26,26 @@ INTRODUCTIONS: dict[str, tuple[str, str]] = {
         "Which switches connect the nodes?",
         "List the physical switches, the links between them and their uplinks.",
     ),
-    "sites": (
-        "Where does the cluster run?",
-        "Add each server room or datacenter. Leave this list empty for a single location.",
-    ),
-    "site-links": (
-        "How are the sites connected?",
-        "Enter the round-trip time and bandwidth of each link between two sites.",
-    ),
     "nics": (
         "How is each node cabled?",
-        "Each row is one NIC port, with the switch that it connects to and its team.",
-    ),
-    "hbas": (
-        "Which HBAs connect the nodes to storage?",
-        "Add one row for each HBA port. You do not need HBAs if iSCSI runs over standard NICs.",
+        "Connect each port to a switch. Teams and virtual switches are the same on every node.",
     ),
     "interfaces": (
         "Which IP addresses do the nodes use?",
         "Enter each node's adapter and address on each network. Leave both blank if the node is "
         "not connected to that network.",
     ),
-    "teams": (
-        "Which NICs work as a team?",
-        "NIC teams are the same on every node. Assign their members on the NICs tab.",
-    ),
-    "virtual-switches": (
-        "How do the VMs reach the network?",
-        "Virtual switches are the same on every node. An external switch uses a team or a NIC.",
-    ),
-    "virtual-sans": (
-        "Do any VMs use virtual Fibre Channel?",
-        "Virtual SANs are the same on every node. Assign them on the HBA ports tab.",
-    ),
-    "network-setup": (
-        "How will you configure the nodes' networks?",
-        "The build plan and the build kit follow the method that you select.",
-    ),
     "storage": (
         "Where are the VMs stored?",
         "The storage type determines which adapters, networks and volumes the cluster needs.",
     ),
-    "arrays": (
-        "Which systems provide the storage?",
-        "List each storage array or file server with its usable capacity in GiB. A vendor's "
-        "10 TB is 9,313 GiB.",
-    ),
     "ports": (
-        "How is the storage cabled?",
-        "Spread the ports across controllers and switches, so that one failure leaves a path.",
+        "How do the nodes reach the storage?",
+        "Every node needs access to the storage, even after a failure.",
     ),
     "volumes": (
         "How is the storage divided?",
         "Give each volume a size and a purpose. Its usage follows from the VMs that it stores.",
-    ),
-    "drives": (
-        "Which drives make up the pool?",
-        "Add one row for each drive model on each node. Sizes are in GiB, so a 3.84 TB drive "
-        "has 3,576 GiB.",
     ),
     "platform": (
         "How is the cluster set up?",
@@ -116,15 +72,13 @@ EXAMPLES = {  # what an entry contains, for the lists that most plans leave empt
         "run with one node down."
     ),
 }
-NODE_STORAGE = {
-    "iscsi": "The initiator name identifies each node to the iSCSI array.",
-    "storage_spaces_direct": "The controller mode determines whether the pool can use the drives.",
+LIST_NOTES = {  # for the lists that share a tab
+    "requirements": "The proposal and handover documents show whether the design meets each one.",
+    "sites": "Add each server room or datacenter. Leave this list empty for a single location.",
+    "hbas": "You do not need HBAs if iSCSI runs over standard NICs.",
+    "virtual_switches": "An external switch uses a team or a NIC.",
+    "virtual_sans": "VMs that use virtual Fibre Channel need them. Assign each one to HBA ports.",
+    "arrays": "Usable capacity is in GiB. A vendor's 10 TB is 9,313 GiB.",
+    "ports": "Spread the ports across controllers and switches, so that one failure leaves a path.",
+    "drives": "Add one row for each drive model on each node. A 3.84 TB drive has 3,576 GiB.",
 }
-
-
-def introduce(plan: Plan, page: str, slug: str) -> tuple[str, str]:
-    """Return the heading and lead of a tab. Its ``page`` tells apart tabs with the same slug."""
-    if (page, slug) == ("storage", "nodes"):
-        leads = [text for kind, text in NODE_STORAGE.items() if plan.has_storage(kind)]
-        return "How does each node access the storage?", " ".join(leads or NODE_STORAGE.values())
-    return INTRODUCTIONS[slug]

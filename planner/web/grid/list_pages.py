@@ -44,6 +44,15 @@ class Pager:
         return self.page_number + 1 if self.page_number < self.pages else None
 
 
+@dataclass(frozen=True, slots=True)
+class ListPage:
+    """The rows and columns of a list that a tab shows."""
+
+    spec: ListSpec
+    pager: Pager
+    all_columns: bool
+
+
 def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
     """Return the page of a list that the query string requests.
 

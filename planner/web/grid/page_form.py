@@ -1,4 +1,4 @@
-"""Combines all forms on a plan page, including its grid and nested rows, into a single form."""
+"""Combines all forms on a plan page, including its grids and nested rows, into a single form."""
 
 from collections.abc import Iterator, Sequence
 from typing import Protocol
@@ -15,7 +15,7 @@ from planner.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import sentence
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.blocks import Block, BoundBlock, with_new_row
-from planner.web.grid.list_spec import ListSpec
+from planner.web.grid.list_pages import ListPage
 from planner.web.grid.network_matrix import NetworkMatrix
 from planner.web.grid.new_names import (
     CreateOffer,
@@ -60,34 +60,36 @@ class PageForm:
         blocks: Sequence[Block],
         ref_kind: str = "",
         readonly: bool = False,
-        grid: ListSpec | None = None,
-        rows: Sequence[int] | None = None,
-        all_columns: bool = False,
+        lists: Sequence[ListPage] = (),
     ) -> None:
-        """Build a form for each of ``blocks``, and a table for the list that ``grid`` describes.
+        """Build a form for each of ``blocks``, and a table for each of ``lists``.
 
-        ``rows`` holds the indexes of the list items that the page shows. ``ref_kind`` is the type
-        of the edited object, such as "networks", which is needed to update references if the object
-        is renamed.
+        ``ref_kind`` is the type of the edited object, such as "networks", which is needed to update
+        references if the object is renamed.
         """
         self.plan = plan
-        self.order: ExtraAction | None = None
+        self.actions: list[ExtraAction] = []
         self.created: list[tuple[str, str]] = []
         self.new_names: dict[str, list[str]] = {}  # names confirmed for creation, by list
         if data is not None:
             data, self.new_names = read_new_names(data)
-        self.table: PageGrid | NetworkMatrix | None = None
-        if grid is not None and grid.matrix:
-            self.table = NetworkMatrix(data, plan=plan, rows=rows, typed=self.new_names)
-        elif grid is not None:
-            self.table = PageGrid(
+        self.tables: list[PageGrid | NetworkMatrix] = [
+            NetworkMatrix(data, plan=plan, rows=each.pager.rows, typed=self.new_names)
+            if each.spec.matrix
+            else PageGrid(
                 data,
                 plan=plan,
-                spec=grid,
-                rows=rows,
+                spec=each.spec,
+                siblings=[other.spec for other in lists],
+                rows=each.pager.rows,
                 new_names=self.new_names,
-                all_columns=all_columns,
+                all_columns=each.all_columns,
             )
+            for each in lists
+        ]
+        self.grids = [each for each in self.tables if isinstance(each, PageGrid)]
+        self.matrix = next((each for each in self.tables if isinstance(each, NetworkMatrix)), None)
+        self.remarks = [text for table in self.tables for text in table.remarks]
         self.ref_kind = ref_kind
         self.page_errors: list[PageError] = []
         self.offers: list[CreateOffer] = []  # for names that have no field on this page
@@ -96,21 +98,24 @@ class PageForm:
         self.data = changed or data
         self.is_bound = data is not None
         # True if the clicked button only updates the page and does not save.
-        self.shown_only = changed is not None or (self.table is not None and self.table.is_change)
+        self.shown_only = changed is not None or any(table.is_change for table in self.tables)
         self.blocks = [
             BoundBlock(self.data, block, plan=plan, readonly=readonly, typed=self.new_names)
             for block in blocks
         ]
         if self.shown_only:
             blocks_forms = (form for block in self.blocks for form in block.forms())
-            for form in (*blocks_forms, *(self.table.all_forms() if self.table else ())):
+            for form in (
+                *blocks_forms,
+                *(form for grid in self.grids for form in grid.all_forms()),
+            ):
                 form.show_errors = False
 
     def forms(self) -> Iterator[PartForm]:
         for block in self.blocks:
             yield from block.forms()
-        if self.table is not None:
-            yield from self.table.forms()
+        for table in self.tables:
+            yield from table.forms()
 
     def is_valid(self) -> bool:
         """Return whether all values are valid and all references resolve.
@@ -125,8 +130,8 @@ class PageForm:
     def _readable(self) -> bool:
         # Validate every form, so that each one shows its errors.
         answers = [form.is_valid() for form in self.forms()]
-        readable = self.table is None or self.table.is_valid()
-        return readable and all(answers)
+        answers += [table.is_valid() for table in self.tables]
+        return all(answers)
 
     @cached_property
     def _faults(self) -> tuple[ReferenceFault, ...]:
@@ -138,7 +143,7 @@ class PageForm:
         if beyond := limit_fault(self.plan, put):
             self.add_error(beyond)
             return (ReferenceFault((), beyond),)
-        if self.table is not None and self.table.in_the_way:
+        if any(table.in_the_way for table in self.tables):
             what = (
                 "The items that you are removing are referenced elsewhere in the plan. Confirm "
                 "below that you also want to remove the references."
@@ -157,12 +162,18 @@ class PageForm:
         plan = self.plan
         for block in self.blocks:
             plan = block.apply_to_plan(plan, self.ref_kind)
-        if self.table is not None:
-            plan = self.table.apply_to(plan)
-            self.created = self.table.created
+        for table in self.tables:
+            plan = table.apply_to(plan)
+        # The cells of one grid still hold the old names of another's rows, so these come last.
+        for grid in self.grids:
+            plan = grid.follow_renames(plan)
+        for grid in self.grids:
+            plan = grid.follow_removals(plan)
         plan, created = create_referenced(plan, self.new_names, self.plan)
-        self.created = [*self.created, *created]
-        return self.order(plan) if self.order else plan
+        self.created = [*(each for table in self.tables for each in table.created), *created]
+        for action in self.actions:
+            plan = action(plan)
+        return plan
 
     def apply_changes(self) -> Plan:
         """Return the plan with all posted values applied. Call ``is_valid()`` first."""
@@ -185,9 +196,8 @@ class PageForm:
     def _attach_to_field(self, fault: ReferenceFault) -> bool:
         if any(block.complain(fault.place, fault.message) for block in self.blocks):
             return True
-        return self.table is not None and self.table.complain(
-            self._updated_plan, fault.place, fault.message
-        )
+        plan = self._updated_plan
+        return any(table.complain(plan, fault.place, fault.message) for table in self.tables)
 
     @property
     def errors(self) -> list[PageError]:
@@ -198,7 +208,7 @@ class PageForm:
         for block in self.blocks:
             for form in block.forms():
                 errors += errors_of_form(form)
-        return [*errors, *(self.table.errors if self.table is not None else ())]
+        return [*errors, *(error for table in self.tables for error in table.errors)]
 
     @property
     def create_all(self) -> str:
@@ -210,8 +220,8 @@ class PageForm:
         if not self.is_bound or self.shown_only:
             return []
         offers = [offer for form in self.forms() for offer in offers_of_form(form)]
-        if self.table is not None:
-            offers += self.table.create_offers
+        for table in self.tables:
+            offers += table.create_offers
         return list(dict.fromkeys([*offers, *self.offers]))
 
     @property
@@ -226,15 +236,17 @@ class PageForm:
     @cached_property
     def in_the_way(self) -> list[str]:
         """Return a description of each place that still refers to a removed object."""
-        plan = self.table.plan_in_the_way if self.table is not None else None
-        if self.table is None or plan is None:
-            return []
-        return [position_text(plan, place).removesuffix(",") for place in self.table.in_the_way]
+        return [
+            position_text(table.plan_in_the_way, place).removesuffix(",")
+            for table in self.tables
+            if table.plan_in_the_way is not None
+            for place in table.in_the_way
+        ]
 
     def anchor(self, subject: str, missing: str | None) -> str | None:
         """Return the HTML ID of the table row or input for the plan object at path ``subject``.
 
-        ``missing`` optionally names a field of that object. Return None if the page's table does
+        ``missing`` optionally names a field of that object. Return None if the page's tables do
         not show it.
         """
-        return self.table.anchor(subject, missing) if self.table is not None else None
+        return next(filter(None, (table.anchor(subject, missing) for table in self.tables)), None)

@@ -31,6 +31,7 @@ class PageGrid(PageTable):
         *,
         plan: Plan,
         spec: ListSpec,
+        siblings: Sequence[ListSpec],
         rows: Sequence[int] | None,
         new_names: Mapping[str, Sequence[str]],
         all_columns: bool,
@@ -38,6 +39,7 @@ class PageGrid(PageTable):
         """Build the grid and the form for its common values.
 
         ``rows`` holds the list indexes to show, and ``new_names`` the objects to create on save.
+        Cells may refer to the unsaved rows of ``siblings``, which are all lists on the page.
         """
         super().__init__()
         self.plan = plan
@@ -47,7 +49,7 @@ class PageGrid(PageTable):
             data = self._handle_grid_buttons(data)
         self.hidden: set[str] = set()  # columns that the page does not show
         self.takes_references = data is not None and TAKE in data
-        typed = _collect_pending_names(data, spec, new_names)
+        typed = _collect_pending_names(data, siblings, new_names)
         self.grid = Grid(data, spec=spec, plan=plan, page=rows, typed=typed)
         self.common = CommonValues(
             data, spec=spec, plan=plan, typed=typed, is_shown=not all_columns
@@ -91,12 +93,13 @@ class PageGrid(PageTable):
         return not strays
 
     def apply_to(self, plan: Plan) -> Plan:
-        """Return the plan with all rows applied and references to renamed objects updated."""
+        """Return the plan with all rows applied."""
         plan, self.created = self._with_new_owners(plan)
-        plan = self.common.apply_to(self.grid.apply_to(plan), self.grid.kept)
-        return self._handle_removed_references(
-            self._update_accepted_findings(self._update_renamed_references(plan))
-        )
+        return self.common.apply_to(self.grid.apply_to(plan), self.grid.kept)
+
+    def follow_renames(self, plan: Plan) -> Plan:
+        """Update the references to renamed rows, and the findings accepted for them."""
+        return self._update_accepted_findings(self._update_renamed_references(plan))
 
     def _with_new_owners(self, plan: Plan) -> tuple[Plan, list[tuple[str, str]]]:
         """Create the missing nodes or arrays that new rows belong to, if the user agreed.
@@ -140,7 +143,7 @@ class PageGrid(PageTable):
         ]
         return move_accepted(plan, moves)
 
-    def _handle_removed_references(self, plan: Plan) -> Plan:
+    def follow_removals(self, plan: Plan) -> Plan:
         """Remove references to removed rows if the user confirmed that, or else record them.
 
         Recorded references go into ``in_the_way``, so that the page can ask for confirmation.
@@ -200,17 +203,18 @@ class PageGrid(PageTable):
 
 
 def _collect_pending_names(
-    data: QueryDict | None, spec: ListSpec, new_names: Mapping[str, Sequence[str]]
+    data: QueryDict | None, specs: Sequence[ListSpec], new_names: Mapping[str, Sequence[str]]
 ) -> dict[str, list[str]]:
     """Return the names of unsaved objects that cells may already refer to, by plan list.
 
     These are the names that the user agreed to create (``new_names``) plus the names entered in the
-    grid.
+    grids.
     """
     typed = {kind: list(names) for kind, names in new_names.items()}
-    kind = "nics" if spec.inner == "nics" else spec.ref_kind
-    if data is not None and kind:
-        count = row_count(data, spec.name, MAX_ROWS)
-        names = [data.get(f"{spec.name}-{index}-name", "").strip() for index in range(count)]
-        typed[kind] = [*typed.get(kind, ()), *filter(None, names)]
+    for spec in specs:
+        kind = "nics" if spec.inner == "nics" else spec.ref_kind
+        if data is not None and kind:
+            count = row_count(data, spec.name, MAX_ROWS)
+            names = [data.get(f"{spec.name}-{index}-name", "").strip() for index in range(count)]
+            typed[kind] = [*typed.get(kind, ()), *filter(None, names)]
     return typed

@@ -48,10 +48,6 @@ class PageTable(ABC):
         """Return the Django forms of the rows that will be saved."""
         return ()
 
-    def all_forms(self) -> Iterable[PartForm]:
-        """Return the Django forms of all rows, including removed and blank rows."""
-        return ()
-
     @abstractmethod
     def is_valid(self) -> bool:
         """Validate the input that ``forms()`` does not cover, and record any errors."""

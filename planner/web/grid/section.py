@@ -15,11 +15,10 @@ from planner.schema.fields import same_name
 from planner.web.grid.blocks import Block
 from planner.web.grid.empty_addresses import FILL, fill_empty_addresses
 from planner.web.grid.fill_actions import BUTTONS, find_fill_action
-from planner.web.grid.list_pages import page_of_list
+from planner.web.grid.list_pages import ListPage, page_of_list
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.new_names import PRESSED, format_created_message
 from planner.web.grid.page_form import ExtraAction, PageForm
-from planner.web.grid.page_grid import PageGrid
 from planner.web.grid.recommended import use_recommended
 from planner.web.grid.section_page import findings_response, render_item, render_tab
 from planner.web.grid.section_save import Submission, save_section, submission
@@ -68,34 +67,51 @@ def tab_page(
     """
     opened = open_plan(request, code)
     section, tab = location = tab_or_404(page, slug)
-    grid = tab.grid and (tab.grid.fit_to_plan(opened.plan) or tab.grid)
-    all_columns = grid is not None and shows_all_columns(request, grid)
     accepted = opened.plan.accepted
     sent = submission(request, opened)
-    pager = page_of_list(opened.plan, grid, request.GET) if grid else None
+    lists = [
+        ListPage(
+            spec, page_of_list(opened.plan, spec, request.GET), shows_all_columns(request, spec)
+        )
+        for spec in tab.grids_for(opened.plan, request.GET.get("list", ""))
+    ]
     form = PageForm(
         sent.data,
         plan=opened.plan,
-        blocks=tab.blocks,
+        blocks=posted_blocks(tab, opened.plan, sent.data),
         readonly=not opened.editable,
-        grid=grid if opened.editable else None,
-        rows=pager.rows if pager else None,
-        all_columns=all_columns,
+        lists=lists if opened.editable else (),
     )
-    if tab.blocks and follow is not None:
-        form.order = follow(opened.plan)
+    if form.blocks and follow is not None:
+        form.actions.append(follow(opened.plan))
     if wants_fragment(request):
         return findings_response(request, opened, location, form, accepted)
     if "recommended" in request.POST:
-        form.order = use_recommended(section, code, opened.terms)
+        form.actions.append(use_recommended(section, code, opened.terms))
     elif FILL in request.POST:
-        form.order = fill_empty_addresses(form)
+        form.actions.append(fill_empty_addresses(form))
     elif not BUTTONS.isdisjoint(request.POST):
-        form.order = find_fill_action(request.POST, grid)
+        form.actions += filter(None, (find_fill_action(request.POST, each.spec) for each in lists))
     if request.method == "POST" and save_section(request, opened, form, sent):
         return redirect_after_tab_save(request, code, form)
     extra = facts(opened.plan)
-    return render_tab(request, opened, location, form, sent, template, pager, all_columns, extra)
+    return render_tab(request, opened, location, form, sent, template, lists, extra)
+
+
+def posted_blocks(tab: Tab, plan: Plan, data: QueryDict | None) -> tuple[Block, ...]:
+    """Return the tab's blocks. A post of only a grid leaves them out, which keeps their values."""
+    blocks = tab.blocks_for(plan)
+    if data is None or not tab.grids:
+        return blocks
+    return tuple(each for each in blocks if any(key.startswith(f"{each.prefix}-") for key in data))
+
+
+def announce_changes(request: PageRequest, form: PageForm) -> None:
+    for action in form.actions:
+        if action.message:
+            messages.success(request, action.message)
+    if form.created:
+        messages.success(request, format_created_message(form.created))
 
 
 def shows_all_columns(request: PageRequest, spec: ListSpec) -> bool:
@@ -117,16 +133,14 @@ def redirect_after_tab_save(request: PageRequest, code: UUID, form: PageForm) ->
 
     If rows were added to a paginated list, the redirect goes to its last page.
     """
-    if form.order is not None and form.order.message:
-        messages.success(request, form.order.message)
-    if form.created:
-        messages.success(request, format_created_message(form.created))
+    announce_changes(request, form)
     if "mend" in request.POST:
         return to_fixes(request, code)
     query = request.GET.copy()
-    if isinstance(form.table, PageGrid):
-        spec = form.table.spec
-        added = any(row.original is None for row in form.table.grid.kept) or "like" in request.POST
+    for table in form.grids:
+        spec = table.spec
+        is_copied = request.POST.get("like") == spec.name
+        added = is_copied or any(row.original is None for row in table.grid.kept)
         if added and not spec.inner and len(spec.entries(form.apply_changes())) > spec.page_size:
             query[f"page-{spec.name}"] = "99999"
             query.pop(f"find-{spec.name}", None)
@@ -162,12 +176,9 @@ def item(
     if wants_fragment(request):
         return findings_response(request, opened, location, form, accepted)
     if FILL in request.POST:
-        form.order = fill_empty_addresses(form)
+        form.actions.append(fill_empty_addresses(form))
     if request.method == "POST" and save_section(request, opened, form, sent):
-        if form.order is not None:
-            messages.success(request, form.order.message)
-        if form.created:
-            messages.success(request, format_created_message(form.created))
+        announce_changes(request, form)
         name = spec.items(form.apply_changes())[index].name
         total = len(spec.items(sent.saved.plan)) if sent.saved else 0
         saved_index = item_position_now(sent, spec, name)

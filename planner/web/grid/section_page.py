@@ -1,5 +1,6 @@
 """Renders the plan editing pages and their findings panel, which updates as the user types."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -26,13 +27,11 @@ from planner.web.grid.assumed import mark_assumed
 from planner.web.grid.comment_targets import CommentTarget
 from planner.web.grid.empty_addresses import show_free_addresses
 from planner.web.grid.grid import MAX_ROWS
-from planner.web.grid.introductions import EXAMPLES, introduce
-from planner.web.grid.list_pages import Pager
+from planner.web.grid.introductions import EXAMPLES, INTRODUCTIONS, LIST_NOTES
+from planner.web.grid.list_pages import ListPage
 from planner.web.grid.memory_chart import chart_memory
 from planner.web.grid.merge_conflicts import choice_fields, conflict_form
-from planner.web.grid.network_matrix import NetworkMatrix
 from planner.web.grid.page_form import PageForm
-from planner.web.grid.page_grid import PageGrid
 from planner.web.grid.recommended import with_recommendation
 from planner.web.grid.section_save import Submission
 from planner.web.grid.sections import PlanSection, Tab
@@ -88,32 +87,37 @@ def render_tab(
     form: PageForm,
     sent: Submission,
     template: str,
-    pager: Pager | None,
-    all_columns: bool,
+    lists: Sequence[ListPage],
     extra: dict[str, Any],
 ) -> HttpResponse:
-    """Render one tab of a plan page with its grid or fields."""
+    """Render one tab of a plan page with its grids and fields."""
     section, tab = location
     code = opened.row.code
     context = _context(request, opened, location, form, sent) | extra
-    context["heading"], context["lead"] = introduce(opened.plan, section.page, tab.slug)
-    context["example"] = EXAMPLES.get(tab.slug)
-    grid: ShownGrid | None = None
-    if isinstance(form.table, PageGrid) and pager is not None:
-        grid = show_grid(code, section, form.table, pager, all_columns=all_columns)
+    context["heading"], context["lead"] = INTRODUCTIONS[tab.slug]
+    grids = [
+        show_grid(code, section, table, each.pager, all_columns=each.all_columns)
+        for table, each in zip(form.grids, lists, strict=False)
+    ]
+    for grid in grids:
         _propose_cables(grid, opened.row.team)
-    elif isinstance(form.table, NetworkMatrix):
-        context["matrix"] = form.table
-    elif tab.grid is not None:
-        context["table"] = show_table(code, section, tab.grid, opened.plan, request.GET)
+    if form.matrix:
+        context |= {"matrix": form.matrix, "pager": lists[0].pager}
+    elif not opened.editable:
+        context["tables"] = [
+            show_table(code, section, each.spec, opened.plan, request.GET) for each in lists
+        ]
     context |= {
         "tab": tab,
         "tabs": tab_links(opened.plan, code, section.page, tab),
-        "shown": grid,
-        "pager": pager,
+        "grids": [
+            (each, LIST_NOTES.get(each.spec.name), EXAMPLES.get(each.spec.name)) for each in grids
+        ],
+        "has_parts": len(tab.grids) + len(tab.blocks) > 1,
+        "suggested_names": {kinds: names for grid in grids for kinds, names in grid.names},
         "most_rows": MAX_ROWS,
-        "has_assumed": mark_assumed(opened.plan, section, form, tab.grid, grid),
-        "free_addresses": show_free_addresses(form, grid) if opened.editable else 0,
+        "has_assumed": mark_assumed(opened.plan, section, form, grids),
+        "free_addresses": show_free_addresses(form, grids) if opened.editable else 0,
     }
     return render(request, template, context)
 
@@ -128,8 +132,8 @@ def render_item(
 ) -> HttpResponse:
     section, _ = location
     context = _context(request, opened, location, form, sent)
-    context["has_assumed"] = mark_assumed(opened.plan, section, form, None, None)
-    context["free_addresses"] = show_free_addresses(form, None) if opened.editable else 0
+    context["has_assumed"] = mark_assumed(opened.plan, section, form)
+    context["free_addresses"] = show_free_addresses(form, ()) if opened.editable else 0
     return render(request, "grid/item.html", {**context, **extra})
 
 
@@ -140,7 +144,7 @@ def _context(
     form: PageForm,
     sent: Submission,
 ) -> dict[str, Any]:
-    section, _ = location
+    section, tab = location
     stored = sent.version == opened.row.version
     both = sent.conflict.plan if sent.conflict else None  # both users' changes, merged
     plan = both or opened.plan
@@ -152,6 +156,7 @@ def _context(
         "plan": opened.plan,
         "form": form,
         "sent": sent,
+        "wizard_step": tab.step,
         "errors": form.errors if not sent.restored else [],
         "to": _comments(opened, section, form),
         "said": opened.row.open_comments.get(section.slug, 0),
@@ -213,7 +218,7 @@ def findings_of(
         "result_tab": tab.slug,
         "row": opened.row,
         "editable": opened.editable,
-        "live": bool(form.blocks or form.table),
+        "live": bool(form.blocks or form.tables),
         "back": request.get_full_path(),
         "by": str(request.user),
         "may_comment": Action.COMMENT in opened.may,

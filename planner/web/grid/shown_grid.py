@@ -60,6 +60,11 @@ class ShownGrid:
         return [(cell.header, cell.header_class) for cell in self.model.cells]
 
     @property
+    def is_unused(self) -> bool:
+        """Return whether the list is one that few plans need, and nothing is entered in it."""
+        return self.spec.rare and not (self.rows or self.page.grid.total or self.page.is_change)
+
+    @property
     def differs(self) -> bool:
         """Return whether any cell differs from the most common value in its column."""
         return any(cell.differs for row in self.rows for cell in row.cells)

@@ -105,7 +105,7 @@ STEPS = (
             "DEP.",
             source("W-PCM"),
         ),
-        details=("servers/nodes/", "Edit individual nodes"),
+        details=("servers/", "Edit individual nodes"),
         drawn_upto="nodes",
     ),
     Step(
@@ -121,7 +121,7 @@ STEPS = (
             "A VM can restart on another node only if that node can reach its disks.",
             source("W-CREQ"),
         ),
-        details=("storage/storage/", "Edit storage and volumes"),
+        details=("storage/", "Edit storage and volumes"),
         drawn_upto="storage",
     ),
     Step(
@@ -155,7 +155,7 @@ STEPS = (
         form=AddressesForm,
         summary=summaries.addresses,
         passed=passed_checks.of_addresses,
-        details=("networks/networks/", "Edit networks and addresses"),
+        details=("networks/", "Edit networks and addresses"),
     ),
     Step(
         slug="certification",

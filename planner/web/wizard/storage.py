@@ -222,7 +222,7 @@ class StorageForm(StepForm):
                 Include("wizard/_storage_types.html", types=TYPES),
             )
             if "storage" in self.fields
-            else note(SEVERAL, "storage/storage/", "Edit the storage"),
+            else note(SEVERAL, "storage/", "Edit the storage"),
             self._row("capacity", "array"),
             self._row(*DRIVES),
             self._row(*CACHE),

@@ -28,13 +28,17 @@ def test_vlan_edited_in_networks_grid_is_saved(sign_in, alice, row):
     assert [network.vlan for network in load_stored_plan(row).networks] == [10, 30]
 
 
-def test_networks_tab_shows_only_one_grid(sign_in, alice, row):
+def test_networks_page_has_four_tabs_and_lists_shared_nic_values_once(sign_in, alice, row):
     page = sign_in(alice).get(reverse("plan-networks-tab", args=[row.code, "nics"]))
 
     tabs = [(each.title, each.count) for each in page.context["tabs"]]
-    assert tabs[:3] == [("Networks", 2), ("Physical switches", 1), ("Sites", 0)]
-    assert page.text.count("data-grid=") == 1
-    assert [str(value) for value in page.context["shown"].page.common.values]
+    assert tabs == [
+        ("Networks", 2),
+        ("Switches", None),
+        ("Host ports", None),
+        ("IP addresses", None),
+    ]
+    assert [str(value) for value in page.context["grids"][0][0].page.common.values]
 
 
 def test_unknown_networks_tab_returns_404(sign_in, alice, row):
@@ -53,7 +57,7 @@ def test_free_ip_addresses_appear_on_networks_tab_but_not_switches_tab(sign_in, 
 def test_choosing_network_atc_renames_virtual_switch(sign_in, alice, team):
     plan = converged_direct_2025()
     row = create_plan(team=team, plan=plan, by=alice)
-    web, address = sign_in(alice), reverse("plan-networks-tab", args=[row.code, "network-setup"])
+    web, address = sign_in(alice), reverse("plan-networks-tab", args=[row.code, "nics"])
     page = web.get(address)
 
     answer = web.post(
@@ -74,4 +78,4 @@ def test_choosing_network_atc_renames_virtual_switch(sign_in, alice, team):
 def test_network_setup_tab_is_hidden_for_windows_server_2019(sign_in, alice, row):
     page = sign_in(alice).get(reverse("plan-networks-tab", args=[row.code, "networks"]))
 
-    assert "Network setup" not in [each.title for each in page.context["tabs"]]
+    assert "item-network_setup" not in page.text

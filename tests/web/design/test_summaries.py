@@ -1,8 +1,7 @@
-"""Tests for the read-only pages that show the design in front of its editors."""
+"""Tests for the results that the design pages show beside their values."""
 
 import html
 import re
-import uuid
 from dataclasses import replace
 
 import pytest
@@ -17,12 +16,10 @@ from planner.models import Membership
 from planner.schema import Quorum, Witness
 from planner.services.plans.saving import create_plan
 from planner.web.design.summaries import cluster, networks, servers, storage
-from planner.web.findings.fix_links import PlanLinks
 from planner.web.grid.section import tab_or_404
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_node, a_plan, example
-from tests.support.pages import form_data
-from tests.support.stored import now
+from tests.support.pages import form_data, tab_url
 
 pytestmark = pytest.mark.django_db
 
@@ -33,7 +30,7 @@ PAGES = {"servers": servers, "networks": networks, "storage": storage, "cluster"
 def show(web, team, alice):
     def get(plan, word):
         row = create_plan(team=team, plan=plan, by=alice)
-        return web.get(reverse(f"plan-{word}", args=[row.code]))
+        return web.get(tab_url(row.code, word))
 
     return get
 
@@ -44,49 +41,22 @@ def words(page):
 
 
 def summary_of(plan, word):
-    return PAGES[word].summarize(plan, PlanLinks(plan, uuid.uuid4()))
+    return PAGES[word].summarize(plan)
 
 
 @for_every_plan
-def test_every_plan_has_an_answer_a_drawing_and_links_to_existing_editors(name):
+def test_every_plan_has_a_drawing_and_panels_for_existing_tabs(name):
     plan = plan_named(name)
 
     for word in PAGES:
         summary = summary_of(plan, word)
-        panels = [each for each in (*summary.main, *summary.side) if each]
-        texts = [summary.answer, *(text for each in panels for _, text in each.facts)]
-        assert summary.answer.endswith(".")
+        panels = [each for each in summary.panels if each]
+        texts = [text for each in panels for _, text in each.facts]
         assert not [text for text in texts if not text or re.search(r"\w None\b|^not set", text)]
         assert all(tab_or_404(word, each.tab) for each in panels if each.tab)
     for only in ("nodes", "storage"):
         drawn = page_svg(draw_cluster(plan, DrawingOptions(focus=only, narrow=True)))
         assert "Client network" not in drawn
-
-
-@pytest.mark.parametrize("word", PAGES)
-@pytest.mark.parametrize("name", ["", "half-done-2019"])
-def test_incomplete_plan_shows_no_inputs_and_links_to_its_editor(show, word, name):
-    page = show(example(name) if name else a_plan(), word)
-
-    assert 'id="answers"' not in page.text
-    assert re.search(rf'href="/plans/[^/]+/{word}/[a-z]+/">Edit ', page.text)
-
-
-def test_servers_page_marks_only_the_hardware_that_differs(show):
-    plan = example("iscsi-6node-2022")
-    nodes = [replace(node, memory_gib=512) for node in plan.nodes]
-    nodes[-1] = replace(nodes[-1], memory_gib=None)
-
-    text = words(show(replace(plan, nodes=tuple(nodes)), "servers"))
-
-    assert text.count("Differs") == 1
-    assert f"{nodes[-2].name}: 512 GiB {nodes[-1].name}: Not set" in text
-    assert "memory in total \N{EN DASH}" in text
-
-
-def test_servers_page_shows_serial_numbers_only_once_entered(show):
-    assert "Serial number" not in words(show(a_plan(a_node()), "servers"))
-    assert "CZ123" in words(show(a_plan(a_node(serial="CZ123")), "servers"))
 
 
 def test_networks_page_shows_subnets_and_what_each_port_carries(show):
@@ -96,19 +66,14 @@ def test_networks_page_shows_subnets_and_what_each_port_carries(show):
 
     assert all(each.subnet in text for each in plan.networks if each.subnet)
     assert "Team: management, VMs" in text
-    assert "Network ATC" not in text
-    assert "Network ATC intents" in words(
-        show(replace(plan, network_setup="network_atc"), "networks")
-    )
 
 
-def test_storage_page_shows_mpio_for_an_array_and_drives_for_a_pool(show):
+def test_storage_page_shows_the_pool_only_for_storage_spaces_direct(show):
     pool, array = (words(show(example(e), "storage")) for e in ("s2d-4node-2022", "article-fc"))
 
     assert "Drives in each node" in pool
     assert "Raw capacity of the pool" in pool
-    assert "MPIO" not in pool
-    assert "MPIO" in array
+    assert "Raw capacity" not in array
 
 
 def test_volumes_of_the_usable_size_fill_the_pool_up_to_its_reserve():
@@ -132,25 +97,14 @@ def test_array_that_holds_only_replicas_adds_no_usable_capacity():
 
 
 @pytest.mark.parametrize(
-    ("nodes", "witness", "ending"),
-    [
-        (2, "cloud", "a cloud witness, and keeps quorum if any one node fails."),
-        (2, "none", "no witness, and can lose quorum if one node fails."),
-        (4, "none", "no witness, and keeps quorum if any one node fails."),
-        (4, "file_share", "a file share witness, and keeps quorum if any 2 nodes fail at once."),
-        (3, None, "its quorum witness is not set yet."),
-    ],
+    ("nodes", "witness", "tolerated"),
+    [(2, "cloud", 1), (2, "none", 0), (4, "none", 1), (4, "file_share", 2), (3, None, None)],
 )
-def test_cluster_answer_states_the_node_failures_that_quorum_survives(nodes, witness, ending):
+def test_node_failures_that_quorum_survives(nodes, witness, tolerated):
     made = (a_node(f"HV{number}") for number in range(nodes))
     plan = a_plan(*made, quorum=Quorum(witness=Witness(type=witness)))
 
-    assert summary_of(plan, "cluster").answer.endswith(ending)
-
-
-def test_findings_appear_only_on_a_page_that_has_some(show):
-    assert 'id="findings"' in show(example("broken-everything"), "networks").text
-    assert 'id="findings"' not in show(example("iscsi-2node-2025"), "networks").text
+    assert cluster.tolerated_node_failures(plan) == tolerated
 
 
 def test_viewer_gets_links_to_the_values_but_not_to_the_wizard(sign_in, team, alice, bob):
@@ -159,19 +113,8 @@ def test_viewer_gets_links_to_the_values_but_not_to_the_wizard(sign_in, team, al
 
     page = sign_in(bob).get(reverse("plan-servers", args=[row.code]))
 
-    assert reverse("plan-servers-tab", args=[row.code, "nodes"]) in page.text
+    assert reverse("plan-item", args=[row.code, "servers", "nodes", 1]) in page.text
     assert "/wizard/" not in page.text
-    assert "Edit" not in words(page)
-
-
-def test_former_editor_url_still_saves_forms_and_opens_grid_pages(web, team, alice):
-    row = create_plan(team=team, plan=a_plan(a_node("HV01")), by=alice)
-    url = reverse("plan-servers", args=[row.code])
-
-    editor = web.get(url, {"page-nodes": "1"})
-    web.post(url, {**form_data(editor), "nodes-0-name": "HV09"})
-
-    assert now(row).nodes[0].name == "HV09"
 
 
 def test_storage_drawing_leaves_out_the_switches_that_carry_no_storage():
@@ -187,7 +130,7 @@ def test_storage_drawing_leaves_out_the_switches_that_carry_no_storage():
     ("name", "has_pool"), [("s2d-4node-2022", True), ("iscsi-6node-2022", False)]
 )
 def test_quorum_table_says_where_the_pool_stops_although_quorum_holds(show, name, has_pool):
-    text = words(show(example(name), "cluster"))
+    text = words(show(example(name), "quorum"))
 
     warning = "3 nodes Storage Spaces Direct volumes can go offline with 3 nodes down."
     assert (f"{warning} Stops Keeps quorum only" in text) is has_pool
@@ -197,8 +140,8 @@ def test_quorum_table_says_where_the_pool_stops_although_quorum_holds(show, name
 
 def test_drive_editors_show_the_values_and_do_not_count_rows_as_drives(web, team, alice):
     row = create_plan(team=team, plan=example("s2d-4node-2022"), by=alice)
-    drives = web.get(reverse("plan-storage-tab", args=[row.code, "drives"]))
-    nodes = web.get(reverse("plan-storage-tab", args=[row.code, "nodes"]))
+    drives = web.get(tab_url(row.code, "storage"))
+    nodes = web.get(tab_url(row.code, "storage/ports"))
     node = web.get(reverse("plan-item", args=[row.code, "storage", "nodes", 1]))
 
     assert re.search(r"All \d+ rows:", words(drives))
@@ -211,7 +154,9 @@ def test_pool_panel_arrives_at_the_usable_capacity_and_what_is_left_of_it():
     plan = example("s2d-4node-2022")
     usable_gib = usable_storage_gib(plan)
 
-    facts = next(dict(e.facts) for e in summary_of(plan, "storage").side if e.topic == "pool")
+    facts = next(
+        dict(e.facts) for e in summary_of(plan, "storage").panels if e.title == "Storage pool"
+    )
 
     assert facts["Usable capacity"] == storage_size(usable_gib)
     assert facts["Unassigned"] == storage_size(usable_gib - pool_space(plan).volumes_gib)

@@ -86,7 +86,7 @@ def test_cell_of_a_nested_list_is_marked_as_assumed(web, row, slug, name):
     ("title", "slug", "cell"),
     [
         ("NICs", "networks/nics", r"nics-0-\w+"),
-        ("Memory", "servers/nodes", "div_id_all-nodes-memory_gib"),
+        ("Memory", "servers", "div_id_all-nodes-memory_gib"),
         ("Server features", "servers/nodes/1", r"div_id_item-\w+"),
     ],
 )

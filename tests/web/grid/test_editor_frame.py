@@ -10,7 +10,7 @@ from django.utils.html import strip_tags
 from planner.schema import Site, Vm
 from planner.services.plans.saving import create_plan
 from planner.web.forms.field_groups import FieldGroup, arrange_fields
-from planner.web.grid.sections import BY_SLUG
+from planner.web.wizard.steps import BY_SLUG
 from tests.support.builders import a_node, a_plan, example
 from tests.support.pages import form_data, tab_url
 from tests.support.stored import now
@@ -29,9 +29,8 @@ def store(team, alice):
     return store
 
 
-def in_menu(page):
-    menu = re.search(r'<div id="more-tabs" popover>(.*?)</div>', page.text)
-    return re.findall(r">([^<]+)</a>", menu[1]) if menu else []
+def folded_lists(page):
+    return re.findall(r'<details class="tab-part" id="list-(\w+)">', page.text)
 
 
 def open_folds(page):
@@ -40,16 +39,11 @@ def open_folds(page):
     return re.findall(rf'folded-fields" open>\s*{summary}', page.text)
 
 
-@pytest.mark.parametrize("slug", ["nodes", "networks", "storage", "platform"])
-def test_editor_replaces_the_second_navigation_row_and_links_back_to_the_design(web, store, slug):
-    row = store()
-    design = reverse(BY_SLUG[slug].route, args=[row.code])
+@pytest.mark.parametrize("slug", ["workload", "nodes", "storage", "networking", "addresses"])
+def test_details_of_a_wizard_step_lead_back_to_it(web, store, slug):
+    plan, step = reverse("plan", args=[store().code]), BY_SLUG[slug]
 
-    page = web.get(f"{design}{slug}/").text
-
-    assert page.count('<nav class="plan-pages') == 1
-    assert f'<a class="editor-back" href="{design}">' in page
-    assert f'<a href="{design}{slug}/" aria-current="page">' in page
+    assert f'editor-back" href="{plan}{step.path}"' in web.get(plan + step.details[0]).text
 
 
 def test_requirements_lead_with_totals_and_count_vms_rather_than_rows(web, store):
@@ -59,21 +53,11 @@ def test_requirements_lead_with_totals_and_count_vms_rather_than_rows(web, store
     assert page.index("<dd>320 GiB</dd>") < page.index('<table class="grid"')
 
 
-def test_unused_features_stay_in_the_more_menu_while_they_are_open(web, store):
-    code = store().code
+def test_rare_list_is_folded_until_the_plan_uses_it(web, store):
+    unused, used = store(), store(sites=(Site(name="North"),))
 
-    assert in_menu(web.get(tab_url(code, "vms"))) == ["Disaster recovery", "Client requirements"]
-    assert in_menu(web.get(tab_url(code, "vms/recovery"))) == [
-        "Disaster recovery",
-        "Client requirements",
-    ]
-    assert in_menu(web.get(tab_url(code, "networks"))) == ["Sites", "Virtual SANs", "Network setup"]
-
-
-def test_feature_gets_a_tab_once_the_plan_uses_it(web, store):
-    row = store(sites=(Site(name="North"),), network_setup="scripts")
-
-    assert in_menu(web.get(tab_url(row.code, "networks"))) == ["Site links", "Virtual SANs"]
+    assert folded_lists(web.get(tab_url(unused.code, "networks/switches"))) == ["sites"]
+    assert folded_lists(web.get(tab_url(used.code, "networks/switches"))) == ["site_links"]
 
 
 def test_folded_fields_stay_closed_and_show_their_values(web, store):

@@ -10,7 +10,7 @@ from planner.schema import Vm, Volume
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.design.editor_results import MAX_VM_ROWS
-from planner.web.grid.introductions import introduce
+from planner.web.grid.introductions import INTRODUCTIONS
 from planner.web.grid.sections import PLAN_SECTIONS
 from tests.support.builders import a_node, a_plan, a_switch, example, storage
 from tests.support.pages import form_data, tab_url
@@ -37,9 +37,7 @@ def open_cards(page):
 
 
 def test_every_tab_has_a_heading_of_its_own():
-    headings = [
-        introduce(a_plan(), each.page, tab.slug)[0] for each in PLAN_SECTIONS for tab in each.tabs
-    ]
+    headings = [INTRODUCTIONS[tab.slug][0] for each in PLAN_SECTIONS for tab in each.tabs]
 
     assert len(set(headings)) == len(headings)
 
@@ -155,7 +153,7 @@ def test_more_link_of_a_nic_leads_to_its_own_card(web, store):
     assert re.findall(rf'href="{node}#([\w-]+)"', grid.text) == [f"row-nics-{n}" for n in range(4)]
 
 
-@pytest.mark.parametrize("tab", ["recovery", "requirements"])
+@pytest.mark.parametrize("tab", ["recovery", "engagement"])
 def test_empty_requirements_list_gives_an_example_instead_of_a_drawing(web, store, tab):
     row = store(replace(example("iscsi-2node-2025"), recovery=(), requirements=()))
 
@@ -166,15 +164,8 @@ def test_empty_requirements_list_gives_an_example_instead_of_a_drawing(web, stor
 
 
 def test_drives_tab_shows_the_entered_size_in_both_units(web, store):
-    url = reverse("plan-storage-tab", args=[store(example("s2d-4node-2022")).code, "drives"])
+    url = tab_url(store(example("s2d-4node-2022")).code, "storage")
 
     page = web.post(url, {**form_data(web.get(url)), "drives-0-size_gib": "7153"}, headers=LIVE)
 
     assert "7.68 TB (7,153 GiB)" in page.text.replace("\u202f", " ")
-
-
-@pytest.mark.parametrize(
-    ("name", "foreign"), [("s2d-4node-2022", "array"), ("iscsi-2node-2025", "pool")]
-)
-def test_node_storage_tab_describes_only_the_storage_that_the_plan_uses(name, foreign):
-    assert foreign not in introduce(example(name), "storage", "nodes")[1]

@@ -55,7 +55,7 @@ def test_value_shared_by_all_grid_rows_is_shown_and_edited_in_single_field(web, 
 
 
 def test_node_grid_leads_with_the_hardware_and_leaves_out_empty_site_columns(web, row):
-    shown = web.get(nodes_page(row)).context["shown"]
+    ((shown, _, _),) = web.get(nodes_page(row)).context["grids"]
 
     assert [column.key for column in shown.columns] == [
         *("name", "model", "memory_gib", "processor_model", "processor_sockets"),

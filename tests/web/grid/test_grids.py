@@ -603,7 +603,7 @@ def test_findings_about_unsaved_input_link_to_grid_row_or_cell(web, stored):
 def test_storage_section_shows_only_grids_for_its_storage_type(web, stored, kind, shown, hidden):
     row = stored(a_plan(a_node("HV01"), storage=Storage(type=kind)))
 
-    page = web.get(url(row, "storage")).content.decode()
+    page = "".join(web.get(url(row, tab)).text for tab in ("storage", "storage/ports"))
 
     assert shown in page
     assert hidden not in page

@@ -47,7 +47,7 @@ MEANT = {
     "Request approval": "templates/proposal/send/",
     "Restore": "templates/plan/",
     "Restore from a PDF": "templates/plan/history.html",
-    "Complete the layout": "templates/design/summaries/networks.html",
+    "Complete the layout": "templates/design/networks.html",
     "Team policy": "planner/web/teams/menu.py",
     "Undo": "templates/plan/_undo.html",
     "Withdraw": "templates/build/_versions.html",
@@ -55,9 +55,6 @@ MEANT = {
 # Labels that a template builds from parts, mapped to the plan page that shows them.
 COMPOSED = {
     "Download build kit": "plan-documents",
-    "Edit networks": "plan-networks",
-    "Edit settings": "plan-cluster",
-    "Edit storage": "plan-storage",
 }
 
 

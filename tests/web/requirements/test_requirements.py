@@ -74,7 +74,7 @@ def test_recovery_group_shows_suggested_method_rpo_rto_and_bandwidth(sign_in, te
 def test_client_requirements_are_shown_as_met_not_met_or_open(sign_in, team, alice):
     web = sign_in(alice)
     row = create_plan(team=team, plan=example("article-3nic-iscsi"), by=alice)
-    url = reverse("plan-requirements-tab", args=[row.code, "requirements"])
+    url = reverse("plan-requirements-tab", args=[row.code, "engagement"])
     empty = web.get(url)
     rows = (("All VMs run", "node_failure"), ("No weak spot", "redundancy"), ("Restore in 4 h", ""))
     values = {

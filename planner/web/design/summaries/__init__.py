@@ -1,1 +1,1 @@
-"""The read-only pages that show the design in front of its editors."""
+"""What the values on each design page add up to, shown beside them as the user types."""

@@ -1,4 +1,4 @@
-"""What a design page consists of: an answer, key figures, and panels of facts and tables."""
+"""What a summary consists of: key figures, and panels of facts and tables."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -17,9 +17,8 @@ Figure = tuple[str, str]  # a value, and the label that follows it
 class Panel:
     """A titled part of a design page. It is false, and left out, if it has nothing to say.
 
-    ``tab`` is the slug of the editor tab with its values, or else ``step`` is that of the wizard
-    step. ``template`` renders whatever is neither a fact nor a table. A fact with several lines is
-    one that differs between the nodes.
+    ``tab`` is the slug of the tab that shows it. ``template`` renders whatever is neither a fact
+    nor a table. A fact with several lines is one that differs between the nodes.
     """
 
     title: str
@@ -28,8 +27,6 @@ class Panel:
     tables: tuple[Table, ...] = ()
     template: str = ""
     note: str = ""
-    step: str = ""
-    topic: str = ""  # the name by which editors borrow the panel, if that is not ``tab``
 
     def __bool__(self) -> bool:
         return bool(self.facts or self.tables or self.template or self.note)
@@ -41,23 +38,19 @@ class Panel:
 
 @dataclass(frozen=True, slots=True)
 class Summary:
-    """The content of a design page. Without ``figures``, there is no design to show yet.
+    """The result of a design page. Without ``figures``, there is no design to show yet.
 
-    The ``main`` panels are below the picture, and the ``side`` panels are beside it. ``context`` is
-    for the page's own templates.
+    ``context`` is for the templates of the picture and the panels.
     """
 
-    answer: str
     figures: tuple[Figure, ...] = ()
-    main: tuple[Panel, ...] = ()
-    side: tuple[Panel, ...] = ()
+    panels: tuple[Panel, ...] = ()
     context: Mapping[str, object] = field(default_factory=dict)
 
 
 def facts_panel(title: str, tab: str, settings: Iterable[Setting]) -> Panel:
     """Return a panel of the settings that have a value, or one that says that none has."""
-    words = {"yes": "Yes", "no": "No"}
-    facts = tuple((label, words.get(text, text)) for label, text in settings if text)
+    facts = tuple((label, text) for label, text in settings if text)
     return Panel(title, tab, facts, note="" if facts else "Nothing has been set yet.")
 
 

@@ -3,6 +3,8 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from django.utils.text import capfirst
+
 from planner.core.grouping import by_key
 from planner.core.labels import choices, lower_first
 from planner.core.plan import Plan
@@ -35,10 +37,11 @@ def port_rows(plan: Plan, nodes: Sequence[Node] = ()) -> Iterator[PortRow]:
             purposes = _purposes(plan, node, nics[0])
             carries = ", ".join(_traffic_names(purposes)) or "nothing"
             text = f"Team: {carries}" if nics[0].team else carries
+            leads_with_iscsi = next((e for e in TRAFFIC if e in purposes), None) == "iscsi"
             yield PortRow(
                 ", ".join(nic.name for nic in nics),
                 traffic_role(frozenset(purposes)),
-                text if text.startswith("iSCSI") else text[0].upper() + text[1:],
+                text if leads_with_iscsi else capfirst(text),
                 _switches(nics),
             )
         for kind, hbas in by_key((hba.kind, hba) for hba in node.hbas).items():

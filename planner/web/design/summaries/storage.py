@@ -1,4 +1,4 @@
-"""The Storage page: capacity per volume, and the arrays and paths or the pool and its drives."""
+"""The capacity per volume, and the arrays and paths or the pool and its drives."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
@@ -19,8 +19,6 @@ from planner.core.formatting import (
 from planner.core.plan import Plan
 from planner.documents.chapters import iscsi_sessions
 from planner.documents.chapters.configuration import Setting, node_settings, tidy
-from planner.documents.chapters.inventory import model_text
-from planner.documents.chapters.settings import planned_settings
 from planner.documents.chapters.storage import POOL, array_name
 from planner.documents.chapters.storage_sizing import pool_table
 from planner.schema import Drive, Node, Volume
@@ -32,7 +30,6 @@ from planner.web.design.summaries.parts import (
     Summary,
     facts_panel,
 )
-from planner.web.findings.fix_links import PlanLinks
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,23 +45,22 @@ class VolumeRow:
     is_short: bool = False
 
 
-def summarize(plan: Plan, links: PlanLinks) -> Summary:
+def summarize(plan: Plan) -> Summary:
     storage = plan.storage
     if not (storage.type or storage.arrays or storage.volumes):
-        return Summary("The plan has no shared storage yet.")
+        return Summary()
     spaces = {each.volume.name: each for each in volume_spaces(plan)}
     rows = [_volume_row(plan, each, spaces.get(each.name)) for each in storage.volumes]
-    template = "design/summaries/_volumes.html" * bool(rows)
     paths = iscsi_sessions.expected_paths(plan) if any(e.ports for e in storage.arrays) else None
+    space = (*_pool_panels(plan), *_array_panels(plan))
     return Summary(
-        _answer(plan),
         tuple(_figures(plan)),
-        main=(
-            Panel("Volumes", "volumes", template=template, note=_volume_note(plan)),
+        (
             Panel("Storage paths", "ports", tables=tidy(paths) if paths else ()),
+            *space,
+            *(replace(each, tab="volumes") for each in space),
         ),
-        side=(*_pool_panels(plan), *_array_panels(plan)),
-        context={"volumes": rows},
+        {"volumes": rows, "volume_note": _volume_note(plan)},
     )
 
 
@@ -76,17 +72,6 @@ def _total(sizes: Iterable[float | None]) -> float | None:
 
 def _size(size_gib: float | None, otherwise: str = NOT_SET, *, with_gib: bool = False) -> str:
     return otherwise if size_gib is None else storage_size(size_gib, with_gib=with_gib)
-
-
-def _answer(plan: Plan) -> str:
-    if not plan.storage_types:
-        return "The storage type is not set yet."
-    kinds = and_list(choice(each, "Storage.type") for each in plan.storage_types)
-    kinds = kinds.replace("Shared SAS", "shared SAS")
-    storage = kinds if plan.has_storage(POOL) else f"{kinds} storage"
-    if usable_gib := usable_storage_gib(plan):
-        return f"The cluster uses {storage} with {_size(usable_gib)} of usable capacity."
-    return f"The cluster uses {storage}, and its usable capacity is not known yet."
 
 
 def _figures(plan: Plan) -> Iterator[Figure]:
@@ -129,8 +114,6 @@ def _volume_row(plan: Plan, volume: Volume, space: VolumeSpace | None) -> Volume
 
 
 def _volume_note(plan: Plan) -> str:
-    if not plan.storage.volumes:
-        return "The plan has no volumes yet."
     disks_gib = _total(
         disk.size_gib and disk.size_gib * vm.count for vm in plan.vms for disk in vm.disks
     )
@@ -147,12 +130,11 @@ def _volume_note(plan: Plan) -> str:
 def _pool_panels(plan: Plan) -> Iterator[Panel]:
     if not plan.has_storage(POOL):
         return
-    drives = [each for each in node_settings(plan, _drives) if each[1] != "None"]
-    yield facts_panel("Drives in each node", "drives", drives)
+    yield facts_panel("Drives in each node", "storage", node_settings(plan, _drives))
     pool = pool_space(plan)
     if pool is None or pool.undecided:
         note = "The pool is calculated once all drives, volume sizes and resiliency types are set."
-        yield Panel("Storage pool", "volumes" if pool else "drives", note=note, topic="pool")
+        yield Panel("Storage pool", "storage", note=note)
     else:
         facts = [("Raw capacity", _size(pool.raw_gib, with_gib=True))]
         note = ""
@@ -167,7 +149,7 @@ def _pool_panels(plan: Plan) -> Iterator[Panel]:
         table = pool_table(pool)
         raw = replace(table.headings[-1], label="Raw GiB")
         tables = (replace(table, headings=(*table.headings[:-1], raw)),)
-        yield Panel("Storage pool", "volumes", tuple(facts), tables, note=note, topic="pool")
+        yield Panel("Storage pool", "storage", tuple(facts), tables, note=note)
 
 
 def _drives(node: Node) -> Iterator[Setting]:
@@ -197,8 +179,6 @@ def _array_panels(plan: Plan) -> Iterator[Panel]:
         controllers = len({port.controller for port in array.ports} - {None})
         on = f" on {pluralize(controllers, 'controller')}" if controllers else ""
         facts = (
-            ("Model", model_text(array.vendor, array.model) or NOT_SET),
-            ("Site", array.site),
             ("Ports", f"{len(array.ports)}{on}" if array.ports else None),
             ("Usable capacity", _size(array.usable_gib, with_gib=True)),
             ("Volumes", _size(space.volumes_gib or None, "")),
@@ -208,11 +188,6 @@ def _array_panels(plan: Plan) -> Iterator[Panel]:
                 "Shortfall" if (spare_gib or 0) < 0 else "Unassigned",
                 None if spare_gib is None else _size(abs(spare_gib)),
             ),
-            ("Replicates to", array.replicates_to),
         )
         kind = "File server" if plan.type_of(array) == "smb" else "Array"
-        yield facts_panel(f"{kind} {array.name}", "arrays", facts)
-    if plan.has_storage(*iscsi_sessions.ON_PATHS):
-        mpio = plan.storage.mpio
-        skip = ("dsm", "policy") if mpio.enabled is False else ()
-        yield facts_panel("Multipath I/O (MPIO)", "storage", planned_settings(plan, mpio, skip))
+        yield facts_panel(f"{kind} {array.name}", "storage", facts)
