@@ -41,22 +41,35 @@ from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
 
 METERED = frozenset({"nodes", "vms", "operation"})  # sections whose main tab charts the memory
+MEMORY_RULES = frozenset(
+    {"capacity.too-little-memory", "capacity.too-little-memory-after-failures"}
+)
 QUESTIONS_SHOWN = 6
 
 
 def findings_panel(
-    plan: Plan, report: Report, links: PlanLinks, section: PlanSection, subject: str
+    plan: Plan,
+    report: Report,
+    links: PlanLinks,
+    section: PlanSection,
+    subject: str,
+    *,
+    is_metered: bool,
 ) -> dict[str, Any]:
     """Return the template context for the findings panel of a plan editing page.
 
     If the page edits a single item, ``subject`` is the item's plan path, such as ``nodes/HV01``,
-    and only findings about that item are included.
+    and only findings about that item are included. A page that ``is_metered`` charts the memory, so
+    it also lists a shortfall, whichever page that belongs to.
     """
     of_page = [each for each in report.findings if links.section(each).page == section.page]
     own = [finding for finding in of_page if is_about(finding.subject, subject)]
     questions = questions_of(own, links)
     later = (each for each in report.later if links.section(each).page == section.page)
-    findings = [finding for finding in own if finding.level is not Level.UNKNOWN]
+    charted = [
+        e for e in report.findings if is_metered and e.rule.id in MEMORY_RULES and e not in own
+    ]
+    findings = [finding for finding in (*charted, *own) if finding.level is not Level.UNKNOWN]
     return {
         "report": report,
         "section": section,
@@ -213,7 +226,7 @@ def findings_of(
     links = PlanLinks(plan, opened.row.code, form.anchor)
     is_metered = tab.slug in METERED and tab.slug == section.slug
     return {
-        **findings_panel(plan, report, links, section, form.subject(plan)),
+        **findings_panel(plan, report, links, section, form.subject(plan), is_metered=is_metered),
         "meter": chart_memory(plan, links) if is_metered else None,
         "result_tab": tab.slug,
         "row": opened.row,

@@ -16,7 +16,7 @@ from planner.models import Membership, Plan as PlanRow
 from planner.schema import AcceptedFinding, CapacityPolicy
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.grid.section_page import QUESTIONS_SHOWN
+from planner.web.grid.section_page import MEMORY_RULES, QUESTIONS_SHOWN
 from tests.support.builders import a_node, a_plan, a_vm, example
 from tests.support.edits import edited
 from tests.support.pages import form_data, tab_url
@@ -153,7 +153,8 @@ def test_item_page_shows_only_findings_about_that_item(web, stored):
     context = web.get(url).context
 
     name = snapshot(row).vms[0].name
-    subjects = {each.finding.subject for fold in context["folds"] for each in fold.findings}
+    folds = [each for each in context["folds"] if each.rule.id not in MEMORY_RULES]
+    subjects = {each.finding.subject for fold in folds for each in fold.findings}
     assert subjects
     assert all(f"{each}/".startswith(f"vms/{name}/") for each in subjects)
     assert context["elsewhere"] > 0
@@ -289,3 +290,15 @@ def test_viewer_sees_panel_without_accept_form(stored, bob, sign_in):
 
     assert "<h2>Findings</h2>" in page
     assert reverse("plan-findings-accept", args=[row.code]) not in page
+
+
+@pytest.mark.parametrize("memory_gib", [64, 200])
+@pytest.mark.parametrize("path", ["servers/", "servers/nodes/1/", "cluster/operation/"])
+def test_memory_shortfall_in_the_chart_is_listed_as_a_finding(web, stored, path, memory_gib):
+    nodes = (a_node(name, memory_gib=memory_gib) for name in ("HV01", "HV02"))
+    row = stored(a_plan(*nodes, vms=(a_vm("App", count=30, memory_gib=8),)))
+
+    context = web.get(f"/plans/{row.code}/{path}").context
+
+    assert not context["meter"].bars[-1].fits
+    assert MEMORY_RULES & {each.rule.id for each in context["folds"]}
