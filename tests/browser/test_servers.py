@@ -44,7 +44,7 @@ def test_vm_export_yields_server_sizing_costs_and_migration_waves(page, alice, t
     page.get_by_role("button", name="Import 21 VMs").click()
 
     check_page(page, "21 VMs to migrate (1 blocked)")
-    page.get_by_role("link", name="Size servers").click()
+    page.get_by_role("link", name="Compare server prices").click()
     for name, text in SERVER.items():
         page.fill(f"[name={name}_1]", text)
     page.get_by_role("button", name="Compare servers").click()
@@ -106,7 +106,7 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
     page.get_by_role("button", name="Import 763 VMs").click()
     page.get_by_role("heading", name="763 VMs to migrate").wait_for()
     steps.append((process_time() - began, "read"))
-    press("link", "Size servers", "10 servers can run all 763 VMs with one server down")
+    press("link", "Compare server prices", "10 servers can run all 763 VMs with one server down")
     press("button", "Create 10 nodes", "Migrate or renew VMware")
     press("link", "Plan migration waves", "763 VMs will be migrated in")
     press("link", "Proposal", "Proposal")

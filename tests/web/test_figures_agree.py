@@ -11,9 +11,10 @@ from planner.documents.chapters.growth import years
 from planner.documents.proposal.english.pieces import price_name
 from planner.documents.proposal.english.stored_prices import is_name_of
 from planner.offers.schema import Piece
-from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
+from planner.sizing.restarts import restarts
 from planner.web.analysis.capacity_answer import capacity_answer
+from planner.web.design.failure_chart import failure_chart
 from tests.support.projects import a_project
 
 
@@ -63,12 +64,10 @@ def test_capacity_meters_match_growth_forecast():
         assert (row[1] in today, row[3] in grown, row[5] in available) == (True, True, True)
 
 
-@pytest.mark.django_db
-def test_server_sizing_tells_fullest_node_from_total_on_capacity_page(web, team, alice):
+def test_failure_chart_tells_fullest_node_from_total_on_capacity_page():
     plan = quick_start({})
-    row = create_plan(team=team, plan=plan, by=alice)
 
-    text = text_of(web, "plan-servers-choice", row)
+    text = failure_chart(next(iter(restarts(plan))), plan)
 
     total = capacity_answer(plan).meters[0].shares[1]
     assert re.search(rf"the fullest node is \d+% full, and the VMs need {total} of", text)

@@ -1,7 +1,7 @@
-"""The server selection page: size servers for the VMs, compare priced ones and create the nodes."""
+"""The page that compares priced servers for the plan's VMs, and creates the nodes."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 from uuid import UUID
@@ -14,7 +14,6 @@ from django.utils.safestring import SafeString
 from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.core.formatting import growth_text, join_names, number, pluralize
-from planner.core.plan import Plan
 from planner.designer.answering import is_bare
 from planner.designer.chosen_servers import Site, with_whole_plan
 from planner.designer.questions.question import AnswersError
@@ -26,9 +25,8 @@ from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_derived_plan, save_plan
 from planner.sizing.measured_use import USE_NOTE
-from planner.sizing.restarts import Restarts, restarts, with_servers
+from planner.sizing.restarts import Restarts, with_servers
 from planner.sizing.server_choice import ServerChoice
-from planner.sizing.standard_servers import standard_servers
 from planner.sizing.vms import is_sized
 from planner.sizing.volumes import drives_for
 from planner.vmware.move_overview import MoveOverview
@@ -154,7 +152,7 @@ def _price_list_preview(form: ServersForm, back: str) -> ListPreview:
         title="Import price list",
         summary=f"The comparison will include {pluralize(len(form.servers), 'server')}.",
         button="Compare servers",
-        back=("Size servers", back),
+        back=("Compare server prices", back),
         report=form.report,
         headers=headers,
         figures=headers[1:],
@@ -166,15 +164,14 @@ def _price_list_preview(form: ServersForm, back: str) -> ListPreview:
 
 
 def _answer(overview: MoveOverview) -> dict[str, Any]:
-    """Return the template context for the plan's current nodes and the best servers to buy.
+    """Return the template context for the best servers to buy.
 
     It also says which changes to the sizing inputs would make a different server the best choice.
     """
     if not overview.work.vms:
-        return {"current": None, "choices": (), "found": None}
+        return {"choices": (), "found": None}
     return {
         "found": overview.found,
-        "current": _current(overview) if overview.plan.nodes else _standard(overview),
         "choices": [*_build_shown_choices(overview)],
         "changes": overview.changes,
         "by_use": overview.by_use,
@@ -188,46 +185,13 @@ def _build_shown_choices(overview: MoveOverview) -> Iterator[ShownChoice]:
     choices = overview.found.choices if overview.found else ()
     for rank, choice, failures in zip(RANKS, choices, overview.proofs, strict=False):
         plan = with_servers(overview.to_size, choice, overview.to_size.vms)
-        shown = _with_failure_results(rank, choice, plan, failures, with_names=rank == RANKS[0])
+        with_names = rank == RANKS[0] and len(plan.vms) <= MAX_NAMED
+        chart = failure_chart(failures[0], plan) if failures else SafeString("")
+        outcomes = tuple(_failure(each, with_names=with_names) for each in failures)
+        shown = ShownChoice(rank, choice, outcomes, chart)
         has_pool = overview.to_size.storage.type == "storage_spaces_direct"
         has_drives = has_pool and is_bare(overview.plan)
         yield replace(shown, drives=(drives_for(plan, choice.nodes),)) if has_drives else shown
-
-
-def _current(overview: MoveOverview) -> ShownChoice | None:
-    """Return the plan's existing nodes as a ``ShownChoice``, to compare with other servers.
-
-    It includes the simulated node failures. Return None if ``overview`` has no server choice.
-    """
-    if overview.choice is None:
-        return None
-    plan = replace(overview.plan, vms=tuple(filter(is_sized, overview.plan.vms)))
-    return _with_failure_results(
-        "Current plan", overview.choice, plan, tuple(restarts(plan)), with_names=True
-    )
-
-
-def _standard(overview: MoveOverview) -> ShownChoice | None:
-    """Return the servers that the wizard suggests, unless there are priced candidates."""
-    choice = None if overview.found else standard_servers(overview.to_size)
-    if not isinstance(choice, ServerChoice):
-        return None
-    plan = with_servers(overview.to_size, choice, overview.to_size.vms)
-    return _with_failure_results("Standard", choice, plan, tuple(restarts(plan)), with_names=True)
-
-
-def _with_failure_results(
-    rank: str,
-    choice: ServerChoice,
-    plan: Plan,
-    failures: Sequence[Restarts],
-    *,
-    with_names: bool,
-) -> ShownChoice:
-    is_short = with_names and len(plan.vms) <= MAX_NAMED
-    chart = failure_chart(failures[0], plan) if failures else SafeString("")
-    shown = tuple(_failure(each, with_names=is_short) for each in failures)
-    return ShownChoice(rank, choice, shown, chart)
 
 
 def _failure(outcome: Restarts, *, with_names: bool) -> ShownFailure:

@@ -1,4 +1,4 @@
-"""Tests for the Size servers page, which sizes servers for the VMs and creates the nodes."""
+"""Tests for the page that compares servers by price and creates the nodes."""
 
 from dataclasses import replace
 
@@ -260,7 +260,10 @@ def test_choosing_server_never_overwrites_existing_nodes(web, team, alice):
 
 
 def test_servers_page_links_to_find_servers_page(web, row):
-    assert f'href="{address(row)}">Size servers</a>' in web.get(tab_url(row.code, "nodes")).text
+    assert (
+        f'href="{address(row)}">Compare server prices</a>'
+        in web.get(tab_url(row.code, "nodes")).text
+    )
 
 
 @pytest.mark.parametrize(

@@ -49,13 +49,13 @@ def a_project(vms, nodes=3):
 
 
 @pytest.mark.slow
-def test_servers_are_sized_without_any_price(team, alice, sign_in):
+def test_price_comparison_without_prices_leads_to_the_wizard(team, alice, sign_in):
     row = imported(team, alice, read_inventory(RVTOOLS.read_bytes()))
     wizard = reverse("plan-wizard", args=[row.code, "nodes"])
 
     page = sign_in(alice).get(reverse("plan-servers-choice", args=[row.code]))
 
-    assert "3 servers can run all 2 VMs with one server down" in page.text
+    assert page.context["choices"] == []
     assert f'href="{wizard}">Continue in the wizard' in page.text
 
 

@@ -56,7 +56,7 @@ def address(row, name):
 
 @pytest.fixture
 def priced(web, row):
-    """Return a plan with nodes created on the Size servers page and a fully priced proposal."""
+    """Return a plan with nodes created from a price comparison and a fully priced proposal."""
     web.post(address(row, "servers-choice"), SERVER)
     web.post(address(row, "servers-create"), {"version": row.version, "server": "Small", **SITE})
     url = address(row, "proposal")

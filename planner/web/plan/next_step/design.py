@@ -46,7 +46,7 @@ def completion_step(row: PlanRow) -> NextStep | None:
     if not row.counts["nodes"]:
         text = "This plan has no nodes yet. The wizard sizes them for your VMs."
         url = reverse("plan-wizard", args=[row.code, "nodes"])
-        servers = Link("Size servers", reverse("plan-servers-choice", args=[row.code]))
+        servers = Link("Compare server prices", reverse("plan-servers-choice", args=[row.code]))
         return NextStep("Size the nodes", text, "Continue in the wizard", url, servers)
     if number := row.counts["to_resolve"]:
         url = f"{reverse('plan-findings', args=[row.code])}#findings"
