@@ -78,8 +78,8 @@ PLACES = (
     Place(
         "Build",
         (
-            PlacePage("questions", "Questions"),
             PlacePage("documents", "Documents"),
+            PlacePage("questions", "Questions"),
             PlacePage("move", "Migration"),
             PlacePage("validation", "Validation"),
         ),

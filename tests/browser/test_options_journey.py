@@ -54,7 +54,7 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
     navigate(page, "Plans")
     press(page, page.get_by_role("main").get_by_role("link", name="cluster for Contoso").first)
     expect(switcher(page)).to_have_text(re.compile(r"Option B\s+Local storage\s+Accepted"))
-    navigate(page, "Proposal", "Build", "Documents")
+    navigate(page, "Proposal", "Build")
     expect(switcher(page)).to_contain_text("Option B")
 
     switcher(page).click()
@@ -101,4 +101,4 @@ def test_plan_bar_fits_one_line_on_a_phone_and_works_by_keyboard(page, request, 
     bar.get_by_role("button", name="Requirements").press("Enter")
     navigate(page, "Build")
 
-    expect(page).to_have_url(re.compile(f"/{options['B'].code}/questions/$"))
+    expect(page).to_have_url(re.compile(f"/{options['B'].code}/documents/$"))

@@ -67,7 +67,7 @@ def test_proposal_pages_stay_in_the_option_they_were_opened_from(web, options, r
     page = web.get(url(route, options["B"])).text
 
     bar = part(page, '<nav class="plan-nav-row.*?</nav>')
-    assert f'href="{url("plan-questions", options["B"])}"' in bar
+    assert f'href="{url("plan-documents", options["B"])}"' in bar
     assert f'action="{url("plan-documents-make", options["B"])}"' in bar
     assert "<b>Option B</b>" in part(bar, "<button.*?</button>")
 

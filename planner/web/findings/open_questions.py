@@ -10,20 +10,13 @@ from planner.core.labels import label
 from planner.core.plan import Plan
 from planner.core.question_sentences import question_sentence
 from planner.core.subject_labels import field_at, question_key, subject_label, subjects_label
-from planner.rules import Finding, Level, Rule
-from planner.rules.stages import STAGE_TITLES, STAGES, Stage, stage_of
+from planner.rules import Finding, Level
+from planner.rules.stages import Stage, stage_of
 from planner.web.findings.fix_buttons import FixButton, fix_buttons_for
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.grid.sections import BY_SLUG, PLAN_SECTIONS, PlanSection
 
 GRAVE = (Level.BLOCKER, Level.UNSUPPORTED)
-
-BEFORE: dict[Stage, str] = {
-    "proposal": "Answer these questions before you send the design.",
-    "order": "Answer these questions before you order the hardware.",
-    "build": "Answer these questions before you publish the build plan.",
-    "handover": "Answer these questions before the handover to the operations team.",
-}
 
 Key = tuple[str, str, str]
 
@@ -65,11 +58,6 @@ class Question:
     def is_about_items(self) -> bool:
         """Return whether the value belongs to named items, such as nodes, or to a whole section."""
         return "/" in self.first.subject
-
-    @property
-    def rules(self) -> list[Rule]:
-        by_id = {each.rule.id: each.rule for each in self.findings}
-        return list(by_id.values())
 
     @property
     def offers(self) -> list[FixButton]:
@@ -118,33 +106,6 @@ def questions_of(findings: Iterable[Finding], links: PlanLinks) -> list[Question
             place = QuestionPlace(finding_place(finding), finding.subject, finding.missing, links)
             question.places.append(place)
     return sorted(questions.values(), key=lambda each: (not each.grave, each.rank))
-
-
-@dataclass(frozen=True, slots=True)
-class StageQuestions:
-    name: Stage
-    questions: tuple[Question, ...]
-
-    @property
-    def title(self) -> str:
-        return STAGE_TITLES[self.name]
-
-    @property
-    def note(self) -> str:
-        return BEFORE[self.name]
-
-
-def questions_by_stage(questions: Iterable[Question]) -> list[StageQuestions]:
-    """Group open questions by the project stage that needs their answers, in stage order.
-
-    Stages without questions are omitted.
-    """
-    by_stage: dict[Stage, list[Question]] = {stage: [] for stage in STAGES}
-    for each in questions:
-        by_stage[each.stage].append(each)
-    return [
-        StageQuestions(stage, tuple(of_stage)) for stage, of_stage in by_stage.items() if of_stage
-    ]
 
 
 def _rank(section: PlanSection, subject: str, part: str, name: str) -> tuple[int, ...]:

@@ -7,11 +7,12 @@ from itertools import groupby
 
 from planner import schema
 from planner.core.field_paths import leaves
+from planner.core.grouping import by_key
 from planner.core.hardware import LikeParts, like_parts, like_subjects
 from planner.core.plan import Plan, names_in, path
 from planner.core.subject_labels import LISTS, field_at, subjects_label
 from planner.models import Question
-from planner.rules import Finding
+from planner.rules import Finding, Rule
 from planner.rules.fixes.edits import part_at
 from planner.rules.stages import STAGE_TITLES, STAGES, Stage, stage_of
 from planner.services.client_question_answers import class_at, format_answer_author
@@ -43,6 +44,7 @@ class OpenQuestion:
     to a question link. If an entire list of the plan is missing, ``lists`` holds its label and a
     link to the page where it is edited. ``hardware`` holds the identical devices if the question is
     about a hardware model. ``for_handover`` names fields that can wait because no rule needs them.
+    ``findings`` report the values that rules do need.
     """
 
     slug: str
@@ -51,6 +53,11 @@ class OpenQuestion:
     lists: tuple[tuple[str, QuestionPlace], ...] = ()
     hardware: LikeParts | None = None
     for_handover: tuple[str, ...] = ()
+    findings: tuple[Finding, ...] = ()
+
+    @property
+    def rules(self) -> list[Rule]:
+        return list({each.rule.id: each.rule for each in self.findings}.values())
 
     @property
     def about(self) -> str:
@@ -125,15 +132,19 @@ def open_questions(
     answered = {(place, each.field) for each in answers for place in each.places}
     values: dict[tuple[str, str], list[str]] = {}
     lists: dict[str, list[tuple[str, QuestionPlace]]] = {}
-    models: set[str] = set()
+    models: dict[str, list[Finding]] = {}  # by the path of the device
+    reasons: dict[str, list[Finding]] = {}  # by the slug of the question
     needed = questions_of(findings, links)
+    at = by_key(((e.subject, e.missing), e) for each in needed for e in each.findings)
     for name, place in ((each.label, place) for each in needed for place in each.places):
         *inner, field = (place.missing or "").split("/")
         subject = "/".join(filter(None, (place.subject, *inner)))
         text = question_text(*field_at(subject, field))
         if text.slug in HARDWARE.values() or "certification" in (*inner, field):
-            models.add(place.subject)
-        elif (field,) not in (leaf.path for leaf in leaves(class_at(subject, field))):
+            models.setdefault(place.subject, []).extend(at[place.subject, place.missing])
+            continue
+        reasons.setdefault(text.slug, []).extend(at[place.subject, place.missing])
+        if (field,) not in (leaf.path for leaf in leaves(class_at(subject, field))):
             lists.setdefault(text.slug, []).append((name, place))
         else:
             is_own = field in OWN or names_in(subject)[0] != "nodes"
@@ -146,22 +157,30 @@ def open_questions(
         for field in ("serial", "rack", "rack_unit"):
             if getattr(node, field) is None:
                 values.setdefault((path("nodes", node.name), field), [path("nodes", node.name)])
-    questions = [each for each in hardware_questions(plan) if models & {*each.values[0].places}]
     missing = (
         Question(places=places, field=field)
         for (_, field), found in values.items()
         if (places := [e for e in dict.fromkeys(found) if (e, field) not in answered])
     )
-    questions += [
+    questions = [
         replace(e, lists=tuple(lists.pop(e.slug, ())), for_handover=can_wait)
         for e in group_into_questions(missing)
     ]
     questions += [OpenQuestion(each, TEXTS[each], lists=tuple(lists[each])) for each in lists]
+    questions = [replace(each, findings=tuple(reasons.get(each.slug, ()))) for each in questions]
+    questions += _about_models(plan, models)
     order = {slug: index for index, slug in enumerate(TEXTS)}
     return sorted(
         questions,
         key=lambda e: (STAGES.index(e.stage), e.text.owner is None, order[e.text.slug]),
     )
+
+
+def _about_models(plan: Plan, findings: dict[str, list[Finding]]) -> Iterator[OpenQuestion]:
+    """Yield the question about each hardware model for whose devices there are ``findings``."""
+    for question in hardware_questions(plan):
+        if own := [each for place in question.values[0].places for each in findings.get(place, ())]:
+            yield replace(question, findings=tuple(own))
 
 
 def group_into_questions(values: Iterable[Question]) -> list[OpenQuestion]:

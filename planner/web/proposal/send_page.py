@@ -212,5 +212,5 @@ def _open_points(opened: OpenedPlan) -> Iterator[Hurdle]:
             f"The plan has {pluralize(number, 'unresolved finding')}.", url, "Show findings"
         )
     if number := opened.report.question_count:
-        url += "?level=unknown#findings"
+        url = reverse("plan-questions", args=[opened.row.code])
         yield Hurdle(f"The plan has {pluralize(number, 'open question')}.", url, "Answer questions")

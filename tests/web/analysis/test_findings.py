@@ -1,6 +1,7 @@
 """Tests for the Findings page: level filters, open questions and accepting findings."""
 
 from dataclasses import replace
+from uuid import uuid4
 
 import pytest
 from django.urls import reverse
@@ -13,7 +14,9 @@ from planner.schema import AcceptedFinding
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.findings.findings import fold_findings
+from planner.web.findings.fix_buttons import fix_buttons_for
 from planner.web.findings.fix_links import PlanLinks
+from planner.web.findings.question_list import open_questions
 from tests.support.builders import a_nic, a_node, a_plan, example
 
 pytestmark = pytest.mark.django_db
@@ -33,16 +36,13 @@ def url(name, row, query=""):
 
 
 def findings_of(row):
-    return rules.check(snapshot(row)).findings
+    return [each for each in rules.check(snapshot(row)).findings if not each.missing]
 
 
 def shown(answer):
-    """Return every finding that the page lists, including open questions."""
-    questions = list(answer.context["questions"])
-    questions += [question for stage in answer.context["later"] for question in stage.questions]
+    """Return every finding that the page lists."""
     folds = [fold for each in answer.context["problems"] for fold in each.folds]
-    listed = [each.finding for fold in folds for each in fold.findings]
-    return listed + [each for question in questions for each in question.findings]
+    return [each.finding for fold in folds for each in fold.findings]
 
 
 def keys(findings):
@@ -50,14 +50,14 @@ def keys(findings):
 
 
 @pytest.mark.sampled(2)
-@pytest.mark.parametrize("level", list(Level))
+@pytest.mark.parametrize("level", [each for each in Level if each is not Level.UNKNOWN])
 def test_level_filter_shows_only_problems_of_that_level(web, stored, level):
     row = stored()
 
     answer = web.get(url("plan-findings", row, f"?level={level}"))
 
     findings = findings_of(row)
-    groups = [*group_by_cause(snapshot(row), findings).values(), [f for f in findings if f.missing]]
+    groups = group_by_cause(snapshot(row), findings).values()
     assert keys(shown(answer)) == keys(f for e in groups for f in e if e[0].level is level)
 
 
@@ -94,20 +94,35 @@ def test_filter_for_accepted_findings_shows_who_accepted_each_and_why(web, store
     assert "Accepted by Eve on 31 January 2026: Agreed." in answer.content.decode()
 
 
-def test_open_question_is_listed_once_with_links_to_all_rules_that_need_the_value(web, stored):
+def test_former_filter_for_open_questions_leads_to_the_questions_page(web, stored):
     row = stored("half-done-2019")
 
-    answer = web.get(url("plan-findings", row, "?level=unknown"))
+    assert web.get(url("plan-findings", row, "?level=unknown")).url == url("plan-questions", row)
 
-    questions = answer.context["questions"]
-    most_asked = max(questions, key=lambda each: len(each.rules))
-    page = answer.content.decode()
-    assert len(most_asked.rules) > 1
-    for rule in most_asked.rules:
-        assert reverse("rule", args=[rule.id]) in page
-    assert page.count(f">{most_asked.sentence}</a>") == sum(
-        each.sentence == most_asked.sentence for each in questions
-    )
+
+@pytest.mark.parametrize("name", ["", "half-done-2019", "broken-everything", "article-fc"])
+def test_every_missing_value_belongs_to_a_topic_of_the_questions_page(name):
+    plan = example(name) if name else a_plan(a_node())
+    missing = [each for each in rules.check(plan).all_findings if each.level is Level.UNKNOWN]
+
+    topics = open_questions(plan, missing, PlanLinks(plan, uuid4()))
+
+    assert keys(each for topic in topics for each in topic.findings) == keys(missing)
+
+
+def test_fix_for_an_open_question_is_previewed_and_stays_selected(web, stored):
+    row = stored("half-done-2019")
+    plan = snapshot(row)
+    topics = open_questions(plan, rules.check(plan).all_findings, PlanLinks(plan, row.code))
+    topic = next(each for each in topics if fix_buttons_for(each.findings, plan))
+    question = web.get(url("plan-questions", row), {"q": topic.slug})
+    token = question.context["offers"][0].token
+
+    preview = web.get(url("plan-findings", row), {"fix": token})
+
+    assert reverse("rule", args=[topic.rules[0].id]) in question.text
+    assert preview.context["result"].done
+    assert f'value="{token}" checked' in preview.text
 
 
 def accept(web, row, fold, subjects, **values):
@@ -161,15 +176,14 @@ def test_blocker_cannot_be_accepted(web, stored):
     assert snapshot(PlanRow.objects.get()).accepted == ()
 
 
-def test_accept_form_is_hidden_for_blockers_and_open_questions(web, stored):
+def test_accept_form_is_hidden_for_blockers(web, stored):
     row = stored()
 
     blockers = web.get(url("plan-findings", row, "?level=blocker")).content.decode()
-    unknown = web.get(url("plan-findings", row, "?level=unknown")).content.decode()
     risks = web.get(url("plan-findings", row, "?level=risk")).content.decode()
 
     address = url("plan-findings-accept", row)
-    assert (address in blockers, address in unknown, address in risks) == (False, False, True)
+    assert (address in blockers, address in risks) == (False, True)
 
 
 def test_accepting_finding_redirects_back_to_filtered_list(web, stored):
@@ -219,7 +233,7 @@ def test_page_opens_with_the_verdict_and_figures_that_match_the_filter(stored, s
 
     (findings, _), (now, _), (later, _), _ = page.context["figures"]
     counts = dict(page.context["levels"])
-    assert now + later == counts.pop(Level.UNKNOWN, 0)
+    assert now + later == page.context["open_count"] > 0
     assert findings == sum(counts.values()) > 0
     assert page.text.count('class="badge-verdict"') == 1
     assert page.text.index("cannot be built as planned") < page.text.index('id="findings"')

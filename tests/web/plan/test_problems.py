@@ -1,5 +1,7 @@
 """Tests that the pages show the same problems, under a badge that tells the truth."""
 
+from uuid import uuid4
+
 import pytest
 from django.urls import reverse
 from lxml import html
@@ -12,6 +14,8 @@ from planner.rules import check
 from planner.rules.problems import problems
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
+from planner.web.findings.fix_links import PlanLinks
+from planner.web.findings.open_questions import questions_of
 from tests.support.client_designs import client_design
 
 pytestmark = pytest.mark.django_db
@@ -66,11 +70,10 @@ def test_page_shows_each_problem_with_its_remedy_in_view(web, team, alice, route
         assert problem.remedy in visible
 
 
-def test_each_question_of_the_default_plan_has_its_own_sentence(web, team, alice):
+def test_each_question_of_the_default_plan_has_its_own_sentence():
     plan = quick_start({})
-    row = create_plan(team=team, plan=plan, by=alice)
 
-    asked = find(web, "//*[@class='questions asked']/li/span/a/text()", "plan-findings", row.code)
+    asked = [e.sentence for e in questions_of(check(plan).findings, PlanLinks(plan, uuid4()))]
 
     assert len(set(asked)) == check(plan).question_count
     assert set(asked) <= set(QUESTIONS.values())

@@ -314,13 +314,10 @@ def test_findings_page_shows_every_finding(web, stored, name):
 
     answer = web.get(url("plan-findings", row))
 
-    questions = list(answer.context["questions"])
-    questions += [question for stage in answer.context["later"] for question in stage.questions]
     folds = [fold for each in answer.context["problems"] for fold in each.folds]
     findings = [each.finding for fold in folds for each in fold.findings]
-    findings += [each for question in questions for each in question.findings]
     shown = [(str(each.level), each.rule.id, each.subject) for each in findings]
-    found = rules.check(snapshot(row)).findings
+    found = [each for each in rules.check(snapshot(row)).findings if not each.missing]
     assert sorted(shown) == sorted((str(f.level), f.rule.id, f.subject) for f in found)
 
 

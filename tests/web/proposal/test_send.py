@@ -195,7 +195,7 @@ def test_construction_release_with_open_questions_needs_confirmation(team, alice
     assert "Publish with open items" not in first
     told = web.post(address, {"status": "construction"}).text
     assert not row.releases.exists()
-    questions = f"{page(row, 'findings')}?level=unknown#findings"
+    questions = page(row, "questions")
     assert re.search(rf'<a href="{re.escape(questions)}">{asked} questions? ha', told)
     assert "Resolve the open items first, or confirm that you want to publish anyway." in told
 
