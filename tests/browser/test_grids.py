@@ -261,7 +261,7 @@ def test_rows_are_added_pasted_and_saved_with_and_without_javascript(page, store
         press(page, add)
     page.fill("[name='nics-0-owner']", "HV01")
     page.fill("[name='nics-0-name']", "NIC1")
-    page.get_by_text("Paste from Excel").click()
+    page.get_by_text("Paste from Excel: NICs").click()
     page.fill(
         "[name='nics-text']", "Node\tNIC\tSpeed (Mbit/s)\nHV01\tNIC1\t10000\nHV01\tNIC2\t2500\n"
     )
