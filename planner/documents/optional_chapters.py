@@ -12,7 +12,7 @@ class Part(NamedTuple):
 SUMMARY = "summary"  # the first page of the design, which is also a document of its own
 PARTS = {
     SUMMARY: Part("Summary", "Everyone", "The design, its risks and the recommended changes"),
-    "design": Part("Design", "The approver", "Summary, decisions and sizing"),
+    "design": Part("Design", "The approver", "Summary, sizing and points to confirm"),
     "preparation": Part("Preparation", "The client's teams", "What each team must prepare"),
     "build": Part("Build", "The engineer", "Values, cabling, steps and tests"),
     "handover": Part("Handover", "The operations team", "Operating procedures"),

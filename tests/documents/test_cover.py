@@ -41,7 +41,7 @@ def test_subtitle_adds_what_the_title_does_not_say(title, client, expected):
 
 @pytest.mark.slow
 def test_cluster_drawing_is_on_the_cover_and_in_the_summary():
-    plan = example("article-3nic-iscsi")
+    plan = example("iscsi-2node-2025")
     svg = standalone_svg(draw_cluster(plan))
 
     cover, _, chapters = document_html(build_plan(plan, check(plan), INFO)).partition("<h2")

@@ -18,7 +18,7 @@ from tests.documents.corpus import (
 )
 
 # These chapters report findings and recommend changes, which means naming what is missing.
-ADVISORY = ("Summary", "Design decisions", "Findings and remediations", "Appendix")
+ADVISORY = ("Summary", "Design decisions", "Findings", "Scope")
 # A sentence may also say that something is absent.
 DENIAL = re.compile(r"\b(?:no|not|without|never|neither|instead of)\b", re.IGNORECASE)
 

@@ -346,8 +346,8 @@ def _identity(plan: Plan) -> Iterator[Decision]:
             )
         elif directory.controller_outside:
             reasons.append(
-                "At least one domain controller runs outside the cluster so that authentication "
-                "still works while the cluster is down."
+                "At least one domain controller runs outside the cluster so that you can sign in "
+                "while it is down."
             )
         decision = f"Members of the {directory.domain or 'Active Directory'} domain"
         yield Decision("Identity", decision, reasons)

@@ -17,8 +17,8 @@ from planner.schema import Hba, Network, Nic, Switch
 
 HEADERS = ("Port", "Cable to", "Gbit/s", "Untagged", "Tagged")
 MAX_ROWS_BESIDE, MAX_CHARACTERS_BESIDE = 20, 30  # of a table that takes half the page's width
-MODES = "Ports with tagged VLANs are trunks, and the others are access ports."
-SUGGESTED = "* Suggested port. If it is in use, choose another and tell the engineer."
+MODES = "Ports with tagged VLANs are trunks."
+SUGGESTED = "* Suggested port. If it is in use, write in another."
 
 
 def port_tables(plan: Plan, *, fibre_channel: bool = False) -> Iterator[Block]:
@@ -39,7 +39,9 @@ def port_tables(plan: Plan, *, fibre_channel: bool = False) -> Iterator[Block]:
         else:
             yield from pair
     is_suggested = any(each.is_suggested for own in ports.values() for each in own)
-    if tables and (note := f"{MODES * (not fibre_channel)}\n{SUGGESTED * is_suggested}".strip()):
+    has_trunks = any(each.headings[-1].label == HEADERS[-1] for each in tables)
+    modes = "" if fibre_channel else MODES if has_trunks else "All ports are access ports."
+    if tables and (note := f"{modes} {SUGGESTED * is_suggested}".strip()):
         yield Text(note, "small")
 
 

@@ -48,6 +48,6 @@ def _found_on_site(plan: Plan) -> Iterator[Table]:
         for hba in hbas_for(node, "fibre_channel")
     ]
     yield from rows_table("", ("Node", "HBA port", ("WWPN", "code")), initiators)
-    if plan.has_storage("iscsi"):
+    if plan.has_storage("iscsi") and not all(node.iscsi_initiator for node in plan.nodes):
         names = ((node.name, node.iscsi_initiator or BLANK) for node in plan.nodes)
         yield from rows_table("", ("Node", ("IQN", "code")), names)
