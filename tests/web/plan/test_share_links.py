@@ -17,8 +17,9 @@ from planner.services.link_visits import link_by_token
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.releases import release_plan
 from planner.web.request_log import NoSecrets
+from planner.web.sharing.plan_overview import plan_overview
 from planner.web_server import ServerLog
-from tests.support.builders import EXAMPLES, a_node, a_plan
+from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm
 
 pytestmark = pytest.mark.django_db
 
@@ -536,3 +537,13 @@ def test_share_link_form_preselects_released_revision_and_shared_drafts_are_labe
     assert "is an unpublished draft" in client.get(before).text
     assert "is an unpublished draft" not in client.get(released).text
     assert "Version 1, for implementation" in client.get(released).text
+
+
+def test_client_sees_rounded_figures_and_no_empty_columns():
+    plan = a_plan(a_node("HV01", memory_gib=512), vms=(a_vm(memory_gib=100.02),))
+
+    shown = plan_overview(plan, rules.check(plan), with_findings=False)
+
+    (nodes,) = shown.chapters[0].registers
+    assert [each.label for each in nodes.headings] == ["Node", "Memory"]
+    assert not any("." in each.value for each in shown.figures)
