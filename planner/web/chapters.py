@@ -5,8 +5,10 @@ from dataclasses import dataclass
 
 from django.http import QueryDict
 
+from planner.documents.optional_chapters import CHAPTERS
 from planner.models import Plan as PlanRow
 from planner.services.documents.exports import leave_out
+from planner.services.plans.saving import ClosedOptionError
 
 FIELD = "chapters"  # sent even if no chapter is selected
 
@@ -25,17 +27,9 @@ class ChapterChoice:
     def left_out(self) -> list[str]:
         return [each for each in self.chapters if each in (self.row.left_out or ())]
 
-    @property
-    def summary(self) -> str:
-        return (
-            f"Chapters: {len(self.left_out)} excluded"
-            if self.left_out
-            else "Chapters: all included"
-        )
-
     def take(self, sent: QueryDict) -> bool:
-        """Save the chapter selection in the POST data ``sent``, and return whether it changed.
-
-        Return False if the data contains no selection.
-        """
+        """Save the chapter selection in ``sent``, if it has one, and return whether it changed."""
+        # A closed option may still hold the project's proposal, whose chapters remain editable.
+        if FIELD in sent and self.row.is_closed and self.chapters == CHAPTERS:
+            raise ClosedOptionError
         return FIELD in sent and leave_out(self.row, self.chapters, sent.getlist(FIELD))

@@ -56,7 +56,7 @@ def test_requesting_word_download_stores_which_chapters_user_deselected(page, te
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/documents/")
-    page.get_by_text("Chapters: all included").click()
+    page.get_by_text("Select chapters").click()
     page.get_by_label("Storage", exact=True).uncheck()
 
     page.get_by_role("button", name="Download Word file").click()

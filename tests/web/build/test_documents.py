@@ -161,16 +161,13 @@ def test_rate_limited_download_gets_429_with_message(web, row, settings):
     assert (refused.status_code, refused.text) == (429, TOO_MANY)
 
 
-def test_changing_chapter_selection_refreshes_chapter_summary_and_status_of_other_documents(
-    web, row
-):
+def test_changing_chapter_selection_refreshes_status_of_other_documents(web, row):
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
 
     status = click(web, row, kind="build_plan_word", chapters=chosen).text
 
-    assert ">Chapters: 1 excluded<" in status
     replaced = re.findall(r'id="([\w-]+)" hx-swap-oob', status)
-    assert replaced == ["chapters-summary", "build-plan-status", "build-kit-status"]
+    assert replaced == ["build-plan-status", "build-kit-status"]
 
 
 def test_duplicate_document_request_creates_one_export(web, row):
@@ -204,7 +201,7 @@ def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier
     web, row, alice
 ):
     before = release_plan(row=row, by=alice, status="construction")
-    assert "Chapters: all included" in shown(web, row)
+    assert 'chapters" open' not in shown(web, row)
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
 
     web.post(url("plan-documents-make", row), {"kind": "build_plan", "chapters": chosen})
@@ -214,7 +211,7 @@ def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier
     assert revision_content(row, 1)[1].left_out == ("storage",)
     exports.store_document(jobs.claim_job(Export.objects.get()), b"%PDF-")
     page = shown(web, row)
-    assert "Chapters: 1 excluded" in page
+    assert 'chapters" open' in page
     assert 'value="storage"> Storage' in page
     assert 'value="vms" checked> Virtual machines' in page
     assert (

@@ -353,3 +353,15 @@ def test_link_to_the_proposal_can_be_created_from_any_option(sign_in, alice, pro
     sign_in(alice).post(reverse("plan-access-links", args=[project["B"].code]), data)
 
     assert project["A"].links.get().shows == "proposal"
+
+
+@pytest.mark.parametrize("route", ["plan-documents-make", "plan-documents-print"])
+def test_chapters_of_an_option_that_was_not_chosen_cannot_be_changed(
+    sign_in, alice, mallory, project, route
+):
+    accept(release(project["A"], alice), alice, "A")
+    Guest.objects.create(plan=project["B"], user=mallory, role="editor")
+
+    answer = sign_in(mallory).post(reverse(route, args=[project["B"].code]), {"chapters": ""})
+
+    assert (answer.status_code, plans_of(project["A"])["B"].left_out) == (404, None)
