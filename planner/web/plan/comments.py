@@ -163,7 +163,7 @@ def _render_comments(
     )
     if beside:
         found = found.filter(settled=False, section=topic.section, plan=opened.row)
-    people = list(plan_readers(opened.row))
+    people = list((comments.known_to_guests if opened.is_guest else plan_readers)(opened.row))
     shown = Paginator(found, BESIDE_A_STEP if beside else THREADS_PER_PAGE).get_page(
         request.GET.get("page")
     )
