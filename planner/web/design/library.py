@@ -141,7 +141,7 @@ def save_template(request: PageRequest, code: UUID) -> HttpResponse:
         except library.LibraryError as error:
             form.add_error("name", str(error))
         else:
-            messages.success(request, f"“{name}” was saved to the {opened.row.team} library.")
+            messages.success(request, f"“{name}” was saved to the team library.")
             return redirect("plan-servers-library", code)
     return _render_page(request, opened, keep_form=form)
 
@@ -211,7 +211,7 @@ def _save_to_library(request: PageRequest, opened: OpenedPlan, lines: list[Hardw
     if not models:
         raise Http404
     library.save_hardware_models(team=opened.row.team, models=models, by=request.user)
-    messages.success(request, f"{chosen[0].name} was saved to the {opened.row.team} library.")
+    messages.success(request, f"{chosen[0].name} was saved to the team library.")
 
 
 def _apply_from_library(

@@ -297,6 +297,7 @@ def test_large_library_is_searchable_and_paginated(team, alice):
 
     assert [page.count("Dell Server") for page in shown] == [30, 1, 11]
     assert [page.count("Dell Server") for page in offered] == [0, 1]
+    assert f"{team} library" not in offered[1]
     use(alice, row, **{"take-0": team.library.get(name="Dell Server 022").pk})
     assert nodes_of(row)[0].model == "Server 022"
 
