@@ -122,6 +122,7 @@ def test_selecting_switch_in_drawing_shows_effect_of_its_failure_on_vms_and_quor
     page = show(plan, link(show(plan), "Fail SW-LAN-A"))
 
     assert "SW-LAN-A has failed. No VM is affected." in page.text
+    assert plan.nodes[-1].name in page.context["outcome"]["answer"]
     assert "<dt>VMs keep running</dt><dd>60</dd>" in page.text
     assert (
         facts(page)["Quorum"][0]
