@@ -73,3 +73,9 @@ def test_column_percentages_are_proportional_and_sum_to_100(widths):
     assert min(found) >= 1
     exact = [100 * width / sum(widths) for width in widths]
     assert all(abs(one - other) <= 1 for one, other in zip(found, exact, strict=True))
+
+
+def test_unbroken_filter_keeps_short_names_on_one_line():
+    rest = " and dual-port SWITCH-IN-THE-SECOND-RACK"
+
+    assert plan_format.unbroken(f"SW-LAN-A{rest}") == f'<span class="nowrap">SW-LAN-A</span>{rest}'
