@@ -64,6 +64,7 @@ def columns_for(plan: Plan, options: DrawingOptions) -> int:
     """Return how many nodes fit side by side in the drawing.
 
     A phone shows three nodes without a stack if one would hide a failure's effect or direct cables.
+    The wide drawing makes room for a fifth node if that avoids a stack.
     """
     form, gap, sites = format_of(options), NODE_GAPS.least, site_count(plan)
     most_ports = max((len(set(map(physical_port, ports(node)))) for node in plan.nodes), default=0)
@@ -71,7 +72,8 @@ def columns_for(plan: Plan, options: DrawingOptions) -> int:
     fitting = int((form.width - 2 * form.margin + gap) // (node_width + gap))
     differ = options.failure or options.links or direct_partners(plan)
     all_three = len(plan.nodes) == 3 and sites <= 1 and differ
-    columns = max(1, min(3 if all_three else form.columns, fitting))
+    all_five = len(plan.nodes) == 5 and sites <= 1 and not options.narrow
+    columns = max(1, min(len(plan.nodes) if all_three or all_five else form.columns, fitting))
     return columns * max(1, sites) if options.narrow else columns
 
 

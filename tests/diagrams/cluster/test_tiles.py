@@ -90,9 +90,15 @@ def test_tiles_of_the_same_size_share_a_tooltip_on_a_crowded_node():
 
 
 def test_stack_of_nodes_with_different_vms_states_their_total():
-    plan = cluster(nodes=5, small=1)
+    plan = cluster(nodes=6, small=1)
 
     svg = svg_of(plan)
 
-    assert "3 nodes, 2 VMs" in texts(svg)
-    assert "\u00d7 3" not in texts(svg)
+    assert "4 nodes, 2 VMs" in texts(svg)
+    assert "\u00d7 4" not in texts(svg)
+
+
+def test_five_nodes_are_drawn_without_a_stack():
+    plan = cluster(nodes=5, small=1)
+
+    assert {f"nodes/{node.name}" for node in plan.nodes} <= parts(svg_of(plan)).keys()
