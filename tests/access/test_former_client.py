@@ -12,6 +12,8 @@ from planner.models import Action, Guest, Plan as PlanRow, Role
 from planner.schema import Client
 from planner.services import approval, build_records, cluster_reports, moves, validation
 from planner.services.clients.client_periods import confirm_same_client
+from planner.services.import_vms import imported_vms
+from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import load_stored_plan
@@ -254,3 +256,16 @@ def test_saving_migration_settings_keeps_former_clients_inventory_file(row, chan
     row.refresh_from_db()
     assert moves.stored_move(row).inventory == original.inventory
     assert import_inventory(row, alice, "shop").file_name == "shop.csv"
+
+
+def test_copy_remembers_imported_values_only_for_the_same_client(row, change_client, alice):
+    def remembered(**options):
+        copy = duplicate_plan(row=row, by=alice, with_vms=True, **options)
+        return [each.name for each in imported_vms(copy, copy.document)]
+
+    import_inventory(row, alice, "erp")
+    assert remembered(same_client=True) == ["erp"]
+    assert remembered(same_client=True, revision=1) == remembered(same_client=False) == []
+
+    change_client()
+    assert remembered(same_client=True) == []
