@@ -11,6 +11,7 @@ from planner.importers.vms.files import read_inventory
 from planner.models import Action, Guest, Plan as PlanRow, Role
 from planner.schema import Client
 from planner.services import approval, build_records, cluster_reports, moves, validation
+from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.client_periods import confirm_same_client
 from planner.services.import_vms import imported_vms
 from planner.services.plans.copying import duplicate_plan
@@ -269,3 +270,14 @@ def test_copy_remembers_imported_values_only_for_the_same_client(row, change_cli
 
     change_client()
     assert remembered(same_client=True) == []
+
+
+def test_renamed_former_client_is_listed_once(row, change_client, sign_in, alice):
+    renamed = replace(row.document, client=Client(name="Fabrikam"))
+    save_plan(row=row, plan=renamed, version=1, by=alice, client_change=ClientChange.RENAME)
+    row.refresh_from_db()
+    change_client()
+
+    (names,) = sign_in(alice).get(reverse("team-clients", args=[row.team_id])).context["former"]
+
+    assert [each.name for each in names] == ["Fabrikam", "Contoso"]
