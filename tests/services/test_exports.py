@@ -7,7 +7,7 @@ import pytest
 from django.core.files.base import ContentFile
 from django.db import IntegrityError, transaction
 
-from planner.models import Export
+from planner.models import Export, Plan as PlanRow
 from planner.models.documents import document_storage
 from planner.services import jobs
 from planner.services.documents import exports, kinds
@@ -293,3 +293,11 @@ def test_document_request_rejects_release_of_another_plan(row, team, alice):
 
     with pytest.raises(ValueError, match="does not belong to this plan"):
         exports.request_document(row=row, by=alice, options=ExportOptions(release=release))
+
+
+@pytest.mark.django_db(transaction=True)
+def test_request_for_a_plan_that_has_just_been_deleted_finds_no_plan(row, alice):
+    delete_plans(rows=PlanRow.objects.all())
+
+    with pytest.raises(PlanRow.DoesNotExist):
+        exports.request_document(row=row, by=alice)
