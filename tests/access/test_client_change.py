@@ -160,7 +160,7 @@ def test_edit_conflict_stays_resolved_after_answering_client_rename_prompt(row, 
     conflict = web.post(address, data).context["chooser"]
     mine = {"seen": conflict.version, conflict.questions[0].name: "mine"}
 
-    carried = dict(web.post(address, {**data, **mine}).context["carried"])
+    carried = dict(web.post(address, {**data, **mine}).context["decided"])
     web.post(address, {**data, **carried, "client-asked": NEW, "client-change": "rename"})
 
     assert names(row) == {NEW}

@@ -170,6 +170,7 @@ def _context(
         "form": form,
         "sent": sent,
         "wizard_step": tab.step,
+        "decided": choice_fields(sent.choices),
         "errors": form.errors if not sent.restored else [],
         "to": _comments(opened, section, form),
         "said": opened.row.open_comments.get(section.slug, 0),
@@ -180,7 +181,6 @@ def _context(
         context["chooser"] = conflict_form(sent.conflict, sent.choices, request.user)
     if sent.client_question:
         context["unanswered"] = request.POST.get("client-asked") == sent.client_question.name
-        context["carried"] = choice_fields(sent.choices)
     return context
 
 

@@ -374,3 +374,13 @@ def test_findings_on_conflict_page_reflect_both_users_changes(web, row, network,
 
     rules = {each.rule.id for each in page.context["report"].findings}
     assert "addresses.outside-subnet" in rules
+
+
+def test_choice_is_kept_when_the_page_is_shown_again_without_saving(web, row, network, bob):
+    mine = {**form_data(web.get(network)), "item-vlan": "12", "item-mtu": "large"}
+    save_plan(row=row, plan=lan(vlan=11), version=1, by=bob)
+
+    page = web.post(network, {**mine, VLAN: "theirs", "seen": "2"}).text
+
+    kept = re.findall(r'type="hidden" form="answers" name="(.+?)" value="(.+?)"', page)
+    assert dict(kept) == {"seen": "2", VLAN: "theirs"}
