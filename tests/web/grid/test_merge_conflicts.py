@@ -355,7 +355,7 @@ def test_save_to_concurrently_deleted_plan_gets_404(web, row, network, monkeypat
     applied = PageForm.apply_changes
 
     def deleted_first(form):
-        PlanRow.objects.all().delete()
+        PlanRow.objects.filter(pk=row.pk).delete()
         return applied(form)
 
     monkeypatch.setattr(PageForm, "apply_changes", deleted_first)
