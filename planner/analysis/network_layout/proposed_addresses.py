@@ -52,13 +52,12 @@ class _Series:
             self.known[index] = int(known) - int(self.subnet.network_address)
 
 
-@once_per_plan
-def proposed_addresses(plan: Plan) -> Mapping[Place, str]:
+def proposed_addresses(plan: Plan, others: Sequence[Plan] = ()) -> Mapping[Place, str]:
     """Suggest a unique, unused IP address for each empty address field in the plan.
 
-    The result is keyed by location in the plan.
+    The result is keyed by location in the plan. The addresses of ``others`` count as used.
     """
-    return _propose(plan, lambda _: True, ())
+    return _propose(plan, lambda _: True, others)
 
 
 def with_addresses(

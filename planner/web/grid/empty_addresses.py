@@ -2,13 +2,10 @@
 
 from collections.abc import Mapping, Sequence
 
-from planner.analysis.network_layout.proposed_addresses import (
-    free_address_by_part,
-    proposed_addresses,
-)
+from planner.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.core.formatting import join_names, pluralize
 from planner.core.plan import Plan
-from planner.core.positions import Place, replace_at
+from planner.core.positions import Place, part_at, replace_at
 from planner.web.grid.blocks import BoundBlock
 from planner.web.grid.fill_actions import FillAction
 from planner.web.grid.lists import INTERFACES
@@ -21,15 +18,16 @@ FIELDS = frozenset({"address", "management_address"})
 SHOWN = 4  # maximum number of addresses listed in the message
 
 
-def show_free_addresses(form: PageForm, shown: Sequence[ShownGrid]) -> int:
+def show_free_addresses(form: PageForm, shown: Sequence[ShownGrid], others: Sequence[Plan]) -> int:
     """Show a free IP address as the placeholder of each empty address field on the page.
 
-    ``shown`` are the page's grids. Return how many addresses can be filled in,
-    including rows on other pages of the list.
+    ``shown`` are the page's grids, and ``others`` the project's other clusters. Return how many
+    addresses can be filled in, including rows on other pages of the list.
     """
     if not _has_addresses(form, shown):
         return 0
-    addresses = free_address_by_part(form.plan)
+    free = proposed_addresses(form.plan, others)
+    addresses = {id(part_at(form.plan, place[:-1])): text for place, text in free.items()}
     if form.matrix:
         _show_in_matrix(form.matrix, addresses)
     for grid in shown:
@@ -38,7 +36,7 @@ def show_free_addresses(form: PageForm, shown: Sequence[ShownGrid]) -> int:
         for key in FIELDS & each.fields.keys():
             if id(each.original) in addresses:
                 each.fields[key].widget.attrs["placeholder"] = addresses[id(each.original)]
-    return len(_suggest_page_addresses(form, form.plan))
+    return len(_suggest_page_addresses(form, free))
 
 
 def _show_in_matrix(matrix: NetworkMatrix, addresses: Mapping[int, str]) -> None:
@@ -54,14 +52,14 @@ def _show_in_grid(shown: ShownGrid, addresses: Mapping[int, str]) -> None:
                 cell.hint = addresses.get(id(line.row.original), cell.hint)
 
 
-def fill_empty_addresses(form: PageForm) -> FillAction:
+def fill_empty_addresses(form: PageForm, others: Sequence[Plan]) -> FillAction:
     """Return an action that fills the page's empty address fields with free IP addresses.
 
     The addresses are chosen after the posted values have been applied to the plan.
     """
 
     def act(plan: Plan) -> Plan:
-        found = _suggest_page_addresses(form, plan)
+        found = _suggest_page_addresses(form, proposed_addresses(plan, others))
         for place, address in found.items():
             plan = replace_at(plan, place, address)
         names = join_names(found.values(), SHOWN)
@@ -89,12 +87,12 @@ def _has_addresses(form: PageForm, shown: Sequence[ShownGrid]) -> bool:
     return not FIELDS.isdisjoint(columns) or any(FIELDS & each.fields.keys() for each in forms)
 
 
-def _suggest_page_addresses(form: PageForm, plan: Plan) -> dict[Place, str]:
+def _suggest_page_addresses(form: PageForm, free: Mapping[Place, str]) -> dict[Place, str]:
     """Return the suggested IP addresses for the page's fields and for all rows of its lists."""
     specs = [INTERFACES] if form.matrix else [grid.spec for grid in form.grids]
     return {
         place: address
-        for place, address in proposed_addresses(plan).items()
+        for place, address in free.items()
         if any(_list_path(place) == spec.list_path and place[-1] in spec.keys for spec in specs)
         or any(_is_in_block(block, place) for block in form.blocks)
     }

@@ -12,6 +12,7 @@ from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
 from planner.schema.fields import same_name
+from planner.services.plans.designing import other_clusters
 from planner.web.grid.blocks import Block
 from planner.web.grid.empty_addresses import FILL, fill_empty_addresses
 from planner.web.grid.fill_actions import BUTTONS, find_fill_action
@@ -89,7 +90,7 @@ def tab_page(
     if "recommended" in request.POST:
         form.actions.append(use_recommended(section, code, opened.terms))
     elif FILL in request.POST:
-        form.actions.append(fill_empty_addresses(form))
+        form.actions.append(fill_empty_addresses(form, other_clusters(opened.row, request.user)))
     elif not BUTTONS.isdisjoint(request.POST):
         form.actions += filter(None, (find_fill_action(request.POST, each.spec) for each in lists))
     if request.method == "POST" and save_section(request, opened, form, sent):
@@ -176,7 +177,7 @@ def item(
     if wants_fragment(request):
         return findings_response(request, opened, location, form, accepted)
     if FILL in request.POST:
-        form.actions.append(fill_empty_addresses(form))
+        form.actions.append(fill_empty_addresses(form, other_clusters(opened.row, request.user)))
     if request.method == "POST" and save_section(request, opened, form, sent):
         announce_changes(request, form)
         name = spec.items(form.apply_changes())[index].name

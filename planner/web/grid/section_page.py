@@ -16,7 +16,7 @@ from planner.designer.design import as_entered
 from planner.models import Action, Team
 from planner.rules import Level, Report
 from planner.schema import AcceptedFinding
-from planner.services.plans.designing import with_what_follows
+from planner.services.plans.designing import other_clusters, with_what_follows
 from planner.services.teams.teams import cable_pattern
 from planner.web.findings.change_preview import preview_changes
 from planner.web.findings.findings import fold_findings, level_counts
@@ -106,6 +106,7 @@ def render_tab(
     """Render one tab of a plan page with its grids and fields."""
     section, tab = location
     code = opened.row.code
+    others = other_clusters(opened.row, request.user)
     context = _context(request, opened, location, form, sent) | extra
     context["heading"], context["lead"] = INTRODUCTIONS[tab.slug]
     grids = [
@@ -130,7 +131,7 @@ def render_tab(
         "suggested_names": {kinds: names for grid in grids for kinds, names in grid.names},
         "most_rows": MAX_ROWS,
         "has_assumed": mark_assumed(opened.plan, section, form, grids),
-        "free_addresses": show_free_addresses(form, grids) if opened.editable else 0,
+        "free_addresses": show_free_addresses(form, grids, others) if opened.editable else 0,
     }
     return render(request, template, context)
 
@@ -144,9 +145,10 @@ def render_item(
     extra: dict[str, Any],
 ) -> HttpResponse:
     section, _ = location
+    others = other_clusters(opened.row, request.user)
     context = _context(request, opened, location, form, sent)
     context["has_assumed"] = mark_assumed(opened.plan, section, form)
-    context["free_addresses"] = show_free_addresses(form, ()) if opened.editable else 0
+    context["free_addresses"] = show_free_addresses(form, (), others) if opened.editable else 0
     return render(request, "grid/item.html", {**context, **extra})
 
 

@@ -38,3 +38,18 @@ def test_button_fills_suggested_ip_addresses_into_empty_fields_on_current_page_o
     assert f'placeholder="{proposed}"' in page.content.decode()
     assert saved == plan
     assert now(row) == replace_at(plan, FIELDS[tab], proposed)
+
+
+def test_suggested_address_is_not_in_use_in_another_cluster(web, team, alice):
+    plan, place = example("iscsi-2node-2025"), FIELDS["nodes"]
+    row = create_plan(team=team, plan=replace_at(plan, place, None), by=alice)
+    row.project.add_plan(row, cluster="North")
+    row.project.add_plan(create_plan(team=team, plan=plan, by=alice), cluster="South")
+    url = tab_url(row.code, "nodes")
+
+    page = web.get(url)
+    web.post(url, {**form_data(page), "addresses": "1"})
+
+    assigned = part_at(now(row), place)
+    assert assigned != part_at(plan, place)
+    assert f'placeholder="{assigned}"' in page.text
