@@ -180,3 +180,15 @@ def test_team_viewer_who_is_guest_editor_of_one_option_cannot_change_project(
 
     assert [each.status_code for each in answers] == [404] * 8
     assert stored() == before
+
+
+@pytest.mark.parametrize(
+    ("route", "slug"), [("plan-requirements-tab", "engagement"), ("plan-wizard", "project")]
+)
+def test_guest_is_told_about_shared_values_before_typing(
+    project, alice, mallory, sign_in, route, slug
+):
+    address = reverse(route, args=[project["B"].code, slug])
+
+    assert 'id="shared-values"' in sign_in(mallory).get(address).text
+    assert 'id="shared-values"' not in sign_in(alice).get(address).text
