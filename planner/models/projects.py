@@ -50,6 +50,7 @@ class Project(StatusSource):
     first_plan: models.OneToOneField[Any, Plan] = models.OneToOneField(  # type: ignore[assignment]
         "Plan", on_delete=models.CASCADE, null=True, related_name="+"
     )
+    first_plan_id: int
     owner = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, blank=True, related_name="+"
     )
@@ -68,7 +69,7 @@ class Project(StatusSource):
     waiting_on = models.PositiveSmallIntegerField(choices=WaitingOn, null=True, blank=True)
     offer_value = models.JSONField(null=True, blank=True)
 
-    objects = ProjectQuerySet.as_manager()
+    objects = ProjectQuerySet.as_manager()  # type: ignore[misc]
 
     def __str__(self) -> str:
         return str(self.first_plan)

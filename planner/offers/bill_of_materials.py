@@ -42,6 +42,7 @@ from planner.offers.licences import (
 )
 from planner.offers.materials import (
     CERTIFIED,
+    NOT_CERTIFIED,
     OWNED,
     Material,
     certification_status,
@@ -305,7 +306,7 @@ def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = 
     versions = (plan.version_of(node),)
     statuses = [certification_status(plan, replace(e, model=model), versions) for e in members]
     teaming = "Adapters in the same SET team must be identical." * must_match
-    worst = min(statuses, key=lambda each: (each != "Not certified", each == CERTIFIED))
+    worst = min(statuses, key=lambda each: (each != NOT_CERTIFIED, each == CERTIFIED))
     line = Material(
         "Servers",
         item if nics else f"{kinds} HBA".strip(),

@@ -22,7 +22,7 @@ Group = Literal[
     "Owned by the client (do not order)",
 ]
 OWNED: Group = "Owned by the client (do not order)"
-CERTIFIED = "Certified"
+CERTIFIED, NOT_CERTIFIED = "Certified", "Not certified"
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,7 +88,7 @@ def certification_status(
     named = found.windows_server
     relevant = set(plan.node_versions if plan.is_upgrading else versions)
     if found.status == "not_certified":
-        return "Not certified" if named is None or named in relevant else "Not checked"
+        return NOT_CERTIFIED if named is None or named in relevant else "Not checked"
     if named is None:
         return "Version not checked"
     if relevant == {named} or (plan.is_upgrading and named in relevant):

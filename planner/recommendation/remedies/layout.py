@@ -34,6 +34,7 @@ from planner.core.parts import Names, map_parts, with_value
 from planner.core.plan import Connection, Plan, at_least
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.teaming import TEAMINGS, usual_teaming
+from planner.designer.wiring import role_of
 from planner.recommendation.remedies.storage_paths import with_mpio
 from planner.recommendation.remedies.switches import partner_of, second_name
 from planner.schema import ArrayPort, Interface, Network, Nic, NicTeam, Node
@@ -229,19 +230,12 @@ def _with_cluster_network(plan: Plan) -> Plan:
     """Add a private network if the nodes have none for the heartbeat or for live migration."""
     used = [each for each in plan.networks if plan.connections_by_network[each.name.casefold()]]
     if len([e for e in used if e.cluster_use != "none" and "iscsi" not in e.purposes]) > 1:
-        private = next(
-            (
-                e
-                for e in used
-                if set(e.purposes) & set(BETWEEN_NODES) and TO_CLIENTS.isdisjoint(e.purposes)
-            ),
-            None,
-        )
+        private = [e for e in used if role_of(e, plan) in ("smb", *BETWEEN_NODES)][:1]
         missing = tuple(each for each in BETWEEN_NODES if not plan.networks_for(each))
         return map_parts(
             plan,
             "networks/*",
-            lambda _, e: replace(e, purposes=e.purposes + missing) if e is private else e,
+            lambda _, e: replace(e, purposes=e.purposes + missing) if e in private else e,
         )
     name = free_name("Cluster", plan.network_by_name)
     ends = {each.node.name: each for each in _connections(plan, "management")}.values()

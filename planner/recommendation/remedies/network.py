@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from itertools import combinations_with_replacement, product
 from typing import Any, NamedTuple
@@ -74,7 +74,8 @@ class Card(NamedTuple):
         return (2 + self.ports) * (FAST_GBPS + (self.like.speed_gbps or 0) / 4)
 
 
-class Rewiring(NamedTuple):
+@dataclass(frozen=True)
+class Rewiring:
     """A step that changes the layout, with these ``cards`` in each node that needs them."""
 
     cards: tuple[Card, ...]
@@ -204,7 +205,7 @@ def _rewirings(plan: Plan, *, isolates_iscsi: bool) -> Iterator[Rewiring]:
 
 
 def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
-    cabling = [unstacked, partial(recabled, "ethernet"), partial(with_partners, "ethernet")]
+    cabling: Option = [unstacked, partial(recabled, "ethernet"), partial(with_partners, "ethernet")]
     yield cabling
     if plan.nodes and all(node.nics for node in plan.nodes):
         is_shared = any(each.rule.id.startswith(SHARED_ISCSI) for each in faults)

@@ -87,7 +87,8 @@ def _server_options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
 def _with_new_servers(names: Collection[str], like: Node | None, plan: Plan) -> Changed:
     """Replace servers with ones ``like`` a node that stays, or else with a model yet to choose."""
     old = [each for each in plan.nodes if each.name in names]
-    values: dict[str, Any] = {"processor": replace(old[0].processor, model=None, **FEATURES)}
+    capable: dict[str, Any] = {"model": None, **FEATURES}
+    values: dict[str, Any] = {"processor": replace(old[0].processor, **capable)}
     if like:
         values = {
             e: getattr(like, e) for e in ("vendor", "model", "firmware", "processor", "numa_nodes")

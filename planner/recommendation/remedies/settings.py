@@ -86,7 +86,7 @@ def _share_witness(plan: Plan) -> Changed:
 def _outside_controller(plan: Plan) -> Changed:
     listed = plan.directory.domain_controllers
     if listed:
-        name = next_name(listed[-1].name, (each.name for each in (*listed, *plan.vms)))
+        name = next_name(listed[-1].name, [e.name for e in listed] + [vm.name for vm in plan.vms])
         listed += (
             DomainController(name=name, site=listed[0].site, writable=True, on_cluster=False),
         )

@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from planner.analysis.connections.storage_paths import storage_hbas
+from planner.core import host_ports
 from planner.core.copies import copy_as
 from planner.core.formatting import and_list
 from planner.core.grouping import common
@@ -75,7 +76,7 @@ def _second_card(plan: Plan, node: Node) -> list[Hba]:
     if len(cards) != 1 or (ports[1:] and None in cards):
         return []
     first = ports[0]
-    card = next_name(first.card or "HBA card", (e.card or "" for e in (*node.nics, *node.hbas)))
+    card = next_name(first.card or "HBA card", (e.card or "" for e in host_ports.ports(node)))
     added = copy_as(first, next_name(first.name, (each.name for each in node.hbas)))
     added = replace(added, switch=partner_of(plan, first.switch) or first.switch)
     return [replace(to_buy(each), card=card, port=None) for each in ports[1::2] or [added]]
@@ -86,7 +87,7 @@ def _with_second_controller(plan: Plan) -> Changed:
     single = [
         e.name
         for e in arrays
-        if not e.runs_on_nodes and common(port.controller for port in e.ports)
+        if not e.runs_on_nodes and common(port.controller for port in e.ports) is not None
     ]
     if not single:
         return None

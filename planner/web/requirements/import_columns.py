@@ -1,7 +1,8 @@
 """The form on which a user says what the columns of an uploaded VM list mean."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any, NamedTuple
+from dataclasses import dataclass
+from typing import Any
 
 from django import forms
 
@@ -28,7 +29,8 @@ UNIT_CHOICES = {"": "Automatic"} | {unit: unit for unit in UNITS}
 MULTIPLIED = frozenset({"sockets", "cores_per_socket"})
 
 
-class ColumnFields(NamedTuple):
+@dataclass(frozen=True)
+class ColumnFields:
     column: ColumnPreview
     meaning: forms.BoundField
     unit: forms.BoundField
