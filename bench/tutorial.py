@@ -141,20 +141,21 @@ def design_cluster(reader: Reader) -> None:
 
 
 def download_build_plan(reader: Reader) -> None:
-    """Keep the PDF as the sample build plan, and take a picture of three of its pages."""
+    """Keep the PDF as the sample build plan, and take pictures of some of its pages."""
     with reader.page.expect_download() as download:
         reader.page.get_by_role("button", name="Download PDF").click()
     pdf = download.value.path().read_bytes()
     reader.files["sample-build-plan.pdf"] = pdf
     reader.keep_picture("build-plan-pages", render_pages(pdf))
+    with pypdfium2.PdfDocument(pdf) as document:
+        reader.keep_picture("summary", document[1].render(scale=3).to_pil().reduce(2))
 
 
 def render_pages(pdf: bytes) -> Image.Image:
     """Return the cover and the first page of each of ``PDF_CHAPTERS``, side by side."""
     with pypdfium2.PdfDocument(pdf) as document:
         starts = {
-            each.get_title().lstrip("0123456789 "): each.get_dest().get_index()
-            for each in document.get_toc(max_depth=1)
+            each.get_title(): each.get_dest().get_index() for each in document.get_toc(max_depth=1)
         }
         indexes = [0, *(starts[title] for title in PDF_CHAPTERS)]
         # Small text is cleaner when it is rendered large and then reduced.

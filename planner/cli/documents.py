@@ -125,6 +125,12 @@ def add_proposal_options(command: argparse.ArgumentParser) -> None:
             "not specify one (default: today)"
         ),
     )
+    command.add_argument(
+        "--paper",
+        choices=PAPERS,
+        default=DEFAULT_PAPER,
+        help=f"paper size (default: {DEFAULT_PAPER})",
+    )
 
 
 def run_proposal(options: argparse.Namespace) -> int:

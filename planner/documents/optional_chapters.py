@@ -26,6 +26,7 @@ AS_BUILT_PARTS = {
 
 # No signature or release depends on these chapters.
 CHAPTERS = {
+    "failures": "Double failures",
     "nodes": "Nodes and networks",
     "wiring": "Cabling and host networking",
     "storage": "Storage",

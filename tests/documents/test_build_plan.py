@@ -91,7 +91,7 @@ def test_omitted_chapter_shortens_the_plan_and_is_listed_in_document_control(key
     )
     control = next(each for each in short if each.title == "Document control")
 
-    assert [e for e in whole if e.title != control.title and e.body not in [s.body for s in short]]
+    assert [e for e in whole if e.title != "Approval" and e.body not in [s.body for s in short]]
     assert control.body[0].text == f"{CHAPTERS[key]}."
 
 
@@ -119,12 +119,6 @@ def test_mandatory_chapters_cannot_be_omitted():
     titles = titles_without(example("article-fc"), *CHAPTERS, "overview", "Approval")
 
     assert {"Summary", "Sizing", "Bill of materials", "Approval", "For the site team"} <= {*titles}
-
-
-def test_stored_selection_of_a_former_chapter_is_ignored():
-    plan = a_plan()
-
-    assert "Omitted chapters" not in html_of(plan, replace(INFO, left_out=("failures",)))
 
 
 def words_of(plan):
@@ -221,6 +215,7 @@ def test_document_status_appears_on_cover_and_in_footer(name, info, status):
     document = build_plan(plan, check(plan), info)
 
     assert dict(document.facts)["Status"] == status
+    assert "revision" not in str(document.facts).lower()
     assert status.lower() in document.footer.lower()
     assert (info.stamp is not None) == ("Fingerprint " in document.footer)
 

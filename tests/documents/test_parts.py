@@ -7,7 +7,7 @@ import pypdf
 import pytest
 
 import clusterwright
-from bench.build_plan import LAB
+from bench.build_plan import LAB, measure
 from planner import plan_json
 from planner.cli import main
 from planner.core.parts import map_parts
@@ -191,3 +191,16 @@ def test_findings_state_the_licenses_to_buy_and_all_traffic_on_a_shared_nic():
 @pytest.mark.parametrize("need", ["remote console", "mirrored boot drives", "capacity only"])
 def test_bill_of_materials_states_what_the_build_relies_on(need):
     assert need in " ".join(texts_of(materials(DEFAULT)))
+
+
+@pytest.mark.very_slow
+@pytest.mark.slow
+def test_default_plan_is_short_and_legible_and_a_lab_is_shorter(setter):
+    (pages, words, points), (lab_pages, _, _) = (
+        measure(setter.document(build_plan_document(each, replace(INFO, revision=None))))
+        for each in (DEFAULT, quick_start(LAB))
+    )
+
+    assert words <= 7500
+    assert points >= 9.5
+    assert lab_pages <= pages - 5

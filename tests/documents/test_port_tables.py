@@ -28,7 +28,10 @@ def rows_of(plan):
     blocks = [*port_tables(plan), *port_tables(plan, fibre_channel=True)]
     blocks += [each.body[0] for e in blocks if isinstance(e, Panels) for each in e.panels]
     rows = (
-        (each.caption, {label: cell.text.strip(DASH) for label, cell in row})
+        (
+            each.caption.removesuffix(" (continued)"),
+            {label: cell.text.strip(DASH) for label, cell in row},
+        )
         for each in blocks
         if isinstance(each, Table)
         for row in each.labeled_rows
@@ -74,6 +77,7 @@ def test_every_cable_has_a_port_that_carries_its_networks(name):
 def test_storage_vlan_is_tagged_only_if_the_node_tags_it(rdma, setup, is_tagged):
     plan = replace(
         map_parts(plan_named("example:s2d-4node-2022"), "nodes/*/nics/*/rdma", lambda *_: rdma),
+        windows_server="2025",
         network_setup=setup,
     )
     vlan = str(plan.networks_for("smb")[0].vlan)

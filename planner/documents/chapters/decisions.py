@@ -127,7 +127,7 @@ def _operating_system(plan: Plan, today: str) -> Decision:
     installations = {plan.installation_of(node) for node in plan.nodes}
     if installations == {"server_core"} and not free:
         decision += ", installed as Server Core"
-        reasons.append("Server Core has a smaller attack surface and is managed remotely.")
+        reasons.append("Server Core has a smaller attack surface.")
     return Decision("Operating system", decision, reasons)
 
 
@@ -245,7 +245,7 @@ def _volumes(plan: Plan) -> Iterator[Decision]:
                 "access it over the site link."
             )
         elif len(shared) >= len(plan.nodes):
-            reason = "With at least one volume per node, ownership can be spread across all nodes."
+            reason = "Each node can own a volume."
         else:
             reason = "All nodes can access a CSV at the same time, so VMs fail over individually."
         yield Decision("Volumes", decision, [reason if len(plan.nodes) > 1 else ""])

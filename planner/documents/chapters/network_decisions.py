@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNNOTICED
 from planner.analysis.network_atc import has_rdma, typical_node, uses_network_atc
 from planner.core.formatting import and_list, gbps
@@ -141,14 +140,7 @@ def _switches(plan: Plan) -> Iterator[Decision]:
     ]
     if not parts:
         return
-    ethernet = names["ethernet"]
     reasons = [_impact(plan, "switch", "switch")]
     if len(plan.switches) == 1 and plan.environment == "lab":
         reasons.insert(0, "A single switch keeps the cost of a lab low.")
-    has_uplinks = len(ethernet) > 1 and ethernet <= {each.switch for each in uplinks(plan)}
-    if len(ethernet) == 2 and any({e.a, e.b} == ethernet for e in switch_links(plan)):
-        each_uplink = ", and each has its own uplink" if has_uplinks else ""
-        reasons.append(f"The Ethernet switches are interconnected{each_uplink}.")
-    elif has_uplinks:
-        reasons.append("Each Ethernet switch has its own uplink.")
     yield Decision("Switches", capitalize(and_list(parts)), reasons)

@@ -1,6 +1,7 @@
 """A table for each switch, with the cable, speed and VLANs of every port."""
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.analysis.connections.port_numbers import SwitchPort, link_of, ports_by_switch
@@ -17,6 +18,7 @@ from planner.schema import Hba, Network, Nic, Switch
 
 HEADERS = ("Port", "Cable to", "Gbit/s", "Untagged", "Tagged")
 MAX_ROWS_BESIDE, MAX_CHARACTERS_BESIDE = 20, 30  # of a table that takes half the page's width
+MAX_ROWS_ALONE = 12  # a single switch with more ports is set in two columns
 MODES = "Ports with tagged VLANs are trunks."
 SUGGESTED = "* Suggested port. If it is in use, write in another."
 
@@ -33,6 +35,10 @@ def port_tables(plan: Plan, *, fibre_channel: bool = False) -> Iterator[Block]:
             if isinstance(part_at(plan, each.place), Nic) and not (each.switch or each.loose)
         )
     tables = [_table(plan, name, own) for name, own in ports.items() if own]
+    if len(tables) == 1 and len(rows := tables[0].rows) > MAX_ROWS_ALONE and _is_small(tables[0]):
+        whole, half = tables[0], (len(rows) + 1) // 2
+        rest = replace(whole, caption=f"{whole.caption} (continued)", rows=rows[half:])
+        tables = [replace(whole, rows=rows[:half]), rest]
     for pair in (tables[start : start + 2] for start in range(0, len(tables), 2)):
         if len(pair) == 2 and all(map(_is_small, pair)):
             yield Panels(tuple(Panel("", (fit_columns(each, LINE // 2),)) for each in pair))
