@@ -50,7 +50,6 @@ class Project(StatusSource):
     first_plan: models.OneToOneField[Any, Plan] = models.OneToOneField(  # type: ignore[assignment]
         "Plan", on_delete=models.CASCADE, null=True, related_name="+"
     )
-    first_plan_id: int
     owner = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, blank=True, related_name="+"
     )

@@ -26,7 +26,7 @@ def recover_renamed_client(*, row: PlanRow, by: User) -> None:
     history.
     """
     confirm_same_client(row=row, by=by)
-    first = PlanRow.objects.get(pk=row.project.first_plan_id)
+    first = PlanRow.objects.get(pk=row.project.first_plan.pk)
     offers = list(since_client_change(first.project.offers.select_for_update(), first))
     if len(offers) < 2:
         return

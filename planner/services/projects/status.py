@@ -153,7 +153,7 @@ def compute_statuses(projects: Sequence[Project]) -> Iterator[tuple[Project, Pro
     rows = PlanRow.objects.filter(project__in=projects).in_project_order()
     plans_of = by_key((row.project_id, row) for row in rows.only(*PlanRow.status_fields, "version"))
     for project in projects:
-        key = project.first_plan_id
+        key = plans_of[project.pk][0].pk
         built = project.accepted_id or key
         history = _History(
             project=project,
