@@ -66,8 +66,11 @@ def current_status(row):
     return status_of(Project.objects.get(plans=row))
 
 
-def release(row, by):
-    """Release the plan's current proposal with a placeholder instead of a rendered PDF."""
+def release(row, by, **references):
+    """Release the plan's current proposal with a placeholder instead of a rendered PDF.
+
+    ``references`` are stored with each option's plan reference, such as its other ``clusters``.
+    """
     stored, now = current_offer(row), timezone.now()
     plans = {str(each.code): each for each in row.team.plans.all()}
     return Release.objects.create(
@@ -86,6 +89,7 @@ def release(row, by):
                 "code": option.plan,
                 "revision": plans[option.plan].version,
                 "fingerprint": fingerprint_of(plans[option.plan].digests),
+                **references,
             }
             for option in read_offer(stored).options
         },

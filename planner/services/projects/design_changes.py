@@ -38,8 +38,8 @@ def changed_designs(projects: Sequence[Project]) -> Iterator[ChangedDesign]:
     """
     releases = list(_accepted_releases(projects))
     published = Q(pk__in=[each.revision_id for each in releases if not each.has_prices])
-    for release in releases:
-        for each in (release.plans or {}).values():
+    for option in (each for release in releases for each in (release.plans or {}).values()):
+        for each in (option, *option.get("clusters", {}).values()):
             published |= Q(plan__code=each["code"], number=each["revision"])
     plans = PlanRow.objects.filter(project__in=[each.plan.project_id for each in releases])
     rows = plans.filter(deleted_at=None).select_related("project").in_bulk()

@@ -11,7 +11,7 @@ from planner.services.projects.design_changes import changed_designs
 from planner.services.projects.stages import enter_stage
 from planner.services.releases import release_plan
 from tests.support.builders import example
-from tests.support.projects import a_project, accept, release
+from tests.support.projects import a_bare_project, a_project, accept, release
 
 pytestmark = pytest.mark.django_db
 
@@ -75,3 +75,15 @@ def test_change_while_the_client_considers_a_build_plan_counts_once_it_is_accept
 
     enter_stage(row=row, stage="accepted", by=alice)
     assert changed() == [(row, [str(alice)])]
+
+
+def test_every_cluster_of_an_accepted_proposal_is_compared(team, alice):
+    first = a_bare_project(team, alice)["A"]
+    second = create_plan(team=team, plan=example("iscsi-2node-2025"), by=alice)
+    first.project.add_plan(second, cluster="South")
+    clusters = {"South": {"code": str(second.code), "revision": 1}}
+    accept(release(first, alice, clusters=clusters), alice, "A")
+
+    edit_node(second, alice, memory_gib=2048)
+
+    assert changed() == [(second, [str(alice)])]
