@@ -8,10 +8,9 @@ from typing import Any, cast
 
 from django import forms
 from django.conf import settings
-from django.db.models import QuerySet
 from django.urls import reverse
 
-from planner.models import Invitation, Plan as PlanRow, Role, Team
+from planner.models import Plan as PlanRow, Role, Team
 from planner.services.accounts import invitation_mark
 from planner.services.teams import teams
 from planner.services.teams.teams import ROLE_WORDS
@@ -55,11 +54,6 @@ def invite(
             email=email, link=proof, role=role, by=request.user, to=to, as_guest=plan is not None
         )
     return Invited(email, link, mailed)
-
-
-def open_invitations(invitations: QuerySet[Invitation]) -> QuerySet[Invitation]:
-    """Filter a queryset to the invitations that can still be accepted."""
-    return invitations.filter(pk__in=Invitation.objects.open()).select_related("invited_by")
 
 
 class InvitationForm(forms.Form):

@@ -74,7 +74,7 @@ def ask(page, stranger, row):
     """
     page.goto(f"{reverse('plan-questions-send', args=[row.code])}?for=network")
     press(page, page.get_by_role("button", name="Create question link"))
-    stranger.goto(page.input_value("#ask-link"))
+    stranger.goto(page.input_value("#share-link"))
     stranger.get_by_text(snapshot(row).networks[1].name).wait_for()
     stranger.get_by_role("textbox", name="VLAN").fill("30")
     press(stranger, stranger.get_by_role("button", name="Save and continue"))
