@@ -73,7 +73,7 @@ def comparison(proposal: Proposal, *, with_resilience: bool = True) -> Iterator[
         headings = Heading("Common features", 30, "text"), Heading("Description", 70, "text")
         common = ((TableCell(e.label, "strong"), *e.cells) for e in rows if len(e.cells) == 1)
         yield Table("", headings, tuple(common), dense=True)
-        yield Text(f"We simulated each of these failures. {LIMITS}", "small")
+        yield Text(f"We simulated each failure in a software model. {LIMITS}", "small")
 
 
 def _differences(proposal: Proposal, rows: Sequence[Row]) -> Table:

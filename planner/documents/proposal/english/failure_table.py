@@ -31,7 +31,7 @@ def resilience(facts: Facts, accent: str) -> tuple[Block, ...]:
     """Return the proposal section that lists each simulated failure, its impact and recovery."""
     return (
         Text(
-            "We simulated the following failures to show how each one would affect your users."
+            "We simulated these failures in a software model to show the effect on your users."
             f" {promised_tests(facts)}".rstrip()
         ),
         _failure_table(facts),
