@@ -20,8 +20,7 @@ class Change:
     """Something to do or to buy. ``parts`` are the paths of the hardware that it affects.
 
     The search fills in the rest. ``resolves`` holds the findings that return without this change.
-    ``reason`` is the title of their problem, and ``evidence`` is what the rules found. ``follows``
-    holds the keys of the changes that its ``actions`` build on.
+    ``reason`` is the title of their problem, and ``evidence`` is what the rules found.
     """
 
     key: str
@@ -32,7 +31,6 @@ class Change:
     resolves: tuple[Finding, ...] = ()
     reason: str = ""
     evidence: str = ""
-    follows: tuple[str, ...] = ()
 
 
 Changed = tuple[Plan, Change] | None  # None if the plan needs no such change, or cannot take it

@@ -7,8 +7,6 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from planner.core.faults import check_choice
-from planner.core.formatting import and_list
-from planner.core.labels import lower_first
 from planner.core.plan import Plan
 from planner.recommendation.change import Change, Step
 from planner.recommendation.trial import Trial, fault_key
@@ -45,14 +43,8 @@ class Recommendation:
 
     @property
     def changes(self) -> tuple[Change, ...]:
-        """Return the changes, worst problem first. Each says so if a later one must precede it."""
-        listed = list(self._changes.values())
-        for index, change in enumerate(listed):
-            if first := [lower_first(e.title) for e in listed[index:] if e.key in change.follows]:
-                listed[index] = replace(
-                    change, actions=(f"First {and_list(first)}.", *change.actions)
-                )
-        return tuple(listed)
+        """Return the changes, worst problem first, but each after those that it builds on."""
+        return tuple(self._changes.values())
 
     @property
     def notes(self) -> tuple[str, ...]:
@@ -106,7 +98,6 @@ class Recommendation:
                 after.changes[step],
                 reason=change.reason,
                 evidence=change.evidence,
-                follows=change.follows,
                 resolves=tuple(e for e in change.resolves if fault_key(e) not in after.faults),
             )
             for step, change in self._changes.items()

@@ -20,7 +20,7 @@ from planner.rules.team_policy import NO_POLICY, TeamPolicy
 # The limits count checks instead of seconds, so that a plan always gets the same advice.
 MAX_CHECKS, MIN_CHECKS = 40, 16
 MAX_CHECKED_VMS = 40_000  # VM rows, summed over all checks
-MAX_OPTIONS = 8  # for one remedy
+MAX_OPTIONS = 9  # for one remedy
 
 
 def recommend(
@@ -104,21 +104,28 @@ class _Search:
                 resolves=resolves[step],
                 reason=own.title,
                 evidence=own.findings[0].message,
-                follows=self._prerequisites(trial, step),
             )
 
-        return {step: explain(step) for step in sorted(served, key=lambda each: min(served[each]))}
+        ordered: dict[Step, Change] = {}
 
-    def _prerequisites(self, trial: Trial, step: Step) -> tuple[str, ...]:
-        """Return the keys of the changes without which a step would do something else."""
+        def add(step: Step) -> None:
+            if step not in ordered:
+                for earlier in self._prerequisites(trial, step):
+                    add(earlier)
+                ordered[step] = explain(step)
+
+        for step in sorted(served, key=lambda each: min(served[each])):
+            add(step)
+        return ordered
+
+    def _prerequisites(self, trial: Trial, step: Step) -> list[Step]:
+        """Return the steps without which this one would do something else."""
 
         def work(each: Trial) -> object:
             return (change := each.changes.get(step)) and (change.title, change.actions)
 
         others = (each for each in trial.changes if each is not step)
-        return tuple(
-            trial.changes[e].key for e in others if work(self._without(trial, e)) != work(trial)
-        )
+        return [each for each in others if work(self._without(trial, each)) != work(trial)]
 
     def _resolved_by(self, trial: Trial, step: Step) -> tuple[Finding, ...]:
         back = self._without(trial, step).faults.keys() - trial.faults.keys()

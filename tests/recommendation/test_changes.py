@@ -96,8 +96,16 @@ def test_live_migration_keeps_its_faster_port():
     assert not faults(plan)
 
 
-def test_change_names_the_one_that_its_cabling_builds_on():
-    assert [each.follows for each in recommend(drawn_design()).changes] == [("ports",), (), ()]
+def test_change_is_listed_after_the_one_that_it_builds_on():
+    answers = {
+        "storage": "S2D, 6 x 3.84 TB SSD",
+        "server": "1 x 4 cores, 256 GB",
+        "owned": "servers",
+    }
+
+    found = recommend(quick_start(SMALL | answers | {"windows_server": "2016"}))
+
+    assert list(bought(found)) == ["nodes", "resiliency"]
 
 
 def test_large_cluster_gets_one_node_instead_of_memory_in_all():

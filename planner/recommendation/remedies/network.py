@@ -210,7 +210,19 @@ def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     if plan.nodes and all(node.nics for node in plan.nodes):
         is_shared = any(each.rule.id.startswith(SHARED_ISCSI) for each in faults)
         for step in _rewirings(plan, isolates_iscsi=is_shared):
+            if _needs_no_other_switch_ports(plan, step):
+                yield [*cabling, step]  # New cables then go straight to their final switch.
             yield [step, *cabling]
+
+
+def _needs_no_other_switch_ports(plan: Plan, step: Rewiring) -> bool:
+    """Return whether a switch that suits today's cables also suits those after a step."""
+    changed = step(plan)
+    was, now = (
+        [nic.speed_gbps for node in each.nodes for nic in node.nics if nic.switch]
+        for each in (plan, changed[0] if changed else plan)
+    )
+    return len(now) <= len(was) and set(now) <= set(was)
 
 
 def _with_private_migration(plan: Plan) -> Changed:

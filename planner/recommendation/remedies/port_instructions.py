@@ -9,7 +9,7 @@ from planner.core.grouping import by_key
 from planner.core.parts import Names, PartIndex, parts_at
 from planner.core.plan import Plan
 from planner.recommendation.change import nodes_text
-from planner.schema import Node
+from planner.schema import Nic, Node
 
 TEAM_KINDS: dict[str | None, str] = {
     "set": "a SET team",
@@ -34,7 +34,6 @@ def instructions(before: Plan, after: Plan) -> tuple[str, ...]:
             for text, e in uses.items()
         ),
         *_teams(before, after),
-        *_cables(before, after),
     )
 
 
@@ -59,13 +58,19 @@ def _networks(before: Plan, after: Plan) -> Iterator[str]:
 
 def _port_uses(before: Plan, old: Node, after: Plan, new: Node) -> Iterator[str]:
     was = {tuple(nic.name for nic in each.nics): each.networks for each in port_groups(before, old)}
+    cables = {(nic.name, nic.switch) for nic in old.nics}
+
+    def with_cable(nic: Nic) -> str:
+        is_new = nic.switch and after.switches[1:] and (nic.name, nic.switch) not in cables
+        return f"{nic.name} (cable it to {nic.switch})" if is_new else nic.name
+
     # Storage moves first, because a team may take over its former ports.
     for each in sorted(port_groups(after, new), key=lambda e: (not e.is_for_storage, len(e.nics))):
         names = tuple(nic.name for nic in each.nics)
         if was.get(names) != each.networks:
             traffic = [*sorted(each.networks), *(["the VMs"] if "vm" in each.purposes else [])]
             start = "Team the ports" if names[1:] else "Use the port"
-            yield f"{start} {and_list(names)} for {and_list(traffic)}"
+            yield f"{start} {and_list(map(with_cable, each.nics))} for {and_list(traffic)}"
     used = {nic.name for each in port_groups(after, new) for nic in each.nics}
     if idle := [name for names in was for name in names if name not in used]:
         yield f"Then take {and_list(idle)} out of use"
@@ -87,14 +92,6 @@ def _direct_cables(before: Plan, after: Plan) -> Iterator[str]:
     )
     if cables:
         yield f"Cable {and_list(cables)}."
-
-
-def _cables(before: Plan, after: Plan) -> Iterator[str]:
-    """Say where the new cables go, if there is more than one switch to choose from."""
-    former, nics = PartIndex(before), parts_at(after, "nodes/*/nics/*")
-    if len({nic.switch for _, nic in nics} - {None}) > 1:
-        new = {at: e.switch for at, e in nics if e.switch and e.switch != former[*at, "switch"]}
-        yield from cable_instructions(after, new)
 
 
 def cable_instructions(plan: Plan, switches: Mapping[Names, str]) -> Iterator[str]:
