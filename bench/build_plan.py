@@ -2,6 +2,7 @@
 
 Prints the pages, words, most common type size and CPU seconds of the default plan, a small lab and
 the summary. With ``--against``, another checkout prints the default plan in turn with this one.
+The fastest run counts, because other load on the computer only ever adds time.
 """
 
 import argparse
@@ -9,7 +10,6 @@ import subprocess
 import sys
 from collections import Counter
 from pathlib import Path
-from statistics import median
 from tempfile import TemporaryDirectory
 
 import pypdfium2
@@ -59,7 +59,7 @@ def main() -> None:
             seconds[name].append(float(subprocess.check_output(command, cwd=checkout)))  # noqa: S603
         for name, taken in seconds.items():
             pages, words, points = measure(Path(folder, name).read_bytes())
-            print(f"{name:14} {pages:5} {words:5} {points:5} {median(taken):7.2f}")
+            print(f"{name:14} {pages:5} {words:5} {points:5} {min(taken):7.2f}")
 
 
 def measure(pdf: bytes) -> tuple[int, int, float]:

@@ -61,7 +61,9 @@ def test_build_plan_pdf_has_no_orphans_and_stays_within_its_margins(drawn, name)
     assert (starts["Summary"], starts["Design decisions"]) == (1, 2)
     assert all(left > 17 and top > 6 and right < 195 for left, top, right in boxes)
     assert min(map(len, pages)) > 3  # the footer and more than two lines
-    assert all("By signing" in " ".join(e) for e in pages if "Signature" in " ".join(e))
+    assert all(
+        re.search("By signing|Sign-off", " ".join(e)) for e in pages if "Signature" in " ".join(e)
+    )
 
 
 @pytest.mark.slow

@@ -9,9 +9,11 @@ import pytest
 import clusterwright
 from bench.build_plan import LAB, measure
 from planner import plan_json
+from planner.analysis.failures.effects import Outage
 from planner.cli import main
 from planner.core.parts import map_parts
 from planner.documents.chapters.bill_of_materials import materials
+from planner.documents.chapters.failure_summary import OUTAGES, failures_by_kind
 from planner.documents.chapters.values import values
 from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Bullets, Panels, Table
@@ -204,3 +206,15 @@ def test_default_plan_is_short_and_legible_and_a_lab_is_shorter(setter):
     assert words <= 7500
     assert points >= 9.5
     assert lab_pages <= pages - 5
+
+
+def test_worst_switch_failure_is_the_one_that_stops_the_vms():
+    results = {kinds.text: result.text for kinds, result in failures_by_kind(quick_start(LAB)).rows}
+
+    assert results["Switch, array"] == OUTAGES[Outage.NO_STORAGE]
+
+
+def test_only_an_owned_switch_must_be_checked_for_ports_in_use():
+    assert [
+        "No other system uses" in str(blocks_of(e, "preparation")) for e in (DEFAULT, RISKY)
+    ] == [False, True]

@@ -4,16 +4,19 @@ from planner.core.plan import Plan
 from planner.documents.chapters.configuration import rows_table
 from planner.documents.chapters.key_assumptions import key_assumptions
 from planner.documents.chapters.open_points import open_questions
-from planner.documents.content.blocks import BLANK, Bullets, Section, Text
+from planner.documents.content.blocks import BLANK, Block, Bullets, Section, Text
 from planner.rules import Report
 
 SCOPE = "By signing, you approve the design decisions, the sizing and the bill of materials."
-FINDINGS = " You also accept the findings. Recommended changes are not part of this design."
+FINDINGS = (
+    " You also accept the findings. Recommended changes are not part of this design, so ask for "
+    "a revised plan if you want them."
+)
 
 
 def approval(plan: Plan, report: Report) -> Section:
     assumed = key_assumptions(plan, "client", "vendor")
-    to_confirm = (
+    to_confirm: tuple[Block, ...] = (
         *([Bullets("Confirm or correct these assumptions:", assumed, "box")] if assumed else []),
         *open_questions(plan, report, ("client", "vendor", "consultant"), ("proposal", "order")),
     )

@@ -28,6 +28,7 @@ TO_BUY: tuple[Column[tuple[str, str]], ...] = (
     Column("Quantity", 12, itemgetter(0)),
     Column("Item", 88, itemgetter(1)),
 )
+CHECK_OWNED = "Check the client's own hardware against this list, as details may be assumed. "
 CAPACITY_ONLY = "Storage is sized for capacity only. Have the vendor confirm its performance."
 HEADINGS = (
     Heading("Qty", 7, "number"),
@@ -41,7 +42,7 @@ def materials(plan: Plan) -> tuple[Block, ...]:
     groups = by_key((line.group, _row(plan, line)) for line in bill_of_materials(plan))
     return (
         replace(join_groups(HEADINGS, groups.items()), dense=True),
-        Text(CAPACITY_ONLY),
+        Text(CHECK_OWNED * (OWNED in groups) + CAPACITY_ONLY),
         Text((Strong("Not included: "), "; ".join(map(lower_first, not_included(plan))) + ".")),
     )
 
@@ -61,7 +62,7 @@ def purchases(plan: Plan, changes: Sequence[Change]) -> tuple[Table, ...]:
     )
     rows = ((str(sum(counts)) if all(counts) else "TBD", item) for item, counts in items.items())
     more = (
-        (str(each.quantity), f"{each.item} (change {number})")
+        (str(each.quantity), f"{each.item} (only for change {number})")
         for number, change in enumerate(changes, start=1)
         for each in change.purchases
     )

@@ -208,7 +208,7 @@ def _storage_phrase(plan: Plan, kind: str) -> str:
         return in_words(len(physical), noun)
     if any(each in hosted_arrays(plan) for each in arrays):
         return f"{name} storage software that runs on the nodes"
-    return f"shared {name.removeprefix('Shared ')} storage"
+    return f"shared {'SAS' if kind == 'sas' else name} storage"
 
 
 def _storage(plan: Plan) -> Iterator[Decision]:

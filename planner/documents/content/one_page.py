@@ -27,7 +27,7 @@ def height_mm(blocks: Iterable[Text | Callout | Table]) -> float:
 
 
 def _text_mm(text: str, percent: int = 100) -> float:
-    return LINE_MM * len(wrap(text, CHARACTERS * percent // 100))
+    return LINE_MM * sum(len(wrap(each, CHARACTERS * percent // 100)) for each in text.splitlines())
 
 
 def shorten(tables: Sequence[tuple[Table, str]], room_mm: float) -> list[Table]:
