@@ -100,7 +100,7 @@ class ListSpec:
     ``starters`` gives the name of the nested item that a cell in a ``list.key`` column creates.
     ``spare`` is the number of blank rows in an empty grid, and ``like`` enables adding copies of an
     item. If ``matrix`` is true, the list is shown with a row per node and a column per network
-    instead of as a grid. The tab of a ``rare`` list is in the More menu while the list is empty.
+    instead of as a grid. A ``rare`` list that shares a tab is folded while it is empty.
     ``groups`` arranges the fields of an item's page under headings. ``owner_keys`` are fields of a
     nested list's owner that its page shows with this list.
     """
