@@ -70,6 +70,8 @@ def precautions(after: Impact) -> Iterator[Caution]:
             "Identify the drive by its serial number in the pool, so that you do not pull a boot "
             "drive."
         )
+    if after.now.broken.switches:
+        yield Caution("Save the switch configuration first.")
     if part.kind == "feed":
         is_partial = after.now.broken.nodes or after.now.broken.switches
         yield Caution(

@@ -37,7 +37,7 @@ def new_cluster(plan: Plan, moves: Moves) -> Iterator[Stage]:
         "Cable",
         "the hardware is cabled and powered on",
         (*paper_check(plan), *protect_existing_data(plan), *rack_and_cables(plan)),
-        "the site and network teams' completed sheets",
+        "the teams' “Before the build” items",
     )
     yield install_stage(plan)
     yield network_stage(plan)

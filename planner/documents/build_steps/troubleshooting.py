@@ -100,7 +100,7 @@ def _storage(plan: Plan) -> Iterator[Remedy]:
         yield Remedy(
             "format-disks",
             "The disk is already initialized",
-            "Stop, because it may hold data. Check the index with the storage team.",
+            "Stop. It may hold data. Check the index with the storage team.",
         )
     yield Remedy(
         "clear-drives",

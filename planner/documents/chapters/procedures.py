@@ -30,7 +30,12 @@ from planner.documents.acceptance.conditions import (
 )
 from planner.documents.acceptance.vms import MAINTENANCE
 from planner.documents.build_steps.model import run
-from planner.documents.build_steps.plan_terms import copying_arrays, uses_mpio, uses_storage_replica
+from planner.documents.build_steps.plan_terms import (
+    BLOCK,
+    copying_arrays,
+    uses_mpio,
+    uses_storage_replica,
+)
 from planner.documents.build_steps.storage_connections import list_paths
 from planner.documents.build_steps.storage_data import RESILIENCY, claims_disks
 from planner.documents.build_steps.vm_data import shares_tpm_certificates
@@ -157,7 +162,7 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
     if runs_at_least(plan, "2012"):
         yield step(
             (
-                "Drain the node from its own console.",
+                "Drain the node from its console.",
                 run(f"Suspend-ClusterNode {node} -Drain -Wait"),
             ),
             ("OPS-10",),
@@ -363,8 +368,14 @@ def _dead_node(plan: Plan) -> Iterator[Instruction]:
         return
     yield "If it is beyond repair, evict it."
     yield run("Remove-ClusterNode -Name <node>")
-    yield Caution("Never format the shared storage.")
-    yield "Set up its replacement like the other nodes, validate, and add it."
+    if plan.has_storage(*BLOCK):
+        yield Caution(
+            "Install Windows with the LUNs disconnected, and skip formatting: they hold the VMs."
+        )
+    yield (
+        "Give its replacement the same Windows, network and storage connection settings. "
+        "Validate, and add it."
+    )
     yield run("Add-ClusterNode -Name <node>" + " -NoStorage" * runs_at_least(plan, "2012"))
 
 
@@ -374,7 +385,7 @@ def _failed_path(plan: Plan) -> Iterator[Instruction]:
         yield from ("Find the missing path on each node.", run(list_paths(plan)))
     else:
         yield "Find the missing path on each node with the vendor's DSM tool."
-    yield "Repair its cable, port or controller, and list the paths again."
+    yield "Repair its cable, port or controller, and check again."
 
 
 def _lost_hardware(plan: Plan) -> Iterator[Duty]:

@@ -26,7 +26,7 @@ from planner.documents.word.writer import write_word
 from planner.former_wording.released_titles import SUCCESSORS
 from planner.rules import check
 from planner.sizing import quick_start
-from tests.documents.build_steps.plans import by_key, printed
+from tests.documents.build_steps.plans import by_key, printed, read
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_node
@@ -177,3 +177,17 @@ def test_word_has_every_command_and_warning_in_a_box():
     ]
     shown = page.xpath("//p[@class='step-code' or @class='step-warning']")
     assert boxed == [each.text_content() for each in shown] != []
+
+
+def test_switch_configuration_is_saved_before_the_switch_loses_power():
+    (test,) = (e for e in choose_failover_tests(default_plan()).tests if e.fails.kind == "switch")
+
+    assert isinstance(test.body[0], Caution)
+
+
+def test_lab_is_warned_of_switches_whose_failure_is_an_outage():
+    plan = replace(read("article-3nic-iscsi"), environment="lab")
+
+    assert ("switch", "outage") in {
+        (e.part.kind, why) for e, why in choose_failover_tests(plan).untested
+    }
