@@ -129,7 +129,7 @@ def test_documented_repository_commands_check_and_compare_plans(run):
 def test_documented_python_examples_print_expected_output(tmp_path, monkeypatch, capsys):
     """PDF rendering is stubbed because other tests cover it."""
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(process, "render", lambda plan, _info: plan_json.dumps(plan).encode())
+    monkeypatch.setattr(process, "render", lambda plan, _info, part: plan_json.dumps(plan).encode())
     write_files(PYTHON)
 
     exec("\n".join(each.text for each in examples(PYTHON) if each.kind == "python"), {})  # noqa: S102

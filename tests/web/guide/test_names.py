@@ -55,6 +55,8 @@ MEANT = {
 # Labels that a template builds from parts, mapped to the plan page that shows them.
 COMPOSED = {
     "Download build kit": "plan-documents",
+    "Preparation": "plan-documents",
+    "Summary": "plan-documents",
 }
 
 
