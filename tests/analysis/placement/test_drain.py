@@ -42,7 +42,7 @@ def test_drain_migrates_vms_in_rounds_timed_by_link_speed():
     assert set(found.hosts.values()) == {"HV02"}
     assert [len(each.machines) for each in found.rounds] == [2, 2]
     assert [round(each.minutes * 60) for each in found.rounds] == [72, 72]
-    assert found.workings == "16 GiB x 8.59 Gbit / (1 Gbit/s x 95%) / 60 = 2.4 min"
+    assert found.workings == "16 GiB \u00d7 8.59 Gbit / (1 Gbit/s \u00d7 95%) / 60 = 2.4 min"
 
 
 def test_drain_migrates_high_priority_vms_first():
