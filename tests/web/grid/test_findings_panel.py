@@ -162,7 +162,8 @@ def test_item_page_shows_only_findings_about_that_item(web, stored):
 
 def test_two_findings_about_same_object_are_both_shown(web, stored):
     plan = example("broken-everything")
-    plan = edited(plan, "nodes/HV04", windows_server="2022")
+    plan = edited(plan, "nodes/HV02", windows_server="2012")  # Both are out of support.
+    plan = edited(plan, "nodes/HV04", windows_server="2012r2")
     answer = web.get(step_url(stored(plan), "nodes"))
 
     folds = answer.context["folds"]
