@@ -33,11 +33,11 @@ def _text_mm(text: str, percent: int = 100) -> float:
 def shorten(tables: Sequence[tuple[Table, str]], room_mm: float) -> list[Table]:
     """Cut the last rows of the longest tables until all fit, and note where the rest is.
 
-    Each table comes with the place that lists all of its rows, or with "" if it must stay whole.
+    Each table comes with the place that lists all of its rows.
     """
     shown = [each for each, _ in tables]
     while height_mm(shown) > room_mm:
-        long = [i for i, each in enumerate(shown) if tables[i][1] and len(each.rows) > MIN_ROWS]
+        long = [i for i, each in enumerate(shown) if len(each.rows) > MIN_ROWS]
         if not long:
             break
         index = max(long, key=lambda i: len(shown[i].rows))
