@@ -10,6 +10,7 @@ from planner.analysis.network_layout.addresses import with_migration_networks
 from planner.analysis.network_layout.cables import STORAGE, TO_CLIENTS, port_groups
 from planner.analysis.network_layout.networks import cluster_use_of, free_name, with_weights
 from planner.analysis.network_layout.nics import nics_in_use, slots
+from planner.analysis.network_layout.proposed_addresses import ENDS
 from planner.analysis.network_layout.suggestion import suggest_wiring
 from planner.core.grouping import by_key
 from planner.core.parts import Names, changes, map_parts, parts_at, with_value
@@ -25,7 +26,6 @@ from planner.schema import Interface, Network, Nic, Node
 INTERNAL = ("iscsi", "smb", "cluster", "live_migration")
 UNPLUGGED = {"switch": None, "switch_port": None}
 VM_NETWORK = "VM"
-ENDS = ("nodes/*/interfaces/*", "storage/arrays/*/ports/*", "cluster/addresses/*")
 
 
 class Layout(NamedTuple):

@@ -6,7 +6,7 @@ and the next node has the next number.
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from ipaddress import ip_address, ip_network
 from itertools import pairwise
 
@@ -19,11 +19,13 @@ from planner.analysis.connections.subnets import (
 )
 from planner.analysis.network_layout.free_ranges import CLUSTER_AT, NODES_AT, SMALL, STORAGE_AT
 from planner.core.caching import once_per_plan
+from planner.core.parts import map_parts
 from planner.core.plan import Plan
 from planner.core.positions import Place, part_at, replace_at
 from planner.core.standby import dormant_ports
 from planner.schema import Hba, Interface
 
+ENDS = ("nodes/*/interfaces/*", "storage/arrays/*/ports/*", "cluster/addresses/*")
 ROUTER_AT = 1
 ROUND_STEP = 10
 # The prefix length assumed for a BMC network that is not in the plan, by IP version.
@@ -68,6 +70,20 @@ def with_addresses(
         first = _propose(plan, lambda place: place[0] == "cluster" and is_wanted(place), others)
         plan = _with_values(plan, first)
     return _with_values(plan, _propose(plan, is_wanted, others))
+
+
+def without_new_conflicts(before: Plan, after: Plan, others: Sequence[Plan]) -> Plan:
+    """Replace each address that is new in ``after`` and in use in ``others``, if one is free."""
+    added = addresses_in_use(after) - addresses_in_use(before)
+    taken = {str(address) for each in others for address in added & addresses_in_use(each)}
+    if not taken:
+        return after
+    emptied = after
+    for pattern in ENDS:
+        emptied = map_parts(
+            emptied, pattern, lambda _, e: replace(e, address=None) if e.address in taken else e
+        )
+    return _with_values(after, _propose(emptied, lambda at: part_at(after, at) in taken, others))
 
 
 def _with_values(plan: Plan, addresses: Mapping[Place, str]) -> Plan:

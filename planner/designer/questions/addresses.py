@@ -9,6 +9,7 @@ from itertools import count
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.analysis.network_layout.networks import free_name
+from planner.analysis.network_layout.proposed_addresses import ENDS
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
@@ -18,7 +19,7 @@ from planner.designer.assumptions import assume, assume_changes, with_entered
 from planner.designer.questions.answer_checks import subnet_fault, vlan_fault
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.addresses import is_host, lan_of
-from planner.designer.wiring import ENDS, VM_NETWORK, with_networks
+from planner.designer.wiring import VM_NETWORK, with_networks
 from planner.schema import Network
 from planner.schema.fields import normalize_address, normalize_subnet
 

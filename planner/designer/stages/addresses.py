@@ -18,7 +18,7 @@ from planner.analysis.network_layout.free_ranges import (
     overlaps,
 )
 from planner.analysis.network_layout.networks import NetworkDefaults, free_name
-from planner.analysis.network_layout.proposed_addresses import with_addresses
+from planner.analysis.network_layout.proposed_addresses import ENDS, with_addresses
 from planner.core.parts import Names, map_parts, names_at, parts_at
 from planner.core.plan import Plan
 from planner.core.positions import Place, part_at
@@ -27,7 +27,7 @@ from planner.designer.assumptions import has_example_lan
 from planner.designer.edit import Edit, Values, stage
 from planner.designer.stages.storage import has_new_type
 from planner.designer.stages.vms import completes_vms
-from planner.designer.wiring import ENDS, has_entered_addresses, role_of
+from planner.designer.wiring import has_entered_addresses, role_of
 from planner.schema import Network, VmNic
 
 DOMAIN, SUBNET = "corp.example.com", "10.0.0.0/24"

@@ -7,7 +7,8 @@ from typing import Any, get_origin
 from django import forms
 
 from planner import plan_json
-from planner.analysis.network_layout.proposed_addresses import free_address_by_part
+from planner.analysis.network_layout.proposed_addresses import proposed_addresses
+from planner.core import positions
 from planner.core.assumptions import confirm
 from planner.core.field_paths import leaves
 from planner.core.guessed_hardware import guessed_places
@@ -52,25 +53,35 @@ class QuestionForm(forms.Form):
 
     If ``plan`` is given, a field that refers to a plan object, such as a network, offers the
     existing names as choices. People without an account cannot see the plan, so they type the name
-    instead.
+    instead. Suggested IP addresses avoid those of ``others``, the project's other clusters.
     """
 
-    def __init__(self, data: Any, *, question: OpenQuestion, plan: Plan | None = None) -> None:
+    def __init__(
+        self,
+        data: Any,
+        *,
+        question: OpenQuestion,
+        plan: Plan | None = None,
+        others: Sequence[Plan] = (),
+    ) -> None:
         super().__init__(data)
         self.question = question
         self.values = {value_key(each): each for each in question.values}
         self.fields |= {key: _field(value, plan) for key, value in self.values.items()}
-        self.free_addresses = dict(self._free_addresses(plan)) if plan else {}
+        self.free_addresses = dict(self._free_addresses(plan, others)) if plan else {}
         for key, address in self.free_addresses.items():
             self.fields[key].widget.attrs["placeholder"] = address
 
-    def _free_addresses(self, plan: Plan) -> Iterator[tuple[str, str]]:
+    def _free_addresses(self, plan: Plan, others: Sequence[Plan]) -> Iterator[tuple[str, str]]:
         """Yield the field key and a suggested free IP address for each address field."""
-        for key, value in self.values.items():
-            if value.field in ADDRESSES and value.places:
-                address = free_address_by_part(plan).get(id(part_at(plan, value.places[0])))
-                if address:
-                    yield key, address
+        asked = {
+            k: e.places[0] for k, e in self.values.items() if e.field in ADDRESSES and e.places
+        }
+        free = proposed_addresses(plan, others) if asked else {}
+        by_part = {id(positions.part_at(plan, place[:-1])): text for place, text in free.items()}
+        for key, subject in asked.items():
+            if address := by_part.get(id(part_at(plan, subject))):
+                yield key, address
 
     @property
     def asked(self) -> list[tuple[FieldInfo, list[ValueInput]]]:

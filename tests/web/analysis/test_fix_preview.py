@@ -6,6 +6,7 @@ from html import unescape
 import pytest
 from django.urls import reverse
 
+from planner.core.positions import part_at, replace_at
 from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import example
@@ -177,3 +178,17 @@ def test_viewer_cannot_select_preview_or_apply_fixes(sign_in, row, team, mallory
     assert 'id="apply"' not in page
     assert web.post(f"{url(row)}?fix={POWER}", {"version": "1"}).status_code == 404
     assert now(row).host.power_plan == "balanced"
+
+
+def test_fix_avoids_an_address_in_use_in_another_cluster(web, team, alice):
+    plan, place = example("iscsi-2node-2025"), ("nodes", 1, "interfaces", 0, "address")
+    row = create_plan(team=team, plan=replace_at(plan, place, "172.31.9.9"), by=alice)
+    row.project.add_plan(row, cluster="North")
+    row.project.add_plan(create_plan(team=team, plan=plan, by=alice), cluster="South")
+
+    page = web.get(url(row), {"fix": "free-address:addresses.outside-subnet"})
+    apply(web, page)
+
+    assigned = part_at(page.context["result"].plan, place)
+    assert assigned not in {None, "172.31.9.9", *(each.address for each in plan.addresses)}
+    assert now(row) == replace_at(plan, place, assigned)
