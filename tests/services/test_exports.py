@@ -219,6 +219,30 @@ def test_running_export_job_picks_up_changed_team_branding(claim, row):
     assert exports.current_export(row) == claim.job
 
 
+def test_document_is_made_again_if_the_branding_changes_meanwhile(claim, row, monkeypatch):
+    def make(claim):
+        accent = teams.document_branding(row.team)["accent"]
+        teams.save_branding(team=row.team, name="Platform", accent="#084b49")
+        return accent.encode()
+
+    monkeypatch.setitem(kinds.KINDS, exports.BUILD_PLAN, kinds.DocumentKind(make))
+
+    kinds.make_export(claim)
+
+    with exports.current_export(row).file.open() as file:
+        assert file.read() == b"#084b49"
+
+
+def test_job_picks_up_branding_that_changes_while_it_is_requested(row, alice, monkeypatch):
+    digests = iter(["old"])
+    monkeypatch.setattr(exports, "document_branding_digest", lambda team: next(digests, "new"))
+    export = exports.request_document(row=row, by=alice)
+
+    exports.update_branding(jobs.claim_job(export))
+
+    assert exports.current_export(row) == export
+
+
 def test_running_export_job_picks_up_changed_chapter_selection(claim, row):
     exports.leave_out(row, ["storage", "vms"], ["vms"])
 
