@@ -15,7 +15,7 @@ from multiprocessing import get_context
 from typing import Any
 
 from bench.memory import in_memory
-from planner.core.limits import MAX_VMS, MAX_VOLUMES
+from planner.core.limits import MAX_PRINT_VIEW_VMS, MAX_PRINT_VIEW_VOLUMES, MAX_VMS, MAX_VOLUMES
 from planner.sizing import quick_start
 
 MEMORY_BYTES = 2**30
@@ -23,10 +23,12 @@ MAX_FACTOR = 12  # for ten times the workload, with an allowance for noise
 MAX_REFUSAL_S = 1
 ROWS = 10
 UNCOLLECTED = "django.contrib.staticfiles.storage.StaticFilesStorage"  # needs no manifest
-WORKLOADS = {  # the limit, and the GiB of each VM's disk. The largest disks get a volume each.
-    "volumes": (MAX_VOLUMES, 65_536),
-    "VMs": (MAX_VMS, 10),
-    "VMs, spread": (MAX_VMS, 110),  # Every row is on nearly the maximum number of volumes.
+# The number of VMs for the wizard and for View and print, and the GiB of each VM's disk. The
+# largest disks get a volume each, and the designer adds a few volumes.
+WORKLOADS = {
+    "volumes": (MAX_VOLUMES, MAX_PRINT_VIEW_VOLUMES - 2 * ROWS, 65_536),
+    "VMs": (MAX_VMS, MAX_PRINT_VIEW_VMS, 10),
+    "VMs, spread": (MAX_VMS, MAX_PRINT_VIEW_VMS, 110),  # Every row is on hundreds of volumes.
 }
 
 
@@ -58,11 +60,13 @@ class Pages:
         typed = {name: vms // ROWS for name in page.values if name.endswith("_count")}
         return lambda: ("Invalid" in dict(page.type(**typed).checks)) == is_refused
 
-    def print_view(self, vms: int, disk_gib: int) -> Callable[[], bool]:
+    def print_view(
+        self, vms: int, disk_gib: int, *, is_refused: bool = False
+    ) -> Callable[[], bool]:
         from django.urls import reverse
 
         url = reverse("plan-documents-print", args=[self._store(vms, disk_gib).code])
-        return lambda: self.client.get(url).status_code == 200
+        return lambda: self.client.get(url).status_code == (302 if is_refused else 200)
 
 
 def cpu_seconds(request: Callable[[], bool]) -> float:
@@ -86,15 +90,15 @@ def main() -> int:
     requests = {"live update": pages.update, "View and print": pages.print_view}
     for prepare in requests.values():
         prepare(2 * ROWS, 100)()  # loads the modules and templates
-    for name, (limit, disk_gib) in WORKLOADS.items():
-        print(f"{limit:,} {name}", flush=True)
-        for label, prepare in requests.items():
-            tenth, full = (cpu_seconds(prepare(e, disk_gib)) for e in (limit // 10, limit))
-            print(f"  {label:15} {full:5.2f} s, {full / tenth:4.1f} times a tenth", flush=True)
-            is_met &= full <= MAX_FACTOR * tenth
-        refusal = cpu_seconds(pages.update(10 * limit, disk_gib, is_refused=True))
-        print(f"  {'refusal':15} {refusal:5.2f} s for ten times the limit", flush=True)
-        is_met &= refusal <= MAX_REFUSAL_S
+    for name, (limit, viewed, disk_gib) in WORKLOADS.items():
+        print(name, flush=True)
+        sizes = ((limit, 10 * limit), (viewed, limit))
+        for (label, prepare), (size, beyond) in zip(requests.items(), sizes, strict=True):
+            tenth, full = (cpu_seconds(prepare(e, disk_gib)) for e in (size // 10, size))
+            refusal = cpu_seconds(prepare(beyond, disk_gib, is_refused=True))
+            print(f"  {label:15} {full:5.2f} s for {size:,}, {full / tenth:.1f} times a tenth")
+            print(f"  {'refusal':15} {refusal:5.2f} s for {beyond:,}", flush=True)
+            is_met &= full <= MAX_FACTOR * tenth and refusal <= MAX_REFUSAL_S
     print(f"Peak memory: {resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss // 1024} MiB")
     return 0 if is_met else 1
 
