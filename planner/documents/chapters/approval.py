@@ -7,7 +7,7 @@ from planner.documents.chapters.open_points import open_questions
 from planner.documents.content.blocks import BLANK, Block, Bullets, Section, Text
 from planner.rules import Report
 
-SCOPE = "By signing, you approve the design decisions, the sizing and the bill of materials."
+SCOPE = "By signing, you approve the design, sizing and bill of materials."
 FINDINGS = (
     " You also accept the findings. Recommended changes are not part of this design, so ask for "
     "a revised plan if you want them."

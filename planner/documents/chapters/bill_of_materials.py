@@ -66,7 +66,7 @@ def purchases(plan: Plan, changes: Sequence[Change]) -> tuple[Table, ...]:
         for number, change in enumerate(changes, start=1)
         for each in change.purchases
     )
-    note = "The bill of materials has the specifications and the cables"
+    note = "The bill of materials has the details"
     note += ", but not the changes." if changes else "."
     found = table("What to buy", (*more, *rows), TO_BUY, note=note if lines else "")
     return (replace(found, dense=True),) if found.rows else ()

@@ -218,7 +218,7 @@ def _storage(plan: Plan) -> Iterator[Decision]:
     if plan.storage_types == ("storage_spaces_direct",):
         reasons.append("The nodes pool their drives, so no external storage is needed.")
     elif keeps_running(plan, 1):
-        reasons.append("The VMs' disks stay available when a node fails.")
+        reasons.append("Disks stay available when a node fails.")
     reasons += describe_replication(plan)
     if is_redundant(plan, "controller"):
         reasons.append("One controller can fail without interrupting the VMs.")
