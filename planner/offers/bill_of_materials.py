@@ -290,7 +290,8 @@ def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = 
     partners = [nic for team in teams if any(e in nics for e in team) for nic in team]
     is_old = all(is_owned(node, each) for each in members)
     must_match = not (model or is_old) and any(nic not in nics for nic in partners)
-    cards = {nic.card.casefold() for nic in partners if nic.card and must_match and not scope}
+    is_same_card = must_match and not (scope or node.owned)  # Upgrades are priced by their ports.
+    cards = {nic.card.casefold() for nic in partners if nic.card and is_same_card}
     matched = ([e for e in ports(node) if (e.card or "").casefold() == card] for card in cards)
     count = pluralize(max(len(set(map(physical_port, e))) for e in (members, *matched)), "port")
     rdma = dict.fromkeys(choice(e.rdma, "Nic.rdma") for e in nics if e.rdma not in (None, "none"))
@@ -306,6 +307,9 @@ def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = 
     versions = (plan.version_of(node),)
     statuses = [certification_status(plan, replace(e, model=model), versions) for e in members]
     teaming = "Adapters in the same SET team must be identical." * must_match
+    if must_match and node.owned:
+        names = and_list(nic.name for nic in partners if nic not in nics)
+        teaming = f"For teaming, it must have the same controller and driver as {names}."
     worst = min(statuses, key=lambda each: (each != NOT_CERTIFIED, each == CERTIFIED))
     line = Material(
         "Servers",

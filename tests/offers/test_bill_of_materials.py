@@ -8,7 +8,7 @@ from planner.offers.bill_of_materials import bill_of_materials, not_included
 from planner.offers.clusters import plan_of_clusters
 from planner.offers.licences import DESKTOPS
 from planner.offers.pieces import pieces
-from planner.schema import Certification, Quorum, Witness
+from planner.schema import Certification, NicTeam, Quorum, Witness
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_nic, a_node, a_plan, example
 from tests.support.switches import without_links
@@ -178,3 +178,19 @@ def test_array_ports_are_a_minimum_because_a_model_may_have_more():
     ((_, specification),) = lines(example("iscsi-2node-2025"), "Storage array")
 
     assert "at least 4 iSCSI ports" in specification
+
+
+def test_card_for_an_owned_server_is_ordered_with_the_ports_that_are_priced():
+    nics = (
+        a_nic("NIC1", card="Onboard", team="Team"),
+        *(a_nic(f"NIC{number}", card="Onboard") for number in (2, 3, 4)),
+        a_nic("NIC5", card="Card 2", owned=False, team="Team"),
+        a_nic("NIC6", card="Card 2", owned=False),
+    )
+    plan = a_plan(a_node(nics=nics, owned=True), teams=(NicTeam(name="Team", kind="set"),))
+
+    (card,) = (e for e in bill_of_materials(plan) if e.piece and e.piece.type == "nic")
+
+    assert "2 ports" in card.piece.inside
+    assert "2 ports" in card.specification
+    assert "NIC1" in card.remark

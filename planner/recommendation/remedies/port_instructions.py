@@ -42,7 +42,10 @@ def _matching_cards(before: Plan, after: Plan) -> Iterator[str]:
     former, nics = PartIndex(before), parts_at(after, "nodes/*/nics/*")
     teams = {nic.team for at, nic in nics if nic.team and not former[at]}
     if names := dict.fromkeys(nic.name for at, nic in nics if nic.team in teams and former[at]):
-        yield f"Buy the same model as {and_list(names)}, because team members must match."
+        yield (
+            f"Choose cards with the same controller and driver as {and_list(names)}, "
+            "because team members must match."
+        )
 
 
 def _networks(before: Plan, after: Plan) -> Iterator[str]:
