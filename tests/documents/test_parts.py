@@ -12,11 +12,12 @@ from planner import plan_json
 from planner.analysis.failures.effects import Outage
 from planner.cli import main
 from planner.core.parts import map_parts
-from planner.documents.chapters.bill_of_materials import materials
+from planner.documents.chapters.bill_of_materials import materials, purchases
 from planner.documents.chapters.failure_summary import OUTAGES, failures_by_kind
 from planner.documents.chapters.values import values
 from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Bullets, Panels, Table
+from planner.documents.content.one_page import MIN_ROWS
 from planner.documents.optional_chapters import PARTS
 from planner.documents.printing import build_plan_document
 from planner.offers.bill_of_materials import bill_of_materials
@@ -25,6 +26,7 @@ from planner.rules import check
 from planner.sizing import quick_start
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
+from tests.recommendation.designs import drawn_design
 
 DEFAULT = quick_start({})
 RISKY = quick_start(
@@ -218,3 +220,24 @@ def test_only_an_owned_switch_must_be_checked_for_ports_in_use():
     assert [
         "No other system uses" in str(blocks_of(e, "preparation")) for e in (DEFAULT, RISKY)
     ] == [False, True]
+
+
+def test_summary_cuts_the_failures_before_the_purchases():
+    plan = map_parts(drawn_design(), "storage/arrays/*/owned", lambda *_: False)
+    plan = replace(plan, title="A title that takes up several lines of the page " * 3)
+    changes = recommend(plan).changes
+
+    summary = build_plan_document(plan, replace(INFO, paper="letter"), "summary")
+
+    tables = tables_in(summary.sections[0].body)
+    assert len(tables["What happens when a component fails"].rows) == MIN_ROWS
+    assert len(tables["Recommended changes"].rows) == len(changes)
+    assert (tables["What to buy"],) == purchases(plan, changes)
+
+
+def test_purchases_name_the_server_that_gets_more_memory():
+    plan = recommend(drawn_design()).plan
+
+    (memory,) = (item.text for _, item in purchases(plan, ())[0].rows if "Memory" in item.text)
+
+    assert [node.name in memory for node in plan.nodes] == [True, False]

@@ -37,6 +37,7 @@ def test_drawn_design_needs_a_switch_two_cards_and_memory_for_one_node():
     ]
     assert [e.speed_gbps for e in found.plan.nodes[0].nics if e.owned is False] == [10, 10]
     assert [each.owned for each in found.plan.switches] == [True, False]
+    assert found.plan.nodes[0].name in found.changes[-1].purchases[0].item
 
 
 @pytest.mark.parametrize(

@@ -51,14 +51,7 @@ def purchases(plan: Plan, changes: Sequence[Change]) -> tuple[Table, ...]:
     """Return the summary's short list of what to buy, which leaves out the cables."""
     lines = () if plan.is_existing or plan.environment == "lab" else bill_of_materials(plan)
     items = by_key(
-        (
-            f"{e.item}, {lower_first(e.specification)}"
-            if e.specification and e.group == "Licenses"
-            else e.item,
-            e.quantity or 0,
-        )
-        for e in lines
-        if e.group not in (OWNED, "Cables")
+        (_short_name(e), e.quantity or 0) for e in lines if e.group not in (OWNED, "Cables")
     )
     rows = ((str(sum(counts)) if all(counts) else "TBD", item) for item, counts in items.items())
     more = (
@@ -70,6 +63,15 @@ def purchases(plan: Plan, changes: Sequence[Change]) -> tuple[Table, ...]:
     note += ", but not the changes." if changes else "."
     found = table("What to buy", (*more, *rows), TO_BUY, note=note if lines else "")
     return (replace(found, dense=True),) if found.rows else ()
+
+
+def _short_name(line: Material) -> str:
+    if line.piece and line.piece.kind == "upgrade":
+        item = f"{line.item} for {names_in_sentence(line.devices)}"
+        return f"{item}: {line.specification}" if line.specification else item
+    if line.specification and line.group == "Licenses":
+        return f"{line.item}, {lower_first(line.specification)}"
+    return line.item
 
 
 def _row(plan: Plan, line: Material) -> tuple[TableCell, ...]:

@@ -123,7 +123,8 @@ def _with_memory(size_gib: float, plan: Plan) -> Changed:
         else f"Increase the memory of {nodes} to {gib(size_gib)}",
         (f"Check in the vendor's population rules which modules give a total of {gib(size_gib)}.",),
         tuple(
-            Purchase(len(names), f"{gib(amount)} of memory") for amount, names in amounts.items()
+            Purchase(len(names), f"{gib(amount)} of memory for {nodes_text(plan, names)}")
+            for amount, names in amounts.items()
         ),
         tuple(("nodes", name) for name in added),
     )
