@@ -17,6 +17,7 @@ from planner.offers.prices import IN_TOTAL, lines_of, total, vat
 from planner.services.acceptance_answers import order_details
 from planner.services.offers.accepted import AcceptedOrder
 from planner.services.plans.verdicts import settle_verdicts
+from planner.services.projects.design_changes import changed_designs
 from planner.web.http import PageRequest
 from planner.web.proposal.access import OpenedProposal
 from planner.web.proposal.price_table import unit_of
@@ -56,6 +57,7 @@ def order_page(request: PageRequest, opened: OpenedProposal, order: AcceptedOrde
         "row": opened.option,
         "accepted": accepted,
         "has_questions": order.status.stage == "accepted" and bool(due["proposal"] or due["order"]),
+        "is_changed": any(changed_designs([opened.row.project])),
         "editable": opened.editable,
         "tabs": tab_links(opened, "order"),
         "order": order,

@@ -87,3 +87,17 @@ def test_every_cluster_of_an_accepted_proposal_is_compared(team, alice):
     edit_node(second, alice, memory_gib=2048)
 
     assert changed() == [(second, [str(alice)])]
+
+
+@pytest.mark.slow
+def test_options_and_order_do_not_present_a_changed_design_as_accepted(sign_in, row, bob):
+    web = sign_in(bob)
+
+    def marks():
+        overview, order = (web.get(reverse(e, args=[row.code])) for e in ("plan", "plan-proposal"))
+        options = [each.row for each in overview.context["options"] if each.is_changed]
+        return options, order.context["is_changed"]
+
+    assert marks() == ([], False)
+    edit_node(row, bob, memory_gib=2048)
+    assert marks() == ([row], True)
