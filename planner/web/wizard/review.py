@@ -16,6 +16,7 @@ from planner.services.plans.designing import is_committed
 from planner.services.plans.shared_changes import PlanChange, open_options
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import verdict_terms
+from planner.services.projects.status_cache import status_of
 from planner.web.findings.change_preview import ChangePreview, preview_changes
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
@@ -122,11 +123,13 @@ class Review:
     def context(self) -> dict[str, Any]:
         opened = self.opened
         may_add = opened.edits_for_team and not self.has_other_client
+        stage = status_of(opened.row.project).stage
         return {
             "summary": self.summary,
             "outlook": self.preview,
             "differences": changed_values(opened.plan, self.plan),
             "options": [(each.row, self._effect_on(each)) for each in self.options],
+            "is_accepted": not opened.is_guest and stage in ("accepted", "ordered", "built"),
             "is_for_option": self.is_for_option,
             "letter": letter_to_add(opened.row) if may_add else "",
         }

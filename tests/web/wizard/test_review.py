@@ -18,7 +18,7 @@ from planner.services.offers.storing import create_offer, save_offer
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from tests.support.builders import example
-from tests.support.projects import release
+from tests.support.projects import a_project, accept, release
 from tests.support.stored import now
 from tests.web.wizard.pages import browser_of, open_step
 
@@ -184,3 +184,13 @@ def test_review_reports_delay_compared_with_published_schedule(web, row, alice):
 
     save_offer(stored=stored, offer=offer, version=2, by=alice)
     assert headline(one_more_node(web, row)).endswith("project ends 14 days later.")
+
+
+def test_review_warns_once_the_client_has_accepted_the_design(web, team, alice):
+    rows, warning = a_project(team, alice), "//form/p[@class='alert alert-warning']"
+    sent = release(rows["A"], alice)
+    assert not one_more_node(web, rows["B"]).texts(warning)
+
+    accept(sent, alice, "B")
+
+    assert one_more_node(web, rows["B"]).texts(warning)
