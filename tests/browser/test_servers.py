@@ -50,6 +50,8 @@ def test_vm_export_yields_server_sizing_costs_and_migration_waves(page, alice, t
     page.get_by_role("button", name="Compare servers").click()
     check_page(page, "2 servers can run all 21 VMs")
     page.get_by_role("button", name="Create 2 nodes").click()
+    page.wait_for_url("**/servers/")
+    page.goto(page.url.replace("/servers/", "/proposal/costs/"))
     find_message(page, "the proposal is missing").wait_for()
     check_page(page, "Migrate or renew VMware")
     page.get_by_role("link", name="Plan migration waves").click()
@@ -92,9 +94,9 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
     page = scripted
     steps = []
 
-    def press(role, name, answer):
+    def press(role, name, answer, within=None):
         began = process_time()
-        page.get_by_role("main").get_by_role(role, name=name).click()
+        (within or page.get_by_role("main")).get_by_role(role, name=name).click()
         page.get_by_role("heading", name=answer).first.wait_for()
         steps.append((process_time() - began, answer))
 
@@ -107,7 +109,10 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
     page.get_by_role("heading", name="763 VMs to migrate").wait_for()
     steps.append((process_time() - began, "read"))
     press("link", "Compare server prices", "10 servers can run all 763 VMs with one server down")
-    press("button", "Create 10 nodes", "Migrate or renew VMware")
+    press("button", "Create 10 nodes", "Servers")
+    page.wait_for_url("**/servers/")
+    press("link", "Proposal", "Proposal", within=page.get_by_label("Plan", exact=True))
+    press("link", "Cost comparison", "Migrate or renew VMware", within=page.locator(".plan-pages"))
     press("link", "Plan migration waves", "763 VMs will be migrated in")
     press("link", "Proposal", "Proposal")
     press("button", "Create proposal", "Preview")

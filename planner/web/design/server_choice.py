@@ -257,4 +257,4 @@ def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
         message_done(request, row, f"{summary}. Next, plan their networks.")
         return redirect("plan-networks", code)
     message_done(request, row, f"{summary}, along with networks, storage and cluster settings.")
-    return redirect("plan-proposal-costs", code)
+    return redirect("plan-servers", code)

@@ -194,7 +194,7 @@ def test_choosing_server_creates_complete_plan_without_blockers(web, row):
 
     answer = web.post(address(row, "plan-servers-create"), {"version": "1", "server": "Small"})
 
-    assert answer.url == address(row, "plan-proposal-costs")
+    assert answer.url == address(row, "plan-servers")
     plan = stored(row)
     assert [(node.name, node.processor.cores, node.memory_gib) for node in plan.nodes] == [
         (f"HV0{number}", 32, 256) for number in range(1, 6)
