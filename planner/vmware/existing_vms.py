@@ -8,7 +8,7 @@ from planner.core.plan import Plan
 from planner.core.references import reference_faults
 from planner.core.renaming import remove_references
 from planner.importers.vms.import_history import ImportedVm
-from planner.importers.vms.inventory import Inventory, SourceDisk, SourceVm
+from planner.importers.vms.inventory import Inventory, SourceDisk, SourceHost, SourceVm
 from planner.importers.vms.merge import MergeResult, merge_inventory, vm_keys
 from planner.importers.vms.selection import RUNNING, ImportChoices, exclusion_check
 from planner.schema import Vm
@@ -42,6 +42,10 @@ class CountRules:
         if not (self.without_own or self.other_clusters):
             return inventory
         return replace(inventory, machines=tuple(map(self._marked, inventory.machines)))
+
+    def hosts_of(self, inventory: Inventory) -> tuple[SourceHost, ...]:
+        """Return the export's hosts, apart from those of the clusters that were not imported."""
+        return tuple(each for each in inventory.hosts if each.cluster not in self.other_clusters)
 
     def _marked(self, vm: SourceVm) -> SourceVm:
         is_entered = "physical" in vm.traits and not vm.cluster

@@ -79,9 +79,9 @@ class CostForm(forms.Form):
                 help_text=(
                     f"Leave blank to use {cores:,}, the number calculated from the existing hosts."
                 )
-                if cores
+                if cores and not costs.facts.vms_left
                 else (
-                    "Enter the total for the existing hosts, counting at least "
+                    "Enter the host cores that the migrated VMs use today, counting at least "
                     f"{MIN_CORES_PER_PROCESSOR} cores per processor."
                 ),
             ),

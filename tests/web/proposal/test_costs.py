@@ -10,12 +10,14 @@ from django.urls import reverse
 from planner import plan_json
 from planner.core.price_list import ListedPrice
 from planner.importers.vms.files import read_inventory
+from planner.importers.vms.inventory import SourceHost
 from planner.offers.move_costs import OFFERED
 from planner.offers.prices import total
 from planner.services.moves import change_settings, stored_move
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.prices import list_digest, save_price_list
+from planner.vmware.existing_vms import CountRules
 from planner.vmware.move_settings import WaveSettings
 from tests.support.builders import EXAMPLES, a_plan
 from tests.support.exports import HOSTS, INFO, rvtools, vm_row
@@ -273,3 +275,22 @@ def test_subscription_end_date_is_entered_beside_the_months_it_determines(web, r
     del sent["vmware_ends"]
     web.post(url, sent)
     assert stored_move(row).settings.waves.vmware_ends == date(2099, 12, 31)
+
+
+def test_vmware_is_priced_for_the_hosts_of_the_imported_clusters(web, team, alice):
+    hosts = (
+        SourceHost("esx1", "Production", sockets=2, cores=32, vms=len(ROWS)),
+        SourceHost("esx2", "DMZ", sockets=2, cores=64, vms=50),
+    )
+    inventory = replace(read_inventory(rvtools(ROWS)), hosts=hosts)
+    row = create_plan(team=team, plan=a_plan(), by=alice)
+    row = add_export(row=row, by=alice, inventory=inventory, file_name="a.xlsx")
+    web.post(address(row, "servers-choice"), SERVER)
+    form = web.get(address(row, "proposal-costs")).context["costs"].form
+    assert "96" not in form["vmware_cores"].help_text  # The hosts run other VMs too.
+
+    change_settings(row, lambda now: replace(now, count=CountRules(other_clusters=("DMZ",))))
+
+    costs = web.get(address(row, "proposal-costs")).context["costs"]
+    assert costs.vmware_cores == 32
+    assert "VMware" not in [each.item for each in costs.open_lines]
