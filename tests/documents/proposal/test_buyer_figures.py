@@ -188,3 +188,16 @@ def test_passed_and_open_checks_are_not_presented_as_all_checks():
     plans = (sixty_vms(), example("iscsi-6node-2022"))  # with and without open questions
 
     assert ["issues so far" in whole(sections(plan)) for plan in plans] == [True, False]
+
+
+def test_options_that_are_limited_by_different_resources_are_compared_on_both():
+    plan = sixty_vms()
+    plans = {
+        key: replace(plan, nodes=tuple(replace(node, memory_gib=gib) for node in plan.nodes))
+        for key, gib in (("A", 320), ("B", 2048))
+    }
+
+    table = next(e for e in sections(plans)["Comparison of options"] if isinstance(e, Table))
+
+    _, *cells = next(row for row in table.rows if row[0].text == "Load with one server down")
+    assert [re.findall(r"% of (\w+)", text_of(e)) for e in cells] == [["memory", "CPU"]] * 2

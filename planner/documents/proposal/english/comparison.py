@@ -31,6 +31,7 @@ from planner.documents.proposal.english.words import (
     storage_size,
 )
 from planner.documents.proposal.facts import Facts
+from planner.documents.proposal.headroom import Usage
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.pieces import has_pool
 from planner.offers.prices import annual_total
@@ -105,7 +106,7 @@ def _facts(proposal: Proposal) -> Iterator[Row]:
         "Operating system": [*map(_systems, facts)],
         "Total memory": [*map(_memory, facts)],
         "Storage for VMs": [storage_size(e.volumes_gib) if e.volumes_gib else "" for e in facts],
-        "Load with one server down": [*map(_allocation, facts)],
+        "Load with one server down": [*_loads(facts)],
         "Capacity": [*map(capacity, facts)],
     }
     for label, each in texts.items():
@@ -187,14 +188,20 @@ def _memory(facts: Facts) -> str:
     return f"{format_rounded(sum(sizes))} GiB" if sizes and all(sizes) else ""
 
 
-def _allocation(facts: Facts) -> str:
-    """Return how much of the scarcest resource is allocated while one server is down."""
-    room = next((each for each in facts.rooms if each.down == 1), None)
-    if room is None:
-        return ""
-    name, usage = "memory", room.memory
-    if room.cpu and room.cpu.grown > usage.grown:
-        name, usage = "CPU capacity", room.cpu
+def _loads(facts: Sequence[Facts]) -> Iterator[str]:
+    """Yield each option's load with one server down, for every resource that limits an option."""
+    rooms = [next((room for room in each.rooms if room.down == 1), None) for each in facts]
+    by_cpu = [bool(e.cpu and e.cpu.grown > e.memory.grown) for e in rooms if e]
+    for room in rooms:
+        parts = []
+        if room and not all(by_cpu):
+            parts.append(_load("memory", room.memory))
+        if room and room.cpu and any(by_cpu):
+            parts.append(_load("CPU capacity", room.cpu))
+        yield "; ".join(parts)
+
+
+def _load(name: str, usage: Usage) -> str:
     today = round(100 * usage.today)
     grown = f" today, {usage.percent}% after growth" * (usage.percent != today)
     return f"{today}% of {name}{grown}"
