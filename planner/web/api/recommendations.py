@@ -14,10 +14,10 @@ from planner.core.faults import ArgumentError
 from planner.recommendation import Recommendation, recommend
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import verdict_terms
-from planner.web.api.access import find_plan
+from planner.web.api.access import find_plan, log_api_download
 from planner.web.api.plans import TAKES_PLAN
 
-router = Router(tags=["Recommended changes"])
+router = Router(tags=["Plans"])
 Keys = Annotated[list[str] | None, Query(description="Apply only the changes with these keys.")]
 
 
@@ -29,10 +29,12 @@ def get_recommendation(request: HttpRequest, code: UUID, change: Keys = None) ->
     """
     row = find_plan(request, code)
     plan = load_stored_plan(row)
-    return _response(recommend(plan, *verdict_terms(row, plan)), change)
+    response = _response(recommend(plan, *verdict_terms(row, plan)), change)
+    log_api_download(request, "recommendation.json", row.team, row)
+    return response
 
 
-@router.post("tools/recommend/", response=dict[str, Any], openapi_extra=TAKES_PLAN)
+@router.post("tools/recommend/", response=dict[str, Any], openapi_extra=TAKES_PLAN, tags=["Tools"])
 def recommend_changes(request: HttpRequest, change: Keys = None) -> dict[str, Any]:
     """Recommend changes for the plan in the request body without saving it."""
     return _response(clusterwright.recommend(plan_json.loads(request.body)), change)
