@@ -17,6 +17,7 @@ from planner.core.units import conversion_factor, vendor_factor
 LARGEST = 2.0**53
 SMALLER = {"GiB": ("MiB", "bytes"), "Gbit/s": ("Mbit/s", "bit/s")}  # common in exports
 NO_AMOUNT = "must be a number that is 0 or greater, such as 1024 or 1.5"
+NOT_WHOLE = "must be a whole number, such as 12"
 
 # Spaces used only between thousands; a plain space may also separate two values.
 NARROW = "\u00a0\u2007\u2009\u202f"
@@ -196,13 +197,13 @@ class AmountReader:
         An interpretation is a tuple of numbers in the reader's unit. With ``several``, text such as
         ``60,80`` may also be read as two numbers.
         """
-        match = self._match(text)
+        match, no_amount = self._match(text), NOT_WHOLE if self.integer else NO_AMOUNT
         if match is None:
-            raise ValueError(NO_AMOUNT)
+            raise ValueError(no_amount)
         unit = match[2] or self.said or self.unit
         times = self._vendor_factor(unit) or conversion_factor(unit, self.unit)
         if times is None:
-            raise ValueError(f"must be in {self.unit}, not {unit}" if self.unit else NO_AMOUNT)
+            raise ValueError(f"must be in {self.unit}, not {unit}" if self.unit else no_amount)
         figures = match[1]
         single: list[Values] = [(value,) for value in possible_values(figures, self.decimal)]
         if len(single) > 1:
@@ -214,11 +215,11 @@ class AmountReader:
         if lists and "," in figures and self.decimal == "." and not _THOUSANDS.fullmatch(figures):
             single = []  # 60,80 where the decimal separator is a point
         if not (single or lists):
-            raise ValueError(NO_AMOUNT)
+            raise ValueError(no_amount)
         if not lists and single[0][0] * times > self.maximum:
             raise ValueError(f"must not exceed {self.maximum:,.0f} {self.unit}".rstrip())
         if not lists and self.integer and not self._is_possible(single[0][0] * times):
-            raise ValueError("must be a whole number, such as 12")
+            raise ValueError(NOT_WHOLE)
         unit = f" {match[2]}" if match[2] else ""
         return {
             _times(each, times): "; ".join(unambiguous_text(value) + unit for value in each)

@@ -43,7 +43,7 @@ print(json.dumps([rules.check(plan, stage="proposal").verdict, size({VMS!r}, {SE
 
 
 def test_quick_start_and_size_functions_raise_value_error_on_bad_input():
-    with pytest.raises(ValueError, match="is not a whole number"):
+    with pytest.raises(ValueError, match="must be a whole number"):
         quick_start({**ANSWERS, "nodes": "three"})
     with pytest.raises(ValueError, match="cannot size servers because all VMs were excluded"):
         size(VMS.replace(b"64", b"").replace(b"WEB01,2,8,", b"WEB01,2,,"), SERVERS)
