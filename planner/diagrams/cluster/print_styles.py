@@ -74,6 +74,7 @@ STYLES: dict[str, Attributes] = {
     "d-sign": _line(WHITE, 1.8) | {"stroke-linecap": "round", "stroke-linejoin": "round"},
     "d-pin": _box("#855000", BACKGROUND) | {"stroke-width": 2},
     "d-pin is-unsupported": {"fill": "#86347f"},
+    "d-pin is-change": {"fill": "#1d6b3a"},
     "d-pin is-blocker": {"fill": "#a3161a"},
     "d-number": {"fill": WHITE, "font-weight": 600},
     "d-badge": {"fill": "#5b646d"},
