@@ -97,7 +97,7 @@ def test_headlines_agree_with_the_analysis(name):
         assert drain_node(plan, plan.nodes[0]).possible
     for kind, noun in (("nic", "NIC"), ("switch", "switch")):
         if f"Any one {noun} can fail" in text:
-            assert {e.loss.label for e in singles if e.parts[0].kind == kind} == {"unnoticed"}
+            assert {e.loss.effect for e in singles if e.parts[0].kind == kind} == {"unnoticed"}
     for row in singles:
         assert row.loss.label != "outage" or row.title in text or "annex.pdf" in text
 
