@@ -39,7 +39,7 @@ def remedies(plan: Plan) -> Iterator[Remedy]:
         )
     yield Remedy(
         "join-domain",
-        "Access is denied",
+        "Access is denied after joining",
         run(
             "net localgroup Administrators <domain account> /add",
             lead="As the local administrator, add your account to this group, whose name may be "

@@ -1,6 +1,9 @@
 """The end of the design part: what the approver confirms, and a place to sign."""
 
+from collections.abc import Iterator
+
 from planner.core.plan import Plan
+from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.chapters.configuration import rows_table
 from planner.documents.chapters.key_assumptions import key_assumptions
 from planner.documents.chapters.open_points import open_questions
@@ -12,11 +15,20 @@ FINDINGS = (
     " You also accept the findings. Recommended changes are not part of this design, so ask for "
     "a revised plan if you want them."
 )
+ERASES_SERVERS = (
+    "The build erases the client's servers. Their VMs must be moved or backed up first, and "
+    "restoring them is not part of this plan."
+)
+INTERRUPTS_DEVICES = (
+    "The build reconfigures and tests the client's storage or switches, which can interrupt any "
+    "other systems that use them."
+)
 
 
 def approval(plan: Plan, report: Report) -> Section:
     assumed = key_assumptions(plan, "client", "vendor")
     to_confirm: tuple[Block, ...] = (
+        *map(Text, _reuse_warnings(plan)),
         *([Bullets("Confirm or correct these assumptions:", assumed, "box")] if assumed else []),
         *open_questions(plan, report, ("client", "vendor", "consultant"), ("proposal", "order")),
     )
@@ -25,3 +37,13 @@ def approval(plan: Plan, report: Report) -> Section:
     scope = Text(SCOPE + FINDINGS * any(not each.missing for each in report.findings))
     lines = rows_table("", ("Approved by", "Date", "Signature"), [(BLANK,) * 3])
     return Section("", "Approval", (*to_confirm, scope, *lines), is_whole=True)
+
+
+def _reuse_warnings(plan: Plan) -> Iterator[str]:
+    """Yield what building a new cluster does to the hardware that the client already uses."""
+    if plan.is_existing or is_rolling_upgrade(plan):
+        return
+    if any(node.owned for node in plan.nodes):
+        yield ERASES_SERVERS
+    if any(e.owned for e in plan.storage.arrays) or any(e.owned for e in plan.switches):
+        yield INTERRUPTS_DEVICES

@@ -145,7 +145,8 @@ def _maintenance(plan: Plan) -> Iterator[Duty]:
 def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[Duty]:
     step = partial(Duty, MAINTENANCE)
     healthy = " and that every volume is Healthy (Get-VirtualDisk)" if has_pool(plan) else ""
-    yield step(f"Check that every node is Up (Get-ClusterNode){healthy}.")
+    witness = "" if plan.quorum.witness.type == "none" else "the witness is Online and "
+    yield step(f"Check that {witness}every node is Up (Get-ClusterNode){healthy}.")
     stops_vms = limit in ("vms", "unknown")
     if stops_vms:
         yield step("Shut down any VMs that cannot move to another node.")
@@ -184,7 +185,7 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
             ),
             ("OPS-17",),
         )
-    yield step("Install any updates and restart the node.")
+    yield step("Once the node is empty, update and restart it.")
     if needs_storage_maintenance_mode(plan):
         yield step(
             (

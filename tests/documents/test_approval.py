@@ -1,0 +1,26 @@
+"""What the approver is told before signing."""
+
+import pytest
+
+from planner.documents.chapters.approval import ERASES_SERVERS, INTERRUPTS_DEVICES, approval
+from planner.documents.content.blocks import Text
+from planner.rules import check
+from planner.sizing import quick_start
+from tests.support.owned import ARRAYS, SERVERS, SWITCHES, owning
+
+
+@pytest.mark.parametrize(
+    ("owned", "expected"),
+    [
+        ((), []),
+        ((SERVERS,), [ERASES_SERVERS]),
+        ((ARRAYS,), [INTERRUPTS_DEVICES]),
+        ((SWITCHES,), [INTERRUPTS_DEVICES]),
+    ],
+)
+def test_approver_learns_what_the_build_does_to_hardware_in_use(owned, expected):
+    plan = owning(quick_start({}), *owned)
+
+    blocks = approval(plan, check(plan)).blocks
+
+    assert [e for e in (ERASES_SERVERS, INTERRUPTS_DEVICES) if Text(e) in blocks] == expected
