@@ -150,7 +150,7 @@ def _with_essential_purchases(before: Trial, after: Trial) -> Trial:
     for step in [each for each in steps if after.changes[each].purchases]:
         rest = [each for each in steps if each is not step]
         without = before.after(rest)
-        if not _blockers(without) or _blockers(without) <= _blockers(after):
+        if _blockers(without) <= _blockers(after):
             steps, after = rest, without
     return after
 

@@ -11,6 +11,7 @@ from planner.recommendation import recommend
 from planner.rules import Level
 from tests.designs import DESIGNS
 from tests.recommendation.designs import any_design, faults
+from tests.support.any_plan import BENT, INVENTED, for_any
 from tests.support.builders import example
 
 EXAMPLES = ("article-2nic-lab", "article-3nic-iscsi", "article-fc", "half-done-2019")
@@ -79,3 +80,11 @@ def test_lab_buys_only_what_removes_a_blocker(seed):
 
     bought = [each for each in found.changes if each.purchases]
     assert all(Level.BLOCKER in {e.level for e in each.resolves} for each in bought)
+
+
+@for_any(INVENTED | BENT, few=20, many=1000)
+def test_any_plan_that_can_be_stored_gets_a_storable_result_without_a_new_fault(plan):
+    new = recommend(plan).plan
+
+    assert plan_json.loads(plan_json.dumps(new)) == new
+    assert faults(new) <= faults(plan)

@@ -169,15 +169,18 @@ def _with_nodes(count: int, plan: Plan) -> Changed:
             "If their generation of processor is no longer sold, the VMs need compatibility mode.",
             *more_host_ports(plan, cabled),
         ),
-        counted([item for node in added for item in _items(node)]),
+        _purchases(added),
         tuple(("nodes", name) for name in names),
     )
 
 
-def _items(node: Node) -> Iterator[str]:
-    yield server_text(node)
-    yield from (drive_text(each) for each in node.drives for _ in range(each.count or 0))
-    yield "Windows Server licenses for one node"
+def _purchases(nodes: Sequence[Node]) -> tuple[Purchase, ...]:
+    drives = by_key((drive_text(e), e.count) for node in nodes for e in node.drives if e.count)
+    return (
+        *counted([server_text(node) for node in nodes]),
+        *(Purchase(sum(counts), item) for item, counts in drives.items()),
+        Purchase(len(nodes), "Windows Server licenses for one node"),
+    )
 
 
 REMEDIES = (Remedy((*MEMORY_RULES, *PROCESSOR_RULES, *NODE_RULES, "fitting."), _options),)

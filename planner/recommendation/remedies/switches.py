@@ -229,7 +229,7 @@ def _setup_text(first: str, new: Switch) -> str:
     uplink = ", and give it its own uplink" if new.uplink_cables != 0 else ""
     return (
         f"Link {new.name} to {first} with {pluralize(new.link_cables or 1, 'cable')}{uplink}. Do "
-        "not stack them."
+        "not stack them, and prevent loops with a port channel and spanning tree."
     )
 
 
