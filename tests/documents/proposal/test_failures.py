@@ -50,7 +50,7 @@ def test_failure_table_lists_impact_and_recovery_for_redundant_cluster():
         "rack R1": ("all VMs stop", "after repair"),
         "the entire storage array": (
             "all VMs stop",
-            "after repair or recovery from backup",
+            "after repair or a restore from backup",
         ),
     }
 

@@ -6,6 +6,7 @@ import pytest
 
 from planner.core.plan_templates import for_other_clients
 from planner.documents.build_steps import steps
+from planner.documents.build_steps.preparation import paper_check
 from planner.documents.proposal.english.scope import SUPPORT_FOR_OWNED
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.hardware_prices import with_pieces
@@ -141,7 +142,10 @@ def test_requirement_stays_open_on_guessed_hardware(owned, is_met):
 
 
 def test_build_on_the_clients_servers_protects_their_data_right_after_the_review():
-    owned, new = (steps(quick_start(each)) for each in ({"owned": "servers"}, {}))
+    owned, new = (
+        [step.key for stage in steps(quick_start(each)) for step in stage.steps]
+        for each in ({"owned": "servers"}, {})
+    )
 
-    assert [each.key for each in owned[1].steps] == ["vacate-servers"]
+    assert owned[len(list(paper_check(quick_start({}))))] == "vacate-servers"
     assert len(owned) == len(new) + 1
