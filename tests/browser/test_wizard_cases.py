@@ -56,7 +56,7 @@ def test_three_dedicated_nics_with_iscsi_are_sound(wizard):
         for traffic in chain(*DEDICATED.values()):
             ports.get_by_label(f"{port}: {traffic}").set_checked(traffic in carried)
     expect(ports.locator("tbody")).not_to_contain_text("Team")
-    assert finish(wizard, "Your build plan is ready") == set()
+    assert finish(wizard, "We recommend 1 change") == set()
     plan = saved_plan()
     assert (plan.storage.type, {len(node.nics) for node in plan.nodes}) == ("iscsi", {3})
 
@@ -67,7 +67,8 @@ def test_two_nics_with_fibre_channel_are_sound(wizard):
     go_to_step(wizard, "Networking")
     press(wizard, wizard.get_by_role("button", name="Remove card 2"))
 
-    assert finish(wizard, "Your build plan is ready") == set()
+    is_teamed = saved_plan().windows_server != "2008r2"
+    assert finish(wizard, "Your build plan is ready" if is_teamed else "We recommend") == set()
     plan = saved_plan()
     assert plan.storage.type == "fibre_channel"
     assert {(len(node.nics), len(node.hbas)) for node in plan.nodes} == {(2, 2)}
@@ -95,5 +96,5 @@ def test_uncertified_nic_in_certified_server_is_unsupported_in_production(wizard
     choose(wizard, "Network adapter: certification", "Not certified")
 
     expect(shown_checks(wizard).filter(has_text="Unsupported")).to_contain_text("NIC")
-    assert finish(wizard, "Your build plan needs attention") == {"certification.not-certified"}
+    assert finish(wizard, "We recommend") == {"certification.not-certified"}
     assert {node.certification.status for node in saved_plan().nodes} == {"certified"}
