@@ -19,6 +19,8 @@ NOT_RECOMMENDED = frozenset(
     (
         # These give up protection or a feature, which is for the client to decide.
         *("bitlocker-off", "ntlm-allowed", "no-virtual-fibre-channel", "no-copy-to-itself"),
+        # A VM is usually restricted to a node because of a device or a license.
+        "any-owner",
         # These are part of other remedies.
         *(WITNESS.name, "second-path", "usual-mirror"),
     )
