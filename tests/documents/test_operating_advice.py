@@ -35,7 +35,7 @@ def test_drives_enter_maintenance_mode_before_the_node_restarts():
         procedure(plan, MAINTENANCE),
         "Healthy",
         "Enable-StorageMaintenanceMode",
-        "restart the node",
+        "update and restart it",
         "Disable-StorageMaintenanceMode",
         "Resume the node",
         "Get-StorageJob",
@@ -117,7 +117,7 @@ def test_2025_node_gives_up_the_core_group_and_is_drained_before_it_restarts(hig
 
     text = procedure(plan, MAINTENANCE)
 
-    assert is_in_order(text, "Move-ClusterGroup", "Drain the node", "restart the node", "Resume")
+    assert is_in_order(text, "Move-ClusterGroup", "Drain the node", "update and restart it", "Resume")
 
 
 def test_controller_failure_allows_for_arrays_that_keep_all_paths():
