@@ -117,7 +117,9 @@ def test_2025_node_gives_up_the_core_group_and_is_drained_before_it_restarts(hig
 
     text = procedure(plan, MAINTENANCE)
 
-    assert is_in_order(text, "Move-ClusterGroup", "Drain the node", "update and restart it", "Resume")
+    assert is_in_order(
+        text, "Move-ClusterGroup", "Drain the node", "update and restart it", "Resume"
+    )
 
 
 def test_controller_failure_allows_for_arrays_that_keep_all_paths():
