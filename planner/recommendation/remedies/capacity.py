@@ -164,7 +164,7 @@ def _with_nodes(count: int, plan: Plan) -> Changed:
         "nodes",
         "Add a node" if count == 1 else f"Add {count} nodes",
         (
-            "Measure the actual load before you order, since this rests on the planned sizes.",
+            "This is based on the planned VM sizes, so measure the actual load before you order.",
             f"Equip and cable {and_list(names)} like the other nodes.",
             "If their generation of processor is no longer sold, the VMs need compatibility mode.",
             *more_host_ports(plan, cabled),
