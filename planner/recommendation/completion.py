@@ -1,4 +1,4 @@
-"""Completes a changed plan, and makes sure that it still has the user's names and addresses."""
+"""Completes a changed plan, and checks that it can be saved with the user's names intact."""
 
 from collections import defaultdict
 from typing import Any
@@ -11,6 +11,7 @@ from planner.core.plan import Plan
 from planner.core.positions import Place, part_at
 from planner.designer.design import as_entered
 from planner.designer.stages.cables import PORTS
+from planner.plan_json import MAX_NUMBER
 
 KEPT_FIELDS = ("name", "address", "subnet", "vlan", "domain")
 
@@ -54,3 +55,9 @@ def keeps_identity(before: Plan, after: Plan) -> bool:
     """Return whether every name, address, subnet and VLAN that the user entered is still there."""
     replaced = (e for e in changes(before, after) if e.old and e.names[-1] in KEPT_FIELDS)
     return all(is_assumed(before, *each.names) for each in replaced)
+
+
+def has_storable_numbers(before: Plan, after: Plan) -> bool:
+    """Return whether the new sizes fit in a plan file. A sum of valid sizes may be too large."""
+    values = (each.new for each in changes(before, after))
+    return all(each <= MAX_NUMBER for each in values if isinstance(each, int | float))

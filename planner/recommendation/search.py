@@ -8,7 +8,7 @@ from itertools import islice
 from planner.core.plan import Plan
 from planner.core.renaming import respell_references
 from planner.recommendation.change import Change, Remedy, Step
-from planner.recommendation.completion import keeps_identity
+from planner.recommendation.completion import has_storable_numbers, keeps_identity
 from planner.recommendation.remedies import REMEDIES
 from planner.recommendation.result import Recommendation
 from planner.recommendation.trial import Trial, fault_key
@@ -141,7 +141,12 @@ def _faults_for(trial: Trial, remedy: Remedy) -> list[Finding]:
 def _is_acceptable(before: Trial, after: Trial) -> bool:
     keys = [each.key for each in after.changes.values()]
     is_repeated = len(set(keys)) < len(keys)
-    return not is_repeated and keeps_identity(before.plan, after.plan) and after.improves(before)
+    return (
+        not is_repeated
+        and keeps_identity(before.plan, after.plan)
+        and has_storable_numbers(before.plan, after.plan)
+        and after.improves(before)
+    )
 
 
 def _with_essential_purchases(before: Trial, after: Trial) -> Trial:

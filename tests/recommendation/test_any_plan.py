@@ -6,9 +6,10 @@ import pytest
 
 from planner import plan_json
 from planner.core.assumptions import is_assumed
-from planner.core.parts import changes
+from planner.core.parts import changes, map_parts
 from planner.recommendation import recommend
 from planner.rules import Level
+from planner.sizing import quick_start
 from tests.designs import DESIGNS
 from tests.recommendation.designs import any_design, faults
 from tests.support.any_plan import BENT, INVENTED, for_any
@@ -88,3 +89,13 @@ def test_any_plan_that_can_be_stored_gets_a_storable_result_without_a_new_fault(
 
     assert plan_json.loads(plan_json.dumps(new)) == new
     assert faults(new) <= faults(plan)
+
+
+def test_volume_is_not_extended_beyond_what_a_plan_file_can_hold():
+    plan = map_parts(quick_start({}), "storage/arrays/*/usable_gib", lambda *_: None)
+    for size in ("vms/*/disks/*/size_gib", "storage/volumes/*/size_gib"):
+        plan = map_parts(plan, size, lambda *_: plan_json.MAX_NUMBER)
+
+    new = recommend(plan).plan
+
+    assert plan_json.loads(plan_json.dumps(new)) == new
