@@ -11,6 +11,7 @@ from bench.build_plan import LAB, measure
 from planner import plan_json
 from planner.analysis.failures.effects import Outage
 from planner.cli import main
+from planner.core.formatting import gib
 from planner.core.parts import map_parts
 from planner.documents.chapters.bill_of_materials import materials, purchases
 from planner.documents.chapters.failure_summary import OUTAGES, failures_by_kind
@@ -64,7 +65,13 @@ def test_summary_compares_a_risky_design_with_the_recommended_one():
     assert drawings[0].body != drawings[1].body
     assert [cell.tone for cell in switch[1:]] == ["bad", "good"]
     assert "switch" in tables["What to buy"].rows[0][1].text
-    assert "Server" not in texts_of(tables["What to buy"])
+    assert not any(each.startswith("Server") for each in texts_of(tables["What to buy"]))
+
+
+def test_summary_gives_the_size_of_the_servers_to_buy():
+    servers = tables_in(blocks_of(DEFAULT, "summary"))["What to buy"].rows[0]
+
+    assert servers[1].text == f"Server (24 cores, {gib(384)})"
 
 
 @pytest.mark.slow

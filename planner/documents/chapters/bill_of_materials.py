@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from operator import itemgetter
 
+from planner.core.formatting import gib, storage_size
 from planner.core.grouping import by_key
 from planner.core.labels import lower_first
 from planner.core.plan import Plan
@@ -22,6 +23,7 @@ from planner.documents.content.groups import join_groups
 from planner.documents.prerequisites.model import names_in_sentence
 from planner.offers.bill_of_materials import Material, bill_of_materials, not_included
 from planner.offers.materials import OWNED
+from planner.offers.schema import Piece
 from planner.recommendation import Change
 
 TO_BUY: tuple[Column[tuple[str, str]], ...] = (
@@ -71,7 +73,16 @@ def _short_name(line: Material) -> str:
         return f"{item}: {line.specification}" if line.specification else item
     if line.specification and line.group == "Licenses":
         return f"{line.item}, {lower_first(line.specification)}"
-    return line.item
+    size = line.piece and _size(line.piece)
+    return f"{line.item} ({size})" if size else line.item
+
+
+def _size(piece: Piece) -> str:
+    if piece.kind == "server" and piece.cores and piece.memory_gib:
+        return f"{piece.cores} cores, {gib(piece.memory_gib)}"
+    if piece.kind == "storage" and piece.size_gib:
+        return f"{storage_size(piece.size_gib)} usable"
+    return ""
 
 
 def _row(plan: Plan, line: Material) -> tuple[TableCell, ...]:

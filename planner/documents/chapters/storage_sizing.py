@@ -107,9 +107,7 @@ def _describe_volumes(plan: Plan, spaces: list[VolumeSpace]) -> str:
         )
     subject = "The volume has" if len(spaces) == 1 else "The volumes have"
     growth = " and the planned growth" if any(each.growth_gib for each in spaces) else ""
-    free = plan.capacity.volume_free_percent
-    left = f", with at least {percent(free)} left free" if free else ""
-    enough = f"{subject} enough space for today's VMs{growth}{left}."
+    enough = f"{subject} enough space for today's VMs{growth}."
     return " ".join(sentences) or enough
 
 
