@@ -1,7 +1,7 @@
 """Checks a workload against the limits of one plan, before anything is designed for it."""
 
 from planner.core.assumptions import assumed_fields
-from planner.core.limits import MAX_VMS, MAX_VOLUMES
+from planner.core.limits import MAX_PRINT_VIEW_VMS, MAX_PRINT_VIEW_VOLUMES, MAX_VMS, MAX_VOLUMES
 from planner.core.plan import Plan
 from planner.sizing.volumes import volumes_needed
 
@@ -18,6 +18,10 @@ def limit_fault(before: Plan | None, after: Plan) -> str | None:
                 "quantities and sizes, or divide the VMs among several plans."
             )
     return None
+
+
+def fits_print_view(plan: Plan) -> bool:
+    return _vms(plan) <= MAX_PRINT_VIEW_VMS and len(plan.storage.volumes) <= MAX_PRINT_VIEW_VOLUMES
 
 
 def _vms(plan: Plan) -> int:

@@ -19,6 +19,8 @@ from planner.models import Document, Export, OfferDocument, Plan as PlanRow
 from planner.services import jobs
 from planner.services.clients.client_change import since_client_change
 from planner.services.documents import exports
+from planner.services.plans.stored_plan import load_stored_plan
+from planner.sizing.plan_limits import fits_print_view
 from planner.web.document_response import document_name, document_response
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
@@ -107,6 +109,7 @@ class Download:
             isinstance(document, Export)
             and (document.kind, document.issued) == (exports.BUILD_PLAN, False)
             and document.revision == self.row.version
+            and fits_print_view(load_stored_plan(self.row))
         )
 
 

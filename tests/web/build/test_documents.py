@@ -15,9 +15,11 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.core.limits import MAX_PRINT_VIEW_VMS
 from planner.documents.optional_chapters import CHAPTERS, PARTS
 from planner.models import Export, Membership, User
 from planner.models.documents import document_storage
+from planner.schema import Vm
 from planner.services import jobs
 from planner.services.documents import exports
 from planner.services.documents.production import revision_content
@@ -335,6 +337,17 @@ def test_failed_job_shows_error_and_can_be_retried(web, row, alice):
     web.post(url("plan-documents-make", row))
     export.refresh_from_db()
     assert export.state == "waiting"
+
+
+def test_failed_job_does_not_suggest_printing_a_plan_that_is_too_large(web, team, alice):
+    plan = replace(a_plan(), vms=(Vm(name="App", count=MAX_PRINT_VIEW_VMS + 1),))
+    row = create_plan(team=team, plan=plan, by=alice)
+    ask(row, alice, "failed")
+
+    page = shown(web, row)
+
+    assert "It was stopped after 120 seconds." in page
+    assert "view and print the build plan" not in page
 
 
 def test_missing_file_is_reported_and_can_be_recreated(web, row, alice):
