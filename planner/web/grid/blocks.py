@@ -135,13 +135,23 @@ class BoundBlock:
         for rows in self.rows:
             yield from rows.forms()
 
+    def check_names(self, plan: Plan) -> None:
+        """Report a name that another item in the same list already has."""
+        for rows in self.rows:
+            rows.check_names()
+        place = self.spec.place
+        if place and isinstance(place[-1], int) and "name" in self.form.fields:
+            others = (each for each in part_at(plan, place[:-1]) if each is not self.original)
+            self.form.claim_name({each.name.casefold() for each in others})
+
     def apply_to_plan(self, plan: Plan, ref_kind: str) -> Plan:
         """Return the plan with this block's posted values applied.
 
         ``ref_kind`` is the edited object's type, such as "networks", or "" if nothing can refer to
         the object. If the object was renamed, references to it are updated.
         """
-        place, old, new = self.spec.place, self.original, self.form.part()
+        place, old = self.spec.place, self.original
+        new = self.form.part(part_at(plan, place))  # with the changes of the blocks above
         lists = {
             rows.spec.name: rows.merge_rows(
                 getattr(old, rows.spec.name, ()), place[len(rows.spec.place) :]

@@ -5,6 +5,7 @@ nested list) identifies the item that the row edits. Items that are not on the p
 unchanged, so saving one page of a long list affects only that page.
 """
 
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property, partial
@@ -226,6 +227,16 @@ class Grid:
     @property
     def removed(self) -> list[GridRow]:
         return [row for row in self.rows if row.gone and row.original is not None]
+
+    def check_names(self) -> None:
+        """Report each new name that another item has, including items on other pages."""
+        named = [row for row in self.kept if "name" in row.form.changed_data]
+        freed = {(row.of, row.was) for row in (*named, *self.removed)}
+        taken = defaultdict[str, set[str]](set)
+        for owner, name in self._known.keys() - freed:
+            taken[owner.casefold()].add(name.casefold())
+        for row in named:
+            row.form.claim_name(taken[row.owner.casefold()])
 
     def find_orphan_rows(self, plan: Plan) -> list[GridRow]:
         """Return the new rows that belong to a node or array that is not in the plan.

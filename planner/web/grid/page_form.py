@@ -128,6 +128,10 @@ class PageForm:
 
     @cached_property
     def _readable(self) -> bool:
+        for block in self.blocks:
+            block.check_names(self.plan)
+        for table in self.grids:
+            table.grid.check_names()
         # Validate every form, so that each one shows its errors.
         answers = [form.is_valid() for form in self.forms()]
         answers += [table.is_valid() for table in self.tables]

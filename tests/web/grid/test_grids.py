@@ -82,6 +82,26 @@ def test_filled_new_row_creates_exactly_one_network(web, stored):
     assert (lan.name, lan.subnet, lan.purposes) == ("LAN", "10.0.0.0/24", ("management", "vm"))
 
 
+@pytest.mark.parametrize(("edited", "taken"), [(0, "chv-n02"), (1, "chv-n01")])
+def test_duplicate_name_is_reported_at_the_edited_row_along_with_other_errors(
+    web, stored, edited, taken
+):
+    typed = {f"nodes__{edited}__name": taken, "nodes__3__management_address": "10.20.10.999"}
+
+    answer = sent(web, url(stored("iscsi-6node-2022"), "nodes"), **typed)
+
+    anchors = [each.anchor for each in answer.context["errors"]]
+    assert anchors == [f"id_nodes-{edited}-name", "id_nodes-3-management_address"]
+
+
+def test_rows_can_swap_their_names(web, stored):
+    row = stored("iscsi-6node-2022")
+
+    sent(web, url(row, "nodes"), nodes__0__name="CHV-N02", nodes__1__name="CHV-N01")
+
+    assert [node.name for node in now(row).nodes[:2]] == ["CHV-N02", "CHV-N01"]
+
+
 def test_new_row_without_name_is_rejected_and_input_is_kept(web, stored):
     row = stored(a_plan())
 
@@ -100,7 +120,7 @@ def test_names_differing_only_in_invisible_characters_are_duplicates(web, stored
 
     answer = sent(web, url(row, "nodes"), nodes__1__name="HV\u200b 01")
 
-    assert "has the same name" in answer.content.decode()
+    assert "is already in use" in answer.content.decode()
     assert [node.name for node in now(row).nodes[:2]] == ["HV 01", "CHV-N02"]
 
 
