@@ -45,7 +45,7 @@ pathlib.Path({file!r}).write_bytes(pdf)
 def main() -> None:
     parser = argparse.ArgumentParser(description="Measure the length and speed of build plans.")
     parser.add_argument("--against", type=Path, metavar="CHECKOUT")
-    parser.add_argument("--times", type=int, default=3)
+    parser.add_argument("--times", type=int, default=5)
     options = parser.parse_args()
     cases = {"default": (ROOT, {}, []), "lab": (ROOT, LAB, []), "summary": (ROOT, {}, ["summary"])}
     if options.against:

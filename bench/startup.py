@@ -1,8 +1,8 @@
 """Benchmark of startup and the plan list: ``.venv/bin/python -m bench.startup [CHECKOUT]``.
 
-Each checkout gets its own database with 25 plans. A restart is timed from launching ``serve`` until
-the plan list arrives. If another checkout is given, the two take turns, so that both run under the
-same system load. Run ``bin/serve --help`` in that checkout first to create its ``.venv``.
+Each run creates a database with 25 plans. A restart is timed from launching ``serve`` until the
+plan list arrives. If another checkout is given, the two take turns, so that both run under the same
+system load. Run ``bin/serve --help`` in that checkout first to create its ``.venv``.
 """
 
 import argparse
@@ -19,7 +19,7 @@ from statistics import median
 from bench.browser import PASSWORD
 from bench.serving import ROOT, Browser, Service
 
-PLANS, RESTARTS, REQUESTS = 25, 7, 30
+PLANS, RUNS, REQUESTS = 25, 5, 30
 SETTLE_S = 4  # The workers finish loading after the web server.
 MAX_RATIO = 1.5
 
@@ -27,13 +27,11 @@ MAX_RATIO = 1.5
 class Installation:
     """A checkout with its own data folder, and the times that were measured on it."""
 
-    def __init__(self, checkout: Path, folder: Path) -> None:
-        folder.mkdir()
-        self.folder = folder
+    def __init__(self, checkout: Path, folder: Path, seconds: dict[str, list[float]]) -> None:
+        self.folder, self.seconds = folder, seconds
         python = str(checkout / ".venv/bin/python")
         self.service = Service(log=folder / "log", checkout=checkout, python=python)
         self.browser = Browser(self.service.port, {})
-        self.seconds: dict[str, list[float]] = defaultdict(list)
 
     @contextmanager
     def timed(self, task: str) -> Iterator[None]:
@@ -76,17 +74,16 @@ def main() -> int:
     parser = argparse.ArgumentParser(description="Measure startup and the plan list.")
     parser.add_argument("other", nargs="?", type=Path, help="checkout to compare with")
     other = parser.parse_args().other
-    with tempfile.TemporaryDirectory(prefix="clusterwright-bench-") as folder:
-        installations = [Installation(ROOT, Path(folder, "this"))]
-        if other:
-            installations.append(Installation(other.resolve(), Path(folder, "other")))
-        for installation in installations:
+    checkouts = [ROOT, other.resolve()] if other else [ROOT]
+    results = [(each, defaultdict[str, list[float]](list)) for each in checkouts]
+    for checkout, seconds in results * RUNS:
+        with tempfile.TemporaryDirectory(prefix="clusterwright-bench-") as folder:
+            installation = Installation(checkout, Path(folder), seconds)
             installation.set_up()
-        for installation in installations * RESTARTS:
             installation.measure()
     ratios = []
-    for task in installations[0].seconds:
-        times = [1000 * median(each.seconds[task]) for each in installations]
+    for task in results[0][1]:
+        times = [1000 * median(seconds[task]) for _, seconds in results]
         ratios.append(times[0] / times[-1])
         comparison = f", {ratios[-1]:.2f} times the other's {times[-1]:,.0f} ms" if other else ""
         print(f"{task}: {times[0]:,.0f} ms{comparison}")
