@@ -1,6 +1,6 @@
 """Benchmark of save times while one user imports a large number of VMs.
 
-    python -m bench.large_import [--vms 50000] [--people 20] [--pause 10]
+    python -m bench.large_import [--vms 49000] [--people 20] [--pause 10]
 
 All users save one change after another through the real server, with a pause in between. One of
 them also uploads an RVTools workbook, waits for the worker to read it, reviews the VMs and imports
@@ -26,6 +26,7 @@ from threading import Event, Thread
 from bench.editing import Editor, editors
 from bench.serving import Answer, Browser, NoAnswerError, Service, installation
 from bench.vm_import import build_rvtools_workbook
+from planner.core.limits import MAX_VMS
 from tests.support.pages import form_data
 
 BOUNDARY = "bench-large-import"
@@ -124,7 +125,7 @@ def run(people: list[Editor], importer: Browser, plan: str, data: bytes) -> Phas
 def main() -> int:
     """Run the import alongside the simulated users, and return the exit status."""
     parser = argparse.ArgumentParser(description="Measure saves while many VMs are imported.")
-    parser.add_argument("--vms", type=int, default=50_000)
+    parser.add_argument("--vms", type=int, default=MAX_VMS - 1_000)  # The plan has VMs of its own.
     parser.add_argument("--people", type=int, default=20)
     parser.add_argument("--pause", type=float, default=10.0, help="seconds between two saves")
     asked = parser.parse_args()
